@@ -10,8 +10,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadHasher } from '../dist/src/base/hasher.js';
-import { playSeed } from '../dist/src/sim/seeds.js';
-import { TraceDigest } from '../dist/src/sim/trace.js';
+import { playSeed } from '../dist/src/sim/sweep/seeds.js';
+import { TraceDigest } from '../dist/src/sim/sweep/trace.js';
 
 const SEEDS = 50;
 const FILE = new URL('../test/sim/digests.json', import.meta.url);

@@ -1,11 +1,11 @@
 /** Entry points of a sweep's thread: plays the seed of a task, or shrinks a failed one. */
 import { loadHasher } from '../src/base/hasher.js';
-import { withPlanted } from '../src/sim/planted.js';
-import { playSeed, runSeed } from '../src/sim/seeds.js';
-import type { SeedOutcome, SweepTask } from '../src/sim/seed-pool.js';
-import type { ShrunkScenario } from '../src/sim/shrink-scenario.js';
-import { shrinkTask, type ShrinkTask } from '../src/sim/shrinker.js';
-import { Trace } from '../src/sim/trace.js';
+import { withPlanted } from '../src/sim/sweep/planted.js';
+import { playSeed, runSeed } from '../src/sim/sweep/seeds.js';
+import type { SeedOutcome, SweepTask } from '../src/sim/sweep/seed-pool.js';
+import type { ShrunkScenario } from '../src/sim/shrink/scenario.js';
+import { shrinkTask, type ShrinkTask } from '../src/sim/shrink/shrinker.js';
+import { Trace } from '../src/sim/sweep/trace.js';
 
 const hasher = await loadHasher();
 

@@ -1,5 +1,5 @@
 /** A comparison with an earlier result, as people read it. */
-import { listed, table } from '../report/text.js';
+import { listed, table } from '../base/text.js';
 import type { Comparison } from './compare.js';
 import { short, valueText } from './text.js';
 

@@ -1,5 +1,5 @@
 /** The measurements of a cluster at rest, and of a scenario. */
-import { grouped } from '../report/text.js';
+import { grouped } from '../base/text.js';
 import type { Plan } from '../scenario/types.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';

@@ -5,7 +5,7 @@ import { findServer } from '../nats/server.js';
 import type { Site } from '../nats/site.js';
 import { measureStreams, type StreamRates } from '../nats/stream-rates.js';
 import { TheirSite, type TheirCluster } from '../nats/their-site.js';
-import { grouped } from '../report/text.js';
+import { grouped } from '../base/text.js';
 import { builtIn } from './plan.js';
 import type { FigureSpec, Measurement, Problem, Work } from './types.js';
 

@@ -1,5 +1,5 @@
 /** Figures as people read them, in lines of 80 columns. */
-import { grouped, table } from '../report/text.js';
+import { grouped, table } from '../base/text.js';
 import type { Measured } from './bench.js';
 import { chartHead, chartOf } from './chart.js';
 import { PHASES } from './cost.js';

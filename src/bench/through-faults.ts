@@ -1,6 +1,6 @@
 /** Measurements under a constant load, each with one fault in the middle of it. */
 import type { Slot } from '../base/member.js';
-import { grouped } from '../report/text.js';
+import { grouped } from '../base/text.js';
 import { costOf, PHASES, type LoadedRun } from './cost.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';

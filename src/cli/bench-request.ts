@@ -5,7 +5,7 @@ import { parseCount } from '../base/units.js';
 import { runsNeeded, type Earlier } from '../bench/compare.js';
 import { checkSame, readEarlier } from '../bench/earlier.js';
 import type { Measurement } from '../bench/types.js';
-import { counted } from '../report/text.js';
+import { counted } from '../base/text.js';
 import { readInput } from '../scenario/input-file.js';
 import { shownPath } from '../scenario/source.js';
 import { measuringOf, type Measuring, type WorkFlags } from './bench-work.js';

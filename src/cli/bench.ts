@@ -9,7 +9,7 @@ import type { BenchResult } from '../bench/types.js';
 import { BENCH_FILE } from '../files/layout.js';
 import { OutputFolder } from '../files/output-folder.js';
 import { version } from '../kit/version.js';
-import { jsonLine, printable } from '../report/text.js';
+import { jsonLine, printable } from '../base/text.js';
 import { EXIT } from '../verdict/types.js';
 import { benchRequest, type BenchFlags } from './bench-request.js';
 import { EXIT_SLOWER } from './exit-codes.js';

@@ -2,9 +2,9 @@
  * `lockstep merge`: combines the summaries of all shards of a sweep into one with a single verdict.
  */
 import { renderSweep } from '../report/sweep.js';
-import { jsonLine } from '../report/text.js';
+import { jsonLine } from '../base/text.js';
 import { readInput } from '../scenario/input-file.js';
-import { mergeShards } from '../sim/merge.js';
+import { mergeShards } from '../sim/sweep/merge.js';
 import { EXIT } from '../verdict/types.js';
 import type { OutputFlags } from './output-flags.js';
 import { SweepFiles } from './sweep-files.js';

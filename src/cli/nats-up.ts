@@ -8,7 +8,7 @@ import { parsePositiveDuration } from '../base/units.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/cluster.js';
 import { isNameable } from '../nats/server-config.js';
 import { findServer, type NatsServer } from '../nats/server.js';
-import { jsonLine, listed, printable } from '../report/text.js';
+import { jsonLine, listed, printable } from '../base/text.js';
 import { encodingOf } from '../scenario/decoding.js';
 import { readInput } from '../scenario/input-file.js';
 import { readText, STANDARD_INPUT } from '../scenario/source.js';

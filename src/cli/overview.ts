@@ -1,6 +1,6 @@
 /** A short overview, printed if the program is called without arguments. */
 import { commandLine } from '../kit/program.js';
-import { table } from '../report/text.js';
+import { table } from '../base/text.js';
 
 const FIRST: readonly (readonly [words: string, what: string])[] = [
   ['run', 'play the main job: a step-down, a freeze, a kill'],

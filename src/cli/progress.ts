@@ -3,7 +3,7 @@
  * rate, leader, faults, and how far each replica is behind the first. Notes stay above it.
  */
 import type { Slot } from '../base/member.js';
-import { counted, grouped, listed, printable } from '../report/text.js';
+import { counted, grouped, listed, printable } from '../base/text.js';
 import type { ClusterEvent } from '../scenario/driver.js';
 import type { Plan } from '../scenario/types.js';
 import { howFar, leftOf, StatusLine, type StatusStream } from './status-line.js';

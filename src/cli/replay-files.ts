@@ -10,9 +10,9 @@ import { readText } from '../scenario/source.js';
 import { refuseLive } from '../scenario/origins.js';
 import { planScenario, scenarioSource } from '../scenario/parse.js';
 import { simDriver } from '../sim/driver.js';
-import { parseReplay } from '../sim/first-format.js';
-import { ofScenario, type Replayable, type Replayed } from '../sim/replay.js';
-import { renderLine } from '../sim/transcript.js';
+import { parseReplay } from '../sim/replay/first-format.js';
+import { ofScenario, type Replayable, type Replayed } from '../sim/replay/replay.js';
+import { renderLine } from '../sim/replay/transcript.js';
 import { warn } from './warn.js';
 
 const FILES = [EVENTS_FILE, TRANSCRIPT_FILE, SUMMARY_FILE, PAGE_FILE];

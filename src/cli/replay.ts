@@ -1,9 +1,14 @@
 /** `lockstep replay`: plays a file again in virtual time and prints the end of its conversation. */
 import { loadHasher } from '../base/hasher.js';
 import { parseCount } from '../base/units.js';
-import { jsonLine, printable } from '../report/text.js';
-import { playReplay, type Replayable, type Replayed, type ReplaySummary } from '../sim/replay.js';
-import { renderLine } from '../sim/transcript.js';
+import { jsonLine, printable } from '../base/text.js';
+import {
+  playReplay,
+  type Replayable,
+  type Replayed,
+  type ReplaySummary,
+} from '../sim/replay/replay.js';
+import { renderLine } from '../sim/replay/transcript.js';
 import { EXIT } from '../verdict/types.js';
 import { type OutputFlags } from './output-flags.js';
 import { readReplay, replayAgain, ReplayFiles } from './replay-files.js';

@@ -10,7 +10,7 @@ import {
   STANDARD_OUTPUT,
 } from '../files/output-file.js';
 import { isPage, renderPage } from '../page/document.js';
-import { printable } from '../report/text.js';
+import { printable } from '../base/text.js';
 import { EVENTS_FILE, pageFileOf, PAGE_FILE } from '../files/layout.js';
 import { readStory } from '../page/read.js';
 import type { Story } from '../page/types.js';

@@ -3,7 +3,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { LockstepError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
 import { cannotWrite } from '../files/output-file.js';
-import { printable, quoted } from '../report/text.js';
+import { printable, quoted } from '../base/text.js';
 import { readInput } from '../scenario/input-file.js';
 import { readText } from '../scenario/source.js';
 import { parseToken, type ResumeToken } from '../verify/resume.js';

@@ -6,7 +6,7 @@ import type { Plan } from '../scenario/types.js';
 import { renderPartings } from '../report/parting.js';
 import { renderResult } from '../report/result.js';
 import { renderRun } from '../report/terminal.js';
-import { jsonLine, printable } from '../report/text.js';
+import { jsonLine, printable } from '../base/text.js';
 import { partings, verdictOfAll } from '../verdict/parting.js';
 import { hasColor } from './output-flags.js';
 import type { RunFlags } from './run-plan.js';

@@ -1,6 +1,6 @@
 /** `lockstep scenarios`: lists the scenarios that come with lockstep, or prints one of them. */
 import { usageError } from '../base/errors.js';
-import { jsonLine, table } from '../report/text.js';
+import { jsonLine, table } from '../base/text.js';
 import { readInput } from '../scenario/input-file.js';
 import { scenarioSource } from '../scenario/parse.js';
 import { nearest } from '../scenario/words.js';

@@ -1,5 +1,5 @@
 /** The progress line of a command on stderr. On a terminal it is redrawn in place. */
-import { duration } from '../report/text.js';
+import { duration } from '../base/text.js';
 
 const COLUMNS_DEFAULT = 80;
 /** The smallest part of the work that allows an estimate of the rest. */

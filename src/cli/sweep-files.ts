@@ -6,7 +6,7 @@ import type { OutputFile } from '../files/output-file.js';
 import { OutputFolder } from '../files/output-folder.js';
 import { withReplays } from '../kit/replay-files.js';
 import { logSeed } from '../kit/seed-log.js';
-import type { SweepSubject } from '../sim/seeds.js';
+import type { SweepSubject } from '../sim/sweep/seeds.js';
 import type { SweepSummary } from '../verdict/sweep.js';
 import { junitFile } from './junit-file.js';
 import type { StatusStream } from './status-line.js';

@@ -2,7 +2,7 @@
  * Shows the progress of a sweep on stderr. A terminal has one line that is redrawn, a file gets a
  * line every 5 s. Each failed seed is printed once as soon as it fails, above the progress.
  */
-import { counted, grouped, printable } from '../report/text.js';
+import { counted, grouped, printable } from '../base/text.js';
 import type { SweepTally } from '../verdict/sweep.js';
 import { howFar, leftOf, StatusLine, type StatusStream } from './status-line.js';
 

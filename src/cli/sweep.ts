@@ -1,11 +1,11 @@
 /** `lockstep sweep`: plays many seeds in virtual time on several cores. */
 import type { Command } from 'commander';
 import { renderSweep } from '../report/sweep.js';
-import { jsonLine } from '../report/text.js';
+import { jsonLine } from '../base/text.js';
 import { listing } from '../scenario/input-file.js';
-import type { HealedPlan } from '../sim/healed-plan.js';
-import { drawnPlan } from '../sim/seeds.js';
-import { drawSwarm } from '../sim/swarm.js';
+import type { HealedPlan } from '../sim/healed/plan.js';
+import { drawnPlan } from '../sim/sweep/seeds.js';
+import { drawSwarm } from '../sim/swarm/swarm.js';
 import { SweepTally, type SweepSummary } from '../verdict/sweep.js';
 import { EXIT } from '../verdict/types.js';
 import type { FarmedSweep } from '../farm/sweep.js';

@@ -2,7 +2,7 @@
  * Shows the progress of a verification on stderr: redrawn on a terminal, otherwise a line every 5
  * s.
  */
-import { counted, grouped } from '../report/text.js';
+import { counted, grouped } from '../base/text.js';
 import type { VerifyProgress } from '../verify/request.js';
 import { howFar, StatusLine, type StatusStream } from './status-line.js';
 

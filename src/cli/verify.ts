@@ -10,7 +10,7 @@ import { formatReplicas } from '../report/replica-formats.js';
 import { formatVerify, nagiosExit, unknown, type VerifyFormat } from '../report/verify-formats.js';
 import { verifyJunit } from '../report/verify-junit.js';
 import { formatSources } from '../report/source-formats.js';
-import { jsonLine } from '../report/text.js';
+import { jsonLine } from '../base/text.js';
 import { STANDARD_INPUT } from '../scenario/source.js';
 import { isStreamName } from '../scenario/subjects.js';
 import { dryRun, permissions } from '../verify/plan.js';

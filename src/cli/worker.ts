@@ -5,7 +5,7 @@ import { parseCount, parsePositiveDuration } from '../base/units.js';
 import { sweepsOn } from '../farm/sweeps.js';
 import { work } from '../farm/worker.js';
 import { version } from '../kit/version.js';
-import { counted, grouped, jsonLine, printed, table } from '../report/text.js';
+import { counted, grouped, jsonLine, printed, table } from '../base/text.js';
 import type { ConnectionFlags } from './connection-flags.js';
 import { statusStream, type OutputFlags } from './output-flags.js';
 import { Signals } from './signals.js';

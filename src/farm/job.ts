@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { LockstepError } from '../base/errors.js';
-import type { SweepSubject } from '../sim/seeds.js';
-import { seedsOf } from '../sim/sweep.js';
+import type { SweepSubject } from '../sim/sweep/seeds.js';
+import { seedsOf } from '../sim/sweep/sweep.js';
 import type { SeedReport, SweepAsked } from '../verdict/sweep.js';
 
 /** Seeds of one range: enough for a message, and few enough that no worker is idle at the end. */

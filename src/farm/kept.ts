@@ -13,7 +13,7 @@ import { isKept, keptName, partOf } from '../files/layout.js';
 import { cannotWrite, causeOf } from '../files/output-file.js';
 import { claimed } from '../files/output-folder.js';
 import { canShrink } from '../kit/replay-files.js';
-import type { Replayable } from '../sim/replay.js';
+import type { Replayable } from '../sim/replay/replay.js';
 import type { KeptReplay } from '../verdict/farm.js';
 import { isFinding, type SeedFailure, type SeedReport } from '../verdict/sweep.js';
 

@@ -4,8 +4,8 @@
  */
 import { deserialize, serialize } from 'node:v8';
 import type { WorkBoard } from '../nats/work-board.js';
-import type { ShrunkScenario } from '../sim/shrink-scenario.js';
-import type { ShrinkTask } from '../sim/shrinker.js';
+import type { ShrunkScenario } from '../sim/shrink/scenario.js';
+import type { ShrinkTask } from '../sim/shrink/shrinker.js';
 import { digestOf } from './job.js';
 import { resultAt } from './results.js';
 

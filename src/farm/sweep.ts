@@ -4,7 +4,7 @@
  */
 import type { SweepEnding } from '../kit/sweep.js';
 import type { WorkBoard } from '../nats/work-board.js';
-import type { Shrinker } from '../sim/shrinker.js';
+import type { Shrinker } from '../sim/shrink/shrinker.js';
 import { isFinding, type SweepEnd, type SweepSummary, type SweepTally } from '../verdict/sweep.js';
 import { decodeReports, encodeJob, groupOf, idOf, rangesOf, type Job } from './job.js';
 import { resultAt } from './results.js';

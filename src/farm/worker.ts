@@ -5,7 +5,7 @@
 import { LockstepError } from '../base/errors.js';
 import { unlessAborted } from '../nats/interruption.js';
 import type { Taken, WorkBoard } from '../nats/work-board.js';
-import { SeedPool } from '../sim/seed-pool.js';
+import { SeedPool } from '../sim/sweep/seed-pool.js';
 import { decodeJob, encodeReports, groupOf, seedsOfRange, type Job } from './job.js';
 import { answerShrink } from './shrink.js';
 

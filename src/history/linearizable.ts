@@ -1,7 +1,7 @@
 /** Checks each object of a history by itself, and makes the explanation of a wrong answer small. */
 import { plain } from '../base/plain.js';
 import { Budget } from './budget.js';
-import { counted } from '../report/text.js';
+import { counted } from '../base/text.js';
 import { isAnswered, type Call } from './operation.js';
 import {
   OK,

@@ -8,7 +8,7 @@
  */
 import { LockstepError, ruleError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
-import { counted } from '../report/text.js';
+import { counted } from '../base/text.js';
 import { checkKeys, refusal } from '../scenario/words.js';
 import {
   answerOf,

@@ -1,6 +1,6 @@
 /** What a check of a history found, for people: the first lines say which answer is wrong. */
 import { plain } from '../base/plain.js';
-import { counted, table } from '../report/text.js';
+import { counted, table } from '../base/text.js';
 import { answerOf, argumentOf, isAnswered, type Call, type Operation } from './operation.js';
 
 /**

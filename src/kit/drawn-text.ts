@@ -6,11 +6,11 @@ import {
   ELECTION_TICKS_MIN,
   TICK_MS,
 } from '../base/limits.js';
-import { counted, grouped, table } from '../report/text.js';
+import { counted, grouped, table } from '../base/text.js';
 import { selectionText, targetWord } from '../scenario/links.js';
 import type { FaultPlan, StateTrigger } from '../scenario/types.js';
 import { CALM } from '../sim/conditions.js';
-import type { HealedPlan } from '../sim/healed-plan.js';
+import type { HealedPlan } from '../sim/healed/plan.js';
 
 /** Returns lines without line ends. */
 export function describeDrawn(plan: HealedPlan): string[] {

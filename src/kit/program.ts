@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
-import { quoted } from '../report/text.js';
+import { quoted } from '../base/text.js';
 import { packagePath } from './package.js';
 
 /** How this process was started. */

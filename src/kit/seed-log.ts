@@ -3,8 +3,8 @@ import type { Hasher } from '../base/hasher.js';
 import { pageFileOf } from '../files/layout.js';
 import type { OutputFolder } from '../files/output-folder.js';
 import type { PlayResult } from '../scenario/play.js';
-import { drawnPlan, playSeed, type SweepSubject } from '../sim/seeds.js';
-import { drawSwarm } from '../sim/swarm.js';
+import { drawnPlan, playSeed, type SweepSubject } from '../sim/sweep/seeds.js';
+import { drawSwarm } from '../sim/swarm/swarm.js';
 import type { SeedReport } from '../verdict/sweep.js';
 import { drawnEnd, EventLog, loggedScenario } from './event-log.js';
 

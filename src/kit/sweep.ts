@@ -5,9 +5,9 @@
 import { loaded } from '../scenario/own-origin.js';
 import type { ScenarioSource } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
-import type { CorePool } from '../sim/seed-pool.js';
-import type { SweepSubject } from '../sim/seeds.js';
-import { seedsOf, sweep } from '../sim/sweep.js';
+import type { CorePool } from '../sim/sweep/seed-pool.js';
+import type { SweepSubject } from '../sim/sweep/seeds.js';
+import { seedsOf, sweep } from '../sim/sweep/sweep.js';
 import {
   isFinding,
   type SeedReport,

@@ -1,6 +1,6 @@
 /** Replicas compared by the counts of their servers, as text for people. */
-import type { CountsReport } from '../verify/replica-counts.js';
-import { counted, countsText, duration, listed, printed, table } from './text.js';
+import type { CountsReport } from '../verify/replicas/counts.js';
+import { counted, countsText, duration, listed, printed, table } from '../base/text.js';
 import { sizeText } from './verify.js';
 
 export function renderCounts(report: CountsReport): string {

@@ -6,7 +6,7 @@
 import { faultCellOf, PHASES } from '../base/cells.js';
 import type { Cells, Gate } from '../verdict/coverage.js';
 import type { SweptFault } from '../verdict/swept-faults.js';
-import { grouped, printable, table } from './text.js';
+import { grouped, printable, table } from '../base/text.js';
 
 const WIDTH = 100;
 /** How many of the kinds that are missing in a phase are named. */

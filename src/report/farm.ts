@@ -1,7 +1,7 @@
 /** A farm for people: the sweep, then the kept replays and the planted fault. */
 import type { FarmSummary, KeptReplay } from '../verdict/farm.js';
 import { renderSweep, type SweepDetail } from './sweep.js';
-import { counted, grouped, printable } from './text.js';
+import { counted, grouped, printable } from '../base/text.js';
 
 export function renderFarm(summary: FarmSummary, detail: SweepDetail): string {
   const { kept, planted, failures } = summary.farm;

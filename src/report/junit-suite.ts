@@ -1,6 +1,6 @@
 /** JUnit reports, as CI systems read them: one suite of cases. */
 import { create } from 'xmlbuilder2';
-import { printable } from './text.js';
+import { printable } from '../base/text.js';
 
 /** Keys with an @ are attributes, `#` is text. */
 export type JunitCase = Readonly<

@@ -6,7 +6,7 @@ import type { Gate } from '../verdict/coverage.js';
 import type { FailedSeed, SweepSummary } from '../verdict/sweep.js';
 import { missedFaults, missedText } from './coverage.js';
 import { junitCase, renderJunit, type JunitCase, type JunitSuite } from './junit-suite.js';
-import { counted, printable } from './text.js';
+import { counted, printable } from '../base/text.js';
 
 export function junitOf(summary: SweepSummary): string {
   const { asked, failed, gates, faults, verdict, ended, wallSeconds } = summary;

@@ -2,7 +2,7 @@
 import type { DriverName } from '../scenario/types.js';
 import type { Parting } from '../verdict/parting.js';
 import type { RunSummary } from '../verdict/types.js';
-import { duration, grouped, printable, table } from './text.js';
+import { duration, grouped, printable, table } from '../base/text.js';
 
 const HEAD = ['', 'verdict', 'last', 'messages', 'elections', 'stall', 'took', 'faults'];
 const RIGHT = new Set([2, 3, 4, 5, 6]);

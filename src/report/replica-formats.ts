@@ -1,10 +1,10 @@
 /** A verification with `--replicas`, for people and machines. */
-import type { CountsReport } from '../verify/replica-counts.js';
-import type { ReplicasReport } from '../verify/replica-report.js';
+import type { CountsReport } from '../verify/replicas/counts.js';
+import type { ReplicasReport } from '../verify/replicas/report.js';
 import type { ReplicasOutcome } from '../verify/verify-replicas.js';
 import { countsHeadline, renderCounts } from './counts.js';
 import { renderReplicas, replicasHeadline } from './replicas.js';
-import { jsonLine } from './text.js';
+import { jsonLine } from '../base/text.js';
 import { headline, renderVerify } from './verify.js';
 import {
   escaped,

@@ -1,7 +1,7 @@
 /** A comparison of a stream's replicas, as text for people and machines. */
-import type { AgainstOrigin, Disagreement, ReplicasReport } from '../verify/replica-report.js';
-import type { ReplicaExcuse } from '../verify/replica-facts.js';
-import { counted, grouped, groupedRange, listed, printed, section, table } from './text.js';
+import type { AgainstOrigin, Disagreement, ReplicasReport } from '../verify/replicas/report.js';
+import type { ReplicaExcuse } from '../verify/replicas/facts.js';
+import { counted, grouped, groupedRange, listed, printed, section, table } from '../base/text.js';
 import { RANGES_SHOWN, sizeText, spanText } from './verify.js';
 
 const MEANING: Readonly<Record<ReplicaExcuse, string>> = {

@@ -5,7 +5,7 @@
 import type { Difference, FaultSummary, RunSummary } from '../verdict/types.js';
 import { verdictLines } from './run-verdict.js';
 import { messagesText, stallText, type RunExtras } from './terminal.js';
-import { duration, grouped, listed, printable, section } from './text.js';
+import { duration, grouped, listed, printable, section } from '../base/text.js';
 
 /** How many lines each part shows. The rest is counted. */
 const SHOWN = 3;

@@ -1,6 +1,6 @@
 /** A stream compared with each of its sources, for people and machines. */
 import type { VerifyReport, VerifyResultKind } from '../verify/result.js';
-import { jsonLine } from './text.js';
+import { jsonLine } from '../base/text.js';
 import {
   formatVerify,
   jsonOf,

@@ -2,7 +2,7 @@
 import { faultCellOf, isInstant } from '../base/cells.js';
 import type { SweepEnd, SweepSummary } from '../verdict/sweep.js';
 import { coverageMatrix, coverageTable, missedFaults, missedText } from './coverage.js';
-import { counted, duration, grouped, printable, table } from './text.js';
+import { counted, duration, grouped, printable, table } from '../base/text.js';
 
 const ENDED: Readonly<Record<SweepEnd, string | null>> = {
   seeds: null,

@@ -7,7 +7,7 @@ import { beyondLimit } from '../base/duration-text.js';
 import type { Difference, FaultSummary, Reason, RunSummary } from '../verdict/types.js';
 import type { RunTimeline } from '../verdict/timeline.js';
 import { verdictLines } from './run-verdict.js';
-import { counted, duration, grouped, listed, printable, table } from './text.js';
+import { counted, duration, grouped, listed, printable, table } from '../base/text.js';
 
 const MOMENTS_SHOWN = 12;
 

@@ -1,6 +1,6 @@
 /** A verification for machines: JSON, one line for Nagios, metrics for Prometheus. */
 import type { VerifyReport, VerifyResultKind } from '../verify/result.js';
-import { jsonLine, printable } from './text.js';
+import { jsonLine, printable } from '../base/text.js';
 import { headline, renderVerify } from './verify.js';
 
 export const VERIFY_FORMATS = ['text', 'json', 'nagios', 'prometheus'] as const;

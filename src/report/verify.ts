@@ -11,7 +11,7 @@ import {
   printed,
   section,
   table,
-} from './text.js';
+} from '../base/text.js';
 
 /** What each kind means, and what it leaves open. */
 export const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {

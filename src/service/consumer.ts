@@ -5,7 +5,7 @@ import { apiErrorOf, isTransient } from '../nats/answers.js';
 import { placementOf } from '../nats/admin.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamApi } from '../nats/api.js';
-import { counted, grouped } from '../report/text.js';
+import { counted, grouped } from '../base/text.js';
 import { until, type Look, type Within } from './until.js';
 
 type Json = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@
  * function. If the two differ, the messages are folded again with some of them left out or
  * repeated. The variant that gives the service's state is the likely reason.
  */
-import { grouped } from '../report/text.js';
+import { grouped } from '../base/text.js';
 import { faultNear, type FaultMark } from '../verdict/fault-marks.js';
 import { differencesIn } from './state-differences.js';
 

@@ -16,7 +16,7 @@ import type { CopyReader, LedgerReader } from '../verdict/types.js';
 import { CALM, SERVERS } from './conditions.js';
 import { SimInjector } from './injector.js';
 import { leaderWithinMs, timedWorld } from './server-timing.js';
-import { drawConditions } from './swarm.js';
+import { drawConditions } from './swarm/swarm.js';
 import type { Taps } from './taps.js';
 import { SimWorld } from './world.js';
 

@@ -5,7 +5,7 @@ import { checkSimGaps } from '../scenario/gaps-limit.js';
 import { madeOrigin } from '../scenario/origins.js';
 import type { SeedReport } from '../verdict/sweep.js';
 import { SimCluster, type SimOptions } from './cluster.js';
-import { playHealed } from './healed-run.js';
+import { playHealed } from './healed/run.js';
 
 export const simDriver: Driver = simDriverWith({});
 

@@ -25,7 +25,7 @@ import { SimOrigin } from './origin.js';
 import type { Taps } from './taps.js';
 import { mendTies, tieAll, type Ties } from './ties.js';
 import type { Touched } from './link.js';
-import { Watch } from './watch.js';
+import { Watch } from './invariants/watch.js';
 
 export interface WorldOptions {
   readonly plan: WorldPlan;

@@ -1,5 +1,5 @@
 /** States what a reading proves, and no more. */
-import { grouped, listed } from '../report/text.js';
+import { grouped, listed } from '../base/text.js';
 import type { ReadFrom } from './reading.js';
 import type { Depth } from './result.js';
 import type { Sample } from './sampling.js';

@@ -1,5 +1,5 @@
 /** Turns all findings into one result and its report. */
-import { grouped } from '../report/text.js';
+import { grouped } from '../base/text.js';
 import type { SeqRange } from '../stream/types.js';
 import type { MirrorComparison } from './comparison.js';
 import { claimOf, type Reading } from './claims.js';

@@ -4,7 +4,7 @@
  */
 import { plain } from '../base/plain.js';
 import type { Settings } from '../nats/settings.js';
-import { counted, countsText, grouped, listed } from '../report/text.js';
+import { counted, countsText, grouped, listed } from '../base/text.js';
 import { ServerCopies, type ServerCopy } from './server-copies.js';
 import type { Facts, Sides } from './sides.js';
 import { objectOf, textOf } from './stream-facts.js';

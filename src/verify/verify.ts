@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
 import { apiErrorOf } from '../nats/answers.js';
-import { counted } from '../report/text.js';
+import { counted } from '../base/text.js';
 import { backlogReport, isSettled, sampleBacklog, samplesApartMs } from './backlog.js';
 import type { BacklogSample } from './backlog.js';
 import { borderOf, MirrorComparison } from './comparison.js';

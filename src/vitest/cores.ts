@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
-import type { CorePool } from '../sim/seed-pool.js';
+import type { CorePool } from '../sim/sweep/seed-pool.js';
 
 /** Longer than a few seeds take. After this time a worker continues without a shared core. */
 const WAIT_MS = 60_000;

@@ -5,7 +5,7 @@
 import type { Hasher } from '../base/hasher.js';
 import { canShrink, writeReplay } from '../kit/replay-files.js';
 import { scenarioFile } from '../kit/scenario-file.js';
-import { printable } from '../report/text.js';
+import { printable } from '../base/text.js';
 import type { ReadFile } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
 import type { SeedFailure } from '../verdict/sweep.js';

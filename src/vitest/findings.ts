@@ -6,7 +6,7 @@
 import type { Slot } from '../base/member.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { beyondLimit } from '../base/duration-text.js';
-import { counted, grouped } from '../report/text.js';
+import { counted, grouped } from '../base/text.js';
 import type { PlayResult } from '../scenario/run.js';
 import { checkKeys } from '../scenario/words.js';
 import type { LeaderSpan } from '../verdict/timeline.js';

@@ -5,7 +5,7 @@
 import type { MatcherResult, MatcherState } from 'vitest';
 import { ruleError } from '../base/errors.js';
 import { loadHasher } from '../base/hasher.js';
-import { counted, grouped, printable } from '../report/text.js';
+import { counted, grouped, printable } from '../base/text.js';
 import { checkKeys, refusal } from '../scenario/words.js';
 import { changesNothing, stateFaults, type Fold } from '../service/fold.js';
 import type { StreamMessage } from '../service/messages.js';

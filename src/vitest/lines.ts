@@ -2,7 +2,7 @@
  * Limits the lines of errors. The error of a failed test has at most 20: what a matcher found, the
  * faults, how to repeat the run, and where its files are.
  */
-import { counted } from '../report/text.js';
+import { counted } from '../base/text.js';
 
 /** For what a matcher found, its first line included. */
 export const FOUND_MAX = 12;

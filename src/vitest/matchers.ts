@@ -9,7 +9,7 @@ import { eventLines } from './evidence.js';
 import { awaitable } from './forgotten.js';
 import { atMost } from './lines.js';
 import { toMatchFold, toMatchLedger, type Ledger } from './ledger-matchers.js';
-import { printable } from '../report/text.js';
+import { printable } from '../base/text.js';
 import type { PlayResult } from '../scenario/run.js';
 import type { Fold } from '../service/fold.js';
 import type { StreamMessage } from '../service/messages.js';

@@ -1,6 +1,6 @@
 /** The command that repeats one test with the same seed and driver. */
 import type { TestContext } from 'vitest';
-import { quoted } from '../report/text.js';
+import { quoted } from '../base/text.js';
 
 type Task = TestContext['task'];
 

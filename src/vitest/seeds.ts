@@ -5,7 +5,7 @@
 import type { TestContext, TestOptions } from 'vitest';
 import { LockstepError } from '../base/errors.js';
 import type { ClusterEvent } from '../scenario/driver.js';
-import { firstDifference } from '../sim/trace.js';
+import { firstDifference } from '../sim/sweep/trace.js';
 import { canonicalText } from '../verdict/events.js';
 import type { Asked } from './environment.js';
 

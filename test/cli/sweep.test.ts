@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { replaySeed } from '../../src/cli/sweep-request.js';
 import { drawnJson } from '../../src/kit/drawn-text.js';
-import { drawnPlan } from '../../src/sim/seeds.js';
-import { drawSwarm } from '../../src/sim/swarm.js';
+import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import { drawSwarm } from '../../src/sim/swarm/swarm.js';
 import type { SweepSummary } from '../../src/verdict/sweep.js';
 import { lockstep, lockstepHere, PROGRAM } from './stage.js';
 

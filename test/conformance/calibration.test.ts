@@ -5,7 +5,7 @@ import {
   readCalibration,
   type Calibration,
   type Runs,
-} from '../../conformance/calibration.js';
+} from './calibration.js';
 
 function runs(leader: readonly (number | null)[]): Runs {
   const none = { resumed: [], stopped: [], caughtUp: [] };

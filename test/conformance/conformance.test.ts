@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { skipReason, stateText, type Outcome } from '../../conformance/outcome.js';
-import { DRIVERS, PAGE, readCases, readResults, renderPage } from '../../conformance/results.js';
+import { skipReason, stateText, type Outcome } from './outcome.js';
+import { DRIVERS, PAGE, readCases, readResults, renderPage } from './results.js';
 
 const results = readResults();
 const cases = readCases();

@@ -1,6 +1,6 @@
 /** Which runs are played again, and how often at most. */
 import { expect, it, vi } from 'vitest';
-import { playDecided } from '../../conformance/decided.js';
+import { playDecided } from './decided.js';
 import type { PlayResult } from '../../src/scenario/play.js';
 import type { FaultStatus, Verdict } from '../../src/verdict/types.js';
 

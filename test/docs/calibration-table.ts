@@ -1,5 +1,5 @@
 /** How far simulated times may be trusted, from measurements that were kept. */
-import { calibrationRows, readCalibration } from '../../conformance/calibration.js';
+import { calibrationRows, readCalibration } from '../conformance/calibration.js';
 import type { Table } from './tables.js';
 
 export function calibrationTable(row: (...cells: readonly string[]) => string): Table {

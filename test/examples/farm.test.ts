@@ -7,7 +7,7 @@ import { farmFlags } from '../../src/cli/farm.js';
 import { newProgram } from '../../src/cli/program.js';
 import { sweepRequest, type SweepFlags } from '../../src/cli/sweep-request.js';
 import { refuseBesideVia } from '../../src/cli/beside-via.js';
-import { FOCUSES } from '../../src/sim/swarm-focus.js';
+import { FOCUSES } from '../../src/sim/swarm/focus.js';
 
 const DIR = 'examples/farm';
 const UNIT = `${DIR}/lockstep-farm.service`;

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { KeptReplays } from '../../src/farm/kept.js';
 import { FarmTally } from '../../src/farm/tally.js';
-import type { Replayable } from '../../src/sim/replay.js';
+import type { Replayable } from '../../src/sim/replay/replay.js';
 import { farmSummary, type FarmResult } from '../../src/verdict/farm.js';
 import type { SeedFailure, SeedReport, SweepSummary } from '../../src/verdict/sweep.js';
 

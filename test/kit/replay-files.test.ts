@@ -10,7 +10,7 @@ import { writeReplay } from '../../src/kit/replay-files.js';
 import { scenarioFile } from '../../src/kit/scenario-file.js';
 import { readInput } from '../../src/scenario/input-file.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { drawSwarm } from '../../src/sim/swarm.js';
+import { drawSwarm } from '../../src/sim/swarm/swarm.js';
 
 it('names the files of its origin from where it lies', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-replay-'));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { SWARM_MUTANTS, TESTED_MUTANTS, WAITING_MUTANTS } from '../../mutants/catalogue.js';
+import { SWARM_MUTANTS, TESTED_MUTANTS, WAITING_MUTANTS } from './catalogue.js';
 
 const EDITED = [...SWARM_MUTANTS, ...TESTED_MUTANTS];
 

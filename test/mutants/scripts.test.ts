@@ -2,16 +2,16 @@
 import { pathToFileURL } from 'node:url';
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { SWARM_MUTANTS } from '../../mutants/catalogue.js';
-import type * as HuntModule from '../../mutants/hunt.js';
-import type * as ScriptsModule from '../../mutants/scripts.js';
+import { SWARM_MUTANTS } from './catalogue.js';
+import type * as HuntModule from './hunt.js';
+import type * as ScriptsModule from './scripts.js';
 import { loadHasher } from '../../src/base/hasher.js';
 
 const built = async <T>(file: string): Promise<T> =>
-  (await import(pathToFileURL(`dist/mutants/${file}`).href)) as T;
+  (await import(pathToFileURL(`dist/test/mutants/${file}`).href)) as T;
 const { readScript, scriptOf } = await built<typeof ScriptsModule>('scripts.js');
 const idsIn = (folder: string): string[] =>
-  readdirSync(`mutants/scripts/${folder}`).map((name) => name.replace(/\.(?:json|yaml)$/, ''));
+  readdirSync(`test/mutants/scripts/${folder}`).map((name) => name.replace(/\.(?:json|yaml)$/, ''));
 /** Of an election, of a log, of a skip; the command plays all of them. */
 const PLAYED = ['M1', 'M10', 'P1a'];
 

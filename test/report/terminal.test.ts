@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { renderRun, stallText } from '../../src/report/terminal.js';
-import { duration, grouped, printable } from '../../src/report/text.js';
+import { duration, grouped, printable } from '../../src/base/text.js';
 import type { RunSummary } from '../../src/verdict/types.js';
 import { extras, summary, timeline } from './sample.js';
 

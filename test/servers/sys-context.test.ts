@@ -6,7 +6,7 @@ import { API_ERROR } from '../../src/nats/assumptions.js';
 import { NatsCluster } from '../../src/nats/cluster.js';
 import { findServer } from '../../src/nats/server.js';
 import { resolveSettings, type Settings } from '../../src/nats/settings.js';
-import { countReplicas } from '../../src/verify/count-replicas.js';
+import { countReplicas } from '../../src/verify/replicas/ask-counts.js';
 import { Client, onServer } from '../nats/stage.js';
 import { addMirror, reached, verify } from './verify-stage.js';
 

@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Message, VoteReply, VoteRequest } from '../../src/raft/types.js';
 import type { Replica } from '../../src/replica/replica.js';
-import { ElectionWatch } from '../../src/sim/election-watch.js';
+import { ElectionWatch } from '../../src/sim/invariants/election-watch.js';
 import { LeaseKept } from '../../src/sim/invariants/lease-kept.js';
 import { NewerLogVoted } from '../../src/sim/invariants/newer-log-voted.js';
 import { OrdersObeyed } from '../../src/sim/invariants/orders-obeyed.js';
 import { TimeoutKept } from '../../src/sim/invariants/timeout-kept.js';
-import type { Watched } from '../../src/sim/watch.js';
+import type { Watched } from '../../src/sim/invariants/watch.js';
 
 const ASKED: VoteRequest = {
   ...({ type: 'vote', from: 'r2.1', to: 'r1.1', term: 4, pre: true, ordered: false } as const),

@@ -1,6 +1,6 @@
 /** When a stall is excused, and by what. */
 import { describe, expect, it } from 'vitest';
-import { excuseOf, type StallStanding, type Standing } from '../../src/sim/excuse.js';
+import { excuseOf, type StallStanding, type Standing } from '../../src/sim/healed/excuse.js';
 
 /** A log by its terms, from index 1 on. */
 function logOf(...terms: number[]): Standing['log'] {

@@ -1,10 +1,10 @@
 /** Replay files of the first release play as the scenarios that they are today. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseReplay } from '../../src/sim/first-format.js';
-import { ofScenario, playReplay } from '../../src/sim/replay.js';
-import { drawnPlan } from '../../src/sim/seeds.js';
-import { fateId } from '../../src/sim/transcript.js';
+import { parseReplay } from '../../src/sim/replay/first-format.js';
+import { ofScenario, playReplay } from '../../src/sim/replay/replay.js';
+import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import { fateId } from '../../src/sim/replay/transcript.js';
 import { hasher } from './stage.js';
 
 const DIR = 'scenarios/found';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import { mergeShards } from '../../src/sim/merge.js';
+import { mergeShards } from '../../src/sim/sweep/merge.js';
 import type { SweepAsked, SweepSummary } from '../../src/verdict/sweep.js';
 import { ASKED, summaryOf } from '../verdict/sweeps.js';
 

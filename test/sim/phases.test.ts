@@ -4,9 +4,9 @@ import type { ClusterEvent } from '../../src/scenario/driver.js';
 import { FALSEHOODS } from '../../src/scenario/untruths.js';
 import type { FaultText, Scenario } from '../../src/scenario/schema.js';
 import type { Moment } from '../../src/scenario/moments.js';
-import { drawSwarm } from '../../src/sim/swarm.js';
-import type { HealedReport } from '../../src/sim/healed-run.js';
-import { drawnPlan } from '../../src/sim/seeds.js';
+import { drawSwarm } from '../../src/sim/swarm/swarm.js';
+import type { HealedReport } from '../../src/sim/healed/run.js';
+import { drawnPlan } from '../../src/sim/sweep/seeds.js';
 import { HEALED, healedPlan, playOf } from './stage.js';
 
 const ORIGIN = HEALED.origin.synthetic;

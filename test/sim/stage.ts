@@ -7,9 +7,9 @@ import { play, type PlayResult } from '../../src/scenario/play.js';
 import type { Plan } from '../../src/scenario/types.js';
 import type { Scenario } from '../../src/scenario/schema.js';
 import { simDriver } from '../../src/sim/driver.js';
-import type { HealedPlan } from '../../src/sim/healed-plan.js';
-import { playHealed, type HealedOptions, type HealedReport } from '../../src/sim/healed-run.js';
-import { drawnPlan } from '../../src/sim/seeds.js';
+import type { HealedPlan } from '../../src/sim/healed/plan.js';
+import { playHealed, type HealedOptions, type HealedReport } from '../../src/sim/healed/run.js';
+import { drawnPlan } from '../../src/sim/sweep/seeds.js';
 import { bodyOf, encodeEvent } from '../../src/verdict/events.js';
 
 export const hasher = await loadHasher();

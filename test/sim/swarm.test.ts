@@ -5,10 +5,10 @@ import { KINDS } from '../../src/scenario/kind-rows.js';
 import type { Scenario } from '../../src/scenario/schema.js';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { drawnPlan, runSeed } from '../../src/sim/seeds.js';
-import { DRAWN_KINDS } from '../../src/sim/must-hit.js';
-import { FOCUSES, LEANINGS, type SwarmFocus } from '../../src/sim/swarm-focus.js';
-import { drawSwarm } from '../../src/sim/swarm.js';
+import { drawnPlan, runSeed } from '../../src/sim/sweep/seeds.js';
+import { DRAWN_KINDS } from '../../src/sim/sweep/must-hit.js';
+import { FOCUSES, LEANINGS, type SwarmFocus } from '../../src/sim/swarm/focus.js';
+import { drawSwarm } from '../../src/sim/swarm/swarm.js';
 import { encodeEvent, bodyOf } from '../../src/verdict/events.js';
 import { hasher, healedPlan, playOf } from './stage.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { flatnessOf, isFlat, type Flatness } from '../../soak/flat.js';
-import { growthOf, renderPart } from '../../soak/report.js';
-import { soakScenario } from '../../soak/faults.js';
+import { flatnessOf, isFlat, type Flatness } from './flat.js';
+import { growthOf, renderPart } from './report.js';
+import { soakScenario } from './faults.js';
 import { planOf } from '../threads/stage.js';
 
 const MiB = 1_048_576;

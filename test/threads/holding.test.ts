@@ -1,6 +1,6 @@
 /** Faults that keep a thread from answering: their end, the end of the run, and what is called late. */
 import { describe, expect, it } from 'vitest';
-import { playDecided } from '../../conformance/decided.js';
+import { playDecided } from '../conformance/decided.js';
 import { playOnThreads, type Played } from './stage.js';
 
 const SMALL = { synthetic: { messages: 2_000 } };

@@ -1,6 +1,6 @@
 /** Plans and runs for the suites that start real threads. */
 import { readFileSync } from 'node:fs';
-import { playDecided, unknownIn } from '../../conformance/decided.js';
+import { playDecided, unknownIn } from '../conformance/decided.js';
 import { loadHasher } from '../../src/base/hasher.js';
 import type { ClusterEvent } from '../../src/scenario/driver.js';
 import { planScenario } from '../../src/scenario/parse.js';

@@ -24,7 +24,10 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
 
 describe('tidy: the tree', () => {
   const product = load('src', 'workers');
-  const beside = load('conformance', 'known', 'mutants', 'soak', 'test', 'examples');
+  const beside = load('test', 'examples');
+  const programs = beside.filter(({ path }) =>
+    /^test\/(conformance|known|mutants|soak)\/[^.]+\.ts$/.test(path),
+  );
 
   it('is read at all', () => {
     expect(product.map(({ path }) => path)).toContain('src/base/errors.ts');
@@ -71,9 +74,7 @@ describe('tidy: the tree', () => {
   });
 
   it('shape: files and functions fit, files say what they are for', () => {
-    expect(
-      [...product, ...load('conformance', 'known', 'mutants', 'soak')].flatMap(shapeFaults),
-    ).toEqual([]);
+    expect([...product, ...programs].flatMap(shapeFaults)).toEqual([]);
   });
 });
 

@@ -28,7 +28,7 @@ import { memberOf, type Slot } from '../../src/base/member.js';
 import type { Input } from '../../src/replica/types.js';
 import type { SimNode, WorldPlan } from '../../src/sim/node.js';
 import type { Taps } from '../../src/sim/taps.js';
-import { renderLine, Transcript } from '../../src/sim/transcript.js';
+import { renderLine, Transcript } from '../../src/sim/replay/transcript.js';
 import { SimWorld } from '../../src/sim/world.js';
 import type { Command } from './command.js';
 import { clusterLog, clusterState } from './cluster-state.js';

@@ -25,8 +25,8 @@ import { TICK_MS } from '../../src/base/limits.js';
 import type { ProposalRefusal } from '../../src/mirror/ports.js';
 import type { Opening, OriginFrame } from '../../src/mirror/types.js';
 import type { ReplicaEvent } from '../../src/replica/types.js';
-import { eventWords, wordsOf } from '../../src/sim/speech.js';
-import { renderLine } from '../../src/sim/transcript.js';
+import { eventWords, wordsOf } from '../../src/sim/replay/speech.js';
+import { renderLine } from '../../src/sim/replay/transcript.js';
 import {
   delivery,
   opened,

@@ -1,8 +1,8 @@
 /** Replicas by what their servers count: each count comes at its own moment. */
 import { expect, it } from 'vitest';
 import { formatReplicas } from '../../src/report/replica-formats.js';
-import { concludeCounts, isCounted, type CountLook } from '../../src/verify/replica-counts.js';
-import type { ReplicatedStream } from '../../src/verify/replica-facts.js';
+import { concludeCounts, isCounted, type CountLook } from '../../src/verify/replicas/counts.js';
+import type { ReplicatedStream } from '../../src/verify/replicas/facts.js';
 import { stateFacts } from '../../src/verify/stream-facts.js';
 import { facts, messages } from './stage.js';
 

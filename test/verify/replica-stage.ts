@@ -2,8 +2,8 @@
 import type { ReadBatch } from '../../src/nats/reader-intake.js';
 import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
 import type { SeqRange, StoredMessage } from '../../src/stream/types.js';
-import type { ReplicaAccess, ReplicaReader } from '../../src/verify/replica-access.js';
-import { replicatedStream, type ReplicatedStream } from '../../src/verify/replica-facts.js';
+import type { ReplicaAccess, ReplicaReader } from '../../src/verify/replicas/access.js';
+import { replicatedStream, type ReplicatedStream } from '../../src/verify/replicas/facts.js';
 
 const encoder = new TextEncoder();
 const SECOND = 1_000_000_000n;

@@ -4,8 +4,8 @@ import { formatReplicas } from '../../src/report/replica-formats.js';
 import { renderReplicas } from '../../src/report/replicas.js';
 import type { VerifyFormat } from '../../src/report/verify-formats.js';
 import type { StoredMessage } from '../../src/stream/types.js';
-import type { ReplicasReport } from '../../src/verify/replica-report.js';
-import { compareReplicas, type ReplicasRequest } from '../../src/verify/replicas.js';
+import type { ReplicasReport } from '../../src/verify/replicas/report.js';
+import { compareReplicas, type ReplicasRequest } from '../../src/verify/replicas/replicas.js';
 import type { VerifyProgress } from '../../src/verify/request.js';
 import { bytes, HeldReplicas, message, START } from './replica-stage.js';
 

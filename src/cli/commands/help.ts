@@ -1,7 +1,7 @@
 /** Adds examples and exit codes to the `--help` of a command. */
 import type { Command } from 'commander';
 import { commandLine } from '../../kit/program.js';
-import { table } from '../../report/text.js';
+import { table } from '../../base/text.js';
 import type { ExitCode } from '../exit-codes.js';
 
 /** A purpose, and the words after the program's name. */

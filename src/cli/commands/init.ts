@@ -9,7 +9,7 @@ import { makeDirectory } from '../../files/directory.js';
 import { cannotWrite } from '../../files/output-file.js';
 import { packagePath } from '../../kit/package.js';
 import { commandLine } from '../../kit/program.js';
-import { table } from '../../report/text.js';
+import { table } from '../../base/text.js';
 import { PLAIN_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 

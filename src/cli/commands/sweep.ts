@@ -1,7 +1,7 @@
 /** `lockstep sweep`: plays many seeds in virtual time on several cores. */
 import { Option, type Command } from 'commander';
 import { TIMING_NAMES } from '../../scenario/timings.js';
-import { FOCUSES } from '../../sim/swarm-focus.js';
+import { FOCUSES } from '../../sim/swarm/focus.js';
 import { addConnectionFlags, VIA } from '../connection-flags.js';
 import { VERDICT_CODES } from '../exit-codes.js';
 import { withHelp, type Example } from './help.js';

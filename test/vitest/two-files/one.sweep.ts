@@ -1,8 +1,8 @@
 /** One of two files that sweep at the same time, and begin once both are there. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { expect, inject, it, vi } from 'vitest';
-import type { SweepSubject } from '../../../src/sim/seeds.js';
-import { seedsOf, sweep } from '../../../src/sim/sweep.js';
+import type { SweepSubject } from '../../../src/sim/sweep/seeds.js';
+import { seedsOf, sweep } from '../../../src/sim/sweep/sweep.js';
 import { SharedCores } from '../../../src/vitest/cores.js';
 
 declare module 'vitest' {

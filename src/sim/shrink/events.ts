@@ -1,0 +1,108 @@
+/**
+ * Removes events, faults and fates of single messages, by delta debugging (Zeller and Hildebrandt,
+ * Simplifying and Isolating Failure-Inducing Input, 2002). Chunks of events are left out: first all
+ * events, then halves, quarters and so on down to single events, until no single event can go. If
+ * only a few chunks of a healed run are to be tried, each is tried under several seeds: a run that
+ * failed by the timing of a few messages seldom fails again at the same time, but often at another.
+ */
+import type { LinkFate } from '../../scenario/sim-block.js';
+import type { FaultText, Scenario } from '../../scenario/schema.js';
+import type { Attempt } from './shrinking.js';
+
+type Event =
+  | { readonly kind: 'fault'; readonly fault: FaultText }
+  | { readonly kind: 'fate'; readonly fate: LinkFate };
+
+/** The fewest candidates for each chunk size: the fewer chunks, the more seeds for each. */
+const TRIES_MIN = 24;
+
+export function faultsIn({ faults }: Scenario): readonly FaultText[] {
+  return faults ?? [];
+}
+
+export function fatesIn({ sim }: Scenario): readonly LinkFate[] {
+  return sim?.fates ?? [];
+}
+
+export function withFaults(of: Scenario, faults: readonly FaultText[]): Scenario {
+  const isSame = faults.length === 0 && faultsIn(of).length === 0;
+  return isSame ? of : { ...of, faults: [...faults] };
+}
+
+export function withFates(of: Scenario, fates: readonly LinkFate[]): Scenario {
+  const { fates: _fates, ...sim } = of.sim ?? {};
+  if (fates.length > 0) return { ...of, sim: { ...sim, fates: [...fates] } };
+  return of.sim === undefined ? of : { ...of, sim };
+}
+
+/** Whether the run is healed, and only then owes progress. */
+export function isHealed({ sim }: Scenario): boolean {
+  return sim?.healAfter !== undefined;
+}
+
+/** The number of events of a run: faults and fates of single messages. */
+export function eventsOf(of: Scenario): number {
+  return faultsIn(of).length + fatesIn(of).length;
+}
+
+/** Tries without any fates, then without any faults: many failures need only one kind, or none. */
+export async function noneOfAKind(
+  current: () => Scenario,
+  attempt: Attempt<Scenario>,
+): Promise<void> {
+  await attempt(withFates(current(), []));
+  await attempt(withFaults(current(), []));
+}
+
+/** The same cluster and events with other draws: delays, writes, time-outs. */
+export function reseeded(of: Scenario, nth: number): Scenario {
+  return nth === 0 ? of : { ...of, seed: Number(of.seed ?? 1) + nth };
+}
+
+/** @param current  returns the current scenario; a candidate that fails replaces it */
+export async function fewestEvents(
+  current: () => Scenario,
+  attempt: Attempt<Scenario>,
+): Promise<void> {
+  let size = eventsOf(current());
+  while (size >= 1) {
+    const removed = await withoutChunks(current, attempt, size);
+    if (size === 1 && !removed) return;
+    size = Math.max(1, Math.min(Math.floor(size / 2), eventsOf(current())));
+  }
+}
+
+/** From the last chunk to the first: late events are the least likely to matter. */
+async function withoutChunks(
+  current: () => Scenario,
+  attempt: Attempt<Scenario>,
+  size: number,
+): Promise<boolean> {
+  let removed = false;
+  for (let end = eventsOf(current()); end > 0; end -= size) {
+    const events = eventsIn(current());
+    const left = [...events.slice(0, Math.max(0, end - size)), ...events.slice(end)];
+    const less = withEvents(current(), left);
+    const chunks = Math.ceil(events.length / size);
+    const seeds = isHealed(less) ? Math.max(1, Math.floor(TRIES_MIN / chunks)) : 1;
+    for (let nth = 0; nth < seeds; nth++) {
+      if (!(await attempt(reseeded(less, nth)))) continue;
+      removed = true;
+      break;
+    }
+  }
+  return removed;
+}
+
+function eventsIn(of: Scenario): Event[] {
+  return [
+    ...faultsIn(of).map((fault) => ({ kind: 'fault', fault }) as const),
+    ...fatesIn(of).map((fate) => ({ kind: 'fate', fate }) as const),
+  ];
+}
+
+function withEvents(of: Scenario, events: readonly Event[]): Scenario {
+  const faults = events.flatMap((event) => (event.kind === 'fault' ? [event.fault] : []));
+  const fates = events.flatMap((event) => (event.kind === 'fate' ? [event.fate] : []));
+  return withFates(withFaults(of, faults), fates);
+}

@@ -1,0 +1,24 @@
+/** Shrinking as a task of plain data, so that another thread or machine can do it. */
+import type { Hasher } from '../../base/hasher.js';
+import type { Scenario } from '../../scenario/schema.js';
+import { shrinkScenario, type ShrunkScenario } from './scenario.js';
+
+export interface ShrinkTask {
+  /** A failing scenario with its seed, which needs no other file. */
+  readonly scenario: Scenario;
+  readonly limitMs: number;
+}
+
+/** Null: the scenario does not fail, or the task was not completed. */
+export type Shrinker = (task: ShrinkTask) => Promise<ShrunkScenario | null>;
+
+export function shrinkTask(
+  { scenario, limitMs }: ShrinkTask,
+  hasher: Hasher,
+): Promise<ShrunkScenario | null> {
+  const untilMs = performance.now() + limitMs;
+  const readFile = (path: string): never => {
+    throw new Error(`a shrunk scenario reads ${path}`);
+  };
+  return shrinkScenario(scenario, { hasher, readFile, isOver: () => performance.now() >= untilMs });
+}

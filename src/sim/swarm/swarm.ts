@@ -1,0 +1,204 @@
+/**
+ * Draws a whole run from one seed: the size of the cluster, load and gaps, the encoding of skips,
+ * links, disks, clocks, bounds and a list of faults. Each draw has its own label, so that adding or
+ * removing a draw does not change the others. The kinds of fault that may occur are drawn too
+ * (swarm testing: Groce et al., ISSTA 2012): a run without a kind reaches states that this kind
+ * would have hidden.
+ */
+import type { Conditions, LinkConditions, LoadShape, Tuning } from '../../scenario/sim-block.js';
+import { slotsOf } from '../../base/member.js';
+import { createPrng, type OnDraw, type Prng } from '../../base/prng.js';
+import type { Scenario } from '../../scenario/schema.js';
+import type { SyntheticOriginPlan } from '../../scenario/types.js';
+import { statedConditions } from '../conditions.js';
+import { drawFaults } from './draws.js';
+import { FOCUS_DRAWS, LEANINGS, type Leaning, type SwarmFocus } from './focus.js';
+
+export interface DrawOptions {
+  readonly onDraw?: OnDraw | undefined;
+  /**
+   * Breaks more members than the cluster tolerates. Such a run has no phase in which the cluster
+   * owes progress.
+   */
+  readonly beyondQuorum?: boolean;
+  /** What the run focuses on. Default: drawn. */
+  readonly focus?: SwarmFocus | undefined;
+  /** Default: drawn. */
+  readonly replicas?: number;
+}
+
+const SAFETY_MS_MIN = 500;
+const SAFETY_MS_MAX = 3_000;
+const GAP_COUNTS = [1, 7, 300, 9_999, 10_000, 10_001, 20_000, 25_000];
+/** For small batches: there a larger gap makes more entries and shows nothing new. */
+const SMALL_GAP_COUNTS = [1, 7, 60, 300];
+const BATCH_COUNTS = [1, 2, 7, 100, 10_000];
+const SMALL_BATCH = 1_000;
+/** Bytes of a message beyond its payload: subject, headers and padding. */
+const RECORD_EXTRA_BYTES = 88;
+
+export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
+  const { beyondQuorum = false, onDraw } = options;
+  const prng = createPrng(seed, onDraw).fork('swarm');
+  const drawn = prng.pick('focus', FOCUS_DRAWS);
+  // A run beyond the quorum is mixed, unless a focus is asked for.
+  const leaning = LEANINGS[options.focus ?? (beyondQuorum ? 'mixed' : drawn)];
+  const replicas = options.replicas ?? prng.pick('replicas', leaning.replicas);
+  const safetyMs = prng.between('safety', SAFETY_MS_MIN, SAFETY_MS_MAX);
+  const size = prng.between('size', 0, 256);
+  const sizeMax = size + prng.pick('sizes', [0, 0, 100, 1_000, 8_000]);
+  const tuning = drawTuning(prng.fork('tuning'), sizeMax, leaning);
+  const skipsMost = tuning.limits.batchCountMax ?? SMALL_BATCH;
+  const gapCounts = skipsMost < SMALL_BATCH ? SMALL_GAP_COUNTS : GAP_COUNTS;
+  const origin = drawOrigin(prng.fork('origin'), { safetyMs, size, gapCounts, leaning });
+  const { messages, rate, gaps } = origin;
+  const last = gaps.reduce((sum, { count }) => sum + count, messages);
+  const load = drawLoad(prng.fork('load'), origin, sizeMax);
+  const core = drawCore(prng.fork('core'), replicas);
+  const draws = { replicas, safetyMs, last, beyondQuorum, leaning };
+  return {
+    version: 1,
+    name: `drawn by seed ${seed}`,
+    ...{ seed, replicas },
+    election: prng.pick('election', leaning.elections),
+    timeScale: prng.pick('time scale', [0.01, 0.05]),
+    mirror: { skip: prng.pick('skip', ['entries', 'range']) },
+    origin: {
+      synthetic: { messages, size, ...(rate !== null && { rate }), gaps: [...gaps] },
+    },
+    faults: drawFaults(prng.fork('faults'), draws),
+    ...(beyondQuorum && { beyondQuorum }),
+    expect: { covered: [] },
+    sim: {
+      healAfter: `${safetyMs}ms`,
+      ...(core.length < replicas && { core }),
+      restAfter: `${prng.between('sentinel', 0, 300)}ms`,
+      ...statedConditions(drawConditions(prng.fork('conditions'), leaning)),
+      ...{ tuning, load },
+    },
+  };
+}
+
+function drawOrigin(
+  prng: Prng,
+  of: {
+    readonly safetyMs: number;
+    readonly size: number;
+    readonly gapCounts: readonly number[];
+    readonly leaning: Leaning;
+  },
+): SyntheticOriginPlan {
+  const messages = prng.between('messages', 20, 2_000);
+  const gaps: { after: number; count: number }[] = [];
+  const { gapsMin, gapsMax, floods } = of.leaning;
+  const wanted = prng.between('gaps', gapsMin, gapsMax);
+  let after = 0;
+  for (let gap = 0; gap < wanted; gap++) {
+    after += prng.between('after', gap === 0 ? 0 : 1, Math.max(1, Math.floor(messages / 3)));
+    if (after > messages) break;
+    gaps.push({ after, count: prng.pick('count', of.gapCounts) });
+  }
+  // Most runs deliver over the whole phase, so that faults strike under load.
+  const paced = Math.max(1, Math.floor((messages * 1_100) / of.safetyMs));
+  const rate = prng.chance('flood', floods, 20) ? null : paced;
+  return { kind: 'synthetic', messages, size: of.size, rate, gaps };
+}
+
+/** Half of the runs without a rate publish in bursts. */
+function drawLoad(prng: Prng, { messages, rate }: SyntheticOriginPlan, sizeMax: number): LoadShape {
+  const bursts = rate === null && prng.chance('bursts', 1, 2);
+  const burst = {
+    messages: prng.between('burst', 1, Math.ceil(messages / 4)),
+    everyMs: prng.between('every', 5, 300),
+  };
+  return {
+    heldBack: prng.between('held back', 1, 15),
+    burst: bursts ? burst : null,
+    sizeMax,
+    headersEvery: prng.pick('headers', [1, 8, 8, 1_000_000]),
+  };
+}
+
+/** Some runs have bounds so small that they are reached all the time. */
+function drawTuning(prng: Prng, sizeMax: number, leaning: Leaning): Tuning {
+  const electionTicksMin = prng.pick('election', leaning.electionTicks);
+  const timing = {
+    electionTicksMin,
+    electionTicksMax: 2 * electionTicksMin,
+    heartbeatTicks: Math.max(1, Math.floor(electionTicksMin / 4)),
+  };
+  const checks = {
+    preVote: !prng.chance('no pre-vote', 1, 6),
+    checkQuorum: !prng.chance('no check-quorum', 1, 6),
+  };
+  const log = drawLogBounds(prng.fork('log'));
+  if (!prng.chance('tight', leaning.tight, 20)) return { ...checks, limits: { ...timing, ...log } };
+  const recordBytesMax = sizeMax + RECORD_EXTRA_BYTES;
+  const batchBytesMax = recordBytesMax * prng.pick('batch bytes', leaning.batchRecords);
+  return {
+    ...checks,
+    limits: {
+      ...timing,
+      ...log,
+      recordBytesMax,
+      batchBytesMax,
+      batchCountMax: prng.pick('batch', BATCH_COUNTS),
+      uncommittedBytesMax: batchBytesMax * prng.pick('uncommitted', leaning.uncommittedBatches),
+      inflightAppendsMax: prng.pick('inflight', [1, 2, 8, 64]),
+      inflightBytesMax: batchBytesMax * prng.pick('inflight bytes', [1, 4]),
+      appendBytesMax: prng.pick('append', [1, batchBytesMax, 10 * batchBytesMax]),
+    },
+    window: {
+      messages: prng.pick('window', [1, 5, 64, 65_536]),
+      bytes: recordBytesMax * prng.pick('window bytes', [1, 3, 50]),
+      recordBytes: recordBytesMax,
+    },
+  };
+}
+
+/** In half of the runs logs are so short that members who were away get their part from a store. */
+function drawLogBounds(prng: Prng): Tuning['limits'] {
+  if (!prng.chance('short', 1, 2)) return {};
+  return {
+    logEntriesMax: prng.pick('entries', [100, 1_000, 1_000_000]),
+    keptEntriesMax: prng.pick('kept entries', [1, 5, 50]),
+    keptBytesMax: prng.pick('kept bytes', [1_000, 1_000_000]),
+    cutEntries: prng.pick('cut entries', [1, 7, 100]),
+    cutBytes: prng.pick('cut bytes', [1, 5_000, 1_000_000]),
+  };
+}
+
+export function drawConditions(prng: Prng, { links } = LEANINGS.mixed): Conditions {
+  return {
+    peers: drawLink(prng.fork('peers'), links),
+    origin: drawLink(prng.fork('origin'), LEANINGS.mixed.links),
+    control: drawLink(prng.fork('control'), LEANINGS.mixed.links),
+    writeMinUs: 10,
+    writeMaxUs: prng.pick('write', [50, 500, 5_000, 20_000]),
+    turnUs: prng.pick('turn', [5, 20, 200]),
+    driftPerMille: prng.pick('drift', [0, 0, 20, 100]),
+  };
+}
+
+function drawLink(prng: Prng, links: Leaning['links']): LinkConditions {
+  const delayMinUs = prng.pick('delay', [20, 100, 1_000]);
+  return {
+    delayMinUs,
+    delayMaxUs: delayMinUs * prng.pick('spread', [1, 2, 10]),
+    lossPerMille: prng.pick('loss', [0, 0, 1, 10, 50]),
+    duplicatePerMille: prng.pick('duplicate', links.duplicate),
+    reorderPerMille: prng.pick('reorder', links.reorder),
+    reorderMaxUs: prng.pick('overtaken', links.overtakenUs),
+  };
+}
+
+/** All members in most runs, otherwise a majority. */
+function drawCore(prng: Prng, replicas: number): string[] {
+  const slots = slotsOf(replicas);
+  if (!prng.chance('some stay out', 1, 3)) return slots;
+  for (let out = prng.between('out', 1, Math.max(1, Math.ceil(replicas / 2) - 1)); out > 0; out--) {
+    if ((slots.length - 1) * 2 <= replicas) break;
+    slots.splice(prng.below('who', slots.length), 1);
+  }
+  return slots;
+}

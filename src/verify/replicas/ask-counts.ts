@@ -1,0 +1,36 @@
+/** Asks every server for its own count of a stream until the answers allow a conclusion. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LockstepError } from '../../base/errors.js';
+import type { JetStreamAccess } from '../../nats/access.js';
+import type { Settings } from '../../nats/settings.js';
+import { ServerReplicas } from './access.js';
+import { concludeCounts, isCounted, type CountLook, type CountsReport } from './counts.js';
+import { ServerCopies } from '../server-copies.js';
+
+const LOOK_EVERY_MS = 1_000;
+
+/**
+ * Errors: usage, if no server answers; timeout, originRefused; interrupted.
+ *
+ * @param settings  a user of the system account
+ */
+export async function countReplicas(
+  access: JetStreamAccess,
+  stream: string,
+  settings: Settings,
+  signal: AbortSignal,
+): Promise<CountsReport> {
+  await using copies = await ServerCopies.open(settings, signal);
+  const account = await access.account();
+  const replicas = new ServerReplicas({ access, stream, bytesPerSecond: null });
+  const placed = await replicas.settled();
+  const looks: CountLook[] = [];
+  for (;;) {
+    const counted = await copies.of(placed.facts, account);
+    const states = new Map(counted.map(({ server, state }) => [server, state]));
+    looks.push({ atMs: performance.now(), states });
+    if (isCounted(placed, looks)) return concludeCounts(placed, looks);
+    await sleep(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined);
+    if (signal.aborted) throw new LockstepError('interrupted', 'ended by a signal');
+  }
+}
