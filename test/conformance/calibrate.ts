@@ -5,7 +5,7 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import { LockstepError, toErrorData, usageError } from '../../src/base/errors.js';
+import { LockstepError, usageError } from '../../src/base/errors.js';
 import { loadHasher, type Hasher } from '../../src/base/hasher.js';
 import { throughFaults } from '../../src/bench/through-faults.js';
 import { version } from '../../src/kit/version.js';
@@ -26,7 +26,7 @@ import {
   type Time,
 } from './calibration.js';
 import { Elections } from './elections.js';
-import { parseFlags } from './flags.js';
+import { parseFlags, runProgram } from '../program.js';
 
 const METHOD =
   'Three replicas, 100 messages of 128 bytes a second, a new cluster for each run, one fault ' +
@@ -48,13 +48,7 @@ const OURS: Readonly<Record<Exclude<Player, 'nats'>, Driver>> = {
   threads: threadsDriver,
 };
 
-try {
-  process.exitCode = await main();
-} catch (error) {
-  const { code, message } = toErrorData(error);
-  console.error(`calibration: ${message}`);
-  process.exitCode = code === 'usage' ? 64 : 70;
-}
+await runProgram('calibration', main);
 
 async function main(): Promise<number> {
   const { on, only, note } = parseFlags({

@@ -3,8 +3,8 @@
  * what is kept, `-- --write` keeps it and writes results/conformance.md.
  */
 import { writeFileSync } from 'node:fs';
-import { parseFlags } from './flags.js';
-import { LockstepError, toErrorData, usageError } from '../../src/base/errors.js';
+import { parseFlags, runProgram } from '../program.js';
+import { LockstepError, usageError } from '../../src/base/errors.js';
 import { loadHasher } from '../../src/base/hasher.js';
 import { lacksServer } from '../../src/nats/driver.js';
 import type { DriverName } from '../../src/scenario/types.js';
@@ -13,13 +13,7 @@ import { playCase, skipReason, type Outcome } from './outcome.js';
 import { DRIVERS, PAGE, readCases, readResults, renderPage, RESULTS } from './results.js';
 import type { CaseResult, Results } from './results.js';
 
-try {
-  process.exitCode = await main();
-} catch (error) {
-  const { code, message } = toErrorData(error);
-  console.error(`conformance: ${message}`);
-  process.exitCode = code === 'usage' ? 64 : 70;
-}
+await runProgram('conformance', main);
 
 async function main(): Promise<number> {
   const values = parseFlags({

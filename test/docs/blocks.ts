@@ -41,7 +41,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'npm ci && npm start': 'CI runs both; test/cli/readme.test.ts compares the names',
     'toMatchFold: failed': 'test/examples/services.test.ts',
     'held: nothing lost': 'test/docs/commands.test.ts',
-    'npm i -D vitest git+': "scripts/installed.js; the address is the reader's",
+    'npm i -D vitest git+': "test/package/installed.ts; the address is the reader's",
     "import { expect, test } from 'lockstep/vitest'": 'test/examples/examples.test.ts',
     '$ nats server check stream': 'test/servers/verify-situations.test.ts',
   },
@@ -81,7 +81,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'toMatchFold: failed': 'test/examples/services.test.ts',
   },
   'docs/start.md': {
-    'npm install --save-dev': "scripts/installed.js; the addresses are the reader's",
+    'npm install --save-dev': "test/package/installed.ts; the addresses are the reader's",
     'npx lockstep run\n': 'test/docs/commands.test.ts',
     'held: nothing lost': 'test/docs/commands.test.ts',
     'version: 1': 'test/cli/start-page.test.ts',

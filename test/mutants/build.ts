@@ -24,7 +24,7 @@ export class MutatedBuild {
       for (const folder of ['src', 'workers']) this.#copy(DIST, folder);
       this.#copy(ROOT, 'package.json');
       symlinkSync(join(ROOT, 'node_modules'), join(this.root, 'node_modules'));
-      for (const { file, find, replace } of edits) this.#edit(file, find, replace);
+      for (const edit of edits) applyEdit(this.root, edit);
     } catch (error) {
       this[Symbol.dispose]();
       throw error;
@@ -47,18 +47,19 @@ export class MutatedBuild {
   #copy(from: string, path: string): void {
     cpSync(join(from, path), join(this.root, path), { recursive: true });
   }
+}
 
-  #edit(file: string, find: string, replace: string): void {
-    const path = join(this.root, file);
-    const text = readFileSync(path, 'utf8');
-    const times = text.split(find).length - 1;
-    if (times !== 1) {
-      const where = `dist/${file} has this text ${times} times, expected once`;
-      throw new LockstepError('harness', `${where}: ${find}`);
-    }
-    writeFileSync(
-      path,
-      text.replace(find, () => replace),
-    );
+/** Edits the build in `root`. Errors: harness, unless the file has the text exactly once. */
+export function applyEdit(root: string, { file, find, replace }: Edit): void {
+  const path = join(root, file);
+  const text = readFileSync(path, 'utf8');
+  const times = text.split(find).length - 1;
+  if (times !== 1) {
+    const where = `dist/${file} has this text ${times} times, expected once`;
+    throw new LockstepError('harness', `${where}: ${find}`);
   }
+  writeFileSync(
+    path,
+    text.replace(find, () => replace),
+  );
 }

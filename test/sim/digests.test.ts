@@ -15,7 +15,7 @@ interface Kept {
 }
 
 function digests(...args: string[]): { code: number | null; stderr: string } {
-  const { status, stderr } = spawnSync(process.execPath, ['scripts/digests.js', ...args]);
+  const { status, stderr } = spawnSync(process.execPath, ['dist/test/digests/main.js', ...args]);
   return { code: status, stderr: stderr.toString() };
 }
 

@@ -5,8 +5,7 @@
  * be started with --expose-gc and with probe.js preloaded into every thread.
  */
 import { setTimeout } from 'node:timers/promises';
-import { parseFlags } from '../conformance/flags.js';
-import { toErrorData } from '../../src/base/errors.js';
+import { parseFlags, runProgram } from '../program.js';
 import { loadHasher } from '../../src/base/hasher.js';
 import { parseCount, parsePositiveDuration } from '../../src/base/units.js';
 import { duration } from '../../src/base/text.js';
@@ -139,10 +138,4 @@ async function main(): Promise<number> {
   return EXIT[verdict];
 }
 
-try {
-  process.exitCode = await main();
-} catch (error) {
-  const { code, message } = toErrorData(error);
-  console.error(`soak: ${message}`);
-  process.exitCode = code === 'usage' ? 64 : 70;
-}
+await runProgram('soak', main);

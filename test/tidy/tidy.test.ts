@@ -1,6 +1,7 @@
 /** The rules that the tree keeps, and proof that each of them can be broken. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { manifest } from '../package/manifest.js';
 import {
   arrowFaults,
   entriesOf,
@@ -13,20 +14,13 @@ import { purityFaults, seedFaults } from './purity.js';
 import { shapeFaults, textFaults } from './shape.js';
 import { load, type SourceFile } from './source.js';
 
-interface Manifest {
-  readonly bin: Record<string, string>;
-  readonly exports: Record<string, Record<string, string>>;
-  readonly dependencies: Record<string, string>;
-  readonly peerDependencies?: Record<string, string>;
-}
-
-const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
-
 describe('tidy: the tree', () => {
   const product = load('src', 'workers');
   const beside = load('test', 'examples');
   const programs = beside.filter(({ path }) =>
-    /^test\/(conformance|known|mutants|soak)\/[^.]+\.ts$/.test(path),
+    /^test\/(conformance|digests|fuzz|known|mutants|package|soak|step-downs)\/[^.]+\.ts$/.test(
+      path,
+    ),
   );
 
   it('is read at all', () => {

@@ -1,0 +1,75 @@
+/** A user's project in a temporary folder, and the commands that run in it. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+
+export interface Outcome {
+  readonly isOk: boolean;
+  /** Standard output. After a failure, standard error and the exit code follow. */
+  readonly output: string;
+}
+
+const COMMAND_LIMIT_MS = 300_000;
+
+export class UserProject {
+  /** Holds the project, and beside it the tarball or clone to install. */
+  readonly #root = mkdtempSync(join(tmpdir(), 'lockstep-user-'));
+  readonly dir = join(this.#root, 'project');
+
+  constructor() {
+    mkdirSync(this.dir);
+    writeFileSync(join(this.dir, 'package.json'), '{ "private": true, "type": "module" }\n');
+  }
+
+  /**
+   * Packs lockstep and returns the tarball's path. `npm pack` removes and rebuilds dist, which holds
+   * this program. That is safe because all its imports are static and this call blocks.
+   */
+  pack(): string {
+    const output = this.run(['npm', 'pack', '--silent', '--pack-destination', this.#root], '.');
+    return join(this.#root, output.trim().split('\n').at(-1)!);
+  }
+
+  /** Returns the URL of a fresh clone of lockstep, which npm has to build. */
+  clone(): string {
+    const to = join(this.#root, 'clone');
+    this.run(['git', 'clone', '--quiet', '--no-local', '--depth=1', `file://${process.cwd()}`, to]);
+    return `git+file://${to}`;
+  }
+
+  install(packages: readonly string[]): void {
+    this.run(['npm', 'install', '--save-dev', '--no-audit', '--no-fund', ...packages]);
+  }
+
+  checkTypes(words: readonly string[]): void {
+    const tsc = resolve('node_modules/typescript/bin/tsc');
+    this.run([process.execPath, tsc, '--noEmit', '--strict', '--target', 'es2022', ...words]);
+  }
+
+  /** Returns the command's output, or throws it if the command fails. */
+  run(command: readonly string[], cwd = this.dir): string {
+    const { isOk, output } = this.attempt(command, cwd);
+    if (!isOk) throw new Error(`${command.join(' ')} failed:\n${output}`);
+    return output;
+  }
+
+  attempt([program, ...words]: readonly string[], cwd = this.dir): Outcome {
+    // An outer npx or vitest sets these, and an inner one would obey them.
+    const { npm_config_package: _, VITEST: __, ...outer } = process.env;
+    const { status, signal, stdout, stderr, error } = spawnSync(program!, words, {
+      cwd,
+      env: { ...outer, NO_COLOR: '1', CI: 'true' },
+      encoding: 'utf8',
+      timeout: COMMAND_LIMIT_MS,
+      maxBuffer: 64 << 20,
+    });
+    if (status === 0) return { isOk: true, output: stdout };
+    const end = error?.message ?? signal ?? `exit ${String(status)}`;
+    return { isOk: false, output: [stdout, stderr, end].join('') };
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.#root, { recursive: true, force: true });
+  }
+}
