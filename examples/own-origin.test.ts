@@ -10,7 +10,7 @@ test('orders of our own are mirrored through a kill', async ({ cluster }) => {
   expect(cluster.origin).toEqual({ last: 5_001, messages: 4_287 });
 });
 
-test('what a service received is what was handed out', async ({ cluster }) => {
+test('a service receives exactly the delivered messages', async ({ cluster }) => {
   await cluster.caughtUp();
   const received = [];
   for (let seq = 1; seq <= 5_000; seq++) {

@@ -11,5 +11,5 @@ for (const [replicas, skip] of [
   [3, 'range'],
 ] as const) {
   const refused = scenario('refused skips', { replicas, mirror: { skip }, origin, faults });
-  test.sweep(`${replicas}, ${skip}: what is refused is taken back`, refused, { seeds: 10 });
+  test.sweep(`${replicas}, ${skip}: a refused skip is rolled back`, refused, { seeds: 10 });
 }

@@ -11,7 +11,7 @@ describe('base: pending', () => {
     expect([pending.isEmpty, pending.drain()]).toEqual([true, []]);
   });
 
-  it('what was drained stays as it was, an empty one too', () => {
+  it('a drained list never changes, even an empty one', () => {
     const pending = new Pending<string>();
     const none = pending.drain();
     pending.push('a');

@@ -18,7 +18,7 @@ describe('bench: runs', () => {
   const twice = (name: string): Measurement =>
     giving(name, (run) => ({ values: [run], problem: null }));
 
-  it('groups follow one another; in a group whoever began comes last in the next run', async () => {
+  it('groups run in order; within a group the first case comes last in the next run', async () => {
     const seen: string[] = [];
     await measured([[twice('a'), twice('b')], [twice('c')]], {
       ...{ runs: 2, signal: NEVER },
@@ -41,7 +41,7 @@ describe('bench: runs', () => {
     expect(found!.problems).toEqual([problem]);
   });
 
-  it('a signal ends it: what was measured stands, the broken run is no problem', async () => {
+  it('a signal ends it: results so far are kept, and the interrupted run is not a problem', async () => {
     const signals = new AbortController();
     const cut = giving('a', (run) => {
       if (run === 1) return { values: [7], problem: null };

@@ -115,7 +115,7 @@ describe('bench: an earlier result', () => {
     expect(() => readEarlier('a.json', () => wrong)).toThrow(line);
   });
 
-  it('of other work is refused, with what differs', () => {
+  it('of another workload is refused, with the differences', () => {
     const earlier = readEarlier('a.json', () => text);
     const now = { work: WORK, scenario: null };
     expect(() => checkSame('a.json', earlier, now)).not.toThrow();

@@ -26,8 +26,8 @@ function run(more: Partial<LoadedRun> = {}): LoadedRun {
   };
 }
 
-describe('bench: what a fault costs', () => {
-  it('messages are late from the moment at which they came to exist', () => {
+describe('bench: the cost of a fault', () => {
+  it('latency counts from the moment a message is created', () => {
     const { stoppedMs, caughtUpMs, latencies } = costOf(run(), 10);
     expect([stoppedMs, caughtUpMs]).toEqual([95, 145]);
     expect(latencies.before.summary()).toMatchObject({ count: 21, p50: 1, most: 1 });
@@ -51,7 +51,7 @@ describe('bench: what a fault costs', () => {
     expect(costOf(late, 10).stoppedMs).toBe(209);
   });
 
-  it('a cluster that never goes on: all that it owes counts as waiting until the end', () => {
+  it('a cluster that never recovers: all pending messages wait until the end', () => {
     const marks = marksOf('r1', { fromMs: 0, toMs: 0 }).slice(0, 21);
     const last = { slot: 'r1', atMs: 12_000, messages: 21 } as const;
     const found = costOf(run({ marks: [...marks, last] }), 10);

@@ -37,7 +37,7 @@ it('a test that one part skips and another passes has passed, once', () => {
   expect(count(fast, slow)).toEqual({ counts: '2 0', named: [] });
 });
 
-it('what every part skips, and what fails in one, is a failure with its name', () => {
+it('a test that every part skips, or that fails in one, is a named failure', () => {
   const fast = [['a', 'passed'] as const, ['b', 'skipped'] as const];
   const slow = [['a', 'failed'] as const, ['b', 'skipped'] as const];
   const named = ['failed: a.test.ts: a', 'skipped: a.test.ts: b'];

@@ -105,7 +105,7 @@ describe('command line: bad input is one line and exit 64', () => {
 });
 
 describe('command line: the name alone', () => {
-  it('says in eleven lines what can be done, exit 0', async () => {
+  it('prints an overview of eleven lines, exit 0', async () => {
     const { code, stdout, stderr } = await lockstep([]);
     expect([code, stderr]).toEqual([0, '']);
     expect(stdout.trimEnd().split('\n')).toHaveLength(11);

@@ -21,7 +21,7 @@ async function farm(seeds: number): Promise<{ code: number | null; summary: Farm
   return { code, summary: JSON.parse(stdout) as FarmSummary };
 }
 
-it('finds its planted fault, keeps what failed, and checks it first the next time', async () => {
+it('finds its planted fault, keeps the failures, and replays them first the next time', async () => {
   const file = join(dir, 'kept', 'kept-a-leader-that-freezes-stalled.yaml');
   const planted = { found: 1, missed: [] };
   const stalled = { verdict: 'stalled', property: 'stalled' };

@@ -109,7 +109,7 @@ describe('flags: over a scenario', () => {
     expect(refused(() => planOf(undefined, flags({ timeScale: '0,5' })))).toMatch(/mean 0\.5\?$/);
   });
 
-  it('timing: on sim, beside what the scenario says of the simulator', () => {
+  it('timing: on sim, merged with the sim block of the scenario', () => {
     const text = `${FILE}sim: { conditions: drawn }\n`;
     const given = { on: 'threads,sim', timing: 'nats-2.15', timeScale: '0.2' };
     const plan = planOf(scenario(text), flags(given), [threadsDriver, simDriver]);
@@ -182,7 +182,7 @@ describe('flags: refused where they were given', () => {
     expect(refusal({}, '- 1')).toBe('a.yaml: a list is not a mapping');
   });
 
-  it('faults that are no list are not replaced by those of flags', () => {
+  it('faults that are not a list are not replaced by flags', () => {
     const text = FILE.replace(/faults:[^]*/, 'faults: 3\n');
     const given = { fault: ['kill=r2,at=1s'] };
     expect(refusal(given, text)).toBe('a.yaml:6: faults: 3 is not a list');
@@ -205,7 +205,7 @@ describe('flags: words of subjects', () => {
     expect(refusal({ origin: 'nats:///S', [flag]: text })).toContain(message);
   });
 
-  it('prefixes and domains as they are, without a dot behind them', () => {
+  it('prefixes and domains stay as given, without a trailing dot', () => {
     const given = { jsApiPrefix: '$JS.a@hub.API.', inboxPrefix: '_me.ann' };
     expect(planOf(undefined, flags({ origin: 'nats:///S', ...given })).origin).toMatchObject({
       connection: { jsApiPrefix: '$JS.a@hub.API', inboxPrefix: '_me.ann' },
@@ -222,7 +222,7 @@ describe('flags: credentials', () => {
     return (origin as LiveOriginPlan).connection;
   };
 
-  it('where they are is shown, what they are is not', () => {
+  it('their location is shown, their content is not', () => {
     const where = { creds: 'env://C', nkey: '/n', jwt: 'file://j', userSeed: 'a.seed' };
     expect(connection(where)).toEqual({
       ...{ creds: 'env://C', nkey: '/n', jwt: 'file://j', seed: 'a.seed' },

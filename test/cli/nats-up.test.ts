@@ -118,7 +118,7 @@ onServer('nats up', () => {
     expect(readdirSync(dir)).toEqual([]);
   });
 
-  it('servers that end by themselves: each is told, and without one it is over', async () => {
+  it('each server that exits is reported, and the last one ends the command', async () => {
     const dir = ownFolder();
     let told = 0;
     const killNext = (stdout: string, stderr: string): boolean => {

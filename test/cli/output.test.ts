@@ -50,7 +50,7 @@ expect: { stallAtMost: 50ms }
 const SHORT = ['run', '--on', 'sim', '--origin', 'synthetic:messages=10'];
 
 describe('command line: output folders', { tags: 'slow' }, () => {
-  it('in use: refused; killed: what happened is kept, and the folder is free', async () => {
+  it('in use: refused; killed: the events are kept, and the folder is free', async () => {
     const dir = folder('killed');
     const events = join(dir, 'events.ndjson');
     const long = start(['run', '--origin', 'synthetic:messages=1e6,rate=1000', '--out-dir', dir]);
@@ -115,7 +115,7 @@ describe('command line: output folders', { tags: 'slow' }, () => {
     expect([kinds[0], kinds[1], kinds.at(-1)]).toEqual(['run', 'config', 'summary']);
   });
 
-  it('a sweep that is killed: its summary names what failed', { tags: 'slow' }, async () => {
+  it('a killed sweep: its summary names the failed seeds', { tags: 'slow' }, async () => {
     const dir = folder('killed-sweep');
     const long = start(['sweep', STALLS, '--seeds', '1e6', '--keep-going', '--out-dir', dir]);
     const summary = join(dir, 'summary.json');

@@ -44,7 +44,7 @@ describe('cli: scenarios that come with lockstep', () => {
     expect(scenarioFile(`main-job.${end}`)).toEqual({ path: `main-job.${end}`, note: null });
   });
 
-  it('a folder of that name is no scenario', () => {
+  it('a folder of that name is not a scenario', () => {
     mkdirSync('main-job');
     expect(scenarioFile('main-job')).toEqual({ path: packagedFile('main-job'), note: null });
   });

@@ -27,7 +27,7 @@ function shownOf(events: readonly ClusterEvent[], isTTY = true): string[] {
   return said;
 }
 
-it('a terminal sees the rate, the leader, the faults and who is behind', () => {
+it('a terminal shows the rate, the leader, the faults and lagging replicas', () => {
   const events = [role('r1', 'leader', 1), progress('r1', 50), progress('r2', 40)];
   const [line] = shownOf([...events, progress('r1', 60)]);
   expect(line).toMatch(/60 messages\/s, r1 leads, 0 of 1 fault, r2 20 behind$/);

@@ -97,7 +97,7 @@ describe('cli: replay', () => {
     ]);
   });
 
-  it('--json: the summary alone; --until: ended before it; --out-dir keeps what was played', async () => {
+  it('--json prints the summary alone, --until stops early, --out-dir keeps the events', async () => {
     const kept = join(dir, 'kept');
     const ended = await lockstepHere(['replay', path, '--json', '--until', '5', '--out-dir', kept]);
     expect(ended).toMatchObject({ code: 2, stderr: '' });

@@ -57,7 +57,7 @@ describe('cli: the status line', () => {
     expect(screen.rows).toEqual(['']);
   });
 
-  it('a terminal that is made narrower meanwhile: no rest of the old line stays', () => {
+  it('a terminal that gets narrower keeps nothing of the old line', () => {
     const screen = new Screen(80);
     const line = new StatusLine(screen);
     line.keep('seed 7 failed');
@@ -93,7 +93,7 @@ describe('cli: --color and --quiet', () => {
     expect(hasColor({ color: 'never' }, stream, environment)).toBe(false);
   });
 
-  it('quiet: nothing is said of how far it is', () => {
+  it('quiet: no progress is printed', () => {
     expect(statusStream({ quiet: true }).isTTY).toBe(false);
     expect(statusStream({})).toBe(process.stderr);
   });

@@ -110,19 +110,15 @@ describe('command line: sweep', () => {
     });
   });
 
-  it(
-    '--focus: what a seed draws leans to that, and shards agree on it',
-    { tags: 'slow' },
-    async () => {
-      const focus = ['--focus', 'elections'];
-      const { code, stdout } = await lockstepHere(['sweep', '--seeds', '1', ...focus, '--json']);
-      const { asked, drawn } = JSON.parse(stdout) as SweepSummary & { readonly drawn: unknown };
-      expect([code, asked.focus]).toEqual([0, 'elections']);
-      const plan = drawnPlan(drawSwarm(1, { focus: 'elections' }));
-      expect(drawn).toEqual(JSON.parse(JSON.stringify(drawnJson(plan))));
-      expect(replaySeed(asked, 7)).toBe(`${PROGRAM} sweep --focus elections --seeds 1 --seed 7`);
-    },
-  );
+  it('--focus biases the draws, in the same way on every shard', { tags: 'slow' }, async () => {
+    const focus = ['--focus', 'elections'];
+    const { code, stdout } = await lockstepHere(['sweep', '--seeds', '1', ...focus, '--json']);
+    const { asked, drawn } = JSON.parse(stdout) as SweepSummary & { readonly drawn: unknown };
+    expect([code, asked.focus]).toEqual([0, 'elections']);
+    const plan = drawnPlan(drawSwarm(1, { focus: 'elections' }));
+    expect(drawn).toEqual(JSON.parse(JSON.stringify(drawnJson(plan))));
+    expect(replaySeed(asked, 7)).toBe(`${PROGRAM} sweep --focus elections --seeds 1 --seed 7`);
+  });
 
   it('a scenario: each seed plays it, on drawn conditions, with the constants of a server', async () => {
     const sim = ['--conditions', 'drawn', '--timing', 'nats-2.15'];
@@ -190,7 +186,7 @@ describe('command line: sweep', () => {
   );
 
   it(
-    '--keep-going plays all of them; what showed nothing ends none',
+    '--keep-going plays every seed; a seed without a finding never ends a sweep',
     { tags: 'slow' },
     async () => {
       const going = await lockstepHere([
@@ -212,7 +208,7 @@ describe('command line: sweep', () => {
   );
 
   it(
-    '--must-hit: what was met holds, what was not is uncovered and named',
+    '--must-hit: a cell that was hit holds, a missed cell is uncovered and named',
     { tags: 'slow' },
     async () => {
       const demand = (cell: string) =>
@@ -269,7 +265,7 @@ describe('command line: sweep', () => {
     },
   );
 
-  it('SIGINT ends a sweep with what was played: inconclusive', { tags: 'slow' }, async () => {
+  it('SIGINT ends a sweep with the results so far: inconclusive', { tags: 'slow' }, async () => {
     // Its first line of progress says that it plays.
     const isPlaying = (_: string, stderr: string): boolean => stderr !== '';
     const args = ['sweep', '--seeds', '1e6', '--cores', '1', '--json'];

@@ -65,7 +65,7 @@ describe('cli: variables of the environment', () => {
     expect(() => flagsOf([command], { [name]: text })).toThrow(`${name}: ${message}`);
   });
 
-  it('those that Kubernetes sets for a service called lockstep are ignored', () => {
+  it('variables that Kubernetes sets for a service called lockstep are ignored', () => {
     const set = {
       ...{ LOCKSTEP_SERVICE_HOST: '10.0.0.1', LOCKSTEP_SERVICE_PORT: '80' },
       ...{ LOCKSTEP_PORT: 'tcp://10.0.0.1:80', LOCKSTEP_PORT_80_TCP_ADDR: '10.0.0.1' },
@@ -74,7 +74,7 @@ describe('cli: variables of the environment', () => {
     expect(flagsOf(['run'], set)).toEqual({ on: 'threads' });
   });
 
-  it('one that no flag of the command stands for is not read', () => {
+  it('a variable without a flag in this command is not read', () => {
     expect(flagsOf(['run'], { LOCKSTEP_SEEDS: 'many' })).toEqual({ on: 'threads' });
   });
 });

@@ -64,7 +64,7 @@ async function answering(answer: object | null): Promise<Server> {
   return server;
 }
 
-describe('verify: a server that cannot tell', () => {
+describe('verify: a server that cannot answer', () => {
   const description = 'JetStream system temporarily unavailable';
   const refused = `$JS.API.STREAM.INFO.M: ${description} (10008)`;
   const unanswered = '$JS.API.STREAM.INFO.M: no answer';

@@ -36,7 +36,7 @@ describe('calibration', () => {
     expect(rowsOf({ timed: runs([null]), nats: runs([1]) })).toEqual([]);
   });
 
-  it('what is kept: 20 step-downs and 10 kills of servers, each time within its band', () => {
+  it('stored results: 20 step-downs and 10 kills of servers, each time within its band', () => {
     const { faults } = readCalibration();
     expect(faults['step-down'].nats?.times.leader.length).toBeGreaterThanOrEqual(20);
     expect(faults.kill.nats?.times.leader.length).toBeGreaterThanOrEqual(10);

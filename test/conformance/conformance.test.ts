@@ -32,7 +32,7 @@ describe('conformance: kept results', () => {
 });
 
 describe('conformance: real servers', () => {
-  it('what they cannot play is skipped for the reason that their driver gives', () => {
+  it('an unplayable scenario is skipped with the reason from its driver', () => {
     const [driver] = DRIVERS.slice(2);
     const reasons = cases.map(({ name, plan }) => [name, skipReason(plan, driver!)]);
     const skipped = reasons.filter(([, reason]) => reason !== null);

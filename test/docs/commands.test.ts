@@ -96,7 +96,7 @@ describe('docs: commands', () => {
     expect([code, stderr]).toEqual([64, `lockstep: ${shown}\n`]);
   });
 
-  it('what a service lost is reported as shown', async () => {
+  it('lost messages are reported as shown', async () => {
     const sent = Array.from({ length: 1_000 }, (_, at) => ({ seq: at + 1, body: `${at}` }));
     const received = sent.filter(({ seq }) => seq < 812 || seq > 815);
     const faults = [{ text: 'the kill of r2 at 1.2 s', seq: 811 }];

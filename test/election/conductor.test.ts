@@ -65,7 +65,7 @@ describe('conductor: leader', () => {
     expect(conductor.leader(1_000)).toBe(A);
   });
 
-  it('two claims: the higher term leads, whoever reports first', () => {
+  it('two claims: the higher term leads, in either order of reports', () => {
     for (const views of [
       [leading(A, { term: 3 }), leading(B, { term: 4 })],
       [leading(B, { term: 4 }), leading(A, { term: 3 })],
@@ -84,7 +84,7 @@ describe('conductor: leader', () => {
     expect(conductor.tick(161)).toEqual(probes(THREE));
   });
 
-  it('exited: leads no longer, is not probed, and what it still reports is ignored', () => {
+  it('exited: no longer leads, is not probed, and its late reports are ignored', () => {
     const conductor = conductorOf();
     conductor.view(leading(A), 0);
     conductor.exited(A);
@@ -93,7 +93,7 @@ describe('conductor: leader', () => {
     expect(conductor.tick(1)).toEqual(probes([B, C]));
   });
 
-  it('returned: what it reports from then on counts again', () => {
+  it('returned: its new reports count again', () => {
     const conductor = conductorOf();
     conductor.exited(A);
     conductor.returned(A);
@@ -163,7 +163,7 @@ describe('conductor: candidates', () => {
     expect(orderFrom(conductorOf(), views)).toEqual([campaign(B)]);
   });
 
-  it('linked: each must hear the majority itself; a chain is none', () => {
+  it('linked: each must hear the majority directly, not through a chain', () => {
     const five = (member: string, hears: string[]): MemberView => view(member, { hears });
     const chain = [five(A, [A, B]), five(B, [A, B, C]), five(C, [B, C, D]), five(D, [C, D])];
     expect(orderFrom(conductorOf(FIVE), chain)).toEqual([campaign(B)]);
@@ -264,7 +264,7 @@ describe('conductor: phases', () => {
     ]);
   });
 
-  it('led again: who was asked before is asked again after the next loss', () => {
+  it('led again: earlier candidates are asked again after the next loss', () => {
     const conductor = conductorOf();
     expect(orderFrom(conductor, [view(A), view(B)])).toEqual([campaign(A)]);
     tell(conductor, 20, [leading(A, { term: 4 })]);

@@ -53,7 +53,7 @@ it('github: each focus is a machine, and its kept replays are there the next nig
   }
 });
 
-it('systemd: the unit plays and keeps, and is one that systemd understands', async () => {
+it('systemd: the unit is valid, plays seeds and keeps failures', async () => {
   const unit = readFileSync(UNIT, 'utf8');
   const [, words] = /^ExecStart=\/usr\/bin\/env (.+)$/m.exec(unit)!;
   expect(await checked(words!.split(' '))).toMatchObject({ for: '8h', keep: 'farm' });

@@ -47,7 +47,7 @@ describe('farm: job', () => {
     expect(rangesOf(jobOf(1, 10_000_000))).toBe(10_000);
   });
 
-  it('its id says what was asked, also after it was sent', () => {
+  it('its id identifies the request, also after it was sent', () => {
     const job = jobOf(1, 100);
     expect(idOf(decodeJob(encodeJob(job)))).toBe(idOf(job));
     expect(idOf(jobOf(2, 100))).not.toBe(idOf(job));

@@ -49,7 +49,7 @@ describe('fast-check: scenarios', () => {
     );
   });
 
-  it('within what is asked for', () => {
+  it('stays within its options', () => {
     const kinds: DrawnKind[] = ['stepDown', 'kill'];
     const options = { replicas: [5] as const, kinds, faultsMax: 2, messagesMax: 30, gapMax: 7 };
     const fields = { name: 'mine', expect: { covered: ['kill' as const] } };
@@ -122,7 +122,7 @@ describe('fast-check: scenarios', () => {
     }
   });
 
-  it('played: what is drawn holds', { tags: 'slow' }, async () => {
+  it('drawn scenarios hold', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.asyncProperty(scenarioArbitrary({ gapMax: 600 }), async (drawn) => {
         const plan = planScenario(drawn, 'drawn', noFile);
@@ -158,7 +158,7 @@ describe('fast-check: pinned scenarios', () => {
   const text = (name: string): string =>
     `{ version: 1, name: ${name}, origin: { synthetic: { messages: 5 } } }`;
 
-  it('those of a folder run before anything is drawn, by name', () => {
+  it('the files of a folder run first, in order of name', () => {
     file('b.yaml', text('two'));
     file('a.yml', text('one'));
     file('notes.txt', 'not a scenario');
@@ -172,7 +172,7 @@ describe('fast-check: pinned scenarios', () => {
     expect(seen).toEqual(['one', 'two', 'drawn']);
   });
 
-  it('refused: no folder, a file that is no scenario', () => {
+  it('refused: no folder, a file that is not a scenario', () => {
     expect(() => pinnedScenarios(join(dir, 'none'))).toThrow(/is not a folder of scenarios/);
     file('c.yaml', 'version: 2');
     expect(() => pinnedScenarios(dir)).toThrow(/c\.yaml:1: version/);

@@ -34,7 +34,7 @@ async function nameOf(change: { space?: string; pid?: number; started?: string }
 }
 
 describe('files: claims', { tags: 'slow' }, () => {
-  it('held: whoever comes hears who has it; given back: nothing is left', async () => {
+  it('held: a second claim learns the holder; released: nothing is left', async () => {
     const dir = folder();
     const claim = await Claim.take(dir);
     expect(claim).toBeInstanceOf(Claim);

@@ -74,7 +74,7 @@ describe('files: output folder: earlier runs', () => {
     ]);
   });
 
-  it('a link stays and is written through; what was there is kept', async () => {
+  it('a link stays and is written through; its old content is kept', async () => {
     const dir = folder('results/latest');
     symlinkSync('results/latest', join(dir, 'summary.json'));
     await run(dir);
@@ -103,7 +103,7 @@ describe('files: output folder: earlier runs', () => {
   });
 });
 
-describe('files: output folder: what cannot be written', () => {
+describe('files: output folder: failed writes', () => {
   const file = join(folder('afile'), 'afile');
 
   it.each([

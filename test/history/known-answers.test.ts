@@ -242,7 +242,7 @@ describe('history: set', () => {
     expect(lines[0]).toContain(text);
   });
 
-  it('random histories: what is violated has no order', () => {
+  it('random histories: a violated history has no valid order', () => {
     const found = { ok: 0, violated: 0, unknown: 0 };
     const members = (bits: number): number[] => [0, 1].filter((each) => (bits & (1 << each)) !== 0);
     for (let seed = 0; seed < 400; seed++) {
@@ -325,7 +325,7 @@ describe('history: queue', () => {
     ]);
   });
 
-  it('random histories: what is violated has no order, and the reverse', () => {
+  it('random histories: violated exactly if there is no valid order', () => {
     const found = { ok: 0, violated: 0, unknown: 0 };
     for (let seed = 0; seed < 1_000; seed++) {
       let values = 0;
@@ -371,7 +371,7 @@ describe('history: unique ids', () => {
   });
 });
 
-describe('history: what is no history', () => {
+describe('history: invalid input', () => {
   const good = { kind: 'read', key: 'a', invoked: 1, returned: 2, answer: 1 } as const;
   it.each<[string, object]>([
     ['history[0].kind: "raed" is not an operation of this check', { kind: 'raed' }],

@@ -27,7 +27,7 @@ describe('history: matchers', () => {
     );
   });
 
-  it('fails with what the manual shows', () => {
+  it('fails with the text in the manual', () => {
     const stale = history(
       [
         [0, 1, 'write', 1],

@@ -42,7 +42,7 @@ describe('history: recorder', () => {
     expect([operation!.returned, operation!.error]).toEqual([undefined, 'HTTP 503']);
   });
 
-  it('is bounded, and refuses what it could not compare', async () => {
+  it('is bounded, and refuses values that it cannot compare', async () => {
     const history = recordHistory({ operationsMax: 2 });
     await history.call('write', 'a', 1, () => 1);
     await expect(history.call('read', 'a', () => new Response())).rejects.toThrow(

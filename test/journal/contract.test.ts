@@ -179,7 +179,7 @@ describe.each(JOURNALS.slice(1))('journal %s: the next life', (_, make) => {
     });
   });
 
-  it('lives after lives -> each goes on where the last one ended', async () => {
+  it('many restarts -> each continues where the last one ended', async () => {
     const kept = make();
     for (let life = 1; life <= 5; life++) {
       const completions = new Completions();

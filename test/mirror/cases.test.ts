@@ -343,7 +343,7 @@ describe('mirror: E5: the origin is made again', () => {
   });
 });
 
-describe('mirror: F1: a refused message is not masked by skips behind it', () => {
+describe('mirror: F1: a refused message is not masked by later skips', () => {
   it.each(['overrun', 'writeFailed', 'transferring'] as const)('%s', (code) => {
     const trio = atFive();
     const { leader, origin } = trio;

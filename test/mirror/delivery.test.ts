@@ -116,7 +116,7 @@ describe('mirror: next', () => {
 });
 
 describe('mirror: room', () => {
-  it('none for the next message -> waits without a refusal, goes on when there is some', () => {
+  it('no room for the next message -> waits without a refusal, continues when there is room', () => {
     const stage = receiving(0);
     stage.room = plainSize(1) - 1;
     stage.mirror.frame(delivery(OPENING, 1, [1, 2]));
@@ -186,7 +186,7 @@ describe('mirror: stale', () => {
     expect(stage.drain().events).toEqual([proposed('skips', 6, 8), proposed('messages', 9, 9)]);
   });
 
-  it('the next number is in the middle of what is dropped -> number moves to the end', () => {
+  it('the next number is among the dropped deliveries -> the number moves to their end', () => {
     const stage = receiving(5);
     stage.mirror.frame(delivery(OPENING, 1, [3]));
     stage.mirror.frame(delivery(OPENING, 1, [3, 4, 5]));
@@ -209,7 +209,7 @@ describe('mirror: lost', () => {
     events: [closed(OPENING, seq + 1, 'lostDelivery'), retry('lostDelivery', REOPEN)],
   });
 
-  it('ahead in sequence and number -> closed, reopened behind the gate at store.last + 1', () => {
+  it('ahead in sequence and number -> closed, reopened after the gate at store.last + 1', () => {
     const stage = receiving(5);
     stage.mirror.frame(delivery(OPENING, 2, [7]));
     stage.advanceAll();
@@ -254,7 +254,7 @@ describe('mirror: lost', () => {
     expect(stage.cluster.log).toEqual([]);
   });
 
-  it('a heartbeat that counts further -> closed; one that does not -> nothing', () => {
+  it('a heartbeat with a higher number -> closed; any other -> nothing', () => {
     const stage = receiving(5);
     stage.mirror.frame({ type: 'heartbeat', opening: OPENING, lastDeliverySeq: 0 });
     stage.advanceAll();
@@ -277,7 +277,7 @@ describe('mirror: lost', () => {
     }
   });
 
-  it('a heartbeat behind deliveries that wait -> judged after them', () => {
+  it('a heartbeat after waiting deliveries -> judged after them', () => {
     const stage = receiving(5);
     stage.mirror.frame(delivery(OPENING, 1, [6, 7]));
     stage.mirror.frame({ type: 'heartbeat', opening: OPENING, lastDeliverySeq: 2 });
@@ -323,7 +323,7 @@ describe('mirror: malformed delivery', () => {
     expect(stage.cluster.log).toEqual([]);
   });
 
-  it('behind good frames in the same memory -> those are taken first', () => {
+  it('after good frames in the same memory -> the good frames are taken first', () => {
     const stage = receiving(5);
     const arena = new Arena();
     stage.mirror.frame(delivery(OPENING, 1, [6, 7], { arena }));
@@ -351,7 +351,7 @@ describe('mirror: window', () => {
     }).toThrow('an origin keeps to the window of its opening');
   });
 
-  it('what was taken in makes way for as much again, for ever', () => {
+  it('consumed deliveries always free the same amount of credit', () => {
     const stage = receiving(0);
     const content = 'x'.repeat(1_000_000);
     for (let seq = 1; seq <= 60; seq++) {
@@ -378,7 +378,7 @@ describe('mirror: lag', () => {
     expect(stage.mirror.status().lag).toBe(1);
   });
 
-  it('a batch that ends inside a frame -> the rest of the frame waits behind it', () => {
+  it('a batch that ends inside a frame -> the rest of the frame waits', () => {
     const stage = receiving(0, { batchCountMax: 2 }, 5);
     stage.mirror.frame(delivery(OPENING, 1, range(1, 5), { pending: 7 }));
     stage.mirror.advance();
@@ -386,7 +386,7 @@ describe('mirror: lag', () => {
     expect(stage.mirror.status().lag).toBe(3 + 7);
   });
 
-  it('a later answer -> newer than what batches of the opening before knew', () => {
+  it('a later answer -> overrides the batches of the previous opening', () => {
     const stage = receiving(5, {}, 2);
     stage.mirror.frame(delivery(OPENING, 1, [6], { pending: 0 }));
     stage.mirror.frame({ type: 'heartbeat', opening: OPENING, lastDeliverySeq: 2 });

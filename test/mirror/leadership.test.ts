@@ -76,7 +76,7 @@ describe('mirror: leading', () => {
     expect(stage.drain()).toEqual({ originCommands: [], events: [retry('leading', JITTER)] });
   });
 
-  it('skips accepted are counted on from what lead() was given, and stay readable after', () => {
+  it('the count of accepted skips continues from the value given to lead(), and stays readable', () => {
     const stage = receiving(5);
     stage.mirror.lead(2, 40);
     stage.cluster.term = 2;
@@ -174,7 +174,7 @@ describe('mirror: flap', () => {
     });
   });
 
-  it('refused as not leading -> a configuration set anew opens nothing before lead()', () => {
+  it('refused as not leading -> a new configuration opens nothing before lead()', () => {
     const stage = receiving(5);
     stage.cluster.leader = 'r2.1';
     stage.mirror.frame(delivery(OPENING, 1, [6]));
@@ -194,7 +194,7 @@ describe('mirror: flap', () => {
 });
 
 describe('mirror: transfer', () => {
-  it('refused as transferring -> waits; abandoned -> reopens behind the gate', () => {
+  it('refused as transferring -> waits; abandoned -> reopens after the gate', () => {
     const stage = receiving(5);
     stage.cluster.transferring = true;
     stage.mirror.frame(delivery(OPENING, 1, [6]));
@@ -229,7 +229,7 @@ describe('mirror: transfer', () => {
 });
 
 describe('mirror: applied', () => {
-  it('a command beyond its place -> cursor to the store, reopened at once behind the gate', () => {
+  it('a command beyond its place -> cursor to the store, reopened as soon as the gate allows', () => {
     const stage = receiving(5);
     stage.mirror.frame(delivery(OPENING, 1, [6, 7]));
     stage.advanceAll();
@@ -328,7 +328,7 @@ describe('mirror: pacing', () => {
     expect(apart).toEqual(Array.from({ length: 19 }, () => REOPEN));
   });
 
-  it('whatever is turned on and off within 2 s -> still one request in 2 s (E1)', () => {
+  it('any switching on and off within 2 s -> still one request in 2 s (E1)', () => {
     const stage = receiving(5);
     for (let tick = 0; tick < GATE - 1; tick++) {
       stage.mirror.configure(false);
@@ -361,7 +361,7 @@ describe('mirror: configuration', () => {
     expect(stage.drain().events).toEqual([retry('leading', JITTER), requested(openingOf(2), 6)]);
   });
 
-  it('removed in the middle of a skip, set again -> the new opening skips what is left', () => {
+  it('removed in the middle of a skip, set again -> the new opening skips the rest', () => {
     const stage = receiving(5, { batchCountMax: 10 });
     stage.mirror.frame(delivery(OPENING, 1, [36]));
     stage.mirror.advance();

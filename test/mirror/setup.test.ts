@@ -105,7 +105,7 @@ describe('mirror: answer: accepted', () => {
     ]);
   });
 
-  it('the store moved since the request -> the cursor is its last, what it has is stale', () => {
+  it('the store moved since the request -> the cursor follows, stored sequences are stale', () => {
     const stage = receiving(0);
     const arena = new Arena();
     stage.mirror.frame(delivery(OPENING, 1, [1, 2, 3], { arena }));
@@ -236,7 +236,7 @@ describe('mirror: answer: diverged', () => {
     ['another life, start clamped', { identity: other, startsAfter: 4, last: 4 }, reasons.life],
   ];
 
-  it.each(answers)('%s -> stopped for good', (_, answer, reason) => {
+  it.each(answers)('%s -> stopped permanently', (_, answer, reason) => {
     const stage = asking(5);
     stage.mirror.frame(opened(OPENING, answer));
     stage.advanceAll();
@@ -308,7 +308,7 @@ describe('mirror: blocked', () => {
     return { ...delivery(opening, 1, seqs), bytes };
   };
 
-  it('a message that no store takes -> not proposed, what is before it is, stopped', () => {
+  it('an unstorable message -> only earlier messages are proposed, then the mirror stops', () => {
     const stage = receiving(5, options);
     const [condition, error] = blocked(8);
     stage.mirror.frame(frameOf(OPENING, [6, 7, 8, 9], 8));
@@ -322,7 +322,7 @@ describe('mirror: blocked', () => {
     expect([stage.advanceAll(), stage.drain()]).toEqual([0, { originCommands: [], events: [] }]);
   });
 
-  it('behind a gap -> the gap is skipped, the cursor stays before it', () => {
+  it('after a gap -> the gap is skipped, the cursor stays before the message', () => {
     const stage = receiving(5, options);
     const [condition] = blocked(9);
     stage.mirror.frame(frameOf(OPENING, [9], 9));
@@ -333,7 +333,7 @@ describe('mirror: blocked', () => {
     });
   });
 
-  it('configured anew or led anew -> tries once, is blocked again', () => {
+  it('a new configuration or leadership -> tries once, is blocked again', () => {
     const stage = receiving(5, options);
     const [condition] = blocked(6);
     const running = { kind: 'condition', condition: 'running', reason: 'led or configured anew' };

@@ -150,7 +150,7 @@ describe('mirror: gap: the job', () => {
     expect([mirror.status().cursor, mirror.skipsAccepted]).toEqual([at(5, 0), 10_000]);
   });
 
-  it('no room for the next batch -> waits without a refusal; deliveries wait behind it', () => {
+  it('no room for the next batch -> waits without a refusal; later deliveries wait too', () => {
     const stage = receiving(5, { batchCountMax: 10 });
     stage.mirror.frame(delivery(OPENING, 1, [26, 27]));
     stage.room = 10 * SKIP_BYTES;
@@ -281,7 +281,7 @@ describe.each(REFUSALS)('mirror: gap: refused as %s', (code) => {
     expect(stage.cluster.log).toEqual([]);
   });
 
-  it('the message behind a skip -> cursor restored to before the gap', () => {
+  it('the message after a skip -> cursor restored to before the gap', () => {
     const stage = receiving(5);
     stage.refuse = (what) => (what === 'messages' ? code : null);
     stage.mirror.frame(delivery(OPENING, 1, [9, 10]));

@@ -45,7 +45,7 @@ export const CASE_MUTANTS: readonly SwarmMutant[] = [
     focus: 'skips',
     directed: {
       test: 'test/mirror/cases.test.ts',
-      titled: 'a refused message is not masked by skips behind it',
+      titled: 'a refused message is not masked by later skips',
     },
   },
   {

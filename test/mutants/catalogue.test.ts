@@ -10,7 +10,7 @@ describe('mutants: catalogue', () => {
     expect(ids.filter((id, at) => ids.indexOf(id) !== at)).toEqual([]);
   });
 
-  it('what an edit looks for is in the build exactly once', () => {
+  it('the text of each edit is in the build exactly once', () => {
     const faults = EDITED.flatMap(({ id, edits }) =>
       edits.flatMap(({ file, find }) => {
         const times = readFileSync(`dist/${file}`, 'utf8').split(find).length - 1;
@@ -20,7 +20,7 @@ describe('mutants: catalogue', () => {
     expect(faults).toEqual([]);
   });
 
-  it('what a test kills names a test with that title', () => {
+  it('each named test exists', () => {
     const directed = SWARM_MUTANTS.flatMap(({ id, directed: test }) =>
       test === undefined ? [] : [{ id, ...test }],
     );

@@ -23,7 +23,7 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
     ],
     focus: 'logs',
     within: 200,
-    directed: { test: TESTS, titled: 'what a follower applied commits nothing' },
+    directed: { test: TESTS, titled: 'the applied index of a follower commits nothing' },
   },
   {
     id: 'M20',

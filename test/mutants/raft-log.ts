@@ -73,7 +73,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
     fires: UNLIKE_LOGS,
     directed: {
       test: 'test/raft/propose.test.ts',
-      titled: 'a heartbeat tells a follower no commit beyond',
+      titled: 'a heartbeat carries no commit beyond',
     },
   },
   {

@@ -22,7 +22,7 @@ describe('mutants: scripts', () => {
   });
 
   it.each(SWARM_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
-    '%s: fails of what kills',
+    '%s: fails with an expected property',
     (id, mutant) => {
       const { failure } = readScript(scriptOf(mutant)!.text);
       expect(mutant.fires).toContain(failure.property);

@@ -40,7 +40,7 @@ onServers('a server that ends by itself', () => {
     expect(summary.messages).toMatchObject({ ok: 601, unknown: 0 });
   });
 
-  it('of the origin: the run ends, and what is not compared is not held', async () => {
+  it('of the origin: the run ends, and does not hold without a comparison', async () => {
     const { summary, reasons } = await playedWith('n4', 'SIGABRT');
     expect([summary.verdict, reasons[0]!.text]).toEqual([
       'violated',

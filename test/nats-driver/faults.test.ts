@@ -35,7 +35,7 @@ onServers('faults of members', () => {
     expectState(result, WHOLE);
   });
 
-  it('a member that is killed comes back with what it had, and catches up', async () => {
+  it('a killed member comes back with its data and catches up', async () => {
     const faults = [{ id: 'k', kill: 'follower', at: '500ms', restartAfter: '1s' }];
     const result = await played({ origin: PACED, faults });
     expect(result.reasons).toEqual([]);
@@ -55,7 +55,7 @@ onServers('faults of members', () => {
     expectState(result, WHOLE);
   });
 
-  it('a reload and a step-down of the meta leader are no trouble', async () => {
+  it('a reload and a step-down of the meta leader do no harm', async () => {
     const faults = [
       { reload: 'leader', at: '300ms' },
       { metaStepDown: true, at: '800ms' },
@@ -74,7 +74,7 @@ onServers('faults of members', () => {
     expect([result.reasons, faultsOf(result)]).toEqual([[], [installed('stepDown')]]);
   });
 
-  it('what servers do not show, and cannot suffer, is told with its reason', async () => {
+  it('unsupported states and faults are reported with a reason', async () => {
     const faults = [
       { stepDown: 'leader', when: { appended: { on: 1, of: 3 } } },
       { slow: 'leader', at: '10ms' },
@@ -99,7 +99,7 @@ onServers('faults of the origin', () => {
     expectState(result, WHOLE);
   });
 
-  it('what is deleted after it was mirrored stays in the copies, and its bytes are known', async () => {
+  it('messages deleted after mirroring stay in the copies, and their bytes are known', async () => {
     const faults = [
       { originDelete: '100..149', at: '500ms' },
       { originPurge: 51, at: '700ms' },
@@ -111,7 +111,7 @@ onServers('faults of the origin', () => {
     expectState(result, WHOLE);
   });
 
-  it('made anew under its name: the mirror goes on as if nothing were, which is told', async () => {
+  it('recreated under its name: the mirror does not notice, and the run reports that', async () => {
     const result = await played({
       origin: { synthetic: { messages: 400, rate: 400 } },
       faults: [{ originRecreate: 5, at: '500ms' }],

@@ -20,7 +20,7 @@ it('a message is deleted, or was gone already', async () => {
   await expect(gone.deleteMessage('S', 1)).resolves.toBeUndefined();
 });
 
-it('a message is not deleted: told, with what the server said', async () => {
+it('a failed delete is reported with the error of the server', async () => {
   const busy = refusing(10_008, 'JetStream system temporarily unavailable');
   await expect(busy.deleteMessage('S', 1)).rejects.toMatchObject({
     code: 'originRefused',

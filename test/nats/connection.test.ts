@@ -45,7 +45,7 @@ async function closed(socket: Socket): Promise<'closed'> {
   return 'closed';
 }
 
-describe('a connection that comes to nothing leaves no socket open', () => {
+describe('a failed connection leaves no socket open', () => {
   it('a server that says nothing', async () => {
     const { port, accepted } = await listening();
     const opened = openConnection(settingsFor(`nats://127.0.0.1:${port}`));
@@ -56,14 +56,14 @@ describe('a connection that comes to nothing leaves no socket open', () => {
     expect(await closed(await accepted())).toBe('closed');
   });
 
-  it('one that says nothing in TLS', async () => {
+  it('a server that is silent during the TLS handshake', async () => {
     const { port, accepted } = await listening();
     const settings = settingsFor(`tls://127.0.0.1:${port}`, { tlsFirst: true });
     await expect(openConnection(settings)).rejects.toMatchObject({ code: 'timeout' });
     expect(await closed(await accepted())).toBe('closed');
   });
 
-  it('one that says hello and nothing more', async () => {
+  it('a server that is silent after its greeting', async () => {
     const { port, accepted } = await listening();
     const opened = openConnection(settingsFor(`nats://127.0.0.1:${port}`));
     const socket = await accepted();
@@ -72,7 +72,7 @@ describe('a connection that comes to nothing leaves no socket open', () => {
     expect(await closed(socket)).toBe('closed');
   });
 
-  it('closed while it connects anew', async () => {
+  it('closed while it reconnects', async () => {
     const { port, accepted } = await listening();
     const settings = settingsFor(`nats://127.0.0.1:${port}`, { timeoutMs: 60_000 });
     const opened = openConnection(settings);
@@ -169,7 +169,7 @@ describe('servers', { tags: 'slow' }, () => {
 });
 
 describe.concurrent('a connection that was lost', { tags: 'slow' }, () => {
-  it('one server hangs: the next one that it named is asked', async () => {
+  it('one server hangs: the next advertised server is asked', async () => {
     const [first, second] = await Turnstile.cluster('in', 'in');
     const connection = await openConnection(settingsOf([first!]));
     first!.welcome = 'hangs';

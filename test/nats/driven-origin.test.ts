@@ -44,7 +44,7 @@ class Server {
   }
 }
 
-it('driven origin: one that cannot be made again is published on from where it stands', async () => {
+it('driven origin: if recreating fails, publishing continues at the current sequence', async () => {
   const server = new Server();
   let nowMs = 0;
   const origin = { synthetic: { messages: 20 } };

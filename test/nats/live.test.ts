@@ -63,7 +63,7 @@ onServer('live run: 200,000 messages', () => {
     await server[Symbol.asyncDispose]();
   });
 
-  it('a leader that steps down inside the purged range: held, the tail gap told', async () => {
+  it('a leader that steps down inside the purged range: held, and the tail gap is reported', async () => {
     const result = await playOn(server, {
       faults: [{ stepDown: 'leader', when: { skipped: 10_000 } }],
       expect: { covered: ['stepDown'], stallAtMost: '10s' },

@@ -15,7 +15,7 @@ const SIZE = 1_000;
 /** The server lets as much go at once, whatever the rate. */
 const PAYLOAD_MAX = 16_384;
 
-it('a budget of bytes: what came too early is waited for', () => {
+it('a budget of bytes: bytes that came too early cause a wait', () => {
   const budget = new ByteBudget(1_000_000);
   for (let nowMs = 0, taken = 0; nowMs < 1_000; nowMs++) {
     for (; budget.hasRoom(nowMs); taken += 5_000) budget.take(5_000, nowMs);

@@ -69,7 +69,7 @@ describe("natscli's contexts", () => {
     expect([open(settings.login), open(settings.token)]).toEqual([login, token]);
   });
 
-  it('the selected one, and fields that are no credentials', () => {
+  it('the selected context, and fields other than credentials', () => {
     expect(resolveSettings({}, ENV)).toMatchObject({
       ...{ servers: ['tls://h:1'], tlsCert: 'user.nk', tlsKey: 'user.nk', tlsCa: 'user.nk' },
       ...{ tlsFirst: true, apiPrefix: '$JS.hub.API', inboxPrefix: '_me' },
@@ -107,7 +107,7 @@ describe("natscli's contexts", () => {
     expect(text).not.toMatch(/vault|of-proxy|Operator/);
   });
 
-  it('what is not used is not asked for', () => {
+  it('unused fields are not resolved', () => {
     const given = { context: 'creds-op', nkey: '/n' };
     expect(open(resolveSettings(given, ENV).login)).toEqual({ kind: 'nkey', at: { path: '/n' } });
   });

@@ -11,7 +11,7 @@ const LED: MemberSight = {
   state: { first: 1, last: 5, messages: 5, deleted: 0 },
 };
 
-it('observer: whoever has not heard of the next leader leads in its own term, and is no leader', () => {
+it('observer: a leader of an old term is not reported as the leader', () => {
   const events: ClusterEvent[] = [];
   const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(0)), 1);
   const observer = new Observer({

@@ -25,7 +25,7 @@ async function withoutShell(): Promise<typeof Owned> {
   }
 }
 
-it('owned process: one that cannot be watched is ended, and says why', async () => {
+it('owned process: a process that cannot be watched is ended, with the reason', async () => {
   const OwnedProcess = await withoutShell();
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const owned = new OwnedProcess('sleep', ['60'], join(dir, 'log'));

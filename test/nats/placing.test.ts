@@ -25,12 +25,12 @@ it.each([
   await expect(placed(refusing(refused, refused)), title).resolves.toBeUndefined();
 });
 
-it('refused for a reason that stays: at once, as the server said it', async () => {
+it('a permanent refusal fails at once, with the error of the server', async () => {
   const inUse = refusal(10_058, 400);
   await expect(placed(refusing(inUse))).rejects.toBe(inUse);
 });
 
-it('servers of ours that cannot be reached are no matter of usage', async () => {
+it('if our own servers are unreachable, that is not a usage error', async () => {
   const nobody = resolveSettings({ servers: ['nats://127.0.0.1:1'], noContext: true }, {});
   await expect(untilPlaceable(nobody, 3)).rejects.toMatchObject({
     code: 'harness',

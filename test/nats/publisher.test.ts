@@ -97,7 +97,7 @@ it('a publisher keeps to a rate of bytes, small messages too', async () => {
 });
 
 describe('a publisher that is stopped', () => {
-  it('is over once what it sent is stored', async () => {
+  it('ends once all sent messages are stored', async () => {
     const { publisher, connection } = filling();
     let isOver = false;
     const run = publisher.run().then(() => (isOver = true));
@@ -114,7 +114,7 @@ describe('a publisher that is stopped', () => {
     expect([publisher.acknowledged, connection.replies.length]).toEqual([sent, sent]);
   });
 
-  it('gives up what nobody acknowledges for long', async () => {
+  it('gives up on messages that stay unacknowledged', async () => {
     const stage = filling();
     const run = stage.publisher.run();
     await turns();
@@ -125,7 +125,7 @@ describe('a publisher that is stopped', () => {
     expect(stage.publisher.acknowledged).toBe(0);
   });
 
-  it('while nobody can tell how far the stream came: nothing is said to be lost', async () => {
+  it('reports no loss while the position of the stream is unknown', async () => {
     let asked = 0;
     const stage = filling([], () =>
       asked++ === 0 ? Promise.resolve(0) : Promise.reject(new Error('no answer')),
@@ -141,7 +141,7 @@ describe('a publisher that is stopped', () => {
     expect([stage.publisher.acknowledged, stage.notes]).toEqual([1, []]);
   });
 
-  it('in the middle of a gap: its fillers are taken out, for they are no messages', async () => {
+  it('in the middle of a gap: fillers are deleted, because they are not messages', async () => {
     const { publisher, connection, calls } = filling([{ after: 0, count: 1_000_000 }]);
     const run = publisher.run();
     await turns();

@@ -40,7 +40,7 @@ async function ask(client: Socket, text: string): Promise<string> {
   return next(client);
 }
 
-it('proxy: what is written comes through, and back', async () => {
+it('proxy: bytes pass in both directions', async () => {
   expect(await ask(await dial(), 'a')).toBe('a');
 });
 
@@ -83,7 +83,7 @@ it('proxy: held: an end that goes is not seen by the other one until the cut is 
   await expect.poll(open).toBe(0);
 });
 
-it('proxy: held: one that connects meanwhile gets nowhere, and is reset when that is over', async () => {
+it('proxy: held: a new connection gets nowhere, and is reset on release', async () => {
   const heal = proxy.hold(['there']);
   const client = await dial();
   const reset = once(client, 'error');

@@ -21,7 +21,7 @@ function ownerOf(dir: string): Record<string, unknown> {
   return JSON.parse(readFileSync(join(dir, 'owner.json'), 'utf8')) as Record<string, unknown>;
 }
 
-it('folder: the first of a process takes away what a killed one left', () => {
+it('folder: the first of a process removes the leftovers of a killed process', () => {
   const { root, gone } = stage();
   const ours = makeFolder();
   const left = (name: string, owner: unknown, file = 'server.log'): void => {
@@ -51,7 +51,7 @@ it('folder: the first of a process takes away what a killed one left', () => {
   sweep(join(root, 'nowhere'));
 });
 
-it('folder: whoever makes one sweeps first', () => {
+it('folder: stale folders are removed before a new one is made', () => {
   const { root, gone } = stage();
   const owner = { ...ownerOf(makeFolder()), pid: gone };
   const other = join(root, 'other');
@@ -63,7 +63,7 @@ it('folder: whoever makes one sweeps first', () => {
   expect(readdirSync(other)).toEqual([made]);
 });
 
-it('folder: no place for it is the fault of whoever named the place', () => {
+it('folder: an unusable location is a usage error', () => {
   const { root } = stage();
   vi.stubEnv('TMPDIR', join(root, 'nowhere'));
   expect(makeFolder).toThrow(

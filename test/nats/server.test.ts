@@ -8,7 +8,7 @@ import { sweep } from '../../src/nats/server-folder.js';
 import { findServer, NatsServer } from '../../src/nats/server.js';
 import { Client, isAlive, onServer, startServer } from './stage.js';
 
-it('server: the binary is the one that is named, else the first on the PATH', () => {
+it('server: uses the named binary, else the first on the PATH', () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const file = join(dir, 'nats-server');
   expect(findServer({ PATH: dir })).toBeNull();
@@ -76,7 +76,7 @@ onServer('server: one process', () => {
     rmSync(server.dir, { recursive: true });
   });
 
-  it('one that does not start: the reason, and its log is kept', async () => {
+  it('a server that does not start: the reason is reported, and its log is kept', async () => {
     const failure: unknown = await startServer({ config: 'max_payload: oops' }).catch(
       (error: unknown) => error,
     );
@@ -88,7 +88,7 @@ onServer('server: one process', () => {
     rmSync(log!, { recursive: true });
   });
 
-  it('ends when whoever started it is killed', async () => {
+  it('ends when its parent is killed', async () => {
     const program = `
       Symbol.asyncDispose ??= Symbol('Symbol.asyncDispose');
       const { NatsServer } = await import('./dist/src/nats/server.js');

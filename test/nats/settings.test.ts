@@ -84,7 +84,7 @@ const DEFAULTS = {
 };
 const ANN = { kind: 'password', user: 'ann', password: 'of-prod' };
 
-describe('settings: what is given, the environment, a context', () => {
+describe('settings: flags, the environment, a context', () => {
   it('nothing: the server of this machine', () => {
     expect(settings({})).toEqual(DEFAULTS);
   });
@@ -276,7 +276,7 @@ describe('connection: urls', () => {
     },
   );
 
-  it('refused: two logins; a comma within a password is none', () => {
+  it('refused: two logins; a comma within a password is allowed', () => {
     const two = (): object => parseServerUrl('--server', 'nats://u:p@h,nats://x:of-url@i');
     expect(two).toThrow(/^--server: "(?!.*of-url).* is not a list of servers with one login/);
     expect(parseServerUrl('--server', 'nats://u:a,b@h').password!.reveal()).toBe('a,b');

@@ -10,7 +10,7 @@ it.each([
   expect(new StreamCopy(hasher).report(state)).toMatchObject({ state, gaps: new Float64Array() });
 });
 
-it('what it says that it holds, and was not found, is a gap', () => {
+it('a sequence that the stream claims but does not return is a gap', () => {
   const state = { first: 3, last: 5, messages: 3, deleted: 0 };
   expect(new StreamCopy(hasher).report(state).gaps).toEqual(Float64Array.of(3, 5));
 });

@@ -80,7 +80,7 @@ describe('reader intake', () => {
     expect(intake.shift()).toBeNull();
   });
 
-  it('ends before what lies beyond the end, and where nothing is pending', () => {
+  it('stops at the end of its range, and when nothing is pending', () => {
     start(8);
     delivery(7, 1, 4);
     delivery(9, 2, 3);
@@ -91,7 +91,7 @@ describe('reader intake', () => {
     expect(seen()).toEqual({ fault: null, isAtEnd: true });
   });
 
-  it('a delivery number that is missing: nothing later is taken, what came before is handed out', () => {
+  it('a missing delivery number: earlier messages are returned, later ones are not', () => {
     start(100);
     delivery(1, 1, 9);
     delivery(3, 3, 7);
@@ -107,7 +107,7 @@ describe('reader intake', () => {
     expect(intake.fault).toContain('its stream sequence is no number');
   });
 
-  it('heartbeats: of what did not come, of a server that waits, of one that is done', () => {
+  it('heartbeats: after lost deliveries, of a waiting server, of a finished server', () => {
     start(100);
     delivery(1, 1, 9);
     control('Nats-Last-Consumer: 1\r\nNats-Consumer-Stalled: $JS.FC.a');
@@ -126,7 +126,7 @@ describe('reader intake', () => {
     expect(seen()).toEqual({ fault: 'delivery 2 was sent and did not come', isAtEnd: false });
   });
 
-  it('what the server counted before the first: nothing, or more than a heartbeat is believed', () => {
+  it('the count of the server before the first delivery: zero, or trusted over a heartbeat', () => {
     start(100);
     intake.counted(0);
     expect(seen()).toEqual({ fault: null, isAtEnd: true });
@@ -218,7 +218,7 @@ onServer('stream reader: a real server', () => {
     }
   });
 
-  it('a part without a message, and one behind the end', async () => {
+  it('a range without a message, and a range after the end', async () => {
     expect(await drain(await opened({ from: 80_001, to: 130_000 }))).toEqual([]);
     expect(await drain(await opened({ from: 199_999 }))).toEqual([]);
   });
@@ -229,7 +229,7 @@ onServer('stream reader: a real server', () => {
     expect(messages).toHaveLength(13);
   });
 
-  it('the consumer is deleted on the server: another one goes on behind what was read', async () => {
+  it('the consumer is deleted on the server: a new one continues after the last message read', async () => {
     const reader = await opened({ to: 80_000 });
     const batch = (await reader.next())!;
     const { consumers } = await client.ask('CONSUMER.NAMES.ORDERS');

@@ -187,7 +187,7 @@ describe('content: messages', () => {
     expect(second!.timestamp - first!.timestamp).toBe(500n);
   });
 
-  it('shared bytes that were changed do not change what is made from the seed', () => {
+  it('changing shared bytes does not change the content generated from the seed', () => {
     const { content, segments } = make(synthetic({ messages: 5 }));
     const before = {
       parts: content.partDigests({ first: 1, last: 6 }),
@@ -245,7 +245,7 @@ describe('content: segments and digests', () => {
 });
 
 describe('content: lookups', () => {
-  it('slice: bounds in messages and bytes, at least one message, null behind the last', () => {
+  it('slice: bounds in messages and bytes, at least one message, null after the last', () => {
     const { content } = make(synthetic({ messages: 6, gaps: [{ after: 2, count: 3 }] }));
     const look = (...bounds: [number, number, number]): unknown => {
       const slice = content.slice(...bounds);
@@ -263,7 +263,7 @@ describe('content: lookups', () => {
     expect(look(11, 9, 1_000)).toBeNull();
   });
 
-  it('model: what exists, what comes next and how many, against a set of sequences', () => {
+  it('model: membership, successor and count match a set of sequences', () => {
     const gaps = fc
       .uniqueArray(fc.nat(40), { maxLength: 12 })
       .chain((afters) =>

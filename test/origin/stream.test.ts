@@ -9,7 +9,7 @@ const plan = synthetic({ messages: 12, gaps: [{ after: 3, count: 4 }] });
 const ALL = [1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17];
 
 describe('origin stream', () => {
-  it('delete, purge, expire: what is left, and its state', () => {
+  it('delete, purge, expire: the remaining messages and their state', () => {
     const stream = new OriginStream(make(plan).content);
     expect(stream.state()).toEqual({ first: 1, last: 17, messages: 13, deleted: 4 });
     expect(stream.remove({ first: 2, last: 9 })).toBe(4);
@@ -28,7 +28,7 @@ describe('origin stream', () => {
     expect(stream.slice(18, 99, 1e6)).toBeNull();
   });
 
-  it('the end of so many messages, or of all that there are', () => {
+  it('the end of the next N messages, or of all remaining ones', () => {
     const stream = new OriginStream(make(plan).content);
     stream.remove({ first: 8, last: 8 });
     expect([1, 3, 4, 99].map((count) => stream.endOf(2, count))).toEqual([2, 9, 10, 17]);

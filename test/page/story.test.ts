@@ -167,7 +167,7 @@ describe('page: reading a file of events', () => {
     expect(story.skips.reduce((sum, { sequences }) => sum + sequences, 0)).toBe(50);
   });
 
-  it('half of a last line is what a killed run leaves', async () => {
+  it('a killed run may leave half of a last line', async () => {
     const story = await read([...linesOf(LOST.slice(0, -1)), '{"schema":1,"at":']);
     expect(story).toMatchObject({ verdict: null, reasons: [] });
     expect(story.lanes).toHaveLength(2);

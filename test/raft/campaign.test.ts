@@ -211,7 +211,7 @@ describe('raft: check-quorum', () => {
     expect(raft.role).toBe('follower');
   });
 
-  it('the own journal completes nothing for the longest election time-out -> steps down', () => {
+  it('its own journal completes nothing for the longest election time-out -> steps down', () => {
     const raft = settledLeader();
     const tickHeard = (count: number): void => {
       for (let tick = 0; tick < count; tick++) {
@@ -243,7 +243,7 @@ describe('raft: check-quorum', () => {
     expect(raft.role).toBe('follower');
   });
 
-  it('peers that only ask for votes do not hear us -> they are no majority', () => {
+  it('peers that only ask for votes do not hear us -> they do not count for a majority', () => {
     const raft = leaderOf();
     for (let tick = 0; tick < ELECTION_TICKS_MAX; tick++) {
       raft.tick(false);
@@ -311,7 +311,7 @@ describe('raft: orders', () => {
     expect(raft.ready()).toEqual(NONE);
   });
 
-  it('hears a leader -> ignored, unless that one is reported dead', () => {
+  it('hears a leader -> ignored, unless that leader is reported dead', () => {
     const raft = followerOf();
     expect(raft.campaign({ term: 1, deadLeader: null })).toBe(false);
     expect(raft.campaign({ term: 1, deadLeader: C })).toBe(false);
@@ -422,7 +422,7 @@ describe('raft: flap', () => {
   });
 });
 
-describe('raft: who is heard', () => {
+describe('raft: contact with peers', () => {
   it('messages of strangers, of other incarnations or for them -> dropped', () => {
     const raft = followerOf();
     raft.step(heartbeat({ from: 'r9.1', term: 9 }));

@@ -44,7 +44,7 @@ describe('durability: the leader', () => {
     expect(raft.commit).toBe(2);
   });
 
-  it('durability: a majority of followers holds it -> committed without the own disk', () => {
+  it('durability: a majority of followers holds it -> committed without the disk of the leader', () => {
     const raft = settledLeader();
     raft.propose(1, batchOf());
     raft.ready();
@@ -53,7 +53,7 @@ describe('durability: the leader', () => {
     expect([raft.commit, raft.durableIndex]).toEqual([2, 1]);
   });
 
-  it('durability: a cluster of one commits what is complete', () => {
+  it('durability: a cluster of one commits completed writes', () => {
     const raft = leaderOf({ members: [A] });
     raft.propose(1, batchOf());
     const ticket = write(raft);
@@ -62,7 +62,7 @@ describe('durability: the leader', () => {
     expect(raft.commit).toBe(2);
   });
 
-  it('durability: proposals of one turn are one write, and nothing new is none', () => {
+  it('durability: proposals of one turn are one write; nothing new -> no write', () => {
     const raft = settledLeader();
     raft.propose(1, batchOf(1, 7));
     raft.propose(1, batchOf(1, 8));
@@ -103,7 +103,7 @@ describe('durability: ABA', () => {
     expect(raft.durableIndex).toBe(1);
   });
 
-  it('durability: ABA: what of the write was not replaced still counts', () => {
+  it('durability: ABA: the part of the write that was not replaced still counts', () => {
     const raft = memberOf();
     raft.step(append({ entries: entriesOf(1, 1, 1) }));
     const first = write(raft);
@@ -151,7 +151,7 @@ describe('durability: the follower', () => {
     expect(network.wire).toEqual([said(accepted({ index: 1 }))]);
   });
 
-  it('durability: what needs no write of its own still waits for those under way', () => {
+  it('durability: a message that needs no write still waits for pending writes', () => {
     const network = new Network({ members: THREE });
     network.settle();
     network.raft(A).step(append({ entries: entriesOf(1, 1) }));
@@ -189,7 +189,7 @@ describe('durability: the follower', () => {
 });
 
 describe('durability: failure and restart', () => {
-  it('durability: a failed write of the leader -> it follows, and what it had to say is gone', () => {
+  it('durability: a failed write of the leader -> it follows, and drops its unsent messages', () => {
     const raft = settledLeader();
     raft.propose(1, batchOf());
     const ticket = write(raft);
@@ -213,7 +213,7 @@ describe('durability: failure and restart', () => {
     expect(raft.ready()).toEqual({ ...NONE, events: [role('follower', 1, null, 'writeFailed')] });
   });
 
-  it('durability: a failed write before what was to be said was drained -> it is not said', () => {
+  it('durability: a write fails before the messages are drained -> they are not sent', () => {
     const raft = followerOf();
     raft.step(vote({ from: C, term: 2, pre: true, ordered: true }));
     raft.persistFailed(1);

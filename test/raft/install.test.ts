@@ -84,7 +84,7 @@ describe('raft: install: the follower', () => {
     expect([raft.chunk, raft.commit, raft.lastIndex, raft.termAt(9)]).toEqual([null, 9, 9, 1]);
   });
 
-  it('entries after the chunk, before it is durable -> kept behind it', () => {
+  it('entries after the chunk, before it is durable -> queued after it', () => {
     const { raft } = follower();
     raft.step(install(chunkOf(9, 1, 2)));
     const first = raft.ready().persist!;
@@ -185,7 +185,7 @@ describe('raft: install: the leader', () => {
     expect(toB(raft)).toEqual([said(next)]);
   });
 
-  it('what a follower applied commits nothing: only appended entries count', () => {
+  it('the applied index of a follower commits nothing: only appended entries count', () => {
     const { raft } = leader();
     raft.step(installReply({ term: 5, index: 5, position: 9 }));
     expect(raft.commit).toBe(5);

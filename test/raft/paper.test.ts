@@ -225,7 +225,7 @@ describe('5.2: leader election', () => {
     expect([raft.role, raft.term]).toEqual([outcome, 1]);
   });
 
-  it('5.2: a new leader tells so and sends to all, an entry of its term at once', () => {
+  it('5.2: a new leader reports its role and at once sends an entry of its term to all', () => {
     const raft = winnerOf([1, 1]);
     const noop = noopAt(3, 2);
     expect(raft.ready()).toEqual({
@@ -318,7 +318,7 @@ describe('5.3: log replication', () => {
     return raft;
   };
 
-  it('5.3: a proposal -> appended, sent to all beside the own write', () => {
+  it('5.3: a proposal -> appended, and sent to all while the leader writes', () => {
     const raft = establishedLeader();
     expect(raft.propose(1, batchOf())).toEqual({ accepted: true, index: 2 });
     const entry = batchAt(2, 1);
@@ -333,7 +333,7 @@ describe('5.3: log replication', () => {
     });
   });
 
-  it('5.3: an entry with a majority -> committed, and its holders are told at once', () => {
+  it('5.3: an entry with a majority -> committed, and its holders are notified at once', () => {
     const raft = establishedLeader();
     raft.propose(1, batchOf());
     rest(raft);
@@ -389,7 +389,7 @@ describe('5.3: log replication', () => {
     [2, 2],
     [3, 3],
     [9, 3],
-  ])('5.3: a follower told of commit %i commits up to what matched: %i', (commit, expected) => {
+  ])('5.3: a follower that receives commit %i commits up to its match: %i', (commit, expected) => {
     const raft = raftOf();
     raft.step(append({ entries: entriesOf(1, 1, 1), commit }));
     expect(raft.commit).toBe(expected);
@@ -401,7 +401,7 @@ describe('5.3: log replication', () => {
     });
   });
 
-  it('5.3: commit stops at what the message proved, not at an own tail that may conflict', () => {
+  it('5.3: commit stops at the last entry that the message proved, before a tail that may conflict', () => {
     const raft = raftOf({ journal: journalOf([1, 1, 2], { term: 2 }) });
     raft.step(append({ term: 3, prevIndex: 1, prevTerm: 1, entries: [entryAt(2, 1)], commit: 3 }));
     expect([raft.commit, termsOf(raft)]).toEqual([2, [1, 1, 2]]);

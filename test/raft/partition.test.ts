@@ -102,7 +102,7 @@ describe('raft: partition: one way', () => {
     expect(network.roles(R1)).toEqual([]);
   });
 
-  it('nobody hears the leader -> it does not lead on what it hears', () => {
+  it('no member hears the leader -> incoming messages do not keep it leading', () => {
     const network = ledByFirst(THREE);
     network.cut(R1, R2);
     network.cut(R1, R3);
@@ -127,7 +127,7 @@ describe('raft: partition: partly connected', () => {
     expect(network.roles(before[0]!)).toEqual([]);
   });
 
-  it('quorum loss: all are linked to r3 only -> r3 comes to lead', () => {
+  it('quorum loss: all are linked to r3 only -> r3 is elected', () => {
     const network = ledByFirst();
     for (const one of [R1, R2, R4, R5]) {
       for (const other of [R1, R2, R4, R5]) if (one < other) network.cutBoth(one, other);

@@ -240,7 +240,7 @@ describe('replication: replies', () => {
     expect([raft.hasReady(), raft.ready()]).toEqual([false, NONE]);
   });
 
-  it('replies: a heartbeat tells a follower no commit beyond what it matched', () => {
+  it('replies: a heartbeat carries no commit beyond the match of its follower', () => {
     const raft = leader();
     raft.step(accepted({ index: 2 }));
     raft.step(accepted({ from: C, index: 4 }));
@@ -253,8 +253,8 @@ describe('replication: replies', () => {
   });
 });
 
-describe('C2: what counts as held by a majority', () => {
-  it('C2: entries sent to catch a follower up commit nothing before one of the own term', () => {
+describe('C2: entries that count as held by a majority', () => {
+  it('C2: entries sent to catch a follower up commit nothing before one of the current term', () => {
     const raft = leaderOf({ journal: journalOf(Array<number>(100).fill(1), { term: 2 }) });
     raft.step(refused({ term: 3, index: 100, hintIndex: 50, hintTerm: 1 }));
     rest(raft);
@@ -264,7 +264,7 @@ describe('C2: what counts as held by a majority', () => {
     expect(raft.commit).toBe(101);
   });
 
-  it('C4: an append of what was acknowledged comes again -> nothing goes back', () => {
+  it('C4: an acknowledged append comes again -> nothing goes back', () => {
     const raft = followerOf();
     raft.step(append({ entries: entriesOf(1, 1), commit: 2 }));
     rest(raft);
@@ -277,7 +277,7 @@ describe('C2: what counts as held by a majority', () => {
   });
 });
 
-describe('release: what every member holds', () => {
+describe('release: entries that every member holds', () => {
   it('release: held by all, committed and applied here -> gone, its term is still known', () => {
     const raft = settledLeader();
     expect(raft.entry(1)).toBeDefined();
@@ -305,7 +305,7 @@ describe('release: what every member holds', () => {
     expect(raft.entry(2)).toBeUndefined();
   });
 
-  it('release: not durable here -> nobody is told to let it go', () => {
+  it('release: not durable here -> no follower may release it', () => {
     const raft = settledLeader();
     raft.propose(1, batchOf());
     const { persist } = raft.ready();
@@ -320,7 +320,7 @@ describe('release: what every member holds', () => {
     expect(raft.ready().sendNow).toEqual(told(2));
   });
 
-  it('release: a follower lets go what the leader says, once applied and durable here', () => {
+  it('release: a follower releases up to the index of the leader, once applied and durable here', () => {
     const raft = followerOf();
     raft.step(append({ entries: entriesOf(1, 1), commit: 2, released: 2 }));
     raft.appliedTo(1);
@@ -332,7 +332,7 @@ describe('release: what every member holds', () => {
     expect([raft.entry(2), raft.termAt(2), raft.lastIndex]).toEqual([undefined, 1, 2]);
   });
 
-  it('release: an append below what was let go -> acknowledged up to the commit', () => {
+  it('release: an append below the released index -> acknowledged up to the commit', () => {
     const raft = followerOf();
     raft.step(append({ entries: entriesOf(1, 1), commit: 2, released: 2 }));
     rest(raft);

@@ -41,7 +41,7 @@ function followerOfThree(): Raft {
 }
 
 describe('raft: release: the leader', () => {
-  it('ships the least that all hold durably, at most what is committed', () => {
+  it('sends the highest index that all hold durably, at most the commit', () => {
     const raft = settledLeader({ members: FIVE });
     for (let at = 0; at < 3; at++) raft.propose(1, batchOf());
     rest(raft);
@@ -59,7 +59,7 @@ describe('raft: release: the leader', () => {
     expect(released).toEqual([1, 1, 1, 2]);
   });
 
-  it('its own disk counts: what is not durable here is not released', () => {
+  it('its own disk counts: entries are released only when durable here', () => {
     const raft = settledLeader();
     raft.propose(1, batchOf());
     const { persist } = raft.ready();
@@ -168,7 +168,7 @@ describe('raft: release: each member', () => {
 describe('raft: release: a compacted journal', () => {
   const COMPACTED = { term: 4, vote: null, baseIndex: 5, baseTerm: 3, entries: [entryAt(6, 4)] };
 
-  it('restart -> commit begins at the base, the log behind it', () => {
+  it('restart -> commit begins at the base, the log after it', () => {
     const raft = followerOf({ journal: COMPACTED }, 4);
     expect(raft.status()).toMatchObject({ commit: 5, lastIndex: 6, lastTerm: 4, durableIndex: 6 });
     expect([raft.termAt(4), raft.termAt(5), raft.termAt(6)]).toEqual([undefined, 3, 4]);

@@ -321,7 +321,7 @@ describe('raft: propose', () => {
     expect(raft.lastIndex).toBe(1);
   });
 
-  it('uncommitted bytes are bounded; what commits makes room', () => {
+  it('uncommitted bytes are bounded; a commit makes room', () => {
     const raft = settledLeader({ limits: { uncommittedBytesMax: 10, appendBytesMax: 10 } });
     expect(raft.propose(1, batchOf(6))).toEqual({ accepted: true, index: 2 });
     expect([raft.uncommittedRoom(), raft.status().uncommittedBytes]).toEqual([4, 6]);
@@ -335,7 +335,7 @@ describe('raft: propose', () => {
     expect(raft.uncommittedRoom()).toBe(10);
   });
 
-  it('a new leader counts what its log brings uncommitted', () => {
+  it('a new leader counts the uncommitted entries in its log', () => {
     const raft = leaderOf({ journal: journalOf([1, 1, 1]), limits: { uncommittedBytesMax: 4 } });
     expect(raft.uncommittedRoom()).toBe(1);
     raft.step(accepted({ term: 2, index: 4 }));
@@ -401,7 +401,7 @@ describe('raft: idle', () => {
 describe('replication: on how many members a batch is', () => {
   const on = (raft: Raft): number[] => [1, 2, 3, 4, 5].filter((count) => raft.appendedOn(count));
 
-  it('exactly so many; the no-op is none', () => {
+  it('the count is exact and excludes the no-op', () => {
     const raft = leaderOf({ members: FIVE });
     expect(on(raft)).toEqual([]);
     raft.propose(1, batchOf());
@@ -415,7 +415,7 @@ describe('replication: on how many members a batch is', () => {
     expect(on(raft)).toEqual([1, 3]);
   });
 
-  it('who does not lead knows of none', () => {
+  it('a member that does not lead counts none', () => {
     expect(on(followerOf({ journal: journalOf([1, 1]) }))).toEqual([]);
   });
 });

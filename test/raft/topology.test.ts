@@ -84,7 +84,7 @@ describe('topology: a majority that is only partly linked', () => {
     }
   });
 
-  it('topology: the leader keeps one link, to the only member that all reach -> that one leads', () => {
+  it('topology: the leader keeps one link, to the only member that all reach -> that member leads', () => {
     const network = new Network({ members: FIVE });
     network.elect(B);
     onlyLinks(network, [
@@ -136,7 +136,7 @@ describe('topology: one way only', () => {
 });
 
 describe('topology: minority and majority', () => {
-  it('topology: the leader with a minority -> steps down; what only it had is replaced', () => {
+  it('topology: the leader with a minority -> steps down; its unshared entries are replaced', () => {
     const network = new Network({ members: FIVE });
     network.elect(A);
     network.propose(A, 10);
@@ -159,7 +159,7 @@ describe('topology: minority and majority', () => {
     ]);
   });
 
-  it('topology: no majority anywhere -> nobody leads, no term runs away, healed it goes on', () => {
+  it('topology: no majority anywhere -> no leader, no runaway term, recovery after the heal', () => {
     const network = new Network({ members: FIVE });
     network.elect(A);
     network.partition([A, B], [C, D], [E]);
@@ -201,7 +201,7 @@ describe('topology: back after an absence', () => {
     expectEqualLogs(network);
   });
 
-  it('topology: a term that ran away -> one leader above it, what was committed stays', () => {
+  it('topology: a runaway term -> one leader above it, committed entries stay', () => {
     const network = new Network({ members: THREE });
     network.elect(A);
     network.isolate(C);

@@ -49,7 +49,7 @@ function ticksHeardByC(raft: Raft, count: number): void {
 }
 
 describe('transfer: the leader', () => {
-  it('transfer: the target holds everything -> told to campaign at once', () => {
+  it('transfer: the target holds everything -> ordered to campaign at once', () => {
     const raft = settledLeader(TEN);
     expect(raft.stepDown(B)).toBe(true);
     expect(raft.ready()).toEqual({
@@ -60,7 +60,7 @@ describe('transfer: the leader', () => {
     expect([raft.role, raft.status().transferringTo]).toEqual(['leader', B]);
   });
 
-  it('transfer: the target lags -> told once, when it holds the last entry', () => {
+  it('transfer: the target lags -> ordered once, when it holds the last entry', () => {
     const raft = leaderWithLaggard();
     raft.stepDown(B);
     expect(raft.ready()).toEqual({ ...NONE, events: [transfer('started', B)] });
@@ -116,7 +116,7 @@ describe('transfer: the leader', () => {
     expect(raft.status().transferringTo).toBeNull();
   });
 
-  it('transfer: told to campaign, but the target never does -> abandoned as well', () => {
+  it('transfer: the target ignores the order to campaign -> abandoned as well', () => {
     const raft = settledLeader(TEN);
     raft.stepDown(B);
     rest(raft);
@@ -218,7 +218,7 @@ describe('transfer: the leader', () => {
 });
 
 describe('transfer: the target', () => {
-  it('transfer: told by its leader -> campaigns at once, without pre-vote, past the lease', () => {
+  it('transfer: ordered by its leader -> campaigns at once, without pre-vote, past the lease', () => {
     const raft = followerOf(TEN);
     raft.step(timeoutNow({}));
     const request = vote({ term: 2, ordered: true });
@@ -230,7 +230,7 @@ describe('transfer: the target', () => {
     });
   });
 
-  it('transfer: told twice -> one campaign', () => {
+  it('transfer: ordered twice -> one campaign', () => {
     const raft = followerOf(TEN);
     raft.step(timeoutNow({}));
     rest(raft);

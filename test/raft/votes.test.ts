@@ -66,7 +66,7 @@ describe('votes: the count', () => {
     expect([raft.role, raft.term, raft.ready()]).toEqual(['candidate', 2, NONE]);
   });
 
-  it('votes: count: the own one when it is durable, others before', () => {
+  it('votes: count: its own vote only when durable, other votes at once', () => {
     const raft = memberOf({ ...TEN, members: FIVE });
     raft.campaign({ term: 0, deadLeader: null });
     const { persist } = raft.ready();
@@ -77,7 +77,7 @@ describe('votes: the count', () => {
     expect(raft.role).toBe('leader');
   });
 
-  it('votes: count: the own one of an earlier campaign, durable late -> nothing', () => {
+  it('votes: count: its own vote of an earlier campaign, durable late -> nothing', () => {
     const raft = memberOf({ ...TEN, members: FIVE });
     raft.campaign({ term: 0, deadLeader: null });
     const first = raft.ready().persist!;

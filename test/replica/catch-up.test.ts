@@ -54,7 +54,7 @@ function expectEqual(stage: Stage): void {
 }
 
 describe('replica: catch-up', () => {
-  it('one member is away -> the others compact their logs and go on; it returns by chunks', () => {
+  it('one member is away -> the others compact their logs and continue; it returns by chunks', () => {
     const stage = new Stage(synthetic(1_500, [{ after: 700, count: 50 }]), { limits: SHORT });
     const away = awayAt(stage, 20);
     stage.until(() => othersAreDone(stage, away));
@@ -94,7 +94,7 @@ describe('replica: catch-up', () => {
     expect(chunksTo(away, stage).length).toBeGreaterThan(20);
   });
 
-  it('the leader ends in the middle of a catch-up -> the next one goes on from there', () => {
+  it('the leader ends in the middle of a catch-up -> the next leader continues it', () => {
     const stage = new Stage(synthetic(1_500), { replicas: 5, limits: SHORT });
     const away = awayAt(stage, 20);
     stage.until(() => othersAreDone(stage, away));

@@ -59,7 +59,7 @@ describe('replica: cluster', () => {
     ]);
   });
 
-  it('the mirror opens only after the own noop is applied', () => {
+  it('the mirror opens only after the leader has applied its own no-op', () => {
     const stage = new Stage(synthetic(5));
     stage.until(() => stage.members.some(({ host }) => host.replica.log.role === 'leader'));
     stage.until(() => stage.serving !== undefined);
@@ -71,7 +71,7 @@ describe('replica: cluster', () => {
     expect(requested).toBeGreaterThan(applied);
   });
 
-  it('a leader that is cut off: its tail is truncated, the other side goes on, nothing is lost', () => {
+  it('a leader that is cut off: its tail is truncated, the majority continues, nothing is lost', () => {
     const stage = new Stage(synthetic(5_000, [{ after: 2_000, count: 25_000 }]));
     let cut: string | null = null;
     stage.beforeAdvance = ({ member, host }) => {
@@ -91,7 +91,7 @@ describe('replica: cluster', () => {
     expect(hashes(stage).size).toBe(1);
   });
 
-  it('flap: deposed and elected again, the same member opens anew from its store', () => {
+  it('flap: deposed and elected again, the same member reopens from its store', () => {
     const stage = new Stage(synthetic(100, [{ after: 50, count: 20_000 }]), { timers: false });
     const [first] = stage.members;
     stage.step();
@@ -175,7 +175,7 @@ describe('replica: one alone: a slow journal', () => {
 });
 
 describe('replica: one alone: overrun', () => {
-  it('has nobody to leave it to, and goes on', () => {
+  it('has no successor, and keeps leading', () => {
     const stage = new Stage(synthetic(50, [{ after: 20, count: 300 }]), { replicas: 1 });
     stage.members[0]!.orders.push({ type: 'overrun', entries: 0 });
     stage.until(() => caughtUp(stage));
@@ -188,7 +188,7 @@ describe('replica: limits', () => {
   it.each([
     [1, 0],
     [3, 512],
-  ])('of %i: batches and what is uncommitted stay within them', (replicas, atLeast) => {
+  ])('of %i: batches and uncommitted entries stay within them', (replicas, atLeast) => {
     const limits = {
       batchCountMax: 7,
       batchBytesMax: 512,
@@ -241,7 +241,7 @@ describe('replica: host', () => {
     expect(turn).toHaveReturnedWith(true);
   });
 
-  it('several late ticks are one, and the lateness is told once', () => {
+  it('several late ticks are one, and the lateness is reported once', () => {
     const stage = new Stage(synthetic(5), { timers: false });
     const [{ host } = stage.members[0]!] = stage.members;
     stage.now += 500;

@@ -18,7 +18,7 @@ describe('propose faults', () => {
     expect(taken(faults, 4)).toEqual(['overrun', 'overrun', 'writeFailed', null]);
   });
 
-  it('chances add up, and each takes back what it added', () => {
+  it('chances add up, and each fault removes its own share', () => {
     const faults = new ProposeFaults(createPrng(1));
     const code = 'overrun';
     faults.arm({ type: 'failByChance', perMillion: 400_000, code });
@@ -32,7 +32,7 @@ describe('propose faults', () => {
     expect(taken(faults, 50)).toEqual(Array(50).fill(null));
   });
 
-  it('overrun: beyond so many, the least of those armed, and once', () => {
+  it('overrun: strikes once, beyond the lowest armed limit', () => {
     const faults = new ProposeFaults(createPrng(1));
     faults.arm({ type: 'overrun', entries: 9 });
     faults.arm({ type: 'overrun', entries: 5 });

@@ -7,7 +7,7 @@ import { extras, summary } from './sample.js';
 const shown = (run: Partial<RunSummary>, more: Partial<typeof extras> = {}): string[] =>
   renderResult({ ...summary, ...run }, { ...extras, ...more, look: 'out/report.html' }).split('\n');
 
-it('the verdict comes first, the replay last, and what did not happen before what did', () => {
+it('the verdict comes first, the replay last, and missed faults before installed ones', () => {
   expect(shown({})).toEqual([
     'held: nothing lost, no stall; 1 of 2 faults did not happen',
     '  scenario  step-down in the middle of a skip, on threads, seed 1, 2.8 s',

@@ -10,7 +10,7 @@ function summaryOf(driver: string, verdict: string, ...texts: readonly string[])
 }
 
 describe('report: JUnit of a run', () => {
-  it('a case for each driver: what speaks against the cluster failed, the rest is an error', () => {
+  it('a case for each driver: a finding against the cluster is a failure, the rest an error', () => {
     const runs = [
       summaryOf('sim', 'held'),
       summaryOf('threads', 'violated', 'r1 lacks 5', '2 messages lost'),

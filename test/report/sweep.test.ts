@@ -36,7 +36,7 @@ describe('report: sweep: terminal', () => {
     ]);
   });
 
-  it('what else was met beside the faults, and instants not counted twice', () => {
+  it('coverage other than faults, and instants not counted twice', () => {
     const coverage = {
       'excused: no quorum is left': 2,
       'cluster:idle:kill': 1,
@@ -103,7 +103,7 @@ describe('report: sweep: terminal', () => {
     ]);
   });
 
-  it('what ended it early, shards and scaling', () => {
+  it('the reason for an early end, shards and scaling', () => {
     const shards = [
       { shard: '1/2', verdict: 'held', seeds: 2, ended: 'seeds', wallSeconds: 1 },
       { shard: '2/2', verdict: 'inconclusive', seeds: 1, ended: 'signal', wallSeconds: 1 },
@@ -177,7 +177,7 @@ describe('report: sweep: JUnit', () => {
     );
   });
 
-  it('a case for each gate, one that was missed failed; none in a shard', () => {
+  it('a case for each gate, failed if it was missed; none in a shard', () => {
     const nearest = { cell: 'leader:idle:kill', times: 3 };
     const gates = [
       { mustHit: 'leader:*:kill', times: 3, nearest: null },

@@ -4,7 +4,7 @@ import { duration, grouped, printable } from '../../src/base/text.js';
 import type { RunSummary } from '../../src/verdict/types.js';
 import { extras, summary, timeline } from './sample.js';
 
-test('report: terminal: what a driver does not see -> it says so, and no zero', () => {
+test('report: terminal: a value that the driver cannot see -> marked as such, not zero', () => {
   const none = { sequences: null, batches: null, largestBatch: null, refused: null };
   const blind: RunSummary = {
     ...{ ...summary, driver: 'nats', skip: { encoding: 'entries', ...none } },
@@ -170,7 +170,7 @@ test.each([
   },
 );
 
-test('report: terminal: one reason -> told on the line of the verdict', () => {
+test('report: terminal: one reason -> printed on the line of the verdict', () => {
   const reasons = [
     { verdict: 'inconclusive', text: 'machine too busy: r2 late by 1.3 s' },
   ] as const;

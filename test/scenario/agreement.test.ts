@@ -108,7 +108,7 @@ describe('schema and program', () => {
     expect([refusalOf(raw) === null, validate(raw)]).toEqual([false, false]);
   });
 
-  it('whatever is drawn: what the schema takes and the program does not, no schema can say', () => {
+  it('drawn input: the program is stricter only where a schema cannot express the rule', () => {
     const tally = { taken: 0, refused: 0, unsayable: 0 };
     fc.assert(
       fc.property(likely, (drawn) => {

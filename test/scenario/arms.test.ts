@@ -55,7 +55,7 @@ function dueAt(arms: Arms, seen: ReplicaView): string[] {
 }
 
 describe('arms: which faults', () => {
-  it('those that wait for a state, with their positions in the plan', () => {
+  it('faults that wait for a state, with their positions in the plan', () => {
     const state = fault('a', LEADER, { kind: 'skipped', count: 1 });
     const time: FaultPlan = { ...state, id: 'b', trigger: { kind: 'time', atMs: 5 } };
     const after: FaultPlan = {
@@ -111,7 +111,7 @@ describe('arms: targets', () => {
   const state = { kind: 'applied', count: 1 } as const;
   const meeting = { stored: 5 };
 
-  it('leader: one that serves, not one whose noop is not applied yet', () => {
+  it('leader: only once it has applied its no-op', () => {
     const arms = armed([fault('f', LEADER, state)], 'r1');
     expect(dueAt(arms, view(meeting))).toEqual([]);
     expect(dueAt(arms, view({ ...meeting, role: 'leader' }))).toEqual([]);
@@ -125,7 +125,7 @@ describe('arms: targets', () => {
     expect(dueAt(arms, view(meeting))).toEqual(['f']);
   });
 
-  it('who holds a batch, and the phases of a leader: seen by it, whoever is meant', () => {
+  it('the leader observes its phases and the holders of a batch, for any target', () => {
     const other = fault('a', slot('r2'), { kind: 'appended', on: 1, of: 3 });
     const noop = fault('p', slot('r2'), { kind: 'phase', phase: 'noop' });
     expect(dueAt(armed([other], 'r1'), view({ role: 'leader', on: 1 }))).toEqual([]);
@@ -133,14 +133,14 @@ describe('arms: targets', () => {
     expect(dueAt(armed([noop], 'r1'), view({ role: 'leader', stored: 1 }))).toEqual(['p']);
   });
 
-  it('slot: that one alone, in any role', () => {
+  it('slot: only that member, in any role', () => {
     const faults = [fault('f', slot('r2'), state)];
     expect(dueAt(armed(faults, 'r1'), serving(meeting))).toEqual([]);
     expect(dueAt(armed(faults, 'r2'), serving(meeting))).toEqual(['f']);
     expect(dueAt(armed(faults, 'r2'), view(meeting))).toEqual(['f']);
   });
 
-  it('the origin: set off by whoever serves', () => {
+  it('the origin: triggered by the serving leader', () => {
     const faults = [fault('f', null, state)];
     expect(dueAt(armed(faults, 'r1'), view(meeting))).toEqual([]);
     expect(dueAt(armed(faults, 'r3'), serving(meeting))).toEqual(['f']);
@@ -159,7 +159,7 @@ describe('arms: claims', () => {
     expect(budget.claimed(0)).toBe(true);
   });
 
-  it('what somebody claimed does not keep back what comes after it', () => {
+  it('a claimed fault does not block later ones', () => {
     const faults = ['a', 'b', 'c'].map((id) => fault(id, FOLLOWER, applied));
     const budget = budgetOf(faults);
     budget.claim(1);

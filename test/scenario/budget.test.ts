@@ -18,7 +18,7 @@ describe('budget: tolerated', () => {
 });
 
 describe('budget: claims', () => {
-  it('each fault is claimed once, by whoever is first, in all that share the words', () => {
+  it('each fault is claimed once among all threads that share the memory', () => {
     const words = wordsFor(3);
     const [one, other] = [new FaultBudget(words, 1), new FaultBudget(words, 1)];
     expect([0, 1, 2].map((fault) => one.claimed(fault))).toEqual([false, false, false]);

@@ -44,7 +44,7 @@ describe('scenario files: scenarios/README.md', () => {
     expect(row.name.startsWith(id)).toBe(true);
   });
 
-  it.each(files)('%s: says what is right, with the numbers that it expects', (file) => {
+  it.each(files)('%s: its header states the expected numbers', (file) => {
     const text = read(`scenarios/${file}`);
     const { expect: expected } = parseScenario(text, file, read);
     expect(expected.state).not.toBeNull();

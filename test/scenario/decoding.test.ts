@@ -54,7 +54,7 @@ describe('decoding: a file as people save it', () => {
     expect(refused(() => decodeText(bytes))).toBe(`${why}: save it as UTF-8`);
   });
 
-  it('refused: what is not text', () => {
+  it('refused: binary data', () => {
     expect(refused(() => decodeText(Buffer.from('89504e470d0a1a0a0000', 'hex')))).toBe(
       'is not text',
     );

@@ -85,7 +85,7 @@ function accepts(scenario: object, ...on: readonly TestDriver[]): void {
   planScenario({ ...BASE, ...scenario }, 'a.yaml', NO_FILES, { players });
 }
 
-describe('demands: what cannot happen is refused', () => {
+describe('demands: impossible faults are refused', () => {
   it.each<[object, TestDriver | Driver, string]>([
     [
       { faults: [{ slowDisk: 'r1', at: '1s' }] },
@@ -149,7 +149,7 @@ describe('demands: what cannot happen is refused', () => {
     expect(line(scenario, driver)).toBe(`a.yaml: faults[0]: ${text}`);
   });
 
-  it('what follows such a fault; the next stroke of one that is repeated does not wait for it', () => {
+  it('faults that follow such a fault; the next strike of a repeated fault does not wait for it', () => {
     const faults = [
       { id: 'a', reload: 'r1', at: '1s' },
       { dropConsumer: true, after: 'a' },

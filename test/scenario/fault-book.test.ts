@@ -142,7 +142,7 @@ describe('fault book: strokes', () => {
     expect([made.due(24), made.due(25)]).toEqual([[], ['f#3']]);
   });
 
-  it('what waits for an installed fault does not come when it was skipped', () => {
+  it('a fault that follows a skipped fault does not strike', () => {
     const made = book({ id: 'a', kill: 'leader', at: '1ms' }, { flap: 'leader', after: 'a' });
     made.book.event(fell('a', 2, 'skipped'));
     expect(made.due(99)).toEqual([]);
@@ -151,7 +151,7 @@ describe('fault book: strokes', () => {
   });
 });
 
-describe('fault book: what follows one that lasts', () => {
+describe('fault book: faults that follow a lasting fault', () => {
   const FREEZE = { freeze: 'leader' };
   const follower = (delay: string) => ({ id: 'b', kill: 'leader', after: 'a', delay });
   const following = (delay: string, kind: object = FREEZE) => {
@@ -168,20 +168,20 @@ describe('fault book: what follows one that lasts', () => {
   it.each([
     ['a freeze', FREEZE],
     ['a partition', { partition: 'isolate:leader' }],
-  ])('behind %s: as long after its end as after the planned one', (_, kind) => {
+  ])('after %s: keeps its planned distance from the real end', (_, kind) => {
     const made = following('30ms', kind);
     expect(made.due(999)).toEqual([]);
     made.book.event(fell('a', 150, 'healed'));
     expect([made.due(159), made.due(160)]).toEqual([[], ['b']]);
   });
 
-  it('behind one that ends early, or on time: as long after it began', () => {
+  it('after a fault that ends early or on time: the delay counts from its start', () => {
     const made = following('30ms');
     made.book.event(fell('a', 110, 'healed'));
     expect([made.due(129), made.due(130)]).toEqual([[], ['b']]);
   });
 
-  it('behind one whose member ends, or of which nobody knows: its end is not waited for', () => {
+  it('after a fault whose member ends or whose outcome is unknown: no wait for its end', () => {
     const ended = following('30ms');
     ended.book.gone('r1');
     expect([ended.due(129), ended.due(130)]).toEqual([[], ['b']]);
@@ -192,7 +192,7 @@ describe('fault book: what follows one that lasts', () => {
 });
 
 describe('fault book: a run that ends first', () => {
-  it('what was still to follow an installed fault was too late; behind none, it could not', () => {
+  it('a pending fault was too late if its predecessor was installed, else impossible', () => {
     const made = book(
       { id: 'a', freeze: 'leader', at: '1ms' },
       { id: 'b', kill: 'follower', at: '9s' },
@@ -229,7 +229,7 @@ describe('fault book: a leader that stays at its work', () => {
 describe('fault book: states reached elsewhere', () => {
   const kill = { id: 'k', kill: 'any', when: { skipped: 5 }, within: '1s' };
 
-  it('due once told, and no longer given up', () => {
+  it('due once reported, and no longer given up', () => {
     const made = book(kill);
     expect([made.due(500), made.book.expired(0, 1_001)]).toEqual([[], [0]]);
     made.book.due('k');
@@ -238,7 +238,7 @@ describe('fault book: states reached elsewhere', () => {
     expect(made.book.isUnderWay(new Set([0]), 500)).toBe(false);
   });
 
-  it('given up: it says what was last seen', () => {
+  it('given up: reports the last state seen', () => {
     const made = book(kill);
     made.book.lastSeen(new Map([['k', 4]]), 1_001, 0);
     expect(statuses(made.book)).toEqual(['uncovered: waited 1 s for skipped >= 5; last seen 4']);
@@ -260,7 +260,7 @@ describe('fault book: armed', () => {
   };
   const unmet = 'uncovered: armed, and nothing came that it could have struck';
 
-  it('what met nothing by the end did not happen', () => {
+  it('a fault that struck nothing by the end did not happen', () => {
     const made = installed();
     refused(made, 'r2', 6, 'writeFailed');
     refused(made, 'r1', 6, 'overrun');
@@ -269,14 +269,14 @@ describe('fault book: armed', () => {
     expect(statuses(made)).toEqual([unmet, unmet, unmet, unmet, 'installed: ']);
   });
 
-  it('what met something did', () => {
+  it('a fault that struck something happened', () => {
     const made = installed();
     refused(made, 'r1', 6, 'writeFailed');
     made.ended({ strikes: { refused: 1, lost: 2, repeated: 3 } }, 99);
     expect(statuses(made)).toEqual(faults.map(() => 'installed: '));
   });
 
-  it('two of a kind add up: what the first one did not use up is not shown of the second', () => {
+  it('two of a kind add up: strikes count for the second only after the first is used up', () => {
     const two = (kind: object) => [
       { id: 'b', ...kind, times: 5, at: '2ms' },
       { id: 'a', ...kind, times: 2, at: '1ms' },
@@ -318,7 +318,7 @@ describe('fault book: armed', () => {
     expect(statuses(made)).toEqual(['installed: ', 'installed: ']);
   });
 
-  it('what was armed in a life that ended strikes nothing in the next one', () => {
+  it('a fault armed before a restart strikes nothing after it', () => {
     const fails = { failPropose: 'r1', at: '1ms' };
     const { book: made } = book({ id: 'p', ...fails, times: 2 }, { id: 'q', ...fails });
     made.event(fell('p', 5));
@@ -329,7 +329,7 @@ describe('fault book: armed', () => {
     expect(statuses(made)).toEqual([unmet, 'installed: ']);
   });
 
-  it('what did not happen has nothing to recover from', () => {
+  it('a fault that did not happen has no recovery', () => {
     const { book: made } = book({ id: 'p', failPropose: 'leader', at: '1ms' });
     made.event(fell('p', 5));
     for (const slot of ['r1', 'r2', 'r3'] as const) made.progress(slot, 8, 3);
@@ -345,7 +345,7 @@ describe('fault book: armed', () => {
 });
 
 describe('fault book: links', () => {
-  it('whom they part, and the next leader when the one that led is left without a majority', () => {
+  it('the separated members, and the next leader if the old one lost its majority', () => {
     const made = book(
       { partition: 'minority:with-leader', at: '1ms' },
       { partition: 'isolate:r2', at: '1ms' },

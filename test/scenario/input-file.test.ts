@@ -23,7 +23,7 @@ function refusedScenario(path: string): string {
   return refused(() => scenarioSource(path, readInput)).replace(dir, 'dir');
 }
 
-describe('input file: what has no end or no bound is refused before it is read', () => {
+describe('input file: endless or unbounded input is refused before it is read', () => {
   it('a regular file is read whole', () => {
     const path = join(dir, 'text');
     writeFileSync(path, 'größer\n');
@@ -47,7 +47,7 @@ describe('input file: what has no end or no bound is refused before it is read',
     expect(readInput(hollow(SCENARIO_BYTES_MAX), SCENARIO_BYTES_MAX).length).toBe(4_194_304);
   });
 
-  it('what natscli printed, of more than 64 MiB', () => {
+  it('natscli output of more than 64 MiB', () => {
     const gaps = hollow(INPUT_BYTES_MAX + 1);
     const read = (path: string): string => (path === gaps ? readInput(path) : FIXTURES(path));
     const natsGaps = { file: gaps, info: 'ORDERS.info.json' };

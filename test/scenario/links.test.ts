@@ -80,7 +80,7 @@ describe('links: which a fault touches', () => {
     ['spurs', { ...BRIDGE, shape: 'spurs' }, 5, 'spurs', '4 5', 'r4 r5'],
     ['spurs', { ...BRIDGE, shape: 'spurs' }, 7, 'spurs', '6 7', 'r6 r7'],
     ['spurs, turned', { ...BRIDGE, shape: 'spurs', who: LEADER }, 5, 'spurs:r1', '1 5', 'r1 r5'],
-  ])('%s: what it is called, who may not be missed, who is left without a majority', (...row) => {
+  ])('%s: its name, the members that are needed, the members without a majority', (...row) => {
     const [, links, replicas, text, apart, outvoted] = row;
     const found = touchedLinks(partition(links), standing(replicas, 0))!;
     expect([found.parted.text, found.parted.outvoted.join(' ')]).toEqual([text, outvoted]);
@@ -89,7 +89,7 @@ describe('links: which a fault touches', () => {
     expect(none.apart).toEqual([]);
   });
 
-  it('who may fall behind: who is set apart, or is not seen by all', () => {
+  it('members may fall behind if they are set apart or not seen by all', () => {
     const hindered = (action: LinkAction, replicas = 3): string => {
       return touchedLinks(action, standing(replicas, 0))!.parted.hindered.join(' ');
     };
@@ -151,7 +151,7 @@ describe('links: which a fault touches', () => {
     expect(touched(action)).toEqual([EVERY, '']);
   });
 
-  it('who is parted from whom, and who is left without a majority', () => {
+  it('separated pairs, and members without a majority', () => {
     const told = (action: LinkAction, replicas = 3): unknown => {
       const { text, outvoted } = touchedLinks(action, standing(replicas, 0))!.parted;
       return [text, outvoted.join(' ')];
@@ -200,7 +200,7 @@ describe('links: which a fault touches', () => {
     expect(texts.map(([links]) => selectionText(links))).toEqual(texts.map(([, text]) => text));
   });
 
-  it('nobody leads: what names the leader has no object', () => {
+  it('without a leader, a shape that names the leader has no target', () => {
     const isolate = { kind: 'isolate', who: LEADER, way: 'both' } as const;
     const minority = { kind: 'minority', withLeader: false } as const;
     expect(touched(partition(isolate), 3, null)).toBeNull();
@@ -208,7 +208,7 @@ describe('links: which a fault touches', () => {
     expect(touched(partition({ kind: 'all' }), 3, null)).toEqual([EVERY, '2 3']);
   });
 
-  it('what the leader can tell alone', () => {
+  it('shapes that the leader can resolve alone', () => {
     const isolate = (who: LinkSelection & { kind: 'isolate' }): boolean =>
       isKnownToLeader(partition(who));
     const way = 'both';

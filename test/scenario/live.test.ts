@@ -21,7 +21,7 @@ describe('live origin: as planned', () => {
     });
   });
 
-  it('a line: the stream behind the host, credentials apart', () => {
+  it('a line: the stream follows the host, credentials are kept apart', () => {
     expect(originLine('nats://u:p@a:1,b/OR%20DERS')).toEqual({
       nats: { url: 'nats://a:1,b:4222', stream: 'OR DERS' },
     });
@@ -96,7 +96,7 @@ describe('live origin: refused', () => {
     [{ originPurge: 2 }, 'originPurge'],
     [{ originExpire: 1 }, 'originExpire'],
     [{ originRecreate: 1 }, 'originRecreate'],
-  ])('a fault that would change what it holds: %j', (fault, kind) => {
+  ])('a fault that would change its content: %j', (fault, kind) => {
     const faults = [
       { dropConsumer: true, at: '1s' },
       { ...fault, at: '1s' },

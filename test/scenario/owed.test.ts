@@ -48,7 +48,7 @@ describe('owed: a leader', () => {
     expect([reasonsOf(played), played.summary.elapsedMs]).toEqual([reasons, endMs]);
   });
 
-  it('who is cut off leads nobody', async () => {
+  it('a member that is cut off does not count as leader', async () => {
     const faults = [{ partition: 'isolate:r1', at: '20ms', for: '10s' }];
     const led = (...more: readonly Step[]): Promise<Played> =>
       playOn(planOf({ faults }), { steps: [BEGIN, DONE, ...more] });
@@ -151,7 +151,7 @@ describe('owed: an opening, while the leader is parted from the origin', () => {
   const led = (puppet: Puppet): void => puppet.lead('r1');
   const done: Step = [35, (puppet) => puppet.hold(LAST)];
 
-  it('the same one goes on, or the mirror asks for the next', async () => {
+  it('the same opening continues, or the mirror asks for the next', async () => {
     const same = await run(1_000, done);
     expect([reasonsOf(same), same.summary.elapsedMs]).toEqual([[], 1_030]);
     const next = await run(1_000, done, [500, told('requested')], [1_800, told('opened')]);
@@ -164,7 +164,7 @@ describe('owed: an opening, while the leader is parted from the origin', () => {
 describe('owed: by each replica', () => {
   const together: Step = [50, (puppet) => puppet.hold(LAST, ['r1', 'r2'])];
 
-  it('one that is behind and takes nothing in stalls, whatever the others hold', async () => {
+  it('a lagging replica without progress stalls, whatever the others hold', async () => {
     const steps: Step[] = [BEGIN, [10, (puppet) => puppet.hold(5)], together];
     const late = (atMs: number): Promise<Played> =>
       playOn(planOf(), { steps: [...steps, [atMs, (puppet) => puppet.hold(LAST)]] });
@@ -176,7 +176,7 @@ describe('owed: by each replica', () => {
     expect([played.summary.stallMs, played.stallFromMs]).toEqual([4_900, 50]);
   });
 
-  it('also while the others go on', async () => {
+  it('also while the others make progress', async () => {
     const steps: Step[] = [BEGIN];
     for (let last = 1; last <= 21; last++) {
       steps.push([1_000 * last, (puppet) => puppet.hold(last, ['r1', 'r2'])]);
@@ -188,7 +188,7 @@ describe('owed: by each replica', () => {
     ]);
   });
 
-  it('what a fault keeps from its work owes nothing until it is over', async () => {
+  it('a member that a fault holds owes nothing until the fault ends', async () => {
     const faults = [{ partition: 'isolate:r3', at: '0ms', for: '20s' }];
     const steps = (atMs: number): Step[] => [
       BEGIN,
@@ -207,22 +207,25 @@ describe('owed: by each replica', () => {
     [{ clockRate: 'r3', factor: 2 }, true],
     [{ link: 'isolate:r3', latency: '1ms' }, true],
     [{ link: 'isolate:r3', loss: 0.9 }, false],
-  ])('what makes a member slower excuses no stall: %j -> stalled %j', async (fault, isOwed) => {
-    const faults = [{ ...fault, at: '0ms', for: '60s' }];
-    const inject = (puppet: Puppet): boolean => {
-      const { kind } = puppet.plan.faults[0]!.action;
-      const links = { text: '', outvoted: [], hindered: ['r3'], unfed: [] };
-      const on = kind === 'link' ? { slot: null, links } : { slot: 'r3' };
-      const atMs = puppet.now();
-      puppet.emit({ kind: 'fault', id: 'faults[0]', ...on, state: 'installed', atMs });
-      return true;
-    };
-    const steps: Step[] = [BEGIN, together, [9_000, (puppet) => puppet.hold(LAST)]];
-    const played = await playOn(planOf({ faults }), { steps, inject });
-    expect(reasonsOf(played).length > 0).toBe(isOwed);
-  });
+  ])(
+    'a fault that only slows a member excuses no stall: %j -> stalled %j',
+    async (fault, isOwed) => {
+      const faults = [{ ...fault, at: '0ms', for: '60s' }];
+      const inject = (puppet: Puppet): boolean => {
+        const { kind } = puppet.plan.faults[0]!.action;
+        const links = { text: '', outvoted: [], hindered: ['r3'], unfed: [] };
+        const on = kind === 'link' ? { slot: null, links } : { slot: 'r3' };
+        const atMs = puppet.now();
+        puppet.emit({ kind: 'fault', id: 'faults[0]', ...on, state: 'installed', atMs });
+        return true;
+      };
+      const steps: Step[] = [BEGIN, together, [9_000, (puppet) => puppet.hold(LAST)]];
+      const played = await playOn(planOf({ faults }), { steps, inject });
+      expect(reasonsOf(played).length > 0).toBe(isOwed);
+    },
+  );
 
-  it('one that comes back owes from its return on, however long it was away', async () => {
+  it('a member owes progress from its return on, however long it was away', async () => {
     const faults = [{ id: 'k', kill: 'r2', at: '10ms', restartAfter: '8s' }];
     const catchesUp = (atMs: number): Step => [atMs, (puppet) => puppet.hold(LAST)];
     const run = (script: Script): Promise<Played> => playOn(planOf({ faults }), script);
@@ -237,7 +240,7 @@ describe('owed: by each replica', () => {
     ]);
   });
 
-  it('one that held everything and comes back with nothing is waited for', async () => {
+  it('a member that held everything and comes back with nothing is waited for', async () => {
     const faults = [{ id: 'k', kill: 'r2', at: '20ms', restartAfter: '1s' }];
     const before: Step = [10, (puppet) => puppet.hold(LAST, ['r2'])];
     const script = killed(1_020, before, [1_500, (puppet) => puppet.hold(LAST)]);

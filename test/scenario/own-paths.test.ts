@@ -20,7 +20,7 @@ function originOf(origin: object): unknown {
 }
 
 describe('scenario: paths that a file names', () => {
-  it('are relative to the file; what is only in the current folder is found there', () => {
+  it('are relative to the file, with the current folder as a fallback', () => {
     writeFileSync(join(dir, 'S.gaps.json'), '{}');
     const info = `${FIXTURES}/ORDERS.info.json`;
     expect(originOf({ natsGaps: { file: 'S.gaps.json', info, size: 7 } })).toEqual({
@@ -63,7 +63,7 @@ describe('scenario: paths that a file names', () => {
     );
   });
 
-  it('what is no scenario is left as it is', () => {
+  it('data that is not a scenario stays unchanged', () => {
     for (const origin of [null, [], { constructor: { path: 'a' } }, { natsGaps: 'S.gaps.json' }]) {
       expect(originOf(origin as object)).toEqual(origin);
     }

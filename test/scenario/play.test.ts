@@ -125,7 +125,7 @@ describe('play: held', () => {
     expect(puppet!.calls).toEqual(['45: halt', '45: close']);
   });
 
-  it('what a driver does not see is null in the summary, not 0', async () => {
+  it('a value that the driver cannot see is null in the summary, not 0', async () => {
     const steps: Step[] = [...STUCK, [30, (puppet) => puppet.hold(LAST)]];
     const { summary } = await playOn(planOf(), { steps, unseen: ['skips', 'retries'] });
     expect({ skip: summary.skip, mirror: summary.mirror }).toEqual({
@@ -158,7 +158,7 @@ describe('play: held', () => {
     expect([summary.verdict, summary.skip.encoding]).toEqual(['held', 'direct']);
   });
 
-  it('the pace of the origin itself is no stall', async () => {
+  it('a slow origin is not a stall', async () => {
     const origin = { synthetic: { messages: 2, size: 8, rate: 1 } };
     const steps: Step[] = [
       BEGIN,
@@ -795,7 +795,7 @@ describe('play: verdicts', () => {
     });
   });
 
-  it('of what was not reached nothing is said to be lost', async () => {
+  it('messages that were not reached are not reported as lost', async () => {
     const { summary, differences } = await playOn(planOf(), { steps: STUCK });
     expect([summary.messages.ok, summary.messages.lost, differences]).toEqual([10, 0, []]);
   });
@@ -814,7 +814,7 @@ describe('play: verdicts', () => {
 });
 
 describe('play: signal', () => {
-  it('ends the run, judges what there is, and is inconclusive', async () => {
+  it('ends the run, judges the state so far, and is inconclusive', async () => {
     const abort = new AbortController();
     const steps: Step[] = [...STUCK, [20, () => abort.abort()]];
     const played = await playOn(planOf(), { steps }, { signal: abort.signal });
@@ -857,7 +857,7 @@ describe('play: signal', () => {
     { mirror: 'diverged' },
     { mirror: 'blocked' },
     { state: { first: 1, last: 10, messages: 9, deleted: 1 } },
-  ])('what had not happened by then is held against nobody: %j', async (fields) => {
+  ])('missing progress does not count against the cluster: %j', async (fields) => {
     const abort = new AbortController();
     const steps: Step[] = [...STUCK, [20, () => abort.abort()]];
     const plan = planOf({ expect: fields });
@@ -866,14 +866,14 @@ describe('play: signal', () => {
     expect(verdictOf(played)).toEqual(['inconclusive', 2, [reason]]);
   });
 
-  it('the rate is of what was mirrored, not of what would have been', async () => {
+  it('the rate counts mirrored messages, not planned ones', async () => {
     const abort = new AbortController();
     const steps: Step[] = [...STUCK, [20, () => abort.abort()]];
     const { summary } = await playOn(planOf(), { steps }, { signal: abort.signal });
     expect(summary.rate).toEqual({ messagesPerSecond: 500, sequencesPerSecond: 500 });
   });
 
-  it('the rate of a run that stalled is of what was mirrored, too', async () => {
+  it('the rate of a stalled run counts mirrored messages, too', async () => {
     const steps: Step[] = [
       BEGIN,
       [10, (puppet) => puppet.hold(10, ['r1'])],
@@ -884,7 +884,7 @@ describe('play: signal', () => {
     expect([summary.verdict, summary.rate]).toEqual(['stalled', rate]);
   });
 
-  it('the rate is of the time until all was mirrored: what a fault waits is no part', async () => {
+  it('the rate ends at the last mirrored message, without the wait for faults', async () => {
     const faults = [{ kill: 'follower', at: '20ms' }];
     const script = { steps: QUICK, inject: (): boolean => false };
     const { summary } = await playOn(planOf({ faults }), script);
@@ -892,7 +892,7 @@ describe('play: signal', () => {
     expect([summary.elapsedMs > 500, summary.rate]).toEqual([true, rate]);
   });
 
-  it('a fault that is under way as the run ends has the fate that it comes to', async () => {
+  it('a fault in flight at the end of the run gets its real outcome', async () => {
     const abort = new AbortController();
     const inject = async (puppet: Puppet): Promise<boolean> => {
       await once(abort.signal, 'abort');
@@ -995,7 +995,7 @@ describe('play: faults by time', () => {
     expect([summary.verdict, summary.elapsedMs]).toEqual(['inconclusive', 100]);
   });
 
-  it('what belongs to an absent fault is absent too', async () => {
+  it('faults that depend on an absent fault are absent too', async () => {
     const faults = [
       { id: 'a', freeze: 'r1', at: '5ms', on: ['nats'] },
       { id: 'b', stepDown: 'leader', after: 'a' },
@@ -1026,20 +1026,20 @@ describe('play: faults by state', () => {
     ]);
   });
 
-  it('one that fired while it was given up counts as what it became', async () => {
+  it('a fault that fires while it is given up gets its real outcome', async () => {
     const steps: Step[] = [...QUICK, [27, (puppet) => puppet.fault('sd', 'installed')]];
     const { summary } = await playOn(planOf({ faults }), { steps, fired: [0] });
     expect(summary.faults[0]).toMatchObject({ status: 'installed', atMs: 27 });
   });
 
-  it('one that was claimed before it was given up is still waited for', async () => {
+  it('a fault that was claimed before it was given up is still waited for', async () => {
     const { summary } = await playOn(planOf({ faults }), { steps: QUICK, fired: [0] });
     expect(summary.faults[0]).toMatchObject({
       ...{ status: 'uncovered', reason: 'waited for skipped >= 10; last seen 0' },
     });
   });
 
-  it('what the driver cannot inject is disarmed before anything starts', async () => {
+  it('faults that the driver cannot inject are disarmed before the start', async () => {
     const cannot = ({ kind }: { kind: string }): string | null => (kind === 'kill' ? 'no' : null);
     const { puppet, summary } = await playOn(planOf({ faults }), { steps: QUICK, cannot });
     expect(puppet!.calls[0]).toBe('before: disarm 1');

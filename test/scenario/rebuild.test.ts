@@ -102,7 +102,7 @@ function withState(state: object): Info {
   return { ...INFO, state: { ...STATE, ...state } };
 }
 
-describe('rebuild: what is accepted', () => {
+describe('rebuild: accepted input', () => {
   const gapsOf = (info: unknown, gaps: string): unknown =>
     (planOf({ origin: NATS_GAPS }, files(info, gaps)).origin as RebuiltOriginPlan).gaps;
   const none = withState({ messages: 10, num_deleted: undefined });
@@ -153,7 +153,7 @@ describe('rebuild: what is accepted', () => {
   });
 });
 
-describe('rebuild: what is refused', () => {
+describe('rebuild: refused input', () => {
   const number = 'a whole number from 0 to 2^53-1';
   const infoKind = 'the output of nats stream info NAME --json';
   it.each<[string, unknown, string]>([
@@ -254,7 +254,7 @@ describe('rebuild: what is refused', () => {
     expect(refusedPlan({ origin: NATS_GAPS }, files(INFO, gaps))).toBe(`test: g.json${message}`);
   });
 
-  it('not JSON: what the parser found, and its line if it says it', () => {
+  it('not JSON: the error of the parser, with its line if known', () => {
     const error = 'nats: error: stream not found';
     expect(refusedPlan({ origin: NATS_GAPS }, files(error))).toMatch(
       /^test: i\.json: is not JSON \(Unexpected token 'a', "nats: err.*\)$/,

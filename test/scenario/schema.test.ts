@@ -24,7 +24,7 @@ function* mappings(part: Part, path: string): Iterable<[string, Part]> {
 }
 
 describe('schema: for editors', () => {
-  it('what must be there, at the root', () => {
+  it('required keys of the root', () => {
     expect(schema.$schema).toBe('https://json-schema.org/draft/2020-12/schema');
     expect(schema.required).toEqual(['version', 'name', 'origin']);
   });
@@ -61,7 +61,7 @@ describe('schema: for editors', () => {
     expect(patterns.filter((text) => /\\[pP]|\(\?</.test(text))).toEqual([]);
   });
 
-  it('every field of a fault says what it is, or lists its words', () => {
+  it('every field of a fault has a description or lists its values', () => {
     const { properties } = schema.properties!['faults']!.items!;
     const silent = Object.entries(properties!).filter(([, part]) => part.description === undefined);
     expect(silent.map(([name]) => name)).toEqual([]);

@@ -18,7 +18,7 @@ function resolved(
 }
 
 describe('target: whom a fault means', () => {
-  it('what only a leader can suffer: nobody else, nor a leader that is frozen', () => {
+  it('a fault for leaders strikes no follower and no frozen leader', () => {
     const struck = (
       kind: 'stepDown' | 'flap' | 'kill',
       slot: string,
@@ -35,7 +35,7 @@ describe('target: whom a fault means', () => {
     expect(struck('kill', 'r2')).toBe('r2');
   });
 
-  it('leader: the one that serves, or nobody', () => {
+  it('leader: the serving leader, or no target', () => {
     expect(resolved({ kind: 'leader' })).toBe('r1');
     expect(resolved({ kind: 'leader' }, { leader: null })).toBeNull();
   });
@@ -47,7 +47,7 @@ describe('target: whom a fault means', () => {
     expect(resolved(first, { leader: null })).toBeNull();
   });
 
-  it('follower: the one that holds least, or most; frozen ones aside', () => {
+  it('follower: holds least, or most, and is not frozen', () => {
     const lagging: Target = { kind: 'follower', which: 'lagging' };
     const ahead: Target = { kind: 'follower', which: 'ahead' };
     expect([resolved(lagging), resolved(ahead)]).toEqual(['r2', 'r3']);
@@ -57,11 +57,11 @@ describe('target: whom a fault means', () => {
     expect(resolved(lagging, { frozen: 'r2' })).toBe('r3');
   });
 
-  it('any: a living one that is drawn', () => {
+  it('any: drawn from the living members', () => {
     expect(resolved({ kind: 'any' })).toBe('r3');
   });
 
-  it('slot: that one while it lives; the origin is nobody', () => {
+  it('slot: that member while it lives; the origin is not a member', () => {
     expect(resolved({ kind: 'slot', slot: 'r3' })).toBe('r3');
     expect(resolved({ kind: 'slot', slot: 'r9' })).toBeNull();
     expect(resolved(null)).toBeNull();
@@ -79,8 +79,8 @@ describe('target: whom a step-down hands over to', () => {
   });
 });
 
-describe('budget: what it counts', () => {
-  it('what ends or freezes a member takes it away, the others do not', () => {
+describe('budget: counted faults', () => {
+  it('only faults that end or freeze a member take it away', () => {
     const actions: FaultAction[] = [
       { kind: 'stepDown', to: null },
       { kind: 'kill' },

@@ -84,7 +84,7 @@ describe('units: durations', () => {
     expect(formatDuration(ms)).toBe(text);
   });
 
-  it('what is written is read as the same', () => {
+  it('a formatted value parses back to itself', () => {
     const microseconds = fc.integer({ min: 0, max: 1_800_000_000_000 });
     fc.assert(
       fc.property(microseconds, (us) => {
@@ -130,7 +130,7 @@ describe('units: sizes', () => {
     expect(refused(() => parseSize('--size', text))).toBe(`--size: ${message}`);
   });
 
-  it('what is written is read as the same', () => {
+  it('a formatted value parses back to itself', () => {
     expect([0, 100, 1_024, 1_536, 3_145_728].map(formatSize)).toEqual([
       '0B',
       '100B',
@@ -189,11 +189,11 @@ describe('units: counts and rates', () => {
     ['1.000.000', '"1.000.000" is not a whole number from 1 to 2^53-1; did you mean 1000000?'],
     ["1'000", `"1'000" is not a whole number from 1 to 2^53-1; did you mean 1000?`],
     ['1 000', '"1 000" is not a whole number from 1 to 2^53-1; did you mean 1000?'],
-  ])('refused: %s, with what may be meant', (text, message) => {
+  ])('refused: %s, with a suggestion', (text, message) => {
     expect(refused(() => parseCount('--n', text, { min: 1 }))).toBe(`--n: ${message}`);
   });
 
-  it('bounds are said', () => {
+  it('the error names the bounds', () => {
     expect(refused(() => parseCount('--n', 8, { min: 0, max: 7 }))).toBe(
       '--n: 8 is not a whole number from 0 to 7',
     );

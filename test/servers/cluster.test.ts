@@ -23,7 +23,7 @@ async function leaderSeenBy(server: NatsServer): Promise<string | undefined> {
 }
 
 onServer('cluster: three servers', () => {
-  it('killed, restarted, frozen, reloaded: the others go on, and it comes back', async () => {
+  it('killed, restarted, frozen, reloaded: the others continue, and the server comes back', async () => {
     const cluster = await startCluster();
     const { servers, urls } = cluster;
     expect(cluster.version).toBe(await versionOf(binary));

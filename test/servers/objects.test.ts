@@ -42,7 +42,7 @@ onServer('verify: objects', () => {
     return at < 0 ? [] : lines.slice(at, at + 1 + length);
   }
 
-  it('chunks and entries that are missing, and what the mirror keeps of an older life', async () => {
+  it('missing chunks and entries, and old versions that the mirror keeps', async () => {
     const [first, second] = await made('FILES');
     // a: chunks 1 to 3, its entry 4; c/d: chunks 5 and 6, its entry 7; again: 8 and 9.
     await client.deleteMessages('M_FILES', 2, 4, 8);
@@ -76,7 +76,7 @@ onServer('verify: objects', () => {
     ]);
   });
 
-  it('not an object store, or nothing that differs: nothing is told', async () => {
+  it('not an object store, or no difference: nothing is reported', async () => {
     await client.addStream('ORDERS');
     await client.publish('ORDERS', 3, () => 'orders.a');
     await addMirror(client, 'MIRROR', 'ORDERS');

@@ -169,7 +169,7 @@ onServer('replicas: three servers', () => {
     expect(linesOf(renderReplicas(report))).toEqual(linesOf(textOf('$ lockstep verify ORDERS')));
   });
 
-  it('of a mirror: its replicas beside its origin, which holds what two of them hold', async () => {
+  it('of a mirror: also compared with the origin, which agrees with two replicas', async () => {
     const settings = resolveSettings({ servers: [cluster.server('n1').url] }, {});
     const outcome = await verifyReplicas(
       {
@@ -200,7 +200,7 @@ onServer('replicas: three servers', () => {
     });
   });
 
-  it('of a mirror whose leader has lost a message: the whole is read there, whoever is sound', async () => {
+  it('of a mirror whose leader has lost a message: the full comparison still reads the leader', async () => {
     const preferred = { placement: { preferred: 'n3' } };
     await expect
       .poll(

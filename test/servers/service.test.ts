@@ -52,7 +52,7 @@ describe('nats: a test of its own', () => {
     });
   }
 
-  test('a work queue: what it removed was published all the same', async ({ nats }) => {
+  test('a work queue: removed messages still count as published', async ({ nats }) => {
     const jobs = await nats.stream({ name: 'JOBS', subjects: ['jobs'], retention: 'workqueue' });
     await jobs.publish(['a', 'b', 'c'].map((body) => ({ subject: 'jobs', body })));
     const worker = jobs.consumer('worker');
@@ -106,7 +106,7 @@ describe('nats: a service', () => {
     await expect(greeter.lose({ evry: '1s' } as object)).rejects.toThrow('did you mean every?');
   });
 
-  test('one that ends, or does not get ready, says why', async ({ nats }) => {
+  test('a service that exits or does not get ready fails with the reason', async ({ nats }) => {
     await expect(nats.service('echo no room; exit 3')).rejects.toMatchObject({
       code: 'workerExited',
       message: 'echo ended with code 3; its log ends with: no room',
@@ -128,7 +128,7 @@ describe('nats: a service', () => {
 
   let died: string | null = null;
   let late: Stage | undefined;
-  test.fails('one that ends during the test fails it', async ({ nats }) => {
+  test.fails('a service that exits fails the test', async ({ nats }) => {
     const end = join(tmpdir(), `lockstep-end-${process.pid}`);
     const command = 'echo ready; until rm "$END" 2> /dev/null; do sleep 0.01; done';
     const brief = await nats.service(command, { ready: 'ready', env: { END: end } });
@@ -145,7 +145,7 @@ describe('nats: a service', () => {
   });
 });
 
-describe('nats: what a service keeps in buckets', () => {
+describe('nats: the buckets of a service', () => {
   test('keys and objects that are there, and none that were removed', async ({ nats }) => {
     const large = new Uint8Array(300_000).map((_, at) => at % 251);
     await withClient(nats.urls, async (client) => {

@@ -19,7 +19,7 @@ const CONFIG = `
   no_auth_user: a`;
 
 onServer('verify --sys-context', () => {
-  it('what each server says is noted; a user of another account is refused', async () => {
+  it('the report of each server is noted; a user of another account is refused', async () => {
     const binary = findServer(process.env)!;
     await using cluster = await NatsCluster.start({ servers: 3, binary, config: CONFIG });
     const [server] = cluster.servers;

@@ -289,7 +289,7 @@ onServer('lockstep verify: the command', () => {
     expect(nagios.stdout).toContain(`CRITICAL ${says}`);
   });
 
-  it('--watch: each round has its time, and goes on whatever happened in the last one', async () => {
+  it('--watch: each round has its time, and runs even after a failed round', async () => {
     await client.addStream('SOURCE');
     await client.publish('SOURCE', 5, () => 'source.a');
     await addMirror(client, 'WATCHED', 'SOURCE');
@@ -312,7 +312,7 @@ onServer('lockstep verify: the command', () => {
     expect([0, 2]).toContain((await whole).code);
   });
 
-  it('without the permission for consumers, state still says what it saw', async () => {
+  it('without the permission for consumers, state still reports its findings', async () => {
     const { code, stdout } = await run(['MIRROR'], 'still');
     expect(code).toBe(0);
     expect(stdout).toContain(

@@ -69,7 +69,7 @@ onServer('verify: situations', () => {
     expect(report.mirror.reported).toEqual({ lag: 0, error: null });
   });
 
-  it('E5: the origin was made anew and is shorter, the mirror reports lag 0', async () => {
+  it('E5: the origin was recreated and is shorter, the mirror reports lag 0', async () => {
     await addOrigin('E', 20, {}, 1);
     await addMirror(client, 'ME', 'E');
     await client.ask('STREAM.DELETE.E');
@@ -137,7 +137,7 @@ onServer('verify: situations', () => {
     expect(report.reason).toMatch(/^stopped: sealed, \d+ messages to come$/);
   });
 
-  it('a filter: what it takes is identical', async () => {
+  it('a filter: the selected messages are identical', async () => {
     await addOrigin('L', 30);
     await addMirror(client, 'ML', 'L', { mirror: { filter_subject: 'l.1' } }, 28);
     const { report } = await verify(server, 'ML');
@@ -163,7 +163,7 @@ onServer('verify: situations', () => {
     expect(report.coverage.compared).toBe(20);
   });
 
-  it('a transform of the mirror itself, behind that of what it takes', async () => {
+  it('the transform of the mirror stream applies after the transform of its source', async () => {
     await addOrigin('Z', 20);
     const [taken, stored] = [
       { src: 'z.>', dest: '$KV.z.>' },
@@ -177,7 +177,7 @@ onServer('verify: situations', () => {
     }
   });
 
-  it('a mirror that is a work queue: what was acknowledged there is not called missing', async () => {
+  it('a mirror that is a work queue: acknowledged messages are not missing', async () => {
     await addOrigin('Q', 20);
     await addMirror(client, 'MQ', 'Q', { retention: 'workqueue' });
     await client.deleteMessages('MQ', 1, 2);
@@ -247,7 +247,7 @@ onServer('verify: situations', () => {
     });
   });
 
-  it('a start: what lies before it is out of scope, also where it lies ahead', async () => {
+  it('a start: earlier messages are out of scope, also if the start lies ahead', async () => {
     await addOrigin('O', 30);
     await addMirror(client, 'MO', 'O', { mirror: { opt_start_seq: 11 } });
     for (const depth of ['full', 'state']) {
@@ -285,7 +285,7 @@ onServer('verify: situations', () => {
     expect(await gistOf('MR3')).toMatchObject({ result: 'explained', expired: 2 });
   });
 
-  it('conditions of publishing are no part of the mirror', async () => {
+  it('publish conditions are not part of the mirror', async () => {
     await client.addStream('H');
     for (let seq = 1; seq <= 3; seq++) {
       const headers = newHeaders();
@@ -299,7 +299,7 @@ onServer('verify: situations', () => {
     expect(await gistOf('MH', { depth: 'state' })).toMatchObject({ result: 'no difference seen' });
   });
 
-  it('a work queue and one that keeps by interest: read by requests, nothing is taken', async () => {
+  it('work-queue and interest streams: read by requests, nothing is consumed', async () => {
     for (const retention of ['workqueue', 'interest']) {
       const name = retention.toUpperCase();
       await client.addStream(name, { retention });

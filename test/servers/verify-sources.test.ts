@@ -74,7 +74,7 @@ onServer('verify: sources', () => {
     await expect(verify('ALL', 'ASIA')).rejects.toMatchObject({ code: 'usage' });
   });
 
-  it('a filter and a transform: what they select, as they rewrite it', async () => {
+  it('a filter and a transform: the selected messages, with rewritten subjects', async () => {
     const subject_transforms = [{ src: 'eu.1', dest: 'one.eu' }];
     await gather(
       'SOME',
@@ -89,7 +89,7 @@ onServer('verify: sources', () => {
     expect(ofUs).toMatchObject({ differences: [], coverage: { compared: 0 } });
   });
 
-  it('two sources of one name: told apart by where they are', async () => {
+  it('two sources of one name are distinguished by their location', async () => {
     await using other = await Client.connect(server, { user: 'other', pass: 'x' });
     await other.addStream('EU');
     await other.publish('EU', 4, () => 'eu.far');
@@ -110,7 +110,7 @@ onServer('verify: sources', () => {
     expect(await verify('WORLD')).toMatchObject([{ result: 'identical', differences: [] }]);
   });
 
-  it('a stream that adds up counters: its sums are no difference', async ({ skip }) => {
+  it('a stream that adds up counters: its sums are not differences', async ({ skip }) => {
     skip(!isAtLeast(client.connection.info!.version, [2, 12]), 'counters came with 2.12');
     const counts = { allow_msg_counter: true, allow_direct: true };
     const one = headers();
@@ -134,7 +134,7 @@ onServer('verify: sources', () => {
     }
   });
 
-  it('a busy source is not called behind: what is on its way has time to come', async () => {
+  it('a busy source is not behind: messages in flight get time to arrive', async () => {
     await client.addStream('BUSY');
     await client.publish('BUSY', 10, () => 'busy.a');
     await gather('FOLLOWS', [{ name: 'BUSY' }], 10);
@@ -167,7 +167,7 @@ onServer('verify: sources', () => {
     });
   });
 
-  it('a source that was deleted; one that was made again', async () => {
+  it('a deleted source, and a recreated one', async () => {
     await client.addStream('AGAIN');
     await client.publish('AGAIN', 10, () => 'again.a');
     await gather('KEEPS', [{ name: 'AGAIN' }], 10);

@@ -28,14 +28,14 @@ function faultsIn(state: unknown, faults: readonly FaultMark[] = [KILL]): string
 }
 
 describe('service: fold', () => {
-  it('each message once is the state; what it begins with is not changed', () => {
+  it('folds each message once, without changing the initial state', () => {
     const from = { ann: 5 };
     expect(folded({ messages: ORDERS.slice(0, 2), fold: add, from })).toEqual({ ann: 6, bob: 2 });
     expect(from).toEqual({ ann: 5 });
     expect(faultsIn(of(ORDERS))).toEqual([]);
   });
 
-  it('a message that was lost, and one that was counted twice', () => {
+  it('a lost message, and a message counted twice', () => {
     expect(faultsIn(of(ORDERS.filter(({ seq }) => seq !== 10)))).toEqual([
       'as if seq 10 was lost, before the kill of x at 1 s',
       'bob: 715827370, expected 715827882',
@@ -45,7 +45,7 @@ describe('service: fold', () => {
     );
   });
 
-  it('without a fault single messages are tried; what nothing explains is still a difference', () => {
+  it('without a fault single messages are tried; an unexplained difference still fails', () => {
     expect(faultsIn(of(ORDERS.slice(1)), [])[0]).toBe('as if seq 1 was lost');
     expect(faultsIn({ ann: 3 })).toEqual([
       'ann: 3, expected 357913941',

@@ -34,7 +34,7 @@ describe('service: options', () => {
 });
 
 describe('service: waits', () => {
-  it('the value once it is there; else what was last seen', async () => {
+  it('returns the value once it is there, else fails with the last state', async () => {
     let looks = 0;
     const look = (): Promise<{ value: string } | { seen: string }> =>
       Promise.resolve(++looks < 3 ? { seen: 'nothing' } : { value: 'it' });
@@ -81,7 +81,7 @@ describe('service: faults', () => {
     expect(healed).toBe(1);
   });
 
-  it('are placed by what a consumer had acknowledged, else by the time of messages', () => {
+  it('are placed by the acknowledgements of a consumer, else by the time of messages', () => {
     const log = new FaultLog();
     const now = Date.now();
     log.add({ fault: 'kill', on: 'n1' }, undefined, now + 1_200);

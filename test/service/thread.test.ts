@@ -33,7 +33,7 @@ function started(name?: string): { thread: Running; log: () => string } {
 const until = (look: () => unknown): Promise<void> =>
   vi.waitUntil(look, { timeout: 100_000, interval: 2 }).then(() => undefined);
 
-it('thread: it gets the urls and its variables, freezes, goes on, and is killed', async () => {
+it('thread: it gets the urls and its variables, freezes, thaws, and is killed', async () => {
   const { thread, log } = started();
   await until(() => log().includes('tick'));
   expect(log()).toContain('urls a,b hello\n');

@@ -67,7 +67,7 @@ describe('sim: disk', () => {
     expect(ended).toEqual(['1 durable', '2 durable']);
   });
 
-  it('full: what is written waits for room, in order, also after a restart', () => {
+  it('full: writes wait for room, in order, also after a restart', () => {
     const { agenda, disk, ended, write } = stage();
     disk.fill();
     write(writeOf(1, 1, entryOf(1, 1)));
@@ -82,7 +82,7 @@ describe('sim: disk', () => {
     expect([ended, disk.lastIndex]).toEqual([['2 durable', '3 durable'], 2]);
   });
 
-  it('one write fails: those after it are taken, and lie behind a hole', () => {
+  it('one write fails: later writes succeed and leave a hole', () => {
     const { agenda, disk, ended, write } = stage();
     write(writeOf(1, 1, entryOf(1, 1)));
     agenda.runUntil(1_000);
@@ -122,7 +122,7 @@ describe('sim: disk', () => {
     expect([ended, disk.torn, disk.lastIndex]).toEqual([['1 durable'], 0, 1]);
   });
 
-  it('a crash keeps what was complete, loses or keeps what was under way, completes nothing', () => {
+  it('a crash keeps completed writes, may lose pending ones, and completes nothing', () => {
     const kept = new Set<number>();
     for (let seed = 1; seed <= 20; seed++) {
       const { agenda, disk, ended, write } = stage(seed);
@@ -154,7 +154,7 @@ describe('sim: disk', () => {
     expect(ended.at(-1)).toBe('1 durable');
   });
 
-  it('a failed sync: what it was to make durable is there after a restart, or not', () => {
+  it('a failed sync: its data may or may not survive a restart', () => {
     const kept = new Set<number>();
     for (let seed = 1; seed <= 30; seed++) {
       const { agenda, disk, ended, write } = stage(seed);
@@ -233,7 +233,7 @@ describe('sim: journal', () => {
     expect(counts).toEqual([...counts].sort());
   });
 
-  it('any byte that is not as it was written ends what is read there', () => {
+  it('reading stops at any corrupt byte', () => {
     for (let at = 0; at < bytes.length; at++) {
       const spoilt = bytes.slice();
       spoilt[at]! ^= 0x10;

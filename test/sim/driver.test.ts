@@ -216,7 +216,7 @@ describe('sim: driver: faults', () => {
     expect(after.filter((event) => 'slot' in event && event.slot === slot)).toEqual([]);
   });
 
-  it('a frozen member says nothing until it is healed; the others go on', async () => {
+  it('a frozen member is silent until it is healed; the others continue', async () => {
     const { summary, reasons, events } = await playOnSim(
       planOf({
         ...LOAD,
@@ -249,7 +249,7 @@ describe('sim: driver: faults', () => {
     expect(summary.faults.map(({ status }) => status)).toEqual(['installed', 'skipped']);
   });
 
-  it('a forgotten consumer and refused proposals are made good', async () => {
+  it('the mirror recovers from a dropped consumer and refused proposals', async () => {
     const { summary, reasons } = await playOnSim(
       planOf({
         ...LOAD,

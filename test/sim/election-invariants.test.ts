@@ -106,7 +106,7 @@ describe('sim: invariants: elections', () => {
   });
 });
 
-describe('sim: invariants: elections: what a member reads', () => {
+describe('sim: invariants: elections: incoming messages', () => {
   /** A watch of r1 in term 3, and what it says: `read` as r1 stands at a tick. */
   function watching(checkQuorum: boolean): {
     told: string[];

@@ -25,7 +25,7 @@ const AWAY = { reachable: false, linked: [] };
 const WIPED = { reachable: false, wiped: true, linked: [] };
 
 describe('sim: excuse', () => {
-  it('a majority that is well and holds what was committed owes progress', () => {
+  it('a healthy majority that holds the committed entries owes progress', () => {
     expect(excuseOf(standing())).toBeNull();
     expect(excuseOf(standing([AWAY]))).toBeNull();
     expect(excuseOf(standing([WIPED, {}, {}]))).toBeNull();
@@ -53,7 +53,7 @@ describe('sim: excuse', () => {
     expect(excuseOf(standing([running, running]))).toBe('votes forgotten');
   });
 
-  it('log held by nobody alive: only those that are away or wiped hold what was committed', () => {
+  it('log held by nobody alive: only absent or wiped members hold the committed entries', () => {
     const only = [{ ...AWAY }, { log: logOf(1) }, { log: logOf(1, 2) }];
     expect(excuseOf(standing(only))).toBe('log held by nobody alive');
     expect(excuseOf(standing([{ ...WIPED }, { log: logOf(1) }]))).toBe('log held by nobody alive');

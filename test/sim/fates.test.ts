@@ -42,7 +42,7 @@ const UNFAITHFUL = {
 };
 
 describe('sim: fates', () => {
-  it('what was drawn, given back to links that draw nothing -> the same at the same times', () => {
+  it('recorded fates, replayed on links that draw nothing -> the same deliveries and times', () => {
     const drawn = carry(UNFAITHFUL);
     expect(new Set(drawn.fates.map(({ fate }) => fate))).toEqual(
       new Set(['lost', 'doubled', 'overtaken']),

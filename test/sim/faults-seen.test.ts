@@ -4,7 +4,7 @@ import { healedPlan, playOf } from './stage.js';
 const FROM_MS = 300;
 const FOR_MS = 200;
 
-describe('sim: faults: what is told to have fallen', () => {
+describe('sim: faults: reported strikes', () => {
   it.each([
     ['isolate:leader', 'peers'],
     ['to:leader', 'peers'],

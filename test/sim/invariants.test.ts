@@ -81,7 +81,7 @@ describe('sim: invariants: raft', () => {
     expect(rule.voted('r2.1', 9, 'r3.1', [{ index: 9, term: 9 }])).toBeNull();
   });
 
-  it('votes for newer logs: a vote that a crash took back is looked at when it is given anew', () => {
+  it('votes for newer logs: a vote lost in a crash is checked when it is given again', () => {
     const rule = new NewerLogVoted();
     rule.asked('r1.1', 3, { index: 5, term: 2 });
     rule.voted('r2.1', 3, 'r1.1', [{ index: 1, term: 1 }]);
@@ -94,7 +94,7 @@ describe('sim: invariants: raft', () => {
     expect(rule.isJudged('r2.1', 3)).toBe(false);
   });
 
-  it('applied is durable: the disk ends before it, or has what it replaced', () => {
+  it('applied is durable: the disk ends before the entry, or holds the replaced one', () => {
     const rule = new AppliedIsDurable();
     expect(rule.applied('r1.1', 2, 1, logOf(1, 1))).toBeNull();
     expect(rule.applied('r1.1', 3, 1, logOf(1, 1))).toBe(
@@ -215,7 +215,7 @@ describe('sim: invariants: raft', () => {
     expect(rule.sent(accepted, other)).toBeNull();
   });
 
-  it('time-out kept: nobody waits for longer, whatever it refuses or what later term it meets', () => {
+  it('time-out kept: neither a refusal nor a later term extends the wait', () => {
     const rule = new TimeoutKept(20, 40);
     const waits = (tick: number): string | null => rule.stands('r1', tick, 3);
     const text = 'r1 waits for a leader since 41 ticks, its time-out is 40 at most';
@@ -273,7 +273,7 @@ describe('sim: invariants: raft', () => {
     expect(rule.stands('r1', 1)).toBeNull();
   });
 
-  it('log matching: same index and term with other bytes, or behind another term', () => {
+  it('log matching: same index and term with other bytes, or after another term', () => {
     const rule = new LogMatching();
     const entry = { term: 2, termBefore: 1, hash: 7n };
     expect(rule.written(5, entry)).toBeNull();
@@ -287,7 +287,7 @@ describe('sim: invariants: raft', () => {
     );
   });
 
-  it('leader completeness: a later leader lacks what was committed; an earlier one owes nothing', () => {
+  it('leader completeness: a later leader lacks a committed entry; an earlier one owes nothing', () => {
     const rule = new LeaderCompleteness();
     rule.committed(1, 1, 1);
     rule.committed(2, 1, 3);
@@ -330,7 +330,7 @@ describe('sim: invariants: raft', () => {
     );
   });
 
-  it('monotonic: term, vote, commit and applied never go back; a restart forgets what was no promise', () => {
+  it('monotonic: term, vote, commit and applied never go back; a restart keeps only promises', () => {
     const stands = { life: 1, term: 2, vote: 'r1.1', commit: 5, applied: 4, lastIndex: 6 };
     const after = (change: Partial<typeof stands>, restarted = false): string | null => {
       const rule = new Monotonic();
@@ -477,7 +477,7 @@ describe('sim: invariants: mirror', () => {
     );
   });
 
-  it('refusal restores: work goes on without a rollback; a restart forgets it', () => {
+  it('refusal restores: work continues without a rollback; a restart forgets it', () => {
     const rule = new RefusalRestores();
     const standing = { cursor: { seq: 5, deliverySeq: 3 }, lag: 7, storeLast: 4 };
     const other = { to: standing.cursor, lag: 0, cause: 'mismatch' } as const;

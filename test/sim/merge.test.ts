@@ -150,7 +150,7 @@ describe('sim: merge', () => {
     expect(attempt).toThrow(says);
   });
 
-  it('refused: what is no JSON, or not there', () => {
+  it('refused: invalid JSON, a missing file', () => {
     expect(() => mergeShards(['a'], () => '# no')).toThrow(/^a: .*JSON/);
     const missing = (): string => {
       throw new Error('no such file');

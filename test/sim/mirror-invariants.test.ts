@@ -11,7 +11,7 @@ import { RetryPacing } from '../../src/sim/invariants/retry-pacing.js';
 
 const OPENING = { member: 'r1.1', term: 3, generation: 2 };
 
-describe('sim: invariants: mirror: what it asks for', () => {
+describe('sim: invariants: mirror: requests', () => {
   it('asks again: a leader without an opening that waits for longer than gate and jitter', () => {
     const rule = new AsksAgain(0.05);
     expect(rule.stands('r1.1', 'serves', 10)).toBeNull();
@@ -103,7 +103,7 @@ describe('sim: invariants: mirror: what it asks for', () => {
     expect(rule.asked(OPENING)).toBe(`${early}0`);
   });
 
-  it('one consumer: an opening is closed and the origin is not told', () => {
+  it('one consumer: an opening is closed without notifying the origin', () => {
     const rule = new OneConsumer();
     rule.closed(OPENING);
     expect(rule.stands('r2.1')).toBeNull();
@@ -118,8 +118,8 @@ describe('sim: invariants: mirror: what it asks for', () => {
   });
 });
 
-describe('sim: invariants: mirror: what it says', () => {
-  it('applied lag: it moves while nothing is applied, or is no number', () => {
+describe('sim: invariants: mirror: reports', () => {
+  it('applied lag: it moves while nothing is applied, or is not a number', () => {
     const rule = new AppliedLag();
     expect(rule.stands('r1.1', 7, true)).toBeNull();
     expect(rule.stands('r1.1', 3, false)).toBeNull();
@@ -167,7 +167,7 @@ describe('sim: invariants: mirror: own opening', () => {
   }
   const text = "r1.1's opening 2 of term 3";
 
-  it('an answer to an older one is taken, or one that starts before what was asked for', () => {
+  it('accepts an answer to an older opening, or an answer that starts too early', () => {
     expect(live().opened(OPENING, 10)).toBe(`${text} was not answered, and is open`);
     const older = live({ ...ANSWER, opening: OLDER });
     expect(older.opened(OPENING, 10)).toBe(`${text} was not answered, and is open`);
@@ -175,7 +175,7 @@ describe('sim: invariants: mirror: own opening', () => {
     expect(live(ANSWER).opened(OPENING, 9)).toBe(`${text} asked for 10 and starts at 9`);
   });
 
-  it('messages, skips, identity: not delivered in it, or beyond what was', () => {
+  it('messages, skips, identity: not delivered in this opening, or beyond its deliveries', () => {
     const rule = live(ANSWER, deliveryOf(1, 12, 13));
     const proposed = (
       what: 'messages' | 'skips' | 'range' | 'reset' | 'identity',

@@ -24,7 +24,7 @@ function stage(): Stage {
 }
 
 describe('sim: link: clog', () => {
-  it('holds what is under way and what is sent, then lets all of it go at once, in order', () => {
+  it('holds pending and new messages, then releases them at once, in order', () => {
     const { agenda, link, came } = stage();
     link.send('under way', 0);
     link.clog(5_000);
@@ -36,7 +36,7 @@ describe('sim: link: clog', () => {
     expect(came).toEqual(['under way 5000', 'one 5000', 'two 5000', 'three 5000']);
   });
 
-  it('a cut that comes while it is clogged loses what it holds', () => {
+  it('a cut of a clogged link loses the held messages', () => {
     const { agenda, link, came } = stage();
     link.clog(5_000);
     link.send('held', 0);
@@ -46,7 +46,7 @@ describe('sim: link: clog', () => {
     expect(came).toEqual([]);
   });
 
-  it('mended, it lets nothing wait; what it held comes at its time', () => {
+  it('mended, it holds no new message; held messages arrive at their time', () => {
     const { agenda, link, came } = stage();
     link.clog(5_000);
     link.send('held', 0);
@@ -60,7 +60,7 @@ describe('sim: link: clog', () => {
 });
 
 describe('sim: link: echo', () => {
-  it('the next ones come once more, long after, and do not hold up what follows', () => {
+  it('the next messages come again much later, without delaying others', () => {
     const { agenda, link, came } = stage();
     link.echo(2, 500_000);
     for (const text of ['one', 'two', 'three']) link.send(text, 0);

@@ -20,7 +20,7 @@ describe('scenarios on sim: faults that no other driver has', () => {
     ['falsify', { falsify: 'leader', says: 'hearsNone', for: '100ms' }],
     ['misorder', { misorder: 'follower' }],
     ['spoilDelivery', { spoilDelivery: 'cut', times: 2 }],
-  ])('%s: happens, and the mirror comes to its end', async (kind, fault) => {
+  ])('%s: happens, and the mirror completes', async (kind, fault) => {
     const { summary } = await played([{ ...fault, at: '50ms' }]);
     expect(summary.faults).toMatchObject([{ kind, status: 'installed' }]);
     expect(summary.verdict).toBe('held');
@@ -50,7 +50,7 @@ describe('scenarios on sim: faults that no other driver has', () => {
 });
 
 describe('scenarios on sim: moments', () => {
-  it('elected: whoever wins dies in that turn', async () => {
+  it('elected: the winner dies in that turn', async () => {
     const { events, summary } = await played([
       { stepDown: 'leader', at: '50ms' },
       { kill: 'any', restartAfter: '50ms', when: { moment: 'deposed' } },

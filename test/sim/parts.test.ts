@@ -76,7 +76,7 @@ describe('sim: link', () => {
     expect([...reordered].sort((a, b) => a - b)).toEqual(all);
   });
 
-  it('a cut loses what is under way too; mended, it carries again', () => {
+  it('a cut also loses messages in flight; mended, the link carries again', () => {
     const agenda = new Agenda();
     const came: string[] = [];
     const ends = { copy: (text: string) => text, deliver: (text: string) => void came.push(text) };
@@ -141,7 +141,7 @@ describe('sim: memory', () => {
     expect(new Set(filled.map(({ buffer }) => buffer)).size).toBeLessThan(filled.length);
   });
 
-  it('copies: what one is written over with shows in no other and not in its source', () => {
+  it('copies: overwriting one changes neither the others nor the source', () => {
     const memory = new SimMemory();
     const source = Uint8Array.of(1, 2, 3);
     const [one, other] = [memory.copy(source), memory.copy(source)];

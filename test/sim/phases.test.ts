@@ -31,7 +31,7 @@ function statesOf(events: readonly ClusterEvent[]): string[] {
 describe('sim: swarm: phases', { tags: 'slow' }, () => {
   const load = { heldBack: 30, burst: null, sizeMax: 32, headersEvery: 8 };
 
-  it('what is held back is handed out only after healing, and owed by the core', async () => {
+  it('held-back messages are delivered only after healing, and owed by the core', async () => {
     const { report, events } = await played({}, { load, restAfter: '120ms' });
     expect(report.failure).toBeNull();
     const lasts = events.flatMap((event) =>
@@ -44,7 +44,7 @@ describe('sim: swarm: phases', { tags: 'slow' }, () => {
     expect(Math.max(...lasts.map(([, atMs]) => atMs))).toBeLessThanOrEqual(report.simulatedMs);
   });
 
-  it('bursts: so many messages at once, again and again', async () => {
+  it('bursts: N messages at once, repeatedly', async () => {
     const origin = { synthetic: { messages: 500, size: 32 } };
     const burst = { messages: 100, everyMs: 200 };
     const { report, events } = await played({ origin }, { load: { ...load, burst } });
@@ -131,7 +131,7 @@ describe('sim: swarm: moments', { tags: 'slow' }, () => {
     expect(skips.slice(0, 2)).toEqual(['201 accepted', '10201 transferring']);
   });
 
-  it('a moment that does not come: told at the end of the phase', async () => {
+  it('a moment that does not come is reported at the end of the phase', async () => {
     const { report, events } = await played({
       faults: [{ ...kill(5), at: '300ms', when: { moment: 'elected' } }],
     });
@@ -152,7 +152,7 @@ describe('sim: swarm: moments', { tags: 'slow' }, () => {
   });
 });
 
-describe('sim: swarm: what an origin does', { tags: 'slow' }, () => {
+describe('sim: swarm: faults of the origin', { tags: 'slow' }, () => {
   it.each([
     ...(['noIdentity', 'noStart', 'noLast', 'noPending'] as const),
     ...(['beforeAsked', 'beyondLast', 'tooLarge'] as const),
@@ -206,7 +206,7 @@ describe('sim: swarm: what an origin does', { tags: 'slow' }, () => {
     },
   );
 
-  it('made anew under its name: the mirror stops as diverged, and holds what it had', async () => {
+  it('recreated under its name: the mirror stops as diverged and keeps its messages', async () => {
     const { report, events } = await played({
       faults: [{ originRecreate: 900, at: '500ms' }],
     });
@@ -217,7 +217,7 @@ describe('sim: swarm: what an origin does', { tags: 'slow' }, () => {
     expect(conditions).toEqual(['diverged']);
   });
 
-  it('deletes and expiry while it runs: what went before it was handed out is passed over', async () => {
+  it('deletes and expiry during the run: messages removed before delivery are passed over', async () => {
     const load = {
       heldBack: 10,
       burst: { messages: 50, everyMs: 60 },
@@ -237,7 +237,7 @@ describe('sim: swarm: what an origin does', { tags: 'slow' }, () => {
 });
 
 describe('sim: swarm: conductor', { tags: 'slow' }, () => {
-  it.each(FALSEHOODS)('told that %s is so of every member: costs time, no message', async (how) => {
+  it.each(FALSEHOODS)('a false %s about every member costs time, but no message', async (how) => {
     const faults: FaultText[] = ['r1', 'r2', 'r3'].map((falsify) => {
       return { falsify, says: how, for: '500ms', at: '200ms' };
     });
@@ -251,7 +251,7 @@ describe('sim: swarm: conductor', { tags: 'slow' }, () => {
 describe('sim: swarm: disks lost', { tags: 'slow' }, () => {
   const wipes = [1, 2, 3].map((nth) => ({ id: `f${nth}`, wipe: `r${nth}`, at: `${nth}00ms` }));
 
-  it('no more than the cluster tolerates; the others go on', async () => {
+  it('no more than the cluster tolerates; the others continue', async () => {
     const { report, events } = await played({ faults: wipes }, { core: ['r2', 'r3'] });
     expect(report.failure).toBeNull();
     expect(statesOf(events)).toEqual([

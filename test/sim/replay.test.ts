@@ -114,7 +114,7 @@ function ofReplay(file: object): Replayable {
 }
 
 describe('sim: replay: play', () => {
-  it('comes to what the file says, and says so', async () => {
+  it('reaches the result that the file names, and reports that', async () => {
     const { summary } = await playReplay(ofReplay(fileOf()), hasher);
     expect(summary).toMatchObject({
       schema: 1,
@@ -162,7 +162,7 @@ describe('sim: replay: play', () => {
     );
   });
 
-  it('the conversation: roles, messages, entries, frames, faults, and what was lost', async () => {
+  it('the conversation: roles, messages, entries, frames, faults and losses', async () => {
     const { lines } = await playReplay(ofReplay(fileOf({ plan: MENDED })), hasher);
     const text = lines.map(renderLine).map((line) => line.slice(12));
     const has = (pattern: RegExp): void => {

@@ -28,7 +28,7 @@ describe('sim: frame faults', () => {
     ['beforeAsked', 'the origin starts after 0, asked for 6'],
     ['beyondLast', 'the origin starts after 10, its last is 9'],
     ['tooLarge', 'the answer has no sequence to start after'],
-  ])('an answer with %s is malformed to a mirror, so many times', (how, text) => {
+  ])('an answer with %s is malformed to a mirror, the given number of times', (how, text) => {
     const frames = new FrameFaults();
     const context = { startSeq: 6, storeLast: 5, identity };
     frames.strike({ kind: 'spoilAnswer', how: how, times: 2 });
@@ -61,7 +61,7 @@ describe('sim: frame faults', () => {
     expect(frames.leaving(DELIVERY).frame).toEqual(DELIVERY);
   });
 
-  it('late: answers and refusals, not what follows them; cleared, nothing is armed', () => {
+  it('late: answers and refusals, not later frames; cleared, nothing is armed', () => {
     const frames = new FrameFaults();
     const refused: OriginFrame = {
       ...{ type: 'refused', opening },
@@ -106,7 +106,7 @@ describe('sim: conductor faults', () => {
     expect(faults.told(VIEW, 150)).toBe(VIEW);
   });
 
-  it('stale: ever again what it said first', () => {
+  it('stale: keeps repeating its first report', () => {
     const faults = new ConductorFaults(['r1.1']);
     faults.falsify('r1.1', 'stale', 100);
     expect(faults.told(VIEW, 1)).toBe(VIEW);

@@ -28,7 +28,7 @@ async function traceOf(subject: SweepSubject, seed: number): Promise<Uint8Array>
 const text = (trace: Uint8Array): string => new TextDecoder().decode(trace);
 
 describe('sim: seeds: a scenario', () => {
-  it('a fault that falls meets the cell of its target: kind, role, what it was doing', async () => {
+  it('a fault hits the cell of its target: kind, role, phase', async () => {
     const gaps = [{ after: 100, count: 25_000 }];
     const subject = scenario({
       origin: { synthetic: { messages: 200, size: 32, rate: 2_000, gaps } },
@@ -64,7 +64,7 @@ describe('sim: seeds: a scenario', () => {
     expect(text(await traceOf(scenario({}, 'drawn'), 1)) === calm).toBe(false);
   });
 
-  it('what is expected and did not happen fails the seed, with the reason', async () => {
+  it('an unmet expectation fails the seed, with the reason', async () => {
     const { failure } = await runSeed(scenario(UNCOVERED), 1, hasher);
     expect(failure).toEqual({
       verdict: 'uncovered',
@@ -75,7 +75,7 @@ describe('sim: seeds: a scenario', () => {
 });
 
 describe('sim: seeds: faults without expect.covered', () => {
-  it('no seed fails for one that stays away: it says which happened, and why others did not', async () => {
+  it('a missed fault fails no seed: the report lists installed faults, and reasons for the rest', async () => {
     const late = { id: 'late', kill: 'leader', when: { term: 99 }, within: '20ms' };
     const faults = [{ id: 'down', stepDown: 'leader', at: '10ms' }, late];
     const { failure, faults: found } = await runSeed(scenario({ faults }), 1, hasher);
@@ -91,7 +91,7 @@ describe('sim: seeds: faults without expect.covered', () => {
 });
 
 describe('sim: seeds: a failure is played again', () => {
-  it('what does not come twice is a fault of lockstep, with the first differing event', async () => {
+  it('a run that does not repeat is a fault of lockstep, with the first differing event', async () => {
     let calls = 0n;
     const drifting: Hasher = { ...hasher, hash64: (bytes) => hasher.hash64(bytes, ++calls) };
     const { failure } = await runSeed(scenario(UNCOVERED), 1, drifting);
@@ -131,7 +131,7 @@ describe('sim: seeds: traces', () => {
     );
   });
 
-  it('an event less -> what stands in its place, and the draw', () => {
+  it('a missing event -> the event in its place, and the draw', () => {
     expect(firstDifference(trace([['a', 1], first, last]), trace([['a', 1], first]))).toBe(
       `event 2 is {"atMs":2,"kind":"handedOut"}, or ${outcome}; last draw before it: a #1 = 1`,
     );

@@ -210,7 +210,7 @@ describe('sim: shrink: runs', () => {
   });
 
   it(
-    'a refusal behind a change of leader -> one fault for each, nothing else',
+    'a refusal after a change of leader -> one fault for each, nothing else',
     { tags: 'slow' },
     async () => {
       const refusals = Array.from({ length: 8 }, (_, at) => {
@@ -231,7 +231,7 @@ describe('sim: shrink: runs', () => {
     },
   );
 
-  it('a run that ends early has not failed of what would come later', async () => {
+  it('a run that ends early does not fail for later events', async () => {
     const plan = drawnPlan(BLOCKED);
     const whole = await playOf(plan);
     expect(whole.failure).toMatchObject({ verdict: 'stalled' });

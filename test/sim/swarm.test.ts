@@ -99,7 +99,7 @@ describe('sim: swarm: found', () => {
   });
 });
 
-describe('sim: swarm: what a run may survive', () => {
+describe('sim: swarm: survivable faults', () => {
   it('all members killed at once come back from their disks with nothing lost', async () => {
     const faults = [{ killAll: 'all' as const, restartAfter: '50ms', at: '300ms' }];
     const report = await playOf(healedPlan({ faults }));

@@ -41,7 +41,7 @@ describe('sim: sweep: seeds', () => {
     },
   );
 
-  it('enough was seen -> no report comes after that one', async () => {
+  it('enough was seen -> no further report', async () => {
     const seen: number[] = [];
     await swept(seedsOf(1, null, null), {
       worker: worker('broken'),
@@ -64,7 +64,7 @@ describe('sim: sweep: seeds', () => {
     expect(await swept(upTo(10), { signal: AbortSignal.abort() })).toEqual([]);
   });
 
-  it('a signal gives up what is under way; what has ended behind it is reported', async () => {
+  it('a signal abandons running seeds; later seeds that finished are reported', async () => {
     const abort = new AbortController();
     const seeds = function* (): Generator<number> {
       yield* upTo(9);
@@ -112,7 +112,7 @@ describe('sim: sweep: a worker that ends is a fault of lockstep', () => {
     );
   });
 
-  it('it ends behind others, and not alone -> a fault all the same, which says so', async () => {
+  it('it ends after other seeds, but not alone -> still a fault, reported as such', async () => {
     const reports = await swept(seedsOf(29, 4, null), { worker: worker('broken'), cores: 1 });
     expect(reports.map(({ seed, failure }) => [seed, failure?.property])).toEqual([
       [29, undefined],

@@ -47,7 +47,7 @@ describe('sim: words: members that come back', () => {
   });
 
   it.each(['leader', 'follower'])(
-    'a full disk of a %s: the others go on without it',
+    'a full disk of a %s: the others continue without it',
     async (who) => {
       const run = await played({
         faults: [
@@ -61,7 +61,7 @@ describe('sim: words: members that come back', () => {
     },
   );
 
-  it('who comes back late is waited for', async () => {
+  it('the run waits for a member that comes back late', async () => {
     const run = await played({
       faults: [{ id: 'f', kill: 'follower', at: '400ms', restartAfter: '3s' }],
     });
@@ -69,7 +69,7 @@ describe('sim: words: members that come back', () => {
     expect(run.summary.elapsedMs).toBeGreaterThan(3_000);
   });
 
-  it('meanwhile nobody else may go; afterwards others may', async () => {
+  it('no other member may go down until it is back', async () => {
     const run = await played({
       faults: [
         { id: 'one', kill: 'r1', at: '100ms', restartAfter: '100ms' },
@@ -84,7 +84,7 @@ describe('sim: words: members that come back', () => {
     expect(told(run)).toMatchObject({ reasons: [reason], caughtUp: ['r1', 'r2'] });
   });
 
-  it('what is armed and ends nobody because another was first did not happen', async () => {
+  it('an armed fault did not happen if another one ended its member first', async () => {
     const run = await played({
       faults: [
         { id: 'armed', failWrites: 'r1', at: '100ms' },
@@ -122,7 +122,7 @@ function followersOf({ events }: Played): string[] {
   return ['r1', 'r2', 'r3'].filter((slot) => !leaders.includes(slot));
 }
 
-describe('sim: words: what lasts for a while', () => {
+describe('sim: words: lasting faults', () => {
   it('slowDisk: writes of followers outlast an election time-out -> the leader stays', async () => {
     const origin = { synthetic: { messages: 600, size: 16, rate: 200 } };
     const slow = (slot: string): object => {
@@ -188,7 +188,7 @@ describe('sim: words: overrun', () => {
     expect(run.summary.mirror.rollbacks).toBe(1);
   });
 
-  it('one that is never reached did not happen', async () => {
+  it('a fault whose state is never reached did not happen', async () => {
     const run = await played({
       faults: [{ id: 'f', overrun: 'leader', entries: 1_000, at: '100ms' }],
       expect: { covered: ['overrun'] },
@@ -204,7 +204,7 @@ describe('sim: words: shapes', () => {
     ['bridge', 3],
     ['bridge:leader', 5],
     ['spurs', 5],
-  ])('%s of %i: progress goes on, and all end level', async (partition, replicas) => {
+  ])('%s of %i: progress continues, and all end level', async (partition, replicas) => {
     const run = await played({
       replicas,
       faults: [{ id: 'f', partition, at: '50ms', for: '300ms' }],

@@ -42,7 +42,7 @@ describe('soak: flat', () => {
     expect(isFlat(flatnessOf(name, values, NOTHING)!)).toBe(flat);
   });
 
-  it('what stores keep and what is reported may grow; a line a fault in main alone', () => {
+  it('stores and reports may grow; only main may keep a line for each fault', () => {
     const most = (name: string): number =>
       flatnessOf(name, rising(0, 0), { messages: 1_000, faults: 10 })!.most;
     expect(most('replica 2 heapUsed')).toBe(MiB + 64_000);
@@ -58,7 +58,7 @@ describe('soak: report', () => {
   };
   const flat: Flatness = { name: 'process threads', isBytes: false, first: 9, last: 9, most: 10 };
 
-  it('what grew is a fault of lockstep; too few samples say nothing', () => {
+  it('growth is a fault of lockstep; too few samples decide nothing', () => {
     expect(growthOf([grown, flat], 9)).toEqual([
       {
         verdict: 'harness',
@@ -68,7 +68,7 @@ describe('soak: report', () => {
     expect(growthOf([], 8)).toEqual([{ verdict: 'inconclusive', text: '8 samples, 9 wanted' }]);
   });
 
-  it('what was played, which faults fell, what was measured, what is wrong', () => {
+  it('lists the runs, faults, measurements and problems', () => {
     const part = {
       title: 'one cluster of 5 replicas for 40 s',
       reasons: growthOf([grown], 9),

@@ -79,7 +79,7 @@ describe('digests', () => {
     );
   });
 
-  test('digests: an empty store, one that only skipped -> none', () => {
+  test('digests: a store that is empty or only skipped -> none', () => {
     const skipped = applied([skipMsgs(1, 5_000_000_000)], [], new Store({ hasher }));
     expect([digests(new Store({ hasher })), digests(skipped)]).toEqual([[], []]);
   });
@@ -126,7 +126,7 @@ describe('digests', () => {
   });
 });
 
-describe('digests: one corrupt byte (a store that changes what it was given)', () => {
+describe('digests: one corrupt byte (a store that changes its input)', () => {
   const held = messages(1, 2_100);
 
   test('digests: one corrupt byte -> its block differs, no other; the shared bytes do not', () => {

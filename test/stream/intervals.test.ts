@@ -55,7 +55,7 @@ const span = fc
 const step = fc.record({ act: fc.constantFrom('add', 'add', 'add', 'remove', 'clear'), span });
 
 describe('intervals', () => {
-  test('intervals: of two sets what is in both, and in one alone -> as sets of numbers', () => {
+  test('intervals: intersection and difference -> as for sets of numbers', () => {
     const spans = fc.array(span, { maxLength: 12 });
     fc.assert(
       fc.property(spans, spans, span, (one, other, probe) => {
@@ -124,7 +124,7 @@ describe('intervals', () => {
     expect(set.count).toBe(10_000_000);
   });
 
-  test('intervals: add: many ranges behind one another -> all kept, in order', () => {
+  test('intervals: add: many consecutive ranges -> all kept, in order', () => {
     const set = new IntervalSet();
     for (let seq = 1; seq <= 20_000; seq += 2) set.add(seq, seq);
     expect([set.size, set.count]).toEqual([10_000, 10_000]);

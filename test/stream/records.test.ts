@@ -97,7 +97,7 @@ describe('records', () => {
     );
   });
 
-  test('records: any runs -> slices cover exactly what lies in their bounds', () => {
+  test('records: any runs -> slices cover exactly their bounds', () => {
     fc.assert(
       fc.property(anyPieces, fc.nat(300), fc.nat(120), (pieces, from, more) => {
         const index = indexOf(pieces);

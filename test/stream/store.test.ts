@@ -100,7 +100,7 @@ describe('store: skipRange against last (nats-server #8045)', () => {
     );
   });
 
-  test('store: skipRange: straddling last behind messages -> they stay, only the tail goes', () => {
+  test('store: skipRange: straddling last after messages -> they stay, only the tail goes', () => {
     const store = storeOf(...messages(1, 10));
     expect(apply(store, skipMsgs(6, 10))).toEqual(outcome({ skipped: 5 }));
     expect([store.state(), store.gaps().ranges()]).toEqual([
@@ -194,7 +194,7 @@ describe('store: identity', () => {
     ]);
   });
 
-  test('store: identity: what it expects does not matter', () => {
+  test('store: identity: its expected sequence does not matter', () => {
     const store = storeOf(...messages(1, 3));
     expect(store.identity).toBe(null);
     expect(apply(store, identity('ORDERS', 7n, 900))).toEqual(outcome({}));
@@ -227,7 +227,7 @@ describe('store: last time (nats-server #8327)', () => {
 });
 
 describe('store: bytes', () => {
-  test('store: bytes: what is read is a view of what was applied', () => {
+  test('store: bytes: a read returns a view of the applied bytes', () => {
     const bytes = pack(messages(1, 40));
     const store = new Store({ hasher });
     store.apply(bytes, 40);

@@ -5,7 +5,7 @@ const GAP = { synthetic: { messages: 4_000, size: 64, gaps: [{ after: 2_000, cou
 /** How long a busy machine stands still is not what is asked here. */
 const PATIENT = { stallAtMost: '30s' };
 
-describe('threads: faults that are added to a run that goes on', { tags: 'slow' }, () => {
+describe('threads: faults that are added during a run', { tags: 'slow' }, () => {
   it('are armed in every host, in the origin and in main, and the run holds', async () => {
     await using cluster = await startCluster({ origin: GAP, expect: PATIENT });
     const fallen = await Promise.all([

@@ -136,7 +136,7 @@ describe('threads: faults', { tags: 'slow' }, () => {
     expect(summary.replicas.map(({ id }) => id)).toEqual(['r1', 'r2']);
   });
 
-  it('a demanded state that never comes is uncovered and says what was last seen', async () => {
+  it('a demanded state that never comes is uncovered, with the last state seen', async () => {
     const { summary, reasons } = await playOnThreads({
       origin: { synthetic: { messages: 100, gaps: [{ after: 50, count: 8_412 }] } },
       faults: [{ id: 'sd', stepDown: 'leader', when: { skipped: 10_000 } }],
@@ -151,7 +151,7 @@ describe('threads: faults', { tags: 'slow' }, () => {
     ]);
   });
 
-  it('what a cluster of one cannot do is skipped, with the reason, and never happens', async () => {
+  it('a fault that a cluster of one cannot play is skipped, with the reason', async () => {
     const { summary, reasons } = await playOnThreads({
       replicas: 1,
       origin: { synthetic: { messages: 2_000, size: 64 } },
@@ -176,7 +176,7 @@ describe('threads: faults', { tags: 'slow' }, () => {
   });
 
   it(
-    'a state that does not come within its limit is given up while the run goes on',
+    'a state that does not come within its limit is given up while the run continues',
     { tags: 'slow' },
     async () => {
       const { summary } = await playOnThreads({

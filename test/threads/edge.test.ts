@@ -70,7 +70,7 @@ describe('edge', () => {
     expect(stage.take()).toEqual([3]);
   });
 
-  it('late: in order, and what comes behind them waits too', () => {
+  it('late: in order, and later messages wait too', () => {
     const stage = new Stage();
     const late = trouble({ delayMinMs: 10, delayMaxMs: 10 });
     stage.begin(late);

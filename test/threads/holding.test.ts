@@ -32,7 +32,7 @@ describe('a member that does not answer', { tags: 'slow' }, () => {
     expect(summary.elapsedMs).toBeLessThan(SOON_MS);
   });
 
-  it('a state is given up while a member sleeps: nobody waits for what that one saw', async () => {
+  it('a state is given up while a member sleeps: the run does not wait for its report', async () => {
     const { summary, reasons } = await playOnThreads({
       origin: PACED,
       faults: [
@@ -55,7 +55,7 @@ describe('a member that does not answer', { tags: 'slow' }, () => {
   });
 });
 
-it('a step-down of a slot that follows waits until it leads; a demanded one is no more than that', async () => {
+it('a step-down of a follower waits until it leads, even if it is demanded', async () => {
   const { summary, events } = await playOnThreads({
     origin: PACED,
     faults: [{ stepDown: 'r3', when: { applied: 10 } }],

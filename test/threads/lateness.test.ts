@@ -18,7 +18,7 @@ describe('threads: lateness', () => {
     ).toEqual([0, 110, 0]);
   });
 
-  it('by little, again and again within a second: what was lost of it, and then from the start', () => {
+  it('many small delays within a second: their sum is reported, then reset', () => {
     const reports = [0, 100, 200, 300, 400, 500].map((atMs) => [70, atMs] as const);
     expect(told(reports)).toEqual([0, 0, 0, 280, 0, 0]);
   });

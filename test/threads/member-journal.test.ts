@@ -37,7 +37,7 @@ describe('threads: the journal of a member', () => {
     return { journal, ended, slow, delayed };
   }
 
-  it('refuses as many writes as it is told, the next ones first', () => {
+  it('refuses the given number of writes, starting with the next', () => {
     const { journal, ended } = stage();
     journal.write(write(1, []));
     journal.refuse(1);

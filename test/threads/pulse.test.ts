@@ -47,15 +47,15 @@ describe('threads: pulse', { tags: 'slow' }, () => {
     expect(told([10, 11, 10, 19, 12, 10]).late).toEqual([]);
   });
 
-  it('late once by much: told at once, counted from when it was due', () => {
+  it('one long delay: reported at once, counted from when it was due', () => {
     expect(told([10, 150, 10]).late).toEqual([{ atMs: 1_160, byMs: 140 }]);
   });
 
-  it('late bit by bit: told once much of a second is lost', () => {
+  it('many small delays: reported once much of a second is lost', () => {
     expect(told([80, 80, 80, 80, 80]).late).toEqual([{ atMs: 1_320, byMs: 280 }]);
   });
 
-  it('late at its end: told before it stops, and nothing after it', () => {
+  it('late at its end: reported before it stops, and nothing after it', () => {
     const { late, pulse } = told([10]);
     nowMs += 500;
     pulse.stop();
@@ -65,7 +65,7 @@ describe('threads: pulse', { tags: 'slow' }, () => {
     expect(late).toEqual([{ atMs: 1_510, byMs: 490 }]);
   });
 
-  it('what was asked of the thread is excused, and nothing before it', () => {
+  it('a requested pause is excused, but no delay before it', () => {
     const { late } = told([500], (pulse) => {
       pulse.excuse(nowMs - 300);
     });
@@ -73,7 +73,7 @@ describe('threads: pulse', { tags: 'slow' }, () => {
   });
 });
 
-describe('threads: who is late', { tags: 'slow' }, () => {
+describe('threads: late threads', { tags: 'slow' }, () => {
   it('main, when it stood still', async () => {
     const events: ClusterEvent[] = [];
     const small = planOf({ origin: { synthetic: { messages: 10 } } });

@@ -33,7 +33,7 @@ function applied(last: number, mismatched: number): ReplicaEvent {
   return { kind: 'apply', index: last, term: 1, ...counts, last, hash: 0n };
 }
 
-it('a command that does not follow the last sequence is told, others are not', () => {
+it('a command that does not follow the last sequence is reported, others are not', () => {
   expect(told([0, 0]).flatMap(({ events }) => events)).toEqual([]);
   const [event] = told([0], 1).flatMap(({ events }) => events);
   expect(event).toMatchObject({ event: { kind: 'apply', mismatched: 1 } });

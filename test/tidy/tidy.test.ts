@@ -27,7 +27,7 @@ describe('tidy: the tree', () => {
     expect(product.map(({ path }) => path)).toContain('src/base/errors.ts');
   });
 
-  it('arrows: folders import only what lies below them', () => {
+  it('arrows: folders import only lower layers', () => {
     expect(product.flatMap(arrowFaults)).toEqual([]);
   });
 
@@ -35,7 +35,7 @@ describe('tidy: the tree', () => {
     expect(beside.flatMap(workerFaults)).toEqual([]);
   });
 
-  it('arrows: the product imports only what is installed with it', () => {
+  it('arrows: the product imports only its dependencies', () => {
     const { dependencies, peerDependencies } = manifest;
     const installed = Object.keys({ ...dependencies, ...peerDependencies });
     expect(product.flatMap((file) => packageFaults(file, installed))).toEqual([]);
@@ -47,7 +47,7 @@ describe('tidy: the tree', () => {
     expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 
-  it('arrows: what package.json offers has a source', () => {
+  it('arrows: each entry of package.json has a source', () => {
     expect(entriesOf(manifest).filter((path) => !existsSync(path))).toEqual([]);
   });
 
@@ -134,7 +134,7 @@ describe('tidy: each rule can fail', () => {
     expect(isBuiltin('yaml')).toBe(false);
   });
 
-  it('arrows: entries are the sources behind package.json', () => {
+  it('arrows: entries are the sources of the files that package.json names', () => {
     const exports = {
       '.': { types: './dist/src/index.d.ts', default: './dist/src/index.js' },
       './vitest': { default: './dist/src/vitest/index.js' },
@@ -215,7 +215,7 @@ describe('tidy: each rule can fail', () => {
     expect(seedFaults(at('src/report/a.ts', text))).toEqual([]);
   });
 
-  it('purity: a seed repeats what is exact', () => {
+  it('purity: exact arithmetic is allowed', () => {
     expect(seedFaults(at('src/sim/a.ts', 'Math.floor(Math.max(1, Math.imul(2, 3)));'))).toEqual([]);
   });
 

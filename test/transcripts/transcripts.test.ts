@@ -45,7 +45,7 @@ describe('transcripts: a story that is not understood', () => {
     expect(() => retold(text, 'a.txt')).toThrow(`a.txt:${line}: ${expected}`);
   });
 
-  it('what came of its commands is not read', () => {
+  it('the recorded results of its commands are not read', () => {
     const story = '# One.\nmirror last=5\nstatus\n';
     const told = retold(story, 'a.txt');
     expect(told).not.toBe(story);

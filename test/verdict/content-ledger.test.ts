@@ -37,7 +37,7 @@ class Stage {
   }
 }
 
-describe('content ledger: what came, in order', () => {
+describe('content ledger: deliveries in order', () => {
   it('blocks as a store has them, wherever pieces were cut', () => {
     const stage = new Stage();
     for (let seq = 1; seq <= 3_000; seq++) {
@@ -81,7 +81,7 @@ describe('content ledger: what came, in order', () => {
   });
 });
 
-describe('content ledger: what came again', () => {
+describe('content ledger: repeated deliveries', () => {
   it('the same: nothing new, the block stands', () => {
     const stage = new Stage();
     for (const seq of [1, 2, 3]) stage.take(seq);

@@ -16,7 +16,7 @@ function gate(mustHit: string): Gate {
 }
 
 describe('verdict: coverage', () => {
-  it('cells of faults are told from what else is counted', () => {
+  it('cells of faults are distinguished from other counters', () => {
     expect(Object.keys(CELLS).map(faultCellOf)).toEqual([
       null,
       { role: 'follower', phase: 'idle', kind: 'kill' },
@@ -52,7 +52,7 @@ describe('verdict: coverage', () => {
     expect(gate(mustHit)).toEqual({ mustHit, times: 0, nearest: { cell, times } });
   });
 
-  it('says in a line what was missed', () => {
+  it('names the missed cells in one line', () => {
     const nearest = { cell: 'leader:idle:kill', times: 1 };
     const missed = { mustHit: 'leader:skipping:kill', times: 0 };
     expect(missedText({ ...missed, nearest })).toBe(

@@ -189,7 +189,7 @@ function expected(fault: Fault): Pick<Judgement, 'differences'> {
 }
 
 describe('judge: one bad follower', () => {
-  test.each(FAULTS)('$name -> told by kind, replica and sequence', async (fault) => {
+  test.each(FAULTS)('$name -> reported by kind, replica and sequence', async (fault) => {
     expect(await toldOf(judge, fault)).toEqual(expected(fault));
   });
 
@@ -203,14 +203,14 @@ describe('judge: one bad follower', () => {
     expect(await judge(task(odd, { misplacedMax: 100 }))).toEqual(await judge(task(odd)));
   });
 
-  test.each(FAULTS)('$name -> not told once the comparison is off', async (fault) => {
+  test.each(FAULTS)('$name -> not reported once the comparison is off', async (fault) => {
     expect(await toldOf(blindJudge, fault)).toEqual({ differences: [] });
     expect(fault.told).not.toEqual([]);
   });
 });
 
 describe('judge: equal copies', () => {
-  test('all hold what was handed out -> no difference, one digest, no message read', async () => {
+  test('all hold the delivered messages -> no difference, one digest, no message read', async () => {
     const reads: SeqRange[] = [];
     const watched: CopyReader = {
       report: faithful.report,
@@ -282,7 +282,7 @@ describe('judge: two outcomes allowed', () => {
     for (const seq of [1700, 1701, 1702]) all.delete(seq);
   });
 
-  test('all replicas passed over what was also delivered -> held', async () => {
+  test('all replicas passed over a message that was also delivered -> held', async () => {
     const copies = ['r1', 'r2'].map((slot) => copyOf(slot, passedOver));
     const judgement = await judge({ ledger: either, copies, hasher });
     expect(judgement.differences).toEqual([]);
@@ -334,13 +334,13 @@ describe('judge: replicas that ended at different places', () => {
     return copyOf('r1', odd, last);
   };
 
-  test('each answers for what it reached: what was not is not lost', async () => {
+  test('each is judged up to its last sequence: later messages are not lost', async () => {
     const copies = [cut(5), copyOf('r2', faithful)];
     const { differences, counts } = await judge({ ledger, copies, hasher });
     expect([differences, counts]).toEqual([[], { ...ALL_OK, ok: 5 }]);
   });
 
-  test('one that was seen to have more has lost it, whoever else is further behind', async () => {
+  test('a replica that had more has lost messages, even if another is further behind', async () => {
     const copies = [cut(5), { ...cut(2598), slot: 'r2', upTo: LAST }, copyOf('r3', faithful)];
     const { differences } = await judge({ ledger, copies, hasher });
     expect(differences.map(({ replica, kind, seq }) => [replica, kind, seq])).toEqual([
@@ -374,7 +374,7 @@ describe('judge: replicas that ended at different places', () => {
   });
 });
 
-describe('judge: what the ledger does not vouch for', () => {
+describe('judge: content that the ledger does not vouch for', () => {
   test('the message of the origin, but never delivered -> phantom', async () => {
     const delivered = packedList([
       { first: 1, last: 1500 },
@@ -457,7 +457,7 @@ describe('judge: what the ledger does not vouch for', () => {
     });
   });
 
-  test('an origin that starts at 29,901 -> what lies before its first is owed by nobody', async () => {
+  test('an origin that starts at 29,901 -> earlier sequences are not owed', async () => {
     const late: Messages = new Map([[29_901, message(29_901)]]);
     const store = storeOf(late, 29_901);
     const judgement = await judge({
@@ -513,7 +513,7 @@ describe('judge: a state that its own store does not bear out', () => {
     ]);
   });
 
-  test('an empty replica -> everything lost, the first told', async () => {
+  test('an empty replica -> everything lost, the first reported', async () => {
     const judgement = await judge(task(readerOf(storeOf(new Map(), 0)), { differencesMax: 2 }));
     expect(judgement.differences).toEqual([
       {
@@ -528,7 +528,7 @@ describe('judge: a state that its own store does not bear out', () => {
   });
 });
 
-test('judge: no replica lives -> nothing is ok, nothing is said', async () => {
+test('judge: no replica lives -> nothing is ok, nothing is reported', async () => {
   expect(await judge({ ledger, copies: [], hasher })).toEqual({
     differences: [],
     counts: { ...ALL_OK, ok: 0 },

@@ -31,7 +31,7 @@ function seqsOf(ranges: readonly SeqRange[]): number[] {
   );
 }
 
-test('ranges: intersect, subtract and count -> what sets of sequences give', () => {
+test('ranges: intersect, subtract and count -> as for sets of sequences', () => {
   const seqs = fc.uniqueArray(fc.integer({ min: 1, max: 40 }));
   fc.assert(
     fc.property(seqs, seqs, (one, other) => {

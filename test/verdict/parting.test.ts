@@ -30,7 +30,7 @@ function fault(status: 'installed' | 'skipped'): RunSummary['faults'][number] {
 }
 
 describe('partings', () => {
-  it('the same findings, whoever led and however long it took: none', () => {
+  it('the same findings with other leaders and times: no difference', () => {
     const other = { id: 'r2', ...STATE, digest: '11' };
     const runs = [
       summaryOf({}),
@@ -40,7 +40,7 @@ describe('partings', () => {
     expect(verdictOfAll(runs)).toBe('held');
   });
 
-  it('each finding that differs, in the order of what matters', () => {
+  it('each finding that differs, the most important first', () => {
     const reasons = [
       { verdict: 'uncovered', text: 'kill did not strike' },
       { verdict: 'stalled', text: 'nothing moved' },
@@ -83,7 +83,7 @@ describe('partings', () => {
 });
 
 describe('side by side', () => {
-  it('a row for each driver, what they part in, how each is played again', () => {
+  it('a row for each driver, their differences, and their replay commands', () => {
     const reasons = [{ verdict: 'violated', text: 'lost at 5' }] as const;
     const runs = [
       summaryOf({}),

@@ -58,7 +58,7 @@ async function judged(
   return { counts: Object.fromEntries(found), named, ...more };
 }
 
-describe('verdict: received: what was published', () => {
+describe('verdict: received: published messages', () => {
   it('all of it, once, in order', async () => {
     expect(await judgeReceived(PUBLISHED, PUBLISHED, hasher)).toEqual({
       counts: { ok: 5, ...NONE },
@@ -173,7 +173,7 @@ describe('verdict: received: what was published', () => {
     );
   });
 
-  it('refused: what cannot be told from others', async () => {
+  it('refused: indistinguishable messages', async () => {
     const nameless = 'received[0]: it has neither seq nor id nor body, by which it could be told';
     await expect(judged([], [{ body: 'x' }])).rejects.toThrow(
       'published[0]: it has neither seq nor id,',
@@ -193,7 +193,7 @@ describe('verdict: received: the order that is promised', () => {
   const orders = ['x', 'y', 'x', 'y', 'x'].map((subject, at) => ({ seq: at + 1, subject }));
   const inOrder = (...seqs: number[]): ReceivedMessage[] => seqs.map((seq) => ({ seq }));
 
-  it('any: what was refused once comes late', async () => {
+  it('any: a message that was refused once comes late', async () => {
     const late = [A, C, B, E, B, D];
     const options = { duplicates: 'allowed', order: 'any' } as const;
     expect(await judged(late, PUBLISHED, options)).toEqual({ counts: { ok: 5 }, named: [] });
@@ -246,14 +246,14 @@ describe('verdict: received: the order that is promised', () => {
 });
 
 describe('verdict: received: a ledger', () => {
-  it('what was passed over and the sentinel may be missing; any body that was handed out', async () => {
+  it('passed-over messages and the sentinel may be missing; any delivered body is valid', async () => {
     const some = [of(1), of(2), of(4), of(5, 'other 5'), of(6)];
     expect(await judged(some, LEDGER)).toEqual({ counts: { ok: 5 }, named: [] });
     const all = [of(1), of(2), of(3), of(4), of(5), of(6), of(9_000)];
     expect(await judged(all, LEDGER)).toEqual({ counts: { ok: 7 }, named: [] });
   });
 
-  it('delivered, and nobody kept its content: it has to come, its body cannot be told', async () => {
+  it('delivered, but its content was not kept: it must arrive, its body is not checked', async () => {
     const forgetful: TestLedger = {
       ...LEDGER,
       records: async (range) => (await LEDGER.records(range)).filter(({ seq }) => seq !== 2),
@@ -268,7 +268,7 @@ describe('verdict: received: a ledger', () => {
     });
   });
 
-  it('what was never delivered is a phantom, what was is lost', async () => {
+  it('an undelivered message is a phantom; a delivered one that is missing is lost', async () => {
     expect(await judged([of(1), of(7), of(2), of(4), of(6)], LEDGER)).toEqual({
       counts: { ok: 4, phantom: 1, lost: 1 },
       named: ['phantom: received[1]: seq 7 was never handed out', 'lost: seq 5 never came'],

@@ -18,7 +18,7 @@ describe('verdict: recovery', () => {
     expect(recovery).toEqual({ newLeaderMs: 20, firstMessageMs: 25, caughtUpMs: 30 });
   });
 
-  it('of a leader that is started again: it leads only once somebody is elected', () => {
+  it('of a restarted leader: recovery waits for an election', () => {
     const watch = new RecoveryWatch(['r1', 'r2']);
     watch.leader('r1', 0);
     watch.progress('r1', 1, 10);
@@ -71,7 +71,7 @@ describe('verdict: recovery', () => {
     expect(recovery).toEqual({ newLeaderMs: null, firstMessageMs: 7, caughtUpMs: 7 });
   });
 
-  it('one that was not heard of has not caught up', () => {
+  it('a silent replica has not caught up', () => {
     const watch = new RecoveryWatch(['r1', 'r2', 'r3']);
     watch.leader('r1', 0);
     watch.progress('r1', 1, 10);
@@ -116,7 +116,7 @@ describe('verdict: recovery', () => {
     });
   });
 
-  it('of a leader that stays at its work: progress counts, until somebody follows it', () => {
+  it('of a leader that keeps working: progress counts until it has a successor', () => {
     const watch = new RecoveryWatch(['r1', 'r2']);
     watch.leader('r1', 0);
     const recovery = watch.fault(2, ['r1'], { isAtWork: true });
@@ -129,7 +129,7 @@ describe('verdict: recovery', () => {
     expect(recovery).toEqual({ newLeaderMs: 3, firstMessageMs: 5, caughtUpMs: 6 });
   });
 
-  it('of a leader that went on until all had caught up: who leads later did not follow it', () => {
+  it('of a leader that led until all had caught up: a later leader is not its successor', () => {
     const watch = new RecoveryWatch(['r1']);
     watch.leader('r1', 0);
     const recovery = watch.fault(2, ['r1']);

@@ -19,7 +19,7 @@ describe('verdict: stall clock', () => {
     expect(clockOf(['r1', 40, 10]).longest(50, 10, 0)).toEqual({ ms: 40, fromMs: 0, toMs: 40 });
   });
 
-  it('the longest gap of the highest last, whoever raised it', () => {
+  it('the longest pause of the highest last sequence, over all replicas', () => {
     const clock = clockOf(['r1', 10, 1], ['r2', 30, 2], ['r1', 90, 2], ['r3', 100, 3]);
     expect(clock.longest(100, 3, 0)).toEqual({ ms: 70, fromMs: 30, toMs: 100 });
     expect(clock.lastProgressMs()).toBe(100);
@@ -30,7 +30,7 @@ describe('verdict: stall clock', () => {
     expect(clock.longest(100, 9, 0)).toEqual({ ms: 50, fromMs: 50, toMs: 100 });
   });
 
-  it('a follower that catches up is no progress', () => {
+  it('a follower that catches up is not progress', () => {
     const clock = clockOf(['r1', 10, 5], ['r2', 50, 4], ['r1', 90, 6]);
     expect(clock.longest(90, 6, 0)).toEqual({ ms: 80, fromMs: 10, toMs: 90 });
   });
@@ -51,7 +51,7 @@ describe('verdict: stall clock', () => {
 });
 
 describe('stall: silences of the origin', () => {
-  it("are nobody's stall; what overlaps counts once", () => {
+  it('are not stalls; overlaps count once', () => {
     const silences = [
       { fromMs: 50, toMs: 200 },
       { fromMs: 100, toMs: 300 },
@@ -62,7 +62,7 @@ describe('stall: silences of the origin', () => {
     expect(coveredMs({ fromMs: 120, toMs: 150 }, silences)).toBe(30);
   });
 
-  it('only what lies within the stall is taken off', () => {
+  it('only the part within the stall is subtracted', () => {
     const clock = new StallClock();
     clock.start(0);
     clock.progress('r1', 100, 5);

@@ -128,7 +128,7 @@ describe('verdict: sweep: summary', () => {
     expect({ seeds: made.seeds, cells: made.cells }).toEqual({ seeds: 5, cells: 2 });
   });
 
-  it('what a sweep stops at: findings, not what showed nothing', () => {
+  it('a sweep stops at findings, not at undecided seeds', () => {
     const finding = (verdict: SeedFailure['verdict']): boolean =>
       isFinding({ verdict, property: '', text: '' });
     expect(

@@ -30,7 +30,7 @@ test('timeline: leaders -> one span for each leadership, also of one slot twice'
   });
 });
 
-test('timeline: moments -> in words, by time; what went well is none', () => {
+test('timeline: moments -> in words, by time, without routine events', () => {
   const timeline = new Timeline();
   const span = { what: 'skips', term: 1, first: 6, last: 9, count: 4 } as const;
   const refused = { code: 'overrun', message: 'full' } as const;

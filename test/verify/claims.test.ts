@@ -128,7 +128,7 @@ describe('verify: claims', () => {
     },
   );
 
-  it('what is next depends on what --replicas found', async () => {
+  it('the next step depends on the result of --replicas', async () => {
     const identical = await report();
     const followed = { ...identical, replicas: { origin: [], mirror: ['n1', 'n2', 'n3'] } };
     expect(([null, 'agree', 'open'] as const).map((each) => nextStep(followed, each))).toEqual([
@@ -179,7 +179,7 @@ describe('verify: claims', () => {
     expect(all).toMatchObject({ result: 'behind', reason: 'stopped, 20 messages to come' });
   });
 
-  it('what a limit may have dropped: inconclusive, and told in every format', async () => {
+  it('messages that a limit may have dropped: inconclusive, and reported in every format', async () => {
     const [origin, mirror] = [messages(1, 9), messages(9)];
     const config = { name: 'M', max_msgs: 5 };
     const sides = { origin: facts(origin), mirror: facts(mirror, config) };
@@ -268,7 +268,7 @@ describe('verify: claims', () => {
     expect(formatVerify(all, 'prometheus', false)).toContain('sampled_sequences{mirror="M"');
   });
 
-  it('what is on one subject is told by it; parts are those of each range', async () => {
+  it('differences on one subject name it; each range lists its own parts', async () => {
     const on = (seq: number, fields: object = {}): StoredMessage =>
       message(seq, { subject: `o.${seq % 2}.x`, ...fields });
     const origin = [1, 2, 3, 4, 5, 6, 7].map((seq) => on(seq));

@@ -45,7 +45,7 @@ describe('merge', () => {
     ]);
   });
 
-  it('a pause ends it where all before was told', async () => {
+  it('a pause ends it where all earlier sequences are reported', async () => {
     const [ended, ...lines] = await told(messages(1, 2, 3, 4), [messages(1, 2, 3, 4)], 2);
     expect(ended).toBe('paused');
     expect(lines.filter((line) => line.startsWith('passed'))).toEqual([
@@ -95,7 +95,7 @@ describe('comparison', () => {
     expect(comparison.parts.all()).toMatchObject([{ kind: part, first: 2, last: 2 }]);
   });
 
-  it('a subject that is no UTF-8: bit for bit, but for what came as JSON', async () => {
+  it('a subject that is not UTF-8: bit for bit, unless it came as JSON', async () => {
     const named = (...bytes: number[]): StoredMessage[] => [
       { ...message(1), subject: Uint8Array.from(bytes) },
     ];
@@ -115,11 +115,16 @@ describe('comparison', () => {
         mirror: { name: 'S', subject_transforms: [{ src: '>', dest: '{{left(1,2)}}' }] },
       },
     ],
-  ])('gone from a mirror by its own rules or lost, nothing tells: %s', async (_title, config) => {
-    expect(counts(await compare(messages(1, 2), messages(2), { config }))).toEqual({ unknown: 1 });
-  });
+  ])(
+    'unknown whether the mirror dropped it by its own rules or lost it: %s',
+    async (_title, config) => {
+      expect(counts(await compare(messages(1, 2), messages(2), { config }))).toEqual({
+        unknown: 1,
+      });
+    },
+  );
 
-  it('beyond what was taken for the end, and read again: the end as its leader tells it', async () => {
+  it('beyond the assumed end, and read again: the end that its leader reports', async () => {
     const first = await compare(messages(1, 2), messages(1, 2, 3, 4, 5));
     expect(counts(first)).toEqual({ beyond: 3 });
     const grown = await compare(messages(1, 2, 3, 4), messages(1, 2, 3, 4));
@@ -164,7 +169,7 @@ describe('comparison', () => {
     expect(await at(57_999)).toEqual({ missing: 1 });
   });
 
-  it('a time to live: on a mirror that keeps to it, on one that does not', async () => {
+  it('a time to live: on a mirror that honours it, and on a mirror that does not', async () => {
     const mortal = (seq: number): StoredMessage =>
       message(seq, { headers: `${HEAD}Nats-TTL: 1m\r\n\r\n` });
     const honours = { allow_msg_ttl: true };
@@ -178,7 +183,7 @@ describe('comparison', () => {
     expect(counts(await compare(messages(2), all, { ageMs: 59_999 }))).toEqual({ kept: 1 });
   });
 
-  it('max_msgs: what lies before the first and had so many behind it, whatever is left', async () => {
+  it('max_msgs: explains a message before the first that had enough successors', async () => {
     const [origin, mirror] = [messages(1, 2, 3, 4, 5), messages(3, 5)];
     const of = async (config: Record<string, unknown>): Promise<object> =>
       counts(await compare(origin, mirror, { config }));
@@ -189,7 +194,7 @@ describe('comparison', () => {
     expect(await of({ max_msgs: 2, discard: 'new' })).toEqual({ missing: 3 });
   });
 
-  it('max_msgs: what its origin has no more may have come too, so nobody knows', async () => {
+  it('max_msgs: messages that the origin deleted may have counted, so the result is unknown', async () => {
     const [origin, mirror] = [messages(1, 2, 9, 10), messages(9, 10)];
     const of = async (config: Record<string, unknown>): Promise<object> =>
       counts(await compare(origin, mirror, { config }));
@@ -222,7 +227,7 @@ describe('comparison', () => {
     expect(counts(gone)).toEqual({ unknown: 2 });
   });
 
-  it('max_msgs_per_subject: what has as many later ones, there or gone', async () => {
+  it('max_msgs_per_subject: explains a message with enough successors, present or gone', async () => {
     const on = (seq: number, subject: string): StoredMessage => message(seq, { subject });
     const origin = [on(1, 'a'), on(2, 'b'), on(3, 'a'), on(4, 'b'), on(5, 'a'), on(6, 'b')];
     const config = { max_msgs_per_subject: 2 };
@@ -237,7 +242,7 @@ describe('comparison', () => {
     });
   });
 
-  it('a transform: compared with what it makes of the subject', async () => {
+  it('a transform: compared with the rewritten subject', async () => {
     const subject_transforms = [{ src: 'a.*.>', dest: 'z.{{wildcard(1)}}.>' }];
     const config = { mirror: { name: 'S', subject_transforms } };
     const origin = [message(1, { subject: 'a.b.c.d' })];

@@ -65,7 +65,7 @@ describe('a durable consumer feeds the mirror', () => {
     expect(await said(held, consumer)).toEqual(found);
   });
 
-  it('the consumer is not shown to us: what is missing may not have been selected', async () => {
+  it('the consumer is hidden: missing messages may not have been selected', async () => {
     const hidden = new LockstepError('originRefused', 'no permission');
     expect(await said([1, 3], hidden)).toEqual({ unknown: 4 });
     const api = {

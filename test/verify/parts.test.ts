@@ -32,7 +32,7 @@ describe('selection', () => {
     expect(matches(pattern, subject)).toBe(is);
   });
 
-  it('rewrites with $1 and {{wildcard(1)}}, in any order; knows what it does not know', () => {
+  it('rewrites with $1 and {{wildcard(1)}}, in any order; detects unknown functions', () => {
     const of = (src: string, dest: string): Selection =>
       new Selection({ filters: [], transforms: [{ src, dest }], stored: null });
     expect(of('a.*.*', 'x.$2.$1').rewritten('a.1.2')).toBe('x.2.1');
@@ -45,7 +45,7 @@ describe('selection', () => {
     expect(new Selection(null).selects('b.1')).toBe(true);
   });
 
-  it('what a mirror takes is rewritten again by its own transform, where that matches', () => {
+  it('mirrored subjects are rewritten again by the transform of the stream, where it matches', () => {
     const [taken, stored] = [
       { src: 'a.*', dest: '$KV.x.$1' },
       { src: '$KV.x.>', dest: 'y.>' },
@@ -154,7 +154,7 @@ describe('identity', () => {
     created: BigInt(Date.parse(created)) * 1_000_000n,
   });
 
-  it('a mirror beyond its origin; one that starts ahead of it is none', () => {
+  it('a mirror beyond its origin, but not a mirror that starts ahead of it', () => {
     expect(isBeyondOrigin({ origin: origin(5), mirror: facts(messages(1, 20)) })).toBe(true);
     expect(isBeyondOrigin({ origin: origin(20), mirror: facts(messages(1, 20)) })).toBe(false);
     const config = { mirror: { name: 'S', opt_start_seq: 21 } };
@@ -164,7 +164,7 @@ describe('identity', () => {
     expect(isBeyondOrigin({ origin: origin(5), mirror: emptied })).toBe(true);
   });
 
-  it('one that is not the same from beginning to end', () => {
+  it('a stream that changes during the comparison', () => {
     const of = (last: number, config: object = {}): ReturnType<typeof facts> =>
       facts(messages(1, last), { name: 'M', mirror: { name: 'S' }, max_msgs: 9, ...config });
     const before = { origin: origin(9), mirror: of(9) };
@@ -194,7 +194,7 @@ describe('identity', () => {
     expect(isMadeAgain(at(100, null), at(100, null))).toBe(false);
   });
 
-  it('a mirror older than its origin is a hint, said in a note', () => {
+  it('a mirror older than its origin gets a note', () => {
     const mirror = facts(messages(1, 20), { name: 'M' });
     expect(isOlderThanOrigin({ origin: origin(20), mirror })).toBe(false);
     const younger = { origin: origin(20, '2026-12-01T00:00:00Z'), mirror };
@@ -205,7 +205,7 @@ describe('identity', () => {
   });
 });
 
-it("suspects: what the servers' own lists tell apart, within the scope", () => {
+it('suspects: sequences in scope where the lists of the servers differ', () => {
   const listed = (deleted: number[]): ReturnType<typeof facts> =>
     facts(messages(1, 20), {}, { num_deleted: deleted.length, deleted });
   const sides = { origin: listed([4]), mirror: listed([4, 5, 6, 9]) };
@@ -262,7 +262,7 @@ it.each([
 describe('resume', () => {
   const sides = { origin: facts(messages(1, 9)), mirror: facts(messages(1, 9), { name: 'M' }) };
 
-  it('a token gives back what was found, and is refused for what changed', async () => {
+  it('a token restores the findings, and is refused after a change', async () => {
     const comparison = await compare(messages(1, 2, 3, 9), messages(1, 3, 4, 9));
     const token = resumeToken(sides, { from: 1, upTo: 9 }, comparison, hasher);
     const read = parseToken('token', JSON.stringify(token));

@@ -106,7 +106,7 @@ it.each<[string, CountLook[], object]>([
   );
 });
 
-it('a replica that is not current may still receive what it lacks', () => {
+it('a replica that is not current may still receive its missing messages', () => {
   const all = looks(11, () => [
     [5, 20, 9],
     [5, 20, 9],

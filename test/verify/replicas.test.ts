@@ -34,7 +34,7 @@ async function found(replicas: HeldReplicas, request?: Partial<ReplicasRequest>)
 
 const NOTHING = { reason: null, differences: [], behind: [], explained: [], unconfirmed: [] };
 
-describe('replicas: what they hold', () => {
+describe('replicas: content', () => {
   it('the same, bit by bit -> identical, each read once and closed', async () => {
     const replicas = new HeldReplicas();
     expect(await compare(replicas)).toEqual({
@@ -161,7 +161,7 @@ describe('replicas: what they hold', () => {
     });
   });
 
-  it('what lies far apart is read again in pieces, what is near in one', async () => {
+  it('distant differences are read again separately, close ones together', async () => {
     const replicas = new HeldReplicas();
     replicas.lastSeq = 40_000;
     for (const server of replicas.replicas.keys()) replicas.put(server, 30_000, {});
@@ -181,7 +181,7 @@ describe('replicas: what they hold', () => {
   });
 });
 
-describe('replicas: what explains a difference', () => {
+describe('replicas: explained differences', () => {
   it('they agree when they are read again -> explained', async () => {
     const replicas = new HeldReplicas();
     replicas.put('n3', 20, null);
@@ -283,7 +283,7 @@ describe('replicas: above the leader', () => {
     expect(await found(replicas)).toMatchObject({ differences: ['missing 1-20 n3|n1+n2|'] });
   });
 
-  it('messages are published meanwhile: the leader has them a moment later', async () => {
+  it('messages published during the comparison reach the leader a moment later', async () => {
     const replicas = new HeldReplicas();
     replicas.onOpen = (reading) => {
       replicas.grow(20 + 5 * reading);
@@ -298,7 +298,7 @@ describe('replicas: above the leader', () => {
   });
 });
 
-describe('replicas: what is not known', () => {
+describe('replicas: unknown results', () => {
   it('a follower that is not current lacks the end -> inconclusive, named', async () => {
     const replicas = new HeldReplicas();
     replicas.followers = [
@@ -384,7 +384,7 @@ describe('replicas: what is not known', () => {
   });
 
   it.each(['n1', 'n2'])(
-    '%s goes away in the middle: what it was not read for is not missing',
+    '%s goes away in the middle: its unread messages are not missing',
     async (server) => {
       const replicas = new HeldReplicas();
       replicas.failing.set(server, 10);
@@ -397,7 +397,7 @@ describe('replicas: what is not known', () => {
     },
   );
 
-  it('one goes away, and the others disagree behind that -> different', async () => {
+  it('one goes away, and the others disagree after that -> different', async () => {
     const replicas = new HeldReplicas();
     replicas.failing.set('n1', 10);
     replicas.put('n2', 15, null);
@@ -428,7 +428,7 @@ describe('replicas: what is not known', () => {
     });
   });
 
-  it('the stream is made again meanwhile -> inconclusive, whatever differed', async () => {
+  it('the stream is recreated during the comparison -> inconclusive, whatever differed', async () => {
     const replicas = new HeldReplicas();
     replicas.put('n3', 5, null);
     replicas.onOpen = () => {
@@ -440,7 +440,7 @@ describe('replicas: what is not known', () => {
     });
   });
 
-  it('interrupted: what was found up to there, and no more is claimed than up to where it was compared', async () => {
+  it('interrupted: reports the findings so far, and claims only the compared range', async () => {
     let asked = 0;
     const seen: number[][] = [];
     const replicas = new HeldReplicas();
@@ -487,7 +487,7 @@ describe('replicas: what is not known', () => {
 });
 
 describe('replicas: of a mirror', () => {
-  it('where they disagree the origin is asked who holds what it holds', async () => {
+  it('where they disagree, each is compared with the origin', async () => {
     const replicas = new HeldReplicas();
     replicas.put('n1', 3, null);
     replicas.put('n2', 5, { payload: bytes('x') });
@@ -553,7 +553,7 @@ describe('replicas: refused', () => {
     });
   });
 
-  it('one of three, as its leader tells: not refused, and not agreed', async () => {
+  it('the leader reports one of three: not refused, and not agreed', async () => {
     const replicas = new HeldReplicas();
     replicas.followers = [];
     replicas.config = { num_replicas: 3 };
@@ -574,7 +574,7 @@ describe('replicas: refused', () => {
 });
 
 describe('replicas: as text', () => {
-  it('who holds what, where', async () => {
+  it('lists the content of each replica at each difference', async () => {
     const replicas = new HeldReplicas();
     replicas.config = { max_age: 5_000_000_000 };
     replicas.followers = [

@@ -80,7 +80,7 @@ describe('servers say', () => {
     expect(asked).toEqual(['JSZ A', 'JSZ A']);
   });
 
-  it('an account that nobody names, behind a thousand others: found by when the stream was made', async () => {
+  it('an unnamed account after a thousand others: found by the creation time of the stream', async () => {
     const others = Object.fromEntries(
       Array.from({ length: 1_100 }, (_, at) => [
         `a${at}`,

@@ -20,7 +20,7 @@ function workers(count: number, options: CoresOptions = {}): [SharedCores, Share
 }
 
 describe('vitest: cores', () => {
-  it('no more than there are, whoever takes them; one that is given back is taken', async () => {
+  it('no more are taken than exist; a released core is taken again', async () => {
     const [one, other] = workers(2);
     const first = await one.take(signal);
     const second = await other.take(signal);
@@ -37,7 +37,7 @@ describe('vitest: cores', () => {
     expect(order).toEqual(['given back', 'third']);
   });
 
-  it('who holds the only one and wants it again lets another go first', async () => {
+  it('the holder of the only core lets another sweep go before it takes the core again', async () => {
     const [one, other] = workers(1);
     const order: string[] = [];
     const play = async (cores: SharedCores, name: string): Promise<void> => {
@@ -52,7 +52,7 @@ describe('vitest: cores', () => {
     expect(switches.length).toBeGreaterThan(2);
   });
 
-  it('none comes in time: it goes on with one of its own, and does not wait again', async () => {
+  it('no core comes in time: it continues with an extra one, and does not wait again', async () => {
     const [one, other] = workers(1, { waitMs: 30 });
     using _core = await one.take(signal);
     const own = await other.take(signal);

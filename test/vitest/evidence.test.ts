@@ -95,7 +95,7 @@ describe('vitest: evidence of tests that fail', { tags: 'slow' }, () => {
     expect(text).toContain('\npass was still waiting when the test ended\non sim, seed 1\n');
   });
 
-  it('each try has files of its own, one that passes leaves none', () => {
+  it('each try has its own files; a passing try leaves none', () => {
     expect(errors.get('one: a cluster another expectation')).toHaveLength(2);
     expect(errors.get('one: a cluster passes')).toEqual([]);
     expect(readdirSync(join(dir, '.lockstep'))).toHaveLength(7);

@@ -139,7 +139,7 @@ describe('vitest: matchers', () => {
     );
   });
 
-  it('toHaveLostNothing: what was not compared is not known to be there', () => {
+  it('toHaveLostNothing: messages that were not compared do not count as present', () => {
     const unknown = summed({ messages: { ...messages, unknown: 2 } });
     expect(textOf(() => expect(unknown).toHaveLostNothing())).toContain('2 messages not compared');
     expect({ ...GOOD, differences: [{ ...LOST, kind: 'corrupt' }] }).toHaveLostNothing();
@@ -155,7 +155,7 @@ describe('vitest: matchers', () => {
     expect(summed({ messages: { ...messages, phantom: 1 } })).not.toMirrorExactly();
   });
 
-  it('toRecoverWithin: a stall, a fault that took long, none at all, one that never ended', () => {
+  it('toRecoverWithin: a stall, a slow recovery, no fault, no recovery', () => {
     expect(textOf(() => expect(summed({ stallMs: 1_200 })).toRecoverWithin('1s'))).toContain(
       '  no progress for 1.2 s (limit 1 s)\n',
     );
@@ -217,7 +217,7 @@ describe('vitest: matchers', () => {
       COPIES,
       '  2 messages not',
     ],
-  ])('what was not checked fails, with `not` too: %s', (_, result, which, line) => {
+  ])('an unchecked claim fails, with `not` too: %s', (_, result, which, line) => {
     const told = Object.entries(ASKED)
       .filter(([, ask]) => {
         const texts = [false, true].map((not) => orNull(() => ask(result, not)));
@@ -227,7 +227,7 @@ describe('vitest: matchers', () => {
     expect(told).toEqual(which === 'all' ? Object.keys(ASKED) : which.split(', '));
   });
 
-  it('toHaveElected of a run that was ended: what was seen stays true', () => {
+  it('toHaveElected of an interrupted run: observed elections still count', () => {
     expect(CUT).toHaveElected();
     expect(CUT).toHaveElected({ atLeast: 2 });
     expect(CUT).not.toHaveElected({ times: 1 });
@@ -235,7 +235,7 @@ describe('vitest: matchers', () => {
     expect(textOf(() => expect(CUT).not.toHaveElected({ atLeast: 3 }))).toContain('cannot be told');
   });
 
-  it('what speaks against it does so however the run ended', () => {
+  it('a finding counts however the run ended', () => {
     expect({ ...CUT, differences: [LOST] }).not.toHaveLostNothing();
     const at = { property: 'log matching', slot: 'r1', seq: 7, text: 'entry 7 differs' };
     expect({ ...BROKEN, violations: [at] }).not.toHoldRaftInvariants();
@@ -248,7 +248,7 @@ describe('vitest: matchers', () => {
     expect(failed).toEqual(['toHaveHeld']);
   });
 
-  it('toMatchLedger: an origin that handed out nothing says nothing of what was received', async () => {
+  it('toMatchLedger: cannot decide if the origin delivered nothing', async () => {
     await using cluster = await startCluster({ on: 'sim' });
     const nothing = { ...(await cluster.ledger.report()), delivered: [] };
     const ledger = { ...cluster.ledger, report: () => Promise.resolve(nothing) };
@@ -270,7 +270,7 @@ describe('vitest: matchers', () => {
     await expect(slip.slice(1)).not.toMatchLedger(published);
   });
 
-  it('slips: what they compare with, and options that they do not know', async () => {
+  it('slips: wrong arguments and unknown options', async () => {
     const elected = { leaders: 'r1' } as object;
     expect(textOf(() => expect(GOOD).toHaveElected(elected))).toBe(
       'toHaveElected: "leaders" is not a known option; did you mean leader?',

@@ -56,7 +56,7 @@ describe('vitest: time-outs', () => {
   });
 });
 
-describe('vitest: what nobody awaits', () => {
+describe('vitest: missing awaits', () => {
   test.override('clusterOptions', { on: 'sim' });
 
   const errors = new KeptErrors();
@@ -71,7 +71,7 @@ describe('vitest: what nobody awaits', () => {
       void expect(cluster).toHaveHeld();
     },
   );
-  it('the error of each says what it did not await', () => {
+  it('each error names the call that was not awaited', () => {
     expect(errors.texts).toEqual([
       [expect.stringMatching(/^caughtUp .*: await it \(test "fails the test: a wait"\)$/)],
       [expect.stringMatching(/^toHaveHeld .*: await it \(test "fails the test: a matcher, /)],
@@ -91,7 +91,7 @@ describe('vitest: what nobody awaits', () => {
     expect(stack).toMatch(/^Error: toHaveElected: failed\n[^]*\n +at [^\n]*fixture\.test\.ts:\d/);
   });
 
-  it('each is told in a line, with what came of it', async ({ task }) => {
+  it('each is reported in one line, with its result', async ({ task }) => {
     await using cluster = await startCluster({ on: 'sim' });
     watch(task, cluster.waits);
     const never = { applied: 1e6 };
@@ -133,7 +133,7 @@ describe('vitest: scenario files', () => {
   });
 });
 
-describe('what the options of a cluster expect', () => {
+describe('expect in the options of a cluster', () => {
   const origin = { synthetic: { messages: 200, rate: 2_000 } };
 
   describe('and the test does not judge it', () => {

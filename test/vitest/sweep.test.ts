@@ -27,7 +27,7 @@ describe('vitest: test.sweep', { tags: 'slow' }, () => {
   test.sweep('a scenario that holds', SMALL, { seeds: 3, cores: 1 });
   test.sweep('drawn runs', 'drawn', { seeds: 2, cores: 1, seed: 5 });
 
-  it('a scenario that fails: what, where, the least of it, commands and files', async (context) => {
+  it('a failing scenario: the reason, the seed, the shrunk case, commands and files', async (context) => {
     const plan = planSweep(STRICT, { seeds: 4, cores: 1 }, askedOf({}));
     const failed: unknown = await sweepTest(plan, context).catch((error: unknown) => error);
     const lines = (failed as Error).message.split('\n');
