@@ -42,7 +42,7 @@ describe('sim: invariants: raft', () => {
     expect(rule.elected('r3.1', 2)).toBe('r2.1 and r3.1 both led term 2');
   });
 
-  it('elected by a quorum: a vote counted twice, or of another term; an own one not durable', () => {
+  it('elected by a quorum: a vote counted twice, or of another term; its own not durable', () => {
     const rule = new ElectedByQuorum();
     rule.voted('r2.1', 3, 'r1.1');
     rule.voted('r2.1', 3, 'r1.1');

@@ -101,7 +101,7 @@ describe('vitest: missing awaits', () => {
     await cluster.pass('30s');
     void expect([]).toMatchLedger(cluster.ledger);
     void cluster.pass('1h');
-    const test = '(test "each is told in a line, with what came of it")';
+    const test = '(test "each is reported in one line, with its result")';
     expect(forgottenIn(task)).toEqual([
       'stepDown failed (stepDown (faults[0]) was uncovered: waited 1 s for applied >= 1000000; ' +
         `last seen 10,001): await it ${test}`,

@@ -39,11 +39,11 @@ describe('vitest: test.sweep', { tags: 'slow' }, () => {
     expect(least).toMatchObject({ seed: 1, faults: [{ freeze: 'leader' }] });
     expect(least.origin.synthetic).toMatchObject({ size: 0, rate: 1_000 });
     expect(least.origin.synthetic?.gaps).toBe(undefined);
-    const [path = ''] = /\.lockstep\/a-scenario-that-fails-[^.]+/.exec(lines.at(-1)!) ?? [];
+    const [path = ''] = /\.lockstep\/a-failing-scenario-[^.]+/.exec(lines.at(-1)!) ?? [];
     expect(path).toMatch(/-[0-9a-f]{8}\/replay-stalled-1$/);
     expect(lines.slice(-3)).toEqual([
       "LOCKSTEP_SEED=1 LOCKSTEP_ON=sim npx vitest run test/vitest/sweep.test.ts -t '^vitest: " +
-        'test\\.sweep a scenario that fails: what, where, the least of it, commands and files$' +
+        'test\\.sweep a failing scenario: the reason, the seed, the shrunk case, commands and files$' +
         "'",
       `replay: node dist/src/cli/main.js replay ${path}.yaml`,
       `artifacts in .lockstep: ${path}.yaml, ${path}.ndjson`,
