@@ -10,10 +10,16 @@ import type { Prng } from '../base/prng.js';
 import type { Cut, CutWrite, Persist, RaftJournal, Stretch } from '../raft/types.js';
 import type { Agenda } from './agenda.js';
 import { copyBatch, copyEntries } from './copies.js';
-import type { JournalView } from './invariants/types.js';
 import { decodeWrite, encodeWrite, ENTRY_BYTES_MIN } from './journal.js';
 import { KeptLog } from './kept-log.js';
 import { SimMemory } from './memory.js';
+
+/** A log by its terms; indices start at 1. */
+export interface JournalView {
+  readonly lastIndex: number;
+  /** Undefined beyond the last entry. */
+  termAt(index: number): number | undefined;
+}
 
 export interface DiskSpeed {
   readonly writeMinUs: number;

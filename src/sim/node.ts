@@ -23,7 +23,7 @@ import type { EarlyCampaigns } from './early-campaigns.js';
 import { SimMemory } from './memory.js';
 import { Queues } from './queues.js';
 import { ReplicaThrew } from './thrown.js';
-import type { Watched } from './invariants/watch.js';
+import type { Watched } from './invariants/invariant.js';
 
 /** The part of a plan that a simulated world needs. */
 export interface WorldPlan extends Pick<

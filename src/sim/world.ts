@@ -25,6 +25,7 @@ import { SimOrigin } from './origin.js';
 import type { Taps } from './taps.js';
 import { mendTies, tieAll, type Ties } from './ties.js';
 import type { Touched } from './link.js';
+import type { Run } from './invariants/invariant.js';
 import { Watch } from './invariants/watch.js';
 
 export interface WorldOptions {
@@ -115,14 +116,11 @@ export class SimWorld {
       });
     });
     this.origin = new SimOrigin(agenda, plan, hasher, {
-      send: ({ to, frame }) => {
-        this.#watch.frame(frame);
-        this.#frame(this.#nodeOf(to), frame);
-      },
+      send: ({ to, frame }) => this.#frame(this.#nodeOf(to), frame),
       firstDelivery: () => onEvent({ kind: 'firstDelivery', atMs: agenda.nowMs }),
       handedOut: () => onEvent({ kind: 'handedOut', atMs: agenda.nowMs }),
     });
-    this.#watch = new Watch({
+    const run: Run = {
       hasher,
       timeScale: plan.timeScale,
       gateOf: plan.gateOf ?? 'member',
@@ -130,10 +128,13 @@ export class SimWorld {
       leaseTicks: plan.tuning?.limits.electionTicksMin ?? ELECTION_TICKS_MIN,
       checkQuorum: plan.tuning?.checkQuorum ?? true,
       transferTicks: plan.tuning?.limits.electionTicksMax ?? ELECTION_TICKS_MAX,
-      nodes: this.nodes,
-      tell: (violation) =>
-        onEvent({ kind: 'violation', ...violation, seq: null, atMs: agenda.nowMs }),
-    });
+      hasRaft: plan.replicas > 1,
+      nodeOf: (member) => this.#nodeOf(member),
+      votersOf: () => this.nodes,
+    };
+    this.#watch = new Watch(run, (violation) =>
+      onEvent({ kind: 'violation', ...violation, seq: null, atMs: agenda.nowMs }),
+    );
     const conducts = plan.election !== 'timers' && plan.replicas > 1;
     this.#conductor = conducts ? new Conductor({ members, ...CONDUCTOR }) : null;
     this.#ties = tieAll({
@@ -231,22 +232,22 @@ export class SimWorld {
   #outputs(): NodeOutputs {
     return {
       sent: (node, message, atUs) => {
-        this.#watch.sent(node, message);
+        this.#watch.of(node).sent(message);
         this.tiesOf(node).peers.get(message.to)?.send(message, atUs);
         this.#campaigning?.sent(node, message);
         if (this.reached !== null) this.#moments.sent(node, message);
       },
-      received: (node, message, replica) => this.#watch.received(node, message, replica),
-      reads: (node, message, replica) => this.#watch.reads(node, message, replica),
-      takesIn: (node, frame) => this.#watch.takesIn(node, frame),
-      ordered: (node, order, replica) => this.#watch.ordered(node, order, replica),
+      received: (node, message, replica) => this.#watch.of(node).on.received?.(message, replica),
+      reads: (node, message, replica) => this.#watch.of(node).reads(message, replica),
+      takesIn: (node, frame) => this.#watch.of(node).on.takesIn?.(frame),
+      ordered: (node, order, replica) => this.#watch.of(node).on.ordered?.(order, replica),
       commanded: (node, command, atUs) => {
-        this.#watch.commanded(node, command);
+        this.#watch.of(node).on.commanded?.(command);
         this.tiesOf(node).toOrigin.send(command, atUs);
       },
-      written: (node, write) => this.#watch.written(node, write),
+      written: (node, write) => this.#watch.of(node).written(write),
       reported: (node, event, atUs) => {
-        this.#watch.event(node, event);
+        this.#watch.of(node).reported(event);
         this.#report(node, event, atUs);
         this.#reported?.(node, event);
         if (this.reached !== null) this.#moments.event(node, event);
@@ -255,10 +256,10 @@ export class SimWorld {
         this.#armed?.(node, view);
         if (this.reached !== null) this.#moments.between(node);
         const { replica } = node;
-        if (replica !== null) this.#watch.advances(node, replica);
+        if (replica !== null) this.#watch.of(node).on.advances?.(replica);
       },
       turned: (node, replica) => {
-        this.#watch.turned(node, replica);
+        this.#watch.of(node).turned(replica);
         this.#campaigning?.turned(node);
         this.#view(node, replica);
         if (this.reached !== null) this.#moments.turned(node, replica);
@@ -269,6 +270,7 @@ export class SimWorld {
   /** A late frame leaves on its own, so that the frames after it do not wait for it. */
   #frame(node: SimNode, frame: OriginFrame): void {
     const { agenda } = this;
+    this.#watch.of(node).on.served?.(frame);
     const { frame: said, lateByUs } = this.origin.frames.leaving(frame);
     const send = (): void => this.tiesOf(node).fromOrigin.send(said, agenda.nowUs);
     if (lateByUs === 0) send();

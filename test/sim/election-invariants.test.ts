@@ -1,13 +1,13 @@
-/** Invariants of when members campaign, what they grant and whom they obey, on bad data. */
+/** The invariants of elections, on bad data. */
 import { describe, expect, it } from 'vitest';
 import type { Message, VoteReply, VoteRequest } from '../../src/raft/types.js';
-import type { Replica } from '../../src/replica/replica.js';
-import { ElectionWatch } from '../../src/sim/invariants/election-watch.js';
-import { LeaseKept } from '../../src/sim/invariants/lease-kept.js';
-import { NewerLogVoted } from '../../src/sim/invariants/newer-log-voted.js';
-import { OrdersObeyed } from '../../src/sim/invariants/orders-obeyed.js';
-import { TimeoutKept } from '../../src/sim/invariants/timeout-kept.js';
-import type { Watched } from '../../src/sim/invariants/watch.js';
+import { electedByQuorum } from '../../src/sim/invariants/elected-by-quorum.js';
+import { electionSafety } from '../../src/sim/invariants/election-safety.js';
+import { leaseKept } from '../../src/sim/invariants/lease-kept.js';
+import { newerLogVoted } from '../../src/sim/invariants/newer-log-voted.js';
+import { ordersObeyed } from '../../src/sim/invariants/orders-obeyed.js';
+import { timeoutKept } from '../../src/sim/invariants/timeout-kept.js';
+import { logOf, watched, type Finding, type MadeUp, type Some } from './watched.js';
 
 const ASKED: VoteRequest = {
   ...({ type: 'vote', from: 'r2.1', to: 'r1.1', term: 4, pre: true, ordered: false } as const),
@@ -16,60 +16,75 @@ const ASKED: VoteRequest = {
 const GRANT: VoteReply = {
   ...({ type: 'voteReply', from: 'r1.1', to: 'r2.1', term: 4, pre: true, granted: true } as const),
 };
+const BEAT = { type: 'heartbeat', from: 'r3.1', term: 3 } as const;
+
+/** The member reads a message as a follower of r3.1 in term 3, unless `log` says otherwise. */
+function reads(member: MadeUp, message: Some<Message>, log: object = {}): void {
+  member.on('reads', message, { log: { role: 'follower', term: 3, leader: 'r3.1', ...log } });
+}
 
 describe('sim: invariants: elections', () => {
-  it('time-out kept: a campaign sooner than the shortest one after a reason to wait', () => {
-    const rule = new TimeoutKept(20, 40);
-    const campaigns = (ticks: number): string | null => rule.campaigns('r1', ticks);
-    const early = (waited: number): string =>
-      `r1 campaigns ${waited} ticks after it had a reason to wait, its time-out is 20 at least`;
-    rule.started('r1');
-    expect(campaigns(20)).toBeNull();
-    expect([campaigns(39), campaigns(59)]).toEqual([early(19), null]);
-    rule.waitsFrom('r1', 70);
-    expect([campaigns(89), campaigns(109)]).toEqual([early(19), null]);
-    rule.started('r1');
-    expect(campaigns(3)).toBe(early(3));
+  it('election safety: two leaders of one term', () => {
+    const { r1, r2, r3 } = watched(electionSafety);
+    expect(r1.becomes('leader', 1)).toBeNull();
+    expect(r2.becomes('leader', 2)).toBeNull();
+    expect(r1.becomes('leader', 1)).toBeNull();
+    expect(r3.becomes('leader', 2)).toBe('r2.1 and r3.1 both led term 2');
   });
 
-  it('time-out kept: a vote may have been given in any term passed in a turn', () => {
-    const rule = new TimeoutKept(20, 40);
-    rule.started('r1');
-    for (const term of [5, 8]) rule.asked('r1', term, 30);
-    expect([rule.stands('r1', 30, 8), rule.stands('r1', 70, 8)]).toEqual([null, null]);
-    rule.asked('r1', 9, 70);
-    // Asked for a vote in its new term alone: the disk shows whether it gave one.
-    expect(rule.stands('r1', 71, 9)).toContain('waits for a leader since 41 ticks');
+  it('elected by a quorum: a vote counts twice, is of another term, or is not durable', () => {
+    const elected = (term: number, voters: number, vote: string | null = 'r1.1'): Finding => {
+      const { r1, r2, r3, r4 } = watched(electedByQuorum, { voters });
+      const given = { ...GRANT, pre: false, from: 'r2.1', to: 'r1.1', term: 3 };
+      r2.on('sent', given);
+      r2.on('sent', given);
+      r3.on('sent', { ...given, from: 'r3.1', term: 2 });
+      r3.on('sent', { ...given, from: 'r3.1', pre: true });
+      r4.on('sent', { ...given, from: 'r4.1', to: 'r5.1' });
+      return r1.holds({ term, vote }).becomes('leader', term);
+    };
+    expect([elected(3, 3), elected(1, 1)]).toEqual([null, null]);
+    expect(elected(3, 5)).toBe('r1.1 leads term 3 with 2 of 5 votes');
+    expect(elected(3, 3, null)).toBe('r1.1 leads term 3 with 1 of 3 votes');
+    expect(elected(2, 4)).toBe('r1.1 leads term 2 with 2 of 4 votes');
+    expect(elected(2, 2)).toBe('r1.1 leads term 2 with 1 of 2 votes');
   });
 
-  it('lease kept: a vote or a pre-vote while the voter leads or hears a leader', () => {
-    const rule = new LeaseKept();
-    rule.asked('r1', ASKED, 'r3.1');
-    expect(rule.granted('r1', GRANT)).toBe(
-      'r1 gave r2.1 its pre-vote of term 4 within the lease of r3.1',
-    );
-    rule.asked('r1', { ...ASKED, pre: false }, 'r1.1');
-    expect(rule.granted('r1', { ...GRANT, pre: false })).toBe(
-      'r1 gave r2.1 its vote of term 4 within the lease of r1.1',
-    );
-    // Another member, another term, another life: nothing is known against it.
-    expect(rule.granted('r1', { ...GRANT, to: 'r3.1' })).toBeNull();
-    expect(rule.granted('r1', { ...GRANT, term: 5 })).toBeNull();
-    rule.asked('r1', { ...ASKED, term: 6, ordered: true }, 'r3.1');
-    expect(rule.granted('r1', { ...GRANT, term: 6 })).toBeNull();
-    rule.asked('r1', ASKED, null);
-    rule.asked('r1', ASKED, 'r3.1');
-    expect(rule.granted('r1', GRANT)).toBeNull();
-    rule.asked('r2', ASKED, 'r3.1');
-    rule.started('r2');
-    expect(rule.granted('r2', GRANT)).toBeNull();
+  it('votes for newer logs: the voter has a later last term, or more of the same one', () => {
+    const { r1, r2 } = watched(newerLogVoted);
+    const voted = (term: number, log: number[], entries: object[] = []): Finding => {
+      r1.on('sent', { ...ASKED, pre: false, term, lastIndex: 2 });
+      return r2.holds(logOf(...log)).on('written', { term, vote: 'r1.1', entries });
+    };
+    const older = (term: number, own: string): string =>
+      `r2.1 voted for r1.1 in term ${term}, whose log ends at 2 of term 2; its own ends at ${own}`;
+    expect([voted(3, [1, 2]), voted(4, [1, 1, 1])]).toEqual([null, null]);
+    // An entry in the same write may have come after the vote.
+    expect(voted(5, [1, 2], [{ index: 3, term: 2 }])).toBeNull();
+    expect(voted(6, [1, 2, 2], [{ index: 4, term: 2 }])).toBe(older(6, '3 of term 2'));
+    expect([voted(7, [3]), voted(7, [3])]).toEqual([older(7, '1 of term 3'), null]);
+    // A vote is checked again only if a crash lost it.
+    r2.holds({ term: 7, vote: 'r1.1' }).restarts();
+    expect(voted(7, [3])).toBeNull();
+    for (const disk of [
+      { term: 7, vote: null },
+      { term: 6, vote: 'r1.1' },
+    ]) {
+      r2.holds(disk).restarts();
+      expect(voted(7, [3])).toBe(older(7, '1 of term 3'));
+    }
+    expect(r2.on('written', { term: 9, vote: 'r3.1', entries: [] })).toBeNull();
   });
 
-  it('votes for newer logs: a pre-vote for a log older than the voter had as it read', () => {
-    const rule = new NewerLogVoted();
-    const granted = (term: number, end: { index: number; term: number }): string | null => {
-      rule.read('r1', { ...ASKED, term }, end);
-      return rule.granted('r1', { ...GRANT, term });
+  it('votes for newer logs: a pre-vote is judged by the log at the time of reading', () => {
+    const { r1 } = watched(newerLogVoted);
+    const granted = (term: number, end: { index: number; term: number }): Finding => {
+      reads(
+        r1,
+        { ...ASKED, term },
+        { status: () => ({ lastIndex: end.index, lastTerm: end.term }) },
+      );
+      return r1.on('sent', { ...GRANT, term });
     };
     const older = (term: number, own: string): string =>
       `r1 gave its pre-vote of term ${term} to r2.1, ` +
@@ -80,114 +95,119 @@ describe('sim: invariants: elections', () => {
     expect(granted(7, { index: 1, term: 3 })).toBe(older(7, '1 of term 3'));
     // The first of two requests was one to grant; its answer may leave after the second came.
     expect(granted(4, { index: 6, term: 2 })).toBeNull();
-    rule.started('r1', 'r1.1', { term: 0, vote: null });
-    expect(rule.granted('r1', { ...GRANT, term: 7 })).toBeNull();
+    expect(r1.restarts().on('sent', { ...GRANT, term: 7 })).toBeNull();
   });
 
-  it('orders obeyed: of another term, by a leader, against another leader, or given by nobody', () => {
-    const rule = new OrdersObeyed();
-    const well = { term: 3, leads: false, hears: null };
-    const obeys = (term: number, deadLeader: string | null, standing: object): string | null => {
-      rule.over('r1');
-      rule.ordered('r1', { term, deadLeader }, { ...well, ...standing });
-      return rule.campaigns('r1');
+  it('time-out kept: a refused request or a later term does not restart it', () => {
+    const { r1 } = watched(timeoutKept);
+    const replica = { log: { term: 3 } };
+    const expiresAfter = (tick: number): void => {
+      expect(r1.at(tick).on('stands', replica)).toBeNull();
+      expect(r1.at(tick + 1).on('stands', replica)).toBe(
+        'r1 waits for a leader since 41 ticks, its time-out is 40 at most',
+      );
     };
-    expect(obeys(3, null, {})).toBeNull();
-    expect(rule.campaigns('r1')).toBe('r1 obeys an order twice');
-    expect(obeys(3, 'r2.1', { hears: 'r2.1' })).toBeNull();
-    expect(obeys(2, null, {})).toBe('r1 obeys an order of term 2 in term 3');
-    expect(obeys(4, null, {})).toBe('r1 obeys an order of term 4 in term 3');
-    expect(obeys(3, null, { leads: true })).toBe('r1 obeys an order while it leads');
-    expect(obeys(3, null, { hears: 'r2.1' })).toBe(
-      'r1 obeys an order against nobody and hears r2.1',
+    expiresAfter(40);
+    r1.at(30).on('received', BEAT, replica);
+    expiresAfter(70);
+    r1.at(60).becomes('follower', 3, 'higherTerm');
+    expiresAfter(70);
+    r1.at(70).becomes('candidate', 3, 'electionTimeout');
+    expiresAfter(110);
+    r1.becomes('leader', 3);
+    expect(r1.at(500).on('stands', replica)).toBeNull();
+    r1.becomes('follower', 3, 'higherTerm');
+    expiresAfter(540);
+    r1.restarts();
+    const asked = (term: number): Finding =>
+      r1.at(40).on('received', { ...ASKED, pre: false, term }, { log: { term: 1 } });
+    // If it is asked only in its new term, the disk shows whether it voted.
+    asked(3);
+    expiresAfter(40);
+    // It may have voted in any term that it passed in the turn.
+    asked(2);
+    asked(3);
+    expiresAfter(80);
+  });
+
+  it('time-out kept: a campaign comes too soon after a reason to wait', () => {
+    const { r1 } = watched(timeoutKept);
+    const campaigns = (tick: number): Finding =>
+      r1.at(tick).becomes('preCandidate', 3, 'electionTimeout');
+    const early = (waited: number): string =>
+      `r1 campaigns ${waited} ticks after it had a reason to wait, its time-out is 20 at least`;
+    expect([campaigns(20), campaigns(39), campaigns(59)]).toEqual([null, early(19), null]);
+    r1.at(70).on('voted');
+    expect([campaigns(89), campaigns(109)]).toEqual([early(19), null]);
+    r1.restarts();
+    expect(campaigns(3)).toBe(early(3));
+  });
+
+  it.each([
+    ['a heartbeat of its leader delays it', BEAT, {}, true],
+    ['one of a later term does too', { ...BEAT, term: 4 }, {}, true],
+    ['one of an earlier term does not', { ...BEAT, term: 2 }, {}, false],
+    ['a leader has none', BEAT, { role: 'leader' }, false],
+  ])('time-out kept: %s', (_, message, log, isEarly) => {
+    const { r1 } = watched(timeoutKept);
+    reads(r1.at(50), message, log);
+    expect(r1.at(69).becomes('preCandidate', 3, 'electionTimeout') !== null).toBe(isEarly);
+  });
+
+  it.each([
+    ['the lease holds', true, 69, {}, 'r3.1'],
+    ['the lease is over', true, 70, {}, null],
+    ['no leader is known any more', true, 51, { leader: null }, null],
+    ['the voter leads', true, 99, { role: 'leader' }, 'r1.1'],
+    ['there is no lease', false, 51, {}, null],
+  ])('lease kept: %s', (_, checkQuorum, tick, log, by) => {
+    const { r1 } = watched(leaseKept, { checkQuorum });
+    reads(r1.at(50), BEAT);
+    reads(r1.at(tick), ASKED, log);
+    expect(r1.on('sent', GRANT)).toBe(
+      by && `r1 gave r2.1 its pre-vote of term 4 within the lease of ${by}`,
     );
-    rule.over('r1');
-    expect(rule.campaigns('r1')).toBe('r1 campaigns by an order that nobody gave');
   });
-});
 
-describe('sim: invariants: elections: incoming messages', () => {
-  /** A watch of r1 in term 3, and what it says: `read` as r1 stands at a tick. */
-  function watching(checkQuorum: boolean): {
-    told: string[];
-    read: (message: Message | 'order', ticks: number, log?: object) => void;
-    granted: () => void;
-    role: (cause: 'electionTimeout' | 'ordered', ticks: number) => void;
-  } {
-    const told: string[] = [];
-    const watch = new ElectionWatch({
-      ...{ timeoutTicks: 40, leaseTicks: 20, checkQuorum, newerLogVoted: new NewerLogVoted() },
-      say: (property, slot, text) => {
-        if (text !== null) told.push(`${property}: ${slot}`);
-      },
-    });
-    watch.started('r1');
-    const nodeAt = (ticks: number): Watched =>
-      ({ slot: 'r1', member: 'r1.1', ticks, quietTicks: ticks }) as Watched;
-    const status = (): object => ({ lastIndex: 5, lastTerm: 2 });
-    const standing = { role: 'follower', term: 3, leader: 'r3.1', status };
-    return {
-      told,
-      read: (message, ticks, log = {}) => {
-        const replica = { log: { ...standing, ...log } } as unknown as Replica;
-        if (message !== 'order') return watch.reads(nodeAt(ticks), message, replica);
-        watch.ordered(nodeAt(ticks), { type: 'campaign', term: 3, deadLeader: null }, replica);
-      },
-      granted: () => watch.granted('r1', GRANT),
-      role: (cause, ticks) =>
-        watch.role(nodeAt(ticks), {
-          ...{ kind: 'role', role: 'preCandidate', term: 3, leader: null, cause },
-        }),
+  it('lease kept: a grant is judged by the requests that it may answer', () => {
+    const { r1 } = watched(leaseKept);
+    const vote = { ...GRANT, pre: false };
+    reads(r1, BEAT);
+    reads(r1, { ...ASKED, pre: false });
+    expect(r1.on('sent', vote)).toBe('r1 gave r2.1 its vote of term 4 within the lease of r3.1');
+    expect(r1.on('sent', { ...vote, to: 'r3.1' })).toBeNull();
+    expect(r1.on('sent', { ...vote, term: 5 })).toBeNull();
+    reads(r1, { ...ASKED, term: 6, ordered: true });
+    expect(r1.on('sent', { ...GRANT, term: 6 })).toBeNull();
+    reads(r1, ASKED, { leader: null });
+    reads(r1, ASKED);
+    expect(r1.on('sent', GRANT)).toBeNull();
+    expect(r1.restarts().on('sent', vote)).toBeNull();
+  });
+
+  it('orders obeyed: of another term, by a leader, against another leader, or never given', () => {
+    const { r1 } = watched(ordersObeyed);
+    const campaigns = (): Finding => r1.becomes('candidate', 4, 'ordered');
+    const obeys = (term: number, deadLeader: string | null, log: object = {}): Finding => {
+      r1.on('stands');
+      r1.on(
+        'ordered',
+        { type: 'campaign', term, deadLeader },
+        { log: { term: 3, leader: 'r3.1', ...log } },
+      );
+      return campaigns();
     };
-  }
-  const BEAT: Message = {
-    ...({ type: 'heartbeat', from: 'r3.1', to: 'r1.1', term: 3 } as const),
-    ...{ commit: 0, released: 0 },
-  };
-
-  it.each<[string, boolean, number, object, string[]]>([
-    ['the lease holds', true, 69, {}, ['lease kept: r1']],
-    ['the lease is over', true, 70, {}, []],
-    ['no leader is known any more', true, 51, { leader: null }, []],
-    ['it leads', true, 99, { role: 'leader' }, ['lease kept: r1']],
-    ['there is no lease', false, 51, {}, []],
-    [
-      'its log is newer',
-      true,
-      70,
-      { status: () => ({ lastIndex: 6, lastTerm: 2 }) },
-      ['votes for newer logs: r1'],
-    ],
-  ])('a pre-vote: %s', (_, checkQuorum, ticks, log, expected) => {
-    const { told, read, granted } = watching(checkQuorum);
-    read(BEAT, 50);
-    read(ASKED, ticks, log);
-    granted();
-    expect(told).toEqual(expected);
-  });
-
-  it.each<[string, Message, object, string[]]>([
-    ['a beat of its leader puts it off', BEAT, {}, ['time-out kept: r1']],
-    ['one of a later term does too', { ...BEAT, term: 4 }, {}, ['time-out kept: r1']],
-    ['one of an earlier term does not', { ...BEAT, term: 2 }, {}, []],
-    ['a leader has none', BEAT, { role: 'leader' }, []],
-  ])('a time-out: %s', (_, message, log, expected) => {
-    const { told, read, role } = watching(true);
-    read(message, 50, log);
-    role('electionTimeout', 69);
-    expect(told).toEqual(expected);
-    role('electionTimeout', 89);
-    expect(told).toEqual(expected);
-  });
-
-  it('an order: obeyed while another leader is heard, and when none was for long', () => {
-    const { told, read, role } = watching(false);
-    read(BEAT, 50);
-    read('order', 70);
-    role('ordered', 70);
-    expect(told).toEqual([]);
-    read('order', 69);
-    role('ordered', 69);
-    expect(told).toEqual(['orders obeyed: r1']);
+    expect([obeys(3, null), campaigns()]).toEqual([null, 'r1 obeys an order twice']);
+    expect(obeys(2, null)).toBe('r1 obeys an order of term 2 in term 3');
+    expect(obeys(4, null)).toBe('r1 obeys an order of term 4 in term 3');
+    expect(obeys(3, null, { role: 'leader' })).toBe('r1 obeys an order while it leads');
+    reads(r1.at(50), BEAT);
+    r1.at(69);
+    expect(obeys(3, 'r3.1')).toBeNull();
+    expect(obeys(3, null)).toBe('r1 obeys an order against nobody and hears r3.1');
+    r1.at(70);
+    expect(obeys(3, null)).toBeNull();
+    r1.on('stands');
+    expect(campaigns()).toBe('r1 campaigns by an order that nobody gave');
   });
 });

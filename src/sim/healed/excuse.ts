@@ -7,7 +7,7 @@
  *
  * A stall that none of this explains is a finding.
  */
-import type { JournalView } from '../invariants/types.js';
+import type { JournalView } from '../disk.js';
 
 /** One member as it stood when the run was given up. */
 export interface Standing {

@@ -6,7 +6,7 @@ import { sameIdentity } from '../../mirror/answer.js';
 import type { ClusterEvent } from '../../scenario/driver.js';
 import type { SeedFailure } from '../../verdict/sweep.js';
 import { excuseOf, type Excuse, type Standing } from './excuse.js';
-import { AppliedLag } from '../invariants/applied-lag.js';
+import { appliedLag } from '../invariants/applied-lag.js';
 import type { SimNode } from '../node.js';
 import type { HealedFaults } from './faults.js';
 import type { HealedPlan } from './plan.js';
@@ -75,7 +75,7 @@ export class HealedOutcome {
     const isAtEnd = openingPhase === 'receiving' && store.lastSeq >= this.owedSeq;
     if (!hasAll || !isAtEnd || lag === 0) return null;
     const text = `${leader.slot} has everything up to ${store.lastSeq} and a lag of ${lag}`;
-    return { verdict: 'violated', property: AppliedLag.property, text };
+    return { verdict: 'violated', property: appliedLag.property, text };
   }
 
   stalled(limitMs: number): SeedFailure {

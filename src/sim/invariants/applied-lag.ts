@@ -3,26 +3,24 @@
  * accepted entries may still vanish. docs/mirror.md, rule 3; nats-server stream.go,
  * processMirrorMsgs.
  */
-import type { Member } from '../../base/member.js';
-import type { Finding } from './types.js';
+import { ofLife } from './invariant.js';
 
-export class AppliedLag {
-  static readonly property = 'applied lag';
-  /** The lag that each mirror last reported. Deleted when anything happens that may change it. */
-  readonly #lags = new Map<Member, number>();
-
-  /** An entry was applied, an opening answered or closed, or a life began. */
-  mayMove(member: Member): void {
-    this.#lags.delete(member);
-  }
-
-  /** A unit of work begins or is over. @param receives  whether the mirror's opening is set up */
-  stands(member: Member, lag: number, receives: boolean): Finding {
-    if (!receives) return null;
-    const before = this.#lags.get(member);
-    this.#lags.set(member, lag);
-    if (!Number.isSafeInteger(lag) || lag < 0) return `the lag of ${member} is ${lag}`;
-    if (before === undefined || before === lag) return null;
-    return `the lag of ${member} went from ${before} to ${lag}, nothing was applied`;
-  }
-}
+export const appliedLag = ofLife('applied lag', ({ node: { member } }, say) => {
+  /** The lag that the mirror last reported; null after anything that may change it. */
+  let before: number | null = null;
+  const mayMove = (): null => (before = null);
+  return {
+    apply: mayMove,
+    opened: mayMove,
+    closed: mayMove,
+    advances(replica) {
+      if (replica.openingPhase !== 'receiving') return;
+      const { lag } = replica.mirrorStanding;
+      if (!Number.isSafeInteger(lag) || lag < 0) say(`the lag of ${member} is ${lag}`);
+      else if (before !== null && before !== lag) {
+        say(`the lag of ${member} went from ${before} to ${lag}, nothing was applied`);
+      }
+      before = lag;
+    },
+  };
+});

@@ -3,25 +3,25 @@
  * replaces an entry that its member has committed. Raft paper, section 5.4; nats-server pull
  * request 6944.
  */
-import type { Slot } from '../../base/member.js';
-import type { Finding } from './types.js';
+import type { Member } from '../../base/member.js';
+import { ofRun } from './invariant.js';
 
-export class CommittedImmutable {
-  static readonly property = 'committed immutable';
+export const committedImmutable = ofRun('committed immutable', () => {
   /** The terms of committed entries, by index. */
-  readonly #terms: (number | undefined)[] = [];
-  readonly #high = new Map<Slot, number>();
-
-  committed(slot: Slot, index: number, term: number): Finding {
-    this.#high.set(slot, Math.max(index, this.#high.get(slot) ?? 0));
-    const first = (this.#terms[index] ??= term);
-    if (first === term) return null;
-    return `entry ${index} was committed with term ${first} and with term ${term}`;
-  }
-
-  written(slot: Slot, index: number, term: number): Finding {
-    const first = this.#terms[index];
-    if (index > (this.#high.get(slot) ?? 0) || first === undefined || first === term) return null;
-    return `committed entry ${index} of term ${first} was replaced by one of term ${term}`;
-  }
-}
+  const terms: number[] = [];
+  /** The highest index that each member committed in any of its lives. */
+  const high = new Map<Member, number>();
+  return ({ node: { member } }, say) => ({
+    committed({ index, term }) {
+      high.set(member, Math.max(index, high.get(member) ?? 0));
+      const first = (terms[index] ??= term);
+      if (first === term) return;
+      say(`entry ${index} was committed with term ${first} and with term ${term}`);
+    },
+    logged({ index, term }) {
+      const first = terms[index] ?? term;
+      if (first === term || index > (high.get(member) ?? 0)) return;
+      say(`committed entry ${index} of term ${first} was replaced by one of term ${term}`);
+    },
+  });
+});

@@ -3,32 +3,27 @@
  * leaves only once it is durable, and requests may come twice, so a grant may answer any of several
  * requests. It is earned if there was no reason against at least one of them.
  */
-import type { Slot } from '../../base/member.js';
-import type { VoteReply, VoteRequest } from '../../raft/types.js';
-import type { Finding } from './types.js';
+import type { Member } from '../../base/member.js';
+import type { VoteRequest } from '../../raft/types.js';
+import type { Replica } from '../../replica/replica.js';
+import type { Hooks } from './invariant.js';
 
-export class Earned {
-  /** The reasons of each slot's present life, by candidate, term and kind of vote. */
-  readonly #against = new Map<Slot, Map<string, Finding>>();
-
-  started(slot: Slot): void {
-    this.#against.delete(slot);
-  }
-
-  /** @param against  the reason against a grant, or null */
-  asked(slot: Slot, { from, term, pre }: VoteRequest, against: Finding): void {
-    let asked = this.#against.get(slot);
-    if (asked === undefined) this.#against.set(slot, (asked = new Map<string, Finding>()));
-    const key = keyOf(from, term, pre);
-    if (asked.get(key) !== null) asked.set(key, against);
-  }
-
-  /** The reason against a grant that is sent, or null. */
-  granted(slot: Slot, { to, term, pre }: VoteReply): Finding {
-    return this.#against.get(slot)?.get(keyOf(to, term, pre)) ?? null;
-  }
-}
-
-function keyOf(candidate: string, term: number, pre: boolean): string {
-  return `${candidate} ${term} ${pre}`;
+export function earnedGrants(rule: {
+  /** The reason against granting a request that is read now, or null. */
+  against(request: VoteRequest, replica: Replica): string | null;
+  /** @param vote  such as `pre-vote of term 4` */
+  unearned(vote: string, to: Member, reason: string): void;
+}): Pick<Hooks, 'reads' | 'granted'> {
+  const reasons = new Map<string, string | null>();
+  return {
+    reads(message, replica) {
+      if (message.type !== 'vote') return;
+      const key = `${message.from} ${message.term} ${message.pre}`;
+      if (reasons.get(key) !== null) reasons.set(key, rule.against(message, replica));
+    },
+    granted({ to, term, pre }) {
+      const reason = reasons.get(`${to} ${term} ${pre}`);
+      if (reason) rule.unearned(`${pre ? 'pre-vote' : 'vote'} of term ${term}`, to, reason);
+    },
+  };
 }

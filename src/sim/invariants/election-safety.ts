@@ -1,15 +1,13 @@
 /** Election Safety: at most one leader in a term. Raft paper, figure 3 and section 5.2. */
 import type { Member } from '../../base/member.js';
-import type { Finding } from './types.js';
+import { ofRun } from './invariant.js';
 
-export class ElectionSafety {
-  static readonly property = 'election safety';
-  readonly #leaders = new Map<number, Member>();
-
-  elected(member: Member, term: number): Finding {
-    const other = this.#leaders.get(term);
-    this.#leaders.set(term, other ?? member);
-    if (other === undefined || other === member) return null;
-    return `${other} and ${member} both led term ${term}`;
-  }
-}
+export const electionSafety = ofRun('election safety', () => {
+  const leaders: Member[] = [];
+  return ({ node: { member } }, say) => ({
+    elected(term) {
+      const first = (leaders[term] ??= member);
+      if (first !== member) say(`${first} and ${member} both led term ${term}`);
+    },
+  });
+});

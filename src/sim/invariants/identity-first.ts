@@ -3,14 +3,11 @@
  * last sequence. Otherwise nobody could recognise another stream that took the name later.
  * docs/mirror.md, rule 12.
  */
-import type { Member } from '../../base/member.js';
-import type { Finding } from './types.js';
+import { ofLife } from './invariant.js';
 
-export class IdentityFirst {
-  static readonly property = 'identity first';
-
-  stands(member: Member, last: number, isIdentified: boolean): Finding {
-    if (last === 0 || isIdentified) return null;
-    return `${member} is at ${last} and knows of no stream that it copies`;
-  }
-}
+export const identityFirst = ofLife('identity first', ({ node }, say) => ({
+  stands({ store: { lastSeq, identity } }) {
+    if (lastSeq === 0 || identity !== null) return;
+    say(`${node.member} is at ${lastSeq} and knows of no stream that it copies`);
+  },
+}));

@@ -4,7 +4,21 @@
  * before them have the same term, so each entry is checked once per journal, when it is written.
  */
 import { Hashes } from './hashes.js';
-import type { Finding } from './types.js';
+import { ofRun } from './invariant.js';
+
+export const logMatching = ofRun('log matching', ({ hasher }) => {
+  const entries = new KnownEntries();
+  return (_, say) => ({
+    logged({ index, term, kind, count, bytes }, termBefore) {
+      const hash = hasher.hash64(bytes, BigInt(count * 4 + kind.length));
+      const twin = entries.twinOf(index, { term, termBefore, hash });
+      if (twin === null || (twin.hash === hash && twin.termBefore === termBefore)) return;
+      const where = `two logs hold an entry ${index} of term ${term}`;
+      if (twin.hash !== hash) say(`${where} with different commands`);
+      else say(`${where} behind terms ${twin.termBefore} and ${termBefore}`);
+    },
+  });
+});
 
 interface Known {
   readonly term: number;
@@ -12,8 +26,7 @@ interface Known {
   readonly hash: bigint;
 }
 
-export class LogMatching {
-  static readonly property = 'log matching';
+class KnownEntries {
   /** The first entry that any journal had at an index. Most indices have no other one. */
   readonly #terms: (number | undefined)[] = [];
   readonly #termsBefore: number[] = [];
@@ -21,18 +34,8 @@ export class LogMatching {
   /** By index: one entry for each further term that any journal ever had there. */
   readonly #others = new Map<number, Known[]>();
 
-  /** @param hash  of the entry's kind, count and bytes */
-  written(index: number, entry: Known): Finding {
-    const twin = this.#twinOf(index, entry);
-    if (twin === null) return null;
-    const where = `two logs hold an entry ${index} of term ${entry.term}`;
-    if (twin.hash !== entry.hash) return `${where} with different commands`;
-    if (twin.termBefore === entry.termBefore) return null;
-    return `${where} behind terms ${twin.termBefore} and ${entry.termBefore}`;
-  }
-
   /** Returns the known entry of this index and term. Null: this one is the first, and noted. */
-  #twinOf(index: number, entry: Known): Omit<Known, 'term'> | null {
+  twinOf(index: number, entry: Known): Omit<Known, 'term'> | null {
     const first = this.#terms[index];
     if (first === entry.term) {
       return { termBefore: this.#termsBefore[index]!, hash: this.#hashes.get(index) };

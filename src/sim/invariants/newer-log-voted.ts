@@ -3,81 +3,50 @@
  * by length. The same holds for pre-votes: otherwise a candidate that can never win would campaign
  * again and again. Raft paper, section 5.4.1; dissertation, section 9.6; openraft a48a3282.
  */
-import type { Member, Slot } from '../../base/member.js';
-import type { VoteReply, VoteRequest } from '../../raft/types.js';
-import { Earned } from './earned.js';
-import type { Finding } from './types.js';
+import type { VoteRequest } from '../../raft/types.js';
+import type { JournalView } from '../disk.js';
+import { earnedGrants } from './earned.js';
+import { ofRun } from './invariant.js';
 
-/** How a log ends. */
-export interface LogEnd {
-  readonly index: number;
-  readonly term: number;
+export const newerLogVoted = ofRun('votes for newer logs', () => {
+  /** By candidate and term. The log of a candidate does not change. */
+  const requests = new Map<string, VoteRequest>();
+  return ({ node: { slot, member } }, say) => ({
+    ...earnedGrants({
+      against: (request, { log }) => olderThan(request, log.status()),
+      unearned: (vote, to, older) => say(`${slot} gave its ${vote} to ${to}, ${older}`),
+    }),
+    sent(message) {
+      if (message.type !== 'vote' || message.pre) return;
+      requests.set(`${member} ${message.term}`, message);
+    },
+    // The vote was given before, among or after the entries of its write.
+    voted({ term, vote, entries }, log) {
+      const request = requests.get(`${vote} ${term}`);
+      if (request === undefined) return;
+      const start = entries[0]?.index ?? log.lastIndex + 1;
+      const after = endBelow(term, {
+        lastIndex: start - 1 + entries.length,
+        termAt: (index) => (index < start ? log.termAt(index) : entries[index - start]!.term),
+      });
+      const older = olderThan(request, after) && olderThan(request, endBelow(term, log));
+      if (older !== null) say(`${member} voted for ${vote} in term ${term}, ${older}`);
+    },
+  });
+});
+
+type LogEnd = Pick<VoteRequest, 'lastIndex' | 'lastTerm'>;
+
+/** Says how the candidate's log is older than the voter's; null: it is not. */
+function olderThan(asked: LogEnd, own: LogEnd): string | null {
+  if ((own.lastTerm - asked.lastTerm || own.lastIndex - asked.lastIndex) <= 0) return null;
+  const textOf = (end: LogEnd): string => `ends at ${end.lastIndex} of term ${end.lastTerm}`;
+  return `whose log ${textOf(asked)}; its own ${textOf(own)}`;
 }
 
-export class NewerLogVoted {
-  static readonly property = 'votes for newer logs';
-  readonly #asked = new Map<string, LogEnd>();
-  /** The term of each member's last vote that was checked. */
-  readonly #judged = new Map<Member, number>();
-  readonly #earned = new Earned();
-
-  /** A member restarted with what its disk holds. A vote that the disk lost was never given. */
-  started(
-    slot: Slot,
-    voter: Member,
-    { term, vote }: { readonly term: number; readonly vote: Member | null },
-  ): void {
-    this.#earned.started(slot);
-    if (vote === null || this.#judged.get(voter) !== term) this.#judged.delete(voter);
-  }
-
-  /** A candidate asked for votes. Its log does not change while it is a candidate. */
-  asked(candidate: Member, term: number, end: LogEnd): void {
-    this.#asked.set(`${candidate} ${term}`, end);
-  }
-
-  /** A request is read. @param end  the end of the voter's log at this moment */
-  read(slot: Slot, request: VoteRequest, end: LogEnd): void {
-    const asked = { index: request.lastIndex, term: request.lastTerm };
-    const against = isNewer(end, asked)
-      ? `whose log ends at ${asked.index} of term ${asked.term}; ` +
-        `its own ends at ${end.index} of term ${end.term}`
-      : null;
-    this.#earned.asked(slot, request, against);
-  }
-
-  /** A vote or a pre-vote is granted. */
-  granted(slot: Slot, reply: VoteReply): Finding {
-    const against = this.#earned.granted(slot, reply);
-    if (against === null) return null;
-    const what = reply.pre ? 'pre-vote' : 'vote';
-    return `${slot} gave its ${what} of term ${reply.term} to ${reply.to}, ${against}`;
-  }
-
-  /** Whether the vote that a member writes down was checked before. */
-  isJudged(voter: Member, term: number): boolean {
-    return this.#judged.get(voter) === term;
-  }
-
-  /**
-   * A vote is handed to the voter's disk.
-   *
-   * @param ends  the ends of the log before and after this write, without entries of `term` and
-   * later: the vote was given somewhere in between
-   */
-  voted(voter: Member, term: number, candidate: Member, ends: readonly LogEnd[]): Finding {
-    this.#judged.set(voter, term);
-    const asked = this.#asked.get(`${candidate} ${term}`);
-    if (asked === undefined) return null;
-    if (!ends.every((end) => isNewer(end, asked))) return null;
-    const [{ index, term: lastTerm }] = ends as [LogEnd];
-    return (
-      `${voter} voted for ${candidate} in term ${term}, whose log ends at ${asked.index} of term ` +
-      `${asked.term}; its own ends at ${index} of term ${lastTerm}`
-    );
-  }
-}
-
-function isNewer(one: LogEnd, other: LogEnd): boolean {
-  return one.term > other.term || (one.term === other.term && one.index > other.index);
+/** The end of a log, ignoring its entries of `term` and later. */
+function endBelow(term: number, log: JournalView): LogEnd {
+  let { lastIndex } = log;
+  while (lastIndex > 0 && log.termAt(lastIndex)! >= term) lastIndex--;
+  return { lastIndex, lastTerm: log.termAt(lastIndex) ?? 0 };
 }

@@ -3,60 +3,26 @@
  * neither leads nor hears a leader other than the one reported dead. Otherwise a late order would
  * cause an election that nobody needs. src/raft/raft.ts, campaign.
  */
-import type { Member, Slot } from '../../base/member.js';
-import type { Finding } from './types.js';
+import { ofLife } from './invariant.js';
 
-interface Order {
-  readonly term: number;
-  readonly deadLeader: Member | null;
-}
-
-/** The member's state as it reads an order. */
-interface Standing {
-  readonly term: number;
-  readonly leads: boolean;
-  /** The leader that it heard within the shortest election time-out, or null. */
-  readonly hears: Member | null;
-}
-
-interface Read {
-  /** Orders that may be obeyed and have not been yet. */
-  right: number;
-  against: string;
-}
-
-export class OrdersObeyed {
-  static readonly property = 'orders obeyed';
-  /** The orders that each slot has read in its present turn. */
-  readonly #read = new Map<Slot, Read>();
-
-  /** A turn or a life is over. */
-  over(slot: Slot): void {
-    this.#read.delete(slot);
-  }
-
-  /** An order is read. */
-  ordered(slot: Slot, order: Order, standing: Standing): void {
-    let read = this.#read.get(slot);
-    if (read === undefined) this.#read.set(slot, (read = { right: 0, against: 'twice' }));
-    const against = againstOf(order, standing);
-    if (against === null) read.right++;
-    else read.against = against;
-  }
-
-  /** The member campaigns by order. */
-  campaigns(slot: Slot): Finding {
-    const read = this.#read.get(slot);
-    if (read === undefined) return `${slot} campaigns by an order that nobody gave`;
-    if (read.right-- > 0) return null;
-    return `${slot} obeys an order ${read.against}`;
-  }
-}
-
-function againstOf({ term, deadLeader }: Order, standing: Standing): string | null {
-  const { leads, hears } = standing;
-  if (term !== standing.term) return `of term ${term} in term ${standing.term}`;
-  if (leads) return 'while it leads';
-  if (hears === null || hears === deadLeader) return null;
-  return `against ${deadLeader ?? 'nobody'} and hears ${hears}`;
-}
+export const ordersObeyed = ofLife('orders obeyed', (life, say) => {
+  /** The orders read in this turn: how many may still be obeyed, and why no more may. */
+  let read: { right: number; against: string } | null = null;
+  return {
+    ordered(order, { log }) {
+      if (order.type !== 'campaign') return;
+      read ??= { right: 0, against: 'twice' };
+      const hears = life.hears(log.leader);
+      if (order.term !== log.term) read.against = `of term ${order.term} in term ${log.term}`;
+      else if (log.role === 'leader') read.against = 'while it leads';
+      else if (hears === null || hears === order.deadLeader) read.right++;
+      else read.against = `against ${order.deadLeader ?? 'nobody'} and hears ${hears}`;
+    },
+    role({ cause }) {
+      if (cause !== 'ordered') return;
+      if (read === null) say(`${life.node.slot} campaigns by an order that nobody gave`);
+      else if (read.right-- <= 0) say(`${life.node.slot} obeys an order ${read.against}`);
+    },
+    stands: () => (read = null),
+  };
+});

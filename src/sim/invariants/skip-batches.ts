@@ -1,17 +1,16 @@
 /**
  * A batch of skips has one command per sequence, and at most 10,000. nats-server pull request 8152.
  */
-import type { Finding } from './types.js';
+import { ofLife } from './invariant.js';
 
 /** Repeated here on purpose: a rule that used the product's own constant could not fail. */
 const SKIPS_MAX = 10_000;
 
-export class SkipBatches {
-  static readonly property = 'skip batches';
-
-  proposed(first: number, last: number, count: number): Finding {
+export const skipBatches = ofLife('skip batches', (_, say) => ({
+  propose({ what, first, last, count }) {
+    if (what !== 'skips') return;
     const batch = `a batch of ${count} skips for ${first} to ${last}`;
-    if (count > SKIPS_MAX) return `${batch}, at most ${SKIPS_MAX} may be proposed`;
-    return count === last - first + 1 ? null : batch;
-  }
-}
+    if (count > SKIPS_MAX) say(`${batch}, at most ${SKIPS_MAX} may be proposed`);
+    if (count !== last - first + 1) say(batch);
+  },
+}));

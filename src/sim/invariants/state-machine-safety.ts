@@ -5,22 +5,18 @@
  */
 import type { Member } from '../../base/member.js';
 import { Hashes } from './hashes.js';
-import type { Finding } from './types.js';
+import { ofRun } from './invariant.js';
 
-export class StateMachineSafety {
-  static readonly property = 'state machine safety';
+export const stateMachineSafety = ofRun('state machine safety', () => {
   /** The first member that applied an index. */
-  readonly #by: (Member | undefined)[] = [];
-  readonly #hashes = new Hashes();
-
-  applied(member: Member, index: number, hash: bigint): Finding {
-    const first = this.#by[index];
-    if (first === undefined) {
-      this.#by[index] = member;
-      this.#hashes.set(index, hash);
-      return null;
-    }
-    if (this.#hashes.get(index) === hash) return null;
-    return `${first} and ${member} differ in what they applied up to ${index}`;
-  }
-}
+  const by: Member[] = [];
+  const hashes = new Hashes();
+  return ({ node: { member } }, say) => ({
+    apply({ index, hash }) {
+      if (by[index] === undefined) hashes.set(index, hash);
+      const first = (by[index] ??= member);
+      if (hashes.get(index) === hash) return;
+      say(`${first} and ${member} differ in what they applied up to ${index}`);
+    },
+  });
+});

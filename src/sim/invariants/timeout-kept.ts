@@ -5,85 +5,53 @@
  * there would be no leader for long. Raft paper, section 5.2; nats-server
  * TestNRGUnsuccessfulVoteRequestDoesntResetElectionTimer.
  */
-import type { Slot } from '../../base/member.js';
-import type { RoleCause } from '../../raft/types.js';
-import type { Finding } from './types.js';
+import { ofLife } from './invariant.js';
+import { isOfLeader } from './messages.js';
 
-export class TimeoutKept {
-  static readonly property = 'time-out kept';
-  readonly #ticksMin: number;
-  readonly #ticksMax: number;
-  /** When each slot last had a reason to wait, in all ticks of its present life. */
-  readonly #waitsFrom = new Map<Slot, number>();
-  /** When each slot's time-out last began, in ticks of its present life without unread messages. */
-  readonly #since = new Map<Slot, number>();
-  readonly #leading = new Set<Slot>();
-  /** The earliest later term in which each slot is asked for its vote in its present turn. */
-  readonly #asked = new Map<Slot, { readonly term: number; readonly tick: number }>();
-
-  /** Ticks of the shortest and of the longest time-out. */
-  constructor(ticksMin: number, ticksMax: number) {
-    this.#ticksMin = ticksMin;
-    this.#ticksMax = ticksMax;
-  }
-
-  started(slot: Slot): void {
-    this.#since.set(slot, 0);
-    this.#waitsFrom.set(slot, 0);
-    this.#leading.delete(slot);
-    this.#asked.delete(slot);
-  }
-
-  /** A later term restarts the time-out only of a member that led. */
-  role(slot: Slot, leads: boolean, cause: RoleCause, tick: number): void {
-    const led = this.#leading.has(slot);
-    if (leads) this.#leading.add(slot);
-    else this.#leading.delete(slot);
-    if (led || cause !== 'higherTerm') this.begins(slot, tick);
-  }
-
-  /** The member heard a leader or gave a vote. */
-  begins(slot: Slot, tick: number): void {
-    this.#since.set(slot, tick);
-  }
-
-  /**
-   * The member read a message of its leader or gave a vote.
-   *
-   * @param ticks  all ticks of this life: a time-out goes on while messages lie unread
-   */
-  waitsFrom(slot: Slot, ticks: number): void {
-    this.#waitsFrom.set(slot, ticks);
-  }
-
-  /** The member's time-out has expired. */
-  campaigns(slot: Slot, ticks: number): Finding {
-    const waited = ticks - (this.#waitsFrom.get(slot) ?? 0);
-    this.#waitsFrom.set(slot, ticks);
-    if (waited >= this.#ticksMin) return null;
-    const shortest = `its time-out is ${this.#ticksMin} at least`;
-    return `${slot} campaigns ${waited} ticks after it had a reason to wait, ${shortest}`;
-  }
-
-  /** The member was asked for a vote of this term, which is later than its own. */
-  asked(slot: Slot, term: number, tick: number): void {
-    const earliest = Math.min(term, this.#asked.get(slot)?.term ?? term);
-    this.#asked.set(slot, { term: earliest, tick });
-  }
-
-  /**
-   * A turn is over. If it met an even later term, a vote given in this turn cannot be told from one
-   * refused, and counts as given.
-   *
-   * @param tick  ticks of this life at which no peer's message lay unread
-   */
-  stands(slot: Slot, tick: number, term: number): Finding {
-    const asked = this.#asked.get(slot);
-    this.#asked.delete(slot);
-    if (asked !== undefined && asked.term < term) this.begins(slot, asked.tick);
-    const waited = tick - (this.#since.get(slot) ?? 0);
-    if (waited <= this.#ticksMax || this.#leading.has(slot)) return null;
-    const longest = `its time-out is ${this.#ticksMax} at most`;
-    return `${slot} waits for a leader since ${waited} ticks, ${longest}`;
-  }
-}
+export const timeoutKept = ofLife(
+  'time-out kept',
+  ({ node, run: { leaseTicks, timeoutTicks } }, say) => {
+    /** When it last had a reason to wait, in all ticks: unread messages do not stop time. */
+    let waitsFrom = 0;
+    /** When its time-out last began, in quiet ticks. */
+    let since = 0;
+    let leads = false;
+    /** The earliest later term in which it is asked for its vote in this turn. */
+    let asked: { readonly term: number; readonly tick: number } | null = null;
+    return {
+      role({ role, cause }) {
+        // A later term restarts the time-out only of a member that led.
+        if (leads || cause !== 'higherTerm') since = node.quietTicks;
+        leads = role === 'leader';
+        if (cause !== 'electionTimeout') return;
+        const waited = node.ticks - waitsFrom;
+        waitsFrom = node.ticks;
+        if (waited >= leaseTicks) return;
+        const shortest = `its time-out is ${leaseTicks} at least`;
+        say(`${node.slot} campaigns ${waited} ticks after it had a reason to wait, ${shortest}`);
+      },
+      received(message, { log }) {
+        const { type, term, from } = message;
+        const isVotedFor = type === 'vote' && term === log.term && from === log.vote;
+        if (isVotedFor || isOfLeader(message, log.term)) since = node.quietTicks;
+        else if (type === 'vote' && !message.pre && term > log.term) {
+          asked = { term: Math.min(term, asked?.term ?? term), tick: node.quietTicks };
+        }
+      },
+      heard: () => (waitsFrom = node.ticks),
+      voted() {
+        since = node.quietTicks;
+        waitsFrom = node.ticks;
+      },
+      stands({ log }) {
+        // If the turn met an even later term, a given vote looks like a refused one. It counts.
+        if (asked !== null && asked.term < log.term) since = asked.tick;
+        asked = null;
+        const waited = node.quietTicks - since;
+        if (waited <= timeoutTicks || leads) return;
+        const longest = `its time-out is ${timeoutTicks} at most`;
+        say(`${node.slot} waits for a leader since ${waited} ticks, ${longest}`);
+      },
+    };
+  },
+);

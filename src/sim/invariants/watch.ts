@@ -1,54 +1,15 @@
 /**
- * Checks every invariant while a simulation runs: at each event that a replica reports, each
- * message that it sends, each write, each frame of the origin, and after each turn. Only the first
- * finding of a property is reported, because later ones would only follow from it.
+ * Calls the hooks of the invariants while a simulation runs. Only the first finding of a property
+ * is reported, because later ones would only follow from it.
  */
-import type { Hasher } from '../../base/hasher.js';
 import type { Member, Slot } from '../../base/member.js';
-import type { MirrorEvent, MirrorGate, OriginCommand, OriginFrame } from '../../mirror/types.js';
 import type { Message, Persist } from '../../raft/types.js';
 import type { Replica } from '../../replica/replica.js';
-import type { Input, ReplicaEvent } from '../../replica/types.js';
-import { expectedOf, viewOf } from '../../stream/layout.js';
-import type { MemoryDisk } from '../disk.js';
-import { ElectionWatch } from './election-watch.js';
-import { AcknowledgedMatches } from './acknowledged-matches.js';
-import { AppliedInPlace } from './applied-in-place.js';
-import { AppliedIsDurable } from './applied-is-durable.js';
-import { CommittedImmutable } from './committed-immutable.js';
-import { CommittedOnQuorum } from './committed-on-quorum.js';
-import { DurableAnswers } from './durable-answers.js';
-import { ElectedByQuorum } from './elected-by-quorum.js';
-import { ElectionSafety } from './election-safety.js';
-import { LaterTermFollowed } from './later-term-followed.js';
-import { LeaderAppendOnly } from './leader-append-only.js';
-import { LeaderCompleteness } from './leader-completeness.js';
-import { LoggedAsAccepted } from './logged-as-accepted.js';
-import { LogMatching } from './log-matching.js';
-import { Monotonic } from './monotonic.js';
-import { NewerLogVoted, type LogEnd } from './newer-log-voted.js';
-import { OwnTermCommits } from './own-term-commits.js';
-import { StateMachineSafety } from './state-machine-safety.js';
-import { TermFence } from './term-fence.js';
-import { TransferFence } from './transfer-fence.js';
-import type { Finding, JournalView } from './types.js';
-import { MirrorWatch } from './mirror-watch.js';
-
-/** A member as the watch sees it. */
-export interface Watched {
-  readonly slot: Slot;
-  readonly member: Member;
-  readonly life: number;
-  readonly isAlive: boolean;
-  readonly disk: MemoryDisk;
-  /** Milliseconds of the member's own clock. */
-  readonly clockMs: number;
-  /** Ticks of the present life, as the replica counts them. */
-  readonly ticks: number;
-  readonly quietTicks: number;
-  /** Whether messages from peers wait unread. */
-  readonly peersWait: boolean;
-}
+import type { ReplicaEvent } from '../../replica/types.js';
+import type { JournalView } from '../disk.js';
+import type { Hooks, Invariant, Life, Run, Watched } from './invariant.js';
+import { INVARIANTS } from './list.js';
+import { isOfLeader } from './messages.js';
 
 export interface Violation {
   readonly property: string;
@@ -56,71 +17,28 @@ export interface Violation {
   readonly text: string;
 }
 
-type Accepted = Extract<MirrorEvent, { readonly kind: 'propose' }>;
-
-interface Terms {
-  readonly entryTerm: number;
-  /** The term of the member that committed the entry. */
-  readonly inTerm: number;
-}
-
 export class Watch {
-  readonly #hasher: Hasher;
-  readonly #disks: readonly MemoryDisk[];
-  readonly #diskOf: ReadonlyMap<Member, MemoryDisk>;
-  readonly #tell: (violation: Violation) => void;
-  readonly #told = new Set<string>();
-  /** The last index up to which commits were checked, for each slot's present life. */
-  readonly #checked = new Map<Slot, number>();
-  readonly #electionSafety = new ElectionSafety();
-  readonly #electedByQuorum = new ElectedByQuorum();
-  readonly #newerLogVoted = new NewerLogVoted();
-  readonly #laterTermFollowed = new LaterTermFollowed();
-  readonly #leaderAppendOnly = new LeaderAppendOnly();
-  readonly #ownTermCommits = new OwnTermCommits();
-  readonly #termFence = new TermFence();
-  readonly #transferFence: TransferFence;
-  readonly #loggedAsAccepted = new LoggedAsAccepted();
-  readonly #logMatching = new LogMatching();
-  readonly #leaderCompleteness = new LeaderCompleteness();
-  readonly #stateMachineSafety = new StateMachineSafety();
-  readonly #committedImmutable = new CommittedImmutable();
-  readonly #committedOnQuorum = new CommittedOnQuorum();
-  readonly #monotonic = new Monotonic();
-  readonly #durableAnswers = new DurableAnswers();
-  readonly #acknowledgedMatches = new AcknowledgedMatches();
-  readonly #appliedIsDurable = new AppliedIsDurable();
-  readonly #appliedInPlace = new AppliedInPlace();
-  /** Terms of applied entries, by index. */
+  readonly #run: Run;
+  readonly #watchers: readonly Watcher[];
+  readonly #lives = new Map<Watched, WatchedLife>();
+  /** Terms of the entries that any member applied, by index. */
   readonly #applied: number[] = [];
-  readonly #elections: ElectionWatch;
-  readonly #mirrors: MirrorWatch;
 
-  constructor(options: {
-    readonly hasher: Hasher;
-    readonly timeScale: number;
-    readonly gateOf: MirrorGate;
-    /**
-     * Election time-outs in ticks: the longest for members that have one, the longest for a leader
-     * that hands over, and the shortest.
-     */
-    readonly timeoutTicks: number;
-    readonly transferTicks: number;
-    readonly leaseTicks: number;
-    readonly checkQuorum: boolean;
-    /** All members. */
-    readonly nodes: readonly Pick<Watched, 'member' | 'disk'>[];
-    readonly tell: (violation: Violation) => void;
-  }) {
-    this.#hasher = options.hasher;
-    this.#disks = options.nodes.map(({ disk }) => disk);
-    this.#diskOf = new Map(options.nodes.map(({ member, disk }) => [member, disk]));
-    this.#tell = options.tell;
-    const say = this.#say.bind(this);
-    const newerLogVoted = this.#newerLogVoted;
-    this.#elections = new ElectionWatch({ ...options, newerLogVoted, say });
-    this.#mirrors = new MirrorWatch({ ...options, members: options.nodes.length, say });
-    this.#transferFence = new TransferFence(options.transferTicks);
+  constructor(
+    run: Run,
+    tell: (violation: Violation) => void,
+    invariants: readonly Invariant[] = INVARIANTS,
+  ) {
+    this.#run = run;
+    this.#watchers = invariants.map(({ property, watch }) => {
+      const watchLife = watch(run);
+      let isTold = false;
+      return (life) =>
+        watchLife(life, (text, slot = life.node.slot) => {
+          if (!isTold) tell({ property, slot, text });
+          isTold = true;
+        });
+    });
   }
 
   /** The term of an entry that any member applied. */
@@ -128,244 +46,127 @@ export class Watch {
     return this.#applied[index] ?? 0;
   }
 
-  /** A member started from what its disk holds. */
-  started({ slot, member, disk }: Watched): void {
-    this.#checked.set(slot, 0);
-    this.#role(slot, member, null);
-    this.#mirrors.started(member);
-    this.#elections.started(slot);
-    this.#laterTermFollowed.started(slot);
-    const { term, vote } = disk;
-    this.#newerLogVoted.started(slot, member, { term, vote });
-    this.#monotonic.restarted(slot, { term, vote });
+  /** A member starts from what its disk holds. */
+  started(node: Watched): void {
+    this.#lives.set(node, new WatchedLife(this.#run, node, this.#applied, this.#watchers));
   }
 
-  event(node: Watched, event: ReplicaEvent): void {
-    const { slot, member } = node;
-    switch (event.kind) {
-      case 'role':
-        this.#role(slot, member, event.role === 'leader' ? event.term : null);
-        this.#elections.role(node, event);
-        if (event.role === 'leader') this.#elected(node, event.term);
-        return;
-      case 'transfer':
-        this.#transferFence.transfer(member, event, node.quietTicks);
-        return;
-      case 'commit': {
-        const { term, index } = event;
-        const entryTerm = node.disk.written.termAt(index) ?? 0;
-        const counted = this.#ownTermCommits.committed(member, term, index, entryTerm);
-        this.#say(OwnTermCommits.property, slot, counted);
-        return;
-      }
-      case 'apply': {
-        const { index, term, hash, mismatched } = event;
-        this.#applied[index] = term;
-        this.#mirrors.applied(member, term);
-        const early = this.#appliedIsDurable.applied(member, index, term, node.disk);
-        this.#say(AppliedIsDurable.property, slot, early);
-        const unsafe = this.#stateMachineSafety.applied(member, index, hash);
-        this.#say(StateMachineSafety.property, slot, unsafe);
-        const beyond = this.#appliedInPlace.applied(member, index, mismatched);
-        this.#say(AppliedInPlace.property, slot, beyond);
-        return;
-      }
-      default:
-        if (event.kind === 'propose' && event.refused === null) this.#accepted(node, event);
-        this.#mirrors.event(node, event);
-    }
-  }
-
-  /** A member's mirror is about to do one unit of work. */
-  advances(node: Watched, replica: Replica): void {
-    this.#mirrors.advances(node, replica);
-  }
-
-  /** A member sends a command to the origin. */
-  commanded(node: Watched, command: OriginCommand): void {
-    this.#mirrors.commanded(node, command);
-  }
-
-  sent({ slot, disk }: Watched, message: Message): void {
-    if (message.type === 'vote' && !message.pre) {
-      const { from, term, lastIndex, lastTerm } = message;
-      this.#newerLogVoted.asked(from, term, { index: lastIndex, term: lastTerm });
-    } else if (message.type === 'voteReply' && message.granted && !message.pre) {
-      this.#electedByQuorum.voted(message.from, message.term, message.to);
-    } else if (message.type === 'timeoutNow') {
-      const target = this.#diskOf.get(message.to)!;
-      const early = this.#transferFence.ordered(message, disk.written, target);
-      this.#say(TransferFence.property, slot, early);
-    }
-    if (message.type === 'voteReply' && message.granted) this.#elections.granted(slot, message);
-    this.#say(DurableAnswers.property, slot, this.#durableAnswers.sent(message, disk));
-    const unlike = this.#acknowledgedMatches.sent(message, disk);
-    this.#say(AcknowledgedMatches.property, slot, unlike);
-  }
-
-  /** A message reached a member. The member reads it before its time-out may expire. */
-  received(node: Watched, message: Message, replica: Replica): void {
-    this.#laterTermFollowed.received(node.slot, message);
-    this.#elections.received(node, message, replica);
-  }
-
-  /** A member reads a message. */
-  reads(node: Watched, message: Message, replica: Replica): void {
-    this.#elections.reads(node, message, replica);
-  }
-
-  /** A member reads an order. */
-  ordered(node: Watched, order: Input, replica: Replica): void {
-    this.#elections.ordered(node, order, replica);
-    this.#mirrors.ordered(node.member, order);
-  }
-
-  /** A member reads a frame of the origin. */
-  takesIn({ member }: Watched, frame: OriginFrame): void {
-    this.#mirrors.takesIn(member, frame);
-  }
-
-  /** A write is about to be handed to the disk. */
-  written(node: Watched, write: Persist): void {
-    const { slot, member, disk } = node;
-    const { entries } = write;
-    const log = this.#cutBy(write) ?? disk.written;
-    if (this.#voted(slot, member, log, write)) this.#elections.voted(node);
-    if (entries.length > 0) {
-      const first = entries[0]!.index;
-      const over = this.#leaderAppendOnly.written(slot, first, log.lastIndex);
-      this.#say(LeaderAppendOnly.property, slot, over);
-    }
-    let termBefore = log.termAt((entries[0]?.index ?? 1) - 1) ?? 0;
-    for (const { index, term, kind, count, bytes } of entries) {
-      const hash = this.#hasher.hash64(bytes, BigInt(count * 4 + kind.length));
-      const unlike = this.#logMatching.written(index, { term, termBefore, hash });
-      this.#say(LogMatching.property, slot, unlike);
-      if (kind === 'batch') this.#logged(slot, member, term, { count, bytes });
-      const replaced = this.#committedImmutable.written(slot, index, term);
-      this.#say(CommittedImmutable.property, slot, replaced);
-      termBefore = term;
-    }
-  }
-
-  /** The log that a chunk in this write leaves, before the entries of the write; null: no chunk. */
-  #cutBy({ cuts = [] }: Persist): JournalView | null {
-    const cut = cuts.findLast(({ commands }) => commands !== null);
-    if (cut === undefined) return null;
-    const { index: lastIndex, term } = cut;
-    return {
-      lastIndex,
-      termAt: (index) => {
-        if (index >= lastIndex) return index === lastIndex ? term : undefined;
-        return this.termOf(index);
-      },
-    };
-  }
-
-  /** A turn is over, and all its output was handed out. */
-  turned(node: Watched, replica: Replica): void {
-    const { slot, member, life, disk, peersWait } = node;
-    const { applied, failed, log } = replica;
-    const { term, vote, commit, lastIndex } = log;
-    const standing = { life, term, vote, commit, applied, lastIndex };
-    this.#say(Monotonic.property, slot, this.#monotonic.stands(slot, standing));
-    // A member whose write failed no longer takes part, so its view of the log does not count.
-    if (failed !== null) return;
-    const { quietTicks } = replica;
-    this.#elections.turned(node, term);
-    this.#say(TransferFence.property, slot, this.#transferFence.stands(member, quietTicks));
-    this.#mirrors.turned(node, replica, this.#transferFence.handsOver(member));
-    const behind = peersWait ? null : this.#laterTermFollowed.stands(slot, term);
-    this.#say(LaterTermFollowed.property, slot, behind);
-    for (let index = (this.#checked.get(slot) ?? 0) + 1; index <= commit; index++) {
-      const entryTerm = disk.written.termAt(index) ?? 0;
-      this.#committed(slot, index, { entryTerm, inTerm: term });
-    }
-    this.#checked.set(slot, commit);
-  }
-
-  /** The origin sent a frame. */
-  frame({ opening }: OriginFrame): void {
-    this.#mirrors.served(opening);
-  }
-
-  #accepted({ slot, member }: Watched, { what, term, first, count }: Accepted): void {
-    // For an identity, `first` already is the sequence that it follows.
-    const follows = what === 'identity' ? first : first - 1;
-    this.#loggedAsAccepted.accepted(member, { count, follows });
-    this.#say(TermFence.property, slot, this.#termFence.accepted(member, term));
-    this.#say(TransferFence.property, slot, this.#transferFence.accepted(member));
-  }
-
-  /** @param term  the term that the member leads from now on; null if it does not lead */
-  #role(slot: Slot, member: Member, term: number | null): void {
-    this.#leaderAppendOnly.role(slot, term !== null);
-    this.#transferFence.over(member);
-    this.#mirrors.role(member);
-    this.#acknowledgedMatches.over(member);
-    this.#termFence.role(member, term);
-    this.#loggedAsAccepted.role(member, term);
-  }
-
-  /** A batch is handed to the disk. */
-  #logged(
-    slot: Slot,
-    member: Member,
-    term: number,
-    { count, bytes }: { readonly count: number; readonly bytes: Uint8Array },
-  ): void {
-    const batch = { count, follows: expectedOf(viewOf(bytes), 0) };
-    const found = this.#loggedAsAccepted.written(member, term, batch);
-    this.#say(LoggedAsAccepted.property, slot, found);
-  }
-
-  /** Checks a vote for another member. Returns true if this is the first write that contains it. */
-  #voted(slot: Slot, voter: Member, log: JournalView, { term, vote, entries }: Persist): boolean {
-    if (vote === null || vote === voter || this.#newerLogVoted.isJudged(voter, term)) return false;
-    const before = endBelow(term, log.lastIndex, (index) => log.termAt(index)!);
-    const start = entries[0]?.index ?? log.lastIndex + 1;
-    const termAt = (index: number): number =>
-      index < start ? log.termAt(index)! : entries[index - start]!.term;
-    const after = endBelow(term, start - 1 + entries.length, termAt);
-    const found = this.#newerLogVoted.voted(voter, term, vote, [before, after]);
-    this.#say(NewerLogVoted.property, slot, found);
-    return true;
-  }
-
-  #elected(node: Watched, term: number): void {
-    const { slot, member, disk } = node;
-    const of = {
-      ownVote: disk.term === term && disk.vote === member,
-      members: this.#disks.length,
-    };
-    this.#say(ElectedByQuorum.property, slot, this.#electedByQuorum.elected(member, term, of));
-    this.#ownTermCommits.elected(member, term);
-    this.#acknowledgedMatches.elected(node, term);
-    this.#say(ElectionSafety.property, slot, this.#electionSafety.elected(member, term));
-    const lacks = this.#leaderCompleteness.elected(term, disk.written);
-    this.#say(LeaderCompleteness.property, slot, lacks);
-  }
-
-  #committed(slot: Slot, index: number, { entryTerm, inTerm }: Terms): void {
-    const changed = this.#committedImmutable.committed(slot, index, entryTerm);
-    this.#say(CommittedImmutable.property, slot, changed);
-    const few = this.#committedOnQuorum.committed(index, entryTerm, this.#disks);
-    this.#say(CommittedOnQuorum.property, slot, few);
-    this.#leaderCompleteness.committed(index, entryTerm, inTerm);
-  }
-
-  #say(property: string, slot: Slot | null, text: Finding): void {
-    if (text === null || this.#told.has(property)) return;
-    this.#told.add(property);
-    this.#tell({ property, slot, text });
+  /** The latest life of a member that has started. */
+  of(node: Watched): WatchedLife {
+    return this.#lives.get(node)!;
   }
 }
 
-/** The end of a log, ignoring its entries of `term` and later. */
-function endBelow(term: number, last: number, termAt: (index: number) => number): LogEnd {
-  for (let index = last; index > 0; index--) {
-    const found = termAt(index);
-    if (found < term) return { index, term: found };
+type Watcher = (life: Life) => Partial<Hooks>;
+/** No hook takes more than two arguments. */
+type AnyHook = (first: unknown, second?: unknown) => void;
+
+/** Its methods stand for the hooks from which others are derived. The rest is called on `on`. */
+class WatchedLife implements Life {
+  readonly run: Run;
+  readonly node: Watched;
+  leads: Life['leads'] = null;
+  transfer: Life['transfer'] = null;
+  /** The hooks of all invariants together. */
+  readonly on: Partial<Hooks>;
+  readonly #applied: number[];
+  #heardAt = -Infinity;
+  /** The term of the last vote. A vote that the disk lost was never given. */
+  #votedIn: number | null;
+  #commit = 0;
+
+  constructor(run: Run, node: Watched, applied: number[], watchers: readonly Watcher[]) {
+    this.run = run;
+    this.node = node;
+    this.#applied = applied;
+    this.#votedIn = node.disk.vote === null ? null : node.disk.term;
+    this.on = together(watchers.map((watch) => watch(this)));
   }
-  return { index: 0, term: 0 };
+
+  hears(leader: Member | null): Member | null {
+    return this.node.ticks - this.#heardAt < this.run.leaseTicks ? leader : null;
+  }
+
+  reported(event: ReplicaEvent): void {
+    if (event.kind === 'apply') this.#applied[event.index] = event.term;
+    else if (event.kind === 'role') {
+      this.leads = event.role === 'leader' ? event.term : null;
+      this.transfer = null;
+    } else if (event.kind === 'transfer' && event.state !== 'sent') {
+      const begun = { to: event.to, sinceTick: this.node.quietTicks };
+      this.transfer = event.state === 'started' ? begun : null;
+    }
+    const hook = this.on[event.kind === 'opening' ? event.state : event.kind];
+    (hook as AnyHook | undefined)?.(event);
+    if (event.kind === 'role' && event.role === 'leader') this.on.elected?.(event.term);
+  }
+
+  reads(message: Message, replica: Replica): void {
+    this.on.reads?.(message, replica);
+    if (replica.log.role === 'leader' || !isOfLeader(message, replica.log.term)) return;
+    this.#heardAt = this.node.ticks;
+    this.on.heard?.();
+  }
+
+  sent(message: Message): void {
+    if (message.type === 'voteReply' && message.granted) this.on.granted?.(message);
+    this.on.sent?.(message);
+  }
+
+  written(write: Persist): void {
+    const { term, vote, entries } = write;
+    const log = this.#logBefore(write);
+    this.on.written?.(write);
+    if (vote !== null && vote !== this.node.member && term !== this.#votedIn) {
+      this.#votedIn = term;
+      this.on.voted?.(write, log);
+    }
+    const first = entries[0]?.index;
+    if (first === undefined) return;
+    this.on.appended?.(first, log.lastIndex);
+    let termBefore = log.termAt(first - 1) ?? 0;
+    for (const entry of entries) {
+      this.on.logged?.(entry, termBefore);
+      termBefore = entry.term;
+    }
+  }
+
+  turned(replica: Replica): void {
+    this.on.turned?.(replica);
+    if (replica.failed !== null) return;
+    this.on.stands?.(replica);
+    const { commit, term } = replica.log;
+    for (let index = this.#commit + 1; index <= commit; index++) {
+      this.on.committed?.({ index, term: this.node.disk.written.termAt(index) ?? 0 }, term);
+    }
+    this.#commit = commit;
+  }
+
+  /** The log before the entries of a write. A chunk in the write replaces the written log. */
+  #logBefore({ cuts }: Persist): JournalView {
+    const cut = cuts?.findLast(({ commands }) => commands !== null);
+    if (cut === undefined) return this.node.disk.written;
+    return {
+      lastIndex: cut.index,
+      termAt: (index) => {
+        if (index >= cut.index) return index === cut.index ? cut.term : undefined;
+        return this.#applied[index] ?? 0;
+      },
+    };
+  }
+}
+
+function together(all: readonly Partial<Hooks>[]): Partial<Hooks> {
+  const byName: Record<string, AnyHook[]> = {};
+  for (const hooks of all) {
+    for (const [name, hook] of Object.entries(hooks)) (byName[name] ??= []).push(hook as AnyHook);
+  }
+  return Object.fromEntries(Object.entries(byName).map(([name, hooks]) => [name, inTurn(hooks)]));
+}
+
+function inTurn(hooks: readonly AnyHook[]): AnyHook {
+  if (hooks.length === 1) return hooks[0]!;
+  return (first, second) => {
+    for (const hook of hooks) hook(first, second);
+  };
 }
