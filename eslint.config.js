@@ -1,4 +1,4 @@
-/** Lint: type-checked and strict everywhere; pure folders and what a seed repeats have bans. */
+/** Lint: type-checked and strict everywhere; pure and seeded folders have extra bans. */
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
@@ -37,7 +37,7 @@ export default defineConfig(
       parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname },
     },
     rules: {
-      // A promise that nobody waits for loses its error; `void` says that its owner handles it.
+      // An unawaited promise loses its error. `void` marks a promise whose owner handles it.
       '@typescript-eslint/no-floating-promises': ['error', { checkThenables: true }],
       // Typed arrays under noUncheckedIndexedAccess are read with `!` where the index is known.
       '@typescript-eslint/no-non-null-assertion': 'off',
@@ -58,10 +58,10 @@ export default defineConfig(
         'error',
         { ignoreArrowShorthand: true, ignoreVoidReturningFunctions: true },
       ],
-      // `Member | 'best'` says what a string may be, even if the compiler cannot hold it.
+      // `Member | 'best'` documents the allowed strings, although the compiler cannot check them.
       '@typescript-eslint/no-redundant-type-constituents': 'off',
       '@typescript-eslint/prefer-readonly': 'error',
-      // What comes from outside may be what its type denies; limits are checked although constant.
+      // External input may not match its type, and constant limits are checked too.
       '@typescript-eslint/no-unnecessary-condition': 'off',
       '@typescript-eslint/no-confusing-non-null-assertion': 'off',
       eqeqeq: 'error',

@@ -1,6 +1,6 @@
 /**
- * Tests, and how long they may take. `npm test` plays those that tell most a second: all of them
- * together take a minute on two cores. `npm run test:all` plays every test, and CI does.
+ * Tests, and how long they may take. `npm test` plays the fast tests, which together
+ * take a minute on two cores. `npm run test:all` plays every test, and CI does.
  *
  * Where a new test belongs:
  *
@@ -12,8 +12,8 @@
  *   a smaller one that shows the same fault, without the tag.
  *
  * A test waits for a state, never for a time, and asserts no speed: it passes on a machine that is
- * four times slower and busy with something else. Test files share one process and its modules: what
- * a test changes there (a variable, the folder, a clock) it puts back.
+ * four times slower and busy with something else. Test files share one process and its modules, so
+ * a test must restore any variable, working folder or clock that it changes.
  */
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
@@ -21,17 +21,17 @@ const DRIVEN = suites('cli', 'nats', 'conformance', 'vitest', 'examples');
 const THREADS = suites('threads');
 const SERVERS = suites('nats-driver', 'servers');
 
-/** The commands and the workers that tests start are those of the sources. */
+/** Builds first, so that tests start current commands and workers. */
 const BUILD = 'test/build.ts';
-/** Why suites of real servers are skipped, if they are. */
-const TELL = 'test/nats/setup.ts';
+/** Prints why suites of real servers are skipped, if they are. */
+const SKIP_NOTE = 'test/nats/setup.ts';
 
-/** Far more than any test needs: a limit that ends what hangs, on the slowest machine too. */
+/** Far more than any test needs, even on a slow machine. It only ends a test that hangs. */
 const LIMIT_MS = 120_000;
 const TAGS = [
   { name: 'slow', description: 'left out by `npm test`', timeout: 5 * LIMIT_MS, priority: 1 },
 ];
-/** `expect.poll` ends before its test does, to report what it last saw. */
+/** `expect.poll` ends before its test does, to report the last value. */
 const POLLS = { poll: { timeout: (5 * LIMIT_MS) / 6 } };
 const EACH = {
   ...{ isolate: false, tags: TAGS },
@@ -50,7 +50,7 @@ export default defineConfig({
       }),
       project('driven', {
         include: DRIVEN,
-        globalSetup: TELL,
+        globalSetup: SKIP_NOTE,
         sequence: { groupOrder: 0 },
       }),
       project('threads', {
@@ -64,7 +64,7 @@ export default defineConfig({
       }),
       project('servers', {
         include: SERVERS,
-        globalSetup: TELL,
+        globalSetup: SKIP_NOTE,
         fileParallelism: false,
         testTimeout: 5 * LIMIT_MS,
         sequence: { groupOrder: 3 },

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 
 const paths = process.argv.slice(2);
 const reports = paths.map((path) => JSON.parse(readFileSync(path, 'utf8')));
-/** Of each test, by its place: several have one name, and some name a folder of their run. */
+/** Keyed by position: titles can repeat, and some contain a temporary folder. */
 const tests = new Map();
 let broken = 0;
 

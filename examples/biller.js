@@ -19,7 +19,7 @@ const jetstream = client.jetstream();
 
 async function bill(order) {
   const { customer, total } = order.json();
-  // The price list is somewhere else, and answers when it can.
+  // Looking up the price takes a varying time.
   await sleep(total % 5);
   const invoice = JSON.stringify({ customer, due: total * 1.2 });
   // The stream takes each id once: an order that comes again makes no second invoice.

@@ -8,7 +8,7 @@ export default async function cache({ urls }) {
   const client = await connect({ servers: urls, maxReconnectAttempts: -1 });
   const bucket = await client.jetstream().views.kv('cache', { replicas: 3 });
   const manager = await client.jetstreamManager();
-  // A durable consumer goes on where the last one ended. One without a name begins anywhere.
+  // A durable consumer continues where it stopped. An unnamed one has no stored position.
   const isOnlyNew = MISTAKE === 'only new';
   const { name } = await manager.consumers.add('PRICES', {
     ...(isOnlyNew ? {} : { durable_name: 'cache' }),

@@ -16,7 +16,7 @@ test('in every drawn scenario, each election has its own term', { timeout: 60_00
         result.summary.leadership.elections,
       );
     }),
-    // Files of this folder run first: what was found once is looked at again every time.
+    // Files of this folder run first, so earlier findings are checked every time.
     { numRuns: 20, seed: 1, examples: pinnedScenarios('examples/regressions') },
   ),
 );

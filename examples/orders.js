@@ -1,4 +1,4 @@
-/** An origin of one's own: the orders of a shop, some of which were cancelled and are gone. */
+/** A custom origin: the orders of a shop, some of which were cancelled and are gone. */
 export default function orders({ count, cancelled }) {
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   const left = numbers.filter((order) => order % cancelled !== 0);

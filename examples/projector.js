@@ -34,7 +34,7 @@ const consumer = await client.jetstream().consumers.get('ORDERS', 'projector');
 console.log('ready');
 
 const orders = [];
-// It finds out within a second that a server is gone; by default that takes half a minute.
+// Notices a dead server within a second. By default that takes half a minute.
 for await (const message of await consumer.consume({ expires: 2_000, idle_heartbeat: 500 })) {
   orders.push({ seq: message.seq, ...message.json() });
   // The database first, then the acknowledgement.

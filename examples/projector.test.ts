@@ -22,7 +22,7 @@ test('the projector counts each order once', async ({ nats }) => {
   const consumer = orders.consumer('projector');
   const publishing = orders.publish(messages);
 
-  // What it sends is held back: it stores one more order, whose acknowledgement never arrives.
+  // Hold back its output: it stores one more order, whose acknowledgement never arrives.
   await consumer.acked(105);
   const heal = await projector.cut({ oneWay: true });
   const { floor } = await consumer.state();

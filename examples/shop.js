@@ -20,7 +20,7 @@ client.subscribe('shop.order', {
       setTimeout(() => store(order).catch(() => undefined), 50);
       return;
     }
-    // Whether an order without an answer is stored, nobody knows: the client asks again.
+    // Without an answer the outcome is unknown, so the client asks again.
     await store(order).then(
       () => request.respond('ok'),
       () => undefined,

@@ -1,7 +1,7 @@
-# A1 (a), nats-server #8152. The skip of a gap was refused and nobody noticed: the mirror's cursor stood
-# behind the gap, and the next message did not follow what was stored.
-# Right: cursor back at 5, asked for again within the gate of 2 s, and every replica ends with
-# 1 to 16, 6 messages, 10 deleted.
+# A1 (a), nats-server #8152. The skip of a gap was refused unnoticed. The mirror's cursor stayed
+# after the gap, so the next message did not follow the store.
+# Right: the cursor returns to 5, and the mirror asks again within the gate of 2 s.
+# Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: the skip of a gap is refused
 origin: { synthetic: { messages: 5, rate: 20, gaps: [{ after: 5, count: 10 }] } }

@@ -1,7 +1,8 @@
-# A1 (b), nats-server #8152. A gap of 25,000 takes three batches; the leader stepped down behind the first,
-# the others were refused, and the whole gap was taken as skipped.
-# Right: the first batch is applied wholly or not at all, the next leader goes on from its own last, and
-# every replica ends with 1 to 25,006, 6 messages, 25,000 deleted.
+# A1 (b), nats-server #8152. A gap of 25,000 takes three batches. The leader stepped down after the
+# first, the others were refused, and the whole gap counted as skipped.
+# Right: the first batch is applied fully or not at all, and the next leader continues from its own
+# last sequence.
+# Every replica ends with 1 to 25,006, 6 messages, 25,000 deleted.
 version: 1
 name: a step-down between two batches of a skip
 origin: { synthetic: { messages: 5, gaps: [{ after: 5, count: 25000 }] } }

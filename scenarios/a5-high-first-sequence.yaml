@@ -1,7 +1,7 @@
-# A5, nats-server #4249. A new mirror of an origin that starts at 1,000,000,000 skipped there from 1, one
-# sequence at a time, and took processor and memory with it.
-# Right: an empty mirror jumps; within 1 s every replica has 1,000,000,000 to 1,000,000,999,
-# 1,000 messages, none deleted.
+# A5, nats-server #4249. A new mirror of an origin that starts at 1,000,000,000 skipped there one
+# sequence at a time, and exhausted processor and memory.
+# Right: an empty mirror jumps there within 1 s.
+# Every replica ends with 1,000,000,000 to 1,000,000,999, 1,000 messages, none deleted.
 version: 1
 name: an origin that starts at a thousand million
 origin: { synthetic: { messages: 999, gaps: [{ after: 0, count: 999999999 }] } }

@@ -1,7 +1,7 @@
-# A8, nats-server #8327. Skips took the present as the time of the last message, so that times went back.
-# Here the shape of a filtered origin: twenty unwanted sequences behind each wanted message.
-# Right: every message keeps the time that the origin gave it; every replica ends with 1 to 211,
-# 11 messages, 200 deleted.
+# A8, nats-server #8327. Skips set the time of the last message to the present, so later times went
+# back. This origin looks filtered: twenty unwanted sequences follow each message.
+# Right: every message keeps its time from the origin.
+# Every replica ends with 1 to 211, 11 messages, 200 deleted.
 version: 1
 name: twenty sequences skipped behind each message
 origin:

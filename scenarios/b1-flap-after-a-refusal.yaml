@@ -1,6 +1,7 @@
-# B1, nats-server #8057. A proposal failed while leadership was lost, its sequence counted all the same, and
-# the same member, elected again, proposed the next message one too high.
-# Right: a refused message moves nothing; 10 stored and one more are 1 to 11, 11 messages, none deleted.
+# B1, nats-server #8057. A proposal failed during a loss of leadership, but its sequence still
+# counted. Elected again, the same member proposed the next message one too high.
+# Right: a refused message moves nothing.
+# Every replica ends with 1 to 11, 11 messages, none deleted.
 version: 1
 name: a flap after a refused message
 origin: { synthetic: { messages: 10, rate: 20 } }

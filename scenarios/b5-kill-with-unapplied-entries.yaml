@@ -1,7 +1,8 @@
-# B5, nats-server #7460. A new leader said so before it had applied its log, and its mirror started from
-# where the store happened to be.
-# Right: the followers are slow and hold entries that they have not applied when the leader is killed; the
-# next one starts behind the last of them; both end with 1 to 121, 121 messages, none deleted.
+# B5, nats-server #7460. A new leader announced itself before it had applied its log, so its mirror
+# started from an outdated store.
+# Right: slow followers hold unapplied entries when the leader is killed. The next leader starts
+# after the last of these entries.
+# Every living replica ends with 1 to 121, 121 messages, none deleted.
 version: 1
 name: a kill while the followers are behind with applying
 origin: { synthetic: { messages: 120, rate: 500 } }

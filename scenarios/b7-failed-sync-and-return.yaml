@@ -1,6 +1,7 @@
 # B7, nats-server #8290. A member whose disk refuses writes still voted and asked for votes.
-# Right: a sync of the leader fails, so it is out; it comes back with whatever its disk holds and has
-# forgotten no vote; all three end with 1 to 2,001, 2,001 messages, none deleted.
+# Right: the leader drops out when its sync fails. It comes back from its disk and has forgotten no
+# vote.
+# Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a failed sync, and the member returns
 origin: { synthetic: { messages: 2000, rate: 2000 } }

@@ -1,6 +1,6 @@
-# Two halves that only one member sees both of (Jepsen's bridge).
-# Right: one half and the bridge are a majority and go on; all five end with 1 to 2,001, 2,001 messages,
-# none deleted.
+# Only one member sees both halves of the cluster (Jepsen's bridge).
+# Right: one half and the bridge are a majority and continue.
+# Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a bridge between two halves
 replicas: 5

@@ -1,8 +1,8 @@
-# C1, nats-server #5957, #5987, #6027 and #6073. A leader was killed with an entry that nobody else had, and
-# kept it when it came back.
-# Right: it is killed the moment that it alone holds a batch; the others elect and put other entries in that
-# place; the old leader returns from its journal, its entry goes; all three end with 1 to 2,001, 2,001
-# messages, none deleted.
+# C1, nats-server #5957, #5987, #6027 and #6073. A leader was killed with an entry that nobody else
+# had, and kept it when it came back.
+# Right: the leader is killed while it alone holds a batch. The next leader writes other entries
+# there. The old leader returns from its journal and drops its entry.
+# Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a leader is killed with an entry of its own
 origin: { synthetic: { messages: 2000, rate: 2000 } }

@@ -1,7 +1,8 @@
-# C2, nats-server #6944, #6951, #6072 and #7151. Leaders took turns, one caught the next up with entries of
-# an earlier term, and those answers counted as a majority.
-# Right: each of three leaders is cut off, the first of them the moment that it alone holds a batch; that
-# one is never committed as it was; all three end with 1 to 8,001, 8,001 messages, none deleted.
+# C2, nats-server #6944, #6951, #6072 and #7151. Leaders took turns. One caught the next up with
+# entries of an earlier term, and the answers counted as a majority.
+# Right: three leaders are cut off in turn, the first while it alone holds a batch. That entry is
+# never committed.
+# Every replica ends with 1 to 8,001, 8,001 messages, none deleted.
 version: 1
 name: leaders are cut off with entries that nobody has
 election: timers

@@ -1,7 +1,8 @@
-# C2, nats-server #6944, #6951, #6072 and #7151. Leaders took turns, one caught the next up with entries of
-# an earlier term, and those answers counted as a majority.
-# Right: an entry of an earlier term is committed only under a later one, and no committed entry is ever
-# taken back; all three end with 1 to 10,001, 10,001 messages, none deleted.
+# C2, nats-server #6944, #6951, #6072 and #7151. Leaders took turns. One caught the next up with
+# entries of an earlier term, and the answers counted as a majority.
+# Right: an entry of an earlier term commits only with an entry of the current term. No committed
+# entry is replaced.
+# Every replica ends with 1 to 10,001, 10,001 messages, none deleted.
 version: 1
 name: three leaders in turn are cut off
 origin: { synthetic: { messages: 10000, rate: 4000 } }

@@ -1,7 +1,7 @@
-# C4, nats-server #7424 and #7209. A late or repeated append of an earlier catch-up cut off what had been
-# acknowledged since.
-# Right: what a follower has already it keeps; all three end with 1 to 4,505, 4,005 messages,
-# 500 deleted.
+# C4, nats-server #7424 and #7209. A late or repeated append of an earlier catch-up truncated
+# acknowledged entries.
+# Right: a follower keeps the entries that it already has.
+# Every replica ends with 1 to 4,505, 4,005 messages, 500 deleted.
 version: 1
 name: appends that come late, twice and out of order
 origin: { synthetic: { messages: 4004, rate: 4000, gaps: [{ after: 1000, count: 500 }] } }

@@ -1,6 +1,7 @@
-# D11, nats-server #8519 and #8523. Two followers came back far behind under sustained load, and the leader
-# began their catch-up anew again and again towards an end that moved.
-# Right: catching up ends; all five end with 1 to 40,001, 40,001 messages, none deleted.
+# D11, nats-server #8519 and #8523. Two followers came back far behind under sustained load. The
+# leader kept restarting their catch-up towards a moving end.
+# Right: the catch-up ends.
+# Every replica ends with 1 to 40,001, 40,001 messages, none deleted.
 version: 1
 name: two followers catch up under load
 replicas: 5

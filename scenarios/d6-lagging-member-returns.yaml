@@ -1,7 +1,7 @@
-# D6, nats-server #5939, #5986 and #7293. One member was behind, the leader went away, and a third wiped its
-# log because nobody was there to catch up from; then the one that was behind could lead.
-# Right: whoever is behind never leads; the four that are left end with 1 to 2,001, 2,001 messages, none
-# deleted.
+# D6, nats-server #5939, #5986 and #7293. One member lagged, the leader went away, and a third
+# member wiped its log because it could not catch up. Then the lagging member could lead.
+# Right: a lagging member never leads.
+# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: the leader goes as a member that was behind returns
 replicas: 5

@@ -1,7 +1,8 @@
-# D6, nats-server #5939, #5986 and #7293. Members lost their raft state, and one that lacked entries could
-# lead afterwards.
-# Right: one of five is wiped and has no voice any more; when the leader is killed the three that hold
-# everything elect one of themselves; they end with 1 to 2,001, 2,001 messages, none deleted.
+# D6, nats-server #5939, #5986 and #7293. Members lost their raft state, and a member that lacked
+# entries could then lead.
+# Right: one of five is wiped and no longer votes. When the leader is killed, the three complete
+# members elect one of themselves.
+# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a wiped member has no voice
 replicas: 5

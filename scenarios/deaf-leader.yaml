@@ -1,6 +1,6 @@
-# A leader that is heard by all and hears nobody keeps the others from an election for ever.
-# Right: it has no majority that answers, so it steps down, and another is elected; all three end with 1 to
-# 2,001, 2,001 messages, none deleted.
+# A leader that can send but not receive prevents an election for ever.
+# Right: no majority answers it, so it steps down and another member is elected.
+# Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a leader that hears nobody
 election: timers

@@ -1,7 +1,7 @@
-# E1, nats-server #4884, #5379, #6981, #7265, #8111 and #6454. Tries to make the consumer came in storms, or
-# so rarely that a mirror stood still long after the origin was back.
-# Right: one try in 2 s, the kth failure waits 10 s more than the one before; all end with 1 to 41,
-# 41 messages, none deleted.
+# E1, nats-server #4884, #5379, #6981, #7265, #8111 and #6454. Attempts to create the consumer came
+# in storms, or so rarely that a mirror stalled long after the origin was back.
+# Right: at most one attempt in 2 s, and each failure adds 10 s of waiting.
+# Every replica ends with 1 to 41, 41 messages, none deleted.
 version: 1
 name: two tries to make the consumer are refused
 origin: { synthetic: { messages: 40, rate: 100 } }

@@ -1,6 +1,7 @@
-# E2, nats-server #8356. The first request for a consumer was refused, but so late that a second one was
-# under way: its mirror took the old refusal for the answer to the new request.
-# Right: it is ignored, the second consumer is used; all end with 1 to 191, 91 messages, 100 deleted.
+# E2, nats-server #8356. The first request for a consumer was refused so late that a second one was
+# in flight. The mirror took the old refusal as the answer to the new request.
+# Right: the refusal is ignored, and the second consumer is used.
+# Every replica ends with 1 to 191, 91 messages, 100 deleted.
 version: 1
 name: a refusal comes after the next request
 origin: { synthetic: { messages: 90, rate: 100, gaps: [{ after: 60, count: 100 }] } }

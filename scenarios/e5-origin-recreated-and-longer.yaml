@@ -1,6 +1,7 @@
-# E5, nats-server #6206 and #8384. Once the new origin had passed the mirror's last sequence, its messages
-# were stored behind those of the old one: two lives in one copy.
-# Right: it says that it diverged and holds nothing of the new one: 1 to 20, 20 messages, none deleted.
+# E5, nats-server #6206 and #8384. Once the new origin had passed the mirror's last sequence, its
+# messages were stored after the old ones: two streams in one copy.
+# Right: the mirror reports that it diverged, and stores nothing of the new origin.
+# Every replica ends with 1 to 20, 20 messages, none deleted.
 version: 1
 name: the origin is made anew with more messages
 origin: { synthetic: { messages: 20, rate: 5 } }

@@ -1,6 +1,7 @@
-# E5, nats-server #6206 and #8384. The origin was deleted and made anew with fewer messages; the mirror
-# stayed as it was, at lag 0, without an error.
-# Right: it says that it diverged and stays at 1 to 20, 20 messages, none deleted.
+# E5, nats-server #6206 and #8384. The origin was deleted and created again with fewer messages. The
+# mirror stayed as it was, at lag 0, without an error.
+# Right: the mirror reports that it diverged.
+# Every replica ends with 1 to 20, 20 messages, none deleted.
 version: 1
 name: the origin is made anew with fewer messages
 origin: { synthetic: { messages: 20, rate: 5 } }

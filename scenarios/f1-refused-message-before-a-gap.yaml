@@ -1,6 +1,7 @@
-# F1, derived from A3. The proposal of a message is lost, the skips behind it fill its place, and the
-# mirror ends at the right sequence with one message less.
-# Right: nothing passes the refused message; every replica ends with 1 to 16, 6 messages, 10 deleted.
+# F1, derived from A3. The proposal of a message is lost, and later skips fill its place. The mirror
+# ends at the right sequence with one message missing.
+# Right: nothing overtakes the refused message.
+# Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: the message before a gap is refused
 origin: { synthetic: { messages: 5, rate: 20, gaps: [{ after: 5, count: 10 }] } }

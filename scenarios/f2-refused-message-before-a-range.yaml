@@ -1,6 +1,7 @@
-# F2, derived from A2. The same with one command for the whole gap: every store refused it, at the same
-# entry, and the stream was dead.
-# Right: nothing passes the refused message; every replica ends with 1 to 16, 6 messages, 10 deleted.
+# F2, derived from A2. As F1, with one command for the whole gap. Every store refused that command,
+# and the stream was dead.
+# Right: nothing overtakes the refused message.
+# Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: the message before a range is refused
 origin: { synthetic: { messages: 5, rate: 20, gaps: [{ after: 5, count: 10 }] } }

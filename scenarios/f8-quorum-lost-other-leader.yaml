@@ -1,7 +1,7 @@
-# F8, derived. A leader that reaches no majority accepts what comes, its cursor far ahead of what is
-# committed; meanwhile the others elect one of their own.
-# Right: what it accepted gives way and is asked for again from the next one's last; every replica ends
-# with 1 to 29,001, 4,001 messages, 25,000 deleted.
+# F8, derived. A leader without a majority keeps accepting messages, so its cursor runs far ahead of
+# the commit. The others elect a new leader.
+# Right: the accepted entries are replaced, and the new leader asks from its own last sequence.
+# Every replica ends with 1 to 29,001, 4,001 messages, 25,000 deleted.
 version: 1
 name: no majority for long, another leader after it
 origin: { synthetic: { messages: 4000, rate: 4000, gaps: [{ after: 1000, count: 25000 }] } }

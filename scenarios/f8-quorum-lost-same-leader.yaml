@@ -1,7 +1,7 @@
-# F8, derived. A leader that reaches no majority accepts what comes for a while; cut off for less than
-# an election timeout, it leads on.
-# Right: all that it accepted is committed, nothing twice; every replica ends with 1 to 26,001,
-# 1,001 messages, 25,000 deleted.
+# F8, derived. A leader without a majority keeps accepting messages. It is cut off for less than an
+# election time-out, so it stays leader.
+# Right: every accepted message is committed exactly once.
+# Every replica ends with 1 to 26,001, 1,001 messages, 25,000 deleted.
 version: 1
 name: no majority for a moment, the same leader after it
 origin: { synthetic: { messages: 1000, rate: 2000, gaps: [{ after: 500, count: 25000 }] } }

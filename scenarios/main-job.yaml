@@ -1,6 +1,7 @@
-# The main job: a gap of 25,000 is skipped in batches of at most 10,000; the leader steps down in the
-# middle of it, the next leader freezes, and one replica is killed 100 ms after that one woke. Nothing may
-# be lost: the two that are left end with 1 to 125,001, 100,001 messages, 25,000 deleted.
+# The main job: a gap of 25,000 is skipped in batches of at most 10,000. The leader steps down in
+# the middle of the gap, and the next leader freezes. 100 ms after it wakes, a replica is killed.
+# Right: nothing is lost.
+# Every living replica ends with 1 to 125,001, 100,001 messages, 25,000 deleted.
 version: 1
 name: step-down in the middle of a skip
 replicas: 3

@@ -1,6 +1,6 @@
-# A leader that hears all and is heard by nobody.
-# Right: the others time out and elect, and their later term reaches it; all three end with 1 to 2,001, 2,001
-# messages, none deleted.
+# A leader can receive but not send.
+# Right: the others time out and elect a new leader, whose term reaches the old one.
+# Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a leader that nobody hears
 election: timers

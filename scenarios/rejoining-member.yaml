@@ -1,6 +1,6 @@
-# A member that was cut off for long comes back with a term that ran away, and deposes a leader that is well.
-# Right: with pre-vote its term did not move; the leader leads on without a stall; all three end with 1 to
-# 4,001, 4,001 messages, none deleted.
+# A member returns from a long partition with a runaway term and deposes a healthy leader.
+# Right: pre-vote keeps its term unchanged, and the leader continues without a stall.
+# Every replica ends with 1 to 4,001, 4,001 messages, none deleted.
 version: 1
 name: a member rejoins after many time-outs
 election: timers

@@ -1,6 +1,6 @@
 # Every member sees a majority, and no two see the same one (Jepsen's majorities ring).
-# Right: whoever leads goes on; nobody who does not hear it deposes it; all five end with 1 to 2,001, 2,001
-# messages, none deleted.
+# Right: the leader continues. Members that cannot hear it do not depose it.
+# Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a ring of majorities
 replicas: 5

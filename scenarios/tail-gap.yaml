@@ -1,6 +1,7 @@
-# The gap at an origin's tail. A mirror of 10 messages, of which the origin deleted the last two, rests
-# at 8 with lag 0 and looks well: what is missing there shows only when a message follows.
-# Right: once one follows, at 11, the gap is skipped: 1 to 11, 9 messages, 2 deleted.
+# The origin deleted the last two of 10 messages. Its mirror rests at 8 with lag 0 and looks
+# healthy: the gap shows only when a message follows.
+# Right: message 11 arrives, and the gap is skipped.
+# Every replica ends with 1 to 11, 9 messages, 2 deleted.
 version: 1
 name: a gap at the tail of the origin
 origin: { synthetic: { messages: 8, gaps: [{ after: 8, count: 2 }] } }

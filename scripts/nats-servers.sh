@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Brings the nats-servers that the tests and the known answers are played on, each into a folder of
+# Installs the nats-servers for the tests and the known answers, each into a folder of
 # its own, and prints the variables that name them: eval "$(scripts/nats-servers.sh .lockstep/nats)"
-# What is there already stays. 2.9.10 is Debian bookworm's package, or built where there is none.
+# Existing servers stay. 2.9.10 comes from Debian bookworm's package if possible, else it is built.
 set -euo pipefail
 if [ $# -ne 1 ] || [ -z "$1" ]; then
   echo "usage: ${0##*/} DIRECTORY" >&2
@@ -10,7 +10,7 @@ fi
 mkdir -p "$1"
 root=$(cd "$1" && pwd)
 
-# has VERSION: whether its folder holds a server that says it is this version.
+# has VERSION: whether its folder holds a server that reports this version.
 has() {
   [ -x "$root/$1/nats-server" ] && "$root/$1/nats-server" --version | grep -qF "v$1"
 }

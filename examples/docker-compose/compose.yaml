@@ -1,4 +1,4 @@
-# Three nats-servers with JetStream, the clients' ports on this machine alone.
+# Three nats-servers with JetStream. Client ports are reachable from this machine only.
 x-server: &server
   image: nats:2.15.2-alpine
   command: [-c, /etc/nats/nats.conf]

@@ -1,4 +1,4 @@
-# A refusal that falls to the leader after the first one: its backoff starts again.
+# A refusal strikes the second leader, whose backoff starts again.
 version: 1
 name: a refusal behind a step-down
 replicas: 3
