@@ -5,6 +5,7 @@
  * safety.
  */
 import type { Member } from '../base/member.js';
+import { everyoneIn, isMajority, type Membership } from '../base/membership.js';
 import type { Role } from '../raft/types.js';
 
 /** What a member reports about itself. */
@@ -59,11 +60,21 @@ export class Conductor {
   readonly #views = new Map<Member, TimedView>();
   readonly #gone = new Set<Member>();
   readonly #tried = new Set<Member>();
+  #voters: readonly Member[];
+  /** Learners are candidates, too: one may hold the entry that makes it a voter. */
+  #members: readonly Member[];
   #phase: Phase = { name: 'led' };
   #lastLeader: Member | null = null;
 
   constructor(options: ConductorOptions) {
     this.#options = options;
+    this.#voters = this.#members = options.members;
+  }
+
+  /** The cluster committed this membership. */
+  follow(membership: Membership): void {
+    this.#voters = membership.voters;
+    this.#members = everyoneIn(membership);
   }
 
   /** A member reported. Reports of members that exited are ignored. */
@@ -85,7 +96,7 @@ export class Conductor {
   /** The leader according to the views, or null. */
   leader(nowMs: number): Member | null {
     let best: MemberView | null = null;
-    for (const member of this.#options.members) {
+    for (const member of this.#members) {
       const view = this.#freshOf(member, nowMs);
       if (view?.role === 'leader' && (best === null || view.term > best.term)) best = view;
     }
@@ -118,7 +129,7 @@ export class Conductor {
 
   #fresh(nowMs: number): MemberView[] {
     const fresh: MemberView[] = [];
-    for (const member of this.#options.members) {
+    for (const member of this.#members) {
       const view = this.#freshOf(member, nowMs);
       if (view !== null) fresh.push(view);
     }
@@ -133,16 +144,10 @@ export class Conductor {
 
   /** A claim to lead counts for nothing once a majority knows a higher term or follows another. */
   #disowned(claim: MemberView, nowMs: number): boolean {
-    let against = 0;
-    for (const member of this.#options.members) {
-      const view = this.#freshOf(member, nowMs);
-      if (view !== null && disowns(view, claim)) against++;
-    }
-    return against >= this.#majority();
-  }
-
-  #majority(): number {
-    return Math.floor(this.#options.members.length / 2) + 1;
+    return isMajority(this.#voters, (voter) => {
+      const view = this.#freshOf(voter, nowMs);
+      return view !== null && disowns(view, claim);
+    });
   }
 
   /**
@@ -151,7 +156,7 @@ export class Conductor {
    */
   #probe(nowMs: number): ConductorOrder[] {
     this.#phase = { name: 'probing', sinceMs: nowMs };
-    return this.#options.members
+    return this.#members
       .filter((member) => !this.#gone.has(member))
       .map((to) => ({ type: 'probe', to }));
   }
@@ -181,7 +186,7 @@ export class Conductor {
           other.member === view.member ||
           (view.hears.includes(other.member) && other.hears.includes(view.member)),
       );
-      return mutual.length >= this.#majority();
+      return isMajority(this.#voters, (voter) => mutual.some(({ member }) => member === voter));
     });
     return linked.sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
   }

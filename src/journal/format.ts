@@ -1,11 +1,11 @@
 /**
- * The byte layout of a journal on disk, version 2. A journal is a folder of segments, 00000001.log
+ * The byte layout of a journal on disk, version 3. A journal is a folder of segments, 00000001.log
  * and so on. A segment is a head followed by writes. Numbers are little-endian, and every write
  * starts at a multiple of 8. After the last write the file ends or holds only zeros.
  *
  *     offset size  field of a segment's head
  *          0    8  "lockstep"
- *          8    4  version of the format: 2, or 1 for a segment without cuts
+ *          8    4  version of the format: 3; 2 has no memberships, 1 no cuts either
  *         12    4  zero
  *         16    8  number of the segment
  *         24    8  salt: a random number
@@ -22,20 +22,23 @@
  *         48    4  bytes of the vote
  *         52    4  zero
  *         56       vote in UTF-8, zeros up to a multiple of 8
- *                  for each cut or entry: term 8, index 8, commands 4, bytes 4, kind 4, zero 4
+ *                  for each cut or entry: term 8, index 8, commands 4, bytes 4, kind 4,
+ *                  bytes of a cut's membership 4
  *                  the bytes of each of them, then zeros up to the size of the write
  *
  * Kinds are 0 noop, 1 batch, 2 config, 3 cut, 4 cut with commands. The bytes of a cut are its hash
- * 8, the index before its commands 8, and the commands. Cuts come before entries.
+ * 8, the index before its commands 8, its membership, and the commands. A cut without a membership
+ * has the founders. base/membership.ts encodes memberships. Cuts come before entries.
  *
  * Entries replace all earlier entries from the first new index on. Because of the salt, a message
  * that itself contains a journal is not mistaken for a write.
  */
 import { LockstepError } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
+import { decodeMembership, encodeMembership } from '../base/membership.js';
 import type { CutWrite, Entry, Persist } from '../raft/types.js';
 
-export const FORMAT_VERSION = 2;
+export const FORMAT_VERSION = 3;
 export const SEGMENT_HEAD_BYTES = 40;
 /** Size of a write's head, the part that has its own checksum. */
 export const WRITE_HEAD_BYTES = 56;
@@ -166,7 +169,8 @@ export function readWrite(
   let end = headsAt + count * ENTRY_HEAD_BYTES;
   if (end > head.size) return null;
   const body = [bytes.subarray(at + WRITE_HEAD_BYTES, at + end)];
-  const cuts: CutWrite[] = [];
+  // A membership is parsed only after the checksum has vouched for it.
+  const unchecked: (() => CutWrite)[] = [];
   const entries: Entry[] = [];
   for (let nth = 0; nth < count; nth++) {
     const entryAt = headsAt + nth * ENTRY_HEAD_BYTES;
@@ -179,10 +183,11 @@ export function readWrite(
       entries.push(readEntry(view, entryAt, content));
       continue;
     }
-    if (length < CUT_HEAD_BYTES) return null;
-    body.push(content.subarray(0, CUT_HEAD_BYTES));
-    if (length > CUT_HEAD_BYTES) body.push(content.subarray(CUT_HEAD_BYTES));
-    cuts.push(readCut(view, entryAt, content));
+    const commandsAt = CUT_HEAD_BYTES + view.getUint32(entryAt + 28, true);
+    if (length < commandsAt) return null;
+    const parts = [content.subarray(0, commandsAt), content.subarray(commandsAt)] as const;
+    body.push(...parts.filter((part) => part.length > 0));
+    unchecked.push(() => readCut(view, entryAt, ...parts));
   }
   if (chained(body, BigInt(head.number), hasher) !== view.getBigUint64(8, true)) return null;
   const vote = new TextDecoder().decode(
@@ -190,7 +195,7 @@ export function readWrite(
   );
   const { number, synced } = head;
   const promise = { term: readNumber(view, 32), vote: vote === '' ? null : vote };
-  return { number, synced, ...promise, cuts, entries };
+  return { number, synced, ...promise, cuts: unchecked.map((read) => read()), entries };
 }
 
 /** A cut or an entry, ready to be written. */
@@ -203,8 +208,10 @@ function entryItem({ term, index, kind, count, bytes }: Entry): Item {
   return { term, index, kind: ENTRY_KINDS.indexOf(kind), count, parts: [bytes] };
 }
 
-function cutItem({ term, index, hash, from, commands }: CutWrite): Item {
-  const head = new Uint8Array(CUT_HEAD_BYTES);
+function cutItem({ term, index, hash, membership, from, commands }: CutWrite): Item {
+  const members = membership === undefined ? [] : encodeMembership(membership);
+  const head = new Uint8Array(CUT_HEAD_BYTES + members.length);
+  head.set(members, CUT_HEAD_BYTES);
   const view = new DataView(head.buffer);
   view.setBigUint64(0, hash, true);
   writeNumber(view, 8, from);
@@ -227,15 +234,18 @@ function writeItemHead(
     true,
   );
   view.setUint32(at + 24, kind, true);
+  if (kind >= KIND_CUT) view.setUint32(at + 28, parts[0]!.length - CUT_HEAD_BYTES, true);
 }
 
-function readCut(view: DataView, at: number, bytes: Uint8Array): CutWrite {
-  const head = new DataView(bytes.buffer, bytes.byteOffset, CUT_HEAD_BYTES);
-  const commands = { count: view.getUint32(at + 16, true), bytes: bytes.subarray(CUT_HEAD_BYTES) };
+function readCut(view: DataView, at: number, start: Uint8Array, bytes: Uint8Array): CutWrite {
+  const head = new DataView(start.buffer, start.byteOffset, CUT_HEAD_BYTES);
+  const members = start.subarray(CUT_HEAD_BYTES);
+  const commands = { count: view.getUint32(at + 16, true), bytes };
   return {
     term: readNumber(view, at),
     index: readNumber(view, at + 8),
     hash: head.getBigUint64(0, true),
+    membership: members.length === 0 ? undefined : decodeMembership(members),
     from: readNumber(head, 8),
     commands: view.getUint32(at + 24, true) === KIND_COMMANDS ? commands : null,
   };

@@ -105,12 +105,12 @@ class WrittenLog {
   }
 
   /** Entries up to the cut become part of the state. A cut with commands voids the later ones. */
-  #cut({ index, term, hash, from, commands }: CutWrite): void {
+  #cut({ from, commands, ...cut }: CutWrite): void {
     const kept = this.#entries.slice(0, from - this.#baseIndex);
     this.#entries = commands === null ? this.#entries.slice(kept.length) : [];
     const batches: Batch[] = kept.filter(({ count }) => count > 0);
     if (commands !== null) batches.push(commands);
-    this.#applied.push({ index, term, hash, commands: batches });
+    this.#applied.push({ ...cut, commands: batches });
   }
 }
 

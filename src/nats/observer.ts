@@ -149,7 +149,7 @@ export class Observer {
       serving: slot === this.leader(),
       // Sequences without a message were passed over.
       skipsAccepted: state.last - state.messages,
-      log: { role, term, appendedOn: () => false },
+      log: { role, term, isSendingChunks: false, appendedOn: () => false },
       stored: state.messages,
     };
     for (let due = arms.due(view); due !== undefined; due = arms.due(view)) {

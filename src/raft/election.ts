@@ -14,6 +14,7 @@ import type { RoleCause, VoteReply, VoteRequest } from './types.js';
 export type CampaignKind = 'pre' | 'real' | 'ordered';
 
 export function campaign(state: MemberState, kind: CampaignKind, cause: RoleCause): void {
+  if (!state.isVoter(state.member)) return;
   const pre = kind === 'pre';
   state.timer.restart();
   state.outbox.forgetAcknowledgement();
@@ -58,6 +59,7 @@ export function probePeers(state: MemberState): void {
  * else.
  */
 export function voteRequested(state: MemberState, asked: VoteRequest): void {
+  if (isRemoved(state, asked)) return;
   if (holdsLease(state, asked)) return;
   if (asked.term > state.term && !asked.pre) {
     const transferred = state.leadership?.transferTarget === asked.from;
@@ -87,6 +89,7 @@ export function voteRequested(state: MemberState, asked: VoteRequest): void {
 /** Counts a reply if it belongs to the open ballot: a grant names the term that was asked for. */
 export function voteCame(state: MemberState, reply: VoteReply): void {
   const { ballot } = state;
+  if (!state.isVoter(reply.from)) return;
   if (reply.pre !== ballot?.pre) return;
   if (reply.granted && reply.term !== ballot.term) return;
   countVote(state, reply.from, reply.granted);
@@ -125,6 +128,15 @@ function countVote(state: MemberState, from: Member, granted: boolean): void {
   ballot.count(from, granted);
   if (ballot.won && ballot.pre) campaign(state, 'real', 'won');
   else if (ballot.lost) state.follow(state.term, null, 'lost');
+}
+
+/**
+ * A removed member never gets the entry that removes it, so it goes on campaigning with a log that
+ * is behind. Its term must depose nobody. An unknown candidate whose log is not behind was added by
+ * an entry that this member still lacks, and may need its vote (dissertation, section 4.1).
+ */
+function isRemoved(state: MemberState, asked: VoteRequest): boolean {
+  return !state.isVoter(asked.from) && !isUpToDate(state, asked);
 }
 
 function holdsLease(state: MemberState, { ordered, term }: VoteRequest): boolean {

@@ -4,11 +4,14 @@
  * earlier term can remain.
  */
 import type { Member } from '../base/member.js';
+import { encodeMembership } from '../base/membership.js';
+import { nextStep } from './change.js';
 import { Replication } from './replication.js';
 import type { MemberState } from './state.js';
 import type {
   AppendReply,
   Batch,
+  ChangeOrder,
   Entry,
   HeartbeatReply,
   InstallReply,
@@ -37,6 +40,8 @@ export class Leadership {
   #completedTicket = 0;
   #uncommittedBytes = 0;
   readonly #noopIndex: number;
+  /** What was committed at most an election time-out ago. A member that holds it has caught up. */
+  #recentCommit = 0;
 
   /**
    * Begins to lead in the present term by appending an entry of it: only such entries are committed
@@ -66,6 +71,32 @@ export class Leadership {
     return { accepted: true, index: this.#append('batch', batch.count, batch.bytes) };
   }
 
+  /**
+   * Takes one step towards the wanted voters, once the last one is committed. Without the wait for
+   * an entry of this term (Ongaro on raft-dev, July 2015):
+   *   1. r1 leads r1 to r4, appends "add r5", and only r5 gets the entry;
+   *   2. r2 is elected by r2, r3 and r4, appends "remove r1", and commits it with r3;
+   *   3. r1 is elected by r1, r4 and r5, and replaces the committed entry.
+   */
+  change({ version, wanted }: ChangeOrder): boolean {
+    const { log, commit, membership, member: leader } = this.#state;
+    if (commit < this.#noopIndex) return false;
+    if (commit < log.config.index) return false;
+    if (version !== membership.version || this.#transfer !== null) return false;
+    const isHeard = (member: Member): boolean => this.#state.hears(member);
+    const recent = Math.max(this.#recentCommit, this.#noopIndex, log.config.index);
+    const isCaughtUp = (member: Member): boolean =>
+      isHeard(member) && this.replication.progress(member)!.match >= recent;
+    const step = nextStep(membership, wanted, { leader, isHeard, isCaughtUp });
+    if (step === null) return false;
+    if ('handOverTo' in step) this.transferTo(step.handOverTo);
+    else {
+      this.#append('config', 0, encodeMembership({ version: version + 1, ...step }));
+      this.replication.followMembership();
+    }
+    return true;
+  }
+
   /** How many more bytes propose accepts. */
   room(): number {
     const { log, limits } = this.#state;
@@ -76,6 +107,7 @@ export class Leadership {
   tick(): void {
     const { heartbeatTicks, electionTicksMax } = this.#state.limits;
     this.#ticks++;
+    if (this.#ticks % electionTicksMax === 0) this.#recentCommit = this.#state.commit;
     this.#watchJournal();
     if (this.#ticks - this.#heartbeatAt >= heartbeatTicks) {
       this.#heartbeatAt = this.#ticks;

@@ -1,15 +1,23 @@
 /**
  * The log in memory: entries above a base, whose index and term are kept for the consistency check
  * of section 5.3. Everything at or below the base was applied by this member.
+ *
+ * The membership is that of the last config entry, committed or not (dissertation, section 4.1).
  */
 import { invariant } from '../base/errors.js';
+import { decodeMembership, type Membership } from '../base/membership.js';
 import type { Entry } from './types.js';
 
 /** Released entries are cut off in blocks, so that releasing costs O(1) amortised. */
 const CUT_AT = 1_024;
 
+interface Config {
+  readonly index: number;
+  readonly membership: Membership;
+}
+
 export class Log {
-  #entries: Entry[];
+  #entries: Entry[] = [];
   /** Released entries at the front of the array that were not cut off yet. */
   #released = 0;
   #baseIndex: number;
@@ -17,14 +25,18 @@ export class Log {
   /** Bytes of all entries above the base. */
   #bytes = 0;
 
-  constructor(baseIndex: number, baseTerm: number, entries: readonly Entry[]) {
+  /** The membership at the base, then that of each config entry after it. */
+  #configs: Config[];
+
+  constructor(baseIndex: number, baseTerm: number, membership: Membership) {
     this.#baseIndex = baseIndex;
     this.#baseTerm = baseTerm;
-    this.#entries = [...entries];
-    entries.forEach((entry, at) => {
-      invariant(entry.index === baseIndex + 1 + at, `journal entry ${entry.index} is in its place`);
-      this.#bytes += entry.bytes.length;
-    });
+    this.#configs = [{ index: baseIndex, membership }];
+  }
+
+  /** The membership in force, and the index from which on it is. */
+  get config(): Config {
+    return this.#configs[this.#configs.length - 1]!;
   }
 
   get baseIndex(): number {
@@ -62,6 +74,8 @@ export class Log {
     invariant(entry.index === this.lastIndex + 1, `entry ${entry.index} follows the last`);
     this.#entries.push(entry);
     this.#bytes += entry.bytes.length;
+    if (entry.kind !== 'config') return;
+    this.#configs.push({ index: entry.index, membership: decodeMembership(entry.bytes) });
   }
 
   /** Drops the entry at this index and all after it. */
@@ -69,10 +83,12 @@ export class Log {
     invariant(index > this.#baseIndex, `entry ${index} was not released`);
     for (let at = index; at <= this.lastIndex; at++) this.#bytes -= this.entry(at)!.bytes.length;
     this.#entries.length = index - this.#baseIndex - 1 + this.#released;
+    while (this.config.index >= index) this.#configs.pop();
   }
 
   /** Drops every entry. The log continues after this index. */
-  restart(baseIndex: number, baseTerm: number): void {
+  restart(baseIndex: number, baseTerm: number, membership: Membership): void {
+    this.#configs = [{ index: baseIndex, membership }];
     this.#entries = [];
     this.#released = 0;
     this.#bytes = 0;
@@ -120,6 +136,7 @@ export class Log {
     }
     this.#released += index - this.#baseIndex;
     this.#baseIndex = index;
+    while (this.#configs.length > 1 && this.#configs[1]!.index <= index) this.#configs.shift();
     if (this.#released < CUT_AT && this.#released < this.#entries.length) return;
     this.#entries = this.#entries.slice(this.#released);
     this.#released = 0;

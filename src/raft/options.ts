@@ -35,7 +35,7 @@ export interface RaftLimits {
 
 export interface RaftOptions {
   readonly member: Member;
-  /** The voters, this member included. */
+  /** The voters that the cluster began with. A member that joins later is not among them. */
   readonly members: readonly Member[];
   readonly prng: Prng;
   /** Null on a first start. */

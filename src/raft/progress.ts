@@ -25,6 +25,8 @@ export class Progress {
   paused = false;
   /** Where the next chunk begins. Null: the follower has to be asked. */
   applied: Applied | null = null;
+  /** Chunks sent since the follower last was within the log. */
+  chunks = 0;
   /** A follower that is behind answered a heartbeat: ask where it stands. */
   checkDue = false;
   /** The highest commit index that was sent to this follower and that it can act on. */
@@ -55,6 +57,7 @@ export class Progress {
   accepted(index: number): void {
     if (index < this.match) return;
     this.match = index;
+    this.chunks = 0;
     this.paused = false;
     if (this.probing) {
       this.#replicateFrom(index + 1);
@@ -83,6 +86,7 @@ export class Progress {
     this.match = Math.max(this.match, index);
     this.paused = false;
     this.applied = null;
+    this.chunks = 0;
     this.#replicateFrom(this.match + 1);
   }
 

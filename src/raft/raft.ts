@@ -1,10 +1,12 @@
 /**
  * Raft as in the paper (Ongaro and Ousterhout, sections 5.1 to 5.4), with pre-vote and check-quorum
- * (dissertation, 9.6 and 6.2) and leadership transfer (3.10). Inputs are messages, ticks, orders
- * and completions of writes; ready() drains what must be done, in the order of its fields. This
- * file says which input means what in which role; the rules themselves are in the files beside it.
+ * (dissertation, 9.6 and 6.2), leadership transfer (3.10) and changes of membership (4.1). Inputs
+ * are messages, ticks, orders and completions of writes; ready() drains what must be done, in the
+ * order of its fields. This file says which input means what in which role; the rules themselves
+ * are in the files beside it.
  */
 import type { Member } from '../base/member.js';
+import type { Membership } from '../base/membership.js';
 import { campaign, countOwnVote, probePeers, voteCame, voteRequested } from './election.js';
 import {
   appendRequested,
@@ -18,6 +20,7 @@ import type { RaftOptions } from './options.js';
 import { MemberState } from './state.js';
 import type {
   Batch,
+  ChangeOrder,
   Chunk,
   Cut,
   Entry,
@@ -71,6 +74,15 @@ export class Raft {
     return this.#state.log.lastIndex;
   }
 
+  get membership(): Membership {
+    return this.#state.membership;
+  }
+
+  /** Whether this member leads, and is catching a follower up by chunks. */
+  get isSendingChunks(): boolean {
+    return this.#state.leadership?.replication.isSendingChunks ?? false;
+  }
+
   /** The log is durable here up to this index. */
   get durableIndex(): number {
     return this.#state.durability.index;
@@ -86,10 +98,11 @@ export class Raft {
     return this.#state.log.termAt(index);
   }
 
-  /** Drops messages of non-members and messages for another incarnation. */
+  /** Drops replies of non-members and messages for another incarnation. */
   step(message: Message): void {
     const state = this.#state;
-    if (this.#failed || message.to !== state.member || !state.heard(message.from)) return;
+    if (this.#failed || message.to !== state.member || this.#isStray(message)) return;
+    state.heard(message.from);
     if (message.type === 'vote') {
       voteRequested(state, message);
       return;
@@ -161,14 +174,15 @@ export class Raft {
 
   /**
    * Obeys the conductor. Returns false if the conductor observed another term, if this member
-   * leads, or if it hears a leader other than the one reported dead. An order skips pre-vote and
-   * lease; voters always check the log.
+   * leads or is not a voter, or if it hears a leader other than the one reported dead. An order
+   * skips pre-vote and lease; voters always check the log.
    */
   campaign(order: { readonly term: number; readonly deadLeader: Member | null }): boolean {
     const { leadership, leader, term, timer } = this.#state;
     if (this.#failed || leadership !== null || order.term !== term) return false;
     const hears = leader !== null && timer.withinLease;
     if (hears && leader !== order.deadLeader) return false;
+    if (!this.#state.isVoter(this.#state.member)) return false;
     campaign(this.#state, 'ordered', 'ordered');
     return true;
   }
@@ -194,6 +208,11 @@ export class Raft {
     if (!peers.includes(target)) return false;
     leadership.transferTo(target);
     return true;
+  }
+
+  /** Takes one step towards the wanted voters. False: none can be taken now; ask again later. */
+  change(order: ChangeOrder): boolean {
+    return this.#state.leadership?.change(order) ?? false;
   }
 
   /** Whether some batch of this leadership is durable on exactly this many members. */
@@ -239,7 +258,7 @@ export class Raft {
   }
 
   status(): RaftStatus {
-    const { member, peers, role, term, vote, leader, commit, log, leadership } = this.#state;
+    const { member, role, term, vote, leader, commit, log, leadership } = this.#state;
     return {
       member,
       role,
@@ -252,7 +271,7 @@ export class Raft {
       durableIndex: this.durableIndex,
       uncommittedBytes: leadership?.uncommittedBytes ?? 0,
       transferringTo: leadership?.transferTarget ?? null,
-      hears: [member, ...peers.filter((peer) => this.#state.hears(peer))],
+      hears: [member, ...this.#state.allHeard()],
     };
   }
 
@@ -261,6 +280,12 @@ export class Raft {
     const persist = durability.write(term, vote, log);
     if (persist !== null && ballot !== null) ballot.ticket ??= persist.ticket;
     return persist;
+  }
+
+  /** Requests are taken from anyone: a leader may have joined by an entry that this log lacks. */
+  #isStray({ type, from }: Message): boolean {
+    const { voters, learners } = this.#state.membership;
+    return !voters.includes(from) && !learners.includes(from) && type.endsWith('Reply');
   }
 
   /** Section 5.1: a member that meets a later term follows, whatever its role. */

@@ -4,6 +4,7 @@
  */
 import { invariant } from '../base/errors.js';
 import type { Member } from '../base/member.js';
+import { everyoneIn } from '../base/membership.js';
 import { Progress } from './progress.js';
 import type { MemberState } from './state.js';
 import type { AppendReply, AppendRequest, InstallReply } from './types.js';
@@ -11,17 +12,32 @@ import type { AppendReply, AppendRequest, InstallReply } from './types.js';
 export class Replication {
   readonly #state: MemberState;
   readonly #term: number;
-  readonly #followers: readonly Progress[];
-  /** What each member holds; filled and sorted at each count. */
-  readonly #held: Float64Array;
+  #followers: readonly Progress[] = [];
+  /** The followers that are not learners. */
+  #voters: readonly Progress[] = [];
+  /** What each voter holds; filled and sorted at each count. */
+  #held = new Float64Array(0);
   heartbeatDue = false;
 
   constructor(state: MemberState) {
     this.#state = state;
     this.#term = state.term;
+    this.followMembership();
+  }
+
+  /** Sends to the members of the log's last config from now on, and counts its voters. */
+  followMembership(): void {
+    const state = this.#state;
     const next = state.log.lastIndex + 1;
-    this.#followers = state.peers.map((member) => new Progress(member, next));
-    this.#held = new Float64Array(state.peers.length + 1);
+    this.#followers = everyoneIn(state.membership)
+      .filter((member) => member !== state.member)
+      .map((member) => this.progress(member) ?? new Progress(member, next));
+    this.#voters = this.#followers.filter(({ member }) => state.isVoter(member));
+    this.#held = new Float64Array(this.#voters.length + 1);
+  }
+
+  get isSendingChunks(): boolean {
+    return this.#followers.some(({ chunks }) => chunks > 0);
   }
 
   progress(member: Member): Progress | undefined {
@@ -52,15 +68,15 @@ export class Replication {
     return least;
   }
 
-  /** Followers that answered in this term since a tick of this leadership. */
+  /** Voters that answered in this term since a tick of this leadership. */
   answeredSince(tick: number): number {
-    return this.#followers.filter(({ answeredAt }) => answeredAt > tick).length;
+    return this.#voters.filter(({ answeredAt }) => answeredAt > tick).length;
   }
 
-  /** The follower with the longest matching log among those heard; ties by order of members. */
+  /** The voter with the longest matching log among those heard; ties by order of members. */
   mostCaughtUp(): Member | null {
     let best: Progress | null = null;
-    for (const progress of this.#followers) {
+    for (const progress of this.#voters) {
       if (!this.#state.hears(progress.member)) continue;
       if (best === null || progress.match > best.match) best = progress;
     }
@@ -122,11 +138,11 @@ export class Replication {
     this.heartbeatDue = false;
   }
 
-  /** What each member holds durably, in rising order. */
+  /** What each voter holds durably, in rising order. */
   #holdings(): Float64Array {
     const held = this.#held;
     let size = insert(held, 0, this.#state.durability.index);
-    for (const { match } of this.#followers) size = insert(held, size, match);
+    for (const { match } of this.#voters) size = insert(held, size, match);
     return held;
   }
 
@@ -183,6 +199,7 @@ export class Replication {
     const chunk = applied === null ? null : machine.chunkAfter(applied.index, applied.position);
     // A new leader may still have to apply what the follower lacks. The next heartbeat asks again.
     if (applied !== null && chunk === null) return;
+    if (chunk !== null) progress.chunks++;
     outbox.sendNow({ type: 'install', from, to, term: this.#term, chunk });
   }
 

@@ -5,6 +5,7 @@
  */
 import { invariant } from '../base/errors.js';
 import type { Member } from '../base/member.js';
+import { founding, type Membership } from '../base/membership.js';
 import type { Ballot } from './ballot.js';
 import { Durability } from './durability.js';
 import type { Leadership } from './leadership.js';
@@ -19,7 +20,6 @@ const NEVER = Number.NEGATIVE_INFINITY;
 
 export class MemberState {
   readonly member: Member;
-  readonly peers: readonly Member[];
   readonly checkQuorum: boolean;
   readonly beatsCommits: boolean;
   readonly limits: RaftLimits;
@@ -41,17 +41,19 @@ export class MemberState {
   #applied: number;
   #released = 0;
   #ticks = 0;
-  readonly #heardAt: Float64Array;
+  readonly #heardAt: Map<Member, number>;
+  readonly #founding: Membership;
 
   constructor(options: RaftOptions) {
     const { member, members, journal } = options;
-    invariant(members.includes(member), `${member} is one of its voters`);
     this.member = member;
-    this.peers = members.filter((other) => other !== member);
+    this.#founding = founding(members);
     this.checkQuorum = options.checkQuorum ?? true;
     this.beatsCommits = options.beatsCommits ?? false;
     this.limits = limitsOf(options);
-    this.log = new Log(journal?.baseIndex ?? 0, journal?.baseTerm ?? 0, journal?.entries ?? []);
+    const membership = journal?.applied?.at(-1)?.membership ?? this.#founding;
+    this.log = new Log(journal?.baseIndex ?? 0, journal?.baseTerm ?? 0, membership);
+    for (const entry of journal?.entries ?? []) this.log.append(entry);
     this.term = journal?.term ?? 0;
     this.vote = journal?.vote ?? null;
     invariant(this.log.lastTerm <= this.term, 'the journal holds no entry of a later term');
@@ -61,7 +63,7 @@ export class MemberState {
     this.timer = new ElectionTimer(options.prng, this.limits);
     this.#commit = this.log.baseIndex;
     this.#applied = this.#commit;
-    this.#heardAt = new Float64Array(this.peers.length).fill(NEVER);
+    this.#heardAt = new Map(this.peers.map((peer) => [peer, NEVER]));
     this.tell('start');
   }
 
@@ -69,22 +71,37 @@ export class MemberState {
     return this.#commit;
   }
 
+  get membership(): Membership {
+    return this.log.config.membership;
+  }
+
+  /** The other voters. */
+  get peers(): Member[] {
+    return this.membership.voters.filter((voter) => voter !== this.member);
+  }
+
+  isVoter(member: Member): boolean {
+    return this.membership.voters.includes(member);
+  }
+
   tick(): void {
     this.#ticks++;
     this.timer.tick();
   }
 
-  /** Notes that a peer lives. False: it is not one of our peers. */
-  heard(from: Member): boolean {
-    const at = this.peers.indexOf(from);
-    if (at < 0) return false;
-    this.#heardAt[at] = this.#ticks;
-    return true;
+  /** Notes that another member lives. */
+  heard(from: Member): void {
+    this.#heardAt.set(from, this.#ticks);
+  }
+
+  /** Everyone who was heard within the longest election time-out, known as a member or not. */
+  allHeard(): Member[] {
+    return [...this.#heardAt.keys()].filter((other) => this.hears(other));
   }
 
   /** Whether the peer was heard within the longest election time-out. */
   hears(peer: Member): boolean {
-    const heardAt = this.#heardAt[this.peers.indexOf(peer)] ?? NEVER;
+    const heardAt = this.#heardAt.get(peer) ?? NEVER;
     return this.#ticks - heardAt < this.limits.electionTicksMax;
   }
 
@@ -144,10 +161,10 @@ export class MemberState {
    * then the state machine stays as it is, on disk as in memory.
    */
   install(chunk: Chunk): void {
-    const { index, term, hash, commands } = chunk;
+    const { index, term, hash, membership, commands } = chunk;
     this.installing = chunk;
-    this.log.restart(index, term);
-    this.durability.install({ index, term, hash, from: this.#applied, commands });
+    this.log.restart(index, term, membership ?? this.#founding);
+    this.durability.install({ index, term, hash, membership, from: this.#applied, commands });
     this.commitTo(index);
   }
 

@@ -3,6 +3,7 @@
  * clock, no disk and no network: ticks and completions are inputs.
  */
 import type { Member } from '../base/member.js';
+import type { Membership } from '../base/membership.js';
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
@@ -12,7 +13,7 @@ export interface Batch {
   readonly bytes: Uint8Array;
 }
 
-/** One log entry carries one batch. A noop has count 0 and no bytes. */
+/** One log entry carries one batch. A noop has no bytes; those of a config are a membership. */
 export interface Entry {
   readonly term: number;
   readonly index: number;
@@ -83,6 +84,8 @@ export interface Cut {
   readonly index: number;
   readonly term: number;
   readonly hash: bigint;
+  /** The membership at this entry. Absent: it is still that of the founders. */
+  readonly membership?: Membership | undefined;
 }
 
 /**
@@ -219,6 +222,13 @@ export interface RaftJournal {
   /** The state at the base, in the order of its cuts. Absent: the base is 0. */
   readonly applied?: readonly Stretch[];
   readonly entries: readonly Entry[];
+}
+
+/** Asks a leader for the next step towards these voters. */
+export interface ChangeOrder {
+  /** The version of the membership that was observed: in another one the order is void. */
+  readonly version: number;
+  readonly wanted: readonly Member[];
 }
 
 export type ProposeRefusal = 'notLeader' | 'staleTerm' | 'transferring' | 'overrun' | 'writeFailed';

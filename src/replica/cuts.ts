@@ -50,9 +50,9 @@ export class Cuts {
     return this.#entryBytes >= cutBytes || index - this.#noted.at(-1)!.index >= cutEntries;
   }
 
-  add({ index, term, hash, last }: Reached): void {
+  add(cut: Reached): void {
     const bytes = this.#noted.at(-1)!.bytes + this.#storeBytes;
-    this.#noted.push({ index, term, hash, last, bytes });
+    this.#noted.push({ ...cut, bytes });
     this.#entryBytes = 0;
     this.#storeBytes = 0;
   }

@@ -8,6 +8,7 @@
  */
 import { LOG_ENTRIES_MAX, UNCOMMITTED_BYTES_MAX } from '../base/limits.js';
 import type { Member } from '../base/member.js';
+import { founding, type Membership } from '../base/membership.js';
 import type { RaftLimits } from '../raft/raft.js';
 import type {
   Batch,
@@ -32,6 +33,8 @@ export class DirectLog implements CommandLog {
   readonly #member: Member;
   /** Nobody leads but this member. */
   readonly chunk = null;
+  readonly isSendingChunks = false;
+  readonly membership: Membership;
   readonly #limits: DirectLimits;
   readonly #term: number;
   /** The write that makes the term durable: not issued, under way, done. */
@@ -49,6 +52,7 @@ export class DirectLog implements CommandLog {
 
   constructor(member: Member, journal: RaftJournal | null, limits: Partial<DirectLimits> = {}) {
     this.#member = member;
+    this.membership = founding([member]);
     const { uncommittedBytesMax, logEntriesMax } = LIMITS;
     this.#limits = {
       uncommittedBytesMax: limits.uncommittedBytesMax ?? uncommittedBytesMax,
@@ -151,6 +155,10 @@ export class DirectLog implements CommandLog {
   }
 
   stepDown(): boolean {
+    return false;
+  }
+
+  change(): boolean {
     return false;
   }
 

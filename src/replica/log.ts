@@ -3,8 +3,10 @@
  * the other (direct.ts). Both have the same interface, so Replica has one path.
  */
 import type { Member } from '../base/member.js';
+import type { Membership } from '../base/membership.js';
 import type {
   Batch,
+  ChangeOrder,
   Chunk,
   Cut,
   Entry,
@@ -23,6 +25,8 @@ export interface CommandLog {
   readonly commit: number;
   readonly lastIndex: number;
   readonly durableIndex: number;
+  readonly membership: Membership;
+  readonly isSendingChunks: boolean;
   step(message: Message): void;
   tick(unreadPeers: boolean): void;
   propose(term: number, batch: Batch): ProposeResult;
@@ -34,6 +38,7 @@ export interface CommandLog {
   probe(): void;
   /** @param cause  the reported cause when no successor is named; default: stepDown */
   stepDown(to: Member | 'best' | null, cause?: 'stepDown' | 'overrun'): boolean;
+  change(order: ChangeOrder): boolean;
   /** Whether some batch of this leader is durable on exactly this many members, itself counted. */
   appendedOn(members: number): boolean;
   entry(index: number): Entry | undefined;

@@ -6,6 +6,7 @@
 import { invariant } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import { CUT_BYTES, KEPT_ENTRIES_MAX } from '../base/limits.js';
+import { decodeMembership, type Membership } from '../base/membership.js';
 import type { Chunk, Cut, Entry, RaftJournal, StateMachine } from '../raft/types.js';
 import { chainHash, Store } from '../stream/store.js';
 import type { ApplyOutcome } from '../stream/types.js';
@@ -28,6 +29,7 @@ export class Machine implements StateMachine {
   #term = 0;
   #hash = 0n;
   #stored = 0;
+  #membership: Membership | undefined;
   /** The entry after which the store knew its origin. Infinite: it does not know it yet. */
   #namedAt = Infinity;
 
@@ -39,8 +41,9 @@ export class Machine implements StateMachine {
       cutBytes: limits.cutBytes ?? CUT_BYTES,
       cutEntries: limits.cutEntries ?? KEPT_ENTRIES_MAX,
     });
-    for (const { index, term, hash, commands } of journal?.applied ?? []) {
+    for (const { index, term, hash, membership, commands } of journal?.applied ?? []) {
       for (const { bytes, count } of commands) this.#take(bytes, count);
+      this.#membership = membership;
       this.#reach(index, term, hash);
       this.#cuts.add(this.#state);
     }
@@ -66,19 +69,26 @@ export class Machine implements StateMachine {
     return this.#stored;
   }
 
+  /** The last membership that was applied. Undefined: still that of the founders. */
+  get membership(): Membership | undefined {
+    return this.#membership;
+  }
+
   get position(): number {
     return this.store.lastSeq;
   }
 
   /** Judges every command of the entry and never stops in the middle of it. */
-  apply({ bytes, count, index, term }: Entry): ApplyOutcome {
+  apply({ kind, bytes, count, index, term }: Entry): ApplyOutcome {
+    if (kind === 'config') this.#membership = decodeMembership(bytes);
     const outcome = this.#take(bytes, count);
     this.#reach(index, term, chainHash(this.#hash, bytes, outcome, this.#hasher));
     return outcome;
   }
 
   /** Takes the leader's commands in place of the entries that led to them. */
-  install({ index, term, hash, commands }: Chunk): ApplyOutcome {
+  install({ index, term, hash, membership, commands }: Chunk): ApplyOutcome {
+    this.#membership = membership;
     const outcome = this.#take(commands.bytes, commands.count);
     this.#reach(index, term, hash);
     this.#cuts.add(this.#state);
@@ -89,19 +99,28 @@ export class Machine implements StateMachine {
   cut(): Cut | null {
     if (!this.#cuts.isDue(this.#applied)) return null;
     this.#cuts.add(this.#state);
-    return { index: this.#applied, term: this.#term, hash: this.#hash };
+    return this.#here;
   }
 
   chunkAfter(from: number, after: number): Chunk | null {
     if (from >= this.#applied) return null;
-    const { index, term, hash, last } = this.#cuts.after(from, this.#state);
+    const { index, term, hash, membership, last } = this.#cuts.after(from, this.#state);
     const range = { after, last, isNamed: index >= this.#namedAt };
     const commands = this.store.commandsBetween(range, this.#allocate);
-    return { index, term, hash, after, commands };
+    return { index, term, hash, membership, after, commands };
+  }
+
+  get #here(): Cut {
+    return {
+      index: this.#applied,
+      term: this.#term,
+      hash: this.#hash,
+      membership: this.#membership,
+    };
   }
 
   get #state(): Reached {
-    return { index: this.#applied, term: this.#term, hash: this.#hash, last: this.store.lastSeq };
+    return { ...this.#here, last: this.store.lastSeq };
   }
 
   #take(bytes: Uint8Array, count: number): ApplyOutcome {

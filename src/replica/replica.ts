@@ -32,8 +32,9 @@ export interface ReplicaLimits extends RaftLimits, CutLimits {
 
 export interface ReplicaOptions {
   readonly member: Member;
-  /** All voters, this member included. One member means no raft. */
+  /** The voters that the cluster began with. One means no raft, unless the cluster `grows`. */
   readonly members: readonly Member[];
+  readonly grows?: boolean;
   readonly prng: Prng;
   readonly hasher: Hasher;
   readonly skip: SkipEncoding;
@@ -63,6 +64,8 @@ export type LogView = Pick<
   | 'commit'
   | 'lastIndex'
   | 'durableIndex'
+  | 'membership'
+  | 'isSendingChunks'
   | 'entry'
   | 'appendedOn'
   | 'status'
@@ -81,13 +84,14 @@ export class Replica {
   readonly #proposeFaults: ProposeFaults;
   #failed: ErrorData | null = null;
   #commitSeen: number;
+  #membershipSeen = 0;
   #ticks = 0;
   #quietTicks = 0;
   readonly #events = new Pending<ReplicaEvent>();
 
   constructor(options: ReplicaOptions) {
     this.member = options.member;
-    this.#direct = options.members.length === 1;
+    this.#direct = options.members.length === 1 && options.grows !== true;
     const limits = options.limits ?? {};
     const { hasher, journal, allocate } = options;
     this.#machine = new Machine({ hasher, limits, journal, allocate });
@@ -128,6 +132,7 @@ export class Replica {
       },
     });
     this.#mirror.configure(true);
+    this.#reportMembership();
     this.#settle();
   }
 
@@ -209,6 +214,9 @@ export class Replica {
       case 'stepDown':
         this.#log.stepDown(input.to);
         break;
+      case 'change':
+        this.#log.change(input);
+        break;
       case 'configure':
         this.#mirror.configure(input.mirror);
         break;
@@ -251,11 +259,11 @@ export class Replica {
     const mirror = this.#mirror.ready();
     const events = joined(joined<ReplicaEvent>(log.events, this.#events.drain()), mirror.events);
     return {
+      events,
       persist: log.persist,
       sendNow: log.sendNow,
       sendAfterPersist: log.sendAfterPersist,
       originCommands: mirror.originCommands,
-      events,
     };
   }
 
@@ -355,6 +363,14 @@ export class Replica {
     const last = this.store.lastSeq;
     const counts = { count, stored, skipped, seen, mismatched };
     this.#events.push({ kind: 'apply', index, term, ...counts, last, hash });
+    this.#reportMembership();
+  }
+
+  #reportMembership(): void {
+    const { membership } = this.#machine;
+    if (membership === undefined || membership.version === this.#membershipSeen) return;
+    this.#membershipSeen = membership.version;
+    this.#events.push({ kind: 'membership', ...membership });
   }
 }
 

@@ -4,8 +4,17 @@
  */
 import type { ErrorData } from '../base/errors.js';
 import type { Member } from '../base/member.js';
+import type { Membership } from '../base/membership.js';
 import type { MirrorEvent, MirrorStatus, OriginCommand, OriginFrame } from '../mirror/types.js';
-import type { Message, Persist, RaftEvent, RaftJournal, RaftStatus, Role } from '../raft/types.js';
+import type {
+  ChangeOrder,
+  Message,
+  Persist,
+  RaftEvent,
+  RaftJournal,
+  RaftStatus,
+  Role,
+} from '../raft/types.js';
 import type { StreamState } from '../stream/types.js';
 
 /** The conductor's order to campaign: ignored unless the term is still the observed one. */
@@ -33,6 +42,7 @@ export type Input =
     }
   | CampaignOrder
   | StepDownOrder
+  | ({ readonly type: 'change' } & ChangeOrder)
   /** Ask every peer to answer, so that this member's view shows whom it hears. */
   | { readonly type: 'probe' }
   /** Sets or removes the mirror's configuration. */
@@ -58,6 +68,8 @@ export type RefusalCode = 'overrun' | 'writeFailed';
 export type ReplicaEvent =
   | RaftEvent
   | MirrorEvent
+  /** This member applied a change of membership. */
+  | ({ readonly kind: 'membership' } & Membership)
   | { readonly kind: 'commit'; readonly index: number; readonly term: number }
   | {
       readonly kind: 'apply';
@@ -78,11 +90,11 @@ export type ReplicaEvent =
     };
 
 export interface Ready {
+  readonly events: readonly ReplicaEvent[];
   readonly persist: Persist | null;
   readonly sendNow: readonly Message[];
   readonly sendAfterPersist: readonly Message[];
   readonly originCommands: readonly OriginCommand[];
-  readonly events: readonly ReplicaEvent[];
 }
 
 export interface ReplicaStatus {
@@ -121,6 +133,7 @@ export interface ReplicaView {
   readonly skipsAccepted: number;
   readonly log: {
     readonly role: Role;
+    readonly isSendingChunks: boolean;
     readonly term: number;
     /**
      * Whether some batch of this leader is durable on exactly this many members, itself counted.

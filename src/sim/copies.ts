@@ -48,8 +48,8 @@ export function copyMessage(message: Message, memory: SimMemory): Message {
 
 function copyChunk(chunk: Chunk | null, memory: SimMemory): Chunk | null {
   if (chunk === null) return null;
-  const { index, term, hash, after, commands } = chunk;
-  return { index, term, hash, after, commands: copyBatch(commands, memory) };
+  const { index, term, hash, membership, after, commands } = chunk;
+  return { index, term, hash, membership, after, commands: copyBatch(commands, memory) };
 }
 
 export function copyBatch({ count, bytes }: Batch, memory: SimMemory): Batch {

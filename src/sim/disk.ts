@@ -305,8 +305,8 @@ export class MemoryDisk implements JournalView {
     this.#longest = Math.max(this.#longest, this.#entries.length);
   }
 
-  #keepCut({ index, term, hash, from, commands }: CutWrite): void {
-    this.#cuts.push({ index, term, hash });
+  #keepCut({ index, term, hash, membership, from, commands }: CutWrite): void {
+    this.#cuts.push({ index, term, hash, membership });
     if (commands === null) return;
     this.#entries.truncate(from);
     for (let at = from + 1; at < index; at++) {

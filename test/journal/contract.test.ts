@@ -156,7 +156,8 @@ describe.each(JOURNALS.slice(1))('journal %s: the next life', (_, make) => {
     const kept = make();
     const commands = { count: 3, bytes: new Uint8Array(48).fill(5) };
     const first = { index: 2, term: 1, hash: 2n ** 64n - 1n };
-    const second = { index: 9, term: 2, hash: 7n };
+    const membership = { version: 4, voters: ['r1.1', 'r2.2'], learners: ['r4.1'] };
+    const second = { index: 9, term: 2, hash: 7n, membership };
     const entries = [1, 2, 3, 4].map((index) => entry(index, 1, index === 1 ? 0 : 24));
     await written(kept, [
       write(1, entries),

@@ -183,6 +183,19 @@ describe('recovery: folder', () => {
     );
   });
 
+  it('a journal of format 2 -> its cuts have the membership of the founders', () => {
+    const own = folder();
+    cpSync('test/fixtures/journal-2', own, { recursive: true });
+    const journal = new FileJournal({ folder: own, sync: 'always', hasher, completed: vi.fn() });
+    const { applied, entries } = journal.recover()!;
+    journal.close();
+    expect(applied).toEqual([
+      { index: 1, term: 1, hash: 5n, commands: [entry(1)] },
+      { index: 9, term: 1, hash: 7n, commands: [{ count: 1, bytes: entry(9).bytes }] },
+    ]);
+    expect(entries).toEqual([entry(10)]);
+  });
+
   it('a torn tail -> cut from the file, so that the next start does not read it', async () => {
     const own = folder();
     const name = join(own, (await writtenIn(own)).at(-1)!);
@@ -222,10 +235,10 @@ describe('recovery: folder', () => {
     const [first] = await writtenIn(own);
     const file = join(own, first!);
     const bytes = readFileSync(file);
-    bytes.writeUInt32LE(3, 8);
+    bytes.writeUInt32LE(4, 8);
     writeFileSync(file, bytes);
     expect(() => foundIn(own)).toThrow(
-      `${file}: a later lockstep wrote it (format 3; this one reads 2)`,
+      `${file}: a later lockstep wrote it (format 4; this one reads 3)`,
     );
     writeFileSync(file, 'hello');
     expect(() => foundIn(own)).toThrow(`${file}: not a journal of lockstep`);

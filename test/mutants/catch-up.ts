@@ -32,10 +32,10 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
     edits: [
       {
         file: 'src/raft/state.js',
-        find: 'this.log.restart(index, term);',
+        find: 'this.log.restart(',
         replace:
           'if (this.log.lastIndex > index) this.log.releaseTo(index);\n' +
-          '        else this.log.restart(index, term);',
+          '        else this.log.restart(',
       },
     ],
     fires: ['log matching', 'acknowledged matches', 'replica assertion', 'committed immutable'],

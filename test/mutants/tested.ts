@@ -26,11 +26,9 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     edits: [
       {
         file: 'src/raft/replication.js',
-        find: 'this.#followers = state.peers.map((member) => new Progress(member, next));',
-        replace:
-          'this.#followers = state.kept ??= ' +
-          'state.peers.map((member) => new Progress(member, next));',
-      },
+        find: 'new Progress(member, next)',
+replace: '((state.kept ??= {})[member] ??= new Progress(member, next))',
+},
     ],
     test: 'test/raft/random.test.ts',
     titled: 'figure 3 holds at every step',

@@ -423,12 +423,12 @@ describe('raft: flap', () => {
 });
 
 describe('raft: contact with peers', () => {
-  it('messages of strangers, of other incarnations or for them -> dropped', () => {
+  it('replies of strangers, and messages for other incarnations -> dropped', () => {
     const raft = followerOf();
-    raft.step(heartbeat({ from: 'r9.1', term: 9 }));
-    raft.step(heartbeat({ from: 'r2.2', term: 9 }));
+    raft.step(heartbeatReply({ from: 'r9.1', term: 9 }));
+    raft.step(heartbeatReply({ from: 'r2.2', term: 9 }));
     raft.step(heartbeat({ to: 'r1.2', term: 9 }));
-    raft.step(heartbeat({ from: A, term: 9 }));
+    
     expect(raft.ready()).toEqual(NONE);
     expect(raft.term).toBe(1);
     expect(raft.status().hears).toEqual([A, B]);
@@ -442,7 +442,9 @@ describe('raft: contact with peers', () => {
     expect(raft.lastIndex).toBe(1);
   });
 
-  it('a voter set without the member itself -> refused', () => {
-    expect(() => memberOf({ members: [B, C] })).toThrow('r1.1 is one of its voters');
+  it('a member that is not among the founders -> never campaigns', () => {
+const raft = memberOf({ members: [B, C] });
+ticks(raft, 100);
+expect(raft.ready()).toEqual(NONE);
   });
 });

@@ -258,7 +258,7 @@ describe('durability: failure and restart', () => {
   it('durability: a journal that cannot be is refused', () => {
     const [first, , third] = entriesOf(1, 1, 1);
     const holed = { ...journalOf([1]), entries: [first!, third!] };
-    expect(() => memberOf({ journal: holed })).toThrow('journal entry 3 is in its place');
+    expect(() => memberOf({ journal: holed })).toThrow('entry 3 follows the last');
     expect(() => memberOf({ journal: journalOf([3], { term: 2 }) })).toThrow('later term');
   });
 

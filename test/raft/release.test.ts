@@ -195,6 +195,6 @@ describe('raft: release: a compacted journal', () => {
 
   it('entries that do not follow the base -> refused', () => {
     const journal = { ...COMPACTED, entries: [entryAt(7, 4)] };
-    expect(() => followerOf({ journal }, 4)).toThrow('journal entry 7 is in its place');
+    expect(() => followerOf({ journal }, 4)).toThrow('entry 7 follows the last');
   });
 });

@@ -134,6 +134,10 @@ export function eventWords(event: ReplicaEvent): string | null {
       const of = role === 'follower' && leader !== null ? ` of ${leader}` : '';
       return `${ROLES[role]}${of}, term ${term} (${cause})`;
     }
+    case 'membership': {
+      const learners = event.learners.length === 0 ? '' : `, learners ${event.learners.join(' ')}`;
+      return `applies voters ${event.voters.join(' ')}${learners}`;
+    }
     case 'transfer':
       return `transfer to ${event.to} ${event.state}`;
     case 'opening':
