@@ -62,8 +62,6 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/replicas.md': {
     '$ lockstep verify ORDERS --replicas\n': 'test/servers/replicas.test.ts',
-    '$ lockstep verify ORDERS --replicas  ': 'test/servers/replicas.test.ts',
-    'different 1 missing': 'test/servers/replicas.test.ts',
   },
   'docs/scenarios.md': {
     'version: 1': 'test/scenario/docs.test.ts',
@@ -72,7 +70,6 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/servers.md': {
     'lockstep run main-job --on sim,threads,nats': 'CI plays the main job on each driver',
-    '         verdict ': 'test/cli/output.test.ts',
     'lockstep run drill.yaml': "needs the reader's cluster",
     'lockstep run --origin nats://host': "needs the reader's server",
   },
@@ -82,8 +79,6 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/start.md': {
     'npm install --save-dev': "test/package/installed.ts; the addresses are the reader's",
-    'npx lockstep run\n': 'test/docs/commands.test.ts',
-    'held: nothing lost': 'test/docs/commands.test.ts',
     'version: 1': 'test/cli/start-page.test.ts',
     '$ npx lockstep run strict.yaml': 'test/cli/start-page.test.ts',
     'npx lockstep sweep strict.yaml': 'test/docs/commands.test.ts',
@@ -95,7 +90,6 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/testing.md': {
     "import { fault, scenario } from 'lockstep'": 'test/examples/examples.test.ts',
-    'on sim, seed 1': 'test/vitest/evidence.test.ts',
     'await expect(received).toMatchLedger': 'test/docs/commands.test.ts',
     'toMatchLedger: failed': 'test/docs/commands.test.ts',
     'import { fault, loadHasher': 'test/cli/readme.test.ts',

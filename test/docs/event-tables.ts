@@ -107,7 +107,7 @@ const OF_MEMBERS = {
     fields: {
       state: '`requested`, `opened` or `closed`',
       opening: '`member`, `term` and `generation`',
-      startSeq: 'the first sequence asked for',
+      startSeq: "by state: the sequence asked for, the origin's start, or the cursor at the close",
       cause: 'why it was closed',
     },
   },

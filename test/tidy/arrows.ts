@@ -1,4 +1,4 @@
-/** Who may import whom. One table for folders, one for packages; what is not in them is a fault. */
+/** The allowed imports: one table for folders, one for packages. Any other import is a fault. */
 import { builtinModules } from 'node:module';
 import { folderOf, importsOf, resolve, type Import, type SourceFile } from './source.js';
 
@@ -15,28 +15,51 @@ const LIBRARY = [...ALL, 'kit', 'history', 'service', 'farm'];
 
 /** A folder may always import itself. */
 const ARROWS: Readonly<Record<string, Arrows>> = {
+  // Errors, units, hashes and random numbers.
   base: { value: [], type: [] },
+  // Elections and the replicated log.
   raft: { value: ['base'], type: [] },
+  // Commands, and the store that applies them.
   stream: { value: ['base'], type: [] },
+  // Copies the origin while its replica leads.
   mirror: { value: ['base', 'stream'], type: [] },
+  // Keeps term, vote and log, in memory or in files.
   journal: { value: ['base'], type: ['raft'] },
+  // Joins raft, store and mirror, and hosts them.
   replica: { value: ['base', 'raft', 'stream', 'mirror'], type: [] },
+  // The conductor, which orders campaigns.
   election: { value: ['base'], type: ['raft'] },
+  // Generates and serves the stream to copy.
   origin: { value: ['base', 'stream'], type: ['mirror', 'scenario', 'verdict'] },
+  // Judges runs of lockstep.
   verdict: { value: ['base', 'stream'], type: [...UNIT, 'election', 'scenario'] },
+  // Parses scenarios and plays them on a driver.
   scenario: { value: ['base', 'verdict'], type: [...UNIT, 'election', 'journal'] },
+  // Renders results as text and JUnit.
   report: { value: ['base'], type: ['verdict', 'scenario', 'stream', 'verify'] },
+  // Checks the recorded calls of a service's clients.
   history: { value: ['base', 'scenario', 'report'], type: [] },
+  // The driver with worker threads.
   threads: { value: [...DRIVEN, 'journal'], type: [] },
+  // The driver with virtual time, its invariants and sweeps.
   sim: { value: DRIVEN, type: [] },
+  // Output folders and claims on them.
   files: { value: ['base'], type: [] },
+  // Builds the HTML report.
   page: { value: ['base'], type: [] },
+  // The driver with real servers, and the client.
   nats: { value: [...DRIVEN, 'files'], type: [] },
+  // Compares streams on a user's servers.
   verify: { value: [...DRIVEN, 'nats', 'report'], type: [] },
+  // Clusters and sweeps for tests and commands.
   kit: { value: ALL, type: [] },
+  // Benchmarks.
   bench: { value: LIBRARY, type: [] },
+  // Runs a user's service under faults.
   service: { value: ALL, type: [] },
+  // Distributes sweeps and keeps their failures.
   farm: { value: [...ALL, 'kit'], type: [] },
+  // Entry points: the libraries, the command and the worker threads.
   vitest: { value: LIBRARY, type: [] },
   'fast-check': { value: LIBRARY, type: [] },
   cli: { value: [...LIBRARY, 'bench'], type: [] },
