@@ -22,7 +22,7 @@ describe('duration text', () => {
     [5_005, 2_000, '5 s (limit 2 s)'],
     [60_100, 60_000, '1 min 0.1 s (limit 1 min 0 s)'],
     [2_000, 1_500.5, '2 s (limit 1.5005 s)'],
-  ])('%d ms above %d ms: they never read alike', (ms, limitMs, text) => {
+  ])('%d ms above %d ms: their texts always differ', (ms, limitMs, text) => {
     expect(beyondLimit(ms, limitMs)).toBe(text);
   });
 });

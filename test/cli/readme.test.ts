@@ -27,26 +27,22 @@ describe('readme', () => {
     }
   });
 
-  it(
-    'the library example compiles as a user without settings of ours would compile it',
-    { tags: 'slow' },
-    () => {
-      const example = EXAMPLE.exec(readFileSync(PAGE, 'utf8'))![1]!;
-      const dir = mkdtempSync(join('dist', 'readme-'));
-      try {
-        const file = join(dir, 'example.mts');
-        writeFileSync(file, example);
-        const program = ts.createProgram([file], {
-          ...{ strict: true, noEmit: true, skipDefaultLibCheck: true, types: [] },
-          ...{ target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.NodeNext },
-        });
-        const said = ts.getPreEmitDiagnostics(program).map(({ messageText }) => messageText);
-        expect(said).toEqual([]);
-      } finally {
-        rmSync(dir, { recursive: true });
-      }
-    },
-  );
+  it('the library example compiles without our compiler settings', { tags: 'slow' }, () => {
+    const example = EXAMPLE.exec(readFileSync(PAGE, 'utf8'))![1]!;
+    const dir = mkdtempSync(join('dist', 'readme-'));
+    try {
+      const file = join(dir, 'example.mts');
+      writeFileSync(file, example);
+      const program = ts.createProgram([file], {
+        ...{ strict: true, noEmit: true, skipDefaultLibCheck: true, types: [] },
+        ...{ target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.NodeNext },
+      });
+      const said = ts.getPreEmitDiagnostics(program).map(({ messageText }) => messageText);
+      expect(said).toEqual([]);
+    } finally {
+      rmSync(dir, { recursive: true });
+    }
+  });
 
   it('the first commands that it names are those of the package file', () => {
     const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as {

@@ -66,7 +66,7 @@ describe('cli: replay', () => {
     });
   });
 
-  it('a seed that does not fail here, or not alike twice, keeps its command', async () => {
+  it('a seed that does not fail here, or fails differently twice, keeps its command', async () => {
     const failed = ['violated', 'harness'].map((verdict, at) => {
       const property = at === 0 ? 'one consumer' : 'determinism';
       return { seed: 3 + at, verdict, property, text: '', replay: `lockstep sweep ${at}` };
@@ -113,7 +113,7 @@ describe('cli: replay', () => {
     expect(read('transcript.txt')).toMatch(/^ +\d+\.\d{3} {2}r1 {2}leader, term 1 \(start\)\n/);
   });
 
-  it('a file that says otherwise than the run: both are printed', async () => {
+  it('a file that expects another result: both results are printed', async () => {
     const other = join(dir, 'other.yaml');
     const found = { verdict: 'violated', property: 'one consumer', text: 'two' } as const;
     writeFileSync(other, scenarioFile({ ...STALLS, sim: { ...STALLS.sim, found } }, []));

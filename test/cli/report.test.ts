@@ -15,7 +15,7 @@ writeFileSync(events, text);
 afterAll(() => rmSync(dir, { recursive: true }));
 
 describe('cli: report', () => {
-  it('writes the page beside the events, and says where', async () => {
+  it('writes the page beside the events, and prints its path', async () => {
     const page = join(dir, 'report.html');
     expect(await lockstepHere(['report', events])).toMatchObject({
       code: 0,

@@ -60,7 +60,7 @@ describe('exit codes', () => {
   it.each([
     ['docs/verdicts.md', VERDICT_CODES.filter(({ name }) => name !== 'usage')],
     ['docs/verify.md', VERIFY_CODES.filter(({ code }) => code < 64)],
-  ])('%s has those of the command', (page, codes) => {
+  ])('%s lists the codes of the command', (page, codes) => {
     const found = codesIn(readFileSync(page, 'utf8'), namesOf(codes));
     expect(found.sort()).toEqual(codes.map(({ name, code }) => `${name} ${code}`).sort());
   });
@@ -70,13 +70,13 @@ describe('exit codes', () => {
     expect(run.helpInformation().replace(/\s+/g, ' ')).toMatch(/--seed <n> [^-]*\(LOCKSTEP_SEED\)/);
   });
 
-  it('verify ends with those of its table', () => {
+  it('verify exits with the codes of its table', () => {
     for (const { name, code } of VERIFY_CODES.filter((each) => each.code < 64)) {
       expect(exitOf({ result: name as VerifyReport['result'] }, false)).toBe(code);
     }
   });
 
-  it('verify --help has those of a monitor, too', () => {
+  it('verify --help also lists the Nagios codes', () => {
     let text = '';
     const verify = newProgram().commands.find((command) => command.name() === 'verify')!;
     verify.configureOutput({ writeOut: (part) => (text += part) }).outputHelp();

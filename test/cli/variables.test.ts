@@ -28,7 +28,7 @@ function flagsOf(
 }
 
 describe('cli: variables of the environment', () => {
-  it('a command takes those whose flags it has, and ignores the others of the table', () => {
+  it('a command reads the variables of its flags and ignores the rest', () => {
     expect(flagsOf(['run'], ALL)).toEqual({
       ...{ on: 'sim', seed: '7', timeLimit: '5s' },
     });

@@ -22,7 +22,7 @@ describe('conformance: kept results', () => {
     expect(readFileSync(PAGE, 'utf8'), AGAIN).toBe(renderPage(results));
   });
 
-  it.each(cases)('$name: held on sim and threads, or they say why', ({ name, plan }) => {
+  it.each(cases)('$name: held on sim and threads, or has a reason', ({ name, plan }) => {
     for (const driver of DRIVERS.slice(0, 2)) {
       const skipped = skipReason(plan, driver);
       const outcome = results[name]?.on[driver.name];

@@ -44,7 +44,7 @@ describe('examples', () => {
     },
   );
 
-  it('says in one line what is wrong with the environment', { tags: 'slow' }, async () => {
+  it('reports a wrong environment in one line', { tags: 'slow' }, async () => {
     const { success, testResults } = await folder.play({ LOCKSTEP_ON: 'sims' }, [EXAMPLE]);
     expect(success).toBe(false);
     expect(testResults.map(({ message }) => message)).toEqual([

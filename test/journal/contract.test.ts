@@ -118,7 +118,7 @@ async function written(kept: Kept, writes: readonly Persist[]): Promise<Completi
 }
 
 describe.each(JOURNALS)('journal %s', (_, make) => {
-  it('a first life -> finds nothing', () => {
+  it('a first start -> finds nothing', () => {
     expect(make().start(() => undefined).found).toBeNull();
   });
 
@@ -130,7 +130,7 @@ describe.each(JOURNALS)('journal %s', (_, make) => {
   });
 });
 
-describe.each(JOURNALS.slice(1))('journal %s: the next life', (_, make) => {
+describe.each(JOURNALS.slice(1))('journal %s: after a restart', (_, make) => {
   it('finds the term, the vote and the log', async () => {
     const kept = make();
     await written(kept, [

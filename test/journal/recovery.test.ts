@@ -230,7 +230,7 @@ describe('recovery: folder', () => {
     expect(readdirSync(own)).toHaveLength(names.length - 1);
   });
 
-  it('a later format, a file that is not ours -> one line that says so', async () => {
+  it('a later format, a foreign file -> a one-line error', async () => {
     const own = folder();
     const [first] = await writtenIn(own);
     const file = join(own, first!);

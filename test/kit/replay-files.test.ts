@@ -12,7 +12,7 @@ import { readInput } from '../../src/scenario/input-file.js';
 import type { Scenario } from '../../src/scenario/schema.js';
 import { drawSwarm } from '../../src/sim/swarm/swarm.js';
 
-it('names the files of its origin from where it lies', async () => {
+it('names the files of its origin relative to itself', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-replay-'));
   const fixture = 'test/fixtures/nats/ORDERS';
   const scenario: Scenario = {

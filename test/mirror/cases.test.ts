@@ -266,7 +266,7 @@ describe('mirror: A3: skips do not overtake messages', () => {
 });
 
 describe('mirror: A5: an origin that starts at 1,000,000,000', () => {
-  it('one reset skips all that lies before it', () => {
+  it('one reset skips all earlier sequences', () => {
     const trio = new Trio();
     trio.origin.purgeTo(1_000_000_000);
     trio.origin.publish(1_000);
@@ -324,11 +324,11 @@ describe('mirror: E3: the origin forgets the consumer', () => {
   });
 });
 
-describe('mirror: E5: the origin is made again', () => {
+describe('mirror: E5: the origin is recreated', () => {
   it.each([
     ['with fewer messages', 5],
     ['with more messages', 25],
-  ])('%s -> diverged, nothing of the new life is mixed in', (_, count) => {
+  ])('%s -> diverged, nothing of the new stream is mixed in', (_, count) => {
     const trio = new Trio();
     trio.origin.publish(20);
     trio.members[0]!.lead();

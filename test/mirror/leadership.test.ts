@@ -88,7 +88,7 @@ describe('mirror: leading', () => {
     expect(stage.mirror.skipsAccepted).toBe(42);
   });
 
-  it('batches that may have vanished with the last leadership -> no say in the lag', () => {
+  it('batches that may have vanished with the last leadership -> no effect on the lag', () => {
     const stage = receiving(5, {}, 9);
     stage.mirror.frame(delivery(OPENING, 1, [6, 7], { pending: 3 }));
     stage.advanceAll();

@@ -258,7 +258,7 @@ describe('mirror: answer: diverged', () => {
     });
   });
 
-  it('an origin made again before the first identity was applied -> diverged, too', () => {
+  it('an origin recreated before the first identity was applied -> diverged, too', () => {
     const stage = asking(0, null);
     stage.mirror.frame(opened(OPENING, { last: 2, pending: 2 }));
     stage.mirror.frame(delivery(OPENING, 2, [9]));

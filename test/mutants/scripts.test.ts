@@ -30,7 +30,7 @@ describe('mutants: scripts', () => {
   );
 
   it.each(PLAYED)(
-    '%s: kills twice alike, its parts do not, held without the bug',
+    '%s: kills reproducibly, its parts do not, held without the bug',
     { tags: 'slow' },
     async (id) => {
       const { hunt } = await built<typeof HuntModule>('hunt.js');

@@ -46,7 +46,7 @@ async function closed(socket: Socket): Promise<'closed'> {
 }
 
 describe('a failed connection leaves no socket open', () => {
-  it('a server that says nothing', async () => {
+  it('a silent server', async () => {
     const { port, accepted } = await listening();
     const opened = openConnection(settingsFor(`nats://127.0.0.1:${port}`));
     await expect(opened).rejects.toMatchObject({

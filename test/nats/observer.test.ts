@@ -55,7 +55,7 @@ it('observer: a fault that waits for a skip is due once the leader has passed ov
   expect(due).toEqual(['f']);
 });
 
-it('observer: an opening that is seen while nobody leads is that of the next leader', () => {
+it('observer: an opening seen without a leader belongs to the next leader', () => {
   const opened: string[] = [];
   const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(0)), 1);
   const observer = new Observer({

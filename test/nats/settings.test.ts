@@ -176,7 +176,7 @@ describe('settings: flags, the environment, a context', () => {
     expect(who({}, { ...NONE, NATS_JWT: '/j' })).toMatchObject({ kind: 'jwt', seed: null });
   });
 
-  it('the nearest source that says who; passwords, seeds and tokens field by field', () => {
+  it('the login of the nearest source; passwords, seeds and tokens field by field', () => {
     const prod = { ...HOME, NATS_CONTEXT: 'prod' };
     expect(who({ creds: '/g' }, { ...NONE, NATS_USER: 'u', NATS_PASSWORD: 'p' })).toEqual({
       ...{ kind: 'creds', at: 'file /g', token: null },

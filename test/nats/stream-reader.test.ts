@@ -259,7 +259,7 @@ onServer('stream reader: a real server', () => {
     expect(await client.consumersOf('ORDERS')).toBe(0);
   });
 
-  it('a consumer falls to a server that hangs: another one is asked for', async () => {
+  it('a consumer lands on a server that hangs: a new consumer is requested', async () => {
     const { api } = access;
     let hanging = 7;
     const asked: Pick<JetStreamApi, 'createConsumer' | 'deleteConsumer'> = {

@@ -129,7 +129,7 @@ describe('content: messages', () => {
     expect(new Set(messages.map(({ payload }) => payload.join())).size).toBe(18);
   });
 
-  it('sizes up to a bound and headers as often as asked; all are made again from the seed', () => {
+  it('sizes up to a bound and headers as often as asked; all reproducible from the seed', () => {
     const plan = synthetic({ messages: 200, size: 10 });
     const options = { seed: 1, hasher, sizeMax: 40, headersEvery: 2 };
     const content = new OriginContent(plan, {
@@ -164,7 +164,7 @@ describe('content: messages', () => {
   });
 
   it.each([0, 1, 3, 4, 7, 8, 9])(
-    'made again from the seed: size %i -> the encoded parts',
+    'regenerated from the seed: size %i -> the encoded parts',
     (size) => {
       const { content } = make(synthetic({ messages: 30, size, gaps: [{ after: 4, count: 9 }] }));
       const store = new Store({ hasher });

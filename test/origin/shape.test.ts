@@ -48,7 +48,7 @@ describe('origin: shape', () => {
     );
   });
 
-  it('packed gaps are a list for who reads one, and cross threads as numbers', () => {
+  it('packed gaps read as a list, and cross threads as numbers', () => {
     const gaps = [{ first: 2, last: 3 }];
     const { gaps: _gaps, ...rest } = planOf(gaps, 1, 4);
     const plan = unpacked<RebuiltOriginPlan>({ rest, bounds: packedList(gaps) });

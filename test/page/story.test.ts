@@ -137,7 +137,7 @@ describe('page: story', () => {
     expect(JSON.stringify(story).length).toBeLessThan(1_000_000);
   });
 
-  it('no text of a run ends the element that it stands in', () => {
+  it('no text of a run can close its HTML element', () => {
     const name = '</script><script>alert(1)</script>';
     const page = renderPage(storyOf([at(0, 'run', { name }), at(5, 'note', { text: name })]));
     expect(page.match(/<\/script>/g)).toHaveLength(2);

@@ -75,7 +75,7 @@ describe('durability: the leader', () => {
     expect([raft.hasReady(), raft.ready()]).toEqual([false, NONE]);
   });
 
-  it('durability: a completion stands for all writes before it', () => {
+  it('durability: a completion covers all earlier writes', () => {
     const raft = settledLeader();
     const tickets = [2, 3, 4].map(() => {
       raft.propose(1, batchOf());

@@ -60,7 +60,7 @@ function follower(): { raft: Raft; machine: Machine } {
 }
 
 describe('raft: install: the follower', () => {
-  it('asked where it stands -> its last applied entry and the position of its store', () => {
+  it('asked for its position -> its last applied entry and the position of its store', () => {
     const { raft } = follower();
     raft.step(install(null));
     expect(flow(raft).sendAfterPersist).toEqual([said(installReply({ index: 2, position: 2 }))]);

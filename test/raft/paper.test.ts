@@ -462,7 +462,7 @@ describe('5.3: log replication', () => {
 });
 
 describe('5.4.1: election restriction', () => {
-  it('5.4.1: a request for votes says how the log of the candidate ends', () => {
+  it('5.4.1: a request for votes carries the last index and term of the candidate', () => {
     const raft = raftOf({ journal: journalOf([1, 2, 4, 4], { term: 4 }), preVote: false });
     ticks(raft, 10);
     expect(raft.ready().sendAfterPersist).toEqual([
@@ -484,7 +484,8 @@ describe('5.4.1: election restriction', () => {
   ] as const)('5.4.1: a voter with log %j, a candidate at %j -> %s', (terms, last, granted) => {
     for (const pre of [false, true]) {
       const raft = raftOf({ journal: journalOf(terms, { term: 2 }) });
-      if (!granted) raft.step(vote({ from: 'r4.1', term: 3, lastIndex: last[0], lastTerm: last[1], pre }));
+      if (!granted)
+        raft.step(vote({ from: 'r4.1', term: 3, lastIndex: last[0], lastTerm: last[1], pre }));
       expect(raft.ready(), 'asked by a removed member').toEqual(NONE);
       raft.step(vote({ from: C, term: 3, lastIndex: last[0], lastTerm: last[1], pre }));
       const [reply] = raft.ready().sendAfterPersist;

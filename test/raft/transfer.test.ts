@@ -183,7 +183,7 @@ describe('transfer: the leader', () => {
     expect([raft.stepDown(to), raft.ready(), raft.status()]).toEqual([false, NONE, before]);
   });
 
-  it('transfer: the target asks for votes -> the leader gives way, and says why', () => {
+  it('transfer: the target asks for votes -> the leader steps down and reports the cause', () => {
     const raft = settledLeader(TEN);
     raft.stepDown(B);
     rest(raft);

@@ -49,13 +49,13 @@ it('many reasons, faults and differences are counted after the first three', () 
   expect(lines.length).toBeLessThanOrEqual(20);
 });
 
-it('says that nothing was compared, on no replica', () => {
+it('reports that no replica was compared', () => {
   expect(shown({ replicas: [] }, { comparedInMs: null })).toContain(
     '  messages  100,001 ok, not compared; no replica was judged',
   );
 });
 
-it('a run that held without all that the origin has says how far it came', () => {
+it('a run that held before the end of the origin reports its position', () => {
   const [first, ...others] = summary.replicas;
   const [line] = shown({ faults: [], replicas: [{ ...first!, last: 99 }, ...others] });
   expect(line).toBe('held: nothing lost, no stall; r1 ended at 99 of 125,001');

@@ -44,7 +44,7 @@ describe('demands', () => {
     expect(unmet(scenario, happened)).toEqual(ids.map((id) => `${id} was uncovered: late`));
   });
 
-  it('a typed one is demanded beside those that the file names', () => {
+  it('a --fault is demanded beside the faults that the file names', () => {
     const faults = { faults: two, expect: { covered: [] } };
     expect(unmet(faults, [], 1)).toEqual(['dropConsumer (d) was uncovered: late']);
   });
@@ -186,7 +186,7 @@ describe('demands: impossible faults are refused', () => {
     accepts({ faults: others, expect: { covered: ['flap'] } }, 'sim');
   });
 
-  it('not when nobody knows beforehand', () => {
+  it('not if the outcome cannot be known beforehand', () => {
     const skips = { stepDown: 'leader', when: { skipped: 501 } };
     accepts({ origin: GAP, faults: [skips, { originDelete: 'next:50', at: '1ms' }] }, 'sim');
     accepts({ origin: { nats: { stream: 'ORDERS' } }, faults: [skips] }, 'threads');

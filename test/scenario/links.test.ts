@@ -119,7 +119,7 @@ describe('links: which a fault touches', () => {
     expect(apart).toBe('4 1');
   });
 
-  it('the origin: of those that are set apart, one way or both; of all', () => {
+  it('the origin: links of the separated members, one way or both; links of all', () => {
     const isolate = { kind: 'isolate', who: LEADER } as const;
     expect(touched(partition({ ...isolate, way: 'both' }, 'origin'))).toEqual(['1>o o>1', '']);
     expect(touched(partition({ ...isolate, way: 'from' }, 'origin'))).toEqual(['1>o', '']);
@@ -131,7 +131,7 @@ describe('links: which a fault touches', () => {
     }
   });
 
-  it('a member that is down is parted from nobody, not even on a side of its own', () => {
+  it('a member that is down is never separated, even on its own side', () => {
     const withoutR2 = {
       ...standing(3, 0),
       positionOf: (target: Target) => (target.kind === 'slot' && target.slot !== 'r2' ? 0 : null),
@@ -145,7 +145,7 @@ describe('links: which a fault touches', () => {
     expect(found({ kind: 'all' }, 'origin')).toBe(true);
   });
 
-  it('a link in trouble sets nobody apart', () => {
+  it('a degraded link separates no member', () => {
     const links = { kind: 'all' } as const;
     const action = { kind: 'link', links, between: 'peers', trouble: TROUBLE, forMs: 1 } as const;
     expect(touched(action)).toEqual([EVERY, '']);

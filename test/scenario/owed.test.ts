@@ -57,7 +57,7 @@ describe('owed: a leader', () => {
     expect([reasonsOf(played), played.summary.elapsedMs]).toEqual([[], 1_000]);
   });
 
-  it('without a majority nobody owes one; a majority that comes back does', async () => {
+  it('no leader is owed until a majority is back', async () => {
     const lose = (puppet: Puppet): void => {
       puppet.end('r1', { by: 'k' });
       puppet.end('r3');
@@ -260,7 +260,7 @@ describe('owed: by each replica', () => {
     expect([reasonsOf(played), played.summary.replicas[0]!.last]).toEqual([[], 5]);
   });
 
-  it('nothing moves for anybody while a fault lasts: the run does not wait for its end', async () => {
+  it('a lasting fault stops all progress: the run does not wait for its end', async () => {
     const faults = [{ partition: 'isolate:r3', at: '0ms', for: '60s' }];
     const steps: Step[] = [BEGIN, [10, (puppet) => puppet.hold(10)]];
     const played = await playOn(planOf({ faults }), { steps });

@@ -17,7 +17,7 @@ function resolved(
   return resolveTarget(target, { living: LIVING, leader, isFrozen, lastOf, draw })?.slot ?? null;
 }
 
-describe('target: whom a fault means', () => {
+describe('target: the member that a fault strikes', () => {
   it('a fault for leaders strikes no follower and no frozen leader', () => {
     const struck = (
       kind: 'stepDown' | 'flap' | 'kill',
@@ -68,7 +68,7 @@ describe('target: whom a fault means', () => {
   });
 });
 
-describe('target: whom a step-down hands over to', () => {
+describe('target: the successor of a step-down', () => {
   const memberOf = (slot: string): string => `${slot}.1`;
 
   it('nobody, the best, or the member of a slot; null for other faults', () => {

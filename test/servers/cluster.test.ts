@@ -47,7 +47,7 @@ onServer('cluster: three servers', () => {
     expect(dirs.map(existsSync)).toEqual([false, false, false]);
   });
 
-  it('parted from both others: it is not led by whom they elect, until that is healed', async () => {
+  it('cut off from both others: it follows their new leader only after the heal', async () => {
     await using cluster = await startCluster();
     const before = (await leaderSeenBy(cluster.servers[0]!))!;
     const others = cluster.servers.filter(({ name }) => name !== before);

@@ -118,7 +118,7 @@ onServer('lockstep verify: TLS and credentials', () => {
     expect(await said(tokened, ['--context', 'token'], env)).toEqual([0, IDENTICAL, '']);
   });
 
-  it('kept out: a wrong token, and whom it was sent with', async () => {
+  it('refused: a wrong token, and the error names the login', async () => {
     const flags = ['--token', WRONG, '--user', 'full', '--password', PASSWORD];
     const why = 'the server refuses these credentials (a user and a password and a token)';
     expect(await said(tokened, flags)).toEqual([64, '', `lockstep: URL: ${why}\n`]);

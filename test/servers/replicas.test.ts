@@ -85,7 +85,7 @@ onServer('replicas: three servers', () => {
     return compareReplicas(replicas, { from: null, to: null, ...given });
   }
 
-  it('alike: identical on three, none of ours left behind', async () => {
+  it('equal replicas: identical on three, and our consumers are removed', async () => {
     const report = await compare();
     expect(report).toMatchObject({
       ...{ result: 'identical', reason: null, up_to: MESSAGES, differences: [] },

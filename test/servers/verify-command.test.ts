@@ -264,7 +264,7 @@ onServer('lockstep verify: the command', () => {
     expect(stderr).not.toContain(SECRET);
   });
 
-  it('an origin that nobody answers for is not called deleted: inconclusive', async () => {
+  it('an origin that does not answer is not reported as deleted: inconclusive', async () => {
     const { code, stderr } = await run(['FAR']);
     expect({ code, stderr }).toEqual({
       code: 2,

@@ -14,7 +14,7 @@ function violations(events: readonly TimedEvent[]): unknown[] {
 }
 
 describe('vitest: the course of a test', () => {
-  it('a wrong state stands at the fault that its error names', () => {
+  it('a wrong state is placed at the fault that its error names', () => {
     const log = new FaultLog();
     using histories = new Histories(log.zeroMs);
     log.add({ fault: 'kill', on: 'n1' }, undefined, log.zeroMs + 1_000);
@@ -25,7 +25,7 @@ describe('vitest: the course of a test', () => {
     expect(events.at(-1)!.body).toMatchObject({ kind: 'failure', replay: run.replay });
   });
 
-  it('a wrong answer stands at the first fault that can explain it', async () => {
+  it('a wrong answer is placed at the first fault that can explain it', async () => {
     const log = new FaultLog();
     using histories = new Histories(log.zeroMs);
     const history = recordHistory();

@@ -92,7 +92,7 @@ describe('service: faults', () => {
     expect(log.lines()[0]).toMatch(/^the kill of n1 at 1\.\d+ s$/);
   });
 
-  it('are events with the lives of processes; a lasting fault that nobody healed ends now', () => {
+  it('are events with the lifetimes of processes; an unhealed fault ends now', () => {
     const log = new FaultLog();
     log.process({ slot: 'n1', what: 'server', state: 'ready' });
     log.add({ fault: 'cut', on: 'n1' });

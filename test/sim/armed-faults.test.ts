@@ -24,7 +24,7 @@ describe('sim: armed faults', () => {
     ['failWrites', { failWrites: 'r2', restartAfter: '50ms' }],
     ['tornTail', { tornTail: 'r2', restartAfter: '50ms' }],
     ['link', { link: 'isolate:leader', latency: '1ms', for: '50ms', between: 'origin' }],
-  ])('%s: met while there is traffic, not after it', async (kind, fault) => {
+  ])('%s: strikes while there is traffic, not after it', async (kind, fault) => {
     expect(await cellsOf(kind, fault, '500ms')).toEqual([kind]);
     if (kind !== 'link') expect(await cellsOf(kind, fault, '1800ms')).toEqual([]);
   });

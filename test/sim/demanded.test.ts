@@ -73,7 +73,7 @@ describe('sim: demanded faults', () => {
     { diskFull: 'r2' },
     { slowDisk: 'r2' },
     { link: 'isolate:r2', latency: '1ms' },
-  ])('%j: happened if something met it, not if it fell between two messages', async (kind) => {
+  ])('%j: happened if it struck traffic, not if it came between two messages', async (kind) => {
     const origin = { synthetic: { messages: 10, size: 32, rate: 20 } };
     const verdicts = ['2ms', '60ms'].map(async (lasts) => {
       const faults = [{ ...kind, at: '120ms', for: lasts }];

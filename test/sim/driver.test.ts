@@ -159,7 +159,7 @@ describe('sim: driver: clusters', () => {
 });
 
 describe('sim: driver: faults', () => {
-  it('a step-down armed for a skip falls between its first and its second batch', async () => {
+  it('a step-down armed for a skip strikes between its first and second batch', async () => {
     const { events, reasons } = await playOnSim(
       planOf({
         origin: { synthetic: { messages: 1_000, gaps: [{ after: 500, count: 25_000 }] } },

@@ -39,7 +39,7 @@ describe('sim: excuse', () => {
     expect(excuseOf(standing([WIPED, AWAY, AWAY]))).toBe('no quorum reachable');
   });
 
-  it('votes forgotten: with those that lost their disks it were a majority', () => {
+  it('votes forgotten: a majority would need the members that lost their disks', () => {
     const linked = [0, 1, 2];
     expect(
       excuseOf(

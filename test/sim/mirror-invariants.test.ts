@@ -75,7 +75,7 @@ describe('sim: invariants: mirror: requests', () => {
     },
   );
 
-  it('retry pacing: two requests of one life are in flight', () => {
+  it('retry pacing: two requests of one incarnation are in flight', () => {
     const { r1 } = watched(retryPacing);
     expect([r1.on('requested'), r1.restarts().on('requested')]).toEqual([null, null]);
     expect(r1.at(3_000).on('requested')).toBe('r1.1 asked again while an opening was in flight');
@@ -250,7 +250,7 @@ describe('sim: invariants: mirror: own opening', () => {
   }
   const text = "r1.1's opening 2 of term 3";
 
-  it('an answer to an older one is taken, or one that starts before what was asked for', () => {
+  it('accepts an answer to an older opening, or an answer that starts too early', () => {
     expect(live().on('opened', { startSeq: 10 })).toBe(`${text} was not answered, and is open`);
     const older = live({ ...ANSWER, opening: OLDER });
     expect(older.on('opened', { startSeq: 10 })).toBe(`${text} was not answered, and is open`);
@@ -258,7 +258,7 @@ describe('sim: invariants: mirror: own opening', () => {
     expect(live(ANSWER).on('opened', { startSeq: 9 })).toBe(`${text} asked for 10 and starts at 9`);
   });
 
-  it('messages, skips, identity: not delivered in it, or beyond what was', () => {
+  it('messages, skips, identity: not delivered in this opening, or beyond its deliveries', () => {
     const rule = live(ANSWER, deliveryOf(1, 12, 13));
     const proposed = (
       what: 'messages' | 'skips' | 'range' | 'reset' | 'identity',

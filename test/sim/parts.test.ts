@@ -9,7 +9,7 @@ import { SimLink } from '../../src/sim/link.js';
 import { SimMemory } from '../../src/sim/memory.js';
 
 describe('sim: agenda', () => {
-  it('happens by time, then by order of entry; the clock stands at each moment', () => {
+  it('events run by time, then in order of entry; the clock shows the time of each', () => {
     const agenda = new Agenda();
     const happened: string[] = [];
     const note = (name: string) => () => happened.push(`${name} ${agenda.nowUs}`);

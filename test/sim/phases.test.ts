@@ -88,7 +88,7 @@ describe('sim: swarm: moments', { tags: 'slow' }, () => {
     ['acknowledged', 'follower:idle', 'kill', kill(10)],
     ['appendUnsynced', 'leader:noopUncommitted', 'kill', kill(10)],
     ['openingRequested', 'leader:opening', 'partition', UNFED],
-  ])('%s: the fault falls there, into %s', async (moment, into, kind, fault) => {
+  ])('%s: the fault strikes there, in %s', async (moment, into, kind, fault) => {
     const faults = [{ ...fault, at: '1ms', when: { moment } }];
     const { report, events } = await played({ origin, faults });
     expect(report.failure).toBeNull();
@@ -120,7 +120,7 @@ describe('sim: swarm: moments', { tags: 'slow' }, () => {
     ]);
   });
 
-  it('a step-down between two batches of a skip: the second is refused by who handed over', async () => {
+  it('a step-down between two batches of a skip: the old leader refuses the second', async () => {
     const faults = [{ stepDown: 'leader', when: { moment: 'skipInFlight' as const } }];
     const { events } = await played({ origin, faults });
     const skips = events.flatMap((event) =>
@@ -298,7 +298,7 @@ describe('sim: swarm: pre-vote and check-quorum', { tags: 'slow' }, () => {
     [false, true],
     [true, false],
     [false, false],
-  ])('pre-vote %s, check-quorum %s: safe all the same', async (preVote, checkQuorum) => {
+  ])('pre-vote %s, check-quorum %s: still safe', async (preVote, checkQuorum) => {
     const faults = [
       { partition: 'spurs', for: '500ms', at: '200ms' },
       { misorder: 'r4', at: '300ms' },

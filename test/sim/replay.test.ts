@@ -153,7 +153,7 @@ describe('sim: replay: play', () => {
     }
   });
 
-  it('until an event that never happens is refused, with those that do', async () => {
+  it('until an event that never happens: refused, with the events that do', async () => {
     await expect(playReplay(ofReplay(fileOf()), hasher, 'x')).rejects.toThrow(
       /^--until: "x" is not an event of this run: 1 to \d+, or one of sd, none, r1 to r2 #2$/,
     );

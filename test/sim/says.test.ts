@@ -40,7 +40,7 @@ describe('sim: frame faults', () => {
     expect(frames.leaving(ANSWER)).toEqual({ frame: ANSWER, lateByUs: 0 });
   });
 
-  it('an answer to who asks for the first sequence cannot start before it: the next one does', () => {
+  it('an answer for the first sequence cannot start too early, so the next answer does', () => {
     const frames = new FrameFaults();
     const first = { ...ANSWER, startsAfter: 0 };
     frames.strike({ kind: 'spoilAnswer', how: 'beforeAsked', times: 1 });

@@ -48,7 +48,7 @@ describe('sim: seeds: a scenario', () => {
     expect(Object.values(cells)).toEqual([1, 1, 1]);
   });
 
-  it('a fault that fell and struck nothing meets no cell', async () => {
+  it('a fault that struck nothing hits no cell', async () => {
     const subject = scenario({
       faults: [{ loseDeliveries: 'origin', times: 2, when: { applied: 201 } }],
     });

@@ -123,7 +123,7 @@ describe('sim: shrink: synthetic', () => {
   });
 });
 
-describe('sim: shrink: alike', () => {
+describe('sim: shrink: the same failure', () => {
   const stall = { verdict: 'stalled', property: 'catch-up', text: 'not at 5' } as const;
 
   it.each([

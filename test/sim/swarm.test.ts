@@ -24,7 +24,7 @@ async function linesOf(of: Scenario): Promise<string[]> {
 
 describe('sim: swarm: seeds', () => {
   it(
-    '100 seeds hold, and nearly every kind of fault falls among them',
+    '100 seeds hold, and nearly every kind of fault strikes among them',
     { tags: 'slow' },
     async () => {
       const failed: unknown[] = [];

@@ -51,7 +51,7 @@ describe('sim: sweep: seeds', () => {
   });
 
   it(
-    'enough was seen while another seed ends -> its answer disturbs nobody',
+    'enough was seen while another seed ends -> its result is ignored',
     { tags: 'slow' },
     async () => {
       const script = 'test/sim/workers/ended-early.mjs';
@@ -140,7 +140,7 @@ describe('sim: sweep: determinism', () => {
     },
   );
 
-  it('a seed that depends on those before it -> its first differing event and draw', async () => {
+  it('a seed that depends on earlier seeds -> its first differing event and draw', async () => {
     const drifting = worker('drifting');
     const reports = await swept(upTo(4), { checkDeterminism: true, cores: 1, worker: drifting });
     const failed = reports.filter(({ failure }) => failure !== null);

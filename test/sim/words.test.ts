@@ -216,7 +216,7 @@ describe('sim: words: shapes', () => {
 });
 
 describe('sim: words: states', () => {
-  it.each([1, 2, 3])('appended on %i of 3: the fault falls right there', async (on) => {
+  it.each([1, 2, 3])('appended on %i of 3: the fault strikes right there', async (on) => {
     const run = await played({
       faults: [{ id: 'f', kill: 'leader', when: { appended: { on, of: 3 } } }],
       expect: { covered: ['kill'] },

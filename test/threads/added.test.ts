@@ -33,7 +33,7 @@ describe('threads: faults that are added during a run', { tags: 'slow' }, () => 
     expect(summary.replicas).toHaveLength(2);
   });
 
-  it('out of memory strikes one whose memory was limited for the case', async () => {
+  it('out of memory strikes a member whose heap was limited in advance', async () => {
     const origin = { synthetic: { messages: 100 } };
     await using cluster = await startCluster({ origin, expect: PATIENT });
     const { status } = await cluster.when({ applied: 10 }).outOfMemory('follower');

@@ -71,7 +71,7 @@ describe('threads: cluster', () => {
 });
 
 describe('threads: step-down in the middle of a skip', () => {
-  it('falls between two batches: one leader before it, another after it', async () => {
+  it('strikes between two batches: one leader before it, another after it', async () => {
     const played = await playOnThreads({
       origin: { synthetic: { messages: 1_000, gaps: [{ after: 500, count: 25_000 }] } },
       faults: [{ id: 'sd', stepDown: 'leader', when: { skipped: 10_000 } }],

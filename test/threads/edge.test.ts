@@ -56,7 +56,7 @@ describe('edge', () => {
     expect(stage.take()).toEqual([1, 2]);
   });
 
-  it('cut: dropped, until every cut is taken back', () => {
+  it('cut: dropped, until every cut is healed', () => {
     const stage = new Stage();
     stage.begin(CUT);
     stage.begin(CUT);
@@ -86,7 +86,7 @@ describe('edge', () => {
     expect(stage.edge.isCalm).toBe(true);
   });
 
-  it('a cut that falls while messages are late takes them too', () => {
+  it('a cut also drops delayed messages', () => {
     const stage = new Stage();
     stage.begin(trouble({ delayMinMs: 10, delayMaxMs: 10 }));
     stage.send(1);

@@ -62,7 +62,7 @@ it.each([
   injector.close();
 });
 
-it('a delay spares no message: nobody counts them', async () => {
+it('a delay affects every message, so none is counted', async () => {
   const { injector } = stage({ link: 'all', id: 'late', latency: '1ms', at: '0ms', for: '1h' });
   await injector.inject(0);
   expect(injector.touched('late')).toBeNull();

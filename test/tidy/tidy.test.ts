@@ -51,7 +51,7 @@ describe('tidy: the tree', () => {
     expect(entriesOf(manifest).filter((path) => !existsSync(path))).toEqual([]);
   });
 
-  it('arrows: no file is imported by nobody', () => {
+  it('arrows: every file is imported', () => {
     expect(orphans(product, entriesOf(manifest))).toEqual([]);
   });
 

@@ -82,7 +82,7 @@ describe('content ledger: deliveries in order', () => {
 });
 
 describe('content ledger: repeated deliveries', () => {
-  it('the same: nothing new, the block stands', () => {
+  it('the same content: nothing new, the block stays valid', () => {
     const stage = new Stage();
     for (const seq of [1, 2, 3]) stage.take(seq);
     const { blocks } = stage.stored();
@@ -103,7 +103,7 @@ describe('content ledger: repeated deliveries', () => {
     expect(stage.ledger.blockDigests()).toEqual(before);
   });
 
-  it('late: it is known, and its block says nothing any more', () => {
+  it('late: it is known, and its block is no longer valid', () => {
     const stage = new Stage();
     for (const seq of [1, 3, 1_025, 1_026, 3_000]) stage.take(seq);
     stage.take(2);

@@ -114,7 +114,7 @@ describe('side by side', () => {
       ].join('\n'),
     );
   });
-  it('a run that was cut short is not compared, one whose turn never came says so', () => {
+  it('an interrupted run is not compared; a run that never started is marked', () => {
     const runs = [summaryOf({}), summaryOf({ driver: 'threads', verdict: 'inconclusive' })];
     const unfinished = { found: [], compared: ['sim'], notPlayed: ['nats'] } as const;
     expect(renderPartings('a gap', runs, unfinished, true)).toBe(

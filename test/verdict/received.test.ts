@@ -214,7 +214,7 @@ describe('verdict: received: the order that is promised', () => {
     });
   });
 
-  it('of each subject: a ledger knows them, published messages have to say them', async () => {
+  it('of each subject: a ledger knows the subjects, published messages must name them', async () => {
     const options = { order: 'subject' } as const;
     const ledger: TestLedger = {
       ...LEDGER,
@@ -275,7 +275,7 @@ describe('verdict: received: a ledger', () => {
     });
   });
 
-  it('ids of a service: bodies say which message it is', async () => {
+  it('ids of a service: bodies identify the messages', async () => {
     const ids = [1, 2, 4, 5, 6].map((seq) => ({ id: `x${seq}`, body: `body ${seq}` }));
     expect(await judged(ids, LEDGER)).toEqual({ counts: { ok: 5 }, named: [] });
     expect(await judged([...ids, { id: 'y', body: 'what' }, ids[0]!], LEDGER)).toEqual({

@@ -35,7 +35,7 @@ describe('verdict: recovery', () => {
     expect(recovery).toEqual({ newLeaderMs: 18, firstMessageMs: 20, caughtUpMs: 20 });
   });
 
-  it('of a follower: nobody has to follow it, progress counts at once', () => {
+  it('of a follower: needs no successor, progress counts at once', () => {
     const watch = new RecoveryWatch(['r1', 'r2']);
     watch.leader('r1', 0);
     watch.progress('r1', 1, 10);

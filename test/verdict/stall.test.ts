@@ -41,7 +41,7 @@ describe('verdict: stall clock', () => {
     expect(clock.longest(500, 5, 0)).toEqual({ ms: 10, fromMs: 0, toMs: 10 });
   });
 
-  it("the origin's own pace is nobody's stall", () => {
+  it('the pace of the origin is not a stall', () => {
     expect(clockOf(['r1', 100, 1], ['r1', 300, 2]).longest(300, 2, 150)).toEqual({
       ms: 50,
       fromMs: 100,

@@ -242,7 +242,7 @@ describe('verify: claims', () => {
     expect(said.result).toBe(result);
   });
 
-  it('a sample says that it is one, in every format', async () => {
+  it('a sample is marked as such in every format', async () => {
     const origin = messages(1, 2, 3, 4, 5);
     const held = [message(1), message(2, { payload: 'x' }), message(4), message(5)];
     const sides = { origin: facts(origin), mirror: facts(held, { name: 'M' }) };

@@ -59,7 +59,7 @@ describe('merge', () => {
 });
 
 describe('comparison', () => {
-  it('the same gaps: nothing to say', async () => {
+  it('the same gaps: nothing to report', async () => {
     const all = messages(1, 2, 3, 5, 9);
     const comparison = await compare(all, all);
     expect(counts(comparison)).toEqual({});

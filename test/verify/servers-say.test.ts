@@ -45,7 +45,7 @@ function read(...upTo: readonly number[]): object {
   return { direct_consumer_detail: [{ name: 'JS_SOURCE_y' }, ...consumers] };
 }
 
-describe('servers say', () => {
+describe('reports of servers', () => {
   it.each<[string, Readonly<Record<string, readonly object[]>>, string[]]>([
     [
       'all alike',

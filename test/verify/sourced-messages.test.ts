@@ -30,7 +30,7 @@ it('a copy of one source: its own sequences, without the header', async () => {
   expect(await copy.next()).toBeNull();
 });
 
-it('a source that begins again at a lower sequence was made again', () => {
+it('a source that restarts at a lower sequence was recreated', () => {
   const lives = new SourceLives();
   for (const [at, seq] of [1, 2, 5, 1, 2].entries()) lives.add(at + 1, seq);
   expect(lives).toMatchObject({ before: 3, count: 2, from: 4, first: 1, last: 2 });

@@ -8,7 +8,7 @@ const KNOWN =
   'LOCKSTEP_CHECK_DETERMINISM, LOCKSTEP_NATS_SERVER, LOCKSTEP_REQUIRE_NATS';
 
 describe('vitest: environment', () => {
-  it('nothing, or nothing in it: the test says all', () => {
+  it('unset or empty variables: the test decides', () => {
     const nothing = {
       ...{ seed: undefined, seeds: undefined, on: undefined, timeLimitMs: undefined },
       ...{ cores: availableParallelism(), checkDeterminism: false, requireNats: false },

@@ -92,7 +92,7 @@ describe('vitest: matchers', () => {
     expect(GOOD).toHaveElected({ leader: GOOD.timeline.leaders[0]!.slot });
   });
 
-  it('a failing one says property, replica, sequence, reasons, seed and replay', () => {
+  it('a failure names property, replica, sequence, reasons, seed and replay', () => {
     const bad: PlayResult = {
       ...summed({ verdict: 'violated', messages: { ...messages, lost: 1 } }),
       differences: [LOST],

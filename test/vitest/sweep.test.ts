@@ -59,7 +59,7 @@ describe('vitest: test.sweep', { tags: 'slow' }, () => {
     expect(artifacts).toMatchObject([{ type: 'lockstep:run', driver: 'sim', seed: 1 }]);
   });
 
-  it('cells that have to be met and were not', async (context) => {
+  it('demanded cells that were missed', async (context) => {
     const options = { seeds: 2, cores: 1, mustHit: ['candidate:*:stepDown'] };
     const plan = planSweep(SMALL, options, askedOf({}));
     const failed: unknown = await sweepTest(plan, context).catch((error: unknown) => error);
