@@ -2,7 +2,7 @@
  * Every kind of fault, one row each: what it strikes, what it does, which parameters it takes and
  * what they become in a plan. A scenario's schema, its types, the command line, the budget and the
  * tables of the manual are made from these rows. A driver that can play the kind has a function for
- * it: `src/sim/member-faults.ts`, `src/threads/host-faults.ts`, `src/nats/server-injector.ts`.
+ * it: `src/sim/faults/effects.ts`, `src/threads/host-faults.ts`, `src/nats/server-injector.ts`.
  */
 import * as z from 'zod';
 import type { OriginStrikes } from '../verdict/types.js';
@@ -62,6 +62,8 @@ export interface KindFacts {
   readonly endsOpening?: true;
   /** Changes the origin's content, so it is refused for a stream that is not lockstep's own. */
   readonly changesContent?: true;
+  /** It strikes links or views, so in a healed run it also strikes a member that is down. */
+  readonly whileDown?: true;
   /** Exists on this driver only. */
   readonly only?: DriverName;
   /**
@@ -219,6 +221,7 @@ export const KINDS = {
     plan: (given) => ({ way: wayOf(given), forMs: forOf(given) }),
     holds: true,
     needs: 'peers',
+    whileDown: true,
     only: 'sim',
   },
   clogOrigin: {
@@ -227,6 +230,7 @@ export const KINDS = {
     takes: { for: FOR },
     plan: (given) => ({ forMs: forOf(given) }),
     keepsWorking: true,
+    whileDown: true,
     only: 'sim',
   },
   echo: {
@@ -236,6 +240,7 @@ export const KINDS = {
     plan: (given) => ({ times: timesOf(given), afterMs: byOf(given) }),
     keepsWorking: true,
     needs: 'peers',
+    whileDown: true,
     only: 'sim',
   },
   falsify: {
@@ -245,6 +250,7 @@ export const KINDS = {
     plan: (given) => ({ how: saysOf(given), forMs: forOf(given) }),
     keepsWorking: true,
     needs: 'conductor',
+    whileDown: true,
     only: 'sim',
   },
   misorder: {

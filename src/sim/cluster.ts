@@ -14,7 +14,7 @@ import { Store } from '../stream/store.js';
 import { copyReport } from '../verdict/copy.js';
 import type { CopyReader, LedgerReader } from '../verdict/types.js';
 import { CALM, SERVERS } from './conditions.js';
-import { SimInjector } from './injector.js';
+import { SimInjector } from './faults/injector.js';
 import { leaderWithinMs, timedWorld } from './server-timing.js';
 import { drawConditions } from './swarm/swarm.js';
 import type { Taps } from './taps.js';

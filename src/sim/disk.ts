@@ -144,12 +144,6 @@ export class MemoryDisk implements JournalView {
     return this.#counts;
   }
 
-  /** Tells, when asked, whether a fault slowed a write down since now. */
-  slows(): () => boolean {
-    const before = this.#counts.slowed;
-    return () => this.#counts.slowed > before;
-  }
-
   /** Tells, when asked, whether a write waits for room now, or did since. */
   waits(): () => boolean {
     const before = this.#counts.waited - this.#waiting.length;

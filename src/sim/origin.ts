@@ -12,7 +12,7 @@ import type { AddressedFrame } from '../origin/source.js';
 import { strikeOrigin } from '../origin/strike.js';
 import { Ledger } from '../verdict/ledger.js';
 import type { LedgerReader, LedgerReport } from '../verdict/types.js';
-import type { MadeOriginPlan, OriginAction, SimOriginAction } from '../scenario/types.js';
+import type { MadeOriginPlan, OriginAction } from '../scenario/types.js';
 import type { Agenda } from './agenda.js';
 import { FrameFaults } from './frame-faults.js';
 import type { WorldPlan } from './node.js';
@@ -96,19 +96,10 @@ export class SimOrigin {
   }
 
   /** Applies a fault. Returns false if there is nothing to strike at this moment. */
-  strike(action: OriginAction | SimOriginAction): boolean {
-    const { origin } = this.#plan;
-    switch (action.kind) {
-      case 'spoilAnswer':
-      case 'spoilDelivery':
-      case 'delayAnswer':
-        this.frames.strike(action);
-        return true;
-      default:
-        return strikeOrigin(this.service, action, this.#agenda.nowMs, (replan, life) =>
-          this.#makeContent(replan(origin), life),
-        );
-    }
+  strike(action: OriginAction): boolean {
+    return strikeOrigin(this.service, action, this.#agenda.nowMs, (replan, life) =>
+      this.#makeContent(replan(this.#plan.origin), life),
+    );
   }
 
   /** Called after a fault changed what the origin has to send. */

@@ -67,7 +67,7 @@ replace: '((state.kept ??= {})[member] ??= new Progress(member, next))',
     source: 'jepsen: a nemesis that does nothing',
     edits: [
       {
-        file: 'src/sim/troubles.js',
+        file: 'src/sim/faults/troubles.js',
         find: 'link.cut = troubled.cuts > 0;',
         replace: '',
       },

@@ -63,7 +63,6 @@ export async function playHealed(
   const told = (event: ClusterEvent): void => {
     onEvent?.(event);
     outcome.event(event);
-    faults.event(event);
     if (event.kind !== 'violation') return;
     failure ??= { verdict: 'violated', property: event.property, text: event.text };
   };
@@ -71,9 +70,14 @@ export async function playHealed(
   const conditions = conditionsOf(plan, taps);
   const world = new SimWorld({
     plan: { ...plan, ...plan.heal, planted },
-    ...{ conditions, hasher, onEvent: told, fates, taps },
+    conditions,
+    hasher,
+    onEvent: told,
+    reported: (node, event) => faults.reported(node, event),
+    fates,
+    taps,
   });
-  const faults = new HealedFaults(world, plan, told);
+  const faults: HealedFaults = new HealedFaults(world, plan, told);
   const outcome = new HealedOutcome(plan, world, faults);
   const failed = (): SeedFailure | null => failure;
   try {

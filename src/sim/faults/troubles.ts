@@ -2,11 +2,11 @@
  * Faults of links in a simulated world. Each fault adds its effect to a link and later takes it
  * back.
  */
-import type { LinkConditions } from '../scenario/sim-block.js';
-import type { DirectedLink } from '../scenario/links.js';
-import type { LinkTrouble } from '../scenario/types.js';
-import type { Touched } from './link.js';
-import type { SimWorld } from './world.js';
+import type { LinkConditions } from '../../scenario/sim-block.js';
+import type { DirectedLink } from '../../scenario/links.js';
+import type { LinkTrouble } from '../../scenario/types.js';
+import type { Touched } from '../link.js';
+import type { SimWorld } from '../world.js';
 
 /** The state of a link while faults lie on it. */
 interface Troubled {
@@ -41,14 +41,10 @@ export class LinkTroubles {
     };
   }
 
-  /** Tells, when asked, whether a message met this trouble since now. */
-  touches(links: readonly DirectedLink[], { delayMaxMs }: LinkTrouble): () => boolean {
+  /** How many messages met such trouble on these links. A delay meets all, a chance only some. */
+  met(links: readonly DirectedLink[], { delayMaxMs }: LinkTrouble): number {
     const touched = links.flatMap((link) => this.#world.link(link) ?? []);
-    // What is late is every message; what strikes by chance, those that have a fate.
-    const count = (): number =>
-      touched.reduce((sum, { sent, struck }) => sum + (delayMaxMs > 0 ? sent : struck), 0);
-    const before = count();
-    return () => count() > before;
+    return touched.reduce((sum, { sent, struck }) => sum + (delayMaxMs > 0 ? sent : struck), 0);
   }
 
   #change(link: Touched, trouble: LinkTrouble | null, by: 1 | -1): void {

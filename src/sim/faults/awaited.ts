@@ -2,9 +2,9 @@
  * Faults that wait for a moment of a run. When a member reaches a moment, the first fault that fits
  * strikes right there, in the middle of that member's turn.
  */
-import type { Moment } from '../scenario/moments.js';
-import type { Reached } from './moments.js';
-import type { Give, SimNode } from './node.js';
+import type { Moment } from '../../scenario/moments.js';
+import type { Reached } from '../moments.js';
+import type { Give, SimNode } from '../node.js';
 
 export interface Waiting<T> {
   readonly moment: Moment;
