@@ -1,4 +1,4 @@
-/** What the colours of the lanes mean: those that this run has. */
+/** The legend of the lane colours that this run uses. */
 import type { Story } from '../src/page/types.js';
 import { el, svg } from './dom.js';
 import { isWorst } from './moment.js';

@@ -4,7 +4,7 @@ import { button, el } from './dom.js';
 import type { View } from './view.js';
 import { number, ROLE_WORDS, time } from './words.js';
 
-/** What a run is blamed for. */
+/** The marks that fail a run. */
 const WORST: ReadonlySet<MarkKind> = new Set(['violation', 'harness', 'failure']);
 /** Calls of clients that are listed. */
 const CALLS_MAX = 8;

@@ -1,4 +1,4 @@
-/** What all parts of the page share: the range of time on show and the moment that is looked at. */
+/** The state that all parts of the page share: the visible time range and the selected moment. */
 import type { Story } from '../src/page/types.js';
 import { isWorst } from './moment.js';
 

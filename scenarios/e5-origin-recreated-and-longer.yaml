@@ -3,7 +3,7 @@
 # Right: the mirror reports that it diverged, and stores nothing of the new origin.
 # Every replica ends with 1 to 20, 20 messages, none deleted.
 version: 1
-name: the origin is made anew with more messages
+name: the origin is recreated with more messages
 origin: { synthetic: { messages: 20, rate: 5 } }
 faults:
   - { originRecreate: 24, when: { applied: 20 } }

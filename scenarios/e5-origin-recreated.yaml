@@ -3,7 +3,7 @@
 # Right: the mirror reports that it diverged.
 # Every replica ends with 1 to 20, 20 messages, none deleted.
 version: 1
-name: the origin is made anew with fewer messages
+name: the origin is recreated with fewer messages
 origin: { synthetic: { messages: 20, rate: 5 } }
 faults:
   - { originRecreate: 5, when: { applied: 20 } }

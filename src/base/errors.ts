@@ -88,7 +88,7 @@ export const ERRORS = {
     outcomeKnown: false,
   },
   harness: {
-    meaning: 'lockstep itself failed; nothing is said about the cluster',
+    meaning: 'lockstep itself failed, which says nothing about the cluster',
     retry: 'never',
     outcomeKnown: false,
   },

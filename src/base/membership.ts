@@ -1,4 +1,4 @@
-/** Who belongs to a cluster, and the bytes that say so in logs and journals. */
+/** The members of a cluster, and their encoding in logs and journals. */
 import type { Member } from './member.js';
 
 export interface Membership {

@@ -24,7 +24,7 @@ const SIZE_BYTES: Readonly<Record<string, number>> = {
 /** 500h, below the 2^31-1 ms that a timer supports: a longer timer would fire at once. */
 const DURATION_MS_MAX = 1_800_000_000;
 
-/** What people and word processors put between a number and its unit. */
+/** Spaces that people and word processors put between a number and its unit. */
 const SPACE = '[ \\u00a0\\u202f]?';
 const DURATION_PART = `${NUMBER}${SPACE}(?:[nNuUµμmM]?[sS]|[mMhH])`;
 /**

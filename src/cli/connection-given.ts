@@ -1,4 +1,4 @@
-/** What a user gave of a connection: read from its flags, and written for a printed command. */
+/** A user's connection settings: read from flags, and written for a printed command. */
 import { LockstepError } from '../base/errors.js';
 import { Secret } from '../base/secret.js';
 import { parsePositiveDuration } from '../base/units.js';

@@ -16,7 +16,7 @@ export interface JunitFlags {
   readonly junit?: string;
 }
 
-/** What else the command reads and writes. */
+/** The other files that the command reads and writes. */
 export interface OtherFiles {
   readonly reads?: readonly string[];
   /** The folder of --out-dir, which exists. */

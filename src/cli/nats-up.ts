@@ -139,7 +139,7 @@ function noServer(env: NodeJS.ProcessEnv): string {
   if (named === undefined || named === '') {
     return 'no nats-server on the PATH, and LOCKSTEP_NATS_SERVER names none';
   }
-  return `LOCKSTEP_NATS_SERVER: ${plain(named)} is no program that can be run`;
+  return `LOCKSTEP_NATS_SERVER: ${plain(named)} is not a program that can be run`;
 }
 
 /** Every server reads this file itself. Errors: usage. */

@@ -8,7 +8,7 @@ import type { Member } from '../base/member.js';
 import { everyoneIn, isMajority, type Membership } from '../base/membership.js';
 import type { Role } from '../raft/types.js';
 
-/** What a member reports about itself. */
+/** A member's report about itself. */
 export interface MemberView {
   readonly member: Member;
   readonly role: Role;

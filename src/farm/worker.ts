@@ -15,10 +15,10 @@ export interface WorkerOptions {
   readonly version: string;
   /** Threads that play seeds. */
   readonly cores: number;
-  /** Ends after so long without work; null: waits for ever. */
+  /** Ends after this long without work; null: waits for ever. */
   readonly idleMs: number | null;
   readonly signal: AbortSignal;
-  /** Called when the reports of so many more seeds are stored. */
+  /** Called with the number of seeds whose reports were just stored. */
   readonly onSeeds: (more: number) => void;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The names of all files in a folder that lockstep writes. A file with another name was put there
- * by somebody else and stays where it is.
+ * by the user and stays where it is.
  */
 
 export const EVENTS_FILE = 'events.ndjson';

@@ -1,4 +1,4 @@
-/** What a search may use: steps, the time of its caller, and memory. One budget can serve many. */
+/** The limits of a search: steps, time and memory. Several searches can share one budget. */
 
 /** Thrown inside a search only. Its message is the reason of an unknown verdict. */
 export class Exhausted extends Error {}

@@ -6,7 +6,7 @@ import { aboutKey, unlessUnread, type HistoryReport } from './report.js';
 import type { Step } from './search.js';
 
 export interface CounterOptions extends Limits {
-  /** What each counter holds at first; default 0. */
+  /** The initial value of each counter; default 0. */
   readonly initial?: number;
 }
 

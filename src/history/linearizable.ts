@@ -47,7 +47,7 @@ export interface Part {
   readonly model: Model;
   /** Every answer depends on all changes before it, so none can be left out of an explanation. */
   readonly isSum?: boolean;
-  /** What is wrong with an answer, if the answer and the possible states do not say it. */
+  /** Explains a wrong answer, if the answer and the possible states are not enough. */
   readonly wrongText?: (call: Call) => string;
   readonly answerText?: (call: Call) => string;
 }
@@ -149,7 +149,7 @@ function textAgainst(wrong: Call, possible: readonly string[]): string {
 
 /**
  * Leaves out what the violation does not need. A read is dropped; of a change only its answer is:
- * it may have happened at any time, or never. What is left contradicts itself whatever else was.
+ * it may have happened at any time, or never. The remaining calls contradict each other.
  */
 function smallest(
   calls: readonly Call[],

@@ -6,7 +6,7 @@
 import { LockstepError } from '../base/errors.js';
 import { refusal } from '../scenario/words.js';
 
-/** What the operations of each kind of object are called. */
+/** The names of the operations of each kind of object. */
 export const KINDS = {
   register: ['read', 'write', 'delete', 'cas'],
   set: ['add', 'remove', 'read'],
@@ -22,7 +22,7 @@ export interface Operation {
   readonly kind: OperationKind;
   /** The object that it was called on. Objects of different keys are independent. */
   readonly key: string;
-  /** What the client gave: the value to write, the element to add. */
+  /** The client's argument: the value to write, the element to add. */
   readonly value?: unknown;
   /** Milliseconds of one clock, at the call and at the answer. */
   readonly invoked: number;
@@ -109,7 +109,7 @@ export function membersOf({ at, operation }: Call): string[] {
   return members.map((member, place) => textOf(member, `${where}[${place}]`));
 }
 
-/** What an object that does not exist answers: null, undefined and a missing field are the same. */
+/** The answer of a missing object: null, undefined and a missing field are the same. */
 export const NOTHING = 'null';
 
 /** A value as text: equal values have equal texts. Errors: usage, as those of `dataOf`. */

@@ -138,7 +138,7 @@ class Queue {
     this.#violations.push({ about: this.#about, explain });
   }
 
-  /** What came out although a value that was enqueued before was still in the queue. */
+  /** Values that were dequeued while an earlier value was still in the queue. */
   #overtaking(): Violation[] {
     const values = this.#kept();
     const certain = new Longest(1);
@@ -202,7 +202,7 @@ class Queue {
       const begin = { ms: value.enqueue.returned, by: 1, isCertain };
       return [begin, { ms: leaves(value), by: -1, isCertain }];
     });
-    // What leaves at the moment at which something comes may leave first.
+    // If a value leaves at the moment when another arrives, it may leave first.
     changes.sort((one, other) => one.ms - other.ms || one.by - other.by);
     const spans: { from: number; to: number }[] = [];
     let certain = 0;

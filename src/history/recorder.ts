@@ -15,7 +15,7 @@ export interface RecorderOptions {
   readonly operationsMax?: number;
 }
 
-/** What calls a service; its answer is the answer of the operation. */
+/** Calls a service and returns the answer of the operation. */
 export type Action<T> = () => T | PromiseLike<T>;
 
 export interface RecordedHistory {

@@ -15,7 +15,7 @@ import { aboutKey, unanswered, unlessUnread, type HistoryReport } from './report
 import { valueModel, type Effect } from './values.js';
 
 export interface RegisterOptions extends Limits {
-  /** What each key holds before its first write; default nothing: null or undefined. */
+  /** The value of each key before its first write; default nothing: null or undefined. */
   readonly initial?: unknown;
 }
 

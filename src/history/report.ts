@@ -1,4 +1,4 @@
-/** What a check of a history found, for people: the first lines say which answer is wrong. */
+/** The readable result of checking a history. The first lines name the wrong answer. */
 import { plain } from '../base/plain.js';
 import { counted, table } from '../base/text.js';
 import { answerOf, argumentOf, isAnswered, type Call, type Operation } from './operation.js';
@@ -10,7 +10,7 @@ import { answerOf, argumentOf, isAnswered, type Call, type Operation } from './o
  */
 export interface HistoryReport {
   readonly verdict: 'ok' | 'violated' | 'unknown';
-  /** What is wrong, or why the verdict is unknown: at most 11 lines. Empty when it is ok. */
+  /** The violation, or why the verdict is unknown: at most 11 lines. Empty when it is ok. */
   readonly lines: readonly string[];
   /** The operation with the wrong answer, when it is violated. */
   readonly wrong?: Operation;

@@ -3,7 +3,7 @@ import type { Model } from './linearizable.js';
 import { isAnswered, type Call } from './operation.js';
 import type { Step } from './search.js';
 
-/** What one call does to a value. Values are texts. */
+/** The effect of one call on a value. Values are texts. */
 export type Effect =
   | { readonly does: 'read' | 'write'; readonly value: string }
   | {

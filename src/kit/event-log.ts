@@ -19,7 +19,7 @@ import type { SeedReport } from '../verdict/sweep.js';
 import type { Verdict } from '../verdict/types.js';
 import { version } from './version.js';
 
-/** What a log records about its run before the first event. */
+/** The facts about a run that its log records before the first event. */
 export interface LoggedRun {
   readonly name: string;
   readonly driver: DriverName;

@@ -4,7 +4,7 @@ import type { OriginFrame, OriginIdentity } from './types.js';
 
 export type Answer = Extract<OriginFrame, { type: 'opened' }>;
 
-/** What is wrong with the answer. */
+/** The defect of the answer. */
 export interface AnswerContext {
   /** The sequence that the opening asked to start at. */
   readonly startSeq: number;

@@ -1,5 +1,5 @@
 /**
- * What a mirror did under one term. Each leadership gets a new object, so that two of one member
+ * A mirror's state in one term. Each leadership gets a new object, so that two of one member
  * are never taken for one (case B2). It outlives openings: batches that an earlier opening proposed
  * stand before ours in the log.
  */

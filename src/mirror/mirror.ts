@@ -39,7 +39,7 @@ export interface MirrorOptions {
   /** Scales every constant of upstream; 1 is upstream's. */
   readonly timeScale: number;
   /**
-   * What the gate between two requests belongs to. `member`, the default: a member that loses and
+   * The owner of the gate between two requests. `member`, the default: a member that loses and
    * regains leadership is held by the same gate. `leadership`: it is not, as on nats-server
    * (stream.go, subscribeToStream).
    */
@@ -74,7 +74,7 @@ export class Mirror {
   #configured = false;
   #leadership: Leadership | null = null;
   #live: LiveOpening | null = null;
-  /** Never starts again: an opening of an earlier leadership of this member is told from ours. */
+  /** Never reset, so that openings of this member's earlier leaderships stay distinct. */
   #generation = 0;
   #condition: MirrorCondition = 'running';
   #error: ErrorData | null = null;
@@ -190,7 +190,7 @@ export class Mirror {
     return !this.#outbox.isEmpty || this.#live?.owesCredit === true;
   }
 
-  /** Drains what was said since the last call; credit is given once a call. */
+  /** Drains the output since the last call; credit is given once a call. */
   ready(): MirrorReady {
     if (this.#live?.owesCredit === true) {
       const { opening } = this.#live;
@@ -226,7 +226,7 @@ export class Mirror {
   #start(cause: 'leading'): void {
     if (this.#condition !== 'running') {
       this.#condition = 'running';
-      const reason = 'led or configured anew';
+      const reason = 'led or configured again';
       this.#outbox.event({ kind: 'condition', condition: 'running', reason });
     }
     this.#pacing.attempts = 0;
@@ -273,7 +273,7 @@ export class Mirror {
     this.#outbox.event({ kind: 'opening', state: 'closed', opening, startSeq, cause });
   }
 
-  // What follows when an opening ends.
+  // The end of an opening.
 
   #end({ cause, error, undone }: Ending): void {
     this.#error = error;

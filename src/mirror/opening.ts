@@ -1,7 +1,7 @@
 /**
  * One opening from its request to its end: the origin's answer and the set-up that follows from
  * it, then deliveries judged against the cursor, gaps skipped, messages proposed. It ends by saying
- * why; what comes after is for mirror.ts. Made anew for each request, so nothing of an older one is
+ * why; mirror.ts takes over from there. Each request gets a new object, so no older state is
  * left.
  */
 import { LockstepError, toErrorData, type ErrorCode, type ErrorData } from '../base/errors.js';
@@ -286,7 +286,7 @@ export class LiveOpening {
     return 'more';
   }
 
-  /** One batch, if the uncommitted window has room for it: to wait is no refusal (rule 2). */
+  /** One batch, if the uncommitted window has room for it: waiting is not a refusal (rule 2). */
   #skipOn(skip: SkipJob): Step {
     const { ports, leadership } = this.#around;
     if (skip.bytesNeeded > ports.room()) return 'idle';

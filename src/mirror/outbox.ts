@@ -1,4 +1,4 @@
-/** What a mirror has to say since it was last asked, in the order in which it happened. */
+/** A mirror's output since the last drain, in order. */
 import { Pending } from '../base/pending.js';
 import type { MirrorEvent, OriginCommand } from './types.js';
 

@@ -29,7 +29,7 @@ export interface Proposal extends ProposalBatch {
 export interface MirrorPorts {
   /** All or nothing. Accepted means queued and no more: it may vanish with the leadership. */
   propose(term: number, batch: ProposalBatch, what: ProposalKind): ProposalResult;
-  /** Bytes that a proposal may have now. To wait for room is no refusal. */
+  /** Bytes that a proposal may have now. Waiting for room is not a refusal. */
   room(): number;
   storeLast(): number;
   storeMessages(): number;

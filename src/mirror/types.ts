@@ -77,7 +77,7 @@ export type MirrorGate = 'member' | 'leadership';
 
 export type MirrorCondition = 'running' | 'blocked' | 'diverged';
 
-/** What ended an opening or undid a step: the cause of a rollback or a retry. */
+/** The cause of a closed opening, a rollback or a retry. */
 export type MirrorCause =
   | 'mismatch'
   | 'lostDelivery'
@@ -108,7 +108,7 @@ export type MirrorEvent =
       readonly kind: 'opening';
       readonly state: 'requested' | 'opened' | 'closed';
       readonly opening: Opening;
-      /** What was asked for, what the origin starts at, and where the cursor was left. */
+      /** By state: the sequence asked for, the origin's start, or the cursor at the close. */
       readonly startSeq: number;
       readonly cause?: MirrorCause;
     }

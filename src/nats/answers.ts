@@ -75,7 +75,7 @@ export function givenUp(error: unknown): unknown {
 
 export function checked(subject: string, answer: unknown): Json {
   if (typeof answer !== 'object' || answer === null) {
-    throw new LockstepError('originRefused', `${subject}: the answer is no JSON object`);
+    throw new LockstepError('originRefused', `${subject}: the answer is not a JSON object`);
   }
   const { error } = answer as { readonly error?: Json };
   if (error === undefined) return answer as Json;

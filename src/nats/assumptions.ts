@@ -1,5 +1,5 @@
 /**
- * What lockstep assumes about nats-server and its client library, each row with its source.
+ * lockstep's assumptions about nats-server and its client library, each row with its source.
  * docs/assumptions.md contains this table, and test/nats/assumptions.test.ts checks it on real
  * servers.
  */

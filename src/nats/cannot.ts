@@ -3,7 +3,7 @@ import { ONLY_SIMULATED } from '../scenario/driver.js';
 import { factsOf } from '../scenario/kinds.js';
 import type { FaultAction, FaultKind, Plan, StateTrigger } from '../scenario/types.js';
 
-/** Who started the servers of a run: lockstep or the user. */
+/** The owner of a run's servers: lockstep or the user. */
 export type Whose = 'ours' | 'theirs';
 
 /** Faults that can be injected into servers, and how. */

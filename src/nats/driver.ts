@@ -24,7 +24,7 @@ const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;
 export function lacksServer(env: Environment): string | null {
   if (findServer(env) !== null) return null;
   const named = env['LOCKSTEP_NATS_SERVER'] ?? '';
-  if (named !== '') return `LOCKSTEP_NATS_SERVER: ${named} is no program`;
+  if (named !== '') return `LOCKSTEP_NATS_SERVER: ${named} is not a program`;
   return 'there is no nats-server: put it on the PATH, or its path into LOCKSTEP_NATS_SERVER';
 }
 

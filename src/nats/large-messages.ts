@@ -16,7 +16,7 @@ import { openConsumerReader, type ReadRequest } from './stream-reader.js';
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** What a stream's description reveals about the sizes of its messages. */
+/** The sizes of a stream's messages, as far as its description reveals them. */
 interface Shape {
   /** No message can be too large. */
   readonly isSmall: boolean;

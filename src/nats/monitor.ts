@@ -1,5 +1,5 @@
 /**
- * What one server reports on its monitoring port: its own copy of a stream, whatever the leader
+ * One server's report on its monitoring port: its own copy of a stream, whatever the leader
  * holds, and its own place in that stream's raft group. Upstream: server/monitor.go, Jsz and Raftz;
  * Raftz came with 2.11.
  */

@@ -1,5 +1,5 @@
 /**
- * What is known about the members of a server cluster: which member leads in which term, how far
+ * The known state of a server cluster: which member leads in which term, how far
  * each copy has come, and how often the mirror opened its origin. Changes become events. Looks are
  * some tens of milliseconds apart. A state that a fault waits for is noticed that much later, and a
  * state that comes and goes between two looks is missed.

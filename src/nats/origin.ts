@@ -50,7 +50,7 @@ async function inspect(api: JetStreamApi, stream: string): Promise<StreamDescrip
   const described = await findStream(api, stream, () => api.stream(stream));
   const { retention, messages } = described;
   if (retention === 'workqueue') {
-    const why = 'its messages are taken by whoever reads them, and lockstep takes none';
+    const why = 'its messages are taken by any reader, and lockstep takes none';
     throw new LockstepError('usage', `stream ${stream} is a work queue: ${why}`);
   }
   if (retention === 'interest') {

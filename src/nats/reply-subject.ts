@@ -51,14 +51,14 @@ export class ReplySubject {
     const tokens = this.#split();
     if (tokens !== TOKENS_SHORT && tokens < TOKENS_LONG) return `it has ${tokens} tokens`;
     const consumer = tokens === TOKENS_SHORT ? 3 : 5;
-    if (!(this.#number(consumer + 1) >= 1)) return 'its delivery count is no number from 1';
+    if (!(this.#number(consumer + 1) >= 1)) return 'its delivery count is not a number from 1';
     this.seq = this.#number(consumer + 2);
-    if (!(this.seq >= 1)) return 'its stream sequence is no number from 1 to 2^53-1';
+    if (!(this.seq >= 1)) return 'its stream sequence is not a number from 1 to 2^53-1';
     this.deliverySeq = this.#number(consumer + 3);
-    if (!(this.deliverySeq >= 1)) return 'its delivery sequence is no number from 1 to 2^53-1';
-    if (!this.#time(consumer + 4)) return 'its time is no 64-bit number of nanoseconds';
+    if (!(this.deliverySeq >= 1)) return 'its delivery sequence is not a number from 1 to 2^53-1';
+    if (!this.#time(consumer + 4)) return 'its time is not a 64-bit number of nanoseconds';
     this.pending = this.#number(consumer + 5);
-    return this.pending >= 0 ? null : 'its pending count is no number from 0 to 2^53-1';
+    return this.pending >= 0 ? null : 'its pending count is not a number from 0 to 2^53-1';
   }
 
   /** Counts the tokens, and records where the first ones begin. */

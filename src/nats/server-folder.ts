@@ -1,7 +1,7 @@
 /**
  * Folders of servers, among the system's temporary files. Each folder names its owner, so that the
  * next start can remove the folders of owners that were killed. A folder that is kept names no
- * owner and stays, because its path was printed for somebody who wants to read the log.
+ * owner and stays, because its path was printed for a user who wants to read the log.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

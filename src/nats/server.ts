@@ -64,7 +64,7 @@ export async function versionOf(binary: string, signal?: AbortSignal): Promise<s
   refuseIfEnded(signal);
   const version = /^nats-server: v(\d+\.\d+\.\d+\S*)$/.exec(said)?.[1];
   if (version !== undefined) return version;
-  const text = `${plain(binary)} is no nats-server: --version says "${plain(said)}"`;
+  const text = `${plain(binary)} is not a nats-server: --version says "${plain(said)}"`;
   throw new LockstepError('usage', text);
 }
 

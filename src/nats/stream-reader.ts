@@ -49,7 +49,7 @@ export interface StreamReader {
   readonly way: 'consumer' | 'requests';
   /** All servers that have served this reader. Empty outside a cluster, and for requests. */
   readonly servers: readonly string[];
-  /** What was read so far. Bytes are those of subjects, headers and payloads. */
+  /** The amount read so far. Bytes are those of subjects, headers and payloads. */
   readonly load: { readonly messages: number; readonly bytes: number };
   /**
    * Returns the next messages; null: there are no more up to the end. Only one call at a time.

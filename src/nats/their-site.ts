@@ -22,7 +22,7 @@ import { patiently } from './patience.js';
 import { resolveSettings, type Settings } from './settings.js';
 import type { Site } from './site.js';
 
-/** What the user says about the cluster. */
+/** The user's settings for the cluster. */
 export interface TheirCluster {
   readonly connection: ConnectionGiven;
   readonly allowFaults: boolean;

@@ -227,7 +227,7 @@ export class OriginContent {
     this.#records.append(segment, 0, at, { firstSeq, lastSeq, count });
   }
 
-  /** Makes messages until there are so many, or all; their digests are taken at once. */
+  /** Makes messages up to the given count, or all; their digests are taken at once. */
   #makeUntil(count: number): void {
     let isMore = this.#records.count < Math.min(count, this.messages);
     if (!isMore) return;

@@ -40,7 +40,7 @@ export class OriginLives {
     this.#lives.push({ stream: new OriginStream(content), delivered: new IntervalSet() });
   }
 
-  /** What the judge reads first: the state as it stands, the digests as they were made. */
+  /** The judge's input: the current state, and the digests as they were made. */
   report(): Pick<LedgerReport, 'origin' | 'sentinel' | 'tailGap' | 'blocks'> {
     const { stream } = this.#lives[0]!;
     const { content } = stream;

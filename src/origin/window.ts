@@ -1,10 +1,10 @@
 /**
- * What is under way to one opening: messages and bytes that were sent and for which no credit came
+ * The data in flight to one opening: messages and bytes that were sent and for which no credit came
  * back. Credit follows the delivery number, whatever became of the delivery.
  */
 import { ORIGIN_WINDOW_BYTES, ORIGIN_WINDOW_MESSAGES, RECORD_BYTES_MAX } from '../base/limits.js';
 
-/** Frames whose credit came are let go in one piece, when there are so many. */
+/** Frames whose credit has arrived are released in batches of this size. */
 const SETTLED_MAX = 1_024;
 
 /** Bounds of what may be under way, and the largest record that must always fit. */

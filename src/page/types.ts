@@ -1,5 +1,5 @@
 /**
- * What the HTML report shows of a run: plain data that the page carries as JSON. Its size has a
+ * The content of a run's HTML report: plain data that the page carries as JSON. Its size has a
  * bound, whatever the length of the run. Times are milliseconds since the first delivery.
  */
 

@@ -5,7 +5,7 @@
 import type { Member } from '../base/member.js';
 import { isMajority, type Membership } from '../base/membership.js';
 
-/** What a leader knows of the other members. */
+/** A leader's view of the other members. */
 export interface Followers {
   readonly leader: Member;
   readonly isHeard: (member: Member) => boolean;

@@ -65,7 +65,7 @@ export class Durability {
     for (const write of this.#writes) write.lastIndex = Math.min(write.lastIndex, index - 1);
   }
 
-  /** Adds a cut to the next write. A cut alone is no reason to write. */
+  /** Adds a cut to the next write. A cut alone does not start a write. */
   cut(cut: CutWrite): void {
     this.#cuts.push(cut);
   }

@@ -144,7 +144,7 @@ function holdsLease(state: MemberState, { ordered, term }: VoteRequest): boolean
   return state.leadership !== null || (state.leader !== null && state.timer.withinLease);
 }
 
-/** One vote a term; a pre-vote, always for a new term here, is no vote. */
+/** One vote a term; a pre-vote, always for a new term here, does not count. */
 function mayVoteFor(state: MemberState, { pre, term, from }: VoteRequest): boolean {
   if (pre) return true;
   if (term < state.term) return false;

@@ -40,7 +40,7 @@ export class Leadership {
   #completedTicket = 0;
   #uncommittedBytes = 0;
   readonly #noopIndex: number;
-  /** What was committed at most an election time-out ago. A member that holds it has caught up. */
+  /** The commit index at most an election time-out ago. A member that holds it has caught up. */
   #recentCommit = 0;
 
   /**

@@ -1,5 +1,5 @@
 /**
- * What a leader knows of one follower: how far its log matches, what to send next, what is under
+ * A leader's view of one follower: how far its log matches, what to send next, what is under
  * way. Until the match is known the leader probes with one append at a time; then it replicates
  * with a window. A follower whose next entry is no longer in the log gets one chunk at a time.
  */

@@ -15,7 +15,7 @@ export class Replication {
   #followers: readonly Progress[] = [];
   /** The followers that are not learners. */
   #voters: readonly Progress[] = [];
-  /** What each voter holds; filled and sorted at each count. */
+  /** The last index of each voter; filled and sorted at each count. */
   #held = new Float64Array(0);
   heartbeatDue = false;
 
@@ -138,7 +138,7 @@ export class Replication {
     this.heartbeatDue = false;
   }
 
-  /** What each voter holds durably, in rising order. */
+  /** The durable index of each voter, in rising order. */
   #holdings(): Float64Array {
     const held = this.#held;
     let size = insert(held, 0, this.#state.durability.index);

@@ -1,5 +1,5 @@
 /**
- * What every member holds, whatever its role: the state of the paper's figure 2, and the changes of
+ * The data of a member in any role: the state of the paper's figure 2, and the changes of
  * role and term, each reported as an event. State that only a candidate or a leader has hangs here
  * as its ballot or its leadership, so that losing the role loses all of it at once.
  */

@@ -198,7 +198,7 @@ export type RaftEvent =
     };
 
 /**
- * What the host must do, in this order: start the write, send `sendNow`, send `sendAfterPersist`
+ * The host's tasks, in this order: start the write, send `sendNow`, send `sendAfterPersist`
  * once this write and all earlier ones are durable.
  */
 export interface RaftReady {
@@ -213,7 +213,7 @@ export interface Stretch extends Cut {
   readonly commands: readonly Batch[];
 }
 
-/** What a journal returns at start; `base` is the index of the last cut, 0 at first. */
+/** The content of a journal at start; `base` is the index of the last cut, 0 at first. */
 export interface RaftJournal {
   readonly term: number;
   readonly vote: Member | null;
@@ -237,7 +237,7 @@ export type ProposeResult =
   | { readonly accepted: true; readonly index: number }
   | { readonly accepted: false; readonly code: ProposeRefusal };
 
-/** What others may see of a raft member: the conductor's view and the status of a replica. */
+/** The public state of a raft member: the conductor's view and the status of a replica. */
 export interface RaftStatus {
   readonly member: Member;
   readonly role: Role;

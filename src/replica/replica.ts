@@ -40,7 +40,7 @@ export interface ReplicaOptions {
   readonly skip: SkipEncoding;
   /** Scales every mirror constant; 1 is upstream's. */
   readonly timeScale: number;
-  /** What the gate between two requests of the mirror belongs to; default: the member. */
+  /** The owner of the gate between two requests of the mirror; default: the member. */
   readonly gateOf?: MirrorGate | undefined;
   /** False: the replica has no election time-outs and campaigns only when ordered to. */
   readonly timers: boolean;
@@ -54,7 +54,7 @@ export interface ReplicaOptions {
   readonly allocate: (size: number) => Uint8Array;
 }
 
-/** What others may read without building a whole status. */
+/** Values that others may read without building a whole status. */
 export type LogView = Pick<
   CommandLog,
   | 'role'

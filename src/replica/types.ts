@@ -112,7 +112,7 @@ export interface ReplicaStatus {
   readonly failed: ErrorData | null;
 }
 
-/** What surrounds a replica's host. Everything is synchronous; completions are inputs. */
+/** The environment of a replica's host. Everything is synchronous; completions are inputs. */
 export interface HostIo {
   /** Milliseconds of a monotonic clock. */
   now(): number;
@@ -127,7 +127,7 @@ export interface HostIo {
   beforeAdvance(replica: ReplicaView): void;
 }
 
-/** What an armed fault may read. */
+/** The state that an armed fault may read. */
 export interface ReplicaView {
   readonly serving: boolean;
   readonly skipsAccepted: number;

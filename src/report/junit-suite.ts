@@ -14,7 +14,7 @@ export interface JunitSuite {
   readonly properties?: readonly { readonly '@name': string; readonly '@value': number }[];
 }
 
-/** What went wrong in a case. Text of users is escaped. */
+/** The failure or error of a case. Text of users is escaped. */
 export interface JunitProblem {
   /** A failure speaks against what was tested. After an error the result is unknown. */
   readonly kind: 'failure' | 'error';

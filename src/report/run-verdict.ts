@@ -14,7 +14,7 @@ const COLORS: Readonly<Record<Verdict, string>> = {
 const MEANINGS: Readonly<Record<Verdict, string>> = {
   held: 'nothing lost, no stall',
   violated: 'safety was broken',
-  harness: 'lockstep failed; nothing is said about the cluster',
+  harness: 'lockstep failed, which says nothing about the cluster',
   stalled: 'the mirror stood still longer than allowed',
   inconclusive: 'the run does not tell',
   uncovered: 'what was demanded did not happen',

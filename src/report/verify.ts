@@ -13,9 +13,9 @@ import {
   table,
 } from '../base/text.js';
 
-/** What each kind means, and what it leaves open. */
+/** The meaning and the limits of each kind. */
 export const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
-  missing: 'the origin has it, the mirror not, and nothing explains it; why cannot be told',
+  missing: 'the origin has it, the mirror not, and nothing explains it; the cause is unknown',
   changed: 'both have it, and it is not the same message',
   beyond: 'the mirror has it, and the origin ends below: not the stream that was mirrored',
   kept: 'the mirror has it, the origin no longer: deleted, purged or expired there',

@@ -40,7 +40,7 @@ import {
 export interface KindFacts {
   /** `leader`: a member, but only while it leads. `meta`: the leader of all of JetStream. */
   readonly strikes: 'leader' | 'member' | 'all' | 'links' | 'origin' | 'meta';
-  /** What it does, for the manual and for editors. */
+  /** Its effect, for the manual and for editors. */
   readonly about: string;
   /** The type of the value after the kind, if that value names neither a member nor links. */
   readonly value?: z.ZodType;
@@ -289,7 +289,7 @@ export const KINDS = {
   },
   metaStepDown: {
     strikes: 'meta',
-    about: 'the leader of all of JetStream hands over, whoever leads the stream',
+    about: 'the leader of all of JetStream hands over, whichever server leads the stream',
     only: 'nats',
   },
   dropConsumer: {

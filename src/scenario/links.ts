@@ -22,9 +22,9 @@ export interface TouchedLinks {
   readonly parted: Parted;
 }
 
-/** What a run reports of a fault of links. */
+/** The report of a fault of links. */
 export interface Parted {
-  /** Who is separated from whom: `r1 | r2 r3`; one way, `from r1 to r2 r3`; or `links of r1`. */
+  /** The separated members: `r1 | r2 r3`; one way, `from r1 to r2 r3`; or `links of r1`. */
   readonly text: string;
   /** Members that a partition leaves without a majority. A leader among them will be replaced. */
   readonly outvoted: readonly Slot[];

@@ -230,7 +230,7 @@ export class Liveness {
   }
 
   /**
-   * What was owed and came too late, or not at all.
+   * Owed progress that came too late, or not at all.
    *
    * @param owesProgress  false: the mirror was expected to stop
    */

@@ -28,7 +28,7 @@ export interface OwnMessage {
   readonly timestamp?: bigint;
 }
 
-/** What the module's default export returns. */
+/** The result of the module's default export. */
 export interface OwnOrigin {
   /** Name of the stream, without spaces, dots and wildcards. */
   readonly name: string;

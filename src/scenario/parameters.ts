@@ -34,7 +34,7 @@ export const PARAMETERS = {
     .enum(['peers', 'origin', 'all'])
     .describe('links to other members, to the origin, or both'),
   way: z.enum(['both', 'in', 'out']).describe('what it sends, what it is sent, or both'),
-  says: z.enum(FALSEHOODS).describe('what is said of it'),
+  says: z.enum(FALSEHOODS).describe('the false claim about it'),
   latency: durations.describe('how much later, or from 1ms..20ms'),
   loss: chance.describe('chance of a message to get lost'),
   duplicate: chance.describe('chance to come twice'),

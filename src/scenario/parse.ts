@@ -81,7 +81,7 @@ function readSource(text: string, name: string): ScenarioSource {
   return { raw, where };
 }
 
-/** What is known about a plan besides its file. */
+/** Facts about a plan that are not in its file. */
 export interface PlanOptions {
   /**
    * Faults that these drivers cannot play are refused. Not given: the run reports what did not

@@ -1,5 +1,5 @@
 /**
- * What a driver can play. If the file and the flags already show that a demanded fault cannot
+ * The faults a driver can play. If the file and the flags already show that a demanded fault cannot
  * happen there, it is refused before anything starts. Other faults are skipped with the same
  * reason.
  */

@@ -36,7 +36,7 @@ export class RunRecord {
   readonly #reasons: Reason[] = [];
   readonly #violations: Violation[] = [];
   #servedMs: number | null = null;
-  /** What the replicas held before the run. Null: the origin of a resumed run has not seen it. */
+  /** The replicas' content before the run. Null: the origin of a resumed run has not seen it. */
   #held: { readonly last: number; readonly messages: number } | null;
   #firstDeliveryMs: number | null = null;
   #endedMs: number | null = null;
@@ -46,7 +46,7 @@ export class RunRecord {
   readonly #reached = { last: 0, messages: 0 };
   #isCutShort = false;
   #leader: Slot | null = null;
-  /** What stopped the leader's mirror; null: it is running. */
+  /** Why the leader's mirror stopped; null: it is running. */
   #condition: Condition | null = null;
 
   constructor(plan: Plan, driver: Driver, resumes = false) {

@@ -37,7 +37,7 @@ export const linkSchema = z.strictObject({
 /** The speed and reliability of a link. */
 export type LinkConditions = Readonly<z.infer<typeof linkSchema>>;
 
-/** What is left out is fast and sound. */
+/** Omitted values are fast and reliable. */
 const conditionsSchema = z.strictObject({
   peers: linkSchema.exactOptional(),
   origin: linkSchema.exactOptional(),
@@ -58,7 +58,7 @@ export const fateSchema = z.strictObject({
   fate: z.enum(['lost', 'doubled', 'overtaken']),
   byUs: timeUs.describe('extra delay of one that is overtaken, or of the second copy'),
 });
-/** What happens to a single message. With a delay of 0 a second copy keeps the order. */
+/** The fate of a single message. With a delay of 0 a second copy keeps the order. */
 export type LinkFate = Readonly<z.infer<typeof fateSchema>>;
 
 export const tuningSchema = z.strictObject({
@@ -148,7 +148,7 @@ export interface HealPlan {
   readonly core: readonly number[];
   /** How long after healing the held-back messages are published. */
   readonly restMs: number;
-  /** What is left out is calm. */
+  /** Omitted conditions are calm. */
   readonly conditions?: Partial<Conditions>;
   readonly tuning?: Tuning;
   readonly load?: LoadShape;

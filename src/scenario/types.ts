@@ -161,7 +161,7 @@ export type Trigger =
 export type Dose =
   { readonly times: number } | { readonly perMillion: number; readonly forMs: number };
 
-/** What a fault adds to the usual conditions of links. Chances are per million messages. */
+/** A fault's addition to the usual conditions of links. Chances are per million messages. */
 export interface LinkTrouble {
   readonly delayMinMs: number;
   readonly delayMaxMs: number;
@@ -235,7 +235,7 @@ export interface Plan {
   readonly origin: OriginPlan;
   readonly faults: readonly FaultPlan[];
   readonly beyondQuorum: boolean;
-  /** Conditions of links and disks on the simulator; not given: calm. */
+  /** Links and disks on the simulator. Default: calm, which a scenario's stall limit assumes. */
   readonly conditions?: 'drawn';
   /** A server whose constants the simulator takes; not given: its own. */
   readonly timing?: TimingName;
@@ -248,7 +248,7 @@ export interface Plan {
     readonly stallAtMostMs: Readonly<Record<DriverName, number>>;
     readonly covered: readonly FaultKind[];
     readonly mirror: 'running' | 'blocked' | 'diverged';
-    /** What every living replica holds at the end, sentinel included; null: not specified. */
+    /** The final state of every living replica, sentinel included; null: not specified. */
     readonly state: StreamState | null;
   };
 }

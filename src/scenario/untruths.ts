@@ -1,7 +1,7 @@
 /** Untrue things that the simulator can make members and the origin say, as written in faults. */
 
 /**
- * What a falsified view says: that another member leads, that the member itself leads, a term that
+ * A falsified view's claim: that another member leads, that the member itself leads, a term that
  * is ahead or behind, that it hears everybody or nobody, a log far ahead, or always its first
  * report.
  */

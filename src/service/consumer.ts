@@ -15,7 +15,7 @@ interface Filters {
   readonly filter_subjects?: readonly string[];
 }
 
-/** What the consumer's leader reports. */
+/** The report of the consumer's leader. */
 export interface ConsumerState {
   readonly leader: string | null;
   /** Messages not delivered yet. */

@@ -1,4 +1,4 @@
-/** What a service runs, as users say it: a command, or a function of a module. */
+/** The program of a service: a command, or a function of a module. */
 
 /** A program with its arguments, or a line for the shell. */
 export type Command = string | readonly string[];
@@ -11,7 +11,7 @@ export interface ServiceFunction {
   readonly function?: string;
 }
 
-/** What the function of a service gets. */
+/** The argument of a service's function. */
 export interface ServiceContext {
   /** The URLs of all servers, which NATS_URL has, too. */
   readonly urls: readonly string[];

@@ -249,7 +249,7 @@ export class Stage implements AsyncDisposable {
   }
 
   /**
-   * What happened so far, for the report of a failed test.
+   * The events so far, for the report of a failed test.
    *
    * @internal
    */

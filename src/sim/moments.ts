@@ -13,7 +13,7 @@ import type { SimNode } from './node.js';
 /** `between`: true between two proposals of a turn, where an input may be applied at once. */
 export type Reached = (moment: Moment, node: SimNode, between: boolean) => void;
 
-/** What was seen in a member's present life. */
+/** Observations of a member's present life. */
 interface Seen {
   life: number;
   leads: boolean;

@@ -37,7 +37,7 @@ export interface WorldPlan extends Pick<
   readonly load?: LoadShape;
   /** Default: none, and a successor campaigns at once. */
   readonly campaigns?: EarlyCampaigns;
-  /** What the gate between two requests of the mirror belongs to; default: the member. */
+  /** The owner of the gate between two requests of the mirror; default: the member. */
   readonly gateOf?: MirrorGate;
   /** The origin's last message is changed on its way: a known fault, to test the tests. */
   readonly planted?: boolean | undefined;
@@ -98,7 +98,7 @@ export class SimNode implements Watched {
   /** Speed of the member's clock, per 1,000. `#hurriedBy` is what faults add to it. */
   readonly #clockRate: number;
   #hurriedBy = 0;
-  /** What the clock showed when its speed last changed, and when that was. */
+  /** The clock's reading when its speed last changed, and when that was. */
   #clockSetMs = 0;
   #clockSetUs = 0;
   /** Number of the current chain of ticks. A change of speed starts a new chain. */

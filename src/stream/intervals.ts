@@ -133,7 +133,7 @@ export class IntervalSet {
     this.#count = 0;
   }
 
-  /** What lies in first … last. */
+  /** The part within first … last. */
   within(first: number, last: number): IntervalSet {
     const from = this.#firstEndingFrom(first);
     const to = Math.min(this.#size, this.#firstEndingFrom(last) + 1);
@@ -145,7 +145,7 @@ export class IntervalSet {
     return set;
   }
 
-  /** What lies in both. */
+  /** The intersection of both sets. */
   intersect(other: IntervalSet): IntervalSet {
     const set = IntervalSet.#withRoom(this.#size + other.#size);
     let at = 0;
@@ -161,7 +161,7 @@ export class IntervalSet {
     return set;
   }
 
-  /** What lies in this set and not in the other. */
+  /** This set without the other. */
   without(other: IntervalSet): IntervalSet {
     const set = IntervalSet.#withRoom(this.#size + other.#size);
     let against = 0;

@@ -104,7 +104,7 @@ export interface OriginRun {
   readonly reports: MessagePort;
 }
 
-/** What the origin holds once it is built. */
+/** The origin's content once it is built. */
 export interface OriginFacts {
   readonly threadId: number;
   readonly last: number;

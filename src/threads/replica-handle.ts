@@ -99,7 +99,7 @@ function threadOf(slot: Slot, options: WorkerOptions): ControlledWorker<ReplicaC
   return new ControlledWorker<ReplicaControl>(slot, workerFile('replica'), options);
 }
 
-/** Halts a member. If it ends first, that is no error: its exit is reported separately. */
+/** Halts a member. If it ends first, that is not an error: its exit is reported separately. */
 export async function haltReplica(replica: ReplicaHandle): Promise<void> {
   const { worker } = replica;
   try {

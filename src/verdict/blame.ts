@@ -1,5 +1,5 @@
 /**
- * Who is to blame when a run goes wrong. The cluster: the run is violated. The machine: the run is
+ * The party to blame if a run goes wrong. The cluster: the run is violated. The machine: the run is
  * inconclusive. lockstep: the run says nothing about the cluster.
  */
 import { toErrorData } from '../base/errors.js';

@@ -39,8 +39,8 @@ export class Busy {
     const { text, fromMs, toMs, overMs } = delay;
     const lateMs = this.lateMs(delay);
     if (lateMs === 0 || lateMs < overMs) return { verdict: 'stalled', text };
-    const meanwhile = this.#late.filter(({ atMs, byMs }) => atMs > fromMs && atMs - byMs < toMs);
-    const worst = meanwhile.reduce((most, late) => (late.byMs > most.byMs ? late : most));
+    const during = this.#late.filter(({ atMs, byMs }) => atMs > fromMs && atMs - byMs < toMs);
+    const worst = during.reduce((most, late) => (late.byMs > most.byMs ? late : most));
     const by = `${worst.who} late by ${(worst.byMs / 1000).toFixed(1)} s`;
     return { verdict: 'inconclusive', text: `machine too busy: ${by}` };
   }

@@ -159,7 +159,7 @@ function bySubject(arrived: readonly Arrival[]): Iterable<readonly Arrival[]> {
 
 /** How a body compares. Neither field is set if the bodies match or neither side has one. */
 interface Compared {
-  /** What the message has instead of its own body. */
+  /** Describes the wrong body that the message has. */
   readonly corrupt?: string;
   /** Why the body cannot be compared. */
   readonly unknown?: string;
@@ -308,7 +308,7 @@ function nameOf({ seq, id }: ReceivedMessage): string {
 }
 
 function unnamed(where: string, lacks: string): Error {
-  return new LockstepError('usage', `${where}: it has ${lacks}, by which it could be told`);
+  return new LockstepError('usage', `${where}: it has ${lacks} to identify it`);
 }
 
 function inReads({ first, last }: SeqRange): SeqRange[] {

@@ -28,7 +28,7 @@ interface Watched {
   readonly effect: Effect;
   /** The member that has yet to return; null: there is none, or it is back. */
   awaits: Slot | null;
-  /** The fault has healed: later progress is the work of a whole cluster, whoever leads. */
+  /** The fault has healed: later progress is the work of a whole cluster, under any leader. */
   healed: boolean;
   /**
    * The leader that the fault hit has ended. After a restart it leads only if it is elected again.

@@ -70,7 +70,7 @@ export class Standings {
     this.#living.set(slot, { last: 0, sinceMs, longest: null });
   }
 
-  /** What living replicas owe now. */
+  /** The progress that living replicas owe now. */
   open(nowMs: number): Debt[] {
     return [...this.#living].flatMap(([slot, standing]) => {
       const debt = this.#debt(slot, standing, nowMs);

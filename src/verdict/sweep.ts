@@ -29,7 +29,7 @@ export interface SeedReport {
   readonly planted?: 'found' | 'missed';
 }
 
-/** What a sweep was asked to do. Shards of one sweep agree in everything but `shard`. */
+/** The settings of a sweep. Shards of one sweep agree in everything but `shard`. */
 export interface SweepAsked {
   readonly version: string;
   /** The file as it was given; null: drawn runs. */

@@ -25,7 +25,7 @@ export interface BlockDigests {
  */
 export type RangeBounds = Float64Array;
 
-/** What one replica holds. `gaps` are the interior gaps between first and last. */
+/** The content of one replica. `gaps` are the interior gaps between first and last. */
 export interface CopyReport {
   readonly state: StreamState;
   readonly gaps: RangeBounds;
@@ -48,7 +48,7 @@ export interface OriginStrikes {
   readonly lateAnswers?: number;
 }
 
-/** What the origin handed out and passed over, recorded before hand-over. */
+/** The origin's deliveries and gaps, recorded before hand-over. */
 export interface LedgerReport {
   /** The origin at the end of the run, its sentinel included. */
   readonly origin: StreamState;

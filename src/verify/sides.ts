@@ -105,7 +105,8 @@ export function changeBetween(before: Facts, after: Facts): string | null {
     const [then, now] = [before[side], after[side]];
     if (!now.exists) return `${now.name} was deleted while it was read`;
     if (isMadeAgain(then, now)) return `${now.name} was made again while it was read`;
-    if (then.state.last_seq > now.state.last_seq) return `${now.name} lost its end meanwhile`;
+    if (then.state.last_seq > now.state.last_seq)
+      return `${now.name} lost its end while it was read`;
   }
   const { name } = after.mirror;
   return rulesOf(before.mirror) === rulesOf(after.mirror)

@@ -324,7 +324,7 @@ class Verification {
       if (hasMore) this.#notes.push(`objects are those of the first ${SEQUENCES_MAX} sequences`);
       return objects;
     } catch (error) {
-      this.#notes.push(`objects are not told: ${toErrorData(error).message}`);
+      this.#notes.push(`objects are not listed: ${toErrorData(error).message}`);
       return [];
     }
   }

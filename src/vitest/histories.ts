@@ -9,7 +9,7 @@ interface Recorded {
   readonly history: RecordedHistory;
   /** The zero of its clock, in milliseconds since 1970. */
   readonly zeroMs: number;
-  /** What a matcher found wrong. */
+  /** The violations that matchers found. */
   readonly wrong: HistoryReport[];
 }
 

@@ -133,7 +133,7 @@ function refuseUnfinished(name: string, ledger: unknown): void {
 
 /** Thrown, so that the matcher also fails with `not`: the answer is unknown. */
 function untold(name: string, reasons: readonly string[]): Error {
-  return new Error([`${name}: it cannot be told`, ...indented(reasons)].join('\n'));
+  return new Error([`${name}: cannot decide`, ...indented(reasons)].join('\n'));
 }
 
 function indented(lines: readonly string[]): string[] {

@@ -112,7 +112,7 @@ function answer(
     return { pass: false, message: () => text('failed', [...against, ...unknown]) };
   }
   // Thrown, so that the matcher also fails with `not`: the answer is unknown.
-  if (unknown.length > 0) throw new Error(text('it cannot be told', unknown));
+  if (unknown.length > 0) throw new Error(text('cannot decide', unknown));
   return { pass: true, message: () => text('it does', []) };
 }
 

@@ -49,7 +49,7 @@ describe('cli: bench', () => {
     const { code, stderr } = await lockstepHere(['bench', '--beside', 'nats-server']);
     vi.unstubAllEnvs();
     expect(code).toBe(64);
-    expect(stderr).toBe('lockstep: LOCKSTEP_NATS_SERVER: /nowhere is no program\n');
+    expect(stderr).toBe('lockstep: LOCKSTEP_NATS_SERVER: /nowhere is not a program\n');
   });
 
   it('beside servers: the same measurement on both is one group', async () => {

@@ -26,7 +26,7 @@ async function recreate(session: Session, origin: string, mirror: string): Promi
 
 const recreated: KnownCase = {
   id: 'E5',
-  title: 'the origin made anew with fewer messages: lag 0, no error',
+  title: 'the origin recreated with fewer messages: lag 0, no error',
   stream: 'E5M',
   known: everywhere({ state: '{1,20,20,0}', said: { result: 'different' } }),
   async play({ session, rest }) {

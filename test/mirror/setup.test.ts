@@ -336,7 +336,7 @@ describe('mirror: blocked', () => {
   it('a new configuration or leadership -> tries once, is blocked again', () => {
     const stage = receiving(5, options);
     const [condition] = blocked(6);
-    const running = { kind: 'condition', condition: 'running', reason: 'led or configured anew' };
+    const running = { kind: 'condition', condition: 'running', reason: 'led or configured again' };
     stage.mirror.frame(frameOf(OPENING, [6], 6));
     stage.advanceAll();
     stage.drain();

@@ -49,17 +49,17 @@ describe('reply subject: both forms', () => {
 });
 
 describe('reply subject: refused', () => {
-  const SEQ = 'its stream sequence is no number from 1 to 2^53-1';
-  const DELIVERY = 'its delivery sequence is no number from 1 to 2^53-1';
-  const TIME = 'its time is no 64-bit number of nanoseconds';
-  const PENDING = 'its pending count is no number from 0 to 2^53-1';
+  const SEQ = 'its stream sequence is not a number from 1 to 2^53-1';
+  const DELIVERY = 'its delivery sequence is not a number from 1 to 2^53-1';
+  const TIME = 'its time is not a 64-bit number of nanoseconds';
+  const PENDING = 'its pending count is not a number from 0 to 2^53-1';
   it.each([
     ['', 'it does not begin with $JS.ACK'],
     ['_INBOX.abc', 'it does not begin with $JS.ACK'],
     ['$JS.ACK.S.C.1.1.1.1', 'it has 8 tokens'],
     ['$JS.ACK.A.S.C.1.1.1.1.1', 'it has 10 tokens'],
-    ['$JS.ACK.S.C.0.1.1.1.1', 'its delivery count is no number from 1'],
-    ['$JS.ACK.S.C.x.1.1.1.1', 'its delivery count is no number from 1'],
+    ['$JS.ACK.S.C.0.1.1.1.1', 'its delivery count is not a number from 1'],
+    ['$JS.ACK.S.C.x.1.1.1.1', 'its delivery count is not a number from 1'],
     ['$JS.ACK.S.C.1.0.1.1.1', SEQ],
     ['$JS.ACK.S.C.1..1.1.1', SEQ],
     ['$JS.ACK.S.C.1.-1.1.1.1', SEQ],

@@ -104,7 +104,7 @@ describe('reader intake', () => {
   it('a reply subject that cannot be read', () => {
     start(100);
     delivery(Number.NaN, 1, 9);
-    expect(intake.fault).toContain('its stream sequence is no number');
+    expect(intake.fault).toContain('its stream sequence is not a number');
   });
 
   it('heartbeats: after lost deliveries, of a waiting server, of a finished server', () => {

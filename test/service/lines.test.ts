@@ -56,7 +56,7 @@ it('toMatchFold: a function that does not return the state compares nothing', as
   const forgetful = (): undefined => undefined;
   const lines = await linesOf(() => expect({}).not.toMatchFold(messages, forgetful, {}));
   expect(lines).toEqual([
-    'toMatchFold: it cannot be told',
+    'toMatchFold: cannot decide',
     '  no message changes the state; does the function return it?',
   ]);
 });

@@ -1,6 +1,7 @@
-/** Replay files of the first release play as the scenarios that they are today. */
+/** Replays of fixed bugs hold. The JSON files have the format of the first release. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { parseScenario } from '../../src/scenario/parse.js';
 import { parseReplay } from '../../src/sim/replay/first-format.js';
 import { ofScenario, playReplay } from '../../src/sim/replay/replay.js';
 import { drawnPlan } from '../../src/sim/sweep/seeds.js';
@@ -16,14 +17,16 @@ describe('sim: found', () => {
   });
 
   it.each(files)('%s', async (path) => {
-    const { scenario, expected } = parseReplay(readFileSync(path, 'utf8'), path);
-    expect([expected, scenario.name]).toEqual(['held', expect.not.stringMatching(/^seed /)]);
-    const plan = drawnPlan(scenario);
+    const text = readFileSync(path, 'utf8');
+    const plan = path.endsWith('.json')
+      ? drawnPlan(parseReplay(text, path).scenario)
+      : parseScenario(text, path, () => '');
+    expect([plan.found, plan.name]).toEqual([undefined, expect.not.stringMatching(/^seed /)]);
     const { summary, lines } = await playReplay(ofScenario(plan), hasher);
     expect(summary).toMatchObject({ verdict: 'held', asExpected: true });
     // Its events still happen: a file whose faults miss shows nothing any more.
     const told = new Set(lines.map(({ id }) => id));
-    const ids = [...plan.faults.map(({ id }) => id), ...plan.heal.fates.map(fateId)];
+    const ids = [...plan.faults.map(({ id }) => id), ...(plan.heal?.fates ?? []).map(fateId)];
     expect(ids.filter((id) => !told.has(id))).toEqual([]);
   });
 });

@@ -127,12 +127,12 @@ describe('sim: invariants: mirror: requests', () => {
     );
   });
 
-  it('one consumer: an opening is closed and the origin is not told', () => {
+  it('one consumer: an opening is closed without notifying the origin', () => {
     const { r1, r2 } = watched(oneConsumer);
     r1.on('closed', { opening: OPENING });
     expect(r2.on('stands')).toBeNull();
     expect(r1.on('stands')).toBe(
-      "the origin was not told that r1.1's opening 2 of term 3 is closed",
+      "the origin was not notified that r1.1's opening 2 of term 3 is closed",
     );
     r1.on('commanded', { type: 'close' });
     expect(r1.on('stands')).toBeNull();

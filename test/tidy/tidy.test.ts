@@ -1,6 +1,7 @@
 /** The rules that the tree keeps, and proof that each of them can be broken. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { MANUAL } from '../docs/blocks.js';
 import { manifest } from '../package/manifest.js';
 import {
   arrowFaults,
@@ -10,6 +11,7 @@ import {
   packageFaults,
   workerFaults,
 } from './arrows.js';
+import { proseFaults, titleFaults } from './english.js';
 import { purityFaults, seedFaults } from './purity.js';
 import { shapeFaults, textFaults } from './shape.js';
 import { load, type SourceFile } from './source.js';
@@ -69,6 +71,25 @@ describe('tidy: the tree', () => {
 
   it('shape: files and functions fit, files say what they are for', () => {
     expect([...product, ...programs].flatMap(shapeFaults)).toEqual([]);
+  });
+
+  it('English: comments, messages and help texts', () => {
+    expect([...product, ...load('page', 'examples')].flatMap(proseFaults)).toEqual([]);
+  });
+
+  it('English: the manual and the packaged scenarios', () => {
+    const scenarios = readdirSync('scenarios').filter((name) => name !== 'found');
+    const paths = [
+      ...MANUAL,
+      'CONTRIBUTING.md',
+      'SECURITY.md',
+      ...scenarios.map((name) => `scenarios/${name}`),
+    ];
+    expect(paths.flatMap((path) => proseFaults(at(path, readFileSync(path, 'utf8'))))).toEqual([]);
+  });
+
+  it('English: test titles', () => {
+    expect(beside.flatMap(titleFaults)).toEqual([]);
   });
 });
 
@@ -225,6 +246,29 @@ describe('tidy: each rule can fail', () => {
     expect(textFaults(at('src/a/b.ts', '𝑥'.repeat(100)))).toEqual([]);
     expect(textFaults(at('test/a/b.ts', 'x'.repeat(120)))).toEqual([]);
     expect(textFaults(at('test/a/b.ts', 'x'.repeat(121)))).toHaveLength(1);
+  });
+
+  it.each([
+    ['/** What came of it. */', '/** The result. What else could it be? */'],
+    ['/**\n * Who leads.', 'function who(): Who {'],
+    ['// Whoever leads.', '// The leader.'],
+    ['the loss is told', 'the two are told apart'],
+    ['refuses so many', 'waits so long that it stalls'],
+    ['it is no number', 'there\n * is no number, or it is no longer valid'],
+    ['opens anew', 'opens a new one'],
+    ['the own no-op', 'the owner'],
+    ['late meanwhile', 'a list of late threads'],
+    ['down for good', 'down permanently'],
+    ['allowed are 2 s', 'limit 2 s'],
+  ])('English: %j is refused, %j is not', (bad, good) => {
+    expect(proseFaults(at('src/a.ts', bad))).toHaveLength(1);
+    expect(proseFaults(at('src/a.ts', good))).toEqual([]);
+  });
+
+  it('English: a title is reported with its line and advice', () => {
+    const text =
+      "log('what is');\nit.each([1])('%d: what is lost', f);\nit('says what is lost', f);";
+    expect(titleFaults(at('a.ts', text))).toEqual(['a.ts:2: "what": begin with a noun']);
   });
 
   it('shape: a leftover', () => {

@@ -105,6 +105,6 @@ export class Command {
 
   #numberOf(text: string): number {
     if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-    throw new Error(`${this.name}: ${text} is no number`);
+    throw new Error(`${this.name}: ${text} is not a number`);
   }
 }

@@ -27,7 +27,7 @@ describe('transcripts', () => {
 describe('transcripts: a story that is not understood', () => {
   it.each([
     ['kill r1', 'a story begins with cluster or mirror, not with kill'],
-    ['cluster three', 'cluster: three is no number'],
+    ['cluster three', 'cluster: three is not a number'],
     ['cluster 3 skip=none', 'cluster: skip=none is none of entries, range'],
     ['cluster 3 size=1', 'cluster: size is not understood'],
     ['mirror\nwave', 'no command of a mirror: wave'],

@@ -174,13 +174,13 @@ describe('verdict: received: published messages', () => {
   });
 
   it('refused: indistinguishable messages', async () => {
-    const nameless = 'received[0]: it has neither seq nor id nor body, by which it could be told';
+    const nameless = 'received[0]: it has neither seq nor id nor body to identify it';
     await expect(judged([], [{ body: 'x' }])).rejects.toThrow(
-      'published[0]: it has neither seq nor id,',
+      'published[0]: it has neither seq nor id to identify it',
     );
     await expect(judged([{}], LEDGER)).rejects.toThrow(nameless);
     await expect(judged([{ body: 'body of a' }])).rejects.toThrow(
-      'received[0]: it has neither seq nor id,',
+      'received[0]: it has neither seq nor id to identify it',
     );
     await expect(judged([], [A, A])).rejects.toThrow('published[1]: "id a" is there twice');
     const odd = [{ id: 'a', body: 7 }, null] as unknown as ReceivedMessage[];

@@ -177,7 +177,7 @@ describe('identity', () => {
     ].map((after) => changeBetween(before, after));
     const otherwise = 'M was configured otherwise while it was read';
     expect(changes).toEqual([
-      ...[null, 'S was made again while it was read', 'M lost its end meanwhile'],
+      ...[null, 'S was made again while it was read', 'M lost its end while it was read'],
       ...[otherwise, otherwise],
     ]);
   });

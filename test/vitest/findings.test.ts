@@ -221,7 +221,7 @@ describe('vitest: matchers', () => {
     const told = Object.entries(ASKED)
       .filter(([, ask]) => {
         const texts = [false, true].map((not) => orNull(() => ask(result, not)));
-        return texts.every((text) => text?.includes('it cannot be told') && text.includes(line));
+        return texts.every((text) => text?.includes('cannot decide') && text.includes(line));
       })
       .map(([name]) => name);
     expect(told).toEqual(which === 'all' ? Object.keys(ASKED) : which.split(', '));
@@ -231,8 +231,8 @@ describe('vitest: matchers', () => {
     expect(CUT).toHaveElected();
     expect(CUT).toHaveElected({ atLeast: 2 });
     expect(CUT).not.toHaveElected({ times: 1 });
-    expect(textOf(() => expect(CUT).toHaveElected({ times: 2 }))).toContain('it cannot be told');
-    expect(textOf(() => expect(CUT).not.toHaveElected({ atLeast: 3 }))).toContain('cannot be told');
+    expect(textOf(() => expect(CUT).toHaveElected({ times: 2 }))).toContain('cannot decide');
+    expect(textOf(() => expect(CUT).not.toHaveElected({ atLeast: 3 }))).toContain('cannot decide');
   });
 
   it('a finding counts however the run ended', () => {
@@ -252,7 +252,7 @@ describe('vitest: matchers', () => {
     await using cluster = await startCluster({ on: 'sim' });
     const nothing = { ...(await cluster.ledger.report()), delivered: [] };
     const ledger = { ...cluster.ledger, report: () => Promise.resolve(nothing) };
-    const text = 'toMatchLedger: it cannot be told\n  nothing was handed out';
+    const text = 'toMatchLedger: cannot decide\n  nothing was handed out';
     await expect(expect([]).toMatchLedger(ledger)).rejects.toThrow(text);
     await expect(expect([]).not.toMatchLedger(ledger)).rejects.toThrow(text);
     await expect(expect([]).toMatchLedger([])).rejects.toThrow(text);
@@ -262,7 +262,7 @@ describe('vitest: matchers', () => {
     const published = ['a', 'b'].map((id) => ({ id, body: id }));
     const slip = published.map(({ id }) => ({ id, data: 'WRONG' }));
     const text =
-      'toMatchLedger: it cannot be told\n  received[0]: id a has no body to compare; it has data';
+      'toMatchLedger: cannot decide\n  received[0]: id a has no body to compare; it has data';
     await expect(expect(slip).toMatchLedger(published)).rejects.toThrow(text);
     await expect(expect(slip).not.toMatchLedger(published)).rejects.toThrow(text);
     await expect(slip).toMatchLedger(published, { bodies: 'ignored' });

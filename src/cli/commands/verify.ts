@@ -14,7 +14,10 @@ export function addVerifyCommand(program: Command): void {
   const command = program
     .command('verify')
     .description('compare a mirror on a NATS server with its origin; publishes nothing')
-    .argument('<stream>', 'the mirror; its configuration names the origin')
+    .argument(
+      '<stream>',
+      'a mirror or a stream with sources; with --replicas any replicated stream',
+    )
     .option('--origin <name>', 'the origin, if the configuration no longer names it')
     .option('--origin-context <name>', 'a natscli context that reaches the origin')
     .option('--sys-context <name>', 'one of a system account: each server is asked what it counts')
@@ -50,7 +53,7 @@ export function addVerifyCommand(program: Command): void {
   ] as const;
   withHelp(addOutputFlags(command), examples, VERIFY_CODES);
   command.addHelpText('after', NAGIOS_CODES);
-  addConnectionFlags(command)
+  addConnectionFlags(command, ['-s, --server <url>', 'nats://host:4222 of the stream (NATS_URL)'])
     .exitOverride((error) => {
       const { format } = command.opts<VerifyFlags>();
       if (error.exitCode === 0 || format !== 'nagios') throw error;

@@ -1,5 +1,5 @@
 /**
- * What each kind of fault does to a simulated world, and how that is undone: one function a kind,
+ * Applies each kind of fault to a simulated world, and undoes it: one function a kind,
  * for scenarios and healed runs alike. A row of scenario/kind-rows.ts without a function here does
  * not compile. Two faults of a kind on one member add up.
  */
@@ -16,7 +16,7 @@ import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
 import type { LinkTroubles } from './troubles.js';
 
-/** What a fault strikes, and the means to do it. */
+/** The target of a fault, and the means to strike it. */
 export interface Stage {
   readonly world: SimWorld;
   /** The struck member; of a fault that strikes all, the last one. Other faults have none. */

@@ -165,7 +165,7 @@ export class HealedFaults {
 
   #rules(): Rules {
     return {
-      // The conductor is told only of a member that is gone for good.
+      // The conductor learns only of a member that is gone permanently.
       mayEnd: ({ fault, node }) => {
         if (fault.action.kind !== 'wipe') return true;
         this.wiped.add(node);

@@ -1,5 +1,5 @@
 /**
- * What an invariant is: a name, and hooks for each life of a member. A life lasts from a start to
+ * An invariant is a name and hooks for each life of a member. A life lasts from a start to
  * the next crash. A new invariant is one file that calls `ofLife` or `ofRun`, and an entry in
  * list.ts.
  */
@@ -46,7 +46,7 @@ export interface Run {
   votersOf(node: Watched): readonly Watched[];
 }
 
-/** What the watch has seen of one life. It is up to date when a hook is called. */
+/** The watch's record of one life. It is up to date when a hook is called. */
 export interface Life {
   readonly run: Run;
   readonly node: Watched;

@@ -27,7 +27,7 @@ export const loggedAsAccepted = ofLife('logged as accepted', (life, say) => {
   };
 });
 
-/** What identifies a batch: its number of commands, and the sequence before the first one. */
+/** The identity of a batch: its number of commands, and the sequence before the first one. */
 interface BatchSeen {
   readonly count: number;
   readonly follows: number;

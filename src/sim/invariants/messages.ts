@@ -1,4 +1,4 @@
-/** What several invariants ask or say about a message. */
+/** Checks and texts about messages that several invariants share. */
 import type { Opening } from '../../mirror/types.js';
 import type { Message } from '../../raft/types.js';
 

@@ -27,7 +27,7 @@ export const oneConsumer = ofRun('one consumer', () => {
         if (type === 'close') left = null;
       },
       stands() {
-        if (left !== null) say(`the origin was not told that ${openingText(left)} is closed`);
+        if (left !== null) say(`the origin was not notified that ${openingText(left)} is closed`);
       },
       served({ opening }) {
         if (newest === null || isNewer(opening, newest)) newest = opening;

@@ -17,7 +17,7 @@ import { openingText } from './messages.js';
 
 type FrameType = OriginFrame['type'];
 
-/** What the origin has sent in an opening so far. */
+/** The origin's deliveries in an opening so far. */
 interface Brought {
   readonly opening: Opening;
   /** The first sequence that was requested. */

@@ -11,7 +11,7 @@ import { playPlan } from '../sweep/seeds.js';
 import type { Witness } from '../sweep/trace.js';
 import { Transcript, type ToldFault, type TranscriptLine } from './transcript.js';
 
-/** What `--json` prints. */
+/** The output of `--json`. */
 export interface ReplaySummary {
   readonly schema: 1;
   readonly verdict: Verdict;
@@ -43,7 +43,7 @@ export interface Replayable {
   readonly replicas: number;
   readonly election: string;
   readonly skip: string;
-  /** What it shows, in one line. */
+  /** A description in one line. */
   readonly about: string;
   readonly faults: readonly ToldFault[];
   /** Faults and fates. */

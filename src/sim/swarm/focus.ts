@@ -1,5 +1,5 @@
 /**
- * What drawn runs focus on. Half are mixed: anything may happen. The others narrow the draws to one
+ * The focus of drawn runs. Half are mixed: anything may happen. The others narrow the draws to one
  * part of the product and strike it again and again. A bug that takes three faults of the right
  * kinds in a row seldom shows where thirty kinds may strike (swarm testing: Groce et al., ISSTA
  * 2012).

@@ -21,7 +21,7 @@ export interface DrawOptions {
    * owes progress.
    */
   readonly beyondQuorum?: boolean;
-  /** What the run focuses on. Default: drawn. */
+  /** The focus of the run. Default: drawn. */
   readonly focus?: SwarmFocus | undefined;
   /** Default: drawn. */
   readonly replicas?: number;

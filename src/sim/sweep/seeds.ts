@@ -19,7 +19,7 @@ import { drawSwarm } from '../swarm/swarm.js';
 import type { SwarmFocus } from '../swarm/focus.js';
 import { firstDifference, Trace, type Witness } from './trace.js';
 
-/** What a sweep plays under each of its seeds, as plain data. */
+/** The work that a sweep plays under each of its seeds, as plain data. */
 export type SweepSubject = {
   /** From this seed on, some seeds are played again with a known fault. Default: none. */
   readonly plantedFrom?: number | undefined;
