@@ -13,7 +13,7 @@ const NAGIOS_CODES = '  With --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNK
 export function addVerifyCommand(program: Command): void {
   const command = program
     .command('verify')
-    .description('compare a mirror on a NATS server with its origin; publishes nothing')
+    .description('compare a mirror on a NATS server with its origin; changes no stream')
     .argument(
       '<stream>',
       'a mirror or a stream with sources; with --replicas any replicated stream',
