@@ -5,6 +5,7 @@
  */
 import type { Hasher } from '../base/hasher.js';
 import { SEGMENT_BYTES_MAX } from '../base/limits.js';
+import { CREATED_NS, madeTimeOf } from '../base/made-time.js';
 import { mix } from '../base/prng.js';
 import type { OriginIdentity } from '../mirror/types.js';
 import type { MadeOriginPlan } from '../scenario/types.js';
@@ -25,10 +26,6 @@ const HEADERS = ENCODER.encode('NATS/1.0\r\nTrace: lockstep\r\n\r\n');
 const NO_BYTES = new Uint8Array(0);
 /** One message in this many carries headers. */
 const HEADERS_EVERY = 8;
-/** 2026-01-01T00:00:00Z. */
-const CREATED_NS = 1_767_225_600_000_000_000n;
-/** Between two sequences; the time of sequence 2^53-1 still fits 64 bits. */
-const APART_NS = 500n;
 /**
  * With more gaps than this the skips set the pace: messages are then made as they are asked for, so
  * that a run which ends before the stream takes no memory for the rest.
@@ -168,7 +165,7 @@ export class OriginContent {
     fillPayload(room, size, mixed);
     return {
       seq,
-      timestamp: CREATED_NS + BigInt(seq) * APART_NS,
+      timestamp: madeTimeOf(seq),
       subject: sentinel ? SENTINEL_SUBJECT : SUBJECT_BYTES[mixed % SUBJECTS]!,
       headers: seq % this.#headersEvery === 0 ? HEADERS : NO_BYTES,
       payload: new Uint8Array(room.buffer, 0, size),

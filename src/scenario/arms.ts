@@ -147,7 +147,7 @@ function isEnactedHere({ action, target }: FaultPlan, slot: Slot, view: ReplicaV
     case 'any':
       return false;
     case undefined:
-      return action.kind === 'partition' || action.kind === 'link' ? isKnownToLeader(action) : true;
+      return !('links' in action) || isKnownToLeader(action);
   }
 }
 

@@ -8,7 +8,7 @@ import type { FaultStatus } from '../verdict/types.js';
 
 /** A fault that deposes a leader. `failed` is called if that does not happen. */
 export interface Deposing {
-  readonly kind: 'stepDown' | 'flap';
+  readonly deposes: 'leaves' | 'returns';
   readonly slot: Slot;
   readonly atMs: number;
   readonly failed: (status: FaultStatus, reason: string) => void;
@@ -27,14 +27,14 @@ export class Depositions {
    * either.
    */
   add(deposing: Deposing): void {
-    const { kind, slot } = deposing;
-    if (kind === 'flap' || this.#leading.has(slot)) this.#open.push(deposing);
+    const { deposes, slot } = deposing;
+    if (deposes === 'returns' || this.#leading.has(slot)) this.#open.push(deposing);
   }
 
   /** Whether a leader is still stepping down. */
   isUnderWay(nowMs: number): boolean {
     return this.#open.some(
-      ({ kind, atMs }) => kind === 'stepDown' && nowMs - atMs <= STEP_DOWN_WITHIN_MS,
+      ({ deposes, atMs }) => deposes === 'leaves' && nowMs - atMs <= STEP_DOWN_WITHIN_MS,
     );
   }
 
@@ -62,8 +62,9 @@ export class Depositions {
 
   /** The run is over, so nothing can still happen. */
   ended(): void {
-    this.#settle(({ kind, slot, failed }) => {
-      if (kind === 'flap') failed('indeterminate', `nobody was elected after ${slot} was deposed`);
+    this.#settle(({ deposes, slot, failed }) => {
+      if (deposes === 'returns')
+        failed('indeterminate', `nobody was elected after ${slot} was deposed`);
       else failed('uncovered', `${slot} went on to lead`);
       return true;
     });
@@ -83,7 +84,7 @@ export class Depositions {
     this.#settle((each) => {
       if (atMs <= each.atMs) return false;
       const isAnother = slot !== each.slot;
-      if (each.kind === 'flap' && isAnother) {
+      if (each.deposes === 'returns' && isAnother) {
         each.failed('indeterminate', `${slot} was elected in place of ${each.slot}`);
       }
       return true;
@@ -96,6 +97,6 @@ export class Depositions {
   }
 }
 
-function isStepDown({ kind, slot }: Deposing, of: Slot): boolean {
-  return kind === 'stepDown' && slot === of;
+function isStepDown({ deposes, slot }: Deposing, of: Slot): boolean {
+  return deposes === 'leaves' && slot === of;
 }

@@ -2,7 +2,7 @@
  * Which faults keep a member from its work while they last. A fault that only slows a member down
  * excuses nothing: the stall limit covers it.
  */
-import { durationMs } from './kinds.js';
+import { durationMs, factsOf } from './kinds.js';
 import type { FaultAction } from './types.js';
 
 /** How many turns, writes and messages one step of a replica may take, each of them delayed. */
@@ -13,18 +13,8 @@ const LOSS_MOST_PER_MILLION = 500_000;
 /** @param limitMs  how long a lagging member may take to make progress */
 export function keepsFromWork(action: FaultAction, limitMs: number): boolean {
   if (durationMs(action) === 0) return false;
-  switch (action.kind) {
-    case 'slow':
-    case 'slowDisk':
-      return action.byMs * DELAYS_A_STEP > limitMs;
-    case 'link': {
-      const { delayMaxMs, lossPerMillion } = action.trouble;
-      return delayMaxMs * DELAYS_A_STEP > limitMs || lossPerMillion > LOSS_MOST_PER_MILLION;
-    }
-    case 'clockRate':
-    case 'failPropose':
-      return false;
-    default:
-      return true;
-  }
+  if (factsOf(action.kind).onlySlows !== true) return true;
+  if (!('trouble' in action)) return 'byMs' in action && action.byMs * DELAYS_A_STEP > limitMs;
+  const { delayMaxMs, lossPerMillion } = action.trouble;
+  return delayMaxMs * DELAYS_A_STEP > limitMs || lossPerMillion > LOSS_MOST_PER_MILLION;
 }

@@ -9,6 +9,7 @@ import { WRITTEN } from '../base/units.js';
 import { FAULT_KINDS, factsOf } from './kinds.js';
 import { PARAMETERS } from './parameters.js';
 import { scenarioSchema } from './schema.js';
+import type { FaultKind } from './types.js';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -60,15 +61,24 @@ const sides = {
 const prefix = text(`${WORD}(?:[.]${WORD})*[.]?`);
 
 const FAULT_FIELDS: Readonly<Record<string, Json>> = {
-  ...Object.fromEntries(FAULT_KINDS.flatMap((kind) => targetOf(kind))),
+  ...Object.fromEntries(FAULT_KINDS.flatMap((kind) => [...targetOf(kind), ...countOf(kind)])),
   originDelete: sequences(1, `(?:next:)?${SOME}${COUNT}|${SOME}${COUNT}[.][.]${SOME}${COUNT}`),
   originPurge: sequences(2, `(?:next:)?${SOME}${COUNT}`),
-  ...{ originExpire: whole(1), originRecreate: whole(1, 1e6) },
   to: text(`best|none|${SLOT}`),
-  ...{ for: positive, by: positive, restartAfter: positive, within: positive },
-  ...{ at: durations, every: durations, latency: durations, delay: text(DURATION) },
-  ...{ entries: whole(0), times: whole(1), repeat: whole(2, 1_000) },
-  ...{ loss: chance, duplicate: chance, reorder: chance },
+  for: positive,
+  by: positive,
+  restartAfter: positive,
+  within: positive,
+  at: durations,
+  every: durations,
+  latency: durations,
+  delay: text(DURATION),
+  entries: whole(0),
+  times: whole(1),
+  repeat: whole(2, 1_000),
+  loss: chance,
+  duplicate: chance,
+  reorder: chance,
   rate: fraction({ exclusiveMinimum: 0, maximum: 1 }, `${SOME}${CHANCE}`),
   factor: fraction({ minimum: 0.1, maximum: 10 }, `${SOME}${FACTOR}`),
   'when.skipped': whole(1),
@@ -139,11 +149,16 @@ function oddReplicas(): Json {
   return { if: { not: healed }, then: { properties: { replicas } } };
 }
 
-function targetOf(kind: (typeof FAULT_KINDS)[number]): [string, Json][] {
+function targetOf(kind: FaultKind): [string, Json][] {
   const { strikes } = factsOf(kind);
   if (strikes === 'leader') return [[kind, text(`leader|${SLOT}`)]];
   if (strikes === 'member') return [[kind, text(MEMBER)]];
   return strikes === 'links' ? [[kind, { anyOf: [text(LINKS), sides] }]] : [];
+}
+
+function countOf(kind: FaultKind): [string, Json][] {
+  const { bounds } = factsOf(kind);
+  return bounds ? [[kind, whole(bounds.min, bounds.max)]] : [];
 }
 
 /** Rules between the keys of one fault. */
@@ -160,10 +175,14 @@ function faultRules(): Json[] {
     },
     ...Object.keys(PARAMETERS).map((key) => needs([key], takers(key))),
     ...doses.map((kind) => needs([kind, 'for'], ['rate'])),
-    ...[needs(['repeat'], ['every']), needs(['every'], ['repeat'])],
-    ...[needs(['delay'], ['after']), needs(['within'], ['when'])],
-    needs(['clockRate'], ['factor']),
-    needs(['link'], ['latency', 'loss', 'duplicate', 'reorder']),
+    needs(['repeat'], ['every']),
+    needs(['every'], ['repeat']),
+    needs(['delay'], ['after']),
+    needs(['within'], ['when']),
+    ...FAULT_KINDS.flatMap((kind) => {
+      const { takesOneOf } = factsOf(kind);
+      return takesOneOf ? [needs([kind], takesOneOf)] : [];
+    }),
     { not: { required: ['rate', 'times'] } },
   ];
 }

@@ -5,8 +5,8 @@
  * it: `src/sim/faults/effects.ts`, `src/threads/host-faults.ts`, `src/nats/server-injector.ts`.
  */
 import * as z from 'zod';
-import type { OriginStrikes } from '../verdict/types.js';
 import { count, line, text } from './fields.js';
+import type { KindFacts } from './kind-facts.js';
 import {
   betweenOf,
   byOf,
@@ -26,9 +26,7 @@ import {
   valueOf,
   wayOf,
   type Given,
-  type Takes,
 } from './parameters.js';
-import type { DriverName } from './types.js';
 import {
   ANSWER_FAULTS,
   DELIVERY_FAULTS,
@@ -37,46 +35,15 @@ import {
   type DeliveryFault,
 } from './untruths.js';
 
-export interface KindFacts {
-  /** `leader`: a member, but only while it leads. `meta`: the leader of all of JetStream. */
-  readonly strikes: 'leader' | 'member' | 'all' | 'links' | 'origin' | 'meta';
-  /** Its effect, for the manual and for editors. */
-  readonly about: string;
-  /** The type of the value after the kind, if that value names neither a member nor links. */
-  readonly value?: z.ZodType;
-  readonly takes?: Takes;
-  /** The parameters that a driver needs. Not given: the kind alone is enough. */
-  readonly plan?: (given: Given) => object;
-  /** The member ends, with this reason. */
-  readonly ends?: string;
-  /** Members are down or cut off for as long as the fault lasts. */
-  readonly holds?: true;
-  /** The member keeps working: a leader may stay leader. */
-  readonly keepsWorking?: true;
-  /**
-   * The fault counts only once it has struck something: a member, traffic of the origin, a message
-   * on a link, or something that it held back while messages were still to be stored.
-   */
-  readonly countedBy?: 'member' | 'links' | 'progress' | Exclude<keyof OriginStrikes, 'stalls'>;
-  /** The mirror gets nothing new until it opens the origin again. */
-  readonly endsOpening?: true;
-  /** Changes the origin's content, so it is refused for a stream that is not lockstep's own. */
-  readonly changesContent?: true;
-  /** It strikes links or views, so in a healed run it also strikes a member that is down. */
-  readonly whileDown?: true;
-  /** Exists on this driver only. */
-  readonly only?: DriverName;
-  /**
-   * A cluster of one has no raft and no peers. A cluster that elects by timers has no conductor.
-   */
-  readonly needs?: 'raft' | 'peers' | 'conductor';
-}
-
 const FOR = '500ms';
 const BETWEEN = 'peers (default), origin or all';
 const DOSE = { times: '1', rate: 'a chance from 0 to 1', for: FOR } as const;
 /** A recreated origin is held in memory next to the first one. */
 const RECREATED_MAX = 1_000_000;
+
+const RESTARTS = { strikes: 'member', takes: { restartAfter: '' }, plan: restartOf } as const;
+const LASTS = { takes: { for: FOR }, plan: (given: Given) => ({ forMs: forOf(given) }) } as const;
+const DOSED = { takes: DOSE, plan: (given: Given) => ({ dose: doseOf(given) }) } as const;
 
 export const KINDS = {
   stepDown: {
@@ -85,6 +52,7 @@ export const KINDS = {
     needs: 'raft',
     takes: { to: 'best (default), none, or a slot' },
     plan: (given) => ({ to: successorOf(given) }),
+    deposes: 'leaves',
   },
   flap: {
     strikes: 'leader',
@@ -92,6 +60,7 @@ export const KINDS = {
     about:
       'deposed, and the same member is elected again at once; if another one wins, the fault is ' +
       '*indeterminate*',
+    deposes: 'returns',
   },
   overrun: {
     strikes: 'leader',
@@ -111,57 +80,47 @@ export const KINDS = {
     plan: (given) => ({ dose: doseOf(given), code: codeOf(given) }),
     keepsWorking: true,
     countedBy: 'member',
+    onlySlows: true,
   },
   kill: {
-    strikes: 'member',
+    ...RESTARTS,
     about: 'it ends',
-    takes: { restartAfter: '' },
-    plan: restartOf,
     ends: 'killed',
   },
   outOfMemory: {
-    strikes: 'member',
+    ...RESTARTS,
     about: 'its thread fills its heap until the engine ends it; in the simulator as `kill`',
-    takes: { restartAfter: '' },
-    plan: restartOf,
     ends: 'out of memory',
     countedBy: 'member',
+    endsWithinMs: 10_000,
   },
   failWrites: {
-    strikes: 'member',
+    ...RESTARTS,
     about: 'its next write fails: its incarnation is over',
-    takes: { restartAfter: '' },
-    plan: restartOf,
     ends: 'a write failed',
     countedBy: 'member',
   },
   failWriteOnce: {
-    strikes: 'member',
+    ...RESTARTS,
     about:
       'its next write fails, and those after it do not: its incarnation is over all the same, or ' +
       'its journal would have a hole',
-    takes: { restartAfter: '' },
-    plan: restartOf,
     ends: 'a write failed once',
     countedBy: 'member',
   },
   failSync: {
-    strikes: 'member',
+    ...RESTARTS,
     about:
       'its next sync fails: as `failWrites`, but what was written may be there when it comes back',
-    takes: { restartAfter: '' },
-    plan: restartOf,
     ends: 'a sync failed',
     countedBy: 'member',
   },
   // A kill at a random time would rarely hit a write in progress.
   tornTail: {
-    strikes: 'member',
+    ...RESTARTS,
     about:
       'it ends in the middle of its next write of entries; what is left of that one is found to ' +
       'be torn when it comes back',
-    takes: { restartAfter: '' },
-    plan: restartOf,
     ends: 'the power went',
     countedBy: 'member',
   },
@@ -171,6 +130,7 @@ export const KINDS = {
     strikes: 'member',
     about: 'it ends, and its disk is lost: it stays down (below)',
     ends: 'wiped',
+    losesDisk: true,
   },
   reload: {
     strikes: 'member',
@@ -180,8 +140,7 @@ export const KINDS = {
   freeze: {
     strikes: 'member',
     about: 'nothing of it runs, timers and ports included',
-    takes: { for: FOR },
-    plan: (given) => ({ forMs: forOf(given) }),
+    ...LASTS,
     holds: true,
   },
   slow: {
@@ -190,6 +149,7 @@ export const KINDS = {
     takes: { by: '5ms', for: FOR },
     plan: (given) => ({ byMs: byOf(given), forMs: forOf(given) }),
     keepsWorking: true,
+    onlySlows: true,
   },
   slowDisk: {
     strikes: 'member',
@@ -197,12 +157,12 @@ export const KINDS = {
     takes: { by: '50ms', for: FOR },
     plan: (given) => ({ byMs: byOf(given), forMs: forOf(given) }),
     countedBy: 'progress',
+    onlySlows: true,
   },
   diskFull: {
     strikes: 'member',
     about: 'its disk takes no more bytes: what it writes waits until there is room again',
-    takes: { for: FOR },
-    plan: (given) => ({ forMs: forOf(given) }),
+    ...LASTS,
     holds: true,
     keepsWorking: true,
     countedBy: 'progress',
@@ -213,6 +173,8 @@ export const KINDS = {
     takes: { factor: '0.1 to 10', for: FOR },
     plan: (given) => ({ factor: factorOf(given), forMs: forOf(given) }),
     keepsWorking: true,
+    onlySlows: true,
+    takesOneOf: ['factor'],
   },
   clog: {
     strikes: 'member',
@@ -227,8 +189,7 @@ export const KINDS = {
   clogOrigin: {
     strikes: 'member',
     about: 'as `clog`, its links with the origin',
-    takes: { for: FOR },
-    plan: (given) => ({ forMs: forOf(given) }),
+    ...LASTS,
     keepsWorking: true,
     whileDown: true,
     only: 'sim',
@@ -278,14 +239,22 @@ export const KINDS = {
     strikes: 'links',
     about: 'the links are late, lose, double and overtake',
     takes: {
-      ...{ latency: '20ms or 1ms..20ms', loss: 'a chance', duplicate: 'a chance' },
-      ...{ reorder: 'a chance', for: FOR, between: BETWEEN },
+      latency: '20ms or 1ms..20ms',
+      loss: 'a chance',
+      duplicate: 'a chance',
+      reorder: 'a chance',
+      for: FOR,
+      between: BETWEEN,
     },
     plan: (given) => ({
-      ...{ links: linksOf(given), between: betweenOf(given) },
-      ...{ trouble: troubleOf(given), forMs: forOf(given) },
+      links: linksOf(given),
+      between: betweenOf(given),
+      trouble: troubleOf(given),
+      forMs: forOf(given),
     }),
     countedBy: 'links',
+    onlySlows: true,
+    takesOneOf: ['latency', 'loss', 'duplicate', 'reorder'],
   },
   metaStepDown: {
     strikes: 'meta',
@@ -300,30 +269,27 @@ export const KINDS = {
   refuseOpening: {
     strikes: 'origin',
     about: 'requests to open are refused',
-    takes: DOSE,
-    plan: (given) => ({ dose: doseOf(given) }),
+    ...DOSED,
     countedBy: 'refused',
   },
   loseDeliveries: {
     strikes: 'origin',
     about: 'deliveries take their numbers and never come',
-    takes: DOSE,
-    plan: (given) => ({ dose: doseOf(given) }),
+    ...DOSED,
     countedBy: 'lost',
   },
   repeatDeliveries: {
     strikes: 'origin',
     about: 'deliveries come twice',
-    takes: DOSE,
-    plan: (given) => ({ dose: doseOf(given) }),
+    ...DOSED,
     countedBy: 'repeated',
   },
   stallOrigin: {
     strikes: 'origin',
     about: 'neither deliveries nor answers nor heartbeats',
-    takes: { for: FOR },
-    plan: (given) => ({ forMs: forOf(given) }),
+    ...LASTS,
     countedBy: 'progress',
+    silences: true,
   },
   spoilAnswer: {
     strikes: 'origin',
@@ -369,8 +335,9 @@ export const KINDS = {
     strikes: 'origin',
     about: 'this number of the oldest messages goes',
     value: count,
-    plan: (given) => ({ count: valueOf(given, { min: 1 }) }),
+    plan: (given) => ({ count: valueOf(given) }),
     changesContent: true,
+    bounds: { min: 1 },
   },
   originRecreate: {
     strikes: 'origin',
@@ -378,9 +345,10 @@ export const KINDS = {
       'the stream is deleted and created again with this number of messages; the mirror must end ' +
       '*diverged*',
     value: count,
-    plan: (given) => ({ messages: valueOf(given, { min: 1, max: RECREATED_MAX }) }),
+    plan: (given) => ({ messages: valueOf(given) }),
     changesContent: true,
     endsOpening: true,
+    bounds: { min: 1, max: RECREATED_MAX },
   },
 } as const satisfies Readonly<Record<string, KindFacts>>;
 

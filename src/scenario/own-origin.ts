@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import { RECORD_BYTES_MAX, SEQ_MAX } from '../base/limits.js';
+import { madeTimeOf } from '../base/made-time.js';
 import { plain } from '../base/plain.js';
 import { isSeq } from '../base/seq.js';
 import { formatDuration, formatSize } from '../base/units.js';
@@ -47,9 +48,6 @@ const ORIGIN_KEYS: readonly string[] = ['name', 'messages'];
 const MESSAGE_KEYS: readonly string[] = ['seq', 'subject', 'body', 'headers', 'timestamp'];
 /** Subject, headers and layout always fit next to a body of this size. */
 const BODY_MAX = RECORD_BYTES_MAX / 2;
-/** The default timestamp: 2026-01-01T00:00:00Z, and this much more for each sequence. */
-const CREATED_NS = 1_767_225_600_000_000_000n;
-const APART_NS = 500n;
 const ENCODER = new TextEncoder();
 
 /** Limits beyond which a module is refused. */
@@ -161,14 +159,16 @@ function storedOf(where: string, message: OwnMessage): StoredMessage {
   }
   const payload = bytesOf(`${where}.body`, body);
   return {
-    ...{ seq, payload, subject: ENCODER.encode(subject) },
+    seq,
+    payload,
+    subject: ENCODER.encode(subject),
     headers: bytesOf(`${where}.headers`, headers),
     timestamp: timestampOf(`${where}.timestamp`, timestamp, seq),
   };
 }
 
 function timestampOf(where: string, value: unknown, seq: number): bigint {
-  if (value === undefined) return CREATED_NS + BigInt(seq) * APART_NS;
+  if (value === undefined) return madeTimeOf(seq);
   // A value with more than 64 bits would turn into another time.
   if (typeof value === 'bigint' && BigInt.asIntN(64, value) === value) return value;
   const found = typeof value === 'bigint' ? `${value}n` : value;

@@ -11,7 +11,7 @@ import {
 } from '../base/units.js';
 import { chance, count, duration, durations, line, text } from './fields.js';
 import { linkSelection } from './selections.js';
-import type { Between, Dose, LinkSelection, LinkTrouble, OriginRange } from './types.js';
+import type { Between, Dose, LinkSelection, LinkTrouble, OriginRange } from './fault-parts.js';
 import { FALSEHOODS, type Falsehood } from './untruths.js';
 import { nearest } from './words.js';
 
@@ -60,6 +60,8 @@ export interface Given {
   readonly value: unknown;
   readonly fault: ParameterTexts;
   readonly takes: Takes;
+  /** Of the value, if it is a count. */
+  readonly bounds: { readonly min: number; readonly max?: number } | undefined;
   readonly slots: readonly Slot[];
 }
 
@@ -154,11 +156,8 @@ export function troubleOf({ where, fault }: Given): LinkTrouble {
 }
 
 /** The number after a kind. */
-export function valueOf(
-  { where, kind, value }: Given,
-  bounds: { readonly min: number; readonly max?: number },
-): number {
-  return parseCount(`${where}.${kind}`, value, bounds);
+export function valueOf({ where, kind, value, bounds }: Given): number {
+  return parseCount(`${where}.${kind}`, value, bounds!);
 }
 
 /** `200..300`, `200` alone, or `next:50`. */
@@ -176,7 +175,7 @@ export function rangeOf(given: Given): OriginRange {
 }
 
 export function purgeOf(given: Given): number | { readonly next: number } {
-  return nextOf(given) ?? valueOf(given, { min: 2 });
+  return nextOf(given) ?? valueOf({ ...given, bounds: { min: 2 } });
 }
 
 function nextOf({ where, kind, value }: Given): { readonly next: number } | null {

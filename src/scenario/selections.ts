@@ -2,7 +2,7 @@
 import { ruleError, usageError } from '../base/errors.js';
 import type { Slot } from '../base/member.js';
 import { SHAPE_MEMBERS_MIN } from './shapes.js';
-import type { LinkSelection, Target } from './types.js';
+import type { LinkSelection, Target } from './fault-parts.js';
 import { nearest } from './words.js';
 
 type Words<T> = Readonly<Record<string, T>>;

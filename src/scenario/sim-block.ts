@@ -18,9 +18,9 @@ export function whole(min: number, max = Number.MAX_SAFE_INTEGER): z.ZodNumber {
   return z.number(expected).int(expected).min(min, expected).max(max, expected);
 }
 
-const count = whole(1, 1e9);
+export const count = whole(1, 1e9);
 const perMille = whole(0, 1_000);
-const timeUs = whole(0, TIME_MAX);
+export const timeUs = whole(0, TIME_MAX);
 export const timeMs = z
   .number('milliseconds')
   .min(0, 'milliseconds from 0')
@@ -98,6 +98,13 @@ export const loadSchema = z.strictObject({
 /** When messages appear and what they contain, in addition to the plan of the origin. */
 export type LoadShape = Readonly<z.infer<typeof loadSchema>>;
 
+export const foundSchema = z.strictObject({
+  verdict: z.enum(['violated', 'stalled', 'harness', 'inconclusive', 'uncovered']),
+  property: text,
+  text: line,
+});
+export type Found = Readonly<z.infer<typeof foundSchema>>;
+
 export const simSchema = z
   .strictObject({
     conditions: z
@@ -128,12 +135,7 @@ export const simSchema = z
       .array(fateSchema)
       .optional()
       .describe('healAfter: single messages that are lost, doubled or overtaken'),
-    found: z
-      .strictObject({
-        verdict: z.enum(['violated', 'stalled', 'harness', 'inconclusive', 'uncovered']),
-        property: text,
-        text: line,
-      })
+    found: foundSchema
       .optional()
       .describe('the failure that the file was written for; replay says if it does not come again'),
   })
@@ -175,11 +177,7 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
       throw usageError(`sim.core[${at}]`, slot, `one of ${slots.join(', ')}`);
     if (core.indexOf(slot) < at) throw ruleError(`sim.core[${at}]`, `${slot} is there already`);
   });
-  const ends = ['origin', 'conductor', ...slots];
-  fates.forEach((fate, at) => {
-    if (fate.link.split(' to ').every((end) => ends.includes(end))) return;
-    throw usageError(`sim.fates[${at}].link`, fate.link, `between members of ${slots.length}`);
-  });
+  checkFates('sim', fates, slots);
   return {
     afterMs: parsePositiveDuration('sim.healAfter', healAfter),
     core: core.map((slot) => slots.indexOf(slot)),
@@ -189,4 +187,17 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
     ...(load !== undefined && { load }),
     fates,
   };
+}
+
+/** Errors: usage, if a fate names a member that does not exist. */
+export function checkFates(
+  where: string,
+  fates: readonly LinkFate[],
+  slots: readonly Slot[],
+): void {
+  const ends = ['origin', 'conductor', ...slots];
+  fates.forEach((fate, at) => {
+    if (fate.link.split(' to ').every((end) => ends.includes(end))) return;
+    throw usageError(`${where}.fates[${at}].link`, fate.link, `between members of ${slots.length}`);
+  });
 }

@@ -2,17 +2,18 @@
  * A plan is a scenario after it was parsed, checked and filled with defaults: plain data, all times
  * in milliseconds, all sizes in bytes, every fault with an id. Drivers see only plans.
  */
-import type { Slot } from '../base/member.js';
 import type { SkipEncoding } from '../mirror/types.js';
 import type { SeqRange, StoredMessage, StreamState } from '../stream/types.js';
-import type { SeedFailure } from '../verdict/sweep.js';
 import type { ConnectionGiven } from './connection.js';
-import type { KindFacts, Kinds } from './kind-rows.js';
+import type { Target } from './fault-parts.js';
+import type { KindFacts } from './kind-facts.js';
+import type { Kinds } from './kind-rows.js';
 import type { Moment } from './moments.js';
 import type { Parameter } from './parameters.js';
-import type { Shape } from './shapes.js';
-import type { HealPlan } from './sim-block.js';
+import type { Found, HealPlan } from './sim-block.js';
 import type { TimingName } from './timings.js';
+
+export type * from './fault-parts.js';
 
 export type DriverName = 'threads' | 'sim' | 'nats';
 export type ElectionMode = 'conductor' | 'timers' | 'both';
@@ -71,47 +72,6 @@ export interface LiveOriginPlan {
 export type MadeOriginPlan = SyntheticOriginPlan | RebuiltOriginPlan | OwnOriginPlan;
 export type OriginPlan = MadeOriginPlan | LiveOriginPlan | ModuleOriginPlan;
 
-/**
- * A role, a rule or a slot, resolved when the fault fires. `follower` is the first one by slot that
- * is not frozen; `lagging` and `ahead` are the followers that hold least and most. `any` is a
- * living member drawn from the seed.
- */
-export type Target =
-  | { readonly kind: 'leader' }
-  | { readonly kind: 'follower'; readonly which: 'first' | 'lagging' | 'ahead' }
-  | { readonly kind: 'any' }
-  | { readonly kind: 'slot'; readonly slot: Slot };
-
-/**
- * Links between members that a fault touches.
- * - `sides`: every link between two sides, each a list of slots; one way, only what the first side
- *   sends (`from`) or receives (`to`).
- * - `minority`: less than half of the members on one side, with or without the leader.
- * - `isolate`: a member and all others, both ways, or only what it sends (`from`) or receives
- *   (`to`).
- * - `shape`: members disagree about who is there.
- * - `all`: every link.
- */
-export type LinkSelection =
-  | {
-      readonly kind: 'sides';
-      readonly sides: readonly (readonly Slot[])[];
-      readonly way?: 'from' | 'to';
-    }
-  | { readonly kind: 'minority'; readonly withLeader: boolean }
-  | { readonly kind: 'isolate'; readonly who: Target; readonly way: 'both' | 'from' | 'to' }
-  /**
-   * `who`: the member that sees both halves of a bridge, or the last of the spurs; null: by slot.
-   */
-  | { readonly kind: 'shape'; readonly shape: Shape; readonly who: Target | null }
-  | { readonly kind: 'all' };
-
-/** Links to other members, to the origin, or both. */
-export type Between = 'peers' | 'origin' | 'all';
-
-/** Messages of an origin: by sequence, or the next N that were not handed out yet. */
-export type OriginRange = SeqRange | { readonly next: number };
-
 export type StateTrigger =
   | { readonly kind: 'skipped'; readonly count: number }
   | { readonly kind: 'applied'; readonly count: number }
@@ -156,20 +116,6 @@ export type Trigger =
       /** A moment counts only from this time on. Not given: from the start. */
       readonly fromMs?: number;
     };
-
-/** How often something fails: a number of times, or by chance for a while. */
-export type Dose =
-  { readonly times: number } | { readonly perMillion: number; readonly forMs: number };
-
-/** A fault's addition to the usual conditions of links. Chances are per million messages. */
-export interface LinkTrouble {
-  readonly delayMinMs: number;
-  readonly delayMaxMs: number;
-  readonly lossPerMillion: number;
-  readonly duplicatePerMillion: number;
-  /** The message is overtaken by later ones, by up to twice the longest delay. */
-  readonly reorderPerMillion: number;
-}
 
 /** The rows of `KINDS` say what each fault does. These types are derived from them. */
 export type FaultKind = keyof Kinds;
@@ -242,7 +188,7 @@ export interface Plan {
   /** On the simulator the run is healed at some time; not given: it is not. */
   readonly heal?: HealPlan;
   /** The failure that the file was written for. */
-  readonly found?: SeedFailure;
+  readonly found?: Found;
   readonly timeLimitMs: number;
   readonly expect: {
     readonly stallAtMostMs: Readonly<Record<DriverName, number>>;

@@ -8,16 +8,7 @@ import type { Slot } from '../base/member.js';
 import type { Prng } from '../base/prng.js';
 import type { Message } from '../raft/types.js';
 import type { Agenda } from './agenda.js';
-import type { SimNode } from './node.js';
-
-/** Milliseconds until the campaign. */
-export interface EarlyCampaigns {
-  readonly first: number;
-  readonly transfer: number;
-  readonly refused: readonly [least: number, most: number];
-  /** The time-out of a follower. */
-  readonly election: readonly [least: number, most: number];
-}
+import type { EarlyCampaigns, SimNode } from './node.js';
 
 export class Campaigning {
   readonly #agenda: Agenda;

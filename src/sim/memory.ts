@@ -7,7 +7,7 @@ const PIECE_BYTES = 32 * 1024;
 const GAP_BYTES = 8;
 
 export class SimMemory {
-  #piece = new Uint8Array(0);
+  #piece = new ArrayBuffer(0);
   #at = 0;
 
   /** Returns a copy that starts at a multiple of 8 and never changes. */
@@ -15,13 +15,13 @@ export class SimMemory {
     const size = bytes.length;
     if (size === 0) return bytes;
     if (size > PIECE_BYTES / 4) return bytes.slice();
-    if (this.#at + size > this.#piece.length) {
-      this.#piece = new Uint8Array(PIECE_BYTES);
+    if (this.#at + size > this.#piece.byteLength) {
+      this.#piece = new ArrayBuffer(PIECE_BYTES);
       this.#at = 0;
     }
-    const at = this.#at;
-    this.#piece.set(bytes, at);
-    this.#at = at + Math.ceil(size / 8) * 8 + GAP_BYTES;
-    return new Uint8Array(this.#piece.buffer, at, size);
+    const copy = new Uint8Array(this.#piece, this.#at, size);
+    copy.set(bytes);
+    this.#at += Math.ceil(size / 8) * 8 + GAP_BYTES;
+    return copy;
   }
 }

@@ -19,11 +19,19 @@ import type { MadeOriginPlan, Plan } from '../scenario/types.js';
 import type { LoadShape, Tuning } from '../scenario/sim-block.js';
 import type { Agenda } from './agenda.js';
 import { MemoryDisk } from './disk.js';
-import type { EarlyCampaigns } from './early-campaigns.js';
 import { SimMemory } from './memory.js';
-import { Queues } from './queues.js';
+import { Queues, type Reader } from './queues.js';
 import { ReplicaThrew } from './thrown.js';
 import type { Watched } from './invariants/invariant.js';
+
+/** Milliseconds until the campaigns of early-campaigns.ts. */
+export interface EarlyCampaigns {
+  readonly first: number;
+  readonly transfer: number;
+  readonly refused: readonly [least: number, most: number];
+  /** The time-out of a follower. */
+  readonly election: readonly [least: number, most: number];
+}
 
 /** The part of a plan that a simulated world needs. */
 export interface WorldPlan extends Pick<
@@ -44,13 +52,9 @@ export interface WorldPlan extends Pick<
 }
 
 /** Receives everything that a member does. `atUs` is the time of the action, never in the past. */
-export interface NodeOutputs {
+export interface NodeOutputs extends Reader<SimNode> {
   sent(node: SimNode, message: Message, atUs: number): void;
   received(node: SimNode, message: Message, replica: Replica): void;
-  /** The message that the member reads next. The replica has not processed it yet. */
-  reads(node: SimNode, message: Message, replica: Replica): void;
-  takesIn(node: SimNode, frame: OriginFrame): void;
-  ordered(node: SimNode, order: Input, replica: Replica): void;
   commanded(node: SimNode, command: OriginCommand, atUs: number): void;
   written(node: SimNode, write: Persist): void;
   reported(node: SimNode, event: ReplicaEvent, atUs: number): void;
@@ -94,7 +98,7 @@ export class SimNode implements Watched {
   readonly #options: NodeOptions;
   readonly #agenda: Agenda;
   readonly #prng: Prng;
-  readonly #inbox: Queues;
+  readonly #inbox: Queues<SimNode>;
   /** Speed of the member's clock, per 1,000. `#hurriedBy` is what faults add to it. */
   readonly #clockRate: number;
   #hurriedBy = 0;
@@ -124,7 +128,7 @@ export class SimNode implements Watched {
     this.slot = options.slot;
     this.member = options.member;
     this.#prng = options.prng;
-    this.#inbox = new Queues(this, options.outputs);
+    this.#inbox = new Queues<SimNode>(this, options.outputs);
     const { agenda, conditions, hasher, termOf } = options;
     const { driftPerMille } = conditions;
     this.#clockRate = 1_000 + this.#prng.between('drift', -driftPerMille, driftPerMille);

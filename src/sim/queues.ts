@@ -5,17 +5,23 @@
 import type { OriginFrame } from '../mirror/types.js';
 import type { Message } from '../raft/types.js';
 import type { Inbox } from '../replica/host.js';
+import type { Replica } from '../replica/replica.js';
 import type { Input } from '../replica/types.js';
-import type { NodeOutputs, SimNode } from './node.js';
 
-export class Queues implements Inbox {
-  readonly #node: SimNode;
-  readonly #outputs: NodeOutputs;
+export interface Reader<Node> {
+  reads(node: Node, message: Message, replica: Replica): void;
+  takesIn(node: Node, frame: OriginFrame): void;
+  ordered(node: Node, order: Input, replica: Replica): void;
+}
+
+export class Queues<Node extends { readonly replica: Replica | null }> implements Inbox {
+  readonly #node: Node;
+  readonly #outputs: Reader<Node>;
   readonly orders: Input[] = [];
   readonly peers: Message[] = [];
   readonly frames: OriginFrame[] = [];
 
-  constructor(node: SimNode, outputs: NodeOutputs) {
+  constructor(node: Node, outputs: Reader<Node>) {
     this.#node = node;
     this.#outputs = outputs;
   }

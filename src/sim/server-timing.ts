@@ -13,7 +13,8 @@ export function timedWorld({ timing, election, timeScale }: Plan): Timed {
   const [electionTicksMin, electionTicksMax] = campaigns.election.map(ticksOf) as [number, number];
   const limits = { heartbeatTicks: ticksOf(heartbeat), electionTicksMin, electionTicksMax };
   return {
-    ...{ election: 'timers', timeScale: 1 },
+    election: 'timers',
+    timeScale: 1,
     tuning: { preVote: false, checkQuorum: true, beatsCommits: true, limits },
     campaigns,
     gateOf: 'leadership',

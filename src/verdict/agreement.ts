@@ -7,7 +7,7 @@
 import { DIGEST_BLOCK } from '../base/limits.js';
 import type { IntervalSet } from '../stream/intervals.js';
 import type { SeqRange } from '../stream/types.js';
-import type { Comparison, CopyView } from './judge.js';
+import type { Comparison, CopyView } from './comparison.js';
 import { contentOf } from './placement.js';
 import { rangeText } from './ranges.js';
 

@@ -11,6 +11,7 @@ import type { Slot } from '../base/member.js';
 import { IntervalSet } from '../stream/intervals.js';
 import type { SeqRange, StreamState } from '../stream/types.js';
 import { judgeAgreement } from './agreement.js';
+import type { Comparison, CopyView, LedgerView } from './comparison.js';
 import { copyDigest } from './copy.js';
 import { Differences } from './differences.js';
 import { contentOf, placeAll, type Misplaced } from './placement.js';
@@ -56,37 +57,6 @@ export interface Judgement {
    */
   readonly counts: MessageCounts;
   readonly replicas: readonly (StreamState & { readonly id: Slot; readonly digest: string })[];
-}
-
-/** The ledger's report, arranged for lookups. */
-export interface LedgerView {
-  readonly reader: LedgerReader;
-  readonly report: LedgerReport;
-  readonly delivered: IntervalSet;
-  readonly passedOver: IntervalSet;
-  readonly digests: ReadonlyMap<number, bigint>;
-}
-
-/** One replica's report, arranged for lookups. */
-export interface CopyView {
-  readonly slot: Slot;
-  readonly reader: CopyReader;
-  readonly report: CopyReport;
-  /** The replica must account for every sequence up to here. */
-  readonly upTo: number;
-  /**
-   * `held`: sequences at which the replica reports a message. `absent`: all others up to its end or
-   * `upTo`, whichever is later.
-   */
-  readonly held: IntervalSet;
-  readonly absent: IntervalSet;
-  readonly digests: ReadonlyMap<number, bigint>;
-}
-
-export interface Comparison {
-  readonly ledger: LedgerView;
-  readonly misplacedMax: number;
-  readonly differences: Differences;
 }
 
 /** Rejects with the reader's error (timeout, workerExited). */

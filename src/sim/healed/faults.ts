@@ -155,11 +155,11 @@ export class HealedFaults {
   #canStrike(action: FaultAction, node: SimNode | null, touched: TouchedLinks | null): boolean {
     if (isLinkAction(action)) return touched !== null && touched.links.length > 0;
     if (!isMemberAction(action)) return true;
-    if (action.kind === 'wipe') {
+    if (factsOf(action.kind).losesDisk) {
       const { replicas, beyondQuorum } = this.#plan;
       if (this.wiped.size >= FaultBudget.tolerated(replicas, beyondQuorum)) return false;
     }
-    if (action.kind === 'flap') return node!.replica?.log.role === 'leader';
+    if (factsOf(action.kind).deposes === 'returns') return node!.replica?.log.role === 'leader';
     return node!.isAlive || factsOf(action.kind).whileDown === true;
   }
 
@@ -167,7 +167,7 @@ export class HealedFaults {
     return {
       // The conductor learns only of a member that is gone permanently.
       mayEnd: ({ fault, node }) => {
-        if (fault.action.kind !== 'wipe') return true;
+        if (!factsOf(fault.action.kind).losesDisk) return true;
         this.wiped.add(node);
         this.#world.ended(node);
         return true;

@@ -7,8 +7,10 @@ import { slotsOf } from '../../base/member.js';
 import { formatDuration } from '../../base/units.js';
 import { issueError } from '../../scenario/issues.js';
 import { parseJson } from '../../scenario/json.js';
+import { factsOf, isMemberKind } from '../../scenario/kinds.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
-import { cutsOfShape } from '../../scenario/shapes.js';
+import { cutsOfShape, shapeShift } from '../../scenario/shapes.js';
+import { checkFates } from '../../scenario/sim-block.js';
 import type { SeedFailure } from '../../verdict/sweep.js';
 import { statedConditions } from '../conditions.js';
 import { firstSchema, type FirstAction, type FirstFault, type FirstPlan } from './first-schema.js';
@@ -77,11 +79,7 @@ function checkPlan(plan: FirstPlan): void {
     const expected = `from ${least} to ${origin.messages}`;
     throw usageError(`plan.origin.gaps[${at}].after`, after, expected);
   });
-  const ends = ['origin', 'conductor', ...slotsOf(replicas)];
-  fates.forEach(({ link }, at) => {
-    if (link.split(' to ').every((end) => ends.includes(end))) return;
-    throw usageError(`plan.fates[${at}].link`, link, `between members of ${replicas}`);
-  });
+  checkFates('plan', fates, slotsOf(replicas));
 }
 
 function scenarioOf(plan: FirstPlan, name: string): Scenario {
@@ -100,7 +98,8 @@ function scenarioOf(plan: FirstPlan, name: string): Scenario {
     mirror: { skip },
     origin: {
       synthetic: {
-        ...{ messages, size },
+        messages,
+        size,
         ...(rate !== null && { rate }),
         ...(gaps.length > 0 && { gaps: [...gaps] }),
       },
@@ -124,7 +123,7 @@ function idOf({ id }: FirstFault, at: number): string {
   return id ?? `f${at + 1}`;
 }
 
-/** As written. A fault that lasts no time at all is not written. */
+/** A scenario has no durations of 0, so those become one microsecond. */
 function span(ms: number): string {
   return formatDuration(Math.max(ms, 0.001));
 }
@@ -145,52 +144,44 @@ function actionText(action: FirstAction, who: string, slots: readonly string[]):
       const next = typeof to === 'number' ? slots[to]! : (to ?? 'none');
       return next === who ? null : { stepDown: who, to: next };
     }
-    case 'flap':
-    case 'wipe':
-    case 'misorder':
-      return { [action.kind]: who };
-    case 'overrun':
-      return { overrun: who, entries: action.entries };
-    case 'failPropose':
-      return { failPropose: who, times: action.times, code: action.code };
-    case 'freeze':
-    case 'clogOrigin':
-      return { [action.kind]: who, for: span(action.forMs) };
-    case 'clockRate':
-      return {
-        clockRate: who,
-        factor: 1 + action.byPerMille / 1_000,
-        for: span(action.forMs),
-      };
-    case 'kill':
-    case 'failSync':
-    case 'tornTail':
-      return { [action.kind]: who, restartAfter: span(action.restartMs) };
-    case 'failWrite':
-      return { failWrites: who, restartAfter: span(action.restartMs) };
-    case 'killAll':
-      return { killAll: 'all', restartAfter: span(action.restartMs) };
-    case 'slowDisk':
-      return {
-        slowDisk: who,
-        by: span(action.writeUs / 1_000),
-        for: span(action.forMs),
-      };
-    case 'clog':
-      return { clog: who, way: action.way, for: span(action.forMs) };
-    case 'echo':
-      return { echo: who, times: action.times, by: span(action.afterMs) };
-    case 'falsify':
-      return { falsify: who, says: action.how, for: span(action.forMs) };
+    case 'spoilAnswer':
+    case 'spoilDelivery':
+      return { [action.kind]: action.how, times: action.times };
+    case 'delete':
+      return { originDelete: `${action.first}..${action.last}` };
+    case 'expire': {
+      const { count, times, everyMs } = action;
+      return { originExpire: count, ...(times > 1 && { every: span(everyMs), repeat: times }) };
+    }
+    case 'recreate':
+      return { originRecreate: action.messages };
     case 'isolate':
     case 'partition':
     case 'topology':
     case 'cutOrigin':
       return partitionText(action, who, slots);
-    default:
-      return originText(action);
+    default: {
+      const { kind: old, ...parameters } = action;
+      const kind = old === 'failWrite' ? 'failWrites' : old;
+      const text: FaultText = { [kind]: isMemberKind(kind) ? who : factsOf(kind).strikes };
+      for (const [name, value] of Object.entries(parameters)) {
+        Object.assign(text, RENAMED[name]?.(value as never) ?? { [name]: value });
+      }
+      return text;
+    }
   }
 }
+
+/** Parameters that have another name or unit today. */
+const RENAMED: Readonly<Record<string, (value: never) => FaultText>> = {
+  forMs: (ms) => ({ for: span(ms) }),
+  restartMs: (ms) => ({ restartAfter: span(ms) }),
+  afterMs: (ms) => ({ by: span(ms) }),
+  byMs: (ms) => ({ by: span(ms) }),
+  writeUs: (us: number) => ({ by: span(us / 1_000) }),
+  byPerMille: (by: number) => ({ factor: 1 + by / 1_000 }),
+  how: (says) => ({ says }),
+};
 
 type LinkAction = Extract<
   FirstAction,
@@ -223,55 +214,8 @@ function partitionText(
       const members = slots.length;
       if (cutsOfShape(shape, members, shift).length === 0) return null;
       if (shape === 'ring') return { partition: shape, ...lasting };
-      const place = shape === 'spurs' ? members - 1 : Math.floor(members / 2);
-      const at = (place - shift + members) % members;
+      const at = slots.findIndex((_, each) => shapeShift(shape, each, members) === shift % members);
       return { partition: `${shape}:${slots[at]}`, ...lasting };
     }
-  }
-}
-
-type OriginAction = Extract<
-  FirstAction,
-  {
-    readonly kind:
-      | 'dropConsumer'
-      | 'refuseOpening'
-      | 'loseDeliveries'
-      | 'repeatDeliveries'
-      | 'stallOrigin'
-      | 'spoilAnswer'
-      | 'spoilDelivery'
-      | 'delayAnswer'
-      | 'delete'
-      | 'expire'
-      | 'recreate';
-  }
->;
-
-function originText(action: OriginAction): FaultText {
-  switch (action.kind) {
-    case 'dropConsumer':
-      return { dropConsumer: 'origin' };
-    case 'refuseOpening':
-    case 'loseDeliveries':
-    case 'repeatDeliveries':
-      return { [action.kind]: 'origin', times: action.times };
-    case 'stallOrigin':
-      return { stallOrigin: 'origin', for: span(action.forMs) };
-    case 'spoilAnswer':
-      return { spoilAnswer: action.how, times: action.times };
-    case 'spoilDelivery':
-      return { spoilDelivery: action.how, times: action.times };
-    case 'delayAnswer':
-      return { delayAnswer: 'origin', times: action.times, by: span(action.byMs) };
-    case 'delete':
-      return { originDelete: `${action.first}..${action.last}` };
-    case 'expire': {
-      const { count, times, everyMs } = action;
-      const again = times < 2 ? {} : { every: span(everyMs), repeat: times };
-      return { originExpire: count, ...again };
-    }
-    case 'recreate':
-      return { originRecreate: action.messages };
   }
 }

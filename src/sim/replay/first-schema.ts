@@ -5,19 +5,19 @@
 import * as z from 'zod';
 import { MOMENT_NAMES } from '../../scenario/moments.js';
 import {
+  count,
   fateSchema,
+  foundSchema,
   linkSchema,
   loadSchema,
   timeMs,
+  timeUs,
   tuningSchema,
   whole,
 } from '../../scenario/sim-block.js';
 import { ANSWER_FAULTS, DELIVERY_FAULTS, FALSEHOODS } from '../../scenario/untruths.js';
 
 const REPLICAS_MAX = 9;
-const TIME_MAX = 1e12;
-const count = whole(1, 1e9);
-const timeUs = whole(0, TIME_MAX);
 const position = whole(0, REPLICAS_MAX - 1);
 const line = z.string().regex(/^[^\p{Cc}\u2028\u2029]+$/u);
 const forMs = timeMs;
@@ -112,7 +112,7 @@ const planSchema = z.strictObject({
   beyondQuorum: z.boolean().exactOptional(),
 });
 
-const VERDICTS = ['violated', 'stalled', 'harness', 'inconclusive', 'uncovered'] as const;
+const VERDICTS = foundSchema.shape.verdict.options;
 
 export const firstSchema = z.strictObject({
   format: z.literal(1),

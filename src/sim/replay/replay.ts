@@ -60,7 +60,12 @@ export function ofScenario(scenario: Plan): Replayable {
   const plan = planOn(scenario, 'sim');
   const { seed, replicas, election, skip, name, faults, found = null, heal } = plan;
   return {
-    ...{ seed, replicas, election, skip, about: name, faults },
+    seed,
+    replicas,
+    election,
+    skip,
+    about: name,
+    faults,
     expected: found?.verdict ?? null,
     failure: found,
     scripted: faults.length + (heal?.fates.length ?? 0),

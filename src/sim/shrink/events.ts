@@ -9,10 +9,6 @@ import type { LinkFate } from '../../scenario/sim-block.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import type { Attempt } from './shrinking.js';
 
-type Event =
-  | { readonly kind: 'fault'; readonly fault: FaultText }
-  | { readonly kind: 'fate'; readonly fate: LinkFate };
-
 /** The fewest candidates for each chunk size: the fewer chunks, the more seeds for each. */
 const TRIES_MIN = 24;
 
@@ -54,9 +50,16 @@ export async function noneOfAKind(
   await attempt(withFaults(current(), []));
 }
 
-/** The same cluster and events with other draws: delays, writes, time-outs. */
-export function reseeded(of: Scenario, nth: number): Scenario {
-  return nth === 0 ? of : { ...of, seed: Number(of.seed ?? 1) + nth };
+/** Tries the same cluster and events with other draws (delays, writes, time-outs). */
+export async function underSeeds(
+  of: Scenario,
+  seeds: number,
+  attempt: Attempt<Scenario>,
+): Promise<boolean> {
+  for (let nth = 0; nth < seeds; nth++) {
+    if (await attempt(nth === 0 ? of : { ...of, seed: Number(of.seed ?? 1) + nth })) return true;
+  }
+  return false;
 }
 
 /** @param current  returns the current scenario; a candidate that fails replaces it */
@@ -80,29 +83,18 @@ async function withoutChunks(
 ): Promise<boolean> {
   let removed = false;
   for (let end = eventsOf(current()); end > 0; end -= size) {
-    const events = eventsIn(current());
-    const left = [...events.slice(0, Math.max(0, end - size)), ...events.slice(end)];
-    const less = withEvents(current(), left);
-    const chunks = Math.ceil(events.length / size);
+    const less = withoutEvents(current(), end - size, end);
+    const chunks = Math.ceil(eventsOf(current()) / size);
     const seeds = isHealed(less) ? Math.max(1, Math.floor(TRIES_MIN / chunks)) : 1;
-    for (let nth = 0; nth < seeds; nth++) {
-      if (!(await attempt(reseeded(less, nth)))) continue;
-      removed = true;
-      break;
-    }
+    if (await underSeeds(less, seeds, attempt)) removed = true;
   }
   return removed;
 }
 
-function eventsIn(of: Scenario): Event[] {
-  return [
-    ...faultsIn(of).map((fault) => ({ kind: 'fault', fault }) as const),
-    ...fatesIn(of).map((fate) => ({ kind: 'fate', fate }) as const),
-  ];
-}
-
-function withEvents(of: Scenario, events: readonly Event[]): Scenario {
-  const faults = events.flatMap((event) => (event.kind === 'fault' ? [event.fault] : []));
-  const fates = events.flatMap((event) => (event.kind === 'fate' ? [event.fate] : []));
+/** Events are numbered faults first, then fates. */
+function withoutEvents(of: Scenario, start: number, end: number): Scenario {
+  const stays = (at: number): boolean => at < start || at >= end;
+  const faults = faultsIn(of).filter((_, at) => stays(at));
+  const fates = fatesIn(of).filter((_, at) => stays(faultsIn(of).length + at));
   return withFates(withFaults(of, faults), fates);
 }

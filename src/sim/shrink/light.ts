@@ -4,7 +4,7 @@
  */
 import type { Scenario } from '../../scenario/schema.js';
 import { counted, fewerReplicas, lastGapOf } from './reductions.js';
-import { reseeded } from './events.js';
+import { underSeeds } from './events.js';
 import type { Attempt } from './shrinking.js';
 
 const SEEDS = 6;
@@ -30,11 +30,7 @@ export async function calmToPlay(
 }
 
 async function takes(candidates: Iterable<Scenario>, attempt: Attempt<Scenario>): Promise<boolean> {
-  for (const candidate of candidates) {
-    for (let nth = 0; nth < SEEDS; nth++) {
-      if (await attempt(reseeded(candidate, nth))) return true;
-    }
-  }
+  for (const candidate of candidates) if (await underSeeds(candidate, SEEDS, attempt)) return true;
   return false;
 }
 

@@ -11,6 +11,7 @@ import {
   parseDurations,
   parseSize,
 } from '../../base/units.js';
+import { FAULT_KINDS, factsOf } from '../../scenario/kinds.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { CALM } from '../conditions.js';
 import { fatesIn, faultsIn, isHealed, withFates, withFaults } from './events.js';
@@ -25,14 +26,14 @@ export const REDUCTIONS: readonly Reduction<Scenario>[] = [
   fewerGaps,
   fewerMessages,
   earlierHealing,
-  fewerStrokes,
-  weakerFaults,
+  eachFault(fewerStrokes),
+  eachFault(weakerThan),
   weakerFates,
   plainer,
 ];
 
 /** Reductions of runs that are healed. They change what a fault strikes, or the whole cluster. */
-export const HEALED_REDUCTIONS: readonly Reduction<Scenario>[] = [simplerCluster, simplerFaults];
+export const HEALED_REDUCTIONS = [simplerCluster, eachFault(simplerThan)];
 
 /** Drops keys. A `sim` block that is left empty goes, too. */
 function withSim(of: Scenario, sim: NonNullable<Scenario['sim']>): Scenario {
@@ -142,20 +143,18 @@ function* simplerCluster(of: Scenario): Generator<Scenario> {
 }
 
 /** Strikes once instead of several times. */
-function* fewerStrokes(of: Scenario): Generator<Scenario> {
-  const faults = faultsIn(of);
-  for (const [at, fault] of faults.entries()) {
-    if (fault.every === undefined) continue;
-    const { every: _every, repeat: _repeat, ...once } = fault;
-    yield withFaults(of, faults.with(at, once));
-  }
+function* fewerStrokes({ every, repeat: _repeat, ...once }: FaultText): Generator<FaultText> {
+  if (every !== undefined) yield once;
 }
 
-function* simplerFaults(of: Scenario): Generator<Scenario> {
-  const faults = faultsIn(of);
-  for (const [at, fault] of faults.entries()) {
-    for (const simpler of simplerThan(fault)) yield withFaults(of, faults.with(at, simpler));
-  }
+/** Reduces one fault at a time. */
+function eachFault(reduction: Reduction<FaultText>): Reduction<Scenario> {
+  return function* (of) {
+    const faults = faultsIn(of);
+    for (const [at, fault] of faults.entries()) {
+      for (const less of reduction(fault)) yield withFaults(of, faults.with(at, less));
+    }
+  };
 }
 
 /**
@@ -193,14 +192,8 @@ function* simplerThan(fault: FaultText): Generator<FaultText> {
 }
 
 const DURATIONS = ['at', 'delay', 'for', 'by', 'latency', 'every', 'restartAfter'] as const;
-const COUNTS = ['times', 'repeat', 'entries', 'originExpire', 'originRecreate'] as const;
-
-function* weakerFaults(of: Scenario): Generator<Scenario> {
-  const faults = faultsIn(of);
-  for (const [at, fault] of faults.entries()) {
-    for (const weaker of weakerThan(fault)) yield withFaults(of, faults.with(at, weaker));
-  }
-}
+const COUNTED_KINDS = FAULT_KINDS.filter((kind) => factsOf(kind).bounds !== undefined);
+const COUNTS = ['times', 'repeat', 'entries', ...COUNTED_KINDS] as const;
 
 function* weakerThan(fault: FaultText): Generator<FaultText> {
   for (const name of DURATIONS) {
@@ -250,6 +243,6 @@ function* plainer(of: Scenario): Generator<Scenario> {
 }
 
 /** Parses a count of a scenario that was planned before, and so is valid. */
-export function counted(count: number | string): number {
+export function counted(count: unknown): number {
   return parseCount('count', count, { min: 0 });
 }

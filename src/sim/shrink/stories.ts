@@ -5,7 +5,7 @@
  */
 import { parseDuration } from '../../base/units.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
-import { eventsOf, reseeded, withFates, withFaults } from './events.js';
+import { eventsOf, underSeeds, withFates, withFaults } from './events.js';
 import type { Attempt } from './shrinking.js';
 
 /** Longer than an election takes by default, so that another member leads by then. */
@@ -24,8 +24,11 @@ const KILLED: FaultText = { kill: 'leader', restartAfter: '100ms' };
 const FLAP: FaultText = { flap: 'leader' };
 const STEP_DOWN: FaultText = { stepDown: 'leader' };
 
+const FIRST: readonly FaultText[] = [CUT_OFF, UNHEARD, CLOGGED, FROZEN, KILLED];
 const ALONE: readonly FaultText[] = [
-  ...[CUT_OFF, UNHEARD, CLOGGED, FROZEN, KILLED, FLAP, STEP_DOWN],
+  ...FIRST,
+  FLAP,
+  STEP_DOWN,
   { partition: 'to:leader', ...LASTING },
   { slowDisk: 'leader', by: '20ms', ...LASTING },
   { echo: 'leader', times: 20, by: '50ms' },
@@ -34,7 +37,6 @@ const ALONE: readonly FaultText[] = [
   { loseDeliveries: 'origin', times: 5 },
 ];
 
-const FIRST: readonly FaultText[] = [CUT_OFF, UNHEARD, CLOGGED, FROZEN, KILLED];
 const SECOND: readonly FaultText[] = [CUT_OFF, KILLED, FLAP, STEP_DOWN];
 
 /** Tries stories as long as they have fewer events than the scenario. */
@@ -51,7 +53,7 @@ export async function plainStories(
   for (const { faults, seeds } of stories) {
     if (eventsOf(of) <= faults.length) return;
     const told = withFates(withFaults(of, faults), []);
-    for (let nth = 0; nth < seeds; nth++) if (await attempt(reseeded(told, nth))) return;
+    if (await underSeeds(told, seeds, attempt)) return;
   }
 }
 

@@ -1,5 +1,6 @@
 /** A healed run without one of its members: targets, sides, the core and links follow. */
 import { slotsOf } from '../../base/member.js';
+import { FAULT_KINDS, factsOf } from '../../scenario/kinds.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { fatesIn, faultsIn, withFates, withFaults } from './events.js';
 
@@ -31,7 +32,7 @@ function renamed(fault: FaultText, rename: Rename, left: number): FaultText | nu
   const parts: [string, unknown][] = [];
   for (const [key, value] of Object.entries(fault)) {
     const isName = key === 'id' || key === 'after' || typeof value !== 'string';
-    const isSides = key === 'partition' || key === 'link';
+    const isSides = FAULT_KINDS.some((kind) => kind === key && factsOf(kind).strikes === 'links');
     if (isName) parts.push([key, value]);
     else if (isSides && /[/+]/.test(value)) {
       const sides = sidesWithout(value, rename, left);
