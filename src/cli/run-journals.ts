@@ -129,7 +129,7 @@ function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
   if (!existsSync(file)) {
     if (resume) throw new LockstepError('usage', `--resume: ${dir} holds no run; leave it out`);
     // Written to a temporary file and renamed, so a killed process leaves no partial file.
-    writeFileSync(partOf(file), `${JSON.stringify(run, null, 2)}\n`);
+    writeFileSync(partOf(file), `${JSON.stringify(run, null, 2)}\n`, { flush: true });
     renameSync(partOf(file), file);
     return;
   }

@@ -55,6 +55,8 @@ export class FileJournal implements Journal {
   #term = 0;
   #vote: Member | null = null;
   #isSyncing = false;
+  /** A sync became due while another one ran. */
+  #isSyncDue = false;
   #hasWritten = false;
   #timer: NodeJS.Timeout | null = null;
   #state: 'open' | 'failed' | 'closed' = 'open';
@@ -175,6 +177,7 @@ export class FileJournal implements Journal {
   }
 
   async #sync(): Promise<void> {
+    this.#isSyncDue = this.#isSyncing;
     if (this.#isSyncing || this.#state !== 'open') return;
     this.#isSyncing = true;
     const segments = [...this.#segments];
@@ -197,7 +200,7 @@ export class FileJournal implements Journal {
     this.#synced = synced;
     while (this.#segments[0]!.number < synced.segment) this.#segments.shift()!.close();
     this.#complete();
-    if (this.#incomplete.length > 0) void this.#sync();
+    if (this.#isSyncDue) void this.#sync();
   }
 
   /**

@@ -14,7 +14,7 @@ import {
   unlinkSync,
   writevSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Hasher } from '../base/hasher.js';
 import { encodeSegmentHead } from './format.js';
@@ -22,7 +22,7 @@ import type { SegmentBytes } from './recovery.js';
 
 const NAME = /^\d{8}\.log$/;
 /** Zeros written ahead of small writes, so that their syncs have no new file size to record. */
-const AHEAD_BYTES = 1024 * 1024;
+const AHEAD = new Uint8Array(1024 * 1024);
 const SMALL_BYTES = 64 * 1024;
 
 const datasync = promisify(fdatasync);
@@ -31,7 +31,7 @@ const sync = promisify(fsync);
 export class Segment {
   readonly number: number;
   readonly salt = randomBytes(8).readBigUInt64LE();
-  readonly #folder: string;
+  readonly file: string;
   readonly #fd: number;
   #end = 0;
   /** The file's size. */
@@ -41,9 +41,9 @@ export class Segment {
 
   /** Creates the file. Errors: those of the file system. */
   constructor(folder: string, number: number, hasher: Hasher) {
-    this.#folder = folder;
+    this.file = join(folder, nameOf(number));
     this.number = number;
-    this.#fd = openSync(join(folder, nameOf(number)), 'wx');
+    this.#fd = openSync(this.file, 'wx');
     this.append([encodeSegmentHead({ number, salt: this.salt }, hasher)]);
   }
 
@@ -56,8 +56,8 @@ export class Segment {
   append(parts: readonly Uint8Array[]): void {
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
     if (this.#end + bytes > this.#size && bytes < SMALL_BYTES) {
-      writeAll(this.#fd, [new Uint8Array(AHEAD_BYTES)], this.#size);
-      this.#size += AHEAD_BYTES;
+      writeAll(this.#fd, [AHEAD], this.#size);
+      this.#size += AHEAD.length;
     }
     writeAll(this.#fd, parts, this.#end);
     this.#end += bytes;
@@ -67,7 +67,7 @@ export class Segment {
   async sync(): Promise<void> {
     await datasync(this.#fd);
     if (this.isNamed) return;
-    const folder = openSync(this.#folder, 'r');
+    const folder = openSync(dirname(this.file), 'r');
     try {
       await sync(folder);
     } finally {
@@ -85,7 +85,7 @@ export class Segment {
 
   remove(): void {
     this.cut(0);
-    unlinkSync(join(this.#folder, nameOf(this.number)));
+    unlinkSync(this.file);
   }
 
   close(): void {
@@ -127,11 +127,11 @@ export function settleSegments(segments: readonly SegmentBytes[], ends: readonly
 }
 
 /**
- * Syncs the folder and its segments. After a kill the last writes may be in the page cache only,
- * and new answers may depend on them.
+ * Syncs the folder, its name and its segments. After a kill the last writes may be in the page
+ * cache only, and new answers may depend on them.
  */
 export function syncSegments(folder: string): void {
-  for (const name of ['.', ...namesIn(folder)]) {
+  for (const name of ['..', '.', ...namesIn(folder)]) {
     const fd = openSync(join(folder, name), 'r');
     fsyncSync(fd);
     closeSync(fd);

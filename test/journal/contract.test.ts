@@ -1,5 +1,5 @@
 /** What a host relies on, whatever keeps its log: in memory, on a simulated disk, on a real one. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
 import { FileJournal } from '../../src/journal/file-journal.js';
@@ -62,6 +62,7 @@ function simulated(): Kept {
 function onDisk(sync: (typeof SYNC_MODES)[number]): Kept {
   const own = folder();
   let living: Journal | null = null;
+  onTestFinished(() => living?.close());
   return {
     start: (completed) => {
       // Small segments: a journal of a few writes has many.

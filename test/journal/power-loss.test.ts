@@ -2,15 +2,15 @@
  * The machine loses power: of what was not synced the disk keeps any part. Copies of a journal are
  * taken at drawn moments, without those bytes or with some of them, and read back.
  */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng, type Prng } from '../../src/base/prng.js';
 import { FileJournal } from '../../src/journal/file-journal.js';
 import { Segment } from '../../src/journal/segment.js';
 import { SYNC_MODES, type SyncMode } from '../../src/journal/types.js';
-import { entry, folder } from './stage.js';
+import { entry, folder, loseUnsynced, write } from './stage.js';
 
 /** Of each sync mode: 51 together. */
 const ROUNDS = 17;
@@ -18,6 +18,7 @@ const hasher = await loadHasher();
 
 afterEach(() => {
   vi.restoreAllMocks();
+  vi.useRealTimers();
 });
 
 /** Where each segment's last sync had begun to cover it. */
@@ -25,9 +26,9 @@ function watchSyncs(): Map<string, number> {
   const synced = new Map<string, number>();
   const sync = Reflect.get<typeof Segment.prototype, 'sync'>(Segment.prototype, 'sync');
   vi.spyOn(Segment.prototype, 'sync').mockImplementation(async function (this: Segment) {
-    const { end, number } = this;
+    const { end, file } = this;
     await sync.call(this);
-    synced.set(`${String(number).padStart(8, '0')}.log`, end);
+    synced.set(basename(file), end);
   });
   return synced;
 }
@@ -66,19 +67,6 @@ async function writeUntilPowerGoes(own: string, sync: SyncMode, prng: Prng): Pro
   return { entries: last?.index ?? 0, term: last?.term ?? 0, journal };
 }
 
-/** Leaves what was synced, and of the rest nothing, a part, or all but some bytes. */
-function losePower(own: string, synced: ReadonlyMap<string, number>, prng: Prng): void {
-  for (const name of readdirSync(own)) {
-    const file = join(own, name);
-    const bytes = readFileSync(file);
-    const end = synced.get(name) ?? 0;
-    const kept = prng.chance('nothing', 1, 2) ? end : prng.between('kept', end, bytes.length);
-    bytes.fill(0, kept);
-    if (prng.chance('hole', 1, 3)) bytes.fill(0, end, prng.between('to', end, bytes.length));
-    writeFileSync(file, bytes);
-  }
-}
-
 it.each(SYNC_MODES)(
   'power loss, sync: %s -> nothing is lost that the mode promises, and the rest is whole',
   { tags: 'slow' },
@@ -89,7 +77,9 @@ it.each(SYNC_MODES)(
       const synced = watchSyncs();
       const promised = await writeUntilPowerGoes(own, sync, prng);
       cpSync(own, copy, { recursive: true });
-      losePower(copy, new Map(synced), prng);
+      for (const name of readdirSync(copy)) {
+        loseUnsynced(join(copy, name), synced.get(name) ?? 0, prng);
+      }
       promised.journal.close();
       vi.restoreAllMocks();
       const completed = (): void => undefined;
@@ -103,3 +93,35 @@ it.each(SYNC_MODES)(
     }
   },
 );
+
+it.each([
+  ['50 ms after a write', '50ms', 1_000_000],
+  ['for a full segment', 'never', 1],
+] as const)('a sync that is due %s follows a slow one', async (_why, sync, segmentBytesMax) => {
+  vi.useFakeTimers();
+  const running: (() => void)[] = [];
+  vi.spyOn(Segment.prototype, 'sync').mockImplementation(
+    () => new Promise((resolve) => running.push(resolve)),
+  );
+  const completed = (): void => undefined;
+  const journal = new FileJournal({ folder: folder(), sync, hasher, completed, segmentBytesMax });
+  const endSyncs = async (): Promise<void> => {
+    for (const end of running.splice(0)) end();
+    await vi.advanceTimersByTimeAsync(0);
+  };
+  const append = (index: number): void => {
+    journal.write(write(index, [entry(index)]));
+    journal.flush();
+    vi.advanceTimersByTime(50);
+  };
+  journal.recover();
+  append(1);
+  while (running.length > 0) await endSyncs();
+  append(2);
+  append(3);
+  await endSyncs();
+  expect(running).not.toEqual([]);
+  await endSyncs();
+  expect(running).toEqual([]);
+  journal.close();
+});
