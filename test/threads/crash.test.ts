@@ -1,12 +1,10 @@
 /**
- * kill -9 at drawn moments: a journal keeps what it acknowledged, life after life, and a run that
- * was killed goes on with `--resume`.
+ * kill -9 at drawn moments: a journal keeps what it acknowledged, life after life, also while it
+ * changes segments. crash-loop.test.ts kills whole runs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
@@ -79,30 +77,6 @@ describe('crash: kill -9', { tags: 'slow' }, () => {
       expect(wrong).toEqual([]);
     }
   });
-
-  it('a run, in the middle of a skip or of messages -> resumed, it holds and lost nothing', async () => {
-    const prng = createPrng(2);
-    for (const sync of SYNC_MODES) {
-      const dir = folder();
-      const events = join(dir, 'out', 'events.ndjson');
-      const origin = 'synthetic:messages=30000,rate=20000,gap=10000+25000';
-      const words = ['dist/src/cli/main.js', 'run', '--origin', origin, '--sync', sync];
-      words.push('--dir', join(dir, 'journals'), '--out-dir', join(dir, 'out'));
-      const child = spawn(process.execPath, words, { stdio: 'ignore' });
-      const until = prng.between('until', 1, 40_000);
-      while (acknowledgedIn(events) < until) await sleep(5);
-      child.kill('SIGKILL');
-      await once(child, 'close');
-      const acknowledged = acknowledgedIn(events);
-      const again = spawn(process.execPath, [...words, '--resume'], { stdio: 'pipe' });
-      let text = '';
-      again.stderr.on('data', (part: Buffer) => (text += part.toString()));
-      const [code] = (await once(again, 'close')) as [number];
-      const [, resumed] = /up to sequence (\d+)/.exec(text) ?? [];
-      expect([code, text]).toEqual([0, text]);
-      expect(Number(resumed)).toBeGreaterThanOrEqual(acknowledged);
-    }
-  });
 });
 
 describe('crash: an earlier release', { tags: 'slow' }, () => {
@@ -119,10 +93,3 @@ describe('crash: an earlier release', { tags: 'slow' }, () => {
     expect(text).toContain('up to sequence 66');
   });
 });
-
-/** The highest sequence that any replica had applied: it was acknowledged by a majority. */
-function acknowledgedIn(events: string): number {
-  if (!existsSync(events)) return 0;
-  const lines = readFileSync(events, 'utf8').matchAll(/"kind":"progress".*"last":(\d+)/g);
-  return Math.max(0, ...Array.from(lines, ([, last]) => Number(last)));
-}
