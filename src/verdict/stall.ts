@@ -1,7 +1,8 @@
 /**
  * The stall clock: the longest time without progress while the cluster owed some. Progress is the
  * highest last sequence of any replica, skips included. Each replica has its own marks in order of
- * time; they are merged when the clock is read.
+ * time; they are merged when the clock is read. In a long run old marks are merged earlier, and
+ * only the pauses that can matter are kept.
  */
 import { coveredMs, type Span } from './spans.js';
 
@@ -21,15 +22,30 @@ interface Marks {
   readonly last: number[];
 }
 
+/** A time without progress, and the highest sequence during it. */
+interface Pause extends Span {
+  readonly high: number;
+}
+
+/** Marks of one replica at which the older half is merged: at least 4 s of them on threads. */
+const MARKS_MAX = 4_096;
+/** A fault may excuse the longest pause, so this many are kept, and every long one. */
+const PAUSES_KEPT = 256;
+const LONG_MS = 100;
+
 const NONE: Stall = { ms: 0, fromMs: null, toMs: null };
 
 export class StallClock {
   readonly #marks = new Map<string, Marks>();
   #fromMs: number | null = null;
+  /** What is left of merged marks. The last pause has not ended. */
+  #merged: readonly Pause[] = [];
 
   /** From now on the origin has something to deliver. */
   start(atMs: number): void {
-    this.#fromMs ??= atMs;
+    if (this.#fromMs !== null) return;
+    this.#fromMs = atMs;
+    this.#merged = [{ fromMs: atMs, toMs: Infinity, high: 0 }];
   }
 
   progress(who: string, atMs: number, last: number): void {
@@ -42,6 +58,7 @@ export class StallClock {
       marks.at.push(atMs);
       marks.last.push(last);
     }
+    if (marks.at.length > MARKS_MAX) this.#mergeUntil(marks.at[MARKS_MAX / 2]!);
   }
 
   /** When any replica last made progress; the start if none has. */
@@ -60,30 +77,47 @@ export class StallClock {
    * not count either, for example while a fault silenced the origin.
    */
   longest(untilMs: number, target: number, paceMs: number, excused: readonly Span[] = []): Stall {
-    if (this.#fromMs === null) return NONE;
     let best = NONE;
-    let since = this.#fromMs;
-    let high = 0;
-    const close = (at: number): void => {
-      const ms = at - since - coveredMs({ fromMs: since, toMs: at }, excused) - paceMs;
-      if (ms > best.ms) best = { ms, fromMs: since, toMs: at };
-    };
-    for (const rise of merged([...this.#marks.values()])) {
-      if (rise.last <= high) continue;
-      close(rise.at);
-      since = rise.at;
-      high = rise.last;
-      if (high >= target) return best;
+    for (const { fromMs, high, ...pause } of this.#pausesUntil(Infinity)) {
+      if (high > 0 && high >= target) break;
+      const toMs = pause.toMs === Infinity ? untilMs : pause.toMs;
+      const ms = toMs - fromMs - coveredMs({ fromMs, toMs }, excused) - paceMs;
+      if (ms > best.ms) best = { ms, fromMs, toMs };
     }
-    close(untilMs);
     return best;
+  }
+
+  /** In order of time; none before the start. */
+  #pausesUntil(untilMs: number): Pause[] {
+    const pauses = [...this.#merged];
+    let open = pauses.pop();
+    if (open === undefined) return [];
+    for (const { at, last } of merged([...this.#marks.values()])) {
+      if (at > untilMs) break;
+      if (last <= open.high) continue;
+      pauses.push({ fromMs: open.fromMs, toMs: at, high: open.high });
+      open = { fromMs: at, toMs: Infinity, high: last };
+    }
+    return [...pauses, open];
+  }
+
+  #mergeUntil(untilMs: number): void {
+    if (this.#fromMs === null) return;
+    const pauses = this.#pausesUntil(untilMs);
+    const lengthOf = ({ fromMs, toMs }: Span): number => toMs - fromMs;
+    const sorted = pauses.toSorted((one, other) => lengthOf(other) - lengthOf(one));
+    const longest = new Set(sorted.slice(0, PAUSES_KEPT));
+    this.#merged = pauses.filter((pause) => longest.has(pause) || lengthOf(pause) >= LONG_MS);
+    for (const { at, last } of this.#marks.values()) {
+      // The newest merged mark stays: later marks of its replica are compared with it.
+      const count = at.findLastIndex((atMs) => atMs <= untilMs);
+      at.splice(0, count);
+      last.splice(0, count);
+    }
   }
 }
 
-/**
- * By time, then by sequence. A generator: a run with a gap after each message has millions of
- * marks.
- */
+/** By time, then by sequence. */
 function* merged(all: readonly Marks[]): Generator<{ readonly at: number; readonly last: number }> {
   const next = all.map(() => 0);
   for (;;) {

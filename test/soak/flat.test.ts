@@ -45,8 +45,8 @@ describe('soak: flat', () => {
   it('stores and reports may grow; only main may keep a line for each fault', () => {
     const most = (name: string): number =>
       flatnessOf(name, rising(0, 0), { messages: 1_000, faults: 10 })!.most;
-    expect(most('replica 2 heapUsed')).toBe(MiB + 64_000);
-    expect(most('main heapUsed')).toBe(MiB + 64_000 + 20_480);
+    expect(most('replica 2 heapUsed')).toBe(MiB + 1_000);
+    expect(most('main heapUsed')).toBe(MiB + 1_000 + 20_480);
     expect(most('process descriptors')).toBe(1);
   });
 });

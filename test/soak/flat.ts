@@ -7,7 +7,7 @@
 export interface Allowance {
   /** Bytes whatever happens: code that is compiled late, tables that double. */
   readonly bytes: number;
-  /** Bytes of each message that came in between: a store keeps them all. */
+  /** Bytes of each message that came in between: a store marks every 16th in its index. */
   readonly bytesAMessage: number;
   /** Bytes of each fault in between: the report has a line for it. */
   readonly bytesAFault: number;
@@ -21,7 +21,7 @@ export interface Allowance {
 
 export const ALLOWED: Allowance = {
   bytes: 1_048_576,
-  bytesAMessage: 64,
+  bytesAMessage: 1,
   bytesAFault: 2_048,
   residentPercent: 20,
   timers: 8,

@@ -23,6 +23,8 @@ export type Asked = { readonly ask: number } | { readonly answer: number; readon
 const HANDLES = ['MessagePort', 'Timeout'];
 
 export function heldHere(): Held {
+  // Array buffers are freed in the background. The second collection waits for that.
+  globalThis.gc?.();
   globalThis.gc?.();
   const { heapUsed, external, arrayBuffers } = process.memoryUsage();
   const active = process.getActiveResourcesInfo();

@@ -6,6 +6,8 @@ import { CHANNEL, heldHere, type Asked, type Held } from './probe.js';
 
 /** A frozen thread answers late; then it is left out of the sample. */
 const ANSWER_MS = 400;
+const SAMPLES = 90;
+const EVERY_MIN_MS = 600;
 
 /** What was measured, by name, in the order of the samples. */
 export type Series = ReadonlyMap<string, readonly number[]>;
@@ -13,6 +15,7 @@ export type Series = ReadonlyMap<string, readonly number[]>;
 export class Sampler implements Disposable {
   readonly #channel = new BroadcastChannel(CHANNEL);
   readonly #series = new Map<string, number[]>();
+  #timer: NodeJS.Timeout | undefined;
   #asked = 0;
   #answers: Held[] = [];
 
@@ -26,6 +29,20 @@ export class Sampler implements Disposable {
 
   get series(): Series {
     return this.#series;
+  }
+
+  get count(): number {
+    return this.#series.get('process resident')?.length ?? 0;
+  }
+
+  /** Samples all threads at a pace that suits a run of this length, until it is stopped. */
+  start(forMs: number): void {
+    const everyMs = Math.max(EVERY_MIN_MS, forMs / SAMPLES);
+    this.#timer ??= setInterval(() => void this.sample(true), everyMs);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
   }
 
   /** @param threads  false: this thread and the process alone */
@@ -46,6 +63,7 @@ export class Sampler implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.stop();
     this.#channel.close();
   }
 

@@ -10,6 +10,18 @@ function clockOf(...marks: [string, number, number][]): StallClock {
 }
 
 describe('verdict: stall clock', () => {
+  it('finds the early stalls of a long run, also behind an excused one', () => {
+    const clock = clockOf(['r1', 500, 1], ['r3', 510, 2], ['r1', 540, 3]);
+    for (let last = 4; last <= 20_000; last++) {
+      clock.progress('r1', 540 + last, last);
+      clock.progress('r2', 541 + last, last);
+    }
+    expect(clock.longest(30_000, 20_000, 0)).toEqual({ ms: 500, fromMs: 0, toMs: 500 });
+    const excused = [{ fromMs: 0, toMs: 500 }];
+    expect(clock.longest(30_000, 20_000, 0, excused)).toEqual({ ms: 30, fromMs: 510, toMs: 540 });
+    expect(clock.longest(30_000, 20_001, 0).fromMs).toBe(20_540);
+  });
+
   it('nothing was served: no stall', () => {
     expect(new StallClock().longest(1_000, 10, 0)).toEqual({ ms: 0, fromMs: null, toMs: null });
     expect(new StallClock().lastProgressMs()).toBeNull();
