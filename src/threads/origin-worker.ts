@@ -1,6 +1,6 @@
 /** The origin's thread: wires ports to an origin source, made or live, and keeps its ledger. */
 import { threadId } from 'node:worker_threads';
-import { LockstepError, type Reply } from '../base/errors.js';
+import { invariant, LockstepError, type Reply } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import type { Member } from '../base/member.js';
 import { createPrng } from '../base/prng.js';
@@ -11,8 +11,7 @@ import type { OriginSource, OriginTools } from '../origin/source.js';
 import { strikeOrigin } from '../origin/strike.js';
 import type { Arm } from '../scenario/arms.js';
 import { withSecrets } from '../scenario/connection.js';
-import { madeOrigin } from '../scenario/origins.js';
-import type { FaultPlan, OriginAction } from '../scenario/types.js';
+import type { FaultPlan, MadeOriginPlan, OriginAction, OriginPlan } from '../scenario/types.js';
 import type { SeqRange } from '../stream/types.js';
 import { Ledger } from '../verdict/ledger.js';
 import type { LedgerReport, RecordDigest } from '../verdict/types.js';
@@ -56,7 +55,7 @@ export class OriginWorker implements OriginControl {
         const connection = withSecrets(plan.connection, secrets);
         running.use(await this.#openLive({ ...plan, connection }, tools));
       } else {
-        const content = new OriginContent(madeOrigin('threads', { origin: plan }), tools);
+        const content = new OriginContent(made(plan), tools);
         const onResume = start.resumes ? running.onResume : undefined;
         running.use(new OriginService(content, { ...tools, rate: plan.rate, onResume }));
       }
@@ -97,6 +96,12 @@ export class OriginWorker implements OriginControl {
     if (this.#running !== null) return this.#running;
     throw new LockstepError('harness', 'the origin was not started');
   }
+}
+
+/** The main thread has checked the plan. Its parser is not imported: that delays every start. */
+function made(plan: OriginPlan): MadeOriginPlan {
+  invariant(plan.kind !== 'module' && plan.kind !== 'nats', 'lockstep makes this origin');
+  return plan;
 }
 
 class RunningOrigin {
@@ -202,7 +207,7 @@ class RunningOrigin {
     const { plan: origin } = this.#start;
     const now = monotonicMs();
     const struck = strikeOrigin(this.source, action, now, (replan, life) => {
-      const plan = replan(madeOrigin('threads', { origin }));
+      const plan = replan(made(origin));
       return new OriginContent(plan, { life, ...this.tools() });
     });
     // New content takes time to build, and that does not count as late.
