@@ -36,7 +36,7 @@ export interface Cost {
   readonly resumedMs: number;
   /** Until every survivor held all that had come to exist by the end of the fault; null: never. */
   readonly caughtUpMs: number | null;
-  /** By the moment at which messages came to exist; during: until all had caught up. */
+  /** Before: applied before the fault. After: came to exist when all had caught up. */
   readonly latencies: Readonly<Record<Phase, Latencies>>;
   /** The slowest message of each part of the run; null: none came to exist in it. */
   readonly timeline: Timeline;
@@ -72,7 +72,7 @@ export function costOf(run: LoadedRun, parts: number): Cost {
       const dueMs = ((number - 1) * 1_000) / rate;
       if (dueMs < warmUpMs) continue;
       const latencyMs = Math.max(0, step.atMs - zeroMs - dueMs);
-      latencies[phaseAt(zeroMs + dueMs, faultMs, caughtUpMs)].add(latencyMs);
+      latencies[phaseOf(zeroMs + dueMs, latencyMs, faultMs, caughtUpMs)].add(latencyMs);
       const part = Math.min(parts - 1, Math.floor(((dueMs - warmUpMs) / spanMs) * parts));
       slowestMs[part] = Math.max(latencyMs, slowestMs[part] ?? 0);
     }
@@ -86,8 +86,13 @@ export function costOf(run: LoadedRun, parts: number): Cost {
   };
 }
 
-function phaseAt(dueMs: number, faultMs: number, caughtUpMs: number | null): Phase {
-  if (dueMs < faultMs) return 'before';
+function phaseOf(
+  dueMs: number,
+  latencyMs: number,
+  faultMs: number,
+  caughtUpMs: number | null,
+): Phase {
+  if (dueMs + latencyMs < faultMs) return 'before';
   return caughtUpMs === null || dueMs < caughtUpMs ? 'during' : 'after';
 }
 

@@ -4,11 +4,13 @@ import type { Plan } from '../scenario/types.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';
 import { mirroredInMs, played, type Played, type Playing } from './played.js';
+import { perSecond } from './statistics.js';
 import type { FigureSpec, Measurement, Sample, Work } from './types.js';
 
 /** Of the load that single commits are timed under: each is over before the next one comes. */
-const COMMITS_A_SECOND = 250;
-const COMMITS_FOR_S = 1;
+export const COMMITS_A_SECOND = 250;
+export const COMMITS_FOR_S = 1;
+
 /** Errors: usage. */
 export function measurementsOf(work: Work, playing: Omit<Playing, 'signal'>): Measurement[] {
   const { replicas } = work;
@@ -44,18 +46,24 @@ export function measurementsOf(work: Work, playing: Omit<Playing, 'signal'>): Me
   });
   const commit = measure(
     'commit',
-    [
-      { name: 'commit', unit: 'us', what: 'from a proposal until it is applied' },
-      { name: 'commit p99', unit: 'us', what: '99 of 100 took no longer', isDetail: true },
-    ],
+    commitFigures('from a proposal until it is applied'),
     { origin: { synthetic: loadOf(COMMITS_A_SECOND, COMMITS_FOR_S, work.size) } },
-    ({ commitsMs }) => {
-      const latencies = new Latencies();
-      for (const ms of commitsMs) latencies.add(ms);
-      return [50, 99].map((part) => (latencies.percentile(part) ?? NaN) * 1_000);
-    },
+    ({ commitsMs }) => commitValues(commitsMs),
   );
   return [mirror, ...gaps, ...(replicas === 1 ? [] : [commit])];
+}
+
+export function commitFigures(what: string): [FigureSpec, FigureSpec] {
+  return [
+    { name: 'commit', unit: 'us', what },
+    { name: 'commit p99', unit: 'us', what: '99 of 100 took no longer', isDetail: true },
+  ];
+}
+
+export function commitValues(commitsMs: readonly number[]): number[] {
+  const latencies = new Latencies();
+  for (const ms of commitsMs) latencies.add(ms);
+  return [50, 99].map((part) => (latencies.percentile(part) ?? NaN) * 1_000);
 }
 
 /** A scenario as it is: its throughput, and how soon the cluster went on after each fault. */
@@ -79,10 +87,6 @@ export function scenarioMeasurement(plan: Plan, playing: Omit<Playing, 'signal'>
 
 function loadOf(rate: number, seconds: number, size: number): Readonly<Record<string, number>> {
   return { rate, messages: Math.max(2, Math.round(rate * seconds)), size };
-}
-
-function perSecond(count: number, ms: number | null): number | null {
-  return ms === null ? null : (count * 1_000) / ms;
 }
 
 /** A run that did not hold has no figures. */

@@ -1,7 +1,7 @@
 /** Plays a plan and keeps what a benchmark reads off it: when how much was mirrored, by whom. */
 import type { Hasher } from '../base/hasher.js';
 import type { Slot } from '../base/member.js';
-import type { ClusterEvent, Driver } from '../scenario/driver.js';
+import type { ClusterEvent, Driver, KeptJournals } from '../scenario/driver.js';
 import { play, type PlayResult } from '../scenario/play.js';
 import type { Plan } from '../scenario/types.js';
 import type { Problem } from './types.js';
@@ -30,6 +30,8 @@ export interface Playing {
   readonly driver: Driver;
   readonly hasher: Hasher;
   readonly signal: AbortSignal;
+  /** Default: in memory. */
+  readonly journals?: KeptJournals | undefined;
 }
 
 export async function played(plan: Plan, options: Playing): Promise<Played> {

@@ -1,11 +1,13 @@
-/** The rates of real nats-servers: of ours, started for a run, or of a cluster that is there. */
+/** Measurements of real nats-servers at rest: servers started for a run, or a user's cluster. */
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { OwnSite } from '../nats/own-site.js';
 import { findServer } from '../nats/server.js';
 import type { Site } from '../nats/site.js';
 import { measureStreams, type StreamRates } from '../nats/stream-rates.js';
+import { StreamTimes } from '../nats/stream-times.js';
 import { TheirSite, type TheirCluster } from '../nats/their-site.js';
 import { grouped } from '../base/text.js';
+import { commitFigures, COMMITS_A_SECOND, COMMITS_FOR_S, commitValues } from './measurements.js';
 import { builtIn } from './plan.js';
 import type { FigureSpec, Measurement, Problem, Work } from './types.js';
 
@@ -48,7 +50,7 @@ const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: st
 
 /** A mirror of a stream that was filled before. @param rates  those that are reported */
 export function ratesOnServers(
-  work: Work,
+  work: Pick<Work, 'messages' | 'size' | 'replicas'>,
   { open, rate, isTheirs }: Servers,
   rates: readonly (keyof StreamRates)[],
 ): Measurement {
@@ -59,13 +61,42 @@ export function ratesOnServers(
     const [name, what] = RATES[each];
     return { name, unit: 'msgs/s', what: what === '' ? whole : what };
   });
+  return onServers('mirror', figures, isTheirs, async (signal) => {
+    const found = await measureStreams(await open(signal), streams, signal);
+    return rates.map((each) => found[each]);
+  });
+}
+
+/** A gap and single commits, on servers of our own. */
+export function timesOnServers(work: Work): Measurement[] {
+  const timed = (
+    figures: readonly [FigureSpec, ...FigureSpec[]],
+    take: (times: StreamTimes) => Promise<number[]>,
+  ): Measurement =>
+    onServers(figures[0].name, figures, false, async (signal) => {
+      await using site = await ownServers(work).open(signal);
+      await using times = await StreamTimes.open(site, work, signal);
+      return await take(times);
+    });
+  const what = `${grouped(work.gap)} sequences`;
+  const gap = timed([{ name: 'gap', unit: 'ms', what }], async (times) => [await times.gapMs()]);
+  const commit = timed(commitFigures('from a publish until it is acknowledged'), async (times) =>
+    commitValues(await times.commitsMs(COMMITS_A_SECOND, COMMITS_FOR_S)),
+  );
+  return [...(work.skip.includes('entries') ? [gap] : []), ...(work.replicas > 1 ? [commit] : [])];
+}
+
+function onServers(
+  name: string,
+  figures: readonly FigureSpec[],
+  isTheirs: boolean,
+  valuesOf: (signal: AbortSignal) => Promise<readonly (number | null)[]>,
+): Measurement {
   return {
-    ...{ name: 'mirror', on: 'nats', figures },
+    ...{ name, on: 'nats', figures },
     take: async (_run, signal) => {
       try {
-        const site = await open(signal);
-        const found = await measureStreams(site, streams, signal);
-        return { values: rates.map((each) => found[each]), problem: null };
+        return { values: await valuesOf(signal), problem: null };
       } catch (error) {
         // Every run would meet it.
         if (toErrorData(error).code === 'usage') throw error;

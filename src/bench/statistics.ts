@@ -9,6 +9,10 @@ export function median(values: readonly number[]): number {
   return (low + high) / 2;
 }
 
+export function perSecond(count: number, ms: number | null): number | null {
+  return ms === null ? null : (count * 1_000) / ms;
+}
+
 const RATES: readonly Unit[] = ['msgs/s', 'seeds/s', 'x'];
 
 /** Whether a larger figure is the better one. */

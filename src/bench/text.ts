@@ -22,7 +22,8 @@ export function headLine(who: string, runs: number): string {
 /** `gap  83.2 ms  81.7 to 90  1,000,000 sequences, an entry for each`. */
 export function figureLine(figure: Figure, label = figure.name): string {
   const { unit, median, samples, what } = figure;
-  const [least, most] = [Math.min(...samples), Math.max(...samples)];
+  const { per } = shownUnit(median, unit);
+  const [least, most] = [Math.min(...samples) / per, Math.max(...samples) / per];
   const spread = samples.length < 2 ? '' : `${short(least)} to ${short(most)}`;
   const columns = [
     label.padEnd(NAME_COLUMNS),
@@ -88,18 +89,18 @@ export function ratioLines(ratios: readonly Ratio[]): string[] {
 
 /** `12 ms`, `2.18 s`, `134k msgs/s`. */
 export function valueText(value: number, unit: Unit): string {
-  if (unit === 'us' && value >= 1_000) return valueText(value / 1_000, 'ms');
-  if (unit === 'ms' && value >= 1_000) return `${short(value / 1_000)} s`;
-  return `${short(value)} ${UNIT_TEXTS[unit]}`;
+  const { per, text } = shownUnit(value, unit);
+  return `${short(value / per)} ${text}`;
 }
 
-const UNIT_TEXTS: Readonly<Record<Unit, string>> = {
-  'msgs/s': 'msgs/s',
-  'seeds/s': 'seeds/s',
-  x: 'x',
-  ms: 'ms',
-  us: 'µs',
-};
+/** The unit in which a value is shown, and how many of the given unit make one of it. */
+function shownUnit(value: number, unit: Unit): { readonly per: number; readonly text: string } {
+  if (unit !== 'us' && unit !== 'ms') return { per: 1, text: unit };
+  const second = unit === 'us' ? 1e6 : 1e3;
+  if (value >= second) return { per: second, text: 's' };
+  if (unit === 'ms' || value >= 1e3) return { per: second / 1e3, text: 'ms' };
+  return { per: 1, text: 'µs' };
+}
 
 /** `4.67M`, `134k`, `5.51`, `83.2`, `1,396`. */
 export function short(value: number): string {

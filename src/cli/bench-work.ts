@@ -4,7 +4,7 @@ import type { Hasher } from '../base/hasher.js';
 import { formatSize, parseCount, parseSize } from '../base/units.js';
 import { SIZE_MAX } from '../scenario/origins.js';
 import { measurementsOf, scenarioMeasurement } from '../bench/measurements.js';
-import { ownServers, ratesOnServers, theirServers } from '../bench/servers.js';
+import { ownServers, ratesOnServers, theirServers, timesOnServers } from '../bench/servers.js';
 import { simulatorMeasurements } from '../bench/simulator.js';
 import { throughFaults, type Span, type ThroughFaults } from '../bench/through-faults.js';
 import type { Measurement, NotMeasured, Work } from '../bench/types.js';
@@ -144,7 +144,7 @@ function ofOwn(drivers: readonly Driver[], { flags, hasher, size }: Asked): Meas
     const struck = throughFaults(work, hasServers ? SERVER_SPAN : SPAN, playing);
     const atRest =
       driver === natsDriver
-        ? [ratesOnServers(work, ownServers(work), rates)]
+        ? [ratesOnServers(work, ownServers(work), rates), ...timesOnServers(work)]
         : measurementsOf(work, playing);
     return { measurements: [...atRest, ...struck.measurements], notMeasured: struck.notMeasured };
   });

@@ -108,6 +108,12 @@ describe('bench: numbers', () => {
     expect(headLine('threads', 1)).toBe('threads; one run of each');
   });
 
+  it('the range of a figure has the unit of its median', () => {
+    const figure = { name: 'commit', on: 'threads', unit: 'us', what: '' } as const;
+    const line = figureLine({ ...figure, median: 2_150, samples: [900, 2_150, 2_880] });
+    expect(line).toMatch(/2.15 ms +0.9 to 2.88/);
+  });
+
   it('ratios: how many times better threads are, whatever the unit', () => {
     const figures = [
       gap,

@@ -36,6 +36,13 @@ describe('bench: the cost of a fault', () => {
     expect(latencies.after.summary()).toMatchObject({ count: 65, most: 1 });
   });
 
+  it('a message that is under way at the fault counts as during it', () => {
+    const marks = marksOf('r1', { fromMs: 10_200.5, toMs: 10_300 });
+    const { latencies } = costOf(run({ marks, survivors: ['r1'], faultMs: 10_200.5 }), 10);
+    expect(latencies.before.summary()).toMatchObject({ count: 20, most: 1 });
+    expect(latencies.during.percentile(100)).toBeCloseTo(100, 0);
+  });
+
   it('a cold start is not counted', () => {
     const { latencies, timeline } = costOf(run({ warmUpMs: 100 }), 9);
     expect(latencies.before.count).toBe(11);

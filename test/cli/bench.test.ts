@@ -61,7 +61,8 @@ describe('cli: bench', () => {
     const names = groups.map((group) => group.map(({ name, on }) => `${name} ${on}`).join(', '));
     expect(names).toContain('mirror threads, mirror nats');
     expect(names).toContain('kill threads, kill nats');
-    expect(names).toContain('gap threads');
+    expect(names).toContain('gap threads, gap nats');
+    expect(names).toContain('commit threads, commit nats');
   });
 
   it('compared with an earlier result: virtual time has not changed', async () => {
