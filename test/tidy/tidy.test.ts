@@ -18,7 +18,7 @@ import { load, type SourceFile } from './source.js';
 
 describe('tidy: the tree', () => {
   const product = load('src', 'workers');
-  const beside = load('test', 'examples');
+  const beside = load('test', 'examples', 'bench');
   const programs = beside.filter(({ path }) =>
     /^test\/(conformance|digests|fuzz|known|mutants|package|soak|step-downs)\/[^.]+\.ts$/.test(
       path,

@@ -1,0 +1,28 @@
+/** The same work and the same faults on threads and on real servers. */
+import { ownServers, ratesOnServers } from '../src/bench/servers.js';
+import { throughFaults, type Span } from '../src/bench/through-faults.js';
+import { natsDriver } from '../src/nats/driver.js';
+import { threadsDriver } from '../src/threads/driver.js';
+import type { Group, Setting } from './measure.js';
+import { clusterRate } from './throughput.js';
+import { PAYLOAD_BYTES } from './trio/feed.js';
+
+const WORK = { replicas: 3, size: PAYLOAD_BYTES, rate: 1_000 };
+const SPAN: Span = { warmUpMs: 1_000, beforeMs: 700, loadMs: 3_800 };
+
+export function mirrorBeside(setting: Setting): Group {
+  const messages = setting.scaled(1e6);
+  const ours = clusterRate('mirror', { messages, isSynced: false }, setting);
+  const theirs = ratesOnServers({ ...WORK, messages }, ownServers(WORK), ['mirrored']);
+  return { runs: 3, measurements: [ours, theirs] };
+}
+
+export function faultsBeside({ hasher }: Setting): Group {
+  const sides = [threadsDriver, natsDriver].flatMap(
+    (driver) => throughFaults(WORK, SPAN, { driver, hasher }).measurements,
+  );
+  const measurements = ['step-down', 'kill'].flatMap((fault) =>
+    sides.filter(({ name }) => name === fault),
+  );
+  return { runs: 3, measurements };
+}

@@ -1,0 +1,32 @@
+/** Reads one journal in a thread of its own, whose memory is freed when it ends. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { invariant } from '../src/base/errors.js';
+import { loadHasher } from '../src/base/hasher.js';
+import { FileJournal } from '../src/journal/file-journal.js';
+import { readSegments } from '../src/journal/segment.js';
+import { Machine } from '../src/replica/machine.js';
+
+export interface RecoveryStart {
+  readonly folder: string;
+  /** The store must hold so many afterwards; null: the files are only read. */
+  readonly messages: number | null;
+}
+
+const { folder, messages } = workerData as RecoveryStart;
+const hasher = await loadHasher();
+
+/** Returns the number of messages in the store. */
+function recover(): number {
+  const files = new FileJournal({ folder, sync: 'always', hasher, completed: () => undefined });
+  const journal = files.recover();
+  const allocate = (size: number): Uint8Array => new Uint8Array(size);
+  const machine = new Machine({ hasher, limits: {}, journal, allocate });
+  for (const entry of journal?.entries ?? []) machine.apply(entry);
+  files.close();
+  return machine.stored;
+}
+
+const beganMs = performance.now();
+if (messages === null) readSegments(folder);
+else invariant(recover() === messages, 'the store holds every message again');
+parentPort!.postMessage(performance.now() - beganMs);
