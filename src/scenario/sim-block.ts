@@ -50,6 +50,10 @@ const conditionsSchema = z.strictObject({
 /** The speed and reliability of a simulation's links, disks, clocks and hosts. */
 export type Conditions = Readonly<Required<z.infer<typeof conditionsSchema>>>;
 
+const healedSchema = conditionsSchema.omit({ turnUs: true, driftPerMille: true });
+/** The links and disks under which a healed core owes progress. */
+export type HealedConditions = Readonly<z.infer<typeof healedSchema>>;
+
 export const fateSchema = z.strictObject({
   link: z
     .string()
@@ -94,6 +98,12 @@ export const loadSchema = z.strictObject({
   burst: z.union([z.null(), z.strictObject({ messages: count, everyMs: timeMs })]),
   sizeMax: whole(0, 1e9).describe('bytes of the largest payload'),
   headersEvery: count.describe('one message in this many carries headers'),
+  adjacent: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      'deliveries lie side by side in memory, as on threads, so one batch may span several',
+    ),
 });
 /** When messages appear and what they contain, in addition to the plan of the origin. */
 export type LoadShape = Readonly<z.infer<typeof loadSchema>>;
@@ -126,6 +136,9 @@ export const simSchema = z
       .min(1)
       .optional()
       .describe('healAfter: these members are healed, the others stay cut off; default all'),
+    healedTo: healedSchema
+      .optional()
+      .describe('healAfter: links and disks after healing; default: fast and sound'),
     restAfter: duration
       .optional()
       .describe('healAfter: the messages that load holds back come this long after healing'),
@@ -152,13 +165,14 @@ export interface HealPlan {
   readonly restMs: number;
   /** Omitted conditions are calm. */
   readonly conditions?: Partial<Conditions>;
+  readonly healedTo?: HealedConditions;
   readonly tuning?: Tuning;
   readonly load?: LoadShape;
   /** Fates of single messages until then, on top of those that links draw. */
   readonly fates: readonly LinkFate[];
 }
 
-const OF_HEALING = ['core', 'restAfter', 'tuning', 'load', 'fates'] as const;
+const OF_HEALING = ['core', 'healedTo', 'restAfter', 'tuning', 'load', 'fates'] as const;
 
 /** Null: the run is not healed. Errors: usage. */
 export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): HealPlan | null {
@@ -183,6 +197,7 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
     core: core.map((slot) => slots.indexOf(slot)),
     restMs: restAfter === undefined ? 0 : parseDuration('sim.restAfter', restAfter),
     ...(typeof conditions === 'object' && { conditions }),
+    ...(sim?.healedTo !== undefined && { healedTo: sim.healedTo }),
     ...(tuning !== undefined && { tuning }),
     ...(load !== undefined && { load }),
     fates,

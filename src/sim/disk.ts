@@ -82,6 +82,7 @@ export class MemoryDisk implements JournalView {
   #lastDoneUs = 0;
   #life = 0;
   #torn = 0;
+  #completed = 0;
   /** Called in the middle of the next write of entries, to kill the member there. */
   #tear: (() => void) | null = null;
   /** Counts the calls of tearNext, so that a tear that was called off does not strike. */
@@ -130,6 +131,15 @@ export class MemoryDisk implements JournalView {
   /** Crashes that left part of a record, which recovery found and dropped. */
   get torn(): number {
     return this.#torn;
+  }
+
+  get isIdle(): boolean {
+    return this.#underWay.length === 0;
+  }
+
+  /** How many writes became durable and were reported so. */
+  get completed(): number {
+    return this.#completed;
   }
 
   /** Whether a write with entries is under way. */
@@ -264,6 +274,7 @@ export class MemoryDisk implements JournalView {
       return;
     }
     this.#keep(write, write);
+    this.#completed++;
     completed(write.ticket, null);
   }
 

@@ -60,6 +60,8 @@ export interface NodeOutputs extends Reader<SimNode> {
   reported(node: SimNode, event: ReplicaEvent, atUs: number): void;
   /** Called before and between the proposals of a turn. Faults armed for a state fire here. */
   armed(node: SimNode, view: ReplicaView): void;
+  started(node: SimNode, replica: Replica): void;
+  worked(node: SimNode, replica: Replica, isWorkLeft: boolean): void;
   turned(node: SimNode, replica: Replica): void;
 }
 
@@ -92,9 +94,10 @@ export class SimNode implements Watched {
   readonly member: Member;
   readonly disk: MemoryDisk;
   /** Everything that the member receives is copied into this memory. */
-  readonly memory = new SimMemory();
+  readonly memory: SimMemory;
   /** Extra time that each turn takes. */
   slowUs = 0;
+  readMs = 0;
   readonly #options: NodeOptions;
   readonly #agenda: Agenda;
   readonly #prng: Prng;
@@ -127,6 +130,7 @@ export class SimNode implements Watched {
     this.#agenda = options.agenda;
     this.slot = options.slot;
     this.member = options.member;
+    this.memory = new SimMemory(options.plan.load?.adjacent);
     this.#prng = options.prng;
     this.#inbox = new Queues<SimNode>(this, options.outputs);
     const { agenda, conditions, hasher, termOf } = options;
@@ -193,6 +197,7 @@ export class SimNode implements Watched {
       },
       this.#io(),
     );
+    this.#options.outputs.started(this, this.#host.replica);
     this.#options.outputs.turned(this, this.#host.replica);
     this.#tickLater(life);
     this.wake();
@@ -303,6 +308,7 @@ export class SimNode implements Watched {
     if (this.#heldUp) this.#agenda.at(this.#busyUntilUs, () => this.settle());
     else this.settle();
     this.#heldUp = false;
+    if (this.replica?.failed === null) this.#options.outputs.worked(this, host.replica, more);
     if (more || this.#inbox.orders.length > 0) this.wake();
   }
 
@@ -350,7 +356,7 @@ export class SimNode implements Watched {
         this.#isOutside = false;
       };
     return {
-      now: () => this.clockMs,
+      now: () => (this.readMs = this.clockMs),
       persist: outside((write: Persist) => {
         outputs.written(this, write);
         this.disk.write(write, this.#localUs, completed);

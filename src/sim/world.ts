@@ -26,6 +26,7 @@ import type { Taps } from './taps.js';
 import { mendTies, tieAll, type Ties } from './ties.js';
 import type { Touched } from './link.js';
 import type { Run } from './invariants/invariant.js';
+import { DEFAULT_LIMITS } from './invariants/limits.js';
 import { Watch } from './invariants/watch.js';
 
 export interface WorldOptions {
@@ -122,13 +123,7 @@ export class SimWorld {
     });
     const run: Run = {
       hasher,
-      timeScale: plan.timeScale,
-      gateOf: plan.gateOf ?? 'member',
-      timeoutTicks: longestTimeout(plan),
-      leaseTicks: plan.tuning?.limits.electionTicksMin ?? ELECTION_TICKS_MIN,
-      checkQuorum: plan.tuning?.checkQuorum ?? true,
-      transferTicks: plan.tuning?.limits.electionTicksMax ?? ELECTION_TICKS_MAX,
-      hasRaft: plan.replicas > 1,
+      ...settingsOf(plan),
       nodeOf: (member) => this.#nodeOf(member),
       votersOf: () => this.nodes,
     };
@@ -258,6 +253,8 @@ export class SimWorld {
         const { replica } = node;
         if (replica !== null) this.#watch.of(node).on.advances?.(replica);
       },
+      started: (node, replica) => this.#watch.of(node).on.started?.(replica),
+      worked: (node, replica, more) => this.#watch.of(node).on.worked?.(replica, more),
       turned: (node, replica) => {
         this.#watch.of(node).turned(replica);
         this.#campaigning?.turned(node);
@@ -358,4 +355,19 @@ function changes(seen: Seen, { log, serving }: Replica): boolean {
   seen.leader = leader;
   seen.serves = serving;
   return true;
+}
+
+function settingsOf(plan: WorldPlan): Omit<Run, 'hasher' | 'nodeOf' | 'votersOf'> {
+  return {
+    timeScale: plan.timeScale,
+    gateOf: plan.gateOf ?? 'member',
+    timeoutTicks: longestTimeout(plan),
+    leaseTicks: plan.tuning?.limits.electionTicksMin ?? ELECTION_TICKS_MIN,
+    checkQuorum: plan.tuning?.checkQuorum ?? true,
+    transferTicks: plan.tuning?.limits.electionTicksMax ?? ELECTION_TICKS_MAX,
+    preVote: plan.tuning?.preVote ?? true,
+    skip: plan.skip,
+    limits: { ...DEFAULT_LIMITS, ...plan.tuning?.limits },
+    hasRaft: plan.replicas > 1,
+  };
 }

@@ -45,7 +45,8 @@ export class MutatedBuild {
   }
 
   #copy(from: string, path: string): void {
-    cpSync(join(from, path), join(this.root, path), { recursive: true });
+    const filter = (file: string): boolean => !/\.(?:map|d\.ts)$/.test(file);
+    cpSync(join(from, path), join(this.root, path), { recursive: true, filter });
   }
 }
 

@@ -3,6 +3,7 @@ import { CASE_MUTANTS } from './cases.js';
 import { CATCH_UP_MUTANTS } from './catch-up.js';
 import { MIRROR_MUTANTS } from './mirror.js';
 import { PULL_8152_MUTANTS } from './pull-8152.js';
+import { QUIET_MUTANTS } from './quiet.js';
 import { RAFT_ELECTION_MUTANTS } from './raft-election.js';
 import { RAFT_LOG_MUTANTS } from './raft-log.js';
 import type { SwarmMutant, WaitingMutant } from './types.js';
@@ -14,6 +15,7 @@ export const SWARM_MUTANTS: readonly SwarmMutant[] = [
   ...MIRROR_MUTANTS,
   ...PULL_8152_MUTANTS,
   ...CASE_MUTANTS,
+  ...QUIET_MUTANTS,
 ];
 
 export { TESTED_MUTANTS } from './tested.js';

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Hasher } from '../../src/base/hasher.js';
 import { playHealed } from '../../src/sim/healed/run.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import { drawnPlan, playSeed } from '../../src/sim/sweep/seeds.js';
 import type { SeedFailure } from '../../src/verdict/sweep.js';
 import { MutatedBuild } from './build.js';
 import type {
@@ -16,6 +16,7 @@ import type {
   ShrunkReport,
 } from './hunter.js';
 import { readScript, scriptOf } from './scripts.js';
+import { knownSeed } from './seeds.js';
 import type { SwarmMutant } from './types.js';
 
 export interface HuntOptions {
@@ -28,6 +29,10 @@ export interface HuntOptions {
   readonly shrinks: number;
   /** Seeds under which each part of a script by hand is played. */
   readonly parts: number;
+  /** Plays the seed of seeds.json first. */
+  readonly known?: boolean;
+  /** CPU time of a plain sweep from seed 1 on: without the mutant's focus and script. */
+  readonly aloneMs?: number | undefined;
   readonly hasher: Hasher;
   /** Ends hunters under way; what they found so far counts. */
   readonly signal: AbortSignal;
@@ -35,8 +40,9 @@ export interface HuntOptions {
 
 export interface Hunt {
   readonly mutant: SwarmMutant;
+  readonly focus: HunterRequest['focus'];
   /** In the order of bases; fewer than were asked for when time ran out. */
-  readonly bases: readonly BaseReport[];
+  readonly bases: readonly (BaseReport & Control)[];
   readonly shrunk: readonly (ShrunkReport & Control)[];
   /** Null: there is no script, or time ran out before it. */
   readonly script: (ScriptReport & Control) | null;
@@ -46,7 +52,7 @@ export interface Hunt {
 
 const HUNTER = fileURLToPath(new URL('hunter.js', import.meta.url));
 
-/** What the build as it is says to the same file: null is what it should be. */
+/** What the build as it is says to the same seed or file: null is what it should be. */
 interface Control {
   readonly clean: SeedFailure | null;
 }
@@ -55,29 +61,46 @@ const SHRINK_LIMIT_MS = 20_000;
 
 export async function hunt(mutant: SwarmMutant, options: HuntOptions): Promise<Hunt> {
   const { hasher } = options;
-  const bases: BaseReport[] = [];
+  const bases: Hunt['bases'][number][] = [];
   const shrunk: Hunt['shrunk'][number][] = [];
   let script: Hunt['script'] = null;
-  const trouble = await send(requestOf(mutant, options), mutant, options, async (report) => {
-    if (report.kind === 'base') bases.push(report);
-    else if (report.kind === 'shrunk')
+  const request = requestOf(mutant, options);
+  const focus = request.focus ?? undefined;
+  const trouble = await send(request, mutant, options, async (report) => {
+    if (report.kind === 'base') {
+      const { killed } = report;
+      const clean =
+        killed && (await playSeed({ kind: 'drawn', focus }, killed.seed, hasher)).failure;
+      bases.push({ ...report, clean });
+    } else if (report.kind === 'shrunk')
       shrunk.push({ ...report, ...(await control(report, hasher)) });
     else script = { ...report, ...(await control(report, hasher)) };
   });
-  return { mutant, bases, shrunk, script, trouble };
+  return { mutant, focus: request.focus, bases, shrunk, script, trouble };
 }
 
 function requestOf(mutant: SwarmMutant, options: HuntOptions): HunterRequest {
-  const { bases, seeds, shrinks, parts } = options;
-  return {
+  const { bases, seeds, shrinks, parts, aloneMs } = options;
+  const request = {
     bases,
     seeds: Math.max(seeds, mutant.within ?? 0),
     focus: mutant.focus ?? null,
-    fires: mutant.fires,
+    known: options.known === true ? knownSeed(mutant.id) : null,
+    cpuLimitMs: aloneMs ?? null,
     shrinks,
     parts,
     shrinkLimitMs: SHRINK_LIMIT_MS,
     script: scriptOf(mutant),
+  };
+  if (aloneMs === undefined) return request;
+  return {
+    ...request,
+    bases: 1,
+    seeds: Number.MAX_SAFE_INTEGER,
+    focus: null,
+    known: null,
+    shrinks: 0,
+    script: null,
   };
 }
 

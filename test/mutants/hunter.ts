@@ -26,8 +26,10 @@ export interface HunterRequest {
   readonly bases: number;
   /** What the runs lean to; null: drawn. */
   readonly focus: SwarmFocus | null;
-  /** Properties that may fail first. */
-  readonly fires: readonly string[];
+  /** A seed to play before all others; null: none. */
+  readonly known: number | null;
+  /** CPU time of this process after which no seed counts; null: no limit. */
+  readonly cpuLimitMs: number | null;
   /** How many kills are shrunk, and the CPU time that each may take. */
   readonly shrinks: number;
   readonly shrinkLimitMs: number;
@@ -99,12 +101,12 @@ const { TraceDigest } = (await import(from('src/sim/sweep/trace.js'))) as typeof
 const hasher = await loadHasher();
 await work(request);
 
-async function work({ bases, shrinks, script, fires }: HunterRequest): Promise<void> {
+async function work({ bases, shrinks, script }: HunterRequest): Promise<void> {
   let left = shrinks;
   for (let base = 0; base < bases; base++) {
     const found = await hunt(base);
     report(found);
-    if (left === 0 || found.killed === null || !fires.includes(found.killed.property)) continue;
+    if (left === 0 || found.killed === null) continue;
     left--;
     const shrunk = await shrinkOne(found.killed.seed);
     if (shrunk !== null) report(shrunk);
@@ -127,7 +129,7 @@ async function playParts(whole: Scenario): Promise<PartsPlayed> {
     for (let nth = 0; nth < request.parts; nth++) {
       const failure = await failureOf({ ...part, seed: Number(whole.seed) + nth });
       played++;
-      if (failure !== null && request.fires.includes(failure.property)) killed++;
+      if (failure !== null) killed++;
     }
   }
   return { played, killed };
@@ -152,13 +154,15 @@ async function failureOf(of: Scenario): Promise<SeedFailure | null> {
 }
 
 async function hunt(base: number): Promise<BaseReport> {
-  const { seeds } = request;
+  const { seeds, known, cpuLimitMs } = request;
+  const first = known === null ? 0 : 1;
   const beforeMs = cpuNowMs();
   let played = 0;
   let killed: BaseReport['killed'] = null;
-  while (killed === null && played < seeds) {
-    const seed = base * seeds + ++played;
+  while (killed === null && played < first + seeds) {
+    const seed = ++played === first ? known! : base * seeds + played - first;
     const failure = await failureOf(drawn(seed));
+    if (cpuNowMs() > (cpuLimitMs ?? Infinity)) break;
     if (failure !== null) killed = { ...failure, seed };
   }
   return { kind: 'base', base, seeds: played, cpuMs: cpuNowMs() - beforeMs, killed };

@@ -13,6 +13,7 @@ import { SWARM_MUTANTS, TESTED_MUTANTS } from './catalogue.js';
 import { hunt, type Hunt, type HuntOptions } from './hunt.js';
 import { writePage } from './page.js';
 import { outcomeOfHunt, outcomeOfTrial, withTrial, type Outcome } from './outcome.js';
+import { knownSeed } from './seeds.js';
 import { tableText } from './table.js';
 import { trial } from './trial.js';
 import type { SwarmMutant } from './types.js';
@@ -26,12 +27,14 @@ interface Flags {
   readonly shrinks: string;
   readonly parts: string;
   readonly outDir?: string;
+  readonly known?: boolean;
+  readonly alone?: string;
   readonly json?: boolean;
   readonly write?: string[];
   readonly note?: string;
 }
 
-const PATIENCE_MS = 600_000;
+const PATIENCE_MS = 300_000;
 
 async function run(flags: Flags): Promise<number> {
   if (flags.write !== undefined) return writePage(flags.write, flags.note ?? null);
@@ -47,11 +50,27 @@ async function run(flags: Flags): Promise<number> {
     flags.timeLimit === undefined ? null : parsePositiveDuration('--time-limit', flags.timeLimit);
   const timer = limitMs === null ? undefined : setTimeout(() => abort.abort(), limitMs);
   const hasher = await loadHasher();
-  const options = { bases, seeds, shrinks, parts, hasher, patienceMs: PATIENCE_MS, signal };
+  const aloneMs =
+    flags.alone === undefined ? undefined : parsePositiveDuration('--alone', flags.alone);
+  const known = flags.known === true;
+  const options = {
+    known,
+    aloneMs,
+    bases,
+    seeds,
+    shrinks,
+    parts,
+    hasher,
+    patienceMs: PATIENCE_MS,
+    signal,
+  };
   const jobs = [
     ...TESTED_MUTANTS.map((mutant) => ({
       id: mutant.id,
-      play: async () => outcomeOfTrial(await trial(mutant, signal)),
+      play: async () =>
+        aloneMs === undefined
+          ? outcomeOfTrial(await trial(mutant, signal))
+          : outcomeOfHunt(await hunt(mutant, options)),
     })),
     ...SWARM_MUTANTS.map((mutant) => ({
       id: mutant.id,
@@ -82,10 +101,13 @@ async function playSwarm(
   options: HuntOptions,
   outDir: string | undefined,
 ): Promise<Outcome> {
+  const directed = options.aloneMs === undefined ? mutant.directed : undefined;
+  if (options.known === true && directed !== undefined && knownSeed(mutant.id) === null) {
+    return outcomeOfTrial(await trial({ ...mutant, ...directed }, options.signal));
+  }
   const found = await hunt(mutant, options);
   if (outDir !== undefined) keepSmallest(found, outDir);
   const hunted = outcomeOfHunt(found);
-  const { directed } = mutant;
   if (hunted.state !== 'survived' || directed === undefined) return hunted;
   return withTrial(hunted, await trial({ ...mutant, ...directed }, options.signal));
 }
@@ -103,9 +125,9 @@ function chosen(only: string | undefined): ReadonlySet<string> {
   const all = [...SWARM_MUTANTS, ...TESTED_MUTANTS].map(({ id }) => id);
   if (only === undefined) return new Set(all);
   const names = only.split(',');
-  // `M12` means all of its variants.
+  // `M12` means all of its variants, `M` all ids with that letter.
   const matches = (name: string): string[] =>
-    all.filter((id) => id === name || id.replace(/[a-z]$/, '') === name);
+    all.filter((id) => [id, id.replace(/[a-z]$/, ''), id.replace(/\d.*/, '')].includes(name));
   for (const name of names) {
     if (matches(name).length === 0) throw usageError('--only', name, `one of ${all.join(', ')}`);
   }
@@ -140,6 +162,8 @@ async function main(): Promise<number> {
     .option('--only <ids>', 'these alone, with commas between them')
     .option('--seeds <n>', 'seeds of one base', '200')
     .option('--bases <n>', 'hunts of each mutant, from other seeds; 0: its script alone', '20')
+    .option('--known', 'begin with what killed each mutant last time: a seed, or its test')
+    .option('--alone <duration>', 'a plain sweep of this CPU time each: no focus, script or test')
     .option('--cores <n>', 'processes side by side', String(availableParallelism()))
     .option('--time-limit <duration>', 'end after so long with what is known')
     .option('--json', 'print JSON')

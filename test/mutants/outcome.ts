@@ -1,4 +1,5 @@
 /** What the hunts and tests say of each mutant: killed or not, how fast, by what first. */
+import type { SeedFailure } from '../../src/verdict/sweep.js';
 import type { Hunt } from './hunt.js';
 import type { PartsPlayed } from './hunter.js';
 import type { TestedMutant } from './types.js';
@@ -18,7 +19,7 @@ export interface Outcome {
   readonly cpuMs: { readonly median: number; readonly p95: number } | null;
   /** What failed first, by how many bases; of a test: its file. */
   readonly by: Readonly<Record<string, number>>;
-  /** Failed first although the mutant does not name it: no kill. */
+  /** Failed first as a fault of the simulator, or fails without the bug too: no kill. */
   readonly other: Readonly<Record<string, number>>;
   /** The shortest script that is known; null: there is none, or it was not played. */
   readonly known: Known | null;
@@ -67,18 +68,18 @@ export interface Trial {
 
 export function outcomeOfHunt(found: Hunt): Outcome {
   const { mutant, bases } = found;
-  const { id, title, source, fires } = mutant;
+  const { id, title, source } = mutant;
   const known = knownOf(found);
   const trouble = found.trouble ?? replayTrouble(found);
-  const kills = bases.filter(({ killed }) => killed !== null && fires.includes(killed.property));
-  const others = bases.filter(({ killed }) => killed !== null && !fires.includes(killed.property));
+  const kills = bases.filter(({ killed, clean }) => isFinding(killed) && clean === null);
+  const others = bases.filter((base) => base.killed !== null && !kills.includes(base));
   const first = kills[0]?.killed ?? others[0]?.killed ?? null;
   // What was missed was missed, however the hunt ended.
   const missed = kills.length < bases.length;
   // With no bases the script alone was played; that it does not kill is trouble.
   const state = missed || (bases.length === 0 && known === null) ? 'survived' : 'killed';
   return {
-    ...{ id, title, source, focus: mutant.focus ?? null },
+    ...{ id, title, source, focus: found.focus },
     state: trouble === null || missed ? state : 'trouble',
     killed: kills.length,
     bases: bases.length,
@@ -88,7 +89,7 @@ export function outcomeOfHunt(found: Hunt): Outcome {
     other: countsOf(others.map(({ killed }) => killed!.property)),
     known,
     shrunk: shrunkenOf(found),
-    replays: found.shrunk.length === 0 ? null : replaysOf(found.shrunk, fires),
+    replays: found.shrunk.length === 0 ? null : replaysOf(found.shrunk),
     seed: first?.seed ?? null,
     text: trouble ?? first?.text ?? null,
     directed: null,
@@ -112,23 +113,29 @@ function knownOf({ script, mutant: { fires } }: Hunt): Known | null {
 
 type Played = Hunt['shrunk'][number] | NonNullable<Hunt['script']>;
 
-function replaysOf(all: readonly Played[], fires: readonly string[]): Replays {
+function replaysOf(all: readonly Played[], fires?: readonly string[]): Replays {
   const count = (is: (played: Played) => boolean): number => all.filter(is).length;
   const same = count((played) => isSame(played, fires));
   return { played: all.length, same, held: count(({ clean }) => clean === null) };
 }
 
 /** A script may fail of any property that kills; what was shrunk fails of the one it shrank by. */
-function isSame({ replayed: { failure, digests } }: Played, fires: readonly string[]): boolean {
-  return digests[0] === digests[1] && failure !== null && fires.includes(failure.property);
+function isSame({ replayed: { failure, digests } }: Played, fires?: readonly string[]): boolean {
+  return (
+    digests[0] === digests[1] && isFinding(failure) && fires?.includes(failure.property) !== false
+  );
+}
+
+function isFinding(failure: SeedFailure | null): failure is SeedFailure {
+  return failure?.verdict === 'violated' || failure?.verdict === 'stalled';
 }
 
 /** The first replay that is not what it should be, in words. */
 function replayTrouble(found: Hunt): string | null {
   const { mutant, shrunk, script } = found;
-  const { fires } = mutant;
   for (const played of script === null ? shrunk : [...shrunk, script]) {
     const what = played.kind === 'script' ? 'the script' : `seed ${played.seed}`;
+    const fires = played.kind === 'script' ? mutant.fires : undefined;
     const { digests, failure } = played.replayed;
     if (digests[0] !== digests[1]) return `${what} is not the same twice`;
     if (!isSame(played, fires)) return `${what} came to ${failure?.property ?? 'held'}`;

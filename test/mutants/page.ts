@@ -5,6 +5,7 @@ import { toErrorData, usageError } from '../../src/base/errors.js';
 import { SWARM_MUTANTS, TESTED_MUTANTS } from './catalogue.js';
 import { markdownOf } from './markdown.js';
 import { mergeOutcomes, type Outcome } from './outcome.js';
+import { writeSeeds } from './seeds.js';
 
 /** What `--json` prints. */
 export interface Result {
@@ -25,7 +26,9 @@ const PAGE = fileURLToPath(new URL('../../../results/mutants.md', import.meta.ur
  * Errors: usage, with the file that is no result.
  */
 export function writePage(files: readonly string[], note: string | null): number {
-  writeFileSync(PAGE, markdownOf(mergeResults(files.map(resultOf)), note));
+  const result = mergeResults(files.map(resultOf));
+  writeFileSync(PAGE, markdownOf(result, note));
+  writeSeeds(result.outcomes);
   return 0;
 }
 

@@ -12,16 +12,17 @@ const built = async <T>(file: string): Promise<T> =>
 const { readScript, scriptOf } = await built<typeof ScriptsModule>('scripts.js');
 const idsIn = (folder: string): string[] =>
   readdirSync(`test/mutants/scripts/${folder}`).map((name) => name.replace(/\.(?:json|yaml)$/, ''));
+const SCRIPTED = SWARM_MUTANTS.filter(({ fires }) => fires !== undefined);
 /** Of an election, of a log, of a skip; the command plays all of them. */
 const PLAYED = ['M1', 'M10', 'P1a'];
 
 describe('mutants: scripts', () => {
-  it('every swept mutant has one, by hand or shrunk', () => {
+  it('every mutant that names properties has one, by hand or shrunk', () => {
     const ids = [...idsIn('by-hand'), ...idsIn('shrunk')].sort();
-    expect(ids).toEqual(SWARM_MUTANTS.map(({ id }) => id).sort());
+    expect(ids).toEqual(SCRIPTED.map(({ id }) => id).sort());
   });
 
-  it.each(SWARM_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+  it.each(SCRIPTED.map((mutant) => [mutant.id, mutant] as const))(
     '%s: fails with an expected property',
     (id, mutant) => {
       const { failure } = readScript(scriptOf(mutant)!.text);

@@ -1,6 +1,6 @@
 /**
  * Bugs that named tests find: of the checks themselves (H1 to H10), and those that a second line of
- * defence hides from every run of the whole (X5, P4).
+ * defence hides from every run of the whole (X5, P4), and those of the journal on disk (J).
  */
 import type { TestedMutant } from './types.js';
 
@@ -27,8 +27,8 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
       {
         file: 'src/raft/replication.js',
         find: 'new Progress(member, next)',
-replace: '((state.kept ??= {})[member] ??= new Progress(member, next))',
-},
+        replace: '((state.kept ??= {})[member] ??= new Progress(member, next))',
+      },
     ],
     test: 'test/raft/random.test.ts',
     titled: 'figure 3 holds at every step',
@@ -60,6 +60,46 @@ replace: '((state.kept ??= {})[member] ??= new Progress(member, next))',
     ],
     test: 'test/mirror/cases.test.ts',
     titled: 'cursor 4, store at 5',
+  },
+  {
+    id: 'J1',
+    title: 'a recovered tail is not synced',
+    source: 'docs/journals.md',
+    edits: [{ file: 'src/journal/file-journal.js', find: 'syncSegments(folder);', replace: '' }],
+    test: 'test/journal/syncs.test.ts',
+    titled: 'a start syncs',
+  },
+  {
+    id: 'J2',
+    title: 'the folder is not synced for a new segment',
+    source: 'docs/journals.md',
+    edits: [{ file: 'src/journal/segment.js', find: 'if (this.isNamed)', replace: 'if (true)' }],
+    test: 'test/journal/syncs.test.ts',
+    titled: 'a new segment',
+  },
+  {
+    id: 'J3',
+    title: 'writes go on after a failed sync',
+    source: 'docs/journals.md',
+    edits: [
+      {
+        file: 'src/journal/file-journal.js',
+        find: "this.#taken.length === 0 || this.#state !== 'open'",
+        replace: 'this.#taken.length === 0',
+      },
+    ],
+    test: 'test/journal/syncs.test.ts',
+    titled: 'a failed sync',
+  },
+  {
+    id: 'J4',
+    title: 'a torn tail is left in its file',
+    source: 'docs/journals.md',
+    edits: [
+      { file: 'src/journal/segment.js', find: 'if (end < bytes.length)', replace: 'if (false)' },
+    ],
+    test: 'test/journal/recovery.test.ts',
+    titled: 'a torn tail',
   },
   {
     id: 'H1',

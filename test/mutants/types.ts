@@ -17,11 +17,11 @@ interface Named {
   readonly source: string;
 }
 
-/** Found by the swarm: seeds are played until a check fails. */
+/** Found by the swarm: seeds are played until one fails that holds without the bug. */
 export interface SwarmMutant extends Named {
   readonly edits: readonly Edit[];
-  /** Properties that may fail first (src/verdict/sweep.ts, SeedFailure); others are no kill. */
-  readonly fires: readonly string[];
+  /** Of a mutant with a script: the properties of which that script may fail. */
+  readonly fires?: readonly string[];
   /** What the runs lean to, as `lockstep sweep --focus` has them; not given: drawn. */
   readonly focus?: SwarmFocus;
   /** Seeds within which the swarm must find it, from whatever seed it starts. */

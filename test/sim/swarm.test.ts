@@ -1,12 +1,11 @@
 import { faultCellOf } from '../../src/base/cells.js';
 import { parseDuration } from '../../src/base/units.js';
 import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { KINDS } from '../../src/scenario/kind-rows.js';
 import type { Scenario } from '../../src/scenario/schema.js';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { drawnPlan, runSeed } from '../../src/sim/sweep/seeds.js';
-import { DRAWN_KINDS } from '../../src/sim/sweep/must-hit.js';
+import { DRAWN_KINDS } from '../../src/sim/swarm/kinds.js';
 import { FOCUSES, LEANINGS, type SwarmFocus } from '../../src/sim/swarm/focus.js';
 import { drawSwarm } from '../../src/sim/swarm/swarm.js';
 import { encodeEvent, bodyOf } from '../../src/verdict/events.js';
@@ -23,21 +22,17 @@ async function linesOf(of: Scenario): Promise<string[]> {
 }
 
 describe('sim: swarm: seeds', () => {
-  it(
-    '100 seeds hold, and nearly every kind of fault strikes among them',
-    { tags: 'slow' },
-    async () => {
-      const failed: unknown[] = [];
-      const kinds = new Set<string>();
-      for (let seed = 1; seed <= 100; seed++) {
-        const { failure, cells } = await runSeed({ kind: 'drawn' }, seed, hasher);
-        if (failure !== null) failed.push({ seed, failure });
-        for (const cell of Object.keys(cells)) kinds.add(faultCellOf(cell)?.kind ?? cell);
-      }
-      expect(failed).toEqual([]);
-      expect(DRAWN_KINDS.filter((kind) => !kinds.has(kind))).toEqual(['originRecreate']);
-    },
-  );
+  it('100 seeds hold, and every kind of fault strikes among them', { tags: 'slow' }, async () => {
+    const failed: unknown[] = [];
+    const kinds = new Set<string>();
+    for (let seed = 1; seed <= 100; seed++) {
+      const { failure, cells } = await runSeed({ kind: 'drawn' }, seed, hasher);
+      if (failure !== null) failed.push({ seed, failure });
+      for (const cell of Object.keys(cells)) kinds.add(faultCellOf(cell)?.kind ?? cell);
+    }
+    expect(failed).toEqual([]);
+    expect(DRAWN_KINDS.filter((kind) => !kinds.has(kind))).toEqual([]);
+  });
 
   it('same seed -> same plan, same events, byte for byte', async () => {
     for (const seed of [12, 14]) {
@@ -53,7 +48,7 @@ describe('sim: swarm: seeds', () => {
     const seeds = Array.from({ length: 60 }, (_, at) => at + 1);
     const strange = FOCUSES.flatMap((focus) => {
       const { chances } = LEANINGS[focus];
-      const drawn = Object.keys(chances).map((kind) => (kind in KINDS ? kind : 'partition'));
+      const drawn: string[] = chances === undefined ? DRAWN_KINDS : Object.keys(chances);
       const faults = seeds.flatMap((seed) => drawnPlan(drawSwarm(seed, { focus })).faults);
       return faults.map(({ action }) => action.kind).filter((kind) => !drawn.includes(kind));
     });
@@ -61,7 +56,7 @@ describe('sim: swarm: seeds', () => {
     const same = (focus: SwarmFocus) => (seed: number) =>
       isDeepStrictEqual(drawSwarm(seed, { focus }), drawSwarm(seed));
     const counts = FOCUSES.map((focus) => seeds.filter(same(focus)).length);
-    expect([counts.every((count) => count >= 5), counts.reduce((a, b) => a + b)]).toEqual([
+    expect([counts.every((count) => count >= 3), counts.reduce((a, b) => a + b)]).toEqual([
       true,
       seeds.length,
     ]);

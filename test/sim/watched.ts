@@ -4,6 +4,7 @@ import type { Role, RoleCause } from '../../src/raft/types.js';
 import type { ReplicaEvent } from '../../src/replica/types.js';
 import type { JournalView } from '../../src/sim/disk.js';
 import type { Hooks, Invariant, Run, Watched } from '../../src/sim/invariants/invariant.js';
+import { DEFAULT_LIMITS } from '../../src/sim/invariants/limits.js';
 import { Watch } from '../../src/sim/invariants/watch.js';
 
 export type Some<T> = T extends (...args: infer A) => infer R
@@ -28,6 +29,9 @@ export const RUN: Omit<Run, 'nodeOf' | 'votersOf'> = {
   hasher: await loadHasher(),
   timeScale: 0.05,
   gateOf: 'member',
+  preVote: true,
+  skip: 'entries',
+  limits: DEFAULT_LIMITS,
   timeoutTicks: 40,
   transferTicks: 40,
   leaseTicks: 20,

@@ -31,6 +31,7 @@ export interface StallStanding {
 
 export type Excuse =
   | 'no quorum reachable'
+  | 'message too large'
   | 'votes forgotten'
   | 'log held by nobody alive'
   | 'un-synced tail lost everywhere'

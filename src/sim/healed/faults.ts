@@ -82,11 +82,12 @@ export class HealedFaults {
   heal(): void {
     this.end();
     const world = this.#world;
-    world.mend(HEALED);
+    const conditions = { ...HEALED, ...this.#plan.heal.healedTo };
+    world.mend(conditions);
     world.origin.service.faults.refuseNoMore();
     world.nodes.forEach((node, at) => {
       if (node.disk.failure !== null && node.isAlive) node.crash();
-      node.disk.mend(HEALED);
+      node.disk.mend(conditions);
       node.disk.tearNext(null);
       node.slowUs = 0;
       node.hurry(-node.hurriedBy);

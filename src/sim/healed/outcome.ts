@@ -18,6 +18,8 @@ export class HealedOutcome {
   readonly #faults: HealedFaults;
   /** The highest entry that any member ever knew as committed. */
   #committed: { readonly index: number; readonly term: number } | null = null;
+  /** The sum of the core's last sequences. */
+  #reached = 0;
 
   constructor(plan: HealedPlan, world: SimWorld, faults: HealedFaults) {
     this.#plan = plan;
@@ -52,8 +54,23 @@ export class HealedOutcome {
     return !diverges || this.#world.leader()?.replica!.status().mirror?.condition === 'diverged';
   }
 
+  /** Whether a store of the core grew since the last call. */
+  hasMoved(): boolean {
+    const before = this.#reached;
+    this.#reached = this.#core().reduce((sum, { replica }) => sum + replica!.store.lastSeq, 0);
+    return this.#reached > before;
+  }
+
+  /** Whether the mirror met a message that this run lets the origin send and no store take. */
+  isBlocked(): boolean {
+    const { limits, window } = this.#plan.heal.tuning ?? {};
+    if ((limits?.recordBytesMax ?? Infinity) >= (window?.recordBytes ?? 0)) return false;
+    return this.#world.leader()?.replica!.status().mirror?.condition === 'blocked';
+  }
+
   /** Returns null if nothing excuses the stall. */
   excuse(): Excuse | null {
+    if (this.isBlocked()) return 'message too large';
     const { nodes } = this.#world;
     const core = this.#plan.heal.core.map((at) => nodes[at]!);
     const members: Standing[] = nodes.map((node) => {

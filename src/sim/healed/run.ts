@@ -147,9 +147,11 @@ function playPhases({ plan, world, faults, outcome, ...of }: Played): SeedFailur
     world.origin.publishAll();
   });
   const limitMs = catchUpLimitMs(plan);
-  const untilMs = world.nowMs + limitMs;
+  let untilMs = world.nowMs + limitMs;
   while (!outcome.isDone() && !isOver()) {
-    if (world.nowMs >= untilMs) return outcome.stalled(limitMs);
+    // Poor links and disks promise no speed: there the limit counts from the last progress.
+    if (plan.heal.healedTo !== undefined && outcome.hasMoved()) untilMs = world.nowMs + limitMs;
+    if (world.nowMs >= untilMs || outcome.isBlocked()) return outcome.stalled(limitMs);
     world.run(STEP_MS);
   }
   return null;

@@ -5,11 +5,12 @@
  */
 import type { Hasher } from '../../base/hasher.js';
 import type { Member, Slot } from '../../base/member.js';
-import type { MirrorGate, OriginCommand, OriginFrame } from '../../mirror/types.js';
+import type { MirrorGate, OriginCommand, OriginFrame, SkipEncoding } from '../../mirror/types.js';
 import type { Message, Persist, VoteReply } from '../../raft/types.js';
-import type { Replica } from '../../replica/replica.js';
+import type { Replica, ReplicaLimits } from '../../replica/replica.js';
 import type { Input, ReplicaEvent } from '../../replica/types.js';
 import type { JournalView, MemoryDisk } from '../disk.js';
+import type { Followers } from './followers.js';
 
 /** A member as the watch sees it. */
 export interface Watched {
@@ -19,6 +20,8 @@ export interface Watched {
   readonly disk: MemoryDisk;
   /** Milliseconds of the member's own clock. */
   readonly clockMs: number;
+  /** What that clock showed when the member last read it. */
+  readonly readMs: number;
   /** Ticks of the present life, as the replica counts them. */
   readonly ticks: number;
   /** Those ticks at which no message of a peer lay unread. */
@@ -39,6 +42,9 @@ export interface Run {
   /** The shortest election time-out. A leader that was heard counts as alive for this long. */
   readonly leaseTicks: number;
   readonly checkQuorum: boolean;
+  readonly preVote: boolean;
+  readonly skip: SkipEncoding;
+  readonly limits: ReplicaLimits;
   /** A single replica has no log of terms and no no-op. */
   readonly hasRaft: boolean;
   nodeOf(member: Member): Watched;
@@ -52,6 +58,8 @@ export interface Life {
   readonly node: Watched;
   /** The term that the member leads, or null. */
   readonly leads: number | null;
+  /** The answers of its latest leadership. */
+  readonly followers: Followers;
   /** The hand-over in progress, and the quiet tick at which it began. */
   readonly transfer: { readonly to: Member; readonly sinceTick: number } | null;
   /** Returns the member's leader if it was heard within the lease, otherwise null. */
@@ -64,6 +72,10 @@ type EventHooks = {
 };
 
 export interface Hooks extends EventHooks {
+  /** The replica has read its journal and has had no turn yet. */
+  started(replica: Replica): void;
+  /** A whole turn has just returned, and no write has failed. What is owed at once must be done. */
+  worked(replica: Replica, isWorkLeft: boolean): void;
   /** Follows `role` if the member now leads. */
   elected(term: number): void;
   /** A message arrived. The member reads it before its time-out may expire. */

@@ -7,6 +7,7 @@ import type { Message, Persist } from '../../raft/types.js';
 import type { Replica } from '../../replica/replica.js';
 import type { ReplicaEvent } from '../../replica/types.js';
 import type { JournalView } from '../disk.js';
+import { Followers } from './followers.js';
 import type { Hooks, Invariant, Life, Run, Watched } from './invariant.js';
 import { INVARIANTS } from './list.js';
 import { isOfLeader } from './messages.js';
@@ -66,6 +67,7 @@ class WatchedLife implements Life {
   readonly run: Run;
   readonly node: Watched;
   leads: Life['leads'] = null;
+  followers = new Followers();
   transfer: Life['transfer'] = null;
   /** The hooks of all invariants together. */
   readonly on: Partial<Hooks>;
@@ -92,6 +94,7 @@ class WatchedLife implements Life {
     else if (event.kind === 'role') {
       this.leads = event.role === 'leader' ? event.term : null;
       this.transfer = null;
+      if (this.leads !== null) this.followers = new Followers();
     } else if (event.kind === 'transfer' && event.state !== 'sent') {
       const begun = { to: event.to, sinceTick: this.node.quietTicks };
       this.transfer = event.state === 'started' ? begun : null;
@@ -102,6 +105,7 @@ class WatchedLife implements Life {
   }
 
   reads(message: Message, replica: Replica): void {
+    this.followers.reads(message, replica);
     this.on.reads?.(message, replica);
     if (replica.log.role === 'leader' || !isOfLeader(message, replica.log.term)) return;
     this.#heardAt = this.node.ticks;

@@ -133,7 +133,7 @@ function* earlierHealing(of: Scenario): Generator<Scenario> {
 }
 
 function* simplerCluster(of: Scenario): Generator<Scenario> {
-  for (const name of ['tuning', 'load', 'restAfter', 'core'] as const) {
+  for (const name of ['healedTo', 'tuning', 'load', 'restAfter', 'core'] as const) {
     const { [name]: said, ...sim } = of.sim ?? {};
     if (said !== undefined) yield withSim(of, sim);
   }

@@ -1,73 +1,30 @@
 /**
- * The focus of drawn runs. Half are mixed: anything may happen. The others narrow the draws to one
+ * The focus of drawn runs. Some are mixed: anything may happen. The others narrow the draws to one
  * part of the product and strike it again and again. A bug that takes three faults of the right
  * kinds in a row seldom shows where thirty kinds may strike (swarm testing: Groce et al., ISSTA
  * 2012).
  */
-import type { FaultKind, Plan } from '../../scenario/types.js';
+import type { Plan } from '../../scenario/types.js';
 import { MOMENT_NAMES, type Moment } from '../../scenario/moments.js';
+import type { DrawnKind } from './kinds.js';
 
 /**
  * `skips`: gaps, refusals and changes of leader in the middle of a skip, on all of its paths.
  * `elections`: short time-outs, mostly without a conductor, and votes that arrive late and twice.
  * `logs`: leaders cut off with entries that no other member has, and appends that arrive late and
  * twice.
+ * `openings`: an origin that refuses, answers late or wrongly, and changes between two openings.
  */
-export const FOCUSES = ['mixed', 'skips', 'elections', 'logs'] as const;
+export const FOCUSES = ['mixed', 'skips', 'elections', 'logs', 'openings'] as const;
 export type SwarmFocus = (typeof FOCUSES)[number];
-
-/**
- * Kinds of fault that seeds draw, each with its chance, out of 20, to be part of a mixed run. A
- * partition is drawn in four ways: it isolates a member, parts two sides, gives the network a
- * shape, or cuts a member off from the origin.
- */
-const CHANCES = {
-  stepDown: 10,
-  flap: 10,
-  kill: 10,
-  killAll: 10,
-  wipe: 4,
-  overrun: 10,
-  freeze: 10,
-  clockRate: 8,
-  failWrites: 10,
-  failSync: 10,
-  tornTail: 10,
-  slowDisk: 10,
-  isolate: 10,
-  sides: 10,
-  shape: 10,
-  clog: 10,
-  echo: 10,
-  falsify: 10,
-  misorder: 10,
-  failPropose: 10,
-  dropConsumer: 10,
-  cutOrigin: 10,
-  clogOrigin: 10,
-  refuseOpening: 8,
-  spoilAnswer: 8,
-  spoilDelivery: 8,
-  delayAnswer: 8,
-  loseDeliveries: 10,
-  repeatDeliveries: 10,
-  stallOrigin: 10,
-  originDelete: 10,
-  originExpire: 10,
-  // Ends the mirror, so that later faults find less.
-  originRecreate: 1,
-} as const satisfies Partial<
-  Record<FaultKind | 'isolate' | 'sides' | 'shape' | 'cutOrigin', number>
->;
-export type DrawnFault = keyof typeof CHANCES;
 
 /** Values to pick from, unless noted otherwise. A value listed twice is picked twice as often. */
 export interface Leaning {
   readonly replicas: readonly number[];
   readonly elections: readonly Plan['election'][];
   readonly electionTicks: readonly number[];
-  /** Kinds of fault that may occur, each with its chance, out of 20, to be part of a run. */
-  readonly chances: Readonly<Partial<Record<DrawnFault, number>>>;
+  /** Kinds of fault, each with its chance, out of 20, to be part of a run. Default: kinds.ts. */
+  readonly chances?: Readonly<Partial<Record<DrawnKind, number>>>;
   readonly faultsMax: number;
   /** How many of 20 faults wait for a moment, and the moments that they wait for. */
   readonly waits: number;
@@ -91,8 +48,7 @@ const MIXED: Leaning = {
   replicas: [1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7],
   elections: ['both', 'both', 'timers', 'conductor'],
   electionTicks: [10, 20, 20, 30],
-  chances: CHANCES,
-  faultsMax: 14,
+  faultsMax: 20,
   waits: 10,
   moments: MOMENT_NAMES,
   gapsMin: 0,
@@ -118,14 +74,14 @@ const SKIPS: Leaning = {
     overrun: 14,
     kill: 10,
     slowDisk: 8,
-    isolate: 6,
+    partition: 6,
     dropConsumer: 12,
-    cutOrigin: 8,
     refuseOpening: 6,
     delayAnswer: 6,
     loseDeliveries: 8,
     repeatDeliveries: 8,
     originDelete: 12,
+    originPurge: 8,
     originExpire: 8,
   },
   waits: 15,
@@ -145,9 +101,9 @@ const ELECTIONS: Leaning = {
   chances: {
     kill: 14,
     killAll: 8,
-    isolate: 14,
-    sides: 14,
-    shape: 10,
+    partition: 16,
+    falsify: 12,
+    slow: 8,
     clog: 14,
     echo: 16,
     misorder: 14,
@@ -174,8 +130,9 @@ const LOGS: Leaning = {
   replicas: [3, 3, 3, 4, 5, 5],
   electionTicks: [5, 10, 20],
   chances: {
-    isolate: 16,
-    sides: 12,
+    partition: 18,
+    diskFull: 8,
+    slow: 8,
     clog: 14,
     echo: 14,
     flap: 14,
@@ -183,7 +140,7 @@ const LOGS: Leaning = {
     overrun: 8,
     kill: 12,
     slowDisk: 14,
-    failWrites: 8,
+    failWriteOnce: 8,
     failSync: 8,
     tornTail: 14,
     freeze: 10,
@@ -205,15 +162,38 @@ const LOGS: Leaning = {
   },
 };
 
+const OPENINGS: Leaning = {
+  ...MIXED,
+  replicas: [1, 1, 2, 3],
+  chances: {
+    spoilAnswer: 16,
+    delayAnswer: 14,
+    refuseOpening: 10,
+    spoilDelivery: 12,
+    dropConsumer: 12,
+    loseDeliveries: 14,
+    repeatDeliveries: 10,
+    clogOrigin: 12,
+    stallOrigin: 6,
+    link: 10,
+    failPropose: 8,
+    flap: 10,
+    kill: 6,
+    slowDisk: 12,
+    diskFull: 8,
+    originPurge: 12,
+    originRecreate: 4,
+  },
+  moments: ['openingRequested', 'openingRequested', 'elected', 'appendUnsynced', 'gapMet'],
+};
+
 export const LEANINGS: Readonly<Record<SwarmFocus, Leaning>> = {
   mixed: MIXED,
   skips: SKIPS,
   elections: ELECTIONS,
   logs: LOGS,
+  openings: OPENINGS,
 };
 
-/** For runs without a requested focus: half are mixed. */
-export const FOCUS_DRAWS: readonly SwarmFocus[] = [
-  ...(['mixed', 'mixed', 'mixed'] as const),
-  ...(['skips', 'elections', 'logs'] as const),
-];
+/** For runs without a requested focus. */
+export const FOCUS_DRAWS: readonly SwarmFocus[] = ['mixed', ...FOCUSES];

@@ -5,11 +5,19 @@
  * (swarm testing: Groce et al., ISSTA 2012): a run without a kind reaches states that this kind
  * would have hidden.
  */
-import type { Conditions, LinkConditions, LoadShape, Tuning } from '../../scenario/sim-block.js';
+import type {
+  Conditions,
+  HealedConditions,
+  LinkConditions,
+  LoadShape,
+  Tuning,
+} from '../../scenario/sim-block.js';
+import { TICK_MS } from '../../base/limits.js';
 import { slotsOf } from '../../base/member.js';
 import { createPrng, type OnDraw, type Prng } from '../../base/prng.js';
 import type { Scenario } from '../../scenario/schema.js';
 import type { SyntheticOriginPlan } from '../../scenario/types.js';
+import { SKIP_BYTES } from '../../stream/layout.js';
 import { statedConditions } from '../conditions.js';
 import { drawFaults } from './draws.js';
 import { FOCUS_DRAWS, LEANINGS, type Leaning, type SwarmFocus } from './focus.js';
@@ -29,9 +37,15 @@ export interface DrawOptions {
 
 const SAFETY_MS_MIN = 500;
 const SAFETY_MS_MAX = 3_000;
-const GAP_COUNTS = [1, 7, 300, 9_999, 10_000, 10_001, 20_000, 25_000];
+/** A few runs last long enough for absences of many terms, and for the longest backoff. */
+const LONG_SAFETY_MS_MAX = 20_000;
+/** A run costs what its messages cost, and few bugs need many of them. */
+const MESSAGES_MAX = [100, 100, 200, 200, 400, 400, 800, 2_000];
+const GAP_COUNTS = [1, 2, 7, 300, 1_000, 9_999, 10_000, 10_001, 25_000];
+/** A range costs the same at any size, so these take sequences across 31 and 32 bits. */
+const RANGE_GAP_COUNTS = [...GAP_COUNTS, 0x7fff_ffc0, 0xffff_ffc0, 1e12];
 /** For small batches: there a larger gap makes more entries and shows nothing new. */
-const SMALL_GAP_COUNTS = [1, 7, 60, 300];
+const SMALL_GAP_COUNTS = [1, 2, 7, 14, 101];
 const BATCH_COUNTS = [1, 2, 7, 100, 10_000];
 const SMALL_BATCH = 1_000;
 /** Bytes of a message beyond its payload: subject, headers and padding. */
@@ -44,12 +58,16 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
   // A run beyond the quorum is mixed, unless a focus is asked for.
   const leaning = LEANINGS[options.focus ?? (beyondQuorum ? 'mixed' : drawn)];
   const replicas = options.replicas ?? prng.pick('replicas', leaning.replicas);
-  const safetyMs = prng.between('safety', SAFETY_MS_MIN, SAFETY_MS_MAX);
+  const safetyMsMax = prng.chance('long', 1, 16) ? LONG_SAFETY_MS_MAX : SAFETY_MS_MAX;
+  const safetyMs = prng.between('safety', SAFETY_MS_MIN, safetyMsMax);
   const size = prng.between('size', 0, 256);
   const sizeMax = size + prng.pick('sizes', [0, 0, 100, 1_000, 8_000]);
   const tuning = drawTuning(prng.fork('tuning'), sizeMax, leaning);
-  const skipsMost = tuning.limits.batchCountMax ?? SMALL_BATCH;
-  const gapCounts = skipsMost < SMALL_BATCH ? SMALL_GAP_COUNTS : GAP_COUNTS;
+  const { batchCountMax = Infinity, batchBytesMax = Infinity } = tuning.limits;
+  const skipsMost = Math.min(batchCountMax, batchBytesMax / SKIP_BYTES);
+  const skip = prng.pick('skip', ['entries', 'range'] as const);
+  const entryGapCounts = skipsMost < SMALL_BATCH ? SMALL_GAP_COUNTS : GAP_COUNTS;
+  const gapCounts = skip === 'range' ? RANGE_GAP_COUNTS : entryGapCounts;
   const origin = drawOrigin(prng.fork('origin'), { safetyMs, size, gapCounts, leaning });
   const { messages, rate, gaps } = origin;
   const last = gaps.reduce((sum, { count }) => sum + count, messages);
@@ -61,8 +79,8 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
     name: `drawn by seed ${seed}`,
     ...{ seed, replicas },
     election: prng.pick('election', leaning.elections),
-    timeScale: prng.pick('time scale', [0.01, 0.05]),
-    mirror: { skip: prng.pick('skip', ['entries', 'range']) },
+    timeScale: prng.pick('time scale', [0.01, 0.01, 0.05]),
+    mirror: { skip },
     origin: {
       synthetic: { messages, size, ...(rate !== null && { rate }), gaps: [...gaps] },
     },
@@ -74,6 +92,7 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
       ...(core.length < replicas && { core }),
       restAfter: `${prng.between('sentinel', 0, 300)}ms`,
       ...statedConditions(drawConditions(prng.fork('conditions'), leaning)),
+      ...(prng.chance('poor', 1, 3) && { healedTo: drawPoor(prng.fork('poor'), tuning) }),
       ...{ tuning, load },
     },
   };
@@ -88,13 +107,15 @@ function drawOrigin(
     readonly leaning: Leaning;
   },
 ): SyntheticOriginPlan {
-  const messages = prng.between('messages', 20, 2_000);
+  const messages = prng.between('messages', 20, prng.pick('most', MESSAGES_MAX));
   const gaps: { after: number; count: number }[] = [];
   const { gapsMin, gapsMax, floods } = of.leaning;
   const wanted = prng.between('gaps', gapsMin, gapsMax);
   let after = 0;
   for (let gap = 0; gap < wanted; gap++) {
-    after += prng.between('after', gap === 0 ? 0 : 1, Math.max(1, Math.floor(messages / 3)));
+    // Some gaps begin the stream, or leave a single message between them.
+    const farthest = prng.chance('near', 1, 4) ? 1 : Math.floor(messages / 3);
+    after += prng.between('after', gap === 0 ? 0 : 1, farthest);
     if (after > messages) break;
     gaps.push({ after, count: prng.pick('count', of.gapCounts) });
   }
@@ -104,9 +125,9 @@ function drawOrigin(
   return { kind: 'synthetic', messages, size: of.size, rate, gaps };
 }
 
-/** Half of the runs without a rate publish in bursts. */
+/** Most runs without a rate publish in bursts. */
 function drawLoad(prng: Prng, { messages, rate }: SyntheticOriginPlan, sizeMax: number): LoadShape {
-  const bursts = rate === null && prng.chance('bursts', 1, 2);
+  const bursts = rate === null && prng.chance('bursts', 3, 4);
   const burst = {
     messages: prng.between('burst', 1, Math.ceil(messages / 4)),
     everyMs: prng.between('every', 5, 300),
@@ -116,6 +137,7 @@ function drawLoad(prng: Prng, { messages, rate }: SyntheticOriginPlan, sizeMax: 
     burst: bursts ? burst : null,
     sizeMax,
     headersEvery: prng.pick('headers', [1, 8, 8, 1_000_000]),
+    adjacent: prng.chance('adjacent', 1, 2),
   };
 }
 
@@ -130,6 +152,7 @@ function drawTuning(prng: Prng, sizeMax: number, leaning: Leaning): Tuning {
   const checks = {
     preVote: !prng.chance('no pre-vote', 1, 6),
     checkQuorum: !prng.chance('no check-quorum', 1, 6),
+    beatsCommits: prng.chance('beats commits', 1, 10),
   };
   const log = drawLogBounds(prng.fork('log'));
   if (!prng.chance('tight', leaning.tight, 20)) return { ...checks, limits: { ...timing, ...log } };
@@ -140,7 +163,10 @@ function drawTuning(prng: Prng, sizeMax: number, leaning: Leaning): Tuning {
     limits: {
       ...timing,
       ...log,
-      recordBytesMax,
+      // In a few runs the largest messages block the mirror.
+      recordBytesMax: prng.chance('blocks', 1, 20)
+        ? 8 * Math.ceil(sizeMax / 8) + 40
+        : recordBytesMax,
       batchBytesMax,
       batchCountMax: prng.pick('batch', BATCH_COUNTS),
       uncommittedBytesMax: batchBytesMax * prng.pick('uncommitted', leaning.uncommittedBatches),
@@ -160,7 +186,7 @@ function drawTuning(prng: Prng, sizeMax: number, leaning: Leaning): Tuning {
 function drawLogBounds(prng: Prng): Tuning['limits'] {
   if (!prng.chance('short', 1, 2)) return {};
   return {
-    logEntriesMax: prng.pick('entries', [100, 1_000, 1_000_000]),
+    logEntriesMax: prng.pick('entries', [10, 100, 1_000_000]),
     keptEntriesMax: prng.pick('kept entries', [1, 5, 50]),
     keptBytesMax: prng.pick('kept bytes', [1_000, 1_000_000]),
     cutEntries: prng.pick('cut entries', [1, 7, 100]),
@@ -178,6 +204,20 @@ export function drawConditions(prng: Prng, { links } = LEANINGS.mixed): Conditio
     turnUs: prng.pick('turn', [5, 20, 200]),
     driftPerMille: prng.pick('drift', [0, 0, 20, 100]),
   };
+}
+
+/** Poor but legal: an election's messages and writes together fit the shortest time-out. */
+function drawPoor(prng: Prng, { limits }: Tuning): HealedConditions {
+  const stepUs = (limits.electionTicksMin! * TICK_MS * 1_000) / 10;
+  const link = (): LinkConditions => ({
+    delayMinUs: 100,
+    delayMaxUs: prng.pick('delay', [1_000, stepUs]),
+    lossPerMille: prng.pick('loss', [0, 20]),
+    duplicatePerMille: prng.pick('duplicate', [0, 50]),
+    reorderPerMille: prng.pick('reorder', [0, 20]),
+    reorderMaxUs: stepUs,
+  });
+  return { peers: link(), origin: link(), writeMaxUs: prng.pick('write', [1_000, stepUs]) };
 }
 
 function drawLink(prng: Prng, links: Leaning['links']): LinkConditions {

@@ -1,13 +1,12 @@
 /** Checks the coverage cells that a sweep must hit, before the sweep begins. */
 import { cellName, faultCellOf, PHASES } from '../../base/cells.js';
 import { usageError } from '../../base/errors.js';
-import { KINDS } from '../../scenario/kind-rows.js';
 import { MOMENT_NAMES } from '../../scenario/moments.js';
 import type { FaultKind } from '../../scenario/types.js';
 import { nearest } from '../../scenario/words.js';
 import { ANY } from '../../verdict/coverage.js';
 import type { SweepSubject } from './seeds.js';
-import { LEANINGS } from '../swarm/focus.js';
+import { DRAWN_KINDS } from '../swarm/kinds.js';
 
 /** Earlier names of faults, which gates may still use. */
 const RENAMED: Readonly<Record<string, FaultKind>> = {
@@ -19,12 +18,6 @@ const RENAMED: Readonly<Record<string, FaultKind>> = {
   expire: 'originExpire',
   recreate: 'originRecreate',
 };
-
-/** The kinds of fault that drawn runs have. */
-export const DRAWN_KINDS: readonly string[] = [
-  ...Object.keys(LEANINGS.mixed.chances).filter((fault) => fault in KINDS),
-  'partition',
-];
 
 const EXPECTED = 'a role, a phase and a kind of fault, such as leader:skipping:kill';
 
