@@ -1,6 +1,6 @@
 /** The tables of docs/faults.md: every kind of fault, and which drivers can play it. */
 import { cannotOnServers, PLAYED } from '../../src/nats/cannot.js';
-import type { KindFacts } from '../../src/scenario/kind-rows.js';
+import type { KindFacts } from '../../src/scenario/kind-facts.js';
 import { FAULT_KINDS, factsOf } from '../../src/scenario/kinds.js';
 import { MOMENTS } from '../../src/scenario/moments.js';
 import type { FaultAction, FaultKind } from '../../src/scenario/types.js';

@@ -54,7 +54,7 @@ export const EFFECTS: { readonly [K in FaultKind]: Effect<K> } = {
     countsAt((event) => event.kind === 'role' && event.cause === 'overrun');
     give(node, { type: 'overrun', entries });
   },
-  failPropose({ dose, code }, { node, give, undo, countsAt }) {
+  failPropose({ dose, code }, { node, give, undo, countsAt }): void {
     countsAt((event) => event.kind === 'propose' && event.refused?.code === code);
     if ('times' in dose) return give(node, { type: 'failPropose', count: dose.times, code });
     const { perMillion } = dose;

@@ -17,7 +17,7 @@ export interface Watched {
   readonly slot: Slot;
   readonly member: Member;
   readonly isAlive: boolean;
-  readonly disk: MemoryDisk;
+  readonly disk: Readonly<MemoryDisk>;
   /** Milliseconds of the member's own clock. */
   readonly clockMs: number;
   /** What that clock showed when the member last read it. */

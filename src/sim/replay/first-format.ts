@@ -164,7 +164,7 @@ function actionText(action: FirstAction, who: string, slots: readonly string[]):
       const { kind: old, ...parameters } = action;
       const kind = old === 'failWrite' ? 'failWrites' : old;
       const text: FaultText = { [kind]: isMemberKind(kind) ? who : factsOf(kind).strikes };
-      for (const [name, value] of Object.entries(parameters)) {
+      for (const [name, value] of Object.entries<unknown>(parameters)) {
         Object.assign(text, RENAMED[name]?.(value as never) ?? { [name]: value });
       }
       return text;
