@@ -150,6 +150,15 @@ export function toErrorData(error: unknown): ErrorData {
   return { code: 'harness', message: error instanceof Error ? error.message : printable(error) };
 }
 
+/** The result of a step whose failure needs no explanation; null: it threw. */
+export function attempt<T>(step: () => T): T | null {
+  try {
+    return step();
+  } catch {
+    return null;
+  }
+}
+
 /** The answer to a call that crosses threads: a value or an error, never a rejection. */
 export type Reply<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ErrorData };

@@ -44,7 +44,7 @@ export function printed(lines: readonly string[]): string {
 }
 
 /** Columns wide enough for their cells; those of `right` are aligned to the right. */
-export function table(rows: readonly (readonly string[])[], right: ReadonlySet<number>): string[] {
+export function table(rows: readonly (readonly string[])[], right = new Set<number>()): string[] {
   const widths: number[] = [];
   for (const row of rows) {
     for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length);
@@ -58,13 +58,7 @@ export function table(rows: readonly (readonly string[])[], right: ReadonlySet<n
 }
 
 /** `5`, or `1,000 to 2,000`. */
-export function groupedRange({
-  first,
-  last,
-}: {
-  readonly first: number;
-  readonly last: number;
-}): string {
+export function groupedRange({ first, last }: Readonly<Record<'first' | 'last', number>>): string {
   return first === last ? grouped(first) : `${grouped(first)} to ${grouped(last)}`;
 }
 

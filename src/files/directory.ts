@@ -1,6 +1,7 @@
-/** Creates directories if needed, while other processes may create and remove the same ones. */
-import { existsSync, mkdirSync, rmdirSync, rmSync } from 'node:fs';
+/** Works on directories and files that other processes may create and remove at any time. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { attempt } from '../base/errors.js';
 
 const TRIES = 5;
 
@@ -26,20 +27,22 @@ export function makeDirectory(dir: string): string[] {
   }
 }
 
-/** Removes a directory if it is empty. */
+/** Removes a directory, unless it has files or another process removed it. */
 export function removeIfEmpty(dir: string): void {
-  try {
-    rmdirSync(dir);
-  } catch {
-    // The directory is not empty, or another process removed it.
-  }
+  attempt(() => rmdirSync(dir));
 }
 
 /** Removes a file if that is possible. A file that stays changes no result. */
 export function removeQuietly(path: string): void {
-  try {
-    rmSync(path, { force: true });
-  } catch {
-    // The folder may have become unwritable.
-  }
+  attempt(() => rmSync(path, { force: true }));
+}
+
+/** The names in a directory; empty if it cannot be read. */
+export function namesIn(dir: string): string[] {
+  return attempt(() => readdirSync(dir)) ?? [];
+}
+
+/** The text of a file; empty if it cannot be read. */
+export function textIn(file: string): string {
+  return attempt(() => readFileSync(file, 'utf8')) ?? '';
 }

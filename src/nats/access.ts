@@ -6,7 +6,7 @@ import { Events, type NatsConnection } from 'nats';
 import type { LockstepError } from '../base/errors.js';
 import { JetStreamApi, PAYLOAD_MAX_DEFAULT } from './api.js';
 import { openConnection } from './connection.js';
-import type { RawMessage } from './feed.js';
+import type { RawMessage } from './deliveries.js';
 import { forbidden } from './forbidden.js';
 import { LargeMessages } from './large-messages.js';
 import { listenOn, type Listening } from './listening.js';
@@ -18,7 +18,7 @@ export const FLOW_SUBJECTS = '$JS.FC.>';
  * Every user may request this. The answer names the user's own account. Upstream: events.go,
  * userDirectInfoSubj.
  */
-export const USER_INFO = '$SYS.REQ.USER.INFO';
+const USER_INFO = '$SYS.REQ.USER.INFO';
 
 export class JetStreamAccess implements AsyncDisposable {
   readonly api: JetStreamApi;
@@ -121,10 +121,9 @@ export class JetStreamAccess implements AsyncDisposable {
     onRefused: (error: LockstepError) => void,
   ): Listening {
     const { inboxPrefix } = this.settings;
-    const listening = listenOn(this.#connection, inboxPrefix, onMessage, () => {
+    return listenOn(this.#connection, inboxPrefix, onMessage, () => {
       onRefused(forbidden('subscribe', `${inboxPrefix ?? '_INBOX'}.>`));
     });
-    return listening;
   }
 
   /** Sends a flow-control reply, so that the server continues. */

@@ -2,60 +2,42 @@
  * JetStream requests that change something: what a driver does to its own streams, and what it asks
  * of their leaders. Code that only reads uses api.ts.
  */
+import { numberOf, type Json } from '../base/json.js';
+import { JetStreamApi } from './api.js';
 import { API_ERROR } from './assumptions.js';
 import type { NatsConnection } from 'nats';
-import { apiErrorOf, requestJson } from './answers.js';
+import { unlessApiError } from './answers.js';
+import { openConnection } from './connection.js';
+import { placementOf, type Placement } from './descriptions.js';
 import type { Settings } from './settings.js';
 
-type Json = Readonly<Record<string, unknown>>;
+export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
+  /** Also for publishing. */
+  declare readonly connection: NatsConnection;
 
-/** Which servers hold a stream, by name, as its leader reports them. */
-export interface Placement {
-  readonly leader: string | null;
-  readonly followers: readonly {
-    readonly name: string;
-    readonly current: boolean;
-    readonly offline: boolean;
-    /** By how many operations it lags. */
-    readonly lag: number;
-  }[];
-}
-
-export class JetStreamAdmin {
-  readonly #connection: NatsConnection;
-  readonly #settings: Settings;
-
-  constructor(connection: NatsConnection, settings: Settings) {
-    this.#connection = connection;
-    this.#settings = settings;
+  /** Opens a connection of its own. Errors: those of openConnection. */
+  static async open(settings: Settings, signal?: AbortSignal): Promise<JetStreamAdmin> {
+    return new JetStreamAdmin(await openConnection(settings, signal), settings);
   }
 
   /** @param config  a stream configuration in the server's own format, including the name */
   async createStream(config: Json & { readonly name: string }): Promise<void> {
-    await this.#request(`STREAM.CREATE.${config.name}`, config);
+    await this.request(`STREAM.CREATE.${config.name}`, config);
   }
 
   /** A stream that is already gone counts as deleted. */
   async deleteStream(name: string): Promise<void> {
-    try {
-      await this.#request(`STREAM.DELETE.${name}`);
-    } catch (error) {
-      if (apiErrorOf(error) !== API_ERROR.streamNotFound) throw error;
-    }
+    await unlessApiError(this.request(`STREAM.DELETE.${name}`), API_ERROR.streamNotFound);
   }
 
   async placement(name: string): Promise<Placement> {
-    const { cluster } = await this.#request(`STREAM.INFO.${name}`);
-    return placementOf(cluster as Json | undefined);
+    return placementOf(await this.streamInfo(name));
   }
 
   /** A message that is already gone counts as deleted. */
   async deleteMessage(stream: string, seq: number): Promise<void> {
-    try {
-      await this.#request(`STREAM.MSG.DELETE.${stream}`, { seq, no_erase: true });
-    } catch (error) {
-      if (apiErrorOf(error) !== API_ERROR.deleteFailed) throw error;
-    }
+    const asked = this.request(`STREAM.MSG.DELETE.${stream}`, { seq, no_erase: true });
+    await unlessApiError(asked, API_ERROR.deleteFailed);
   }
 
   /**
@@ -65,39 +47,22 @@ export class JetStreamAdmin {
     stream: string,
     what: { readonly filter: string } | { readonly seq: number },
   ): Promise<number> {
-    const { purged } = await this.#request(`STREAM.PURGE.${stream}`, what);
-    return typeof purged === 'number' ? purged : 0;
+    const { purged } = await this.request(`STREAM.PURGE.${stream}`, what);
+    return numberOf(purged);
   }
 
   /** @param preferred  the server that should lead next; null: the current leader chooses */
   async stepDown(stream: string, preferred: string | null): Promise<void> {
-    await this.#request(`STREAM.LEADER.STEPDOWN.${stream}`, placedAt(preferred));
+    const wish = preferred === null ? {} : { placement: { preferred } };
+    await this.request(`STREAM.LEADER.STEPDOWN.${stream}`, wish);
   }
 
   /** Makes JetStream's meta leader step down. The connection must belong to the system account. */
-  async stepDownMeta(preferred: string | null): Promise<void> {
-    await this.#request('META.LEADER.STEPDOWN', placedAt(preferred));
+  async stepDownMeta(): Promise<void> {
+    await this.request('META.LEADER.STEPDOWN');
   }
 
-  #request(path: string, body: Json = {}): Promise<Json> {
-    return requestJson(this.#connection, this.#settings, path, body);
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.connection.close();
   }
-}
-
-function placedAt(preferred: string | null): Json {
-  return preferred === null ? {} : { placement: { preferred } };
-}
-
-export function placementOf(cluster: Json | undefined): Placement {
-  const leader = cluster?.['leader'];
-  const replicas = cluster?.['replicas'];
-  return {
-    leader: typeof leader === 'string' && leader !== '' ? leader : null,
-    followers: (Array.isArray(replicas) ? (replicas as readonly Json[]) : []).map((replica) => ({
-      name: String(replica['name']),
-      current: replica['current'] === true,
-      offline: replica['offline'] === true,
-      lag: typeof replica['lag'] === 'number' ? replica['lag'] : 0,
-    })),
-  };
 }

@@ -3,14 +3,13 @@
  */
 import { ErrorCode, type NatsConnection } from 'nats';
 import { LockstepError } from '../base/errors.js';
+import { numberOf, type Json } from '../base/json.js';
 import { plain } from '../base/plain.js';
 import { API_ERROR } from './assumptions.js';
 import { forbidden } from './forbidden.js';
 import { whyGivenUp } from './lifeline.js';
 import { requestTurn } from './load-limits.js';
 import type { Settings } from './settings.js';
-
-type Json = Readonly<Record<string, unknown>>;
 
 /**
  * Errors: originRefused, with the server's error number as detail; timeout; or the reason why
@@ -37,6 +36,14 @@ export async function requestJson(
 export function apiErrorOf(error: unknown): number | null {
   const number = error instanceof LockstepError ? error.detail?.['apiError'] : undefined;
   return typeof number === 'number' ? number : null;
+}
+
+/** Null: the server answered with one of these error numbers. */
+export function unlessApiError<T>(asked: Promise<T>, ...numbers: number[]): Promise<T | null> {
+  return asked.catch((error: unknown) => {
+    if (numbers.some((number) => number === apiErrorOf(error))) return null;
+    throw error;
+  });
 }
 
 /** Whether a stream accepts no read-only consumer. Its leader is then asked for each message. */
@@ -79,9 +86,9 @@ export function checked(subject: string, answer: unknown): Json {
   }
   const { error } = answer as { readonly error?: Json };
   if (error === undefined) return answer as Json;
-  const number = typeof error['err_code'] === 'number' ? error['err_code'] : 0;
+  const number = numberOf(error['err_code']);
   const text = `${subject}: ${plain(String(error['description']))} (${number})`;
-  const status = typeof error['code'] === 'number' ? error['code'] : 0;
+  const status = numberOf(error['code']);
   throw new LockstepError('originRefused', text, { apiError: number, status });
 }
 

@@ -2,29 +2,22 @@
  * JetStream requests as JSON, with the server's errors as ours. They only read, or create and
  * delete consumers of our own. Nothing here can change a stream.
  */
+import { randomUUID } from 'node:crypto';
+import { listOf, objectOf, type Json } from '../base/json.js';
 import { API_ERROR } from './assumptions.js';
 import type { NatsConnection } from 'nats';
-import { LockstepError } from '../base/errors.js';
 import { SEQ_MAX } from '../base/limits.js';
-import { plain } from '../base/plain.js';
 import type { SeqRange, StoredMessage } from '../stream/types.js';
-import { apiErrorOf, isTransient, requestJson } from './answers.js';
+import { apiErrorOf, isTransient, requestJson, unlessApiError } from './answers.js';
+import {
+  countOf,
+  describe,
+  placementOf,
+  storedFrom,
+  type StreamDescription,
+} from './descriptions.js';
 import { refuseIfEnded, unlessAborted } from './interruption.js';
 import type { Settings } from './settings.js';
-
-export interface StreamDescription {
-  readonly name: string;
-  /** Nanoseconds since 1970. */
-  readonly created: bigint;
-  readonly retention: string;
-  readonly mirrors: string | null;
-  readonly isFiltered: boolean;
-  readonly first: number;
-  readonly last: number;
-  readonly messages: number;
-  readonly bytes: number;
-  readonly deleted: number;
-}
 
 /** The server's answer to the request for a consumer. */
 export interface CreatedConsumer {
@@ -56,14 +49,8 @@ export interface ConsumerRequest {
 export interface LargeReader {
   includes(stream: string, seq: number): Promise<boolean>;
   isNext(stream: string, seq: number, subject: string): Promise<boolean>;
-  read(
-    stream: string,
-    range: { readonly from: number; readonly to: number },
-    subject: string,
-  ): Promise<StoredMessage | null>;
+  read(stream: string, range: SeqRange, subject: string): Promise<StoredMessage | null>;
 }
-
-type Json = Readonly<Record<string, unknown>>;
 
 const NS_PER_MS = 1_000_000;
 /** For a server that does not report its limit. */
@@ -74,8 +61,8 @@ const DESCRIPTION_MAX = 32_768;
 const ANSWER_AFTER_SIGNAL_MS = 1_000;
 
 export class JetStreamApi {
-  readonly #connection: NatsConnection;
-  readonly #settings: Settings;
+  protected readonly connection: NatsConnection;
+  protected readonly settings: Settings;
   readonly #signal: AbortSignal | undefined;
   readonly #large: LargeReader | null;
   /** By stream: the longest time without a listener that it allows a consumer. */
@@ -92,8 +79,8 @@ export class JetStreamApi {
     signal?: AbortSignal,
     large: LargeReader | null = null,
   ) {
-    this.#connection = connection;
-    this.#settings = settings;
+    this.connection = connection;
+    this.settings = settings;
     this.#signal = signal;
     this.#large = large;
   }
@@ -113,7 +100,7 @@ export class JetStreamApi {
    * @param deleted  include every deleted sequence, for streams that have only a few
    */
   streamInfo(name: string, deleted = false): Promise<Json> {
-    return this.#request(`STREAM.INFO.${name}`, deleted ? { deleted_details: true } : {});
+    return this.request(`STREAM.INFO.${name}`, deleted ? { deleted_details: true } : {});
   }
 
   /**
@@ -122,18 +109,18 @@ export class JetStreamApi {
    * @param last  the stream's last sequence
    */
   fitsDeleted(deleted: number, last: number): boolean {
-    const payloadMax = this.#connection.info?.max_payload ?? PAYLOAD_MAX_DEFAULT;
+    const payloadMax = this.connection.info?.max_payload ?? PAYLOAD_MAX_DEFAULT;
     return DESCRIPTION_MAX + deleted * (String(last).length + 1) <= payloadMax;
   }
 
   /** Prefix of the subjects of requests. */
   get prefix(): string {
-    return this.#settings.apiPrefix;
+    return this.settings.apiPrefix;
   }
 
   /** Names of streams, first page only. */
   async streamNames(): Promise<string[]> {
-    const { streams } = await this.#request('STREAM.NAMES');
+    const { streams } = await this.request('STREAM.NAMES');
     return Array.isArray(streams) ? streams.filter((name) => typeof name === 'string') : [];
   }
 
@@ -163,29 +150,23 @@ export class JetStreamApi {
   /** The message with that sequence, from the stream's leader; null: there is none. */
   async messageAt(stream: string, seq: number): Promise<StoredMessage | null> {
     if ((await this.#large?.includes(stream, seq)) === true) {
-      return await this.#large!.read(stream, { from: seq, to: seq }, '>');
+      return await this.#large!.read(stream, { first: seq, last: seq }, '>');
     }
-    const message = await this.#message(stream, { seq });
-    return message === null ? null : storedFrom(message);
+    return await this.#message(stream, { seq });
   }
 
   /** The first message at or above a sequence, from the stream's leader; null: there is none. */
   async messageFrom(stream: string, seq: number, subject = '>'): Promise<StoredMessage | null> {
     if ((await this.#large?.isNext(stream, seq, subject)) === true) {
-      return await this.#large!.read(stream, { from: seq, to: SEQ_MAX }, subject);
+      return await this.#large!.read(stream, { first: seq, last: SEQ_MAX }, subject);
     }
-    const message = await this.#message(stream, { seq, next_by_subj: subject });
-    return message === null ? null : storedFrom(message);
+    return await this.#message(stream, { seq, next_by_subj: subject });
   }
 
-  async #message(stream: string, request: Json): Promise<Json | null> {
-    try {
-      const { message } = await this.#request(`STREAM.MSG.GET.${stream}`, request);
-      return (message ?? {}) as Json;
-    } catch (error) {
-      if (apiErrorOf(error) === API_ERROR.noMessage) return null;
-      throw error;
-    }
+  async #message(stream: string, request: Json): Promise<StoredMessage | null> {
+    const asked = this.request(`STREAM.MSG.GET.${stream}`, request);
+    const answer = await unlessApiError(asked, API_ERROR.noMessage);
+    return answer === null ? null : storedFrom(objectOf(answer['message']));
   }
 
   /**
@@ -198,8 +179,8 @@ export class JetStreamApi {
     } catch (error) {
       if (apiErrorOf(error) !== API_ERROR.inactiveTooLong) throw error;
       const { config } = await this.streamInfo(stream);
-      const limits = (config as Json | undefined)?.['consumer_limits'] as Json | undefined;
-      const limitMs = Number(limits?.['inactive_threshold']) / NS_PER_MS;
+      const limits = objectOf(objectOf(config)['consumer_limits']);
+      const limitMs = Number(limits['inactive_threshold']) / NS_PER_MS;
       // If the limit does not explain the error, the server's own message says more.
       if (!(limitMs > 0 && limitMs < this.#inactiveMs(stream, request))) throw error;
       this.#inactiveMaxMs.set(stream, limitMs);
@@ -214,7 +195,7 @@ export class JetStreamApi {
   async #createConsumer(stream: string, request: ConsumerRequest): Promise<CreatedConsumer> {
     const { name, deliverSubject, startSeq, heartbeatMs } = request;
     const { bytesPerSecond = null, subjects = [], headersOnly = false, atMost } = request;
-    const answer = await this.#request(`CONSUMER.CREATE.${stream}.${name}`, {
+    const answer = await this.request(`CONSUMER.CREATE.${stream}.${name}`, {
       stream_name: stream,
       action: 'create',
       config: {
@@ -239,39 +220,34 @@ export class JetStreamApi {
         ...filterOf(subjects),
       },
     });
-    const delivered = answer['delivered'] as Json | undefined;
     return {
-      startsAfter: countOf(delivered?.['stream_seq'], 'delivered.stream_seq'),
+      startsAfter: countOf(objectOf(answer['delivered'])['stream_seq'], 'delivered.stream_seq'),
       pending: countOf(answer['num_pending'], 'num_pending'),
-      server: serverOf(answer['cluster']),
+      server: placementOf(answer).leader,
     };
   }
 
   /** The server's own description of a consumer, unchanged. */
   consumerInfo(stream: string, name: string): Promise<Json> {
-    return this.#request(`CONSUMER.INFO.${stream}.${name}`);
+    return this.request(`CONSUMER.INFO.${stream}.${name}`);
   }
 
   /** The server's descriptions of consumers, first page only. */
   async consumers(stream: string): Promise<readonly Json[]> {
-    const { consumers } = await this.#request(`CONSUMER.LIST.${stream}`);
-    return Array.isArray(consumers) ? (consumers as readonly Json[]) : [];
+    const { consumers } = await this.request(`CONSUMER.LIST.${stream}`);
+    return listOf(consumers);
   }
 
   /** A consumer that is already gone counts as deleted. */
   async deleteConsumer(stream: string, name: string): Promise<void> {
-    try {
-      await this.#request(`CONSUMER.DELETE.${stream}.${name}`);
-    } catch (error) {
-      const code = apiErrorOf(error);
-      if (code !== API_ERROR.consumerNotFound && code !== API_ERROR.streamNotFound) throw error;
-    }
+    const asked = this.request(`CONSUMER.DELETE.${stream}.${name}`);
+    await unlessApiError(asked, API_ERROR.consumerNotFound, API_ERROR.streamNotFound);
   }
 
-  async #request(path: string, body: Json = {}): Promise<Json> {
+  protected async request(path: string, body: Json = {}): Promise<Json> {
     this.#calls++;
     const signal = this.#signal;
-    const asked = requestJson(this.#connection, this.#settings, path, body);
+    const asked = requestJson(this.connection, this.settings, path, body);
     try {
       return await unlessAborted(asked, signal, ANSWER_AFTER_SIGNAL_MS);
     } catch (error) {
@@ -281,73 +257,13 @@ export class JetStreamApi {
   }
 }
 
+/** A new name for a consumer of ours. */
+export function consumerName(): string {
+  return `lockstep-${randomUUID().slice(0, 8)}`;
+}
+
 function filterOf(subjects: readonly string[]): Json {
   if (subjects.length === 0) return {};
   // A single subject has its own field, which servers before 2.10 know too.
   return subjects.length === 1 ? { filter_subject: subjects[0] } : { filter_subjects: subjects };
-}
-
-function serverOf(cluster: unknown): string | null {
-  const leader = (cluster as Json | undefined)?.['leader'];
-  return typeof leader === 'string' && leader !== '' ? leader : null;
-}
-
-/** Decodes a message from JSON: its bytes are in base64, and its time is text. */
-function storedFrom(message: Json): StoredMessage {
-  return {
-    seq: seqOf(message['seq'], 'message.seq'),
-    timestamp: nanosecondsOf(String(message['time'])),
-    subject: Buffer.from(String(message['subject'])),
-    headers: base64Of(message['hdrs']),
-    payload: base64Of(message['data']),
-  };
-}
-
-/** The answer omits empty bytes. */
-function base64Of(value: unknown): Uint8Array {
-  return typeof value === 'string' ? Buffer.from(value, 'base64') : new Uint8Array(0);
-}
-
-function describe(answer: Json): StreamDescription {
-  const config = (answer['config'] ?? {}) as Json;
-  const state = (answer['state'] ?? {}) as Json;
-  const mirror = config['mirror'] as Json | undefined;
-  return {
-    name: String(config['name']),
-    created: nanosecondsOf(String(answer['created'])),
-    retention: String(config['retention']),
-    mirrors: mirror === undefined ? null : String(mirror['name']),
-    isFiltered:
-      typeof mirror?.['filter_subject'] === 'string' ||
-      mirror?.['subject_transforms'] !== undefined,
-    first: countOf(state['first_seq'], 'state.first_seq'),
-    last: countOf(state['last_seq'], 'state.last_seq'),
-    messages: countOf(state['messages'], 'state.messages'),
-    bytes: countOf(state['bytes'] ?? 0, 'state.bytes'),
-    deleted: countOf(state['num_deleted'] ?? 0, 'state.num_deleted'),
-  };
-}
-
-/** `2026-11-30T03:09:33.09095932Z` -> nanoseconds since 1970. */
-export function nanosecondsOf(text: string): bigint {
-  const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/.exec(text);
-  const ms = match === null ? Number.NaN : Date.parse(`${match[1]!}${match[3]!}`);
-  if (Number.isNaN(ms)) throw malformed('created', text, 'a time');
-  return BigInt(ms) * 1_000_000n + BigInt((match![2] ?? '').padEnd(9, '0'));
-}
-
-function countOf(value: unknown, field: string): number {
-  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
-  throw malformed(field, value, 'a number from 0 to 2^53-1');
-}
-
-function seqOf(value: unknown, field: string): number {
-  const seq = countOf(value, field);
-  if (seq >= 1 && seq <= SEQ_MAX) return seq;
-  throw malformed(field, value, 'a sequence');
-}
-
-function malformed(field: string, value: unknown, expected: string): LockstepError {
-  const text = `the server's answer: ${field} is ${plain(String(value))}, not ${expected}`;
-  return new LockstepError('originRefused', text);
 }

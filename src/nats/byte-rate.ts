@@ -3,12 +3,13 @@
  * much at once as the largest message may have, 1 MiB by default (upstream: consumer.go,
  * setRateLimit).
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { passes } from './interruption.js';
 
 export class ByteRate {
   readonly #bytesPerSecond: number | null;
   readonly #signal: AbortSignal | undefined;
-  readonly #startedMs = performance.now();
+  /** When the bytes so far are within the rate. */
+  #dueMs = performance.now();
 
   /**
    * @param bytesPerSecond  null: no limit
@@ -19,13 +20,11 @@ export class ByteRate {
     this.#signal = signal;
   }
 
-  /** Resolves once this many bytes since the start are within the rate. */
+  /** Resolves once these bytes, and all before them, are within the rate. */
   async keep(bytes: number): Promise<void> {
     if (this.#bytesPerSecond === null) return;
-    const dueMs = (1_000 * bytes) / this.#bytesPerSecond;
-    const aheadMs = dueMs - (performance.now() - this.#startedMs);
-    if (aheadMs <= 0) return;
-    const signal = this.#signal;
-    await sleep(aheadMs, undefined, signal === undefined ? {} : { signal }).catch(() => undefined);
+    this.#dueMs += (1_000 * bytes) / this.#bytesPerSecond;
+    const aheadMs = this.#dueMs - performance.now();
+    if (aheadMs > 0) await passes(aheadMs, this.#signal);
   }
 }

@@ -4,14 +4,12 @@
  * even in one direction only. Closing the cluster ends and removes all of it, whatever a test did.
  */
 import { randomUUID } from 'node:crypto';
-import { setTimeout } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { refuseIfEnded } from './interruption.js';
+import { poll, refuseIfEnded } from './interruption.js';
 import { untilPlaceable } from './placing.js';
 import { RouteProxy } from './route-proxy.js';
-import type { Membership } from './server-config.js';
 import { NatsServer, versionOf } from './server.js';
-import { resolveSettings } from './settings.js';
+import { settingsFor } from './settings.js';
 
 export const CLUSTER_SIZES = [1, 3, 5] as const;
 export type ClusterSize = (typeof CLUSTER_SIZES)[number];
@@ -30,23 +28,11 @@ export interface ClusterOptions {
   readonly configFile?: string | undefined;
   /** Clients use only the servers that they were given, and learn of no others. */
   readonly noAdvertise?: boolean;
-  /** Default 60 s. */
-  readonly readyWithinMs?: number;
   /** Ends the start with the error `interrupted`, and leaves nothing of the cluster. */
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface Cut {
-  /** Messages from the second server to the first still arrive. */
-  readonly oneWay?: boolean;
-  /**
-   * Resets connections instead of holding them, so that both ends notice at once. Never one way.
-   */
-  readonly reset?: boolean;
-}
-
-const READY_WITHIN_MS = 60_000;
-const LOOK_EVERY_MS = 50;
+const READY = { withinMs: 60_000, everyMs: 50 };
 
 export class NatsCluster implements AsyncDisposable {
   /** n1, n2, …, including killed servers. */
@@ -55,18 +41,15 @@ export class NatsCluster implements AsyncDisposable {
   readonly version: string;
   /** By `from>to`: the proxy that `from` connects to. */
   readonly #proxies: ReadonlyMap<string, RouteProxy>;
-  readonly #readyWithinMs: number;
 
   private constructor(
     servers: readonly NatsServer[],
     version: string,
     proxies: ReadonlyMap<string, RouteProxy>,
-    readyWithinMs: number,
   ) {
     this.servers = servers;
     this.version = version;
     this.#proxies = proxies;
-    this.#readyWithinMs = readyWithinMs;
   }
 
   /**
@@ -78,8 +61,8 @@ export class NatsCluster implements AsyncDisposable {
    * servers refuse the user's file; interrupted.
    */
   static async start(options: ClusterOptions): Promise<NatsCluster> {
-    const { signal } = options;
-    const version = await versionOf(options.binary, signal);
+    const { binary, config = '', configFile, noAdvertise = false, signal } = options;
+    const version = await versionOf(binary, signal);
     const names = Array.from({ length: options.servers }, (_, at) => `n${at + 1}`);
     const running = new Map<string, NatsServer>();
     const proxies = await openProxies(names, (name) => running.get(name)?.routePort ?? null);
@@ -87,21 +70,22 @@ export class NatsCluster implements AsyncDisposable {
     const cluster = `lockstep-${randomUUID()}`;
     const started = await Promise.allSettled(
       names.map(async (name) => {
-        const routes = routesOf(name, names, proxies);
-        const { noAdvertise = false } = options;
-        running.set(name, await startMember(options, { cluster, name, routes, noAdvertise }));
+        const routes = names.flatMap((to) => proxies.get(`${name}>${to}`)?.url ?? []);
+        // A server without routes is not part of a cluster.
+        const place = routes.length > 0 && { membership: { cluster, name, routes, noAdvertise } };
+        const lines = typeof config === 'string' ? config : config(name);
+        const given = { binary, config: lines, configFile, signal, ...place };
+        running.set(name, await NatsServer.start(given));
       }),
     );
     const servers = names.flatMap((name) => running.get(name) ?? []);
-    const { readyWithinMs = READY_WITHIN_MS } = options;
-    const whole = new NatsCluster(servers, version, proxies, readyWithinMs);
+    const whole = new NatsCluster(servers, version, proxies);
     try {
       for (const each of started) if (each.status === 'rejected') throw each.reason;
       await whole.ready(signal);
       const admitsAnybody = options.config === undefined && options.configFile === undefined;
       if (admitsAnybody && options.servers > 1) {
-        const anybody = resolveSettings({ servers: whole.urls, noContext: true }, {});
-        await untilPlaceable(anybody, options.servers, signal);
+        await untilPlaceable(settingsFor(whole.urls), options.servers, signal);
       }
     } catch (error) {
       if (toErrorData(error).code === 'harness') whole.keep();
@@ -131,33 +115,30 @@ export class NatsCluster implements AsyncDisposable {
    * Errors: harness, with the last answer of each server, or the reason why one ended; interrupted.
    */
   async ready(signal?: AbortSignal): Promise<void> {
-    const lastLook = performance.now() + this.#readyWithinMs;
-    for (;;) {
+    const look = async (): Promise<View[]> => {
       const up = this.servers.filter(({ isUp }) => isUp);
       const views = await Promise.all(up.map((server) => viewOf(server, signal)));
       refuseIfEnded(signal);
       const dead = this.servers.find(({ died }) => died !== null);
-      if (dead !== undefined) {
-        throw new LockstepError('harness', `nats-server ${dead.name} ${dead.died ?? ''}`);
-      }
-      if (isReady(views, this.servers.length)) return;
-      if (performance.now() > lastLook) throw notReady(views, this.version, this.#readyWithinMs);
-      await setTimeout(LOOK_EVERY_MS);
-    }
+      if (dead === undefined) return views;
+      throw new LockstepError('harness', `nats-server ${dead.name} ${dead.died ?? ''}`);
+    };
+    const views = await poll(READY, look, (seen) => isReady(seen, this.servers.length));
+    if (!isReady(views, this.servers.length)) throw notReady(views, this.version, READY.withinMs);
   }
 
   /**
    * Cuts two servers off from each other, whichever of them opened the connection. Returns a
    * function that ends the cut. If cuts overlap, the last one to end restores the connection.
+   *
+   * @param oneWay  messages from the second server to the first still arrive
    */
-  cut(from: string, to: string, { oneWay = false, reset = false }: Cut = {}): () => void {
+  cut(from: string, to: string, { oneWay = false } = {}): () => void {
     const there = this.#proxy(from, to);
     const back = this.#proxy(to, from);
-    const healings = reset
-      ? [there.reject(), back.reject()]
-      : oneWay
-        ? [there.hold(['there']), back.hold(['back'])]
-        : [there.hold(['there', 'back']), back.hold(['there', 'back'])];
+    const healings = oneWay
+      ? [there.hold(['there']), back.hold(['back'])]
+      : [there.hold(['there', 'back']), back.hold(['there', 'back'])];
     return () => {
       for (const heal of healings) heal();
     };
@@ -192,25 +173,6 @@ async function openProxies(
     }
   }
   return proxies;
-}
-
-function routesOf(
-  from: string,
-  names: readonly string[],
-  proxies: ReadonlyMap<string, RouteProxy>,
-): string[] {
-  return names.flatMap((to) => proxies.get(`${from}>${to}`)?.url ?? []);
-}
-
-/** A server without routes is not part of a cluster. */
-function startMember(
-  { binary, config = '', configFile, signal }: ClusterOptions,
-  membership: Membership,
-): Promise<NatsServer> {
-  const isAlone = membership.routes.length === 0;
-  const lines = typeof config === 'string' ? config : config(membership.name);
-  const given = { binary, config: lines, configFile, signal };
-  return NatsServer.start({ ...given, ...(isAlone ? {} : { membership }) });
 }
 
 interface Peer {

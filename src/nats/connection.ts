@@ -5,11 +5,11 @@
  */
 import { isIP } from 'node:net';
 import { connect, type ConnectionOptions, type NatsConnection, type TlsOptions } from 'nats';
-import { LockstepError } from '../base/errors.js';
+import type { LockstepError } from '../base/errors.js';
 import { ClientInsides } from './client-insides.js';
 import { authenticatorsOf, tlsOf } from './credentials.js';
 import { Dials } from './dials.js';
-import { unlessAborted } from './interruption.js';
+import { interrupted, unlessAborted } from './interruption.js';
 import { Lifeline } from './lifeline.js';
 import { refusalOf, revocationOf } from './refusals.js';
 import type { Settings } from './settings.js';
@@ -66,7 +66,7 @@ async function firstToAnswer(
       if (worst === null || refusal.code === 'usage') worst = refusal;
     }
   }
-  throw worst ?? new LockstepError('interrupted', 'ended by a signal');
+  throw worst ?? interrupted();
 }
 
 function optionsOf(settings: Settings, dials: Dials, lifeline: Lifeline): ConnectionOptions {

@@ -4,10 +4,12 @@
  * also be given by the path of its file. Lockstep reads these files and never writes them. Source:
  * jsm.go 0.5.1, natscontext.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { LockstepError } from '../base/errors.js';
+import { attempt, LockstepError } from '../base/errors.js';
+import { isObject, textOf } from '../base/json.js';
 import { plain } from '../base/plain.js';
+import { namesIn } from '../files/directory.js';
 import { readInput } from '../scenario/input-file.js';
 import { readText } from '../scenario/source.js';
 import { accountHome, variable, type Environment } from './environment.js';
@@ -34,11 +36,7 @@ const UNSUPPORTED = {
 
 /** The name of the selected context; null: none is selected. */
 export function selectedContext(env: Environment): string | null {
-  try {
-    return readInput(join(configDir(env), 'context.txt')).trim() || null;
-  } catch {
-    return null;
-  }
+  return attempt(() => readInput(join(configDir(env), 'context.txt')).trim() || null);
 }
 
 /** Errors: usage, with the names of the known contexts. */
@@ -47,7 +45,7 @@ export function readContext(name: string, env: Environment): NatsContext {
     return contextIn(plain(basename(name, '.json')), name);
   }
   const dir = join(configDir(env), 'context');
-  const known = namesIn(dir);
+  const known = contextsIn(dir);
   if (known.includes(name)) return contextIn(name, join(dir, `${name}.json`));
   const others = known.length === 0 ? `there are none in ${dir}` : `known: ${known.join(', ')}`;
   throw new LockstepError('usage', `context ${plain(name)} not found; ${others}`);
@@ -59,10 +57,7 @@ function contextIn(name: string, file: string): NatsContext {
   checkType(name, 'tls_first', fields.get('tls_first'), 'boolean');
   const context: NatsContext = {
     name,
-    text: (field) => {
-      const value = fields.get(field);
-      return typeof value === 'string' && value !== '' ? value : undefined;
-    },
+    text: (field) => textOf(fields.get(field)) || undefined,
     tlsFirst: fields.get('tls_first') === true,
   };
   for (const [field, why] of Object.entries(UNSUPPORTED)) {
@@ -82,34 +77,18 @@ function checkType(name: string, field: string, value: unknown, type: 'string' |
 /** Field names in lower case, because natscli ignores their case. */
 function fieldsOf(name: string, file: string): ReadonlyMap<string, unknown> {
   const text = readText(`context ${name}`, file, readInput);
-  const fields = jsonOf(text);
-  if (typeof fields === 'object' && fields !== null && !Array.isArray(fields)) {
+  // The parser's message is not shown, because it could repeat a secret.
+  const fields = attempt((): unknown => JSON.parse(text));
+  if (isObject(fields)) {
     return new Map(Object.entries(fields).map(([key, value]) => [key.toLowerCase(), value]));
   }
   const why = text.trim() === '' ? 'is empty' : 'is not a context of natscli';
   throw new LockstepError('usage', `context ${name}: ${plain(file)} ${why}`);
 }
 
-/**
- * Returns null if the text is not JSON. The parser's message could repeat a part that is secret.
- */
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
-function namesIn(dir: string): string[] {
-  try {
-    return readdirSync(dir)
-      .filter((file) => file.endsWith('.json'))
-      .map((file) => file.slice(0, -'.json'.length))
-      .sort();
-  } catch {
-    return [];
-  }
+function contextsIn(dir: string): string[] {
+  const files = namesIn(dir).filter((file) => file.endsWith('.json'));
+  return files.map((file) => file.slice(0, -'.json'.length)).sort();
 }
 
 function configDir(env: Environment): string {

@@ -36,10 +36,10 @@ function authenticatorOf(login: Login): Authenticator | null {
         throw new LockstepError('usage', `${shownOf(login.at)}: not a NATS credentials file`);
       }
       // The client needs LF line ends, including one after the last line.
-      return credsAuthenticator(bytesOf(`${text.replaceAll('\r\n', '\n')}\n`));
+      return credsAuthenticator(Buffer.from(`${text.replaceAll('\r\n', '\n')}\n`));
     }
     case 'nkey':
-      return nkeyAuthenticator(bytesOf(seedIn(login.at, 'nkey seed')));
+      return nkeyAuthenticator(Buffer.from(seedIn(login.at, 'nkey seed')));
     case 'password': {
       const { user, password } = login;
       return usernamePasswordAuthenticator(user, password === null ? '' : wordOf(password));
@@ -47,7 +47,8 @@ function authenticatorOf(login: Login): Authenticator | null {
     case 'jwt': {
       const jwt = wordOf(login.jwt).trim();
       if (!JWT.test(jwt)) throw new LockstepError('usage', `${shownOf(login.jwt)}: holds no JWT`);
-      const seed = login.seed === null ? undefined : bytesOf(seedIn(login.seed, 'seed of a user'));
+      const seed =
+        login.seed === null ? undefined : Buffer.from(seedIn(login.seed, 'seed of a user'));
       return jwtAuthenticator(jwt, seed);
     }
   }
@@ -58,10 +59,6 @@ function seedIn(located: Located, what: string): string {
   const seed = /^\s*(S[A-Z2-7]{57})\s*$/m.exec(contentOf(located))?.[1];
   if (seed !== undefined) return seed;
   throw new LockstepError('usage', `${shownOf(located)}: holds no ${what}`);
-}
-
-function bytesOf(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
 }
 
 /** Null: use TLS only if the server asks for it. Errors: usage. */

@@ -3,7 +3,6 @@
  * every member regularly, and finally reads each copy. From outside, only the results of the
  * mirror's work are visible.
  */
-import type { NatsConnection } from 'nats';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import { slotsOf, type Slot } from '../base/member.js';
@@ -14,16 +13,12 @@ import { waitsForState } from '../scenario/arms.js';
 import { Pauses } from '../scenario/pauses.js';
 import type { FaultPlan, Plan } from '../scenario/types.js';
 import type { CopyReader, CopyReport, LedgerReader } from '../verdict/types.js';
-import { JetStreamAccess } from './access.js';
-import { JetStreamAdmin } from './admin.js';
 import { budgetOf } from './budgets.js';
-import { openConnection } from './connection.js';
 import { DrivenOrigin } from './driven-origin.js';
 import { refuseIfEnded, unlessAborted } from './interruption.js';
 import { Observer } from './observer.js';
-import { placed } from './placing.js';
 import { ServerInjector } from './server-injector.js';
-import type { Site } from './site.js';
+import { connectTo, createOn, type Site, type SiteClients } from './site.js';
 import { StreamCopy } from './stream-copy.js';
 
 const LOOK_EVERY_MS = 25;
@@ -39,18 +34,12 @@ export interface DrivenClusterOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface Connections {
-  readonly access: JetStreamAccess;
-  readonly publishing: NatsConnection;
-}
-
 export class DrivenCluster implements RunningCluster {
   readonly #site: Site;
   readonly #hasher: Hasher;
   readonly #onEvent: (event: ClusterEvent) => void;
   readonly #slots: readonly Slot[];
-  readonly #connections: Connections;
-  readonly #admin: JetStreamAdmin;
+  readonly #clients: SiteClients;
   readonly #budget: FaultBudget;
   readonly #origin: DrivenOrigin;
   readonly #observer: Observer;
@@ -61,32 +50,32 @@ export class DrivenCluster implements RunningCluster {
   readonly #dead = new Set<string>();
   #isLooking = true;
 
-  private constructor(options: DrivenClusterOptions, connections: Connections) {
+  private constructor(options: DrivenClusterOptions, clients: SiteClients) {
     const { plan, site, hasher } = options;
     this.#site = site;
     this.#hasher = hasher;
     this.#onEvent = (event): void => {
       options.onEvent(event);
-      if (event.kind === 'harness' || (event.kind === 'exit' && !event.fault)) site.keep();
+      if (event.kind === 'harness' || (event.kind === 'exit' && !event.fault)) site.servers?.keep();
       this.#pauses.wake();
     };
     this.#slots = slotsOf(plan.replicas);
-    this.#connections = connections;
-    this.#admin = new JetStreamAdmin(connections.publishing, site.settings);
+    this.#clients = clients;
     this.#budget = FaultBudget.ofPlan(plan);
-    const shared = { now: this.now, onEvent: this.#onEvent, admin: this.#admin };
-    const [slots, budget] = [this.#slots, this.#budget];
+    const shared = { ...clients, now: this.now, onEvent: this.#onEvent };
+    const members = { ...shared, slots: this.#slots, budget: this.#budget };
     this.#origin = new DrivenOrigin({
-      ...{ ...shared, hasher, seed: plan.seed, plan: madeOrigin('nats', plan) },
-      ...{ names: site.names, placing: site.placing.origin },
-      ...{ access: connections.access, connection: connections.publishing },
+      ...shared,
+      hasher,
+      seed: plan.seed,
+      plan: madeOrigin('nats', plan),
+      names: site.names,
+      placing: site.placing.origin,
       isShared: site.servers === null,
     });
-    this.#observer = new Observer({ ...shared, slots, budget, faults: plan.faults });
-    this.#injector = new ServerInjector({
-      ...{ ...shared, plan, slots, site, budget },
-      ...{ origin: this.#origin, observer: this.#observer },
-    });
+    this.#observer = new Observer({ ...members, faults: plan.faults });
+    const targets = { site, origin: this.#origin, observer: this.#observer };
+    this.#injector = new ServerInjector({ ...members, ...targets, plan });
   }
 
   /**
@@ -96,11 +85,11 @@ export class DrivenCluster implements RunningCluster {
    */
   static async start(options: DrivenClusterOptions): Promise<DrivenCluster> {
     const { site } = options;
-    let connections: Connections | null = null;
+    let clients: SiteClients | null = null;
     let cluster: DrivenCluster | null = null;
     try {
-      connections = await connect(site);
-      cluster = new DrivenCluster(options, connections);
+      clients = await connectTo(site);
+      cluster = new DrivenCluster(options, clients);
       const { signal } = options;
       const starting = cluster.#start(signal);
       // Our own servers end with the run, and so do pending requests. On a user's servers every
@@ -109,9 +98,9 @@ export class DrivenCluster implements RunningCluster {
       return cluster;
     } catch (error) {
       const { code, message } = toErrorData(error);
-      if (code !== 'usage' && code !== 'interrupted') site.keep();
+      if (code !== 'usage' && code !== 'interrupted') site.servers?.keep();
       if (cluster !== null) await cluster.#stopLooking();
-      const left = await close(site, connections).catch((failure: unknown) => failure);
+      const left = await close(site, clients).catch((failure: unknown) => failure);
       if (code !== 'originRefused' && code !== 'timeout') throw error;
       // If our own servers do not answer, that is an error of the harness.
       if (site.servers !== null) throw new LockstepError('harness', message);
@@ -143,8 +132,9 @@ export class DrivenCluster implements RunningCluster {
     const report = async (): Promise<CopyReport> => {
       const sight = await this.#site.look(slot);
       const replica = this.#site.serverOf(slot);
-      if (sight === null) throw new LockstepError('timeout', `${replica} does not tell its state`);
-      const { access } = this.#connections;
+      if (sight === null)
+        throw new LockstepError('timeout', `${replica} does not report its state`);
+      const { access } = this.#clients;
       const stream = this.#site.names.mirror;
       const range = { first: Math.max(1, sight.state.first), last: sight.state.last };
       await copy.read(access, { stream, replica, range });
@@ -207,23 +197,23 @@ export class DrivenCluster implements RunningCluster {
     this.#injector.release();
     await this.#origin.stop();
     await this.#stopLooking();
-    await close(this.#site, this.#connections);
+    await close(this.#site, this.#clients);
   }
 
   async #start(signal: AbortSignal | undefined): Promise<void> {
     const { names, placing, remarks } = this.#site;
     for (const text of remarks) this.#onEvent({ kind: 'note', atMs: this.now(), text });
-    await this.#make(names.origin, signal, () => this.#origin.create());
+    await createOn(this.#site, names.origin, signal, () => this.#origin.create());
     const { filter } = this.#origin;
-    await this.#make(names.mirror, signal, () =>
-      this.#admin.createStream({
+    await createOn(this.#site, names.mirror, signal, () =>
+      this.#clients.admin.createStream({
         name: names.mirror,
         storage: 'file',
         ...placing.mirror,
         mirror: { name: names.origin, ...(filter === null ? {} : { filter_subject: filter }) },
       }),
     );
-    await this.#site.placed();
+    await this.#site.placed?.();
     for (const slot of this.#slots) this.#watch(() => this.#look(slot));
     this.#watch(() => this.#lookAtOrigin());
     this.#watch(() => this.#lookForDead());
@@ -233,25 +223,6 @@ export class DrivenCluster implements RunningCluster {
       if (this.now() > until) throw this.#notReady();
       await this.pause(LOOK_EVERY_MS);
     }
-  }
-
-  /**
-   * If the request to create a stream is not answered, the stream may exist. It is then deleted
-   * like the others.
-   */
-  async #make(
-    name: string,
-    signal: AbortSignal | undefined,
-    make: () => Promise<void>,
-  ): Promise<void> {
-    try {
-      // Our own servers have just met, so retry. A refusal by a user's servers is final.
-      await (this.#site.servers === null ? make() : placed(make, signal));
-    } catch (error) {
-      if (toErrorData(error).code === 'timeout') this.#site.made(name);
-      throw error;
-    }
-    this.#site.made(name);
   }
 
   get #isUnopened(): boolean {
@@ -275,7 +246,7 @@ export class DrivenCluster implements RunningCluster {
   }
 
   async #lookAtOrigin(): Promise<void> {
-    const openings = await this.#site.openings();
+    const openings = (await this.#site.openings?.()) ?? null;
     if (openings !== null) this.#observer.openings(this.leader(), openings);
   }
 
@@ -308,18 +279,7 @@ export class DrivenCluster implements RunningCluster {
   }
 }
 
-async function connect(site: Site): Promise<Connections> {
-  const access = await JetStreamAccess.open(site.settings);
-  try {
-    return { access, publishing: await openConnection(site.settings) };
-  } catch (error) {
-    await access[Symbol.asyncDispose]();
-    throw error;
-  }
-}
-
-async function close(site: Site, connections: Connections | null): Promise<void> {
-  await connections?.publishing.close();
-  await connections?.access[Symbol.asyncDispose]();
+async function close(site: Site, clients: SiteClients | null): Promise<void> {
+  await clients?.[Symbol.asyncDispose]();
   await site[Symbol.asyncDispose]();
 }

@@ -5,7 +5,6 @@
  * known. The mirror may hold them or not.
  */
 import { SINCE } from './assumptions.js';
-import type { NatsConnection } from 'nats';
 import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import { OriginContent } from '../origin/content.js';
@@ -40,9 +39,8 @@ export interface DrivenOriginOptions {
   /** Part of the stream's configuration: how many replicas, and where. */
   readonly placing: Readonly<Record<string, unknown>>;
   readonly access: JetStreamAccess;
+  /** Only its connection publishes to the stream, so its order is the order of the stream. */
   readonly admin: JetStreamAdmin;
-  /** Only this connection publishes to the stream, so its order is the order of the stream. */
-  readonly connection: NatsConnection;
   /** Others use these servers too. */
   readonly isShared?: boolean;
   readonly now: () => number;
@@ -132,9 +130,15 @@ export class DrivenOrigin {
   /** @param acknowledged  the highest sequence that the current stream is known to have */
   #publish(acknowledged: number): void {
     if (this.#isOver) return;
-    const { plan, connection, names, access, admin, now, isShared = false } = this.#options;
+    const { plan, names, access, admin, now, onEvent, isShared = false } = this.#options;
     const publisher = new Publisher({
-      ...{ connection, now, filler: this.#filler, prefix: names.prefix, acknowledged },
+      ...{
+        connection: admin.connection,
+        now,
+        filler: this.#filler,
+        prefix: names.prefix,
+        acknowledged,
+      },
       content: this.#present,
       rate: this.#lives === 1 ? plan.rate : null,
       bytesPerSecond: isShared ? RUN_BYTES_A_SECOND : null,
@@ -143,18 +147,11 @@ export class DrivenOrigin {
       purgeFillers: async () => {
         await admin.purge(names.origin, { filter: this.#filler });
       },
-      note: (text) => {
-        this.#note(text);
-      },
+      note: (text) => onEvent({ kind: 'note', atMs: now(), text }),
     });
     this.#publisher = publisher;
     this.#publishing = publisher.run().catch((error: unknown) => {
-      const { onEvent } = this.#options;
-      onEvent({
-        kind: 'harness',
-        atMs: now(),
-        reason: `publishing: ${toErrorData(error).message}`,
-      });
+      this.#failed(`publishing: ${toErrorData(error).message}`);
     });
   }
 
@@ -182,7 +179,7 @@ export class DrivenOrigin {
     const { names, admin } = this.#options;
     const range = { first, last: Math.min(last, this.#removable) };
     if (this.#stream.remove(range) === 0) return false;
-    await this.#remember(range);
+    await this.#read(this.#taken, range);
     const seqs = [...this.#content.runs(range)].flatMap((run) =>
       Array.from({ length: run.last - run.first + 1 }, (_, at) => run.first + at),
     );
@@ -197,7 +194,7 @@ export class DrivenOrigin {
     const { names, admin } = this.#options;
     const range = { first: 1, last: Math.min(upTo, this.#removable) };
     if (this.#stream.remove(range) === 0) return false;
-    await this.#remember(range);
+    await this.#read(this.#taken, range);
     await admin.purge(names.origin, { seq: range.last + 1 });
     return true;
   }
@@ -208,7 +205,7 @@ export class DrivenOrigin {
     try {
       // Messages in flight have to be stored and read before the stream is deleted.
       const last = await patiently(() => this.#lastStored());
-      await this.#remember({ first: 1, last });
+      await this.#read(this.#taken, { first: 1, last });
     } catch (error) {
       // The stream is unchanged, and the mirror still needs the rest of its messages.
       this.#publish(this.#acknowledged);
@@ -237,10 +234,6 @@ export class DrivenOrigin {
     this.#publish(0);
   }
 
-  async #remember(range: SeqRange): Promise<void> {
-    await this.#read(this.#taken, range);
-  }
-
   /**
    * Reads from the stream's leader. A follower may lag, and the messages it lacks would look lost.
    */
@@ -256,9 +249,9 @@ export class DrivenOrigin {
     const range = { first: Math.max(1, first), last };
     await this.#read(this.#left, range);
     const present = this.#left.held();
-    this.#tellMore(last);
+    this.#reportMore(last);
     const made = [...this.#content.runs({ first: 1, last: this.#stored })];
-    this.#tellLost(subtract(made, present));
+    this.#reportLost(subtract(made, present));
     const end = Math.max(this.#content.last, last);
     return {
       origin: this.#lives > 1 ? this.#content.state() : { first, last, messages, deleted },
@@ -271,19 +264,19 @@ export class DrivenOrigin {
   }
 
   #lastStored(): Promise<number> {
-    const { names, connection, access } = this.#options;
-    return lastStored({
-      ...{ connection, stream: names.origin, subject: this.#filler },
-      ...{ api: access.api, timeoutMs: access.settings.timeoutMs },
-    });
+    const { names, admin, access } = this.#options;
+    return lastStored(admin.connection, access, { stream: names.origin, subject: this.#filler });
   }
 
   /** Reports messages beyond the planned ones. The mirror is not to blame for them. */
-  #tellMore(last: number): void {
-    const { onEvent, now } = this.#options;
+  #reportMore(last: number): void {
     if (last <= this.#present.last) return;
     const more = `the origin holds ${this.#present.last + 1} to ${last}, which were not to be made`;
-    onEvent({ kind: 'harness', atMs: now(), reason: `${more}: messages were stored twice` });
+    this.#failed(`${more}: messages were stored twice`);
+  }
+
+  #failed(reason: string): void {
+    this.#options.onEvent({ kind: 'harness', atMs: this.#options.now(), reason });
   }
 
   /** Sorted by sequence. A message that was removed and created again may appear twice. */
@@ -293,7 +286,7 @@ export class DrivenOrigin {
   }
 
   /** Reports messages that the origin acknowledged and lost, although no fault removed them. */
-  #tellLost(absent: readonly SeqRange[]): void {
+  #reportLost(absent: readonly SeqRange[]): void {
     if (this.#lives > 1) return;
     const { onEvent, now } = this.#options;
     for (const range of absent) {
@@ -334,10 +327,5 @@ export class DrivenOrigin {
       allocate: (size) => new Uint8Array(size),
       life,
     });
-  }
-
-  #note(text: string): void {
-    const { onEvent, now } = this.#options;
-    onEvent({ kind: 'note', atMs: now(), text });
   }
 }

@@ -1,5 +1,6 @@
 /** Environment variables and the home folder, as connections use them. */
 import { homedir, userInfo } from 'node:os';
+import { attempt } from '../base/errors.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -11,9 +12,5 @@ export function variable(env: Environment, name: string): string | undefined {
 
 /** The account's home folder, as natscli finds it. HOME is used only if the account has none. */
 export function accountHome(): string {
-  try {
-    return userInfo().homedir || homedir();
-  } catch {
-    return homedir();
-  }
+  return attempt(() => userInfo().homedir || null) ?? homedir();
 }

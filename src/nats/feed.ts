@@ -8,18 +8,18 @@
  */
 import { ORIGIN_FRAME_MESSAGES_MAX } from '../base/limits.js';
 import type { OriginFaults } from '../origin/faults.js';
-import { messageSize, viewOf, writeMessage } from '../stream/layout.js';
+import { messageSize, writeMessage } from '../stream/layout.js';
 import type { SeqRange } from '../stream/types.js';
 import type { ContentLedger } from '../verdict/content-ledger.js';
+import {
+  controlOf,
+  isControl,
+  type Control,
+  type FlowRequest,
+  type RawMessage,
+  type SegmentWriter,
+} from './deliveries.js';
 import { isDeliveryReply, ReplySubject } from './reply-subject.js';
-
-/** A message as a connection delivers it. Its views are valid only during the call. */
-export interface RawMessage {
-  readonly subject: Uint8Array;
-  readonly reply: Uint8Array;
-  readonly headers: Uint8Array;
-  readonly payload: Uint8Array;
-}
 
 /** Deliveries with consecutive numbers, side by side in one segment. */
 export interface Piece {
@@ -34,17 +34,10 @@ export interface Piece {
   readonly copies: number;
 }
 
-/** The server continues once this subject is published to. */
-export interface FlowRequest {
-  readonly kind: 'flow';
-  readonly subject: string;
-}
-
 export type Queued = Piece | FlowRequest;
 
 const NO_BYTES = new Uint8Array(0);
 const SUBJECT_BYTES_MAX = 0xffff;
-const SEGMENT_BYTES = 8 * 1024 * 1024;
 const PIECE_BYTES_MAX = 512 * 1024;
 /**
  * The server sends at most 32 MiB before it waits for a flow-control reply (consumer.go). If a
@@ -52,7 +45,6 @@ const PIECE_BYTES_MAX = 512 * 1024;
  * numbers.
  */
 const QUEUE_BYTES_MAX = 96 * 1024 * 1024;
-const STATUS_100 = new TextEncoder().encode('NATS/1.0 100');
 const DECODER = new TextDecoder();
 
 class Scratch {
@@ -61,26 +53,6 @@ class Scratch {
   subject: Uint8Array = NO_BYTES;
   headers: Uint8Array = NO_BYTES;
   payload: Uint8Array = NO_BYTES;
-}
-
-/** Writes the records of all openings one after the other. */
-export class SegmentWriter {
-  bytes: Uint8Array = NO_BYTES;
-  view = viewOf(this.bytes);
-  at = 0;
-  readonly #allocate: (size: number) => Uint8Array;
-
-  constructor(allocate: (size: number) => Uint8Array) {
-    this.#allocate = allocate;
-  }
-
-  /** Begins a new segment if this one has no room for this many bytes. */
-  reserve(size: number): void {
-    if (this.at + size <= this.bytes.length) return;
-    this.bytes = this.#allocate(Math.max(SEGMENT_BYTES, size));
-    this.view = viewOf(this.bytes);
-    this.at = 0;
-  }
 }
 
 export interface FeedOptions {
@@ -107,10 +79,7 @@ export class Feed {
 
   // The piece that is being filled.
   #from = 0;
-  #count = 0;
-  #deliverySeq = 0;
-  #pending = 0;
-  #copies = 1;
+  #piece = { count: 0, deliverySeq: 0, pending: 0, copies: 1 };
   #runs: { first: number; last: number }[] = [];
 
   constructor(options: FeedOptions) {
@@ -120,7 +89,7 @@ export class Feed {
   /** Takes a message from the connection. Never throws, whatever the message contains. */
   take(raw: RawMessage): void {
     if (isDeliveryReply(raw.reply)) this.#deliver(raw);
-    else if (isStatus100(raw)) this.#control(raw);
+    else if (isControl(raw)) this.#control(controlOf(raw));
     else this.#note(`${DECODER.decode(raw.subject)}: neither a delivery nor a control message`);
   }
 
@@ -165,14 +134,18 @@ export class Feed {
     const copies = this.#options.faults.takeCopies(1, this.#options.now());
     if (!this.#continues(copies) || !this.#hasRoom(size)) this.#close();
     this.#options.writer.reserve(size);
-    if (this.#count === 0) this.#begin(copies);
+    if (this.#piece.count === 0) {
+      this.#from = this.#options.writer.at;
+      this.#piece = { count: 0, deliverySeq: reply.deliverySeq, pending: 0, copies };
+    }
     this.#write(raw);
   }
 
   /** Whether the delivery just read can join the open piece. */
   #continues(copies: number): boolean {
     const { seq, deliverySeq } = this.#reply;
-    if (deliverySeq !== this.#deliverySeq + this.#count || copies !== this.#copies) return false;
+    const piece = this.#piece;
+    if (deliverySeq !== piece.deliverySeq + piece.count || copies !== piece.copies) return false;
     return seq > (this.#runs.at(-1)?.last ?? 0);
   }
 
@@ -181,20 +154,14 @@ export class Feed {
     const { writer } = this.#options;
     const bytes = this.#openBytes + size;
     return (
-      this.#count < ORIGIN_FRAME_MESSAGES_MAX &&
+      this.#piece.count < ORIGIN_FRAME_MESSAGES_MAX &&
       bytes <= PIECE_BYTES_MAX &&
       writer.at + size <= writer.bytes.length
     );
   }
 
   get #openBytes(): number {
-    return this.#count === 0 ? 0 : this.#options.writer.at - this.#from;
-  }
-
-  #begin(copies: number): void {
-    this.#from = this.#options.writer.at;
-    this.#deliverySeq = this.#reply.deliverySeq;
-    this.#copies = copies;
+    return this.#piece.count === 0 ? 0 : this.#options.writer.at - this.#from;
   }
 
   #write({ subject, headers, payload }: RawMessage): void {
@@ -209,8 +176,8 @@ export class Feed {
     const { at } = writer;
     writer.at = writeMessage(writer.bytes, writer.view, at, message);
     content.take(message, writer.bytes, at, writer.at);
-    this.#count++;
-    this.#pending = pending;
+    this.#piece.count++;
+    this.#piece.pending = pending;
     const run = this.#runs.at(-1);
     if (run?.last === seq - 1) run.last = seq;
     else this.#runs.push({ first: seq, last: seq });
@@ -218,53 +185,27 @@ export class Feed {
 
   /** Settles the digests of the open piece, and puts the piece into the queue. */
   #close(): void {
-    if (this.#count === 0) return;
+    if (this.#piece.count === 0) return;
     const { writer, content } = this.#options;
     content.settle();
     const bytes = writer.bytes.subarray(this.#from, writer.at);
-    const { count, deliverySeq, pending, copies, runs } = this.#open();
     // With 0 copies a fault loses the piece: it uses up its delivery numbers, but is not sent on.
-    if (copies > 0) {
+    if (this.#piece.copies > 0) {
       this.#queuedBytes += bytes.length;
-      this.#queue.push({ kind: 'piece', bytes, count, deliverySeq, runs, pending, copies });
+      this.#queue.push({ kind: 'piece', ...this.#piece, bytes, runs: this.#runs });
     }
-    this.#count = 0;
+    this.#piece.count = 0;
     this.#runs = [];
   }
 
-  #open(): Omit<Piece, 'kind' | 'bytes'> {
-    return {
-      count: this.#count,
-      deliverySeq: this.#deliverySeq,
-      runs: this.#runs,
-      pending: this.#pending,
-      copies: this.#copies,
-    };
-  }
-
-  /**
-   * A control message with a reply subject is a flow-control request. Without one it is a
-   * heartbeat.
-   */
-  #control({ reply, headers }: RawMessage): void {
-    if (reply.length > 0) {
-      this.#askedToGoOn(DECODER.decode(reply));
-      return;
-    }
-    const text = DECODER.decode(headers);
-    const last = /^Nats-Last-Consumer:\s*(\d{1,16})\s*$/m.exec(text)?.[1];
-    if (last !== undefined && Number(last) <= Number.MAX_SAFE_INTEGER) this.#beat = Number(last);
-    // A waiting server repeats its request, in case the first one was lost.
-    const stalled = /^Nats-Consumer-Stalled:\s*(\S+)\s*$/m.exec(text)?.[1];
-    if (stalled !== undefined) this.#askedToGoOn(stalled);
-  }
-
-  #askedToGoOn(subject: string): void {
+  #control({ flow, last }: Control): void {
+    if (Number.isSafeInteger(last)) this.#beat = last;
+    if (flow === undefined) return;
     this.#close();
     const waits = this.#queue.some(
-      (queued, at) => at >= this.#head && queued.kind === 'flow' && queued.subject === subject,
+      (queued, at) => at >= this.#head && queued.kind === 'flow' && queued.subject === flow,
     );
-    if (!waits) this.#queue.push({ kind: 'flow', subject });
+    if (!waits) this.#queue.push({ kind: 'flow', subject: flow });
   }
 
   /** Notes only the first problem of an opening: if one message is wrong, often all of them are. */
@@ -273,8 +214,4 @@ export class Feed {
     this.#noted = true;
     this.#options.note(`consumer ${this.#options.consumer}: ${text}`);
   }
-}
-
-function isStatus100({ headers, payload }: RawMessage): boolean {
-  return payload.length === 0 && STATUS_100.every((byte, at) => headers[at] === byte);
 }

@@ -1,5 +1,6 @@
-/** Work that a signal can end at any moment. */
+/** Waits in real time that a signal or a deadline ends. */
 import { setMaxListeners } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../base/errors.js';
 
 /** Errors: interrupted, if the signal came. */
@@ -36,6 +37,33 @@ export function unlessAborted<T>(
   });
 }
 
-function interrupted(): LockstepError {
+export function interrupted(): LockstepError {
   return new LockstepError('interrupted', 'ended by a signal');
+}
+
+/** Waits for the given time. False: the signal came first. */
+export function passes(ms: number, signal: AbortSignal | undefined): Promise<boolean> {
+  return sleep(ms, true, { signal }).catch(() => false);
+}
+
+/** Waits for the work, but only for the given time. False: it still runs. */
+export function settlesWithin(ms: number, work: Promise<unknown>): Promise<boolean> {
+  const over = new AbortController();
+  const end = (): void => over.abort();
+  work.then(end, end);
+  return passes(ms, over.signal).then((isLate) => !isLate);
+}
+
+/** Looks again and again until `isMet` or the deadline. Returns the last result in both cases. */
+export async function poll<T>(
+  { withinMs, everyMs }: { readonly withinMs: number; readonly everyMs: number },
+  look: () => T | Promise<T>,
+  isMet: (seen: T) => boolean = Boolean,
+): Promise<T> {
+  const deadline = performance.now() + withinMs;
+  for (;;) {
+    const seen = await look();
+    if (isMet(seen) || performance.now() > deadline) return seen;
+    await sleep(everyMs);
+  }
 }

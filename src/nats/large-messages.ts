@@ -6,15 +6,15 @@
  * stream's own limits, or from a consumer that delivers only headers.
  */
 import { LockstepError } from '../base/errors.js';
+import { objectOf } from '../base/json.js';
 import { SEQ_MAX } from '../base/limits.js';
 import { plain } from '../base/plain.js';
-import { readMessage, recordSize, viewOf } from '../stream/layout.js';
-import type { StoredMessage } from '../stream/types.js';
+import { readMessage } from '../stream/layout.js';
+import type { SeqRange, StoredMessage } from '../stream/types.js';
 import type { JetStreamAccess } from './access.js';
 import { takesNoReader } from './answers.js';
-import { openConsumerReader, type ReadRequest } from './stream-reader.js';
-
-type Json = Readonly<Record<string, unknown>>;
+import { messagesOf } from './batches.js';
+import { batchesOf, leaderOf, openConsumerReader, type ReadRequest } from './stream-reader.js';
 
 /** The sizes of a stream's messages, as far as its description reveals them. */
 interface Shape {
@@ -77,13 +77,10 @@ export class LargeMessages {
   }
 
   /** Reads the first message of a subject in the range from the stream's leader; null: none. */
-  async read(
-    stream: string,
-    { from, to }: { readonly from: number; readonly to: number },
-    subject: string,
-  ): Promise<StoredMessage | null> {
+  async read(stream: string, range: SeqRange, subject: string): Promise<StoredMessage | null> {
+    const { first: from, last: to } = range;
     const subjects = subject === '>' ? [] : [subject];
-    const replica = (): Promise<string | null> => this.#leaderOf(stream);
+    const replica = (): Promise<string | null> => leaderOf(this.#access, stream);
     const request = { stream, from, to, subjects, replica, bytesPerSecond: null, atMost: 1 };
     return await this.#inTurn(() => this.#first(request));
   }
@@ -98,12 +95,8 @@ export class LargeMessages {
   async #first(request: ReadRequest): Promise<StoredMessage | null> {
     try {
       const reader = await openConsumerReader(this.#access, request);
-      try {
-        const batch = await reader.next();
-        return batch === null ? null : readMessage(batch.bytes, 0);
-      } finally {
-        await reader.close();
-      }
+      for await (const { bytes } of batchesOf(reader)) return readMessage(bytes, 0);
+      return null;
     } catch (error) {
       if (!takesNoReader(error)) throw error;
       const { message, detail } = error as LockstepError;
@@ -112,21 +105,14 @@ export class LargeMessages {
     }
   }
 
-  async #leaderOf(stream: string): Promise<string | null> {
-    const { cluster } = await this.#access.api.streamInfo(stream);
-    const leader = (cluster as Json | undefined)?.['leader'];
-    return typeof leader === 'string' && leader !== '' ? leader : null;
-  }
-
   #shapeOf(stream: string): Promise<Shape> {
     return kept(this.#shapes, stream, () => this.#shape(stream));
   }
 
   async #shape(stream: string): Promise<Shape> {
     const answer = await this.#access.api.streamInfo(stream);
-    const { config, state } = answer;
-    const { max_msg_size: limit, retention } = (config ?? {}) as Json;
-    const { bytes, messages, last_seq: last } = (state ?? {}) as Json;
+    const { max_msg_size: limit, retention, consumer_limits } = objectOf(answer['config']);
+    const { bytes, messages, last_seq: last } = objectOf(answer['state']);
     const largest = this.#largest;
     if (Number(limit) > 0 && Number(limit) <= largest) return SMALL;
     // Code that requests single messages does not look at messages published later.
@@ -137,7 +123,7 @@ export class LargeMessages {
       // One large answer would close the link of a leafnode, so it must not even be likely.
       return checkAverage(stream, average, isNear ? largest : largest / ABOVE_AVERAGE);
     }
-    const { max_ack_pending: atMost } = ((config as Json)['consumer_limits'] ?? {}) as Json;
+    const { max_ack_pending: atMost } = objectOf(consumer_limits);
     const longest = Math.min(PART_MAX, Number(atMost ?? 0) || PART_MAX);
     const part = Number(messages) <= LISTED_MAX ? SEQ_MAX : longest;
     const isRare = average * ABOVE_AVERAGE <= largest;
@@ -169,17 +155,11 @@ export class LargeMessages {
     const request = { ...range, replica: null, bytesPerSecond: null, headersOnly: true };
     try {
       const reader = await openConsumerReader(this.#access, request);
-      try {
-        for (let batch = await reader.next(); batch !== null; batch = await reader.next()) {
-          const view = viewOf(batch.bytes);
-          for (let at = 0; at < batch.bytes.length; at += recordSize(view, at)) {
-            const { seq, headers } = readMessage(batch.bytes, at);
-            seqs.push(seq);
-            if (headers.length + payloadSizeIn(headers) > this.#largest) large.add(seq);
-          }
+      for await (const batch of batchesOf(reader)) {
+        for (const { seq, headers } of messagesOf(batch)) {
+          seqs.push(seq);
+          if (headers.length + payloadSizeIn(headers) > this.#largest) large.add(seq);
         }
-      } finally {
-        await reader.close();
       }
     } catch (error) {
       if (!takesNoReader(error)) throw error;

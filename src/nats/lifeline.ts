@@ -9,14 +9,14 @@ import { ClientInsides } from './client-insides.js';
 
 const LOOK_EVERY_MS = 1_000;
 /** A server that sends nothing for this long, not even an answer to a ping, hangs. */
-export const SILENCE_MAX_MS = 3_000;
+const SILENCE_MAX_MS = 3_000;
 const PAUSE_MIN_MS = 250;
 const PAUSE_MAX_MS = 2_000;
 /** A starting server may briefly refuse a login that it accepted before. */
 const REFUSED_MAX_MS = 3_000;
 
 /** Errors with which a server refuses a login. */
-export const LOGIN_REFUSED: readonly unknown[] = [
+const LOGIN_REFUSED: readonly unknown[] = [
   ErrorCode.AuthorizationViolation,
   ErrorCode.BadAuthentication,
   ErrorCode.AuthenticationExpired,

@@ -1,6 +1,6 @@
 /** Subscriptions that deliver raw messages, because decoded headers would not be the same again. */
 import { createInbox, type Msg, type NatsConnection, type NatsError } from 'nats';
-import type { RawMessage } from './feed.js';
+import type { RawMessage } from './deliveries.js';
 
 export interface Listening {
   readonly subject: string;
@@ -22,13 +22,13 @@ const NO_BYTES = new Uint8Array(0);
 /**
  * Delivers every message of a new subject until it is closed.
  *
- * @param onError  called if the server refuses the subscription; omitted: the error is ignored
+ * @param onError  called if the server refuses the subscription
  */
 export function listenOn(
   connection: NatsConnection,
   inboxPrefix: string | null,
   onMessage: (message: RawMessage) => void,
-  onError: (error: NatsError) => void = () => undefined,
+  onError: (error: NatsError) => void,
 ): Listening {
   const subject = createInbox(inboxPrefix ?? undefined);
   const subscription = connection.subscribe(subject, {

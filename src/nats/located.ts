@@ -4,7 +4,7 @@
  * connection is made. Source: jsm.go 0.5.1, natscontext: credentials.go, resolver_*.go.
  */
 import { join } from 'node:path';
-import { LockstepError } from '../base/errors.js';
+import { ruleError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
 import { Secret } from '../base/secret.js';
 import { holdsSecret } from '../scenario/connection.js';
@@ -51,10 +51,10 @@ export function locate({ what, text }: Written, bare: Bare, env: Environment): L
   if (scheme === 'file') return { kind: 'file', what, path: pathOf({ what, text }, env) };
   if (scheme === 'env') return inlineOf(what, valueOf(what, text, env), bare);
   if (scheme === 'data') return inlineOf(what, decodedOf(what, text), bare);
-  if (scheme !== undefined) throw refused(what, `${scheme}:// needs ${PROGRAMS[scheme]!}`);
+  if (scheme !== undefined) throw ruleError(what, `${scheme}:// needs ${PROGRAMS[scheme]!}`);
   if (bare === 'word') return { kind: 'text', what, text: new Secret(text) };
   if (bare === 'shape' && ITSELF.test(text.trim())) return inlineOf(what, text, bare);
-  if (holdsSecret(text) && !text.includes('/')) throw refused(what, EXPECTED[bare]);
+  if (holdsSecret(text) && !text.includes('/')) throw ruleError(what, EXPECTED[bare]);
   return { kind: 'file', what, path: pathOf({ what, text }, env) };
 }
 
@@ -62,7 +62,7 @@ export function locate({ what, text }: Written, bare: Bare, env: Environment): L
 export function pathOf({ what, text }: Written, env: Environment): string {
   const path = text.replace(/^file:\/\//i, '');
   if (path === text && (KNOWN.test(text) || FOREIGN.test(text))) {
-    throw refused(
+    throw ruleError(
       what,
       `${text.slice(0, text.indexOf(':'))}: is not taken here, only PATH or file://PATH`,
     );
@@ -98,10 +98,10 @@ function inlineOf(what: string, text: string, bare: Bare): Located {
 
 function valueOf(what: string, text: string, env: Environment): string {
   const name = /^env:\/\/([^=\0]+)$/i.exec(text)?.[1];
-  if (name === undefined) throw refused(what, 'a variable is written as env://NAME');
+  if (name === undefined) throw ruleError(what, 'a variable is written as env://NAME');
   const value = variable(env, name);
   if (value !== undefined) return value;
-  throw refused(what, `env://${plain(name)}: the variable is not set`);
+  throw ruleError(what, `env://${plain(name)}: the variable is not set`);
 }
 
 /** Strict: a lenient decoder would accept a typo that the server refuses only much later. */
@@ -111,13 +111,9 @@ function decodedOf(what: string, text: string): string {
   const payload = (match?.[2] ?? '').replace(/[\r\n]/g, '');
   const isWhole = payload.length % 4 === 0 && /^[A-Za-z\d+/]+={0,2}$/.test(payload);
   if (words.includes('base64') && isWhole) return Buffer.from(payload, 'base64').toString();
-  throw refused(what, 'data: is not data:;base64, and text in base64');
+  throw ruleError(what, 'data: is not data:;base64, and text in base64');
 }
 
 function withoutEnd(text: string): string {
   return text.replace(/[\r\n]+$/, '');
-}
-
-function refused(what: string, why: string): LockstepError {
-  return new LockstepError('usage', `${what}: ${why}`);
 }

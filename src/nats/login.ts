@@ -4,12 +4,12 @@
  * may come from a nearer source than its user or JWT. A token is sent in addition to any login, as
  * in natscli.
  */
-import { LockstepError } from '../base/errors.js';
+import { ruleError } from '../base/errors.js';
 import { Secret } from '../base/secret.js';
 import type { ConnectionGiven, Credential, Credentials } from '../scenario/connection.js';
 import type { NatsContext } from './contexts.js';
 import { variable, type Environment } from './environment.js';
-import { locate, type Bare, type Located, type Written } from './located.js';
+import { locate, type Located, type Written } from './located.js';
 
 /** How a client proves who it is. */
 export type Login =
@@ -25,48 +25,24 @@ export interface Who {
   readonly token: Located | null;
 }
 
-const FIELDS = ['creds', 'nkey', 'jwt', 'seed', 'password', 'token'] as const;
-type Field = (typeof FIELDS)[number];
-
-const BARE: Readonly<Record<Field, Bare>> = {
-  creds: 'path',
-  nkey: 'path',
-  jwt: 'shape',
-  seed: 'shape',
-  password: 'word',
-  token: 'word',
-};
+/**
+ * Each field: the meaning of a text without a scheme, its name in errors if a flag, a scenario or a
+ * test gave it, and its names in the environment and in a context.
+ */
+const FIELDS = {
+  creds: { bare: 'path', given: 'credentials file', env: 'NATS_CREDS', context: 'creds' },
+  nkey: { bare: 'path', given: 'nkey file', env: 'NATS_NKEY', context: 'nkey' },
+  jwt: { bare: 'shape', given: 'user JWT', env: 'NATS_JWT', context: 'user_jwt' },
+  seed: { bare: 'shape', given: 'user seed', env: 'NATS_SEED', context: 'user_seed' },
+  password: { bare: 'word', given: 'password', env: 'NATS_PASSWORD', context: 'password' },
+  token: { bare: 'word', given: 'token', env: 'NATS_TOKEN', context: 'token' },
+} as const;
+type Field = keyof typeof FIELDS;
 
 /** The login fields of one source. */
-interface Said extends Readonly<Partial<Record<Field, Written>>> {
-  readonly user?: string;
+interface LoginFields extends Readonly<Partial<Record<Field, Written>>> {
+  readonly user?: string | undefined;
 }
-
-/** Names of fields that were given by flags, in a scenario or by a test. */
-const GIVEN: Readonly<Record<Field, string>> = {
-  creds: 'credentials file',
-  nkey: 'nkey file',
-  jwt: 'user JWT',
-  seed: 'user seed',
-  password: 'password',
-  token: 'token',
-};
-const VARIABLES: Readonly<Record<Field, string>> = {
-  creds: 'NATS_CREDS',
-  nkey: 'NATS_NKEY',
-  jwt: 'NATS_JWT',
-  seed: 'NATS_SEED',
-  password: 'NATS_PASSWORD',
-  token: 'NATS_TOKEN',
-};
-const IN_CONTEXT = {
-  creds: 'creds',
-  nkey: 'nkey',
-  jwt: 'user_jwt',
-  seed: 'user_seed',
-  password: 'password',
-  token: 'token',
-} as const;
 
 export interface Sources {
   readonly given: ConnectionGiven;
@@ -85,13 +61,13 @@ export interface Sources {
 /** Errors: usage, with the name of the flag, the variable or the context's field. */
 export function resolveLogin(sources: Sources): Who {
   const { given, env, envUrl, context, contextUrl, variables } = sources;
-  const [flags, environment, ofContext] = [saidGiven(given), saidIn(env), saidBy(context)];
-  const said = [flags, environment, ofContext];
-  const at = (field: Field, from: readonly Said[] = said): Located | null => {
+  const [flags, environment, stored] = [ofFlags(given), ofEnvironment(env), ofContext(context)];
+  const all = [flags, environment, stored];
+  const at = (field: Field, from: readonly LoginFields[] = all): Located | null => {
     const written = from.find((each) => each[field] !== undefined)?.[field];
-    return written === undefined ? null : locate(written, BARE[field], variables);
+    return written === undefined ? null : locate(written, FIELDS[field].bare, variables);
   };
-  const loginIn = (source: Said): Login | null => {
+  const loginIn = (source: LoginFields): Login | null => {
     if (source.user !== undefined) {
       return { kind: 'password', user: source.user, password: at('password') };
     }
@@ -103,7 +79,7 @@ export function resolveLogin(sources: Sources): Who {
   const login = loginIn(flags) ??
     loginIn(environment) ??
     loginInUrl(envUrl) ??
-    loginIn(ofContext) ??
+    loginIn(stored) ??
     loginInUrl(contextUrl) ?? { kind: 'none' };
   refuseStray(given, login);
   return { login, token: at('token') ?? tokenInUrl(envUrl) ?? tokenInUrl(contextUrl) };
@@ -112,55 +88,45 @@ export function resolveLogin(sources: Sources): Who {
 /** Refuses a password or a seed that would otherwise be ignored silently. */
 function refuseStray({ password, seed }: ConnectionGiven, { kind }: Login): void {
   if (password !== undefined && kind !== 'password') {
-    throw stray('--password', '--user, NATS_USER or a context with a user');
+    throw ruleError('--password', 'given without --user, NATS_USER or a context with a user');
   }
   if (seed !== undefined && kind !== 'jwt') {
-    throw stray('--user-seed', '--jwt, NATS_JWT or a context with a JWT');
+    throw ruleError('--user-seed', 'given without --jwt, NATS_JWT or a context with a JWT');
   }
 }
 
-function stray(flag: string, needed: string): LockstepError {
-  return new LockstepError('usage', `${flag}: given without ${needed}`);
-}
-
-function saidGiven(given: ConnectionGiven): Said {
-  const { user } = given;
-  const written = writtenIn(GIVEN, (field) => plainOf(given[field]));
-  return user === undefined ? written : { ...written, user };
+function ofFlags(given: ConnectionGiven): LoginFields {
+  return { ...writtenIn('given', (field) => plainOf(given[field])), user: given.user };
 }
 
 /** In the environment, a user without a password is a token. natscli does the same. */
-function saidIn(env: Environment): Said {
+function ofEnvironment(env: Environment): LoginFields {
   const user = variable(env, 'NATS_USER');
-  const written = writtenIn(VARIABLES, (field) => variable(env, VARIABLES[field]));
+  const written = writtenIn('env', (field) => variable(env, FIELDS[field].env));
   if (user === undefined) return written;
   if (written.password !== undefined) return { ...written, user };
   return { ...written, token: { what: 'NATS_USER', text: user } };
 }
 
 /** In a context, a user without a password has an empty password. */
-function saidBy(context: NatsContext | null): Said {
+function ofContext(context: NatsContext | null): LoginFields {
   if (context === null) return {};
-  const user = context.text('user');
-  const written = writtenIn(
-    IN_CONTEXT,
-    (field) => context.text(IN_CONTEXT[field]),
-    `context ${context.name}: `,
-  );
-  return user === undefined ? written : { ...written, user };
+  const where = `context ${context.name}: `;
+  const written = writtenIn('context', (field) => context.text(FIELDS[field].context), where);
+  return { ...written, user: context.text('user') };
 }
 
 function writtenIn(
-  names: Readonly<Record<Field, string>>,
+  source: 'given' | 'env' | 'context',
   textOf: (field: Field) => string | undefined,
   where = '',
-): Said {
-  const found = FIELDS.map((field) => [field, textOf(field)] as const);
-  return Object.fromEntries(
-    found.flatMap(([field, text]) =>
-      text === undefined ? [] : [[field, { what: `${where}${names[field]}`, text }]],
-    ),
-  );
+): LoginFields {
+  const written: Partial<Record<Field, Written>> = {};
+  for (const field of Object.keys(FIELDS) as Field[]) {
+    const text = textOf(field);
+    if (text !== undefined) written[field] = { what: `${where}${FIELDS[field][source]}`, text };
+  }
+  return written;
 }
 
 function plainOf(credential: Credential | undefined): string | undefined {

@@ -3,6 +3,7 @@
  * holds, and its own place in that stream's raft group. Upstream: server/monitor.go, Jsz and Raftz;
  * Raftz came with 2.11.
  */
+import { isObject, listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import type { StreamState } from '../stream/types.js';
 import type { NatsServer } from './server.js';
 
@@ -23,45 +24,37 @@ export interface SeenGroup {
   readonly term: number;
 }
 
-type Json = Readonly<Record<string, unknown>>;
+/** Null: the server has no such stream, or it is down, frozen or too busy to answer. */
+export async function streamOn(
+  server: NatsServer,
+  account: string,
+  name: string,
+): Promise<SeenStream | null> {
+  const page = `jsz?acc=${account}&streams=true&consumers=true&direct-consumers=true`;
+  const found = streamIn(await server.monitor<Json>(page).catch(() => ({})), name);
+  return found === undefined ? null : seenOf(found);
+}
 
-export class Monitor {
-  readonly #server: Pick<NatsServer, 'monitor'>;
-  readonly #account: string;
+/** Null: the server does not answer, knows no such group or is too old to report it. */
+export async function groupOn(
+  server: NatsServer,
+  account: string,
+  name: string,
+): Promise<SeenGroup | null> {
+  const answer = await server.monitor<Json>(`raftz?acc=${account}&group=${name}`).catch(() => null);
+  const group = objectOf(answer?.[account])[name];
+  return isObject(group) ? { role: roleOf(group['state']), term: numberOf(group['term']) } : null;
+}
 
-  constructor(server: Pick<NatsServer, 'monitor'>, account: string) {
-    this.#server = server;
-    this.#account = account;
-  }
-
-  /** Null: the server does not answer, or has no such stream. */
-  async stream(name: string): Promise<SeenStream | null> {
-    const what = 'streams=true&consumers=true&direct-consumers=true';
-    const answer = await this.#ask(`jsz?acc=${this.#account}&${what}`);
-    const accounts = listOf(answer?.['account_details']);
-    const streams = accounts.flatMap((account) => listOf(account['stream_detail']));
-    const found = streams.find((stream) => stream['name'] === name);
-    return found === undefined ? null : seenOf(found);
-  }
-
-  /** Null: the server does not answer, knows no such group or is too old to report it. */
-  async group(name: string): Promise<SeenGroup | null> {
-    const answer = await this.#ask(`raftz?acc=${this.#account}&group=${name}`);
-    const groups = answer?.[this.#account] as Json | undefined;
-    const group = groups?.[name] as Json | undefined;
-    if (group === undefined) return null;
-    return { role: roleOf(group['state']), term: numberOf(group['term']) };
-  }
-
-  /** Returns null if the server is down, frozen or too busy, because that is an answer too. */
-  #ask(page: string): Promise<Json | null> {
-    return this.#server.monitor<Json>(page).catch(() => null);
-  }
+/** Finds a stream in a server's page about JetStream. */
+export function streamIn({ account_details: accounts }: Json, name: string): Json | undefined {
+  const streams = listOf(accounts).flatMap((account) => listOf(account['stream_detail']));
+  return streams.find((stream) => stream['name'] === name);
 }
 
 export function seenOf(stream: Json): SeenStream {
-  const state = (stream['state'] ?? {}) as Json;
-  const cluster = (stream['cluster'] ?? {}) as Json;
+  const state = objectOf(stream['state']);
+  const cluster = objectOf(stream['cluster']);
   const group = stream['stream_raft_group'] ?? cluster['raft_group'];
   const consumers = listOf(stream['direct_consumer_detail']);
   return {
@@ -71,8 +64,8 @@ export function seenOf(stream: Json): SeenStream {
       messages: numberOf(state['messages']),
       deleted: numberOf(state['num_deleted']),
     },
-    leader: textOf(cluster['leader']),
-    group: textOf(group),
+    leader: textOf(cluster['leader']) || null,
+    group: textOf(group) || null,
     // A consumer that was recreated under the same name counts as a new one.
     hiddenConsumers: consumers.map((each) => `${String(each['name'])} ${String(each['created'])}`),
   };
@@ -81,16 +74,4 @@ export function seenOf(stream: Json): SeenStream {
 function roleOf(state: unknown): SeenGroup['role'] {
   if (state === 'LEADER') return 'leader';
   return state === 'CANDIDATE' ? 'candidate' : 'follower';
-}
-
-function listOf(value: unknown): readonly Json[] {
-  return Array.isArray(value) ? (value as readonly Json[]) : [];
-}
-
-function numberOf(value: unknown): number {
-  return typeof value === 'number' && value >= 0 ? value : 0;
-}
-
-function textOf(value: unknown): string | null {
-  return typeof value === 'string' && value !== '' ? value : null;
 }

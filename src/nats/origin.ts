@@ -2,16 +2,14 @@
  * Opens a live origin: connects, reads the stream's state, and refuses at once what cannot work.
  * That is a missing stream, no JetStream, no permission, or a stream that reading would change.
  */
-import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import type { OriginTools } from '../origin/source.js';
 import type { LiveOriginPlan } from '../scenario/types.js';
 import { JetStreamAccess } from './access.js';
-import type { ConsumerRequest, CreatedConsumer, JetStreamApi, StreamDescription } from './api.js';
-import type { RawMessage } from './feed.js';
+import { consumerName, type JetStreamApi } from './api.js';
+import type { StreamDescription } from './descriptions.js';
 import { findStream } from './find-stream.js';
-import type { Listening } from './listening.js';
-import { LiveOrigin, type StreamNow, type StreamServer } from './live-origin.js';
+import { LiveOrigin } from './live-origin.js';
 import { refuseLargeMessages } from './record-limit.js';
 import { resolveSettings } from './settings.js';
 
@@ -25,19 +23,14 @@ export async function openLiveOrigin(
   try {
     const { api } = access;
     const described = await inspect(api, plan.stream);
-    const server = new NatsStream(access, plan.stream, tools.note);
-    const name = `lockstep-${randomUUID().slice(0, 8)}`;
-    await tryConsumer(server, name, described);
+    const name = consumerName();
+    await tryConsumer(access, `${name}-0`, described, tools);
     await refuseLargeMessages(access, described);
     const reachable = await api.lastReachable(plan.stream, described);
     for (const text of remarks(described)) tools.note(text);
     const { first, last, messages, deleted } = described;
-    return new LiveOrigin(
-      name,
-      { state: { first, last, messages, deleted }, reachable },
-      server,
-      tools,
-    );
+    const start = { stream: plan.stream, state: { first, last, messages, deleted }, reachable };
+    return new LiveOrigin(name, start, access, tools);
   } catch (error) {
     await access[Symbol.asyncDispose]();
     const { code, message } = toErrorData(error);
@@ -57,12 +50,8 @@ async function inspect(api: JetStreamApi, stream: string): Promise<StreamDescrip
     const why = 'a consumer of ours would change how long its messages are kept';
     throw new LockstepError('usage', `stream ${stream} has interest retention: ${why}`);
   }
-  if (messages === 0) throw empty(stream);
-  return described;
-}
-
-function empty(stream: string): LockstepError {
-  return new LockstepError('usage', `stream ${stream} has no message: there is nothing to mirror`);
+  if (messages > 0) return described;
+  throw new LockstepError('usage', `stream ${stream} has no message: there is nothing to mirror`);
 }
 
 /**
@@ -70,21 +59,19 @@ function empty(stream: string): LockstepError {
  * it.
  */
 async function tryConsumer(
-  server: NatsStream,
+  access: JetStreamAccess,
   name: string,
-  { last }: StreamDescription,
+  { name: stream, last }: StreamDescription,
+  { note }: OriginTools,
 ): Promise<void> {
-  const listening = server.listen(() => undefined);
-  const request = {
-    name: `${name}-0`,
-    deliverSubject: listening.subject,
-    startSeq: last + 1,
-    heartbeatMs: 1_000,
-    inactiveMs: 10_000,
-  };
+  const listening = access.listen(
+    () => undefined,
+    ({ message }) => note(message),
+  );
+  const request = { name, deliverSubject: listening.subject, startSeq: last + 1 };
   try {
-    await server.createConsumer(request);
-    await server.deleteConsumer(request.name);
+    await access.api.createConsumer(stream, { ...request, heartbeatMs: 1_000, inactiveMs: 10_000 });
+    await access.api.deleteConsumer(stream, name);
   } finally {
     listening.close();
   }
@@ -94,45 +81,4 @@ function remarks({ name, mirrors, isFiltered }: StreamDescription): string[] {
   if (mirrors === null) return [];
   const how = isFiltered ? `a filtered mirror of ${mirrors}` : `a mirror of ${mirrors}`;
   return [`${name} is itself ${how}: it is the origin here as it stands`];
-}
-
-/** One stream of a server. */
-class NatsStream implements StreamServer {
-  readonly #access: JetStreamAccess;
-  readonly #stream: string;
-  readonly #note: (error: LockstepError) => void;
-
-  constructor(access: JetStreamAccess, stream: string, note: (text: string) => void) {
-    this.#access = access;
-    this.#stream = stream;
-    this.#note = ({ message }): void => {
-      note(message);
-    };
-    access.onRefusal(this.#note);
-  }
-
-  listen(onMessage: (message: RawMessage) => void): Listening {
-    return this.#access.listen(onMessage, this.#note);
-  }
-
-  createConsumer(request: ConsumerRequest): Promise<CreatedConsumer> {
-    return this.#access.api.createConsumer(this.#stream, request);
-  }
-
-  deleteConsumer(name: string): Promise<void> {
-    return this.#access.api.deleteConsumer(this.#stream, name);
-  }
-
-  async state(): Promise<StreamNow> {
-    const { name, created, last } = await this.#access.api.stream(this.#stream);
-    return { identity: { name, created }, last };
-  }
-
-  goOn(subject: string): void {
-    this.#access.goOn(subject);
-  }
-
-  async close(): Promise<void> {
-    await this.#access[Symbol.asyncDispose]();
-  }
 }

@@ -5,25 +5,22 @@
  */
 import { SINCE } from './assumptions.js';
 import { randomUUID } from 'node:crypto';
-import { Secret } from '../base/secret.js';
 import type { Slot } from '../base/member.js';
 import type { StreamNames } from '../scenario/driver.js';
 import { JetStreamAdmin } from './admin.js';
 import { budgetText } from './budgets.js';
 import { NatsCluster } from './cluster.js';
-import { openConnection } from './connection.js';
 import type { RunNames } from './driven-origin.js';
-import { Monitor } from './monitor.js';
+import { groupOn, streamOn } from './monitor.js';
 import type { MemberSight } from './observer.js';
-import type { Settings } from './settings.js';
+import { accountsConfig, SYSTEM_USER } from './server-config.js';
+import { settingsFor, type Settings } from './settings.js';
 import { sightOf } from './sight.js';
 import type { Site } from './site.js';
 import { isAtLeast } from './version.js';
 
 const ACCOUNT = 'LOCKSTEP';
 const USER = 'lockstep';
-const SYSTEM_ACCOUNT = 'SYS';
-const TIMEOUT_MS = 5_000;
 
 export interface OwnSiteOptions {
   readonly binary: string;
@@ -45,7 +42,6 @@ export class OwnSite implements Site {
   /** By server with a copy of the mirror: the leader that it reported last. */
   readonly #named = new Map<string, string | null>();
   readonly #systemSettings: Settings;
-  readonly #monitors: ReadonlyMap<string, Monitor>;
 
   private constructor(
     servers: NatsCluster,
@@ -72,11 +68,8 @@ export class OwnSite implements Site {
     };
     // The origin's server comes first, because no fault on a replica ends it.
     const urls = [...servers.urls].reverse();
-    this.settings = settingsOf(urls, USER, password);
-    this.#systemSettings = settingsOf(urls, 'system', password);
-    this.#monitors = new Map(
-      servers.servers.map((server) => [server.name, new Monitor(server, ACCOUNT)]),
-    );
+    this.settings = settingsFor(urls, { user: USER, password });
+    this.#systemSettings = settingsFor(urls, { user: SYSTEM_USER, password });
   }
 
   /** Errors: harness, interrupted. */
@@ -96,25 +89,9 @@ export class OwnSite implements Site {
     return this.servers.version;
   }
 
-  made(): void {
-    // The streams end with their servers.
-  }
-
-  placed(): Promise<void> {
-    return Promise.resolve();
-  }
-
   async stepDownMeta(): Promise<void> {
-    const connection = await openConnection(this.#systemSettings);
-    try {
-      await new JetStreamAdmin(connection, this.#systemSettings).stepDownMeta(null);
-    } finally {
-      await connection.close();
-    }
-  }
-
-  refuses(): Promise<null> {
-    return Promise.resolve(null);
+    await using admin = await JetStreamAdmin.open(this.#systemSettings);
+    await admin.stepDownMeta();
   }
 
   serverOf(slot: Slot): string {
@@ -123,11 +100,11 @@ export class OwnSite implements Site {
 
   async look(slot: Slot): Promise<MemberSight | null> {
     const name = this.serverOf(slot);
-    const monitor = this.#monitors.get(name)!;
-    const stream = await monitor.stream(this.names.mirror);
+    const own = this.servers.server(name);
+    const stream = await streamOn(own, ACCOUNT, this.names.mirror);
     this.#named.set(name, stream?.leader ?? null);
     if (stream === null) return null;
-    const group = stream.group === null ? null : await monitor.group(stream.group);
+    const group = stream.group === null ? null : await groupOn(own, ACCOUNT, stream.group);
     const others = [...this.#named].filter(([server]) => server !== name);
     return sightOf(
       { server: name, stream, group },
@@ -136,12 +113,9 @@ export class OwnSite implements Site {
   }
 
   async openings(): Promise<readonly string[] | null> {
-    const stream = await this.#monitors.get(this.originServer)!.stream(this.names.origin);
+    const server = this.servers.server(this.originServer);
+    const stream = await streamOn(server, ACCOUNT, this.names.origin);
     return stream?.hiddenConsumers ?? null;
-  }
-
-  keep(): void {
-    this.servers.keep();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -150,36 +124,11 @@ export class OwnSite implements Site {
 }
 
 function configOf(tag: 'origin' | 'mirror', password: string): string {
-  const account = (user: string, more: string): string =>
-    `{ ${more} users: [{ user: ${user}, password: "${password}" }] }`;
   return [
     `server_tags: [${tag}]`,
-    'accounts {',
-    `  ${ACCOUNT}: ${account(USER, 'jetstream: enabled,')}`,
-    `  ${SYSTEM_ACCOUNT}: ${account('system', '')}`,
-    '}',
-    `system_account: ${SYSTEM_ACCOUNT}`,
+    accountsConfig([[ACCOUNT, USER]], password),
     // Only on loopback, and only during the run: a test's own client needs no password.
     `no_auth_user: ${USER}`,
     '',
   ].join('\n');
-}
-
-/** Settings for a user with a password, on our own servers. */
-export function settingsOf(
-  servers: readonly string[],
-  user: string,
-  password: string,
-  timeoutMs = TIMEOUT_MS,
-): Settings {
-  return {
-    servers,
-    login: {
-      ...{ kind: 'password', user },
-      password: { kind: 'text', what: 'password', text: new Secret(password) },
-    },
-    token: null,
-    ...{ tlsCert: null, tlsKey: null, tlsCa: null, tlsFirst: false },
-    ...{ apiPrefix: '$JS.API', inboxPrefix: null, timeoutMs },
-  };
 }

@@ -5,9 +5,10 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
+import { attempt } from '../base/errors.js';
+import { settlesWithin } from './interruption.js';
 
-const STOP_WITHIN_MS = 5_000;
+export const STOP_WITHIN_MS = 5_000;
 /** Reads until the pipe closes, then kills the process. */
 const WATCH = 'read -r _; kill -KILL "$1"';
 
@@ -36,14 +37,14 @@ export class OwnedProcess {
   /** @param log  file to which the output is appended, including the messages of a crash */
   constructor(binary: string, args: readonly string[], log: string, options: ProcessOptions = {}) {
     const { withChildren = false, ...place } = options;
-    const said = openSync(log, 'a');
+    const out = openSync(log, 'a');
     this.#withChildren = withChildren;
     // A process group of its own, because an interrupt typed at a terminal is for lockstep.
     this.#process = spawn(binary, args, {
-      ...{ stdio: ['ignore', said, said], detached: true },
+      ...{ stdio: ['ignore', out, out], detached: true },
       ...place,
     });
-    closeSync(said);
+    closeSync(out);
     const { pid } = this.#process;
     this.#watcher = pid === undefined ? null : watch(withChildren ? -pid : pid);
     this.gone = new Promise((resolve) => {
@@ -100,11 +101,8 @@ export class OwnedProcess {
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
-    try {
-      if (this.pid > 0) process.kill(-this.pid, signal);
-    } catch {
-      // No process of the group is left.
-    }
+    // This fails if no process of the group is left.
+    if (this.pid > 0) attempt(() => process.kill(-this.pid, signal));
   }
 
   /** The process keeps its sockets and answers nothing. */
@@ -124,14 +122,8 @@ export class OwnedProcess {
     this.signal(signal);
     // A frozen process receives other signals only once it continues.
     if (this.#frozen && signal !== 'SIGKILL') this.thaw();
-    const gone = new AbortController();
-    const forced = setTimeout(STOP_WITHIN_MS, undefined, { signal: gone.signal }).then(
-      () => this.signal('SIGKILL'),
-      () => undefined,
-    );
+    if (!(await settlesWithin(STOP_WITHIN_MS, this.gone))) this.signal('SIGKILL');
     await this.gone;
-    gone.abort();
-    await forced;
   }
 }
 

@@ -6,11 +6,9 @@
  */
 import { API_ERROR } from './assumptions.js';
 import { randomUUID } from 'node:crypto';
-import type { NatsConnection } from 'nats';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { JetStreamAdmin } from './admin.js';
 import { apiErrorOf, isTransient } from './answers.js';
-import { openConnection } from './connection.js';
 import { refuseIfEnded } from './interruption.js';
 import { patiently } from './patience.js';
 import type { Settings } from './settings.js';
@@ -42,10 +40,8 @@ export async function untilPlaceable(
 ): Promise<void> {
   const name = `LOCKSTEP_${randomUUID()}`;
   const config = { name, subjects: [name], storage: 'memory', num_replicas: replicas };
-  let connection: NatsConnection | null = null;
   try {
-    connection = await openConnection(settings);
-    const admin = new JetStreamAdmin(connection, settings);
+    await using admin = await JetStreamAdmin.open(settings);
     await placed(() => admin.createStream(config), signal);
     await patiently(() => admin.deleteStream(name));
   } catch (error) {
@@ -53,8 +49,6 @@ export async function untilPlaceable(
     if (code === 'interrupted') throw error;
     const text = `no stream of ${replicas} replicas can be created: ${message}`;
     throw new LockstepError('harness', text);
-  } finally {
-    await connection?.close();
   }
 }
 

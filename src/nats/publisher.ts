@@ -5,12 +5,16 @@
  * acknowledgements are missing, the stream is asked how far it has come (stored.ts), because
  * messages of one connection are stored in the order in which they were sent.
  */
-import { createInbox, headers, type Msg, type MsgHdrs, type NatsConnection } from 'nats';
+import { createInbox, type Msg, type MsgHdrs, type NatsConnection } from 'nats';
+import { attempt } from '../base/errors.js';
+import { objectOf } from '../base/json.js';
 import type { OriginContent } from '../origin/content.js';
 import { Pace } from '../origin/pace.js';
 import { Pauses } from '../scenario/pauses.js';
 import type { StoredMessage } from '../stream/types.js';
+import { headerPairs } from './batches.js';
 import { ByteBudget, PUBLISHED_BESIDE } from './load-limits.js';
+import { headersOf } from './publish.js';
 
 /** Messages that are not acknowledged yet. */
 const WINDOW = 4_096;
@@ -260,31 +264,15 @@ export class Publisher {
 
   #headersOf({ headers: bytes }: StoredMessage): { readonly headers?: MsgHdrs } {
     if (bytes.length === 0) return {};
-    if (this.#headers?.bytes !== bytes) this.#headers = { bytes, parsed: parsed(bytes) };
+    if (this.#headers?.bytes !== bytes) {
+      this.#headers = { bytes, parsed: headersOf(headerPairs(DECODER.decode(bytes))) };
+    }
     return { headers: this.#headers.parsed };
   }
 }
 
-/**
- * Parses headers, because the client writes its own: `NATS/1.0`, then `Name: value`, line by line.
- */
-function parsed(bytes: Uint8Array): MsgHdrs {
-  const all = headers();
-  const [, ...lines] = DECODER.decode(bytes).split('\r\n');
-  for (const line of lines) {
-    const colon = line.indexOf(':');
-    if (colon > 0) all.append(line.slice(0, colon), line.slice(colon + 1).trim());
-  }
-  return all;
-}
-
-/** Null: the server refused the message. */
+/** Null: the server refused the message, or the stream has no leader at this moment. */
 function seqOf(message: Msg): number | null {
-  try {
-    const { seq, error } = message.json<{ readonly seq?: unknown; readonly error?: unknown }>();
-    return error === undefined && typeof seq === 'number' ? seq : null;
-  } catch {
-    // No server answered: the stream has no leader at this moment.
-    return null;
-  }
+  const { seq, error } = objectOf(attempt(() => message.json()));
+  return error === undefined && typeof seq === 'number' ? seq : null;
 }

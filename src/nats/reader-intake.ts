@@ -5,27 +5,20 @@
  * server back, at 32 MiB at most (upstream: consumer.go). The intake does not know the connection.
  */
 import { messageSize, writeMessage } from '../stream/layout.js';
-import type { RecordSlice } from '../stream/records.js';
-import { SegmentWriter, type RawMessage } from './feed.js';
+import type { ReadBatch } from './batches.js';
+import {
+  controlOf,
+  isControl,
+  SegmentWriter,
+  type Control,
+  type FlowRequest,
+  type RawMessage,
+} from './deliveries.js';
 import { isDeliveryReply, ReplySubject } from './reply-subject.js';
-
-/** Messages of a stream as records of src/stream/layout.ts, in rising order of sequence. */
-export interface ReadBatch extends RecordSlice {
-  readonly last: number;
-  /** Bytes of subjects, headers and payloads. */
-  readonly size: number;
-  /** Messages that follow these, as the server reported with the last one. */
-  readonly pending: number;
-}
-
-interface FlowRequest {
-  readonly flow: string;
-}
 
 const BATCH_COUNT_MAX = 4_096;
 const BATCH_BYTES_MAX = 512 * 1024;
 const DECODER = new TextDecoder();
-const STATUS_100 = new TextEncoder().encode('NATS/1.0 100');
 
 export class ReaderIntake {
   /** Set if deliveries are missing or cannot be read. Later deliveries are then ignored. */
@@ -73,15 +66,15 @@ export class ReaderIntake {
   take(raw: RawMessage): void {
     if (this.fault !== null || this.isAtEnd) return;
     if (isDeliveryReply(raw.reply)) this.#deliver(raw);
-    else if (isStatus100(raw)) this.#control(raw);
+    else if (isControl(raw)) this.#control(controlOf(raw));
   }
 
   /** Returns the next batch; null: none is there yet. */
   shift(): ReadBatch | null {
     this.#close();
     for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-      if (!('flow' in next)) return next;
-      this.#goOn(next.flow);
+      if (!('subject' in next)) return next;
+      this.#goOn(next.subject);
     }
     return null;
   }
@@ -139,20 +132,9 @@ export class ReaderIntake {
     this.#size = 0;
   }
 
-  /**
-   * A control message with a reply subject is a flow-control request. Without one it is a
-   * heartbeat.
-   */
-  #control({ reply, headers }: RawMessage): void {
-    if (reply.length > 0) {
-      this.#askedToGoOn(DECODER.decode(reply));
-      return;
-    }
-    const text = DECODER.decode(headers);
-    const stalled = /^Nats-Consumer-Stalled:\s*(\S+)\s*$/m.exec(text)?.[1];
-    const last = Number(/^Nats-Last-Consumer:\s*(\d{1,16})\s*$/m.exec(text)?.[1] ?? Number.NaN);
+  #control({ flow, last }: Control): void {
     if (last > this.#delivered) this.fault = `delivery ${last} was sent and did not come`;
-    else if (stalled !== undefined) this.#askedToGoOn(stalled);
+    else if (flow !== undefined) this.#askedToGoOn(flow);
     else if (last === this.#delivered) this.#idle();
   }
 
@@ -168,11 +150,7 @@ export class ReaderIntake {
 
   #askedToGoOn(subject: string): void {
     this.#close();
-    if (this.#queue.some((queued) => 'flow' in queued && queued.flow === subject)) return;
-    this.#queue.push({ flow: subject });
+    if (this.#queue.some((queued) => 'subject' in queued && queued.subject === subject)) return;
+    this.#queue.push({ kind: 'flow', subject });
   }
-}
-
-function isStatus100({ headers, payload }: RawMessage): boolean {
-  return payload.length === 0 && STATUS_100.every((byte, at) => headers[at] === byte);
 }

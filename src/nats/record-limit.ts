@@ -4,11 +4,12 @@
  */
 import { RECORD_BYTES_MAX } from '../base/limits.js';
 import { LockstepError } from '../base/errors.js';
-import { messageSize, readMessage, recordSize, viewOf } from '../stream/layout.js';
+import { messageSize } from '../stream/layout.js';
 import type { JetStreamAccess } from './access.js';
-import type { StreamDescription } from './api.js';
+import { messagesOf } from './batches.js';
+import type { StreamDescription } from './descriptions.js';
 import { payloadSizeIn } from './large-messages.js';
-import { openReader } from './stream-reader.js';
+import { batchesOf, openReader } from './stream-reader.js';
 
 /**
  * Only this many messages of a longer stream are checked. Otherwise a run would start minutes
@@ -24,18 +25,12 @@ export async function refuseLargeMessages(
   if (Math.min(access.payloadMax, bytes) <= RECORD_BYTES_MAX) return;
   const range = { from: first, to: last, replica: null, bytesPerSecond: null };
   const reader = await openReader(access, { stream: name, ...range, headersOnly: true });
-  try {
-    for (let batch = await reader.next(); batch !== null; batch = await reader.next()) {
-      const view = viewOf(batch.bytes);
-      for (let at = 0; at < batch.bytes.length; at += recordSize(view, at)) {
-        const { seq, subject, headers } = readMessage(batch.bytes, at);
-        const size = messageSize(subject.length, headers.length, payloadSizeIn(headers));
-        if (size > RECORD_BYTES_MAX) throw tooLarge(name, seq, size);
-      }
-      if (reader.load.messages > LOOKED_AT_MAX) return;
+  for await (const batch of batchesOf(reader)) {
+    for (const { seq, subject, headers } of messagesOf(batch)) {
+      const size = messageSize(subject.length, headers.length, payloadSizeIn(headers));
+      if (size > RECORD_BYTES_MAX) throw tooLarge(name, seq, size);
     }
-  } finally {
-    await reader.close();
+    if (reader.load.messages > LOOKED_AT_MAX) return;
   }
 }
 

@@ -3,13 +3,12 @@
  * ours. Several sequences are requested at the same time. If none of them exists, one request jumps
  * to the next message. Upstream: jetstream_api.go, jsMsgGetRequest.
  */
-import { messageSize, viewOf, writeMessage } from '../stream/layout.js';
 import type { StoredMessage } from '../stream/types.js';
 import type { JetStreamAccess } from './access.js';
 import type { JetStreamApi } from './api.js';
+import { batchOf, type Load, type ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
 import { patiently } from './patience.js';
-import type { ReadBatch } from './reader-intake.js';
 import type { ReadRequest, StreamReader } from './stream-reader.js';
 
 /** Requests at the same time. */
@@ -18,13 +17,14 @@ const AT_ONCE = 64;
 export class RequestReader implements StreamReader {
   readonly way = 'requests';
   readonly servers = [];
-  readonly load = { messages: 0, bytes: 0 };
+  readonly load: Load;
   readonly #api: JetStreamApi;
   readonly #request: ReadRequest;
   readonly #rate: ByteRate;
   #next: number;
 
   constructor({ api, signal }: JetStreamAccess, request: ReadRequest) {
+    this.load = request.load ?? { messages: 0, bytes: 0 };
     this.#api = api;
     this.#request = request;
     this.#rate = new ByteRate(request.bytesPerSecond, signal);
@@ -39,8 +39,10 @@ export class RequestReader implements StreamReader {
       this.#next = last + 1;
       if (messages.length === 0) await this.#jump();
       if (messages.length === 0) continue;
-      const batch = this.#batch(messages, last);
-      await this.#rate.keep(this.load.bytes);
+      const batch = batchOf(messages, to - last);
+      this.load.messages += batch.count;
+      this.load.bytes += batch.size;
+      await this.#rate.keep(batch.size);
       return batch;
     }
     return null;
@@ -64,23 +66,6 @@ export class RequestReader implements StreamReader {
     if (this.#next > to) return;
     const found = await this.#patiently(() => this.#api.messageFrom(stream, this.#next));
     this.#next = found?.seq ?? to + 1;
-  }
-
-  #batch(messages: readonly StoredMessage[], last: number): ReadBatch {
-    let room = 0;
-    let size = 0;
-    for (const { subject, headers, payload } of messages) {
-      room += messageSize(subject.length, headers.length, payload.length);
-      size += subject.length + headers.length + payload.length;
-    }
-    const bytes = new Uint8Array(room);
-    const view = viewOf(bytes);
-    let at = 0;
-    for (const message of messages) at = writeMessage(bytes, view, at, message);
-    this.load.messages += messages.length;
-    this.load.bytes += size;
-    const pending = this.#request.to - last;
-    return { bytes, count: messages.length, size, last: messages.at(-1)!.seq, pending };
   }
 
   #patiently<T>(ask: () => Promise<T>): Promise<T> {

@@ -128,3 +128,16 @@ export function refusalIn(log: string, dir: string, file: string): string {
     .replace(/: Parse error on line (\d+): /, ':$1: ')
     .replaceAll(resolve(file), file);
 }
+
+export const SYSTEM_USER = 'system';
+
+/** Accounts with JetStream and one user each, and a system account. All share the password. */
+export function accountsConfig(
+  accounts: readonly (readonly [name: string, user: string])[],
+  password: string,
+): string {
+  const users = (user: string): string => `users: [{ user: ${user}, password: "${password}" }]`;
+  const lines = accounts.map(([name, user]) => `  ${name}: { jetstream: enabled, ${users(user)} }`);
+  const system = `  SYS: { ${users(SYSTEM_USER)} }`;
+  return ['accounts {', ...lines, system, '}', 'system_account: SYS', ''].join('\n');
+}

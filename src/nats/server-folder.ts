@@ -3,11 +3,12 @@
  * next start can remove the folders of owners that were killed. A folder that is kept names no
  * owner and stays, because its path was printed for a user who wants to read the log.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LockstepError } from '../base/errors.js';
+import { attempt, LockstepError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
+import { namesIn } from '../files/directory.js';
 import { isRunning, spaceOf, thisProcess, type Owner } from '../files/owner.js';
 
 const PREFIX = 'lockstep-nats-';
@@ -45,30 +46,19 @@ export function keepFolder(dir: string): void {
 
 /** Removes the folders in `root` whose owners were processes of this machine and have ended. */
 export function sweep(root: string): void {
-  for (const name of foldersIn(root)) {
+  for (const name of namesIn(root).filter((each) => each.startsWith(PREFIX))) {
     const dir = join(root, name);
-    try {
+    // The folder may belong to another user, or another process may be removing it.
+    attempt(() => {
       if (isAbandoned(dir)) rmSync(dir, { recursive: true, force: true });
-    } catch {
-      // It belongs to another user, or is being removed already.
-    }
-  }
-}
-
-function foldersIn(root: string): string[] {
-  try {
-    const entries = readdirSync(root, { withFileTypes: true });
-    return entries.flatMap((entry) =>
-      entry.isDirectory() && entry.name.startsWith(PREFIX) ? entry.name : [],
-    );
-  } catch {
-    return [];
+    });
   }
 }
 
 /** True only if the owner has certainly ended, and the folder belongs to this user. */
 function isAbandoned(dir: string): boolean {
-  if (statSync(dir).uid !== process.getuid?.()) return false;
+  const stats = lstatSync(dir);
+  if (!stats.isDirectory() || stats.uid !== process.getuid?.()) return false;
   const owner = JSON.parse(readFileSync(join(dir, OWNER), 'utf8')) as Partial<Owner>;
   const { pid, started, space } = owner;
   if (typeof pid !== 'number' || started === undefined || space !== spaceOf()) return false;

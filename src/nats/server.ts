@@ -7,10 +7,11 @@ import { accessSync, constants, readdirSync, readFileSync, rmSync, writeFileSync
 import { delimiter, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { LockstepError } from '../base/errors.js';
+import { attempt, LockstepError, toErrorData } from '../base/errors.js';
 import { plain } from '../base/plain.js';
+import { textIn } from '../files/directory.js';
 import type { Environment } from './environment.js';
-import { refuseIfEnded } from './interruption.js';
+import { poll, refuseIfEnded } from './interruption.js';
 import { OwnedProcess } from './owned-process.js';
 import {
   includeLine,
@@ -39,7 +40,7 @@ export interface ServerOptions {
 
 const START_WITHIN_MS = 20_000;
 const VERSION_WITHIN_MS = 10_000;
-const RELOAD_WITHIN_MS = 10_000;
+const RELOAD = { withinMs: 10_000, everyMs: 5 };
 const ANSWER_WITHIN_MS = 5_000;
 const LOOK_EVERY_MS = 5;
 const LOG_SHOWN = 400;
@@ -55,16 +56,16 @@ export function findServer(env: Environment): string | null {
 
 /** `2.15.2`. Errors: usage, if the binary prints no version; interrupted. */
 export async function versionOf(binary: string, signal?: AbortSignal): Promise<string> {
-  const said = await promisify(execFile)(binary, ['--version'], {
+  const output = await promisify(execFile)(binary, ['--version'], {
     signal,
     timeout: VERSION_WITHIN_MS,
   })
     .then(({ stdout }) => stdout.trim())
-    .catch((error: unknown) => (error instanceof Error ? error.message : String(error)));
+    .catch((error: unknown) => toErrorData(error).message);
   refuseIfEnded(signal);
-  const version = /^nats-server: v(\d+\.\d+\.\d+\S*)$/.exec(said)?.[1];
+  const version = /^nats-server: v(\d+\.\d+\.\d+\S*)$/.exec(output)?.[1];
   if (version !== undefined) return version;
-  const text = `${plain(binary)} is not a nats-server: --version says "${plain(said)}"`;
+  const text = `${plain(binary)} is not a nats-server: --version says "${plain(output)}"`;
   throw new LockstepError('usage', text);
 }
 
@@ -84,9 +85,9 @@ export class NatsServer implements AsyncDisposable {
   keepsLimits = true;
   #isKept = false;
   #isClosed = false;
-  #tellDied: () => void = () => undefined;
+  #onDeath: () => void = () => undefined;
   /** Resolves when the process ends although lockstep did not stop it. */
-  readonly untilDied = new Promise<void>((resolve) => (this.#tellDied = resolve));
+  readonly untilDied = new Promise<void>((resolve) => (this.#onDeath = resolve));
 
   private constructor(options: ServerOptions) {
     this.#options = options;
@@ -208,10 +209,7 @@ export class NatsServer implements AsyncDisposable {
       (await this.monitor<{ readonly config_load_time?: string }>('varz')).config_load_time;
     const before = await loadedAt();
     this.#process?.signal('SIGHUP');
-    for (let waitedMs = 0; waitedMs < RELOAD_WITHIN_MS; waitedMs += LOOK_EVERY_MS) {
-      if ((await loadedAt()) !== before) return;
-      await setTimeout(LOOK_EVERY_MS);
-    }
+    if (await poll(RELOAD, async () => (await loadedAt()) !== before)) return;
     throw new LockstepError('timeout', `${this.name} did not reload; its log: ${this.log}`);
   }
 
@@ -241,7 +239,7 @@ export class NatsServer implements AsyncDisposable {
   }
 
   get #log(): string {
-    return textOf(this.logFile);
+    return textIn(this.logFile).trimEnd() || 'it logged nothing';
   }
 
   get #file(): string {
@@ -308,7 +306,7 @@ export class NatsServer implements AsyncDisposable {
     if (server !== this.#process) return;
     // Its log says why it ended.
     this.keep();
-    this.#tellDied();
+    this.#onDeath();
   }
 
   /** Writes everything to the file, because flags do not survive a reload on every version. */
@@ -354,15 +352,6 @@ function portOf(url: string): number {
   return Number(new URL(url).port);
 }
 
-function textOf(log: string): string {
-  try {
-    const text = readFileSync(log, 'utf8').trimEnd();
-    return text === '' ? 'it logged nothing' : text;
-  } catch {
-    return 'it logged nothing';
-  }
-}
-
 /** The last line that a server logs if it was asked to exit. */
 const IN_ORDER = 'Server Exiting..';
 
@@ -378,10 +367,5 @@ function endOf(text: string): string {
 }
 
 function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => accessSync(path, constants.X_OK)) !== null;
 }

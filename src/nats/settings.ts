@@ -4,6 +4,7 @@
  * context that is only selected is ignored, because its credentials are for its own servers.
  */
 import { LockstepError } from '../base/errors.js';
+import { Secret } from '../base/secret.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { parseServerUrl, type ConnectionGiven } from '../scenario/connection.js';
 import { subjectsOf, type SubjectsGiven } from '../scenario/subjects.js';
@@ -91,6 +92,15 @@ export function resolveSettings(
 export function settingsOfContext(context: string, env: Environment, timeoutMs?: number): Settings {
   const given = timeoutMs === undefined ? { context } : { context, timeoutMs };
   return resolveSettings(given, { XDG_CONFIG_HOME: env['XDG_CONFIG_HOME'] }, env);
+}
+
+/** Settings for our own servers. No variable and no context applies. Errors: usage. */
+export function settingsFor(
+  servers: readonly string[],
+  { password, ...given }: Omit<ConnectionGiven, 'password'> & { readonly password?: string } = {},
+): Settings {
+  const secret = password === undefined ? {} : { password: new Secret(password) };
+  return resolveSettings({ ...given, ...secret, servers, noContext: true }, {});
 }
 
 function contextFor(

@@ -11,7 +11,7 @@ import { ContentLedger } from '../verdict/content-ledger.js';
 import type { CopyReport, RecordDigest } from '../verdict/types.js';
 import type { JetStreamAccess } from './access.js';
 import { RUN_BYTES_A_SECOND } from './load-limits.js';
-import { openReader } from './stream-reader.js';
+import { batchesOf, openReader } from './stream-reader.js';
 
 export interface CopyRequest {
   readonly stream: string;
@@ -32,17 +32,9 @@ export class StreamCopy {
   async read(access: JetStreamAccess, request: CopyRequest): Promise<void> {
     const { stream, replica, range } = request;
     if (range.last < range.first) return;
-    const reader = await openReader(access, {
-      ...{ stream, replica, from: range.first, to: range.last },
-      bytesPerSecond: RUN_BYTES_A_SECOND,
-    });
-    try {
-      for (let batch = await reader.next(); batch !== null; batch = await reader.next()) {
-        this.#take(batch);
-      }
-    } finally {
-      await reader.close();
-    }
+    const bounds = { from: range.first, to: range.last, bytesPerSecond: RUN_BYTES_A_SECOND };
+    const reader = await openReader(access, { stream, replica, ...bounds });
+    for await (const batch of batchesOf(reader)) this.#take(batch);
   }
 
   /** Sequences that were found, in rising order. */

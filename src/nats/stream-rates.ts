@@ -4,19 +4,19 @@
  * that none slows another down. The streams have a size limit, and end with the site.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createInbox, type Msg, type NatsConnection } from 'nats';
-import { LockstepError, toErrorData } from '../base/errors.js';
+import { createInbox } from 'nats';
+import { LockstepError } from '../base/errors.js';
+import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
 import { Pace } from '../origin/pace.js';
-import { JetStreamAccess } from './access.js';
-import { JetStreamAdmin } from './admin.js';
+import type { JetStreamAccess } from './access.js';
+import type { JetStreamAdmin } from './admin.js';
 import { checked, failureOf } from './answers.js';
-import { openConnection } from './connection.js';
 import { refuseIfEnded } from './interruption.js';
-import { placed } from './placing.js';
 import { PublishWindow } from './publish-window.js';
-import type { Site } from './site.js';
-import { openReader } from './stream-reader.js';
+import { publishOnce } from './publish.js';
+import { connectTo, createOn, type Site, type SiteClients } from './site.js';
+import { batchesOf, openReader } from './stream-reader.js';
 
 /** Messages a second. */
 export interface StreamRates {
@@ -61,18 +61,14 @@ export async function measureStreams(
   work: StreamWork,
   signal: AbortSignal,
 ): Promise<StreamRates> {
-  let streams: Streams | null = null;
-  try {
-    streams = await Streams.open(site, work, signal);
-    const oneByOne = await streams.publishOneByOne();
-    const published = await streams.publish(1_000 / oneByOne);
-    const mirrored = await streams.mirror();
-    const read = work.isRead ? await streams.read() : null;
-    return { oneByOne, published, mirrored, read };
-  } finally {
-    await streams?.close();
-    await site[Symbol.asyncDispose]();
-  }
+  await using _ = site;
+  await using clients = await connectTo(site, signal);
+  const streams = new Streams(site, work, signal, clients);
+  const oneByOne = await streams.publishOneByOne();
+  const published = await streams.publish(1_000 / oneByOne);
+  const mirrored = await streams.mirror();
+  const read = work.isRead ? await streams.read() : null;
+  return { oneByOne, published, mirrored, read };
 }
 
 class Streams {
@@ -80,42 +76,18 @@ class Streams {
   readonly #work: StreamWork;
   readonly #signal: AbortSignal;
   readonly #access: JetStreamAccess;
-  readonly #connection: NatsConnection;
   readonly #admin: JetStreamAdmin;
   readonly #payload: Uint8Array;
   /** Messages that the origin acknowledged. */
   #held = 0;
 
-  private constructor(
-    site: Site,
-    work: StreamWork,
-    signal: AbortSignal,
-    access: JetStreamAccess,
-    connection: NatsConnection,
-  ) {
+  constructor(site: Site, work: StreamWork, signal: AbortSignal, { access, admin }: SiteClients) {
     this.#site = site;
     this.#work = work;
     this.#signal = signal;
     this.#access = access;
-    this.#connection = connection;
-    this.#admin = new JetStreamAdmin(connection, site.settings);
+    this.#admin = admin;
     this.#payload = new Uint8Array(work.size).fill(120);
-  }
-
-  static async open(site: Site, work: StreamWork, signal: AbortSignal): Promise<Streams> {
-    const access = await JetStreamAccess.open(site.settings, signal);
-    try {
-      const connection = await openConnection(site.settings, signal);
-      return new Streams(site, work, signal, access, connection);
-    } catch (error) {
-      await access[Symbol.asyncDispose]();
-      throw error;
-    }
-  }
-
-  async close(): Promise<void> {
-    await this.#connection.close();
-    await this.#access[Symbol.asyncDispose]();
   }
 
   async publishOneByOne(): Promise<number> {
@@ -131,18 +103,15 @@ class Streams {
       const nowMs = performance.now();
       if (count > 0 && nowMs - beganMs > ONE_BY_ONE_MS) return perSecond(count, nowMs - beganMs);
       if (pace.available(count, nowMs) < 1) await sleep(pace.dueMs(count, nowMs) - nowMs);
-      const answer = await this.#connection
-        .request(this.#subject, this.#payload, { timeout })
-        .catch((error: unknown) => {
-          throw failureOf(this.#subject, error);
-        });
-      this.#took(answer);
+      const message = { subject: this.#subject, payload: this.#payload };
+      this.#held = (await publishOnce(this.#admin.connection, message, timeout)).seq;
     }
   }
 
   /** @param baseMs  time of one acknowledgement */
   async publish(baseMs: number): Promise<number> {
     const { messages, rate } = this.#work;
+    const { connection } = this.#admin;
     const isOurs = this.#site.servers !== null;
     const window = new PublishWindow(isOurs ? Number.POSITIVE_INFINITY : baseMs, WINDOW);
     const inbox = createInbox(this.#site.settings.inboxPrefix ?? undefined);
@@ -157,15 +126,16 @@ class Streams {
       const room = Math.min(window.size - (sent - acknowledged), pace.available(sent, nowMs));
       for (const end = Math.min(messages, sent + Math.floor(room)); sent < end; sent++) {
         sentMs[sent] = nowMs;
-        this.#connection.publish(this.#subject, this.#payload, { reply: `${inbox}.${sent}` });
+        connection.publish(this.#subject, this.#payload, { reply: `${inbox}.${sent}` });
       }
     };
-    const listening = this.#connection.subscribe(`${inbox}.*`, {
+    const listening = connection.subscribe(`${inbox}.*`, {
       callback: (error, message) => {
         if (failure !== null) return;
         try {
           if (error !== null) throw failureOf(this.#subject, error);
-          this.#took(message);
+          const { seq } = checked(this.#subject, message.json());
+          this.#held = Math.max(this.#held, Number(seq));
           acknowledged++;
           const nowMs = performance.now();
           const number = Number(message.subject.slice(inbox.length + 1));
@@ -229,40 +199,18 @@ class Streams {
     const range = { from: 1, to: this.#held, replica: null, bytesPerSecond };
     const beganMs = performance.now();
     const reader = await openReader(this.#access, { stream: this.#site.names.mirror, ...range });
-    try {
-      while ((await reader.next()) !== null) refuseIfEnded(this.#signal);
-      return perSecond(reader.load.messages, performance.now() - beganMs);
-    } finally {
-      await reader.close();
-    }
+    for await (const _ of batchesOf(reader)) refuseIfEnded(this.#signal);
+    return perSecond(reader.load.messages, performance.now() - beganMs);
   }
 
   get #subject(): string {
     return `${this.#site.names.prefix}bench`;
   }
 
-  /** Errors: originRefused, with the server's message. */
-  #took(message: Msg): void {
-    const { seq } = checked(this.#subject, message.json());
-    this.#held = Math.max(this.#held, Number(seq));
-  }
-
-  /**
-   * If the request to create a stream is not answered, the stream may exist. It is then deleted
-   * like the others.
-   */
-  async #make(
-    config: Readonly<Record<string, unknown>> & { readonly name: string },
-  ): Promise<void> {
+  /** Creates a stream with the size limit of this work. */
+  async #make(config: Json & { readonly name: string }): Promise<void> {
     const whole = { storage: 'file', max_bytes: bytesMostOf(this.#work), ...config };
-    const make = (): Promise<void> => this.#admin.createStream(whole);
-    try {
-      await (this.#site.servers === null ? make() : placed(make, this.#signal));
-    } catch (error) {
-      if (toErrorData(error).code === 'timeout') this.#site.made(config.name);
-      throw error;
-    }
-    this.#site.made(config.name);
+    await createOn(this.#site, config.name, this.#signal, () => this.#admin.createStream(whole));
   }
 
   /** Repeats a step until all messages are there. Errors: timeout, with the number that arrived. */

@@ -6,19 +6,22 @@
  * consumers, or one that stores every subject. Each message is then requested from the leader.
  * Upstream: consumer.go.
  */
-import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../base/errors.js';
+import { Pauses } from '../scenario/pauses.js';
 import type { JetStreamAccess } from './access.js';
+import { consumerName, type ConsumerRequest } from './api.js';
+import type { Load, ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
 import { givenUp, isTransient, takesNoReader } from './answers.js';
-import { refuseIfEnded } from './interruption.js';
+import { placementOf } from './descriptions.js';
+import { refuseIfEnded, settlesWithin } from './interruption.js';
 import type { Listening } from './listening.js';
 import { PATIENCE_TIMEOUTS, RETRY_MS } from './patience.js';
 import { RequestReader } from './request-reader.js';
-import { ReaderIntake, type ReadBatch } from './reader-intake.js';
+import { ReaderIntake } from './reader-intake.js';
 
-export interface ReadRequest {
+export interface ReadRequest extends Pick<ConsumerRequest, 'subjects' | 'headersOnly' | 'atMost'> {
   readonly stream: string;
   /** First and last sequence, both included. */
   readonly from: number;
@@ -30,12 +33,8 @@ export interface ReadRequest {
   readonly replica: string | null | (() => Promise<string | null>);
   /** Null: as fast as the server can. */
   readonly bytesPerSecond: number | null;
-  /** Only messages of these subjects; empty: all. */
-  readonly subjects?: readonly string[];
-  /** Leaves out payloads. A header gives the size of each one. */
-  readonly headersOnly?: boolean;
-  /** The server sends at most this many messages, and no more are read; omitted: all. */
-  readonly atMost?: number;
+  /** The reader adds to this count; default: one of its own. */
+  readonly load?: Load;
   /** How long to wait for a server that does not answer; default: four times the time-out. */
   readonly patienceMs?: number;
   /**
@@ -49,8 +48,8 @@ export interface StreamReader {
   readonly way: 'consumer' | 'requests';
   /** All servers that have served this reader. Empty outside a cluster, and for requests. */
   readonly servers: readonly string[];
-  /** The amount read so far. Bytes are those of subjects, headers and payloads. */
-  readonly load: { readonly messages: number; readonly bytes: number };
+  /** The amount read so far. */
+  readonly load: Readonly<Load>;
   /**
    * Returns the next messages; null: there are no more up to the end. Only one call at a time.
    * Errors: timeout, if no answer comes for `patienceMs`; originRefused, with the subject that
@@ -110,6 +109,24 @@ export async function openConsumerReader(
   }
 }
 
+/** All batches of a reader. The reader is closed when the loop ends, for whatever reason. */
+export async function* batchesOf(reader: StreamReader): AsyncGenerator<ReadBatch> {
+  try {
+    for (let batch = await reader.next(); batch !== null; batch = await reader.next()) yield batch;
+  } finally {
+    await reader.close();
+  }
+}
+
+export async function closeAll(readers: readonly Pick<StreamReader, 'close'>[]): Promise<void> {
+  await Promise.all(readers.map((reader) => reader.close()));
+}
+
+/** The server that leads a stream; null: there is no cluster. Errors: timeout, originRefused. */
+export async function leaderOf({ api }: JetStreamAccess, stream: string): Promise<string | null> {
+  return placementOf(await api.streamInfo(stream)).leader;
+}
+
 function patienceOf({ settings }: JetStreamAccess, { patienceMs }: ReadRequest): number {
   return patienceMs ?? PATIENCE_TIMEOUTS * settings.timeoutMs;
 }
@@ -127,7 +144,7 @@ interface Serving {
 
 class ConsumerReader implements StreamReader {
   readonly way = 'consumer';
-  readonly load = { messages: 0, bytes: 0 };
+  readonly load: Load;
   readonly servers: string[] = [];
   readonly #access: JetStreamAccess;
   readonly #request: ReadRequest;
@@ -147,10 +164,12 @@ class ConsumerReader implements StreamReader {
   #isPaced: boolean;
   /** Consumers made since the last message. */
   #fruitless = 0;
-  #wake: () => void = () => undefined;
+  /** The next frame ends a pause. */
+  readonly #pauses = new Pauses();
 
   constructor(access: JetStreamAccess, request: ReadRequest) {
     const { bytesPerSecond } = request;
+    this.load = request.load ?? { messages: 0, bytes: 0 };
     this.#access = access;
     this.#request = request;
     this.#next = Math.max(1, request.from);
@@ -158,9 +177,7 @@ class ConsumerReader implements StreamReader {
     this.#largestMs = bytesPerSecond === null ? 0 : (1_000 * access.payloadMax) / bytesPerSecond;
     this.#isPaced = bytesPerSecond !== null;
     this.#rate = new ByteRate(bytesPerSecond, access.signal);
-    this.#unwatch = access.onRefusal((error) => {
-      this.#refuse(error);
-    });
+    this.#unwatch = access.onRefusal(this.#refuse);
   }
 
   async next(): Promise<ReadBatch | null> {
@@ -170,7 +187,7 @@ class ConsumerReader implements StreamReader {
       const batch = this.#serving?.intake.shift() ?? null;
       if (batch !== null) {
         this.#took(batch);
-        await this.#rate.keep(this.load.bytes);
+        await this.#rate.keep(batch.size);
         return batch;
       }
       if (this.#isOver()) return null;
@@ -179,7 +196,7 @@ class ConsumerReader implements StreamReader {
       else if (this.#isLost(this.#serving)) {
         if (this.#serving.intake.isUntouched) this.#isPaced = false;
         await this.#drop();
-      } else await this.#heard();
+      } else await this.#pauses.pause(FIRST_MS);
     }
   }
 
@@ -227,16 +244,9 @@ class ConsumerReader implements StreamReader {
 
   /** Returns false if the consumer was placed on another server than `replica`. */
   async #create(replica: string | null): Promise<boolean> {
-    const {
-      stream,
-      bytesPerSecond,
-      subjects = [],
-      headersOnly = false,
-      to,
-      atMost,
-    } = this.#request;
+    const { stream, bytesPerSecond, to } = this.#request;
     const { api } = this.#access;
-    const name = `lockstep-${randomUUID().slice(0, 8)}`;
+    const name = consumerName();
     const goOn = (subject: string): void => {
       this.#access.goOn(subject);
     };
@@ -246,8 +256,9 @@ class ConsumerReader implements StreamReader {
     this.#serving = { name, listening, intake, connection: this.#access.connections, isPaced };
     try {
       const { server, pending } = await api.createConsumer(stream, {
-        ...{ name, startSeq: this.#next, subjects, headersOnly },
-        ...(atMost === undefined ? {} : { atMost }),
+        ...this.#request,
+        name,
+        startSeq: this.#next,
         bytesPerSecond: isPaced ? bytesPerSecond : null,
         ...{ deliverSubject: listening.subject, heartbeatMs: HEARTBEAT_MS },
         inactiveMs: INACTIVE_MS,
@@ -275,16 +286,11 @@ class ConsumerReader implements StreamReader {
   }
 
   #listen(intake: ReaderIntake): Listening {
-    return this.#access.listen(
-      (message) => {
-        this.#heardMs = performance.now();
-        intake.take(message);
-        this.#wake();
-      },
-      (error) => {
-        this.#refuse(error);
-      },
-    );
+    return this.#access.listen((message) => {
+      this.#heardMs = performance.now();
+      intake.take(message);
+      this.#pauses.wake();
+    }, this.#refuse);
   }
 
   #took(batch: ReadBatch): void {
@@ -310,18 +316,6 @@ class ConsumerReader implements StreamReader {
     return silentMs > (intake.isUntouched ? FIRST_MS : SILENCE_MS + this.#largestMs);
   }
 
-  /** Resolves with the next frame, or after a short time without one. */
-  async #heard(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, FIRST_MS);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
-    this.#wake = () => undefined;
-  }
-
   #misplaced(replica: string | null): LockstepError {
     const { stream } = this.#request;
     const text = `${stream}: the server placed no consumer on ${replica}: is it up?`;
@@ -334,10 +328,10 @@ class ConsumerReader implements StreamReader {
     return new LockstepError('timeout', text);
   }
 
-  #refuse(error: LockstepError): void {
+  readonly #refuse = (error: LockstepError): void => {
     this.#refusal = error;
-    this.#wake();
-  }
+    this.#pauses.wake();
+  };
 
   /**
    * Deletes the consumer. If that fails, the server deletes it after a while, since nobody listens.
@@ -349,10 +343,7 @@ class ConsumerReader implements StreamReader {
     serving.listening.close();
     if (this.#access.disconnectedForMs > 0) return;
     const deleted = this.#access.api.deleteConsumer(this.#request.stream, serving.name);
-    const late = new AbortController();
-    const limit = sleep(CLOSE_MS, undefined, { signal: late.signal });
-    await Promise.race([deleted.catch(() => undefined), limit.catch(() => undefined)]);
-    late.abort();
+    await settlesWithin(CLOSE_MS, deleted);
     this.#heardMs = performance.now();
   }
 }

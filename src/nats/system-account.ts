@@ -2,7 +2,7 @@
  * Asks every server for its state through the system account, so that no monitoring port has to be
  * reachable. Upstream: events.go, serverPingReqSubj.
  */
-import { JSONCodec, RequestStrategy, type NatsConnection } from 'nats';
+import { RequestStrategy, type NatsConnection } from 'nats';
 import { openConnection } from './connection.js';
 import type { Settings } from './settings.js';
 
@@ -46,12 +46,12 @@ export class SystemAccount implements AsyncDisposable {
     const answers: ServerAnswer[] = [];
     try {
       const subject = `$SYS.REQ.SERVER.PING.${page}`;
-      const replies = await this.#connection.requestMany(subject, JSONCodec().encode(options), {
+      const replies = await this.#connection.requestMany(subject, JSON.stringify(options), {
         ...{ strategy: RequestStrategy.JitterTimer, jitter: QUIET_MS },
         maxWait: this.#timeoutMs,
       });
       for await (const reply of replies) {
-        const { server = {}, data } = JSONCodec<Reply>().decode(reply.data);
+        const { server = {}, data } = reply.json<Reply>();
         if (data !== undefined) answers.push({ server: server.name ?? '', answer: data });
       }
     } catch {

@@ -5,17 +5,17 @@
  * what each replica holds.
  */
 import { randomUUID } from 'node:crypto';
-import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import { slotsOf, type Slot } from '../base/member.js';
 import { plain } from '../base/plain.js';
 import type { ConnectionGiven } from '../scenario/connection.js';
 import type { Plan } from '../scenario/types.js';
-import { JetStreamAdmin, placementOf, type Placement } from './admin.js';
-import { JetStreamApi } from './api.js';
-import { openConnection } from './connection.js';
+import { JetStreamAdmin } from './admin.js';
+import { closingOnError } from './closing.js';
+import { placementOf, type Placement } from './descriptions.js';
 import type { RunNames } from './driven-origin.js';
+import { poll } from './interruption.js';
 import { seenOf } from './monitor.js';
 import type { MemberSight } from './observer.js';
 import { patiently } from './patience.js';
@@ -35,8 +35,7 @@ export interface TheirCluster {
 /** One answer of the mirror's leader serves for looks at all members. */
 const LOOK_MAX_AGE_MS = 20;
 /** Time for every replica of a new stream to become current. */
-const WHOLE_WITHIN_MS = 10_000;
-const WHOLE_LOOK_MS = 100;
+const WHOLE = { withinMs: 10_000, everyMs: 100 };
 
 interface Look {
   readonly atMs: number;
@@ -52,22 +51,15 @@ export class TheirSite implements Site {
   readonly placing: Site['placing'];
   readonly tellsOpenings = false;
   readonly remarks: readonly string[];
-  readonly #connection: NatsConnection;
-  readonly #api: JetStreamApi;
   readonly #admin: JetStreamAdmin;
   readonly #slots: readonly Slot[];
   readonly #made: string[] = [];
   #servers: readonly string[] = [];
   #look: Look | null = null;
 
-  private constructor(
-    connection: NatsConnection,
-    settings: Settings,
-    plan: Plan,
-    bytesMost?: number,
-  ) {
+  private constructor(admin: JetStreamAdmin, settings: Settings, plan: Plan, bytesMost?: number) {
     const id = randomUUID().slice(0, 8);
-    this.#connection = connection;
+    const { connection } = admin;
     this.settings = settings;
     this.version = connection.info?.version ?? '';
     this.names = {
@@ -78,8 +70,7 @@ export class TheirSite implements Site {
     const limit = bytesMost === undefined ? {} : { max_bytes: bytesMost };
     const placing = { num_replicas: plan.replicas, ...limit };
     this.placing = { origin: placing, mirror: placing };
-    this.#api = new JetStreamApi(connection, settings);
-    this.#admin = new JetStreamAdmin(connection, settings);
+    this.#admin = admin;
     this.#slots = slotsOf(plan.replicas);
     const { origin, mirror } = this.names;
     this.remarks = [
@@ -93,17 +84,14 @@ export class TheirSite implements Site {
   static async open(their: TheirCluster, plan: Plan): Promise<TheirSite> {
     checkAllowed(their, plan);
     const settings = resolveSettings(their.connection, process.env);
-    const connection = await openConnection(settings);
-    try {
-      const name = clusterOf(connection);
+    const admin = await JetStreamAdmin.open(settings);
+    return await closingOnError(admin, () => {
+      const name = clusterOf(admin.connection);
       if (plan.faults.length > 0 && their.name !== name) {
         throw usageError('--cluster-name', their.name, `${plain(name)}, the name of this cluster`);
       }
-      return new TheirSite(connection, settings, plan, their.bytesMost);
-    } catch (error) {
-      await connection.close();
-      throw error;
-    }
+      return new TheirSite(admin, settings, plan, their.bytesMost);
+    });
   }
 
   made(stream: string): void {
@@ -120,7 +108,7 @@ export class TheirSite implements Site {
     } while (behindIn(placement).length > 0);
     const { leader, followers } = placement;
     // Outside a cluster, the only server has no name.
-    const names = [leader ?? '', ...followers.map(({ name }) => name)];
+    const names = [leader ?? '', ...followers.map(({ server }) => server)];
     this.#servers = names.sort();
   }
 
@@ -129,16 +117,11 @@ export class TheirSite implements Site {
    * end.
    */
   async #whole(): Promise<void> {
-    const until = performance.now() + WHOLE_WITHIN_MS;
-    for (;;) {
-      const why = await this.refuses();
-      if (why === null) return;
-      if (performance.now() > until) {
-        const text = `cluster ${plain(clusterOf(this.#connection))}: ${why}`;
-        throw new LockstepError('usage', `${text}; a run needs all its replicas at its start`);
-      }
-      await setTimeout(WHOLE_LOOK_MS);
-    }
+    const look = (): Promise<string | null> => this.refuses();
+    const why = await poll(WHOLE, look, (reason) => reason === null);
+    if (why === null) return;
+    const text = `cluster ${plain(clusterOf(this.#admin.connection))}: ${why}`;
+    throw new LockstepError('usage', `${text}; a run needs all its replicas at its start`);
   }
 
   serverOf(slot: Slot): string {
@@ -148,17 +131,13 @@ export class TheirSite implements Site {
   async look(slot: Slot): Promise<MemberSight | null> {
     const info = await this.#freshLook();
     if (info === null) return null;
-    const { leader, followers } = placementOf(info['cluster'] as Placed);
+    const { leader, followers } = placementOf(info);
     const { state } = seenOf(info);
     const name = this.serverOf(slot);
     if (name === (leader ?? '')) return { role: 'leader', term: null, state };
-    const follower = followers.find((each) => each.name === name);
-    const isEven = follower?.current === true && follower.lag === 0;
+    const follower = followers.find((each) => each.server === name);
+    const isEven = follower?.isCurrent === true && follower.lag === 0;
     return isEven ? { role: 'follower', term: null, state } : null;
-  }
-
-  openings(): Promise<null> {
-    return Promise.resolve(null);
   }
 
   /** Returns why no fault may strike now; null: one may. */
@@ -172,14 +151,6 @@ export class TheirSite implements Site {
     }
   }
 
-  stepDownMeta(): Promise<void> {
-    throw new LockstepError('unsupported', 'it takes the system account');
-  }
-
-  keep(): void {
-    // The logs belong to the user.
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     const failures: unknown[] = [];
     // The mirror first, or it would look for its origin. If one deletion fails, still try the
@@ -189,25 +160,23 @@ export class TheirSite implements Site {
         failures.push(error);
       });
     }
-    await this.#connection.close();
+    await this.#admin[Symbol.asyncDispose]();
     if (failures.length > 0) throw failures[0];
   }
 
   #freshLook(): Look['info'] {
     const nowMs = performance.now();
     if (this.#look === null || nowMs - this.#look.atMs > LOOK_MAX_AGE_MS) {
-      const info = this.#api.streamInfo(this.names.mirror).catch(() => null);
+      const info = this.#admin.streamInfo(this.names.mirror).catch(() => null);
       this.#look = { atMs: nowMs, info };
     }
     return this.#look.info;
   }
 }
 
-type Placed = Readonly<Record<string, unknown>> | undefined;
-
 function behindIn({ leader, followers }: Placement): string[] {
-  const behind = followers.filter(({ current, offline }) => !current || offline);
-  const names = behind.map(({ name }) => name);
+  const behind = followers.filter(({ isCurrent, isOffline }) => !isCurrent || isOffline);
+  const names = behind.map(({ server }) => server);
   return leader === null && followers.length > 0 ? ['no leader', ...names] : names;
 }
 

@@ -5,17 +5,19 @@
  */
 import { nanos, type Msg, type NatsConnection, type ObjectStore } from 'nats';
 import { LockstepError } from '../base/errors.js';
+import { objectOf, type Json } from '../base/json.js';
 import { formatSize } from '../base/units.js';
 import { JetStreamAdmin } from './admin.js';
-import { apiErrorOf, checked, failureOf, isTransient, requestJson } from './answers.js';
+import { failureOf, isTransient, requestJson, unlessApiError } from './answers.js';
 import { API_ERROR } from './assumptions.js';
+import { closingOnError } from './closing.js';
 import { openConnection } from './connection.js';
+import { storedFrom } from './descriptions.js';
 import { refuseIfEnded, unlessAborted } from './interruption.js';
 import { patiently } from './patience.js';
 import { placed } from './placing.js';
+import { publishOnce } from './publish.js';
 import type { Settings } from './settings.js';
-
-type Json = Readonly<Record<string, unknown>>;
 
 const BUCKET = 'LOCKSTEP_SWEEPS';
 const STREAMS = {
@@ -72,13 +74,8 @@ export class WorkBoard implements AsyncDisposable {
   static async open(settings: Settings, signal: AbortSignal): Promise<WorkBoard> {
     const connection = await openConnection(settings, signal);
     const board = new WorkBoard(connection, settings, signal);
-    try {
-      await unlessAborted(board.#prepare(), signal);
-      return board;
-    } catch (error) {
-      await connection.close();
-      throw error;
-    }
+    await closingOnError(board, () => unlessAborted(board.#prepare(), signal));
+    return board;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -89,23 +86,16 @@ export class WorkBoard implements AsyncDisposable {
   async post(stream: BoardStream, topic: string, payload: Uint8Array = NO_BYTES): Promise<void> {
     const subject = `lockstep.${stream}.${topic}`;
     refuseLarger(payload, this.#connection.info?.max_payload ?? Infinity, subject);
-    await this.#ask(async () => {
-      checked(subject, (await this.#request(subject, payload)).json());
-    });
+    const { timeoutMs } = this.#settings;
+    await this.#ask(() => publishOnce(this.#connection, { subject, payload }, timeoutMs));
   }
 
   /** The last message of a topic; null: there is none. */
   async read(stream: BoardStream, topic: string): Promise<Uint8Array | null> {
-    try {
-      const { message } = await this.#api(`STREAM.MSG.GET.${STREAMS[stream].name}`, {
-        last_by_subj: `lockstep.${stream}.${topic}`,
-      });
-      const { data = '' } = message as { readonly data?: string };
-      return Buffer.from(data, 'base64');
-    } catch (error) {
-      if (apiErrorOf(error) === API_ERROR.noMessage) return null;
-      throw error;
-    }
+    const request = { last_by_subj: `lockstep.${stream}.${topic}` };
+    const asked = this.#api(`STREAM.MSG.GET.${STREAMS[stream].name}`, request);
+    const answer = await unlessApiError(asked, API_ERROR.noMessage);
+    return answer === null ? null : storedFrom(objectOf(answer['message'])).payload;
   }
 
   /** Topics that have messages and match `below`. */
@@ -205,26 +195,13 @@ export class WorkBoard implements AsyncDisposable {
 
   async #prepare(): Promise<void> {
     const admin = new JetStreamAdmin(this.#connection, this.#settings);
-    for (const { name, ...config } of Object.values(STREAMS)) {
-      const isThere = await this.#api(`STREAM.INFO.${name}`).then(
-        () => true,
-        (error: unknown) => {
-          if (apiErrorOf(error) === API_ERROR.streamNotFound) return false;
-          throw error;
-        },
-      );
-      if (isThere) continue;
-      const make = (replicas: number) => (): Promise<void> =>
-        admin.createStream({
-          ...{ name, ...config, storage: 'file', num_replicas: replicas },
-          max_age: nanos(KEPT_MS),
-        });
-      await placed(make(this.#replicas), this.#signal);
+    const num_replicas = this.#connection.info?.cluster === undefined ? 1 : REPLICAS;
+    for (const stream of Object.values(STREAMS)) {
+      const asked = this.#api(`STREAM.INFO.${stream.name}`);
+      if ((await unlessApiError(asked, API_ERROR.streamNotFound)) !== null) continue;
+      const config = { ...stream, storage: 'file', num_replicas, max_age: nanos(KEPT_MS) };
+      await placed(() => admin.createStream(config), this.#signal);
     }
-  }
-
-  get #replicas(): number {
-    return this.#connection.info?.cluster === undefined ? 1 : REPLICAS;
   }
 
   async #objects(): Promise<ObjectStore> {

@@ -4,11 +4,11 @@
  */
 import { randomUUID } from 'node:crypto';
 import { LockstepError } from '../base/errors.js';
+import { accountsConfig } from '../nats/server-config.js';
 import type { User } from './admission.js';
 
 /** vitest runs five concurrent tests of a file at a time, unless it is configured differently. */
 const ACCOUNTS = 16;
-const SYSTEM = 'SYS';
 
 export class Accounts {
   readonly #free: User[];
@@ -21,11 +21,8 @@ export class Accounts {
 
   /** Lines for the servers' configuration. */
   get config(): string {
-    const lines = [...this.#free, { user: SYSTEM, pass: this.#password }].map(({ user, pass }) => {
-      const jetStream = user === SYSTEM ? '' : 'jetstream: enabled, ';
-      return `  ${user}: { ${jetStream}users: [{ user: ${user}, password: "${pass}" }] }`;
-    });
-    return ['accounts {', ...lines, '}', `system_account: ${SYSTEM}`, ''].join('\n');
+    const accounts = this.#free.map(({ user }) => [user, user] as const);
+    return accountsConfig(accounts, this.#password);
   }
 
   get first(): User {

@@ -1,14 +1,13 @@
 /** A consumer of a stream, for the waits of a test: its progress, and the server that leads it. */
 import { LockstepError } from '../base/errors.js';
+import { objectOf, type Json } from '../base/json.js';
 import { parseCount } from '../base/units.js';
 import { apiErrorOf, isTransient } from '../nats/answers.js';
-import { placementOf } from '../nats/admin.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamApi } from '../nats/api.js';
 import { counted, grouped } from '../base/text.js';
+import { placementOf } from '../nats/descriptions.js';
 import { until, type Look, type Within } from './until.js';
-
-type Json = Readonly<Record<string, unknown>>;
 
 interface Filters {
   readonly filter_subject?: string;
@@ -136,9 +135,9 @@ function seenOf(error: unknown): Look<never> {
 }
 
 export function stateOf(info: Json): ConsumerState {
-  const floor = (info['ack_floor'] ?? {}) as Json;
+  const floor = objectOf(info['ack_floor']);
   return {
-    leader: placementOf(info['cluster'] as Json | undefined).leader,
+    leader: placementOf(info).leader,
     waiting: Number(info['num_pending'] ?? 0),
     pending: Number(info['num_ack_pending'] ?? 0),
     acked: Number(floor['consumer_seq'] ?? 0),

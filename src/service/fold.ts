@@ -3,8 +3,10 @@
  * function. If the two differ, the messages are folded again with some of them left out or
  * repeated. The variant that gives the service's state is the likely reason.
  */
+import { getOrInsert } from '../base/collections.js';
 import { grouped } from '../base/text.js';
 import { faultNear, type FaultMark } from '../verdict/fault-marks.js';
+import { rangeText } from '../verdict/ranges.js';
 import { differencesIn } from './state-differences.js';
 
 /** Adds a message to the state: returns the new state, or changes it in place. */
@@ -77,13 +79,8 @@ function reasonFor<State, Message extends { readonly seq: number }>(
   const until = performance.now() + SEARCH_MS;
   /** States before a message, by its index. Many series start at the same message. */
   const states = new Map<number, State>();
-  const stateBefore = (place: number): State => {
-    const known = states.get(place);
-    if (known !== undefined) return known;
-    const state = foldedOn(structuredClone(from), messages.slice(0, place), fold);
-    states.set(place, state);
-    return state;
-  };
+  const stateBefore = (place: number): State =>
+    getOrInsert(states, place, () => folded({ messages: messages.slice(0, place), fold, from }));
   const gives = (before: State, rest: readonly Message[]): boolean =>
     equals(state, foldedOn(structuredClone(before), rest, fold));
   for (const { first, count } of runsNear(messages, faults)) {
@@ -94,11 +91,10 @@ function reasonFor<State, Message extends { readonly seq: number }>(
     const isLost = gives(before, after);
     if (!isLost && !gives(before, [...run, ...run, ...after])) continue;
     const range = { first: run[0]!.seq, last: run.at(-1)!.seq };
-    const names = count === 1 ? `${range.first}` : `${range.first} to ${range.last}`;
     const many = count === 1 ? 'was' : `(${grouped(count)} messages) were`;
     const near = faultNear(faults, range);
     const what = `${many} ${isLost ? 'lost' : 'counted twice'}`;
-    return `as if seq ${names} ${what}${near === null ? '' : `, ${near}`}`;
+    return `as if seq ${rangeText(range)} ${what}${near === null ? '' : `, ${near}`}`;
   }
   return null;
 }

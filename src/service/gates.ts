@@ -2,6 +2,7 @@
  * The connection of one client to the servers. Each server has a listener, which admits the client
  * to the account of its test. The client's connections can be counted, cut and reset here.
  */
+import { disposeAll } from '../nats/closing.js';
 import type { NatsCluster } from '../nats/cluster.js';
 import { RouteProxy, type Way } from '../nats/route-proxy.js';
 import { Admission, type User } from './admission.js';
@@ -77,7 +78,7 @@ export class Gates implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#proxies.values()].map((proxy) => proxy[Symbol.asyncDispose]()));
+    await disposeAll(this.#proxies.values());
   }
 
   #each(change: (proxy: RouteProxy) => () => void): () => void {

@@ -1,4 +1,5 @@
 /** The messages of a stream, in the form that tests use. */
+import { headerPairs } from '../nats/batches.js';
 import type { StoredMessage } from '../stream/types.js';
 
 const DECODER = new TextDecoder();
@@ -25,7 +26,10 @@ export class StreamMessage {
   static of({ seq, subject, headers, payload, timestamp }: StoredMessage): StreamMessage {
     return new StreamMessage({
       ...{ seq, subject: DECODER.decode(subject), body: payload },
-      ...{ headers: headersIn(DECODER.decode(headers)), atMs: Number(timestamp / NS_PER_MS) },
+      ...{
+        headers: byName(headerPairs(DECODER.decode(headers))),
+        atMs: Number(timestamp / NS_PER_MS),
+      },
     });
   }
 
@@ -43,13 +47,7 @@ export class StreamMessage {
   }
 }
 
-/** Parses the headers. The first line contains the version. */
-function headersIn(text: string): Record<string, string> {
-  const [, ...lines] = text.split('\r\n');
-  return Object.fromEntries(
-    lines.flatMap((line) => {
-      const colon = line.indexOf(':');
-      return colon < 1 ? [] : [[line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()]];
-    }),
-  );
+/** Headers by their names in lower case. */
+export function byName(pairs: readonly (readonly [string, string])[]): Record<string, string> {
+  return Object.fromEntries(pairs.map(([name, value]) => [name.toLowerCase(), value]));
 }

@@ -3,15 +3,14 @@
  * stopped and frozen, and its output goes to a log.
  */
 import { appendFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { LockstepError } from '../base/errors.js';
+import { poll, settlesWithin } from '../nats/interruption.js';
+import { STOP_WITHIN_MS } from '../nats/owned-process.js';
 import { workerFile } from '../threads/mesh.js';
 import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
 
-const STOP_WITHIN_MS = 5_000;
-const FREEZE_WITHIN_MS = 10_000;
-const LOOK_EVERY_MS = 1;
+const FREEZING = { withinMs: 10_000, everyMs: 1 };
 
 export class OwnedThread {
   readonly #worker: Worker;
@@ -60,15 +59,11 @@ export class OwnedThread {
   async freeze(): Promise<void> {
     Atomics.store(this.#freeze, FREEZE, 1);
     this.#order('freeze');
-    const lastLook = performance.now() + FREEZE_WITHIN_MS;
-    while (Atomics.load(this.#freeze, FROZEN) === 0 && this.#reason === null) {
-      if (performance.now() > lastLook) {
-        this.thaw();
-        const text = 'a thread freezes between two turns of its event loop, and this one is in one';
-        throw new LockstepError('timeout', text);
-      }
-      await sleep(LOOK_EVERY_MS);
-    }
+    const isStill = (): boolean => Atomics.load(this.#freeze, FROZEN) !== 0 || this.ended !== null;
+    if (await poll(FREEZING, isStill)) return;
+    this.thaw();
+    const text = 'a thread freezes between two turns of its event loop, and this one is in one';
+    throw new LockstepError('timeout', text);
   }
 
   thaw(): void {
@@ -82,10 +77,7 @@ export class OwnedThread {
     if (signal === 'SIGTERM') {
       this.thaw();
       this.#order('stop');
-      const gone = new AbortController();
-      const late = sleep(STOP_WITHIN_MS, undefined, { signal: gone.signal }).catch(() => undefined);
-      await Promise.race([this.gone, late]);
-      gone.abort();
+      await settlesWithin(STOP_WITHIN_MS, this.gone);
     }
     await this.#worker.terminate();
     await this.gone;

@@ -3,8 +3,8 @@
  * its leader reaches all servers. But an answer to a client then finds no way if it has to go
  * between two others, and the client waits for it in vain.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../base/errors.js';
+import { poll } from '../nats/interruption.js';
 import type { NatsServer } from '../nats/server.js';
 
 const WITHIN_MS = 20_000;
@@ -22,21 +22,17 @@ export async function untilRouted(
   withinMs = WITHIN_MS,
 ): Promise<void> {
   const others = servers.length - 1;
-  const lastLook = performance.now() + withinMs;
-  for (;;) {
-    const counts = await Promise.all(servers.map((server) => routesOf(server)));
-    const isWhole = counts.every((byServer) => byServer.length === others);
+  const lacks = (byServer: readonly number[]): boolean => byServer.length !== others;
+  const counts = await poll(
+    { withinMs, everyMs: LOOK_EVERY_MS },
+    () => Promise.all(servers.map(routesOf)),
     // Two servers have several connections, and accounts share them out.
-    const isEven = new Set(counts.flat()).size <= 1;
-    if (isWhole && isEven) return;
-    if (performance.now() > lastLook) {
-      if (isWhole) return;
-      const lacking = counts.findIndex((byServer) => byServer.length !== others);
-      const reached = `${counts[lacking]!.length} of ${others} servers`;
-      throw new LockstepError('harness', `${servers[lacking]!.name} is connected to ${reached}`);
-    }
-    await sleep(LOOK_EVERY_MS);
-  }
+    (seen) => !seen.some(lacks) && new Set(seen.flat()).size <= 1,
+  );
+  const lacking = counts.findIndex(lacks);
+  if (lacking === -1) return;
+  const reached = `${counts[lacking]!.length} of ${others} servers`;
+  throw new LockstepError('harness', `${servers[lacking]!.name} is connected to ${reached}`);
 }
 
 /** The number of connections to each server that it is connected to. */

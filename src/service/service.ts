@@ -2,10 +2,10 @@
  * A user's service in a test: a process or a thread that the test can start, kill, freeze and cut
  * off like a server. It has its own connection to the servers. Its log is kept if the test fails.
  */
-import { readFileSync } from 'node:fs';
 import { LockstepError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
 import { parseCount, parsePositiveDuration } from '../base/units.js';
+import { textIn } from '../files/directory.js';
 import { checkKeys } from '../scenario/words.js';
 import type { Way } from '../nats/route-proxy.js';
 import type { FaultLog, Strike } from './fault-log.js';
@@ -72,7 +72,7 @@ export class Service implements AsyncDisposable {
       throw new LockstepError('usage', `${this.name} is running: kill it or stop it first`);
     }
     this.#isReported = false;
-    this.#logFrom = textOf(this.logFile).length;
+    this.#logFrom = textIn(this.logFile).length;
     const { cwd } = this.#options;
     const { urls } = this.#place.gates;
     this.#current = run(this.#program, { cwd, urls, log: this.logFile, env: this.#env(urls) });
@@ -180,7 +180,7 @@ export class Service implements AsyncDisposable {
 
   /** The output of the service since its last start. */
   get log(): string {
-    return textOf(this.logFile).slice(this.#logFrom);
+    return textIn(this.logFile).slice(this.#logFrom);
   }
 
   get logFile(): string {
@@ -282,12 +282,4 @@ export class Service implements AsyncDisposable {
 function isIn(pattern: unknown, text: string): boolean {
   if (typeof pattern === 'string') return text.includes(pattern);
   return pattern instanceof RegExp && new RegExp(pattern.source, pattern.flags).test(text);
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -2,17 +2,16 @@
  * Real servers that the tests of a file share. Each test has its own account. The faults of a test
  * are healed before the next test gets the servers.
  */
-import { LockstepError, usageError } from '../base/errors.js';
+import { LockstepError, toErrorData, usageError } from '../base/errors.js';
+import { closingOnError } from '../nats/closing.js';
 import { CLUSTER_SIZES, NatsCluster } from '../nats/cluster.js';
 import { lacksServer } from '../nats/driver.js';
-import { settingsOf as settingsOfUser } from '../nats/own-site.js';
 import { untilPlaceable } from '../nats/placing.js';
 import { findServer } from '../nats/server.js';
-import type { Settings } from '../nats/settings.js';
+import { settingsFor, type Settings } from '../nats/settings.js';
 import { checkKeys } from '../scenario/words.js';
 import { Accounts } from './accounts.js';
 import type { User } from './admission.js';
-import { ofOption, settingsFor, type Login } from './own-config.js';
 import { untilRouted } from './routes.js';
 import { Stage } from './stage.js';
 
@@ -32,21 +31,18 @@ export interface NatsOptions {
 /** A request is repeated after this time, because its server may have been killed. */
 const ANSWER_WITHIN_MS = 1_000;
 
-interface Admitting {
-  /** Null: the user's configuration determines who may connect. */
-  readonly accounts: Accounts | null;
-  readonly settingsOf: (user: User | null) => Settings;
-}
-
 export class SharedServers implements AsyncDisposable {
   readonly #cluster: NatsCluster;
-  readonly #admitting: Admitting;
+  /** Null: the user's configuration determines who may connect. */
+  readonly #accounts: Accounts | null;
+  readonly #login: Login;
   /** Whether a test is using the single account of the user's configuration. */
   #isTaken = false;
 
-  private constructor(cluster: NatsCluster, admitting: Admitting) {
+  private constructor(cluster: NatsCluster, accounts: Accounts | null, login: Login) {
     this.#cluster = cluster;
-    this.#admitting = admitting;
+    this.#accounts = accounts;
+    this.#login = login;
   }
 
   /** Errors: usage, also if there is no nats-server or it rejects the configuration; harness. */
@@ -64,29 +60,23 @@ export class SharedServers implements AsyncDisposable {
     const cluster = await NatsCluster.start(given).catch((error: unknown) => {
       throw ofOption(error);
     });
-    const settingsOf = (user: User | null): Settings =>
-      user === null
-        ? settingsFor(cluster.urls, login, ANSWER_WITHIN_MS)
-        : settingsOfUser(cluster.urls, user.user, user.pass, ANSWER_WITHIN_MS);
-    try {
+    const shared = new SharedServers(cluster, accounts, login);
+    await closingOnError(cluster, async () => {
       await untilRouted(cluster.servers);
-      await untilPlaceable(settingsOf(accounts?.first ?? null), servers);
-      return new SharedServers(cluster, { accounts, settingsOf });
-    } catch (error) {
-      await cluster[Symbol.asyncDispose]();
-      throw error;
-    }
+      await untilPlaceable(shared.#settingsOf(accounts?.first ?? null), servers);
+    });
+    return shared;
   }
 
   /** Opens an account for one test. Closing it heals the servers. */
   async stage(): Promise<Stage> {
-    const { accounts, settingsOf } = this.#admitting;
+    const accounts = this.#accounts;
     if (accounts === null && this.#isTaken) {
       const text = 'natsOptions.config: one test at a time can use these servers';
       throw new LockstepError('usage', text);
     }
     const user = accounts?.take() ?? null;
-    const settings = settingsOf(user);
+    const settings = this.#settingsOf(user);
     this.#isTaken = true;
     const giveBack = (): void => {
       this.#isTaken = false;
@@ -100,7 +90,34 @@ export class SharedServers implements AsyncDisposable {
     );
   }
 
+  /** Errors: usage. */
+  #settingsOf(user: User | null): Settings {
+    const login = user === null ? this.#login : { user: user.user, password: user.pass };
+    const known = ['user', 'password', 'creds', 'tlsCa', 'tlsCert', 'tlsKey'];
+    checkKeys('natsOptions.login', login, known);
+    return settingsFor(this.#cluster.urls, { ...login, timeoutMs: ANSWER_WITHIN_MS });
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#cluster[Symbol.asyncDispose]();
   }
+}
+
+/** Credentials of a user who may manage streams, and TLS files. */
+export interface Login {
+  readonly user?: string;
+  readonly password?: string;
+  /** Path of a credentials file. */
+  readonly creds?: string;
+  /** Paths of PEM files. */
+  readonly tlsCa?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+}
+
+/** Reports nats-server's errors about the file under the name of the option. */
+function ofOption(error: unknown): unknown {
+  const { code, message } = toErrorData(error);
+  if (code !== 'usage') return error;
+  return new LockstepError(code, message.replace(/^--config /, 'natsOptions.config: '));
 }

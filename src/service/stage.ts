@@ -6,9 +6,8 @@ import { join } from 'node:path';
 import { rmSync, statSync } from 'node:fs';
 import { LockstepError } from '../base/errors.js';
 import { JetStreamAdmin } from '../nats/admin.js';
-import { JetStreamApi } from '../nats/api.js';
+import { closingOnError, disposeAll } from '../nats/closing.js';
 import type { NatsCluster } from '../nats/cluster.js';
-import { openConnection } from '../nats/connection.js';
 import { patiently } from '../nats/patience.js';
 import { placed } from '../nats/placing.js';
 import type { NatsServer } from '../nats/server.js';
@@ -37,8 +36,6 @@ export type StreamConfig = Readonly<Record<string, unknown>> & {
 
 /** A server's name, such as `n1`, or the result of `leader()` or a service's `server()`. */
 export type ServerName = string | null | Promise<string>;
-
-type Json = Readonly<Record<string, unknown>>;
 
 /**
  * The servers and an account on them.
@@ -100,14 +97,9 @@ export class Stage implements AsyncDisposable {
    */
   static async open({ cluster, user, settings }: Place, onClosed: () => void): Promise<Stage> {
     const gates = await Gates.open(cluster, user);
-    const connection = await openConnection(settings).catch(async (error: unknown) => {
-      await gates[Symbol.asyncDispose]();
-      throw error;
-    });
-    const api = new JetStreamApi(connection, settings);
-    const admin = new JetStreamAdmin(connection, settings);
+    const admin = await closingOnError(gates, () => JetStreamAdmin.open(settings));
     const faults = new FaultLog();
-    return new Stage({ cluster, user, gates, connection, api, admin, faults, onClosed });
+    return new Stage({ cluster, user, gates, admin, faults, onClosed });
   }
 
   /** The URLs of all servers, for clients in the test itself. No credentials are needed. */
@@ -276,10 +268,10 @@ export class Stage implements AsyncDisposable {
 
   /** Errors: harness, if the servers could not be healed. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const { gates, connection, onClosed } = this.#parts;
+    const { gates, admin, onClosed } = this.#parts;
     this.#isOver = true;
     try {
-      await Promise.all(this.#services.map((service) => service[Symbol.asyncDispose]()));
+      await disposeAll(this.#services);
       const problems = await this.#healings.all();
       if (problems.length > 0) throw new LockstepError('harness', problems.join('; '));
       await this.#parts.cluster.ready();
@@ -287,15 +279,14 @@ export class Stage implements AsyncDisposable {
       await this.#deleteStreams();
       onClosed();
     } finally {
-      await gates[Symbol.asyncDispose]();
-      await connection.close();
+      await disposeAll([gates, admin]);
       if (this.#folder !== null) rmSync(this.#folder, { recursive: true, force: true });
     }
   }
 
   async #deleteStreams(): Promise<void> {
-    const { api, admin } = this.#parts;
-    const names = await patiently(() => api.streamNames());
+    const { admin } = this.#parts;
+    const names = await patiently(() => admin.streamNames());
     await Promise.all(names.map((name) => patiently(() => admin.deleteStream(name))));
   }
 
@@ -331,9 +322,9 @@ export class Stage implements AsyncDisposable {
   async #floors(): Promise<Floors> {
     const floors = new Map<string, number>();
     try {
-      for (const stream of await this.#parts.api.streamNames()) {
-        const consumers = await this.#parts.api.consumers(stream);
-        const acked = consumers.map((info: Json) => stateOf(info).floor);
+      for (const stream of await this.#parts.admin.streamNames()) {
+        const consumers = await this.#parts.admin.consumers(stream);
+        const acked = consumers.map((info) => stateOf(info).floor);
         if (acked.length > 0) floors.set(stream, Math.max(...acked));
       }
     } catch {

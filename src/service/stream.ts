@@ -8,8 +8,6 @@ import { LockstepError } from '../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../base/units.js';
 import type { JetStreamAdmin } from '../nats/admin.js';
 import { hasNoResponders, isTransient } from '../nats/answers.js';
-import type { JetStreamApi } from '../nats/api.js';
-import type { openConnection } from '../nats/connection.js';
 import { patiently } from '../nats/patience.js';
 import { publishOnce } from '../nats/publish.js';
 import { checkKeys, refusal } from '../scenario/words.js';
@@ -17,7 +15,7 @@ import type { FaultMark } from '../verdict/fault-marks.js';
 import { matches } from '../verify/selection.js';
 import { Consumer } from './consumer.js';
 import type { FaultLog } from './fault-log.js';
-import { StreamMessage } from './messages.js';
+import { byName, StreamMessage } from './messages.js';
 import { until, type Within } from './until.js';
 
 /** A message for `publish`. */
@@ -37,8 +35,6 @@ export interface PublishOptions extends Within {
 
 /** @internal */
 export interface StreamParts {
-  readonly connection: Awaited<ReturnType<typeof openConnection>>;
-  readonly api: JetStreamApi;
   readonly admin: JetStreamAdmin;
   readonly faults: FaultLog;
 }
@@ -106,7 +102,7 @@ export class Stream {
 
   /** A consumer of this stream. The test or a service may create it. */
   consumer(name: string): Consumer {
-    return new Consumer(this.name, name, this.#parts.api);
+    return new Consumer(this.name, name, this.#parts.admin);
   }
 
   /** Waits for a leader and returns the name of its server. Errors: timeout. */
@@ -127,13 +123,13 @@ export class Stream {
    * those that this test published and the stream has since removed, as a work queue does.
    */
   async messages(): Promise<StreamMessage[]> {
-    const { api } = this.#parts;
+    const { admin } = this.#parts;
     const found = new Map(this.#published);
-    const { first, last } = await patiently(() => api.stream(this.name));
+    const { first, last } = await patiently(() => admin.stream(this.name));
     for (let from = Math.max(1, first); from <= last; from += READS_AT_A_TIME) {
       const length = Math.min(READS_AT_A_TIME, last - from + 1);
       const seqs = Array.from({ length }, (_, at) => from + at);
-      const read = seqs.map((seq) => patiently(() => api.messageAt(this.name, seq)));
+      const read = seqs.map((seq) => patiently(() => admin.messageAt(this.name, seq)));
       for (const stored of await Promise.all(read)) {
         if (stored !== null) found.set(stored.seq, StreamMessage.of(stored));
       }
@@ -158,13 +154,14 @@ export class Stream {
     const sent = { subject, payload, headers: { 'Nats-Msg-Id': id, ...headers } };
     for (;;) {
       try {
-        const { connection } = this.#parts;
+        const { connection } = this.#parts.admin;
         const { stream, seq } = await publishOnce(connection, sent, ANSWER_WITHIN_MS);
         if (stream !== this.name) throw this.#foreign(subject, `${stream} stores it`);
-        const known = { seq, subject, body: payload, headers: lowerCased(sent.headers) };
+        const known = { seq, subject, body: payload, atMs: Date.now() };
         // A second message with an id of the test is not stored: the first one counts.
         if (!this.#published.has(seq)) {
-          this.#published.set(seq, new StreamMessage({ ...known, atMs: Date.now() }));
+          const named = byName(Object.entries(sent.headers));
+          this.#published.set(seq, new StreamMessage({ ...known, headers: named }));
         }
         return;
       } catch (error) {
@@ -192,12 +189,6 @@ export class Stream {
     const hint = hasNoResponders(error) ? ': no stream with a leader has this subject' : '';
     return new LockstepError('timeout', `${waited}; last seen: ${(error as Error).message}${hint}`);
   }
-}
-
-function lowerCased(headers: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]),
-  );
 }
 
 function bytesOf(body: unknown): Uint8Array {

@@ -2,9 +2,9 @@
  * Waits for a condition on real servers, with a deadline. The timeout error contains the last state
  * seen.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../base/units.js';
+import { poll } from '../nats/interruption.js';
 import { checkKeys } from '../scenario/words.js';
 
 export interface Within {
@@ -26,14 +26,8 @@ export async function until<T>(
 ): Promise<T> {
   checkKeys(what, options, ['within']);
   const withinMs = parsePositiveDuration('within', options.within ?? WITHIN_DEFAULT);
-  const lastLook = performance.now() + withinMs;
-  for (;;) {
-    const found = await look();
-    if ('value' in found) return found.value;
-    if (performance.now() > lastLook) {
-      const text = `waited ${formatDuration(withinMs)} for ${what}; last seen: ${found.seen}`;
-      throw new LockstepError('timeout', text);
-    }
-    await sleep(LOOK_EVERY_MS);
-  }
+  const found = await poll({ withinMs, everyMs: LOOK_EVERY_MS }, look, (seen) => 'value' in seen);
+  if ('value' in found) return found.value;
+  const text = `waited ${formatDuration(withinMs)} for ${what}; last seen: ${found.seen}`;
+  throw new LockstepError('timeout', text);
 }

@@ -4,9 +4,8 @@
  * at the tail. So this creates a consumer where the mirror's next one would start, and reads its
  * pending count.
  */
-import { randomUUID } from 'node:crypto';
 import { takesNoReader } from '../nats/answers.js';
-import type { JetStreamApi } from '../nats/api.js';
+import { consumerName, type JetStreamApi } from '../nats/api.js';
 import { budgetOf } from '../nats/budgets.js';
 import { patiently } from '../nats/patience.js';
 import { Selection } from './selection.js';
@@ -33,6 +32,14 @@ export interface BacklogSample {
   /** Null: at least one, the number is unknown. */
   readonly pending: number | null;
 }
+
+/** The report if no sample could be taken. */
+export const UNKNOWN_BACKLOG: BacklogReport = {
+  status: 'unknown',
+  messages: null,
+  watchedMs: null,
+  mirrorLast: null,
+};
 
 /** Takes one sample. The facts must be fresh. Errors: timeout, originRefused. */
 export async function sampleBacklog(
@@ -79,14 +86,12 @@ export async function pendingOnSubjects(
   seq: number,
   subjects: readonly string[],
 ): Promise<number> {
-  const name = `lockstep-${randomUUID().slice(0, 8)}`;
+  const name = consumerName();
   // Nobody subscribes to this subject, so nothing is delivered.
   const deliverSubject = `_lockstep.${name}`;
+  const request = { name, deliverSubject, startSeq: seq, subjects };
   const { pending } = await patiently(() =>
-    api.createConsumer(stream, {
-      ...{ name, deliverSubject, startSeq: seq, subjects },
-      ...{ heartbeatMs: 1_000, inactiveMs: 5_000 },
-    }),
+    api.createConsumer(stream, { ...request, heartbeatMs: 1_000, inactiveMs: 5_000 }),
   );
   await api.deleteConsumer(stream, name).catch(() => undefined);
   return pending;

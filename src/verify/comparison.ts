@@ -3,18 +3,20 @@
  * mirror's configuration explains, and which ones nothing explains. A merge or single reads report
  * the messages; this class reads nothing itself.
  */
+import { getOrInsert } from '../base/collections.js';
 import { digestText, type Hasher } from '../base/hasher.js';
+import { subjectOf } from '../nats/batches.js';
 import { intersect, span, subtract } from '../verdict/ranges.js';
 import { digestParts } from '../stream/store.js';
 import type { SeqRange, StoredMessage } from '../stream/types.js';
 import { Findings, type DifferenceKind, type Excuse } from './findings.js';
 import { LaterOnSubject } from './later-on-subject.js';
 import type { MergeSink } from './merge.js';
-import { differingParts, headerOf, storedBytes, type MessagePart } from './record-compare.js';
+import { differingParts, storedBytes, type MessagePart } from './record-compare.js';
 import { Selection } from './selection.js';
 import { SharedSubject } from './shared-subject.js';
-import type { StreamFacts } from './stream-facts.js';
-import { ttlMs } from './ttl.js';
+import type { Facts } from './sides.js';
+import { expiryOf, isOverdue } from './ttl.js';
 
 export interface Example {
   readonly seq: number;
@@ -22,9 +24,7 @@ export interface Example {
   readonly parts: readonly MessagePart[];
 }
 
-export interface ComparisonOptions {
-  readonly origin: StreamFacts;
-  readonly mirror: StreamFacts;
+export interface ComparisonOptions extends Facts {
   readonly hasher: Hasher;
   /** Nanoseconds since 1970 by the servers' clock. */
   readonly now: () => bigint;
@@ -45,10 +45,6 @@ export interface Border {
   readonly digest: string;
 }
 
-const NO_SLACK = 0n;
-/** Clocks differ, and servers remove expired messages slightly early or late. */
-const SLACK_NS = 2_000_000_000n;
-const NS_PER_MS = 1_000_000;
 const EXAMPLES_MAX = 10;
 /** The largest message that a server accepts. Upstream: const.go, MAX_PAYLOAD_MAX_SIZE. */
 const MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
@@ -137,10 +133,10 @@ export class MirrorComparison implements MergeSink {
     const { origin } = this.#options;
     this.#later.there(message.subject);
     if (message.seq > origin.state.last_seq) this.#differs('beyond', message, []);
-    else if (this.#isOverdue(message, NO_SLACK)) this.explained.add('ttl', message.seq);
+    else if (isOverdue(message, this.#options.now())) this.explained.add('ttl', message.seq);
     else {
       this.explained.add('kept', message.seq);
-      this.#subjectsOf('kept').add(textOf(message.subject));
+      this.#subjectsOf('kept').add(subjectOf(message));
     }
   }
 
@@ -260,9 +256,7 @@ export class MirrorComparison implements MergeSink {
   }
 
   #subjectsOf(kind: DifferenceKind | Excuse): SharedSubject {
-    const shared = this.subjects.get(kind) ?? new SharedSubject();
-    this.subjects.set(kind, shared);
-    return shared;
+    return getOrInsert(this.subjects, kind, () => new SharedSubject());
   }
 
   /**
@@ -275,14 +269,10 @@ export class MirrorComparison implements MergeSink {
     this.#keep({ seq, kind: 'missing', parts: [] });
   }
 
-  #differs(
-    kind: DifferenceKind,
-    { seq, subject }: StoredMessage,
-    parts: readonly MessagePart[],
-  ): void {
-    this.differences.add(kind, seq);
-    this.#subjectsOf(kind).add(textOf(subject));
-    this.#keep({ seq, kind, parts });
+  #differs(kind: DifferenceKind, message: StoredMessage, parts: readonly MessagePart[]): void {
+    this.differences.add(kind, message.seq);
+    this.#subjectsOf(kind).add(subjectOf(message));
+    this.#keep({ seq: message.seq, kind, parts });
   }
 
   #keep(example: Example): void {
@@ -291,13 +281,13 @@ export class MirrorComparison implements MergeSink {
 
   #excuse(message: StoredMessage): Excuse | null {
     const { mirror } = this.#options;
-    const { seq, timestamp } = message;
+    const { seq } = message;
     if (this.#isBeforeStart(message)) return 'outOfScope';
-    if (mirror.maxAgeMs > 0 && this.#isPast(timestamp, mirror.maxAgeMs, SLACK_NS)) return 'expired';
-    if (mirror.allowsTtl && this.#isOverdue(message, SLACK_NS)) return 'ttl';
+    const expiry = expiryOf(message, mirror, this.#options.now());
+    if (expiry !== null) return expiry;
     const isLimited = this.#isHead(seq) && mirror.maxMessages > 0;
     const excuse = isLimited ? this.#excuseOfMaxMessages(seq) : null;
-    return excuse ?? (this.#isUntold ? 'unknown' : null);
+    return excuse ?? (this.#leavesNoTrace ? 'unknown' : null);
   }
 
   /**
@@ -316,7 +306,7 @@ export class MirrorComparison implements MergeSink {
    * Whether a message can be absent without a trace: it was acknowledged on the mirror, its subject
    * is unknown and may be over the limit, or the rules that select messages are unknown.
    */
-  get #isUntold(): boolean {
+  get #leavesNoTrace(): boolean {
     const { retention, maxPerSubject, mirror } = this.#options.mirror;
     const isSelected = (mirror?.consumer?.problem ?? null) === null;
     const isCounted = maxPerSubject <= 0 || this.selection.isUnderstood;
@@ -346,17 +336,6 @@ export class MirrorComparison implements MergeSink {
     return upTo - seq >= mirror.maxMessages ? 'unknown' : null;
   }
 
-  /** Whether the message's own time to live has passed. */
-  #isOverdue({ timestamp, headers }: StoredMessage, slack: bigint): boolean {
-    if (headers.length === 0) return false;
-    const ttl = ttlMs(headerOf(headers, 'Nats-TTL'));
-    return ttl !== null && this.#isPast(timestamp, ttl, slack);
-  }
-
-  #isPast(timestamp: bigint, ms: number, slack: bigint): boolean {
-    return timestamp + BigInt(Math.round(ms * NS_PER_MS)) <= this.#options.now() + slack;
-  }
-
   #wasDropped(message: StoredMessage): boolean {
     const { seq } = message;
     if (this.#options.mirror.maxBytes <= 0 || !this.#isHead(seq)) return false;
@@ -365,10 +344,6 @@ export class MirrorComparison implements MergeSink {
     this.#dropped = { first: count === 0 ? seq : first, last: seq, count: count + 1, size };
     return true;
   }
-}
-
-function textOf(subject: Uint8Array): string {
-  return Buffer.from(subject).toString();
 }
 
 export function borderOf(message: StoredMessage, hasher: Hasher): Border {

@@ -11,6 +11,7 @@ import type {
   BacklogReport,
   BacklogStatus,
   ChangedParts,
+  LoadReport,
   Shared,
   SideReport,
   VerifyReport,
@@ -29,7 +30,7 @@ export interface Conclusion {
   readonly objects: readonly ObjectFinding[];
   readonly ended: string | null;
   readonly notes: readonly string[];
-  readonly load: VerifyReport['load'];
+  readonly load: LoadReport;
 }
 
 /** The JSON report lists parts for this many ranges at most. */
@@ -40,7 +41,7 @@ const BEHIND: readonly BacklogStatus[] = ['lagging', 'stopped', 'stopped: sealed
 export function reportOf(conclusion: Conclusion): VerifyReport {
   const { start, end, comparison, reading, backlog, notes, load } = conclusion;
   const { origin, mirror } = start;
-  tellScope(conclusion);
+  explainScope(conclusion);
   const { result, reason } = resultOf(conclusion);
   const explained = comparison.explained.all().map((found) => sharing(found, conclusion));
   const report = {
@@ -105,7 +106,7 @@ function withParts(
  * Adds explanations that no single message shows: sequences below a configured start, and a gap at
  * the tail.
  */
-function tellScope({ start, reading, comparison, backlog }: Conclusion): void {
+function explainScope({ start, reading, comparison, backlog }: Conclusion): void {
   const { origin, mirror } = start;
   const below = Math.min((mirror.mirror?.startSeq ?? 0) - 1, reading.from - 1);
   if (below >= origin.state.first_seq && reading.depth !== 'full') {

@@ -4,16 +4,12 @@
  * StreamConsumerSource (from 2.14 on).
  */
 import { toErrorData } from '../base/errors.js';
+import { objectOf, textOf, type Json } from '../base/json.js';
 import { SEQ_MAX } from '../base/limits.js';
-import { nanosecondsOf, type JetStreamApi } from '../nats/api.js';
+import type { JetStreamApi } from '../nats/api.js';
+import { nanosecondsOf } from '../nats/descriptions.js';
 import { patiently } from '../nats/patience.js';
-import {
-  objectOf,
-  textOf,
-  type Json,
-  type MirrorSource,
-  type StreamFacts,
-} from './stream-facts.js';
+import type { MirrorSource, StreamFacts } from './stream-facts.js';
 
 /** Returns the mirror with the rules of its consumer. Errors: timeout. */
 export async function withConsumerRules(

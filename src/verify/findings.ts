@@ -1,6 +1,8 @@
 /** Findings by kind. Ten million consecutive sequences take one range. */
+import { getOrInsert } from '../base/collections.js';
 import { IntervalSet } from '../stream/intervals.js';
 import type { SeqRange } from '../stream/types.js';
+import { setOf } from '../verdict/ranges.js';
 
 /** Why a sequence may rightly be on one side only. */
 export type Excuse =
@@ -42,21 +44,15 @@ export class Findings<Kind extends string> {
   readonly #tallies = new Map<Kind, Tally>();
 
   add(kind: Kind, first: number, last = first): void {
-    let set = this.#sets.get(kind);
-    if (set === undefined) {
-      set = new IntervalSet();
-      this.#sets.set(kind, set);
-    }
-    set.add(first, last);
+    getOrInsert(this.#sets, kind, () => new IntervalSet()).add(first, last);
   }
 
   /** Counts sequences, in any order. */
   tally(kind: Kind, first: number, last = first, count = last - first + 1): void {
-    const tally = this.#tallies.get(kind) ?? { count: 0, first, last };
+    const tally = getOrInsert(this.#tallies, kind, () => ({ count: 0, first, last }));
     tally.count += count;
     tally.first = Math.min(tally.first, first);
     tally.last = Math.max(tally.last, last);
-    this.#tallies.set(kind, tally);
   }
 
   addAll(others: Findings<Kind>): void {
@@ -72,6 +68,11 @@ export class Findings<Kind extends string> {
 
   ranges(kind: Kind): SeqRange[] {
     return this.#sets.get(kind)?.ranges() ?? [];
+  }
+
+  /** The sequences of all kinds. Those that were only counted stand for their whole span. */
+  sequences(): SeqRange[] {
+    return setOf(this.all().flatMap((found) => found.ranges ?? [found])).ranges();
   }
 
   count(kind: Kind): number {

@@ -2,17 +2,17 @@
  * Reads a stream that has sources, from its first message to its current last. It keeps only a few
  * numbers for each source.
  */
-import { openReader } from '../nats/stream-reader.js';
-import { wayOf } from './reading.js';
+import { messagesOf } from '../nats/batches.js';
+import { batchesOf } from '../nats/stream-reader.js';
+import { readLeader } from './reading.js';
 import type { Source } from './source-config.js';
-import { messagesOf, sourcedOf } from './sourced-messages.js';
+import { sourcedOf } from './sourced-messages.js';
 import { factsUnlessAbsent, type Side } from './sides.js';
 import type { StreamFacts } from './stream-facts.js';
 
 export class Gathering {
   readonly side: Side;
   readonly sources: readonly Source[];
-  readonly load = { messages: 0, bytes: 0 };
   readonly #bytesPerSecond: number | null;
   #facts: StreamFacts;
   #readTo = 0;
@@ -37,27 +37,19 @@ export class Gathering {
   /** Reads the messages that arrived since the last call. Errors: timeout, originRefused. */
   async follow(): Promise<void> {
     const { side, sources } = this;
-    this.#facts = await factsUnlessAbsent(side.access.api, side.stream);
+    this.#facts = await factsUnlessAbsent(side);
     const to = this.#facts.state.last_seq;
     if (to <= this.#readTo) return;
-    const reader = await openReader(side.access, {
-      ...{ stream: side.stream, from: this.#readTo + 1, to, ...wayOf(side, this.#facts) },
-      bytesPerSecond: this.#bytesPerSecond,
-    });
-    try {
-      for (let batch = await reader.next(); batch !== null; batch = await reader.next()) {
-        for (const { seq, headers } of messagesOf(batch)) {
-          const sourced = sourcedOf(headers);
-          if (sourced === null) continue;
-          for (const { isWanted, lives } of sources)
-            if (isWanted(sourced)) lives.add(seq, sourced.seq);
-        }
+    const range = { first: this.#readTo + 1, last: to };
+    const options = { bytesPerSecond: this.#bytesPerSecond };
+    for await (const batch of batchesOf(await readLeader(side, this.#facts, range, options))) {
+      for (const { seq, headers } of messagesOf(batch)) {
+        const sourced = sourcedOf(headers);
+        if (sourced === null) continue;
+        for (const { isWanted, lives } of sources)
+          if (isWanted(sourced)) lives.add(seq, sourced.seq);
       }
-      this.#readTo = to;
-    } finally {
-      this.load.messages += reader.load.messages;
-      this.load.bytes += reader.load.bytes;
-      await reader.close();
     }
+    this.#readTo = to;
   }
 }

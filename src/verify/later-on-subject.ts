@@ -4,6 +4,7 @@
  * sequence. Only the missing ones that still wait are kept, by a hash of their subject. Upstream:
  * filestore.go, enforceMsgPerSubjectLimit.
  */
+import { getOrInsert } from '../base/collections.js';
 import type { Hasher } from '../base/hasher.js';
 
 /** About 200 MB of waiting entries. Beyond this, the limit excuses no further messages. */
@@ -33,10 +34,9 @@ export class LaterOnSubject {
   gone(seq: number, subject: Uint8Array): boolean {
     if (this.#limit <= 0 || this.#count >= WAITING_MAX) return false;
     const hash = this.#hasher.hash64(subject);
-    const waiting = this.#waiting.get(hash) ?? { seqs: [], laters: [] };
+    const waiting = getOrInsert(this.#waiting, hash, () => ({ seqs: [], laters: [] }));
     waiting.seqs.push(seq);
     waiting.laters.push(0);
-    this.#waiting.set(hash, waiting);
     this.#count++;
     return true;
   }

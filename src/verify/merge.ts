@@ -3,9 +3,9 @@
  * reference at every sequence. Memory holds one batch per reader and nothing that was already
  * compared.
  */
-import { expectedOf, readMessage, recordSize } from '../stream/layout.js';
-import type { ReadBatch } from '../nats/reader-intake.js';
-import { cursorOf, messageAt, sameRecord, type RecordCursor } from './record-compare.js';
+import type { ReadBatch } from '../nats/batches.js';
+import { expectedOf, readMessage, recordSize, viewOf } from '../stream/layout.js';
+import { messageAt, sameRecord, type RecordCursor } from './record-compare.js';
 import type { StoredMessage } from '../stream/types.js';
 
 /** Returns messages in order of sequence; null: there are no more. */
@@ -22,13 +22,13 @@ export interface MergeSink {
   /** Both have the message, with different bytes. A rule may explain headers and subjects. */
   unlike(copy: number, reference: StoredMessage, message: StoredMessage): void;
   /** Whether `alike` needs the message. Reading it costs time. */
-  readonly wantsAlike: boolean;
+  readonly wantsAlike?: boolean;
   /** Both have the message, with the same bytes. Null unless `wantsAlike`. */
-  alike(copy: number, message: StoredMessage | null): void;
+  alike?(copy: number, message: StoredMessage | null): void;
   /** The comparison of this sequence is complete. */
   passed(seq: number): void;
   /** Called after each batch with the last message of the reference that was compared. */
-  border(message: StoredMessage): void;
+  border?(message: StoredMessage): void;
 }
 
 class Head implements RecordCursor {
@@ -54,12 +54,12 @@ class Head implements RecordCursor {
       this.seq = Infinity;
       return;
     }
-    const { bytes, view } = cursorOf(batch.bytes);
-    this.bytes = bytes;
-    this.view = view;
+    const { bytes } = batch;
+    this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.view = viewOf(bytes);
     this.at = 0;
     this.#before = -1;
-    this.seq = expectedOf(view, 0) + 1;
+    this.seq = expectedOf(this.view, 0) + 1;
   }
 
   /** The message before the current one, if it is in the same batch. */
@@ -97,7 +97,7 @@ export async function merge(
       sink.passed(seq);
     }
     const border = first.before;
-    if (border !== null) sink.border(border);
+    if (border !== null) sink.border?.(border);
   }
 }
 
@@ -120,6 +120,6 @@ function compareAt(seq: number, reference: Head, copies: readonly Head[], sink: 
       if (copy.seq === seq) sink.extra(at, messageAt(copy));
     } else if (copy.seq !== seq) sink.missing(at, messageAt(reference));
     else if (!sameRecord(reference, copy)) sink.unlike(at, messageAt(reference), messageAt(copy));
-    else sink.alike(at, sink.wantsAlike ? messageAt(copy) : null);
+    else sink.alike?.(at, sink.wantsAlike === true ? messageAt(copy) : null);
   }
 }

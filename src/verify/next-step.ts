@@ -215,7 +215,7 @@ export function outlierStep({ stream, replicas, differences }: Disagreeing): str
   const outliers = new Set<string>();
   let isOnlyThere = false;
   for (const difference of differences) {
-    const parties = partiesOf(difference);
+    const parties = [...difference.holding, difference.lacking];
     const most = parties.find((party) => 2 * party.length > count);
     if (most === undefined) {
       return `No majority holds the same: back up ${stream.name} before any server is restarted.`;
@@ -236,8 +236,4 @@ export function outlierStep({ stream, replicas, differences }: Disagreeing): str
     `Look at ${listed(names)}: ${steps.join(', then ')} (nats stream cluster peer-remove; ` +
     'without a spare server, back it up, then nats stream edit --replicas 1 and back).'
   );
-}
-
-function partiesOf({ holding, lacking }: Parties): readonly (readonly string[])[] {
-  return [...holding, lacking];
 }

@@ -3,16 +3,17 @@
  * on a subject of their own, and an entry that names the object. An object that is put again gets a
  * new subject. Upstream: ADR-20; nats.go, object.go.
  */
-import { ByteRate } from '../nats/byte-rate.js';
-import { patiently } from '../nats/patience.js';
-import { openReader } from '../nats/stream-reader.js';
-import { readMessage, recordSize, viewOf } from '../stream/layout.js';
+import { attempt } from '../base/errors.js';
+import { objectOf } from '../base/json.js';
+import { messagesOf, subjectOf } from '../nats/batches.js';
+import { batchesOf, openReader } from '../nats/stream-reader.js';
 import type { StoredMessage } from '../stream/types.js';
+import { countOf } from '../verdict/ranges.js';
 import { pendingOnSubjects } from './backlog.js';
 import type { MirrorComparison } from './comparison.js';
 import type { DifferenceKind } from './findings.js';
-import type { Facts, Side, Sides } from './sides.js';
-import type { SingleLoad } from './single-reads.js';
+import type { Reads, Side, Sides } from './sides.js';
+import { headOf, messagesAt, pacedWindows } from './single-reads.js';
 
 type Kind = DifferenceKind | 'kept';
 
@@ -64,7 +65,6 @@ const SUBJECT = /^\$O\.([^.]+)\.([CM])\.(.+)$/;
 const KINDS: readonly Kind[] = ['missing', 'changed', 'beyond', 'kept'];
 /** The maximum number of sequences to examine, over all kinds. */
 export const SEQUENCES_MAX = 1_000;
-const AT_ONCE = 32;
 /** The maximum number of entries to read in search of the names of chunks. */
 const ENTRIES_MAX = 100_000;
 /**
@@ -74,85 +74,39 @@ const ENTRIES_MAX = 100_000;
 const CHUNKS_MAX = 10;
 const OBJECTS_MAX = 50;
 
-export interface ObjectsAsked {
-  readonly sides: Sides;
-  /** The current facts. */
-  readonly facts: Facts;
-  readonly bytesPerSecond: number | null;
-  readonly load: SingleLoad;
-}
-
 /** Returns no findings for a stream that is not an object store. Errors: timeout, originRefused. */
 export async function objectsOf(
-  asked: ObjectsAsked,
-  comparison: MirrorComparison,
+  asked: Reads,
+  { differences, explained }: MirrorComparison,
 ): Promise<ObjectFindings> {
   const { sides, facts } = asked;
   if (!facts.origin.name.startsWith(BUCKET)) return { objects: [], hasMore: false };
   const groups = new Map<string, Group>();
   let left = SEQUENCES_MAX;
-  let hasMore = false;
   for (const kind of KINDS) {
-    const seqs = sequencesOf(comparison, kind, left + 1);
-    hasMore ||= seqs.length > left;
-    const some = seqs.slice(0, left);
-    left -= some.length;
-    for await (const message of messagesAt(asked, holderOf(sides, kind), some)) {
-      take(groups, kind, message);
+    const ranges = kind === 'kept' ? explained.ranges(kind) : differences.ranges(kind);
+    for await (const seqs of pacedWindows(asked, headOf(ranges, Math.max(0, left)))) {
+      const messages = await messagesAt(asked, holderOf(kind), seqs);
+      for (const message of messages) if (message !== null) take(groups, kind, message);
     }
+    left -= countOf(ranges);
   }
   await nameAll([...groups.values()], asked);
   const objects: ObjectFinding[] = [];
   for (const [at, each] of [...groups.values()].entries()) {
-    const chunks = at < OBJECTS_MAX ? await placesOf(each, holderOf(sides, each.kind)) : [];
+    const chunks = at < OBJECTS_MAX ? await placesOf(each, sides[holderOf(each.kind)]) : [];
     objects.push(findingOf(each, chunks));
   }
-  return { objects, hasMore };
-}
-
-/** The first `most` sequences, in rising order. */
-function sequencesOf(
-  { differences, explained }: MirrorComparison,
-  kind: Kind,
-  most: number,
-): number[] {
-  const ranges = kind === 'kept' ? explained.ranges(kind) : differences.ranges(kind);
-  const seqs: number[] = [];
-  for (const { first, last } of ranges) {
-    for (let seq = first; seq <= last && seqs.length < most; seq++) seqs.push(seq);
-  }
-  return seqs;
+  return { objects, hasMore: left < 0 };
 }
 
 /** The side that holds the messages of this kind. */
-function holderOf({ origin, mirror }: Sides, kind: Kind): Side {
-  return kind === 'kept' || kind === 'beyond' ? mirror : origin;
-}
-
-async function* messagesAt(
-  { bytesPerSecond, load }: ObjectsAsked,
-  { access, stream }: Side,
-  seqs: readonly number[],
-): AsyncGenerator<StoredMessage> {
-  const rate = new ByteRate(bytesPerSecond);
-  const before = load.bytes;
-  for (let at = 0; at < seqs.length; at += AT_ONCE) {
-    const window = seqs.slice(at, at + AT_ONCE);
-    const messages = await Promise.all(
-      window.map((seq) => patiently(() => access.api.messageAt(stream, seq))),
-    );
-    for (const message of messages) {
-      if (message === null) continue;
-      load.messages++;
-      load.bytes += message.subject.length + message.headers.length + message.payload.length;
-      yield message;
-    }
-    await rate.keep(load.bytes - before);
-  }
+function holderOf(kind: Kind): keyof Sides {
+  return kind === 'kept' || kind === 'beyond' ? 'mirror' : 'origin';
 }
 
 function take(groups: Map<string, Group>, kind: Kind, message: StoredMessage): void {
-  const [, bucket = '', what, token = ''] = SUBJECT.exec(textOf(message.subject)) ?? [];
+  const [, bucket = '', what, token = ''] = SUBJECT.exec(subjectOf(message)) ?? [];
   if (what === undefined) return;
   const entry = what === 'M' ? entryOf(message, token) : null;
   const nuid = what === 'C' ? token : (entry?.nuid ?? null);
@@ -166,21 +120,17 @@ function take(groups: Map<string, Group>, kind: Kind, message: StoredMessage): v
 
 /** An entry with an unknown format still has its name in its subject. */
 function entryOf({ payload }: StoredMessage, token: string): Entry {
-  const named = Buffer.from(token, 'base64url').toString();
-  try {
-    const { name, nuid, chunks } = JSON.parse(textOf(payload)) as Record<string, unknown>;
-    return {
-      name: typeof name === 'string' ? name : named,
-      nuid: typeof nuid === 'string' ? nuid : null,
-      chunks: Number.isSafeInteger(chunks) ? (chunks as number) : null,
-    };
-  } catch {
-    return { name: named, nuid: null, chunks: null };
-  }
+  const entry = attempt((): unknown => JSON.parse(Buffer.from(payload).toString()));
+  const { name, nuid, chunks } = objectOf(entry);
+  return {
+    name: typeof name === 'string' ? name : Buffer.from(token, 'base64url').toString(),
+    nuid: typeof nuid === 'string' ? nuid : null,
+    chunks: Number.isSafeInteger(chunks) ? (chunks as number) : null,
+  };
 }
 
 /** Looks for the entries of chunks at the origin, then at the mirror, which keeps older ones. */
-async function nameAll(groups: readonly Group[], asked: ObjectsAsked): Promise<void> {
+async function nameAll(groups: readonly Group[], asked: Reads): Promise<void> {
   for (const side of ['origin', 'mirror'] as const) {
     const unnamed = groups.filter(({ entry }) => entry === null);
     if (unnamed.length === 0) return;
@@ -191,7 +141,7 @@ async function nameAll(groups: readonly Group[], asked: ObjectsAsked): Promise<v
 
 /** The entries of the wanted objects, by nuid. */
 async function entriesOf(
-  { sides, facts, bytesPerSecond, load }: ObjectsAsked,
+  { sides, facts, bytesPerSecond, load }: Reads,
   side: 'origin' | 'mirror',
   wanted: readonly Group[],
 ): Promise<Map<string, Entry>> {
@@ -199,26 +149,15 @@ async function entriesOf(
   const nuids = new Set(wanted.map(({ nuid }) => nuid));
   const subjects = [...new Set(wanted.map(({ bucket }) => `$O.${bucket}.M.>`))];
   const found = new Map<string, Entry>();
-  const bounds = { from: 1, to: facts[side].state.last_seq };
-  const reader = await openReader(access, {
-    ...{ stream, ...bounds, subjects, bytesPerSecond, replica: null },
-  });
-  try {
-    for (let count = 0; count < ENTRIES_MAX;) {
-      const batch = await reader.next();
-      if (batch === null) break;
-      const view = viewOf(batch.bytes);
-      for (let at = 0; at < batch.bytes.length; at += recordSize(view, at)) {
-        const message = readMessage(batch.bytes, at);
-        const entry = entryOf(message, textOf(message.subject).split('.').at(-1)!);
-        if (entry.nuid !== null && nuids.has(entry.nuid)) found.set(entry.nuid, entry);
-        count++;
-      }
+  const bounds = { from: 1, to: facts[side].state.last_seq, bytesPerSecond };
+  const reader = await openReader(access, { stream, ...bounds, subjects, load, replica: null });
+  const before = load.messages;
+  for await (const batch of batchesOf(reader)) {
+    for (const message of messagesOf(batch)) {
+      const entry = entryOf(message, subjectOf(message).split('.').at(-1)!);
+      if (entry.nuid !== null && nuids.has(entry.nuid)) found.set(entry.nuid, entry);
     }
-  } finally {
-    load.messages += reader.load.messages;
-    load.bytes += reader.load.bytes;
-    await reader.close();
+    if (load.messages - before >= ENTRIES_MAX) break;
   }
   return found;
 }
@@ -250,8 +189,4 @@ function findingOf(
     ...{ count: seqs.length, first: Math.min(...seqs), last: Math.max(...seqs) },
     ...{ entry: seqs.length > chunkSeqs.length, chunks, of: entry?.chunks ?? null },
   };
-}
-
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString();
 }

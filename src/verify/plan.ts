@@ -1,4 +1,5 @@
 /** Lists the requests of a verification and the permissions that it needs. */
+import { FLOW_SUBJECTS } from '../nats/access.js';
 import { openSides, type SidesGiven } from './sides.js';
 import type { Depth } from './result.js';
 import { SAMPLE_LENGTH, SAMPLE_RANGES, SPOT_READS } from './sampling.js';
@@ -65,7 +66,7 @@ export function permissions(
   // There is no connection here, so the origin's name is known only if it was given.
   const ofOrigin = withOrigin ? of(prefixes.origin, origin ?? 'ORIGIN') : [];
   const ofSystem = withSystem ? [SYSTEM_SUBJECT] : [];
-  return [...of(prefixes.mirror, stream), ...ofOrigin, '$JS.FC.>', ...ofSystem]
+  return [...of(prefixes.mirror, stream), ...ofOrigin, FLOW_SUBJECTS, ...ofSystem]
     .map((subject) => `publish   ${subject}`)
     .concat(`subscribe ${prefixes.inbox}.>`);
 }

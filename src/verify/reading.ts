@@ -1,24 +1,24 @@
 /** Implements the three depths: a merge of two full readers, or single reads of a part. */
 import type { Prng } from '../base/prng.js';
-import { openReader, type ReadRequest, type StreamReader } from '../nats/stream-reader.js';
+import {
+  closeAll,
+  leaderOf,
+  openReader,
+  type ReadRequest,
+  type StreamReader,
+} from '../nats/stream-reader.js';
 import type { SeqRange } from '../stream/types.js';
 import { countOf, intersect, span, subtract, type Ranges } from '../verdict/ranges.js';
 import type { MirrorComparison } from './comparison.js';
-import { merge } from './merge.js';
+import { merge, type MergeSink, type MessageSource } from './merge.js';
 import { rangeSample, spotSample, type Sample } from './sampling.js';
-import { leaderOf, readFacts, type Facts, type Side, type Sides } from './sides.js';
-import { readSingly, type SingleLoad } from './single-reads.js';
+import { readFacts, type Facts, type Reads, type Side } from './sides.js';
+import { headOf, readSingly } from './single-reads.js';
 import type { StreamFacts } from './stream-facts.js';
 
-export interface ReadingTools {
-  readonly sides: Sides;
-  readonly facts: Facts;
+export interface ReadingTools extends Reads {
   readonly scope: SeqRange;
-  readonly bytesPerSecond: number | null;
   readonly prng: Prng;
-  readonly load: SingleLoad;
-  /** Called between two steps: true ends the reading. */
-  readonly pause: () => boolean;
 }
 
 /**
@@ -26,6 +26,17 @@ export interface ReadingTools {
  * cluster.
  */
 export type ReadFrom = readonly [origin: readonly string[], mirror: readonly string[]];
+
+/** The sequences and subjects that a full reading covers. */
+export interface Walk {
+  readonly origin: SeqRange;
+  /** Default: those of the origin. */
+  readonly mirror?: SeqRange;
+  /** Of the origin; empty: all. */
+  readonly subjects: readonly string[];
+  /** Changes the messages of both sides before they are compared. */
+  readonly present?: (origin: MessageSource, copy: MessageSource) => [MessageSource, MessageSource];
+}
 
 export interface WholeReading {
   readonly ended: 'ended' | 'paused';
@@ -47,47 +58,38 @@ const SUSPECTS_MAX = 1_000;
  * was read before the error.
  */
 export async function readAll(
-  tools: ReadingTools,
-  comparison: MirrorComparison,
+  { sides, facts, bytesPerSecond, load, pause }: Reads,
+  { origin: scope, mirror = scope, subjects, present }: Walk,
+  sink: MergeSink,
 ): Promise<WholeReading> {
-  const { sides, facts, scope, bytesPerSecond, load, pause } = tools;
   if (scope.last < scope.first) return { ended: 'ended', servers: [[], []] };
-  const bounds = { from: scope.first, to: scope.last, bytesPerSecond };
-  const origin = await openReader(sides.origin.access, {
-    ...{ stream: sides.origin.stream, ...bounds, ...wayOf(sides.origin, facts.origin) },
-    subjects: comparison.selection.subjects,
-  });
-  const readers: StreamReader[] = [origin];
-  const before = { ...load };
-  const count = (): void => {
-    load.messages = readers.reduce((sum, reader) => sum + reader.load.messages, before.messages);
-    load.bytes = readers.reduce((sum, reader) => sum + reader.load.bytes, before.bytes);
-  };
+  const readers: StreamReader[] = [];
   try {
-    const mirror = await openReader(sides.mirror.access, {
-      ...{ stream: sides.mirror.stream, ...bounds, ...wayOf(sides.mirror, facts.mirror) },
-    });
-    readers.push(mirror);
-    const ended = await merge(origin, [mirror], comparison, () => {
-      count();
-      return pause();
-    });
-    return { ended, servers: [origin.servers, mirror.servers] };
+    const shared = { bytesPerSecond, load };
+    const origin = await readLeader(sides.origin, facts.origin, scope, { ...shared, subjects });
+    readers.push(origin);
+    const copy = await readLeader(sides.mirror, facts.mirror, mirror, shared);
+    readers.push(copy);
+    const [reference, ...copies] = present?.(origin, copy) ?? [origin, copy];
+    const ended = await merge(reference, copies, sink, pause);
+    return { ended, servers: [origin.servers, copy.servers] };
   } finally {
-    count();
-    await Promise.all(readers.map((reader) => reader.close()));
+    await closeAll(readers);
   }
 }
 
 /**
- * How to read a stream's leader without a change to the stream. A consumer would add interest to an
+ * Reads a stream's leader without a change to the stream. A consumer would add interest to an
  * interest stream. A work queue accepts only consumers that acknowledge.
  */
-export function wayOf(
-  side: Side,
-  { retention }: Pick<StreamFacts, 'retention'>,
-): Pick<ReadRequest, 'byRequests' | 'replica'> {
-  return { byRequests: retention !== 'limits', replica: () => leaderOf(side) };
+export function readLeader(
+  { access, stream }: Side,
+  { retention }: StreamFacts,
+  { first: from, last: to }: SeqRange,
+  options: Pick<ReadRequest, 'bytesPerSecond' | 'load' | 'subjects'>,
+): Promise<StreamReader> {
+  const way = { byRequests: retention !== 'limits', replica: () => leaderOf(access, stream) };
+  return openReader(access, { stream, from, to, ...way, ...options });
 }
 
 /**
@@ -135,13 +137,9 @@ export async function readSome(
   const sample =
     depth === 'state' ? spotSample(prng, scope, edges) : rangeSample(prng, scope, edges);
   const suspects = suspectsOf(facts, scope, comparison.selection.isAll);
-  const read = withFirst(sample.ranges, suspects);
-  const { bytesPerSecond, load, pause } = tools;
-  const origin = { api: sides.origin.access.api, stream: sides.origin.stream };
-  const mirror = { api: sides.mirror.access.api, stream: sides.mirror.stream };
-  const { selection } = comparison;
-  const reads = { origin, mirror, selection, bytesPerSecond, pause };
-  const ended = await readSingly(reads, read, comparison, load);
+  const more = headOf(subtract(suspects, sample.ranges), SUSPECTS_MAX);
+  const read = [...sample.ranges, ...more].sort((one, other) => one.first - other.first);
+  const ended = await readSingly(tools, read, comparison);
   return { ended, sample, notes: unreadNotes(subtract(suspects, read)) };
 }
 
@@ -164,19 +162,6 @@ function edgesOf({ origin, mirror }: Facts, scope: SeqRange): SeqRange[] {
   const ends = [origin, mirror].map(({ state }) => span(state.first_seq, state.last_seq));
   const gaps = [origin.deleted ?? [], mirror.deleted ?? []];
   return [...ends, ...gaps].flatMap((ranges) => intersect(ranges, [scope]));
-}
-
-/** Adds the first sequences of `more` to those that are read anyway. */
-function withFirst(ranges: Ranges, more: Ranges): SeqRange[] {
-  const added: SeqRange[] = [];
-  let room = SUSPECTS_MAX;
-  for (const { first, last } of subtract(more, ranges)) {
-    if (room === 0) break;
-    const end = Math.min(last, first + room - 1);
-    added.push({ first, last: end });
-    room -= end - first + 1;
-  }
-  return [...ranges, ...added].sort((one, other) => one.first - other.first);
 }
 
 function unreadNotes(unread: Ranges): string[] {

@@ -3,7 +3,8 @@
  * headers and payload. It drops the headers that were conditions for publishing. Upstream:
  * stream.go, processInboundMirrorMsg.
  */
-import { readMessage, recordSize, viewOf } from '../stream/layout.js';
+import { contentSize, headerPairs } from '../nats/batches.js';
+import { readMessage, recordSize } from '../stream/layout.js';
 import type { StoredMessage } from '../stream/types.js';
 
 export type MessagePart = 'time' | 'subject' | 'headers' | 'payload';
@@ -33,12 +34,6 @@ export function sameRecord(one: RecordCursor, other: RecordCursor): boolean {
 
 export function messageAt({ bytes, at }: RecordCursor): StoredMessage {
   return readMessage(bytes, at);
-}
-
-/** Returns a cursor at the first of these records. */
-export function cursorOf(bytes: Uint8Array): RecordCursor {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return { bytes: buffer, view: viewOf(bytes), at: 0 };
 }
 
 /**
@@ -84,7 +79,7 @@ export function isAskable(subject: string): boolean {
 }
 
 /** Compares headers without those that a mirror drops. */
-export function sameHeaders(one: Uint8Array, other: Uint8Array): boolean {
+function sameHeaders(one: Uint8Array, other: Uint8Array): boolean {
   if (Buffer.compare(one, other) === 0) return true;
   return mirroredHeaders(one) === mirroredHeaders(other);
 }
@@ -101,16 +96,12 @@ function mirroredHeaders(headers: Uint8Array): string {
 
 /** The first value of a header; null: there is no such header. */
 export function headerOf(headers: Uint8Array, name: string): string | null {
-  for (const line of Buffer.from(headers).toString('latin1').split(CRLF)) {
-    const colon = line.indexOf(':');
-    if (colon > 0 && line.slice(0, colon).toLowerCase() === name.toLowerCase()) {
-      return line.slice(colon + 1).trim();
-    }
-  }
-  return null;
+  if (headers.length === 0) return null;
+  const pairs = headerPairs(Buffer.from(headers).toString('latin1'));
+  return pairs.find(([each]) => each.toLowerCase() === name.toLowerCase())?.[1] ?? null;
 }
 
 /** Approximate size of a message in a store, in bytes. */
-export function storedBytes({ subject, headers, payload }: StoredMessage): number {
-  return subject.length + headers.length + payload.length + RECORD_EXTRA;
+export function storedBytes(message: StoredMessage): number {
+  return contentSize(message) + RECORD_EXTRA;
 }

@@ -1,5 +1,6 @@
 /** The request, the tools and the outcome of a verification. */
 import type { Hasher } from '../base/hasher.js';
+import type { Load } from '../nats/batches.js';
 import type { Settings } from '../nats/settings.js';
 import type { Depth, VerifyReport } from './result.js';
 import type { ResumeToken } from './resume.js';
@@ -18,12 +19,10 @@ export interface VerifyRequest extends SidesGiven {
   readonly sysSettings: Settings | null;
 }
 
-export interface VerifyProgress {
+export interface VerifyProgress extends Readonly<Load> {
   readonly next: number;
   readonly from: number;
   readonly to: number;
-  readonly messages: number;
-  readonly bytes: number;
   readonly differences: number;
 }
 

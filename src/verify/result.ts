@@ -1,6 +1,7 @@
 /**
  * The result of a verification, its report and its exit code. `schema` rises when a field changes.
  */
+import type { Load } from '../nats/batches.js';
 import type { MessagePart } from './record-compare.js';
 import type { Example } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
@@ -98,7 +99,7 @@ export interface VerifyReport {
   readonly notes: readonly string[];
   /** Server names by side; empty without a cluster. */
   readonly replicas: { readonly origin: readonly string[]; readonly mirror: readonly string[] };
-  readonly load: { readonly msgs: number; readonly bytes: number; readonly api_calls: number };
+  readonly load: LoadReport;
   /** The recommended next step, in one or two sentences. */
   readonly next: string;
 }
@@ -113,29 +114,27 @@ export interface Shared<Kind extends string> extends Found<Kind> {
   readonly subject: string | null;
 }
 
-/** From best to worst. */
-const RESULTS: readonly VerifyResultKind[] = [
-  ...(['identical', 'no difference seen', 'explained'] as const),
-  ...(['behind', 'inconclusive', 'different'] as const),
-];
+/** Exit codes, from the best result to the worst. */
+const EXITS: Readonly<Record<VerifyResultKind, number>> = {
+  identical: 0,
+  'no difference seen': 0,
+  explained: 0,
+  behind: 3,
+  inconclusive: 2,
+  different: 1,
+};
 
 /** @param results  one or more */
 export function worstOf(results: readonly VerifyResultKind[]): VerifyResultKind {
-  return RESULTS[Math.max(...results.map((result) => RESULTS.indexOf(result)))]!;
+  return (Object.keys(EXITS) as VerifyResultKind[]).findLast((each) => results.includes(each))!;
 }
 
 export function exitOf({ result }: Pick<VerifyReport, 'result'>, strict: boolean): number {
-  switch (result) {
-    case 'identical':
-    case 'no difference seen':
-      return 0;
-    case 'explained':
-      return strict ? 1 : 0;
-    case 'different':
-      return 1;
-    case 'inconclusive':
-      return 2;
-    case 'behind':
-      return 3;
-  }
+  return strict && result === 'explained' ? EXITS.different : EXITS[result];
+}
+
+export type LoadReport = Readonly<Record<'msgs' | 'bytes' | 'api_calls', number>>;
+
+export function loadReport({ messages, bytes }: Load, calls: number): LoadReport {
+  return { msgs: messages, bytes, api_calls: calls };
 }

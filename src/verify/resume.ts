@@ -6,12 +6,14 @@
  * - the last message compared has a different content
  */
 import { z } from 'zod';
-import { LockstepError, toErrorData } from '../base/errors.js';
+import { LockstepError, ruleError, toErrorData } from '../base/errors.js';
 import { digestText, type Hasher } from '../base/hasher.js';
+import type { Json } from '../base/json.js';
 import { parseJson } from '../scenario/json.js';
 import type { Border, MirrorComparison } from './comparison.js';
+import type { Found } from './findings.js';
 import { isMadeAgain } from './identity.js';
-import type { Json, StreamFacts } from './stream-facts.js';
+import type { Facts } from './sides.js';
 
 const seq = z.int().nonnegative();
 const nanoseconds = z.string().regex(/^-?\d{1,30}$/);
@@ -45,7 +47,7 @@ const schema = z.strictObject({
 export type ResumeToken = z.infer<typeof schema>;
 
 export function resumeToken(
-  sides: { readonly origin: StreamFacts; readonly mirror: StreamFacts },
+  sides: Facts,
   scope: { readonly from: number; readonly upTo: number },
   comparison: MirrorComparison,
   hasher: Hasher,
@@ -81,7 +83,7 @@ export function parseToken(where: string, text: string): ResumeToken {
 /** Errors: usage, naming what changed. */
 export function checkToken(
   token: ResumeToken,
-  sides: { readonly origin: StreamFacts; readonly mirror: StreamFacts },
+  sides: Facts,
   border: Border | null,
   hasher: Hasher,
 ): void {
@@ -101,10 +103,7 @@ export function checkToken(
       : `message ${border.seq} of ${origin.name} is another one`,
   ].find((reason) => reason !== null);
   if (changed === undefined) return;
-  throw new LockstepError(
-    'usage',
-    `--resume: cannot go on: ${changed}; leave it out to begin again`,
-  );
+  throw ruleError('--resume', `cannot go on: ${changed}; leave it out to begin again`);
 }
 
 /** Restores the earlier findings from the token. */
@@ -126,21 +125,12 @@ export function restore(token: ResumeToken, comparison: MirrorComparison): void 
   }
 }
 
-function packed(found: {
-  readonly kind: string;
-  readonly first: number;
-  readonly last: number;
-  readonly count: number;
-  readonly ranges: readonly { readonly first: number; readonly last: number }[] | null;
-}): ResumeToken['differences'][number] {
+function packed(found: Found<string>): ResumeToken['differences'][number] {
   const ranges = found.ranges?.map(({ first, last }): [number, number] => [first, last]) ?? null;
   return { ...found, ranges };
 }
 
-function configDigest(
-  { origin, mirror }: { readonly origin: StreamFacts; readonly mirror: StreamFacts },
-  hasher: Hasher,
-): string {
+function configDigest({ origin, mirror }: Facts, hasher: Hasher): string {
   const text = JSON.stringify([ordered(origin.config), ordered(mirror.config)]);
   return digestText(hasher.hash64(Buffer.from(text)));
 }

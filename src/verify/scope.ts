@@ -1,8 +1,9 @@
 /** Determines the sequences to verify: the requested range, limited to what exists. */
-import { LockstepError } from '../base/errors.js';
+import { ruleError } from '../base/errors.js';
 import type { SeqRange } from '../stream/types.js';
 import type { Facts } from './sides.js';
 import type { VerifyRequest } from './request.js';
+import type { StreamFacts } from './stream-facts.js';
 
 /** Errors: usage, if the range starts above the mirror's last sequence. */
 export function scopeOf({ from, to, resume }: VerifyRequest, { origin, mirror }: Facts): SeqRange {
@@ -12,9 +13,12 @@ export function scopeOf({ from, to, resume }: VerifyRequest, { origin, mirror }:
   const lowest = Math.max(1, Math.min(origin.state.first_seq, first_seq));
   const first = Math.max(from ?? lowest, lowest);
   const last = Math.min(to ?? last_seq, last_seq);
-  if (from !== null && from > last_seq) {
-    const text = `--from: ${from} lies above the last of ${mirror.name}, ${last_seq}`;
-    throw new LockstepError('usage', text);
-  }
+  checkFrom(from, mirror);
   return { first, last };
+}
+
+/** Errors: usage, if the range starts above the stream's last sequence. */
+export function checkFrom(from: number | null, { name, state }: StreamFacts): void {
+  if (from === null || from <= state.last_seq) return;
+  throw ruleError('--from', `${from} lies above the last of ${name}, ${state.last_seq}`);
 }

@@ -3,6 +3,8 @@
  * and `{{wildcard(1)}}` are supported. If a transform uses another function, subjects are not
  * compared, and the report says so. Upstream: subject_transform.go.
  */
+import { subjectOf } from '../nats/batches.js';
+import type { StoredMessage } from '../stream/types.js';
 import type { MirrorSource, SubjectTransform } from './stream-facts.js';
 
 /** Whether a subject matches a pattern with wildcards. */
@@ -57,6 +59,11 @@ export class Selection {
   selects(subject: string): boolean {
     const { subjects } = this;
     return subjects.length === 0 || subjects.some((pattern) => matches(pattern, subject));
+  }
+
+  /** The origin's message, if the mirror selects it. */
+  selected(message: StoredMessage | null): StoredMessage | null {
+    return message !== null && this.selects(subjectOf(message)) ? message : null;
   }
 
   /** The subject in the mirror; null: the transform uses an unsupported function. */
@@ -117,10 +124,6 @@ function rewrite(dest: string, found: readonly string[], rest: string): string |
 /** The tokens matched by a final `>`. */
 function restOf(src: string, subject: string): string {
   const tokens = src.split('.');
-  return tokens.at(-1) === '>'
-    ? subject
-        .split('.')
-        .slice(tokens.length - 1)
-        .join('.')
-    : '';
+  const rest = subject.split('.').slice(tokens.length - 1);
+  return tokens.at(-1) === '>' ? rest.join('.') : '';
 }

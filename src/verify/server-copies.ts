@@ -3,11 +3,12 @@
  * monitor.go, JSzOptions.
  */
 import { LockstepError } from '../base/errors.js';
+import { listOf, objectOf, textOf, type Json } from '../base/json.js';
+import { nanosecondsOf } from '../nats/descriptions.js';
+import { streamIn } from '../nats/monitor.js';
 import type { Settings } from '../nats/settings.js';
 import { SystemAccount, type ServerAnswer } from '../nats/system-account.js';
-import { objectOf, stateFacts, textOf, type Json, type StateFacts } from './stream-facts.js';
-import type { StreamFacts } from './stream-facts.js';
-import { nanosecondsOf } from '../nats/api.js';
+import { stateFacts, type StateFacts, type StreamFacts } from './stream-facts.js';
 
 export interface ServerCopy {
   readonly server: string;
@@ -52,9 +53,9 @@ export class ServerCopies implements AsyncDisposable {
   async #accountWith(stream: StreamFacts): Promise<string | null> {
     for (let offset = 0; ; offset += ACCOUNTS_A_PAGE) {
       const asked = { accounts: true, streams: true, offset, limit: ACCOUNTS_A_PAGE };
-      const pages = (await this.#ask(asked)).map(accountsIn);
+      const pages = (await this.#ask(asked)).map(({ answer }) => listOf(answer['account_details']));
       const found = pages.flat().find((account) => {
-        return streamsIn(account).some(
+        return listOf(account['stream_detail']).some(
           ({ name, created }) =>
             name === stream.name && nanosecondsOf(textOf(created)) === stream.created,
         );
@@ -79,27 +80,11 @@ export class ServerCopies implements AsyncDisposable {
 }
 
 /** Reads the copies from answers about a single account. */
-export function copiesIn(answers: readonly ServerAnswer[], stream: string): ServerCopy[] {
-  return answers.flatMap((answer) => {
-    const found = accountsIn(answer)
-      .flatMap(streamsIn)
-      .find(({ name }) => name === stream);
+function copiesIn(answers: readonly ServerAnswer[], stream: string): ServerCopy[] {
+  return answers.flatMap(({ server, answer }) => {
+    const found = streamIn(answer, stream);
     if (found === undefined) return [];
     const state = stateFacts(objectOf(found['state']));
-    return [
-      { server: answer.server, state, hiddenConsumers: listOf(found['direct_consumer_detail']) },
-    ];
+    return [{ server, state, hiddenConsumers: listOf(found['direct_consumer_detail']) }];
   });
-}
-
-function accountsIn({ answer }: ServerAnswer): readonly Json[] {
-  return listOf(answer['account_details']);
-}
-
-function streamsIn(account: Json): readonly Json[] {
-  return listOf(account['stream_detail']);
-}
-
-function listOf(value: unknown): readonly Json[] {
-  return Array.isArray(value) ? (value as readonly Json[]) : [];
 }

@@ -2,12 +2,13 @@
  * Notes on what each server reports about its own copies of both streams, and on how far the origin
  * was delivered to mirrors. No result depends on them.
  */
+import { getOrInsert } from '../base/collections.js';
+import { objectOf, textOf } from '../base/json.js';
 import { plain } from '../base/plain.js';
 import type { Settings } from '../nats/settings.js';
 import { counted, countsText, grouped, listed } from '../base/text.js';
 import { ServerCopies, type ServerCopy } from './server-copies.js';
 import type { Facts, Sides } from './sides.js';
-import { objectOf, textOf } from './stream-facts.js';
 
 /**
  * Servers up to 2.12.1 do not list the consumers of mirrors, and 2.12.3 gives them random names.
@@ -17,7 +18,7 @@ const OF_MIRRORS = 'JS_MIRROR_';
 /** Returns lines. Errors: usage, if no server answers. */
 export async function serversSay(
   settings: Settings,
-  { origin, mirror }: Pick<Sides, 'origin' | 'mirror'>,
+  { origin, mirror }: Sides,
   facts: Facts,
 ): Promise<string[]> {
   await using copies = await ServerCopies.open(settings, mirror.access.signal);
@@ -53,8 +54,7 @@ function copiesText(name: string, copies: readonly ServerCopy[]): string {
 export function countsOf(copies: readonly Pick<ServerCopy, 'server' | 'state'>[]): string[] {
   const byState = new Map<string, string[]>();
   for (const { server, state } of copies) {
-    const text = countsText(state);
-    byState.set(text, [...(byState.get(text) ?? []), server]);
+    getOrInsert(byState, countsText(state), () => []).push(server);
   }
   return [...byState].map(([state, servers]) => `${state} on ${plain(listed(servers))}`);
 }

@@ -6,20 +6,28 @@
 import { API_ERROR } from '../nats/assumptions.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { JetStreamAccess } from '../nats/access.js';
-import { apiErrorOf, isNotEnabled, isTransient } from '../nats/answers.js';
+import {
+  apiErrorOf,
+  hasNoResponders,
+  isNotEnabled,
+  isTransient,
+  unlessApiError,
+} from '../nats/answers.js';
 import type { JetStreamApi } from '../nats/api.js';
+import type { Load } from '../nats/batches.js';
+import { disposeAll } from '../nats/closing.js';
 import { findStream } from '../nats/find-stream.js';
 import type { Settings } from '../nats/settings.js';
 import { withConsumerRules } from './feeding-consumer.js';
 import { isMadeAgain } from './identity.js';
-import { absentStream, streamFacts, type StreamFacts } from './stream-facts.js';
+import { absentStream, streamFacts, type MirrorSource, type StreamFacts } from './stream-facts.js';
 
 export interface Side {
   readonly access: JetStreamAccess;
   readonly stream: string;
 }
 
-export interface Sides extends AsyncDisposable {
+export interface Sides {
   readonly origin: Side;
   readonly mirror: Side;
 }
@@ -38,28 +46,41 @@ export interface Facts {
   readonly origin: StreamFacts;
 }
 
+/** What every way of reading both sides needs. */
+export interface Reads {
+  readonly sides: Sides;
+  readonly facts: Facts;
+  /** For each side; null: unlimited. */
+  readonly bytesPerSecond: number | null;
+  readonly load: Load;
+  /** Called between two steps: true ends the reading. */
+  readonly pause: () => boolean;
+}
+
 /** Errors: usage, in one line; timeout, if no server answers right now. */
 export async function openSides(
   given: SidesGiven,
   signal?: AbortSignal,
-): Promise<{ sides: Sides; facts: Facts }> {
+): Promise<{ sides: Sides & AsyncDisposable; facts: Facts }> {
   const opened: JetStreamAccess[] = [];
   try {
     const access = await JetStreamAccess.open(given.settings, signal);
     opened.push(access);
     const mirror = await described(access.api, given.stream);
     const name = originName(mirror, given.origin);
-    const through = await originAccess(access, mirror, given, opened);
-    const origin = await originFacts(through.api, name, mirror);
+    const elsewhere = await openElsewhere(given, signal);
+    if (elsewhere !== null) opened.push(elsewhere);
+    const through = elsewhere ?? accessTo(mirror.mirror, access);
+    const origin = await originFacts({ access: through, stream: name }, mirror);
     const facts = { mirror: await withConsumerRules(through.api, mirror), origin };
     const sides = {
       mirror: { access, stream: given.stream },
       origin: { access: through, stream: name },
-      [Symbol.asyncDispose]: () => closeAll(opened),
+      [Symbol.asyncDispose]: () => disposeAll(opened),
     };
     return { sides, facts };
   } catch (error) {
-    await closeAll(opened);
+    await disposeAll(opened);
     const { code, message } = toErrorData(error);
     if (isTransient(error)) throw new LockstepError('timeout', message);
     throw code === 'originRefused' ? new LockstepError('usage', message) : error;
@@ -70,33 +91,16 @@ export async function openSides(
 export async function readFacts({ mirror, origin }: Sides, deleted = false): Promise<Facts> {
   const ofMirror = await factsOf(mirror.access.api, mirror.stream, deleted);
   const { api } = origin.access;
-  const ofOrigin = await unlessAbsent(origin.stream, () => factsOf(api, origin.stream, deleted));
+  const ofOrigin = await factsUnlessAbsent(origin, deleted);
   return { mirror: await withConsumerRules(api, ofMirror), origin: ofOrigin };
 }
 
 /**
  * Returns a stream's current facts, or those of an absent stream. Errors: timeout, originRefused.
  */
-export function factsUnlessAbsent(api: JetStreamApi, name: string): Promise<StreamFacts> {
-  return unlessAbsent(name, () => factsOf(api, name, false));
-}
-
-/** Describes an origin that may have been deleted. */
-async function unlessAbsent(
-  name: string,
-  describe: () => Promise<StreamFacts>,
-): Promise<StreamFacts> {
-  try {
-    return await describe();
-  } catch (error) {
-    if (apiErrorOf(error) === API_ERROR.streamNotFound) return absentStream(name);
-    throw error;
-  }
-}
-
-/** The server that leads a stream; null: there is no cluster. Errors: as above. */
-export async function leaderOf({ access, stream }: Side): Promise<string | null> {
-  return streamFacts(await access.api.streamInfo(stream)).leader;
+export async function factsUnlessAbsent(side: Side, deleted = false): Promise<StreamFacts> {
+  const asked = factsOf(side.access.api, side.stream, deleted);
+  return (await unlessApiError(asked, API_ERROR.streamNotFound)) ?? absentStream(side.stream);
 }
 
 /** Why the two descriptions are not of the same two streams with the same rules; null: they are. */
@@ -156,35 +160,30 @@ function originName({ name, mirror, hasSources }: StreamFacts, given: string | n
   throw new LockstepError('usage', text);
 }
 
-async function originAccess(
-  access: JetStreamAccess,
-  { mirror }: StreamFacts,
+/** Opens the connection of --origin-context; null: not given. */
+export async function openElsewhere(
   { originSettings }: SidesGiven,
-  opened: JetStreamAccess[],
-): Promise<JetStreamAccess> {
-  if (originSettings === null) {
-    const { externalApi = null, externalDeliver = null } = mirror ?? {};
-    return externalApi === null ? access : access.through(externalApi, externalDeliver);
-  }
-  const other = await JetStreamAccess.open(originSettings, access.signal);
-  opened.push(other);
-  return other;
+  signal: AbortSignal | undefined,
+): Promise<JetStreamAccess | null> {
+  return originSettings === null ? null : await JetStreamAccess.open(originSettings, signal);
 }
 
-async function originFacts(
-  api: JetStreamApi,
-  name: string,
-  { mirror }: StreamFacts,
-): Promise<StreamFacts> {
+/** Reaches a source over the connection of the stream that copies it. */
+export function accessTo(source: MirrorSource | null, access: JetStreamAccess): JetStreamAccess {
+  const { externalApi = null, externalDeliver = null } = source ?? {};
+  return externalApi === null ? access : access.through(externalApi, externalDeliver);
+}
+
+async function originFacts(side: Side, { mirror }: StreamFacts): Promise<StreamFacts> {
+  const { access, stream: name } = side;
   const where = mirror?.externalApi ?? '$JS.API';
   const elsewhere = 'if it is elsewhere, give --origin-context';
   try {
-    const describe = (): Promise<StreamFacts> => factsOf(api, name, false);
     // If the mirror's configuration names the origin, the origin existed once and may have been
     // deleted. A name given by the user may simply be wrong, which is an error.
-    return await (mirror === null ? describe() : unlessAbsent(name, describe));
+    return await (mirror === null ? factsOf(access.api, name, false) : factsUnlessAbsent(side));
   } catch (error) {
-    if (toErrorData(error).detail?.['noResponders'] === true) {
+    if (hasNoResponders(error)) {
       const text = `origin ${name}: nobody answers at ${where}: is its server up? ${elsewhere}`;
       throw new LockstepError('timeout', text);
     }
@@ -192,8 +191,4 @@ async function originFacts(
     if (!isAbsent && !isNotEnabled(error)) throw error;
     throw new LockstepError('usage', `origin ${name} not found through ${where}; ${elsewhere}`);
   }
-}
-
-async function closeAll(opened: readonly JetStreamAccess[]): Promise<void> {
-  await Promise.all(opened.map((access) => access[Symbol.asyncDispose]()));
 }

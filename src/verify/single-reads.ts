@@ -3,74 +3,76 @@
  * merge would. It never uses direct get, because a mirror may answer that for its origin. Upstream:
  * stream.go, processDirectGetRequest.
  */
-import type { JetStreamApi } from '../nats/api.js';
+import { contentSize } from '../nats/batches.js';
 import { ByteRate } from '../nats/byte-rate.js';
 import { patiently } from '../nats/patience.js';
 import type { SeqRange, StoredMessage } from '../stream/types.js';
-import type { MergeSink } from './merge.js';
-import type { Selection } from './selection.js';
-
-export interface SingleReads {
-  readonly origin: { readonly api: JetStreamApi; readonly stream: string };
-  readonly mirror: { readonly api: JetStreamApi; readonly stream: string };
-  readonly selection: Selection;
-  readonly bytesPerSecond: number | null;
-  /** Called between two steps: true ends the reading. */
-  readonly pause: () => boolean;
-}
-
-export interface SingleLoad {
-  messages: number;
-  bytes: number;
-}
+import { span, type Ranges } from '../verdict/ranges.js';
+import type { MirrorComparison } from './comparison.js';
+import type { Reads, Sides } from './sides.js';
 
 /** Sequences requested concurrently from each stream. */
 const AT_ONCE = 32;
 
 /** Errors: timeout, originRefused. */
 export async function readSingly(
-  reads: SingleReads,
-  ranges: readonly SeqRange[],
-  sink: MergeSink,
-  load: SingleLoad,
+  reads: Reads,
+  ranges: Ranges,
+  comparison: MirrorComparison,
 ): Promise<'ended' | 'paused'> {
-  const rate = new ByteRate(reads.bytesPerSecond);
-  const before = load.bytes;
-  for (const window of windowsOf(ranges)) {
+  for await (const seqs of pacedWindows(reads, ranges)) {
     if (reads.pause()) return 'paused';
-    const pairs = await Promise.all(window.map((seq) => pairAt(reads, seq, load)));
-    for (const [at, pair] of pairs.entries()) tell(window[at]!, pair, sink);
-    await rate.keep(load.bytes - before);
+    const [ofOrigin, ofMirror] = await Promise.all([
+      messagesAt(reads, 'origin', seqs),
+      messagesAt(reads, 'mirror', seqs),
+    ]);
+    for (const [at, seq] of seqs.entries()) {
+      const origin = comparison.selection.selected(ofOrigin[at] ?? null);
+      const mirror = ofMirror[at] ?? null;
+      if (origin !== null && mirror !== null) comparison.unlike(0, origin, mirror);
+      else if (origin !== null) comparison.missing(0, origin);
+      else if (mirror !== null) comparison.extra(0, mirror);
+      comparison.passed(seq);
+    }
   }
   return 'ended';
 }
 
-type Pair = readonly [origin: StoredMessage | null, mirror: StoredMessage | null];
-
-async function pairAt(
-  { origin, mirror, selection }: SingleReads,
-  seq: number,
-  load: SingleLoad,
-): Promise<Pair> {
-  const [ofOrigin, ofMirror] = await Promise.all([
-    patiently(() => origin.api.messageAt(origin.stream, seq)),
-    patiently(() => mirror.api.messageAt(mirror.stream, seq)),
-  ]);
-  for (const message of [ofOrigin, ofMirror]) {
-    if (message === null) continue;
+/** Requests these sequences at once; null: there is no such message. */
+export function messagesAt(
+  { sides, load }: Reads,
+  side: keyof Sides,
+  seqs: readonly number[],
+): Promise<(StoredMessage | null)[]> {
+  const { access, stream } = sides[side];
+  const asked = seqs.map(async (seq) => {
+    const message = await patiently(() => access.api.messageAt(stream, seq));
+    if (message === null) return null;
     load.messages++;
-    load.bytes += message.subject.length + message.headers.length + message.payload.length;
-  }
-  const isSelected =
-    ofOrigin !== null && selection.selects(Buffer.from(ofOrigin.subject).toString());
-  return [isSelected ? ofOrigin : null, ofMirror];
+    load.bytes += contentSize(message);
+    return message;
+  });
+  return Promise.all(asked);
 }
 
-function tell(seq: number, [origin, mirror]: Pair, sink: MergeSink): void {
-  if (origin !== null && mirror !== null) sink.unlike(0, origin, mirror);
-  else if (origin !== null) sink.missing(0, origin);
-  else if (mirror !== null) sink.extra(0, mirror);
-  sink.passed(seq);
+/** A few sequences at a time. The next ones follow once the load is within the rate. */
+export async function* pacedWindows(reads: Reads, ranges: Ranges): AsyncGenerator<number[]> {
+  const rate = new ByteRate(reads.bytesPerSecond);
+  for (const window of windowsOf(ranges)) {
+    const before = reads.load.bytes;
+    yield window;
+    await rate.keep(reads.load.bytes - before);
+  }
+}
+
+/** The first sequences of the ranges. */
+export function headOf(ranges: Ranges, count: number): SeqRange[] {
+  let room = count;
+  return ranges.flatMap(({ first, last }) => {
+    const taken = Math.min(room, last - first + 1);
+    room -= taken;
+    return span(first, first + taken - 1);
+  });
 }
 
 function* windowsOf(ranges: readonly SeqRange[]): Generator<number[]> {

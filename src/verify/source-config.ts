@@ -4,10 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import { LockstepError } from '../base/errors.js';
+import { listOf, objectOf, textOf, type Json } from '../base/json.js';
 import { plain } from '../base/plain.js';
 import { SourceLives, type IsWanted } from './sourced-messages.js';
-import { mirrorSource, objectOf, textOf, type Json, type StreamFacts } from './stream-facts.js';
-import type { MirrorSource } from './stream-facts.js';
+import { mirrorSource, type StreamFacts, type MirrorSource } from './stream-facts.js';
 
 export interface Source {
   readonly mirror: MirrorSource;
@@ -17,7 +17,7 @@ export interface Source {
 
 /** @param origin  the name of one source; null: all. Errors: usage, if there is no such source. */
 export function sourcesOf({ name, config }: StreamFacts, origin: string | null): Source[] {
-  const all = (Array.isArray(config['sources']) ? config['sources'] : []) as readonly Json[];
+  const all = listOf(config['sources']);
   const chosen = all.filter((source) => origin === null || source['name'] === origin);
   if (chosen.length === 0) {
     const names = plain(all.map((source) => textOf(source['name'])).join(', '));
@@ -46,8 +46,7 @@ function wantedBy(source: Json, all: readonly Json[]): IsWanted {
 
 /** The filters and transforms as the header writes them: several are joined by form feeds. */
 function rulesOf(source: Json): string {
-  const transforms = source['subject_transforms'];
-  const pairs = Array.isArray(transforms) ? (transforms as Json[]) : [];
+  const pairs = listOf(source['subject_transforms']);
   if (pairs.length === 0) return `${textOf(source['filter_subject']) || '>'} >`;
   const joined = (field: string): string =>
     pairs.map((pair) => textOf(pair[field]) || '>').join('\f');

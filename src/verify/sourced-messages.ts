@@ -3,11 +3,10 @@
  * each message names the source and the sequence there. Upstream: stream.go, streamAndSeq and
  * composeIName.
  */
-import type { ReadBatch } from '../nats/reader-intake.js';
-import { messageSize, recordSize, viewOf, writeMessage } from '../stream/layout.js';
+import { batchOf, messagesOf, type ReadBatch } from '../nats/batches.js';
 import type { StoredMessage } from '../stream/types.js';
 import type { MessageSource } from './merge.js';
-import { cursorOf, headerOf, messageAt } from './record-compare.js';
+import { headerOf } from './record-compare.js';
 
 const SOURCE = 'Nats-Stream-Source';
 const SOURCE_LINE = /^Nats-Stream-Source:.*\r\n/im;
@@ -24,7 +23,7 @@ export interface Sourced {
 
 /** Null: the message did not come from a source. */
 export function sourcedOf(headers: Uint8Array): Sourced | null {
-  const text = headers.length === 0 ? null : headerOf(headers, SOURCE);
+  const text = headerOf(headers, SOURCE);
   const [name = '', seq = '', filter, destination] = (text ?? '').split(' ');
   if (!/^\d{1,16}$/.test(seq)) return null;
   const rules = filter === undefined ? null : `${filter} ${destination ?? ''}`;
@@ -58,29 +57,13 @@ export class SourceLives {
   }
 }
 
-export function* messagesOf(batch: ReadBatch): Generator<StoredMessage> {
-  const cursor = cursorOf(batch.bytes);
-  for (let at = 0; at < cursor.bytes.length; at += recordSize(cursor.view, at)) {
-    yield messageAt({ ...cursor, at });
-  }
-}
-
 /** Returns the wanted messages with the source's own sequences and without the source header. */
 export function asCopy(reader: MessageSource, isWanted: IsWanted): MessageSource {
-  return {
-    async next(): Promise<ReadBatch | null> {
-      for (;;) {
-        const batch = await reader.next();
-        if (batch === null) return null;
-        const taken = [...messagesOf(batch)].flatMap((message) => {
-          const sourced = sourcedOf(message.headers);
-          if (sourced === null || !isWanted(sourced)) return [];
-          return [{ ...message, seq: sourced.seq, headers: withoutSource(message.headers) }];
-        });
-        if (taken.length > 0) return batchOf(taken);
-      }
-    },
-  };
+  return mapped(reader, (message) => {
+    const sourced = sourcedOf(message.headers);
+    if (sourced === null || !isWanted(sourced)) return [];
+    return [{ ...withoutSource(message), seq: sourced.seq }];
+  });
 }
 
 /**
@@ -88,32 +71,24 @@ export function asCopy(reader: MessageSource, isWanted: IsWanted): MessageSource
  * takes them replaces that header. Upstream: stream.go, processInboundSourceMsg.
  */
 export function asSource(reader: MessageSource): MessageSource {
-  return {
-    async next(): Promise<ReadBatch | null> {
-      const batch = await reader.next();
-      if (batch === null) return null;
-      return batchOf(
-        [...messagesOf(batch)].map((message) => {
-          return { ...message, headers: withoutSource(message.headers) };
-        }),
-      );
-    },
+  return mapped(reader, (message) => [withoutSource(message)]);
+}
+
+function mapped(
+  reader: MessageSource,
+  map: (one: StoredMessage) => StoredMessage[],
+): MessageSource {
+  const next = async (): Promise<ReadBatch | null> => {
+    for (let batch = await reader.next(); batch !== null; batch = await reader.next()) {
+      const messages = [...messagesOf(batch)].flatMap(map);
+      if (messages.length > 0) return batchOf(messages);
+    }
+    return null;
   };
+  return { next };
 }
 
-function withoutSource(headers: Uint8Array): Uint8Array {
-  const text = Buffer.from(headers).toString('latin1').replace(SOURCE_LINE, '');
-  return Buffer.from(text, 'latin1');
-}
-
-function batchOf(messages: readonly StoredMessage[]): ReadBatch {
-  const sizes = messages.map(({ subject, headers, payload }) =>
-    messageSize(subject.length, headers.length, payload.length),
-  );
-  const size = sizes.reduce((sum, each) => sum + each, 0);
-  const bytes = new Uint8Array(size);
-  const view = viewOf(bytes);
-  let at = 0;
-  for (const message of messages) at = writeMessage(bytes, view, at, message);
-  return { bytes, count: messages.length, size, last: messages.at(-1)!.seq, pending: 0 };
+function withoutSource(message: StoredMessage): StoredMessage {
+  const text = Buffer.from(message.headers).toString('latin1').replace(SOURCE_LINE, '');
+  return { ...message, headers: Buffer.from(text, 'latin1') };
 }

@@ -4,10 +4,9 @@
  * limit or as duplicates leave no trace there. So a missing message that one of these may explain
  * is unknown, not missing.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { LockstepError } from '../base/errors.js';
+import { ruleError } from '../base/errors.js';
 import { JetStreamAccess } from '../nats/access.js';
-import { openReader } from '../nats/stream-reader.js';
+import { passes, refuseIfEnded } from '../nats/interruption.js';
 import {
   backlogReport,
   isLimited,
@@ -15,20 +14,27 @@ import {
   sampleBacklog,
   samplesApartMs,
   seemsStopped,
+  UNKNOWN_BACKLOG,
   type BacklogSample,
 } from './backlog.js';
 import { MirrorComparison } from './comparison.js';
 import { reportOf } from './conclude.js';
 import { withConsumerRules } from './feeding-consumer.js';
 import { Gathering } from './gathering.js';
-import { merge } from './merge.js';
 import { nextStepOfSource } from './next-step.js';
-import { wayOf } from './reading.js';
+import { readAll, type Walk } from './reading.js';
 import { headerOf } from './record-compare.js';
 import type { VerifyRequest, VerifyTools } from './request.js';
-import type { BacklogReport, VerifyReport } from './result.js';
+import { loadReport, type BacklogReport, type VerifyReport } from './result.js';
 import { serversSay } from './servers-say.js';
-import { described, factsUnlessAbsent, type Facts, type Side } from './sides.js';
+import {
+  accessTo,
+  described,
+  factsUnlessAbsent,
+  openElsewhere,
+  type Facts,
+  type Side,
+} from './sides.js';
 import { sourcesOf, type Source } from './source-config.js';
 import { asCopy, asSource, type SourceLives } from './sourced-messages.js';
 import type { StreamFacts } from './stream-facts.js';
@@ -44,8 +50,9 @@ export async function verifySources(
   request: VerifyRequest,
   tools: VerifyTools,
 ): Promise<VerifyReport[]> {
-  await using opened = await openGathering(request, tools.signal);
-  const { gathering, elsewhere } = opened;
+  await using access = await JetStreamAccess.open(request.settings, tools.signal);
+  const gathering = await gatheringOf(access, request);
+  await using elsewhere = await openElsewhere(request, tools.signal);
   await gathering.follow();
   const reports: VerifyReport[] = [];
   for (const source of gathering.sources) {
@@ -58,13 +65,14 @@ export async function verifySources(
 
 /** Returns the lines of a dry run. It requests descriptions and nothing else. Errors: usage. */
 export async function dryRunSources(request: VerifyRequest): Promise<string[]> {
-  await using opened = await openGathering(request);
-  const { side, sources, facts } = opened.gathering;
+  await using own = await JetStreamAccess.open(request.settings);
+  const { side, sources, facts } = await gatheringOf(own, request);
+  await using elsewhere = await openElsewhere(request, undefined);
   const lines: string[] = [];
   let bytes = (1 + sources.length) * facts.state.bytes;
   for (const source of sources) {
-    const { access, stream } = originSide(side, source, opened.elsewhere);
-    bytes += (await factsUnlessAbsent(access.api, stream)).state.bytes;
+    const { access, stream } = originSide(side, source, elsewhere);
+    bytes += (await factsUnlessAbsent({ access, stream })).state.bytes;
     lines.push(
       `2 x ${access.settings.apiPrefix}.CONSUMER.CREATE.${stream} and its deletion, to read it ` +
         'and to see what is pending',
@@ -80,43 +88,19 @@ export async function dryRunSources(request: VerifyRequest): Promise<string[]> {
   ];
 }
 
-interface Opened extends AsyncDisposable {
-  readonly gathering: Gathering;
-  /** The connection of --origin-context; null: not given. */
-  readonly elsewhere: JetStreamAccess | null;
-}
-
-async function openGathering(request: VerifyRequest, signal?: AbortSignal): Promise<Opened> {
-  const { settings, stream, origin, originSettings, bytesPerSecond } = request;
-  const access = await JetStreamAccess.open(settings, signal);
-  try {
-    const facts = await described(access.api, stream);
-    const sources = sourcesOf(facts, origin);
-    if (originSettings !== null && sources.length > 1) {
-      const text = `${stream} has ${sources.length} sources: name the one there with --origin`;
-      throw new LockstepError('usage', `--origin-context: ${text}`);
-    }
-    const elsewhere =
-      originSettings === null ? null : await JetStreamAccess.open(originSettings, signal);
-    return {
-      gathering: new Gathering({ access, stream }, facts, sources, bytesPerSecond),
-      elsewhere,
-      [Symbol.asyncDispose]: async () => {
-        await elsewhere?.[Symbol.asyncDispose]();
-        await access[Symbol.asyncDispose]();
-      },
-    };
-  } catch (error) {
-    await access[Symbol.asyncDispose]();
-    throw error;
+async function gatheringOf(access: JetStreamAccess, request: VerifyRequest): Promise<Gathering> {
+  const { stream, origin, originSettings, bytesPerSecond } = request;
+  const facts = await described(access.api, stream);
+  const sources = sourcesOf(facts, origin);
+  if (originSettings !== null && sources.length > 1) {
+    const text = `${stream} has ${sources.length} sources: name the one there with --origin`;
+    throw ruleError('--origin-context', text);
   }
+  return new Gathering({ access, stream }, facts, sources, bytesPerSecond);
 }
 
 function originSide({ access }: Side, { mirror }: Source, elsewhere: JetStreamAccess | null): Side {
-  const { externalApi, externalDeliver, name: stream } = mirror;
-  if (elsewhere !== null) return { access: elsewhere, stream };
-  if (externalApi === null) return { access, stream };
-  return { access: access.through(externalApi, externalDeliver), stream };
+  return { access: elsewhere ?? accessTo(mirror, access), stream: mirror.name };
 }
 
 /** Verifies one source. */
@@ -143,7 +127,7 @@ class SourceVerification {
   }
 
   async run(): Promise<VerifyReport> {
-    this.#refuseIfEnded();
+    refuseIfEnded(this.#tools.signal);
     let facts = await this.#facts();
     let comparison = await this.#compared(facts);
     if (comparison.differences.total > 0) {
@@ -154,11 +138,11 @@ class SourceVerification {
     }
     const { last } = this.#source.lives;
     const notes = await this.#notes(facts);
-    let backlog = facts.origin.exists ? await this.#backlog(facts) : UNKNOWN;
+    let backlog = facts.origin.exists ? await this.#backlog(facts) : UNKNOWN_BACKLOG;
     if (seemsStopped(backlog, this.#gathering.facts)) {
       const end = Math.max(last + 1, facts.origin.state.last_seq);
       comparison.explained.tally('unknown', last + 1, end, backlog.messages ?? 1);
-      backlog = UNKNOWN;
+      backlog = UNKNOWN_BACKLOG;
     }
     const report = reportOf({
       ...{ start: facts, end: facts, comparison, ended: null, objects: [], backlog, notes },
@@ -166,18 +150,11 @@ class SourceVerification {
         ...{ depth: 'full', from: 1, to: last, reached: last },
         ...{ sample: null, resumedAt: null, servers: [[], []] },
       },
-      load: {
-        msgs: this.#load.messages,
-        bytes: this.#load.bytes,
-        api_calls: this.#gathering.side.access.api.calls,
-      },
+      load: loadReport(this.#load, this.#gathering.side.access.api.calls),
     });
     const { externalApi } = this.#source.mirror;
-    const origin = externalApi === null ? {} : { api: externalApi };
-    return {
-      ...{ ...report, gathers: true, next: nextStepOfSource(report) },
-      origin: { ...report.origin, ...origin },
-    };
+    const origin = externalApi === null ? report.origin : { ...report.origin, api: externalApi };
+    return { ...report, gathers: true, next: nextStepOfSource(report), origin };
   }
 
   /**
@@ -191,7 +168,7 @@ class SourceVerification {
     const num_deleted = messages === 0 ? 0 : last_seq - first_seq + 1 - messages;
     const state = { ...facts.state, first_seq, last_seq, messages, num_deleted };
     const mirror = await withConsumerRules(access.api, { ...facts, mirror: source, state });
-    return { origin: await factsUnlessAbsent(access.api, stream), mirror };
+    return { origin: await factsUnlessAbsent({ access, stream }), mirror };
   }
 
   async #compared(facts: Facts): Promise<MirrorComparison> {
@@ -200,27 +177,16 @@ class SourceVerification {
     if (!facts.origin.exists || lives.count === 0) return comparison;
     const { side, facts: gathering } = this.#gathering;
     const { bytesPerSecond } = this.#request;
-    const reference = await openReader(this.#origin.access, {
-      ...{ stream: this.#origin.stream, from: 1, to: lives.last, bytesPerSecond },
-      ...{ subjects: comparison.selection.subjects, ...wayOf(this.#origin, facts.origin) },
-    });
-    const readers = [reference];
-    try {
-      const copy = await openReader(side.access, {
-        ...{ stream: side.stream, from: lives.from, to: gathering.state.last_seq },
-        ...{ bytesPerSecond, ...wayOf(side, gathering) },
-      });
-      readers.push(copy);
-      const pause = (): boolean => this.#tools.signal.aborted;
-      await merge(asSource(reference), [asCopy(copy, isWanted)], comparison, pause);
-      this.#refuseIfEnded();
-    } finally {
-      for (const { load } of readers) {
-        this.#load.messages += load.messages;
-        this.#load.bytes += load.bytes;
-      }
-      await Promise.all(readers.map((reader) => reader.close()));
-    }
+    const sides = { origin: this.#origin, mirror: side };
+    const pause = (): boolean => this.#tools.signal.aborted;
+    const walk: Walk = {
+      origin: { first: 1, last: lives.last },
+      mirror: { first: lives.from, last: gathering.state.last_seq },
+      subjects: comparison.selection.subjects,
+      present: (origin, copy) => [asSource(origin), asCopy(copy, isWanted)],
+    };
+    await readAll({ sides, facts, bytesPerSecond, load: this.#load, pause }, walk, comparison);
+    refuseIfEnded(this.#tools.signal);
     comparison.settle();
     return comparison;
   }
@@ -236,9 +202,8 @@ class SourceVerification {
     while (!isSettled(second ?? first, facts.mirror)) {
       if (second !== null && second.mirrorLast >= first.originLast) break;
       if (performance.now() > untilMs) break;
-      const { signal } = this.#tools;
-      if (second !== null) await sleep(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined);
-      this.#refuseIfEnded();
+      if (second !== null) await passes(LOOK_EVERY_MS, this.#tools.signal);
+      refuseIfEnded(this.#tools.signal);
       await this.#gathering.follow();
       second = await this.#sample(await this.#facts());
     }
@@ -260,15 +225,7 @@ class SourceVerification {
     const earlier = earlierNotes(gathering, origin, this.#source.lives);
     return [...counterNotes(gathering), ...earlier, ...ofServers];
   }
-
-  #refuseIfEnded(): void {
-    if (this.#tools.signal.aborted) throw new LockstepError('interrupted', 'ended by a signal');
-  }
 }
-
-const UNKNOWN: BacklogReport = {
-  ...{ status: 'unknown', messages: null, watchedMs: null, mirrorLast: null },
-};
 
 /**
  * The copy has arrival times, and the limits apply to all sources together. So the limits are left

@@ -3,13 +3,11 @@
  * state and configuration keep the server's names. Upstream: stream.go, StreamConfig and
  * StreamState.
  */
-import { LockstepError } from '../base/errors.js';
+import { listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import { plain } from '../base/plain.js';
-import { nanosecondsOf } from '../nats/api.js';
+import { countOf, nanosecondsOf, placementOf } from '../nats/descriptions.js';
 import type { SeqRange } from '../stream/types.js';
 import { rangesOf } from '../verdict/ranges.js';
-
-export type Json = Readonly<Record<string, unknown>>;
 
 export interface StateFacts {
   readonly messages: number;
@@ -97,10 +95,9 @@ const NEVER = '0001-01-01T00:00:00Z';
 export function streamFacts(answer: Json): StreamFacts {
   const config = objectOf(answer['config']);
   const state = objectOf(answer['state']);
-  const cluster = objectOf(answer['cluster']);
   const reported = objectOf(answer['mirror']);
   const mirror = config['mirror'];
-  const leader = textOf(cluster['leader']);
+  const { leader, followers } = placementOf(answer);
   return {
     name: textOf(config['name']),
     exists: true,
@@ -122,8 +119,8 @@ export function streamFacts(answer: Json): StreamFacts {
     state: stateFacts(state),
     deleted: Array.isArray(state['deleted']) ? rangesOf(state['deleted'] as number[]) : null,
     reported: reportedOf(reported),
-    leader: leader === '' ? null : leader,
-    servers: serversOf(leader, cluster['replicas']),
+    leader,
+    servers: [...(leader === null ? [] : [leader]), ...followers.map(({ server }) => server)],
     now: answer['ts'] === undefined ? null : nanosecondsOf(textOf(answer['ts'])),
   };
 }
@@ -138,10 +135,10 @@ export function absentStream(name: string): StreamFacts {
 /** Errors: as above. */
 export function stateFacts(state: Json): StateFacts {
   return {
-    messages: countOf(state, 'messages'),
-    bytes: countOf(state, 'bytes'),
-    first_seq: countOf(state, 'first_seq'),
-    last_seq: countOf(state, 'last_seq'),
+    messages: countOf(state['messages'], 'state.messages'),
+    bytes: countOf(state['bytes'], 'state.bytes'),
+    first_seq: countOf(state['first_seq'], 'state.first_seq'),
+    last_seq: countOf(state['last_seq'], 'state.last_seq'),
     num_deleted: numberOf(state['num_deleted']),
     first_ts: textOf(state['first_ts']),
     last_ts: textOf(state['last_ts']),
@@ -151,9 +148,7 @@ export function stateFacts(state: Json): StateFacts {
 /** Reads the configuration of a mirror, or of one source of a stream. */
 export function mirrorSource(mirror: Json, { subject_transform: stored }: Json): MirrorSource {
   const filter = textOf(mirror['filter_subject']);
-  const transforms = Array.isArray(mirror['subject_transforms'])
-    ? (mirror['subject_transforms'] as Json[]).map(transformOf)
-    : [];
+  const transforms = listOf(mirror['subject_transforms']).map(transformOf);
   const startTime = textOf(mirror['opt_start_time']);
   const external = objectOf(mirror['external']);
   const consumer = textOf(objectOf(mirror['consumer'])['name']);
@@ -179,30 +174,4 @@ function reportedOf(reported: Json): StreamFacts['reported'] {
   if (reported['name'] === undefined) return null;
   const error = textOf(objectOf(reported['error'])['description']);
   return { lag: numberOf(reported['lag']), error: error === '' ? null : plain(error) };
-}
-
-function serversOf(leader: string, replicas: unknown): string[] {
-  const others = Array.isArray(replicas)
-    ? (replicas as Json[]).map(({ name }) => textOf(name))
-    : [];
-  return leader === '' ? others : [leader, ...others];
-}
-
-export function objectOf(value: unknown): Json {
-  return typeof value === 'object' && value !== null ? (value as Json) : {};
-}
-
-export function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
-}
-
-function numberOf(value: unknown): number {
-  return typeof value === 'number' ? value : 0;
-}
-
-function countOf(state: Json, field: string): number {
-  const value = state[field];
-  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
-  const text = `the server's answer: state.${field} is ${plain(String(value))}, not a count`;
-  throw new LockstepError('originRefused', text);
 }

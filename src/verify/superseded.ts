@@ -4,11 +4,13 @@
  * origin. All earlier ones are then explained too, so each subject is checked from its last missing
  * message backwards.
  */
-import type { JetStreamApi } from '../nats/api.js';
+import { getOrInsert } from '../base/collections.js';
 import { patiently } from '../nats/patience.js';
 import type { StoredMessage } from '../stream/types.js';
 import { pendingOnSubjects } from './backlog.js';
 import { isAskable } from './record-compare.js';
+import type { Selection } from './selection.js';
+import type { Reads, Side, Sides } from './sides.js';
 
 /** About 200 MB of kept sequences. Missing messages beyond this number are not checked. */
 const SEQUENCES_MAX = 1_000_000;
@@ -16,13 +18,6 @@ const SEQUENCES_MAX = 1_000_000;
 const AT_ONCE = 32;
 /** Up to this limit, later messages are requested one by one, which is cheaper than a consumer. */
 const SINGLY_MAX = 8;
-
-export interface StreamAsked {
-  readonly api: JetStreamApi;
-  readonly stream: string;
-  /** The name in this stream of a subject of the origin. */
-  readonly subjectOf: (subject: string) => string;
-}
 
 /** Missing messages by their subject at the origin. */
 export class Superseded {
@@ -36,56 +31,44 @@ export class Superseded {
     const name = Buffer.from(subject).toString();
     if (this.#count === SEQUENCES_MAX || !isAskable(name)) return false;
     this.#count++;
-    const seqs = this.#bySubject.get(name);
-    if (seqs === undefined) this.#bySubject.set(name, [seq]);
-    else seqs.push(seq);
+    getOrInsert(this.#bySubject, name, () => []).push(seq);
     return true;
   }
 
-  /**
-   * Reports the explained sequences to `excused`. Errors: timeout, originRefused.
-   *
-   * @param limit  messages per subject that the mirror keeps
-   * @param pause  called between two subjects: true ends the check
-   */
-  async excuse(
-    streams: readonly StreamAsked[],
-    limit: number,
-    pause: () => boolean,
-    excused: (seq: number) => void,
-  ): Promise<void> {
+  /** Reports the explained sequences to `excused`. Errors: timeout, originRefused. */
+  async excuse(reads: Reads, selection: Selection, excused: (seq: number) => void): Promise<void> {
     const subjects = this.#bySubject.entries();
     const ask = async (): Promise<void> => {
       for (const [subject, seqs] of subjects) {
-        if (pause()) return;
-        const upTo = await excusedUpTo(streams, subject, seqs, limit);
-        for (const seq of seqs.slice(0, upTo)) excused(seq);
+        if (reads.pause()) return;
+        const names = { origin: subject, mirror: selection.rewritten(subject) ?? subject };
+        for (const seq of seqs.slice(0, await excusedUpTo(reads, names, seqs))) excused(seq);
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, ask));
   }
 }
 
-/** How many of these, from the first on, have at least `limit` later messages on their subject. */
+/** How many of these, from the first on, have enough later messages on their subject. */
 async function excusedUpTo(
-  streams: readonly StreamAsked[],
-  subject: string,
+  { sides, facts }: Reads,
+  subject: Readonly<Record<keyof Sides, string>>,
   seqs: readonly number[],
-  limit: number,
 ): Promise<number> {
+  const limit = facts.mirror.maxPerSubject;
   // The missing messages themselves count as later ones for those before them.
   const certain = Math.max(0, seqs.length - limit);
   for (let upTo = seqs.length; upTo > certain; upTo--) {
-    for (const { api, stream, subjectOf } of streams) {
-      if (await isSuperseded(api, stream, subjectOf(subject), seqs[upTo - 1]!, limit)) return upTo;
+    for (const side of ['mirror', 'origin'] as const) {
+      if (facts[side].retention !== 'limits') continue;
+      if (await isSuperseded(sides[side], subject[side], seqs[upTo - 1]!, limit)) return upTo;
     }
   }
   return certain;
 }
 
 async function isSuperseded(
-  api: JetStreamApi,
-  stream: string,
+  { access: { api }, stream }: Side,
   subject: string,
   seq: number,
   limit: number,

@@ -106,11 +106,8 @@ async function compared(
 ): Promise<ReplicasReport> {
   const { stream, bytesPerSecond, from, to } = request;
   try {
-    return await compareReplicas(new ServerReplicas({ access, stream, bytesPerSecond }), {
-      ...{ from, to, progress },
-      ...(origin === null ? {} : { origin }),
-      pause: () => signal.aborted,
-    });
+    const asked = { from, to, progress, origin, pause: () => signal.aborted };
+    return await compareReplicas(new ServerReplicas({ access, stream, bytesPerSecond }), asked);
   } catch (error) {
     const { code, message } = toErrorData(error);
     throw code === 'originRefused' ? new LockstepError('usage', message) : error;
@@ -119,11 +116,10 @@ async function compared(
 
 function originMessages({ access, stream }: Side, { mirror }: Facts): OriginMessages {
   const selection = new Selection(mirror.mirror);
-  const textOf = (subject: Uint8Array): string => Buffer.from(subject).toString();
   return {
     at: async (seq) => {
       const message = await patiently(() => access.api.messageAt(stream, seq));
-      return message !== null && selection.selects(textOf(message.subject)) ? message : null;
+      return selection.selected(message);
     },
     isAlike: (ofOrigin, ofMirror) => {
       const subject = selection.rewrittenBytes(ofOrigin.subject);

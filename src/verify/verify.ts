@@ -3,14 +3,21 @@
  * reads every difference again, and takes a second sample of the backlog. It publishes only
  * requests and replies for flow control, and changes only its own consumers.
  */
+import { sumOf } from '../base/collections.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
 import { apiErrorOf } from '../nats/answers.js';
 import { counted } from '../base/text.js';
-import { backlogReport, isSettled, sampleBacklog, samplesApartMs } from './backlog.js';
-import type { BacklogSample } from './backlog.js';
+import {
+  backlogReport,
+  isSettled,
+  sampleBacklog,
+  samplesApartMs,
+  UNKNOWN_BACKLOG,
+  type BacklogSample,
+} from './backlog.js';
 import { borderOf, MirrorComparison } from './comparison.js';
 import { reportOf } from './conclude.js';
 import {
@@ -25,11 +32,19 @@ import { objectsOf, SEQUENCES_MAX, type ObjectFinding } from './objects.js';
 import { recheck } from './recheck.js';
 import { isBeyondOrigin } from './remarks.js';
 import type { VerifyOutcome, VerifyRequest, VerifyTools } from './request.js';
+import { loadReport } from './result.js';
 import { checkToken, restore, resumeToken, type ResumeToken } from './resume.js';
 import type { Sample } from './sampling.js';
 import { scopeOf } from './scope.js';
 import { serversSay } from './servers-say.js';
-import { changeBetween, openSides, readFacts, type Facts, type Sides } from './sides.js';
+import {
+  changeBetween,
+  openSides,
+  readFacts,
+  type Facts,
+  type Reads,
+  type Sides,
+} from './sides.js';
 import type { SeqRange } from '../stream/types.js';
 import { intersect, setOf, span, subtract, type Ranges } from '../verdict/ranges.js';
 
@@ -44,8 +59,8 @@ export async function verifyMirror(
   const { sides, facts } = await openSides(request, tools.signal);
   await using _ = sides;
   const { sysSettings } = request;
-  const said = sysSettings === null ? [] : await serversSay(sysSettings, sides, facts);
-  const verification = new Verification(request, tools, sides, facts, said);
+  const notes = sysSettings === null ? [] : await serversSay(sysSettings, sides, facts);
+  const verification = new Verification(request, tools, sides, facts, notes);
   return await verification.run();
 }
 
@@ -98,6 +113,7 @@ class Verification {
     const { first: from, last: to } = this.#scope;
     const resumedAt = this.#request.resume?.next ?? null;
     const apis = new Set([this.#sides.origin.access.api, this.#sides.mirror.access.api]);
+    const requests = sumOf([...apis], ({ calls }) => calls);
     const report = reportOf({
       start: this.#start,
       end: facts,
@@ -107,17 +123,10 @@ class Verification {
         ...{ depth, from, to, sample: this.#sample, resumedAt, servers: this.#servers },
         reached: this.#isRead ? to : Math.min(to, Math.max(from, this.#comparison.next) - 1),
       },
-      backlog:
-        backlog === null
-          ? { status: 'unknown', messages: null, watchedMs: null, mirrorLast: null }
-          : backlogReport(backlog, second, facts.mirror),
+      backlog: backlog === null ? UNKNOWN_BACKLOG : backlogReport(backlog, second, facts.mirror),
       ended: this.#ended,
       notes: this.#notes,
-      load: {
-        msgs: this.#load.messages,
-        bytes: this.#load.bytes,
-        api_calls: [...apis].reduce((sum, { calls }) => sum + calls, 0),
-      },
+      load: loadReport(this.#load, requests),
     });
     return { report, token: this.#token() };
   }
@@ -149,12 +158,10 @@ class Verification {
   /** Fills the comparison. An error that ends the reading early is kept as a reason. */
   async #read(): Promise<void> {
     const { depth } = this.#request;
-    const tools = this.#readingTools();
+    const tools = this.#readingTools(this.#start);
     try {
       if (depth === 'full') {
-        const { ended, servers } = await readAll(tools, this.#comparison);
-        this.#servers = servers;
-        this.#isRead = ended === 'ended';
+        await this.#readAll(tools);
       } else {
         const { ended, sample, notes } = await readSome(tools, depth, this.#comparison);
         this.#sample = sample;
@@ -168,18 +175,30 @@ class Verification {
     }
   }
 
-  #readingTools(): ReadingTools {
-    const { bytesPerSecond, resume } = this.#request;
+  async #readAll(tools: ReadingTools): Promise<void> {
+    const walk = { origin: tools.scope, subjects: this.#comparison.selection.subjects };
+    const { ended, servers } = await readAll(tools, walk, this.#comparison);
+    this.#servers = servers;
+    this.#isRead = ended === 'ended';
+  }
+
+  #reads(facts: Facts): Reads {
+    const { bytesPerSecond } = this.#request;
+    const pause = (): boolean => this.#tools.signal.aborted;
+    return { sides: this.#sides, facts, load: this.#load, bytesPerSecond, pause };
+  }
+
+  #readingTools(facts: Facts): ReadingTools {
+    const { resume } = this.#request;
     const { signal, progress, seed } = this.#tools;
     const { first: from, last: to } = this.#scope;
     return {
-      ...{ sides: this.#sides, facts: this.#start, load: this.#load, bytesPerSecond },
+      ...this.#reads(facts),
       scope: { first: resume === null ? from : Math.max(from, resume.next), last: to },
       prng: createPrng(seed),
       pause: () => {
         const { next, differences } = this.#comparison;
-        const { messages, bytes } = this.#load;
-        progress({ next, from, to, messages, bytes, differences: differences.total });
+        progress({ next, from, to, ...this.#load, differences: differences.total });
         return signal.aborted;
       },
     };
@@ -192,7 +211,7 @@ class Verification {
       this.#comparison.settle();
       const facts = await readFacts(this.#sides);
       this.#ended = changeBetween(this.#start, facts);
-      if (this.#ended === null) await this.#readUntold(facts);
+      if (this.#ended === null) await this.#readUndelivered(facts);
       if (this.#ended === null) await this.#recheck(facts);
       if (this.#ended === null) await this.#readSuccessors(facts);
       return facts;
@@ -212,17 +231,15 @@ class Verification {
    * Reads everything again from the leaders if they count more messages than were read. Two
    * replicas may lack the same messages and then look alike in a comparison.
    */
-  async #readUntold(facts: Facts): Promise<void> {
+  async #readUndelivered(facts: Facts): Promise<void> {
     if (this.#request.depth !== 'full') return;
-    const tools = { ...this.#readingTools(), facts };
+    const tools = this.#readingTools(facts);
     const { scope } = tools;
     const count = untold(facts, scope, this.#comparison);
     if (count === 0) return;
     this.#comparison = this.#newComparison(this.#start, true);
     if (this.#request.resume !== null) restore(this.#request.resume, this.#comparison);
-    const { ended, servers } = await readAll(tools, this.#comparison);
-    this.#servers = servers;
-    this.#isRead = ended === 'ended';
+    await this.#readAll(tools);
     this.#comparison.settle();
     const left = untold(facts, scope, this.#comparison);
     if (!this.#isRead) this.#ended = 'it was interrupted';
@@ -241,7 +258,7 @@ class Verification {
     const { origin, mirror } = facts;
     // Only the leader decides where the origin ends. Messages above that are `beyond`, not missing.
     const upToEnd = span(1, origin.state.last_seq);
-    const found = intersect(rangesOf(first), upToEnd);
+    const found = intersect(first.differences.sequences(), upToEnd);
     if (isBeyondOrigin(facts)) {
       const last = Math.min(mirror.state.last_seq, this.#scope.last);
       first.beyond({ first: Math.max(this.#scope.first, origin.state.last_seq + 1), last });
@@ -268,10 +285,10 @@ class Verification {
       isReadElsewhere(ofMirror, [facts.mirror.leader]);
     if (this.#request.depth !== 'full' || !isElsewhere) return;
     const spots = this.#newComparison(facts, false);
-    const { ended } = await readSome({ ...this.#readingTools(), facts }, 'state', spots);
+    const { ended } = await readSome(this.#readingTools(facts), 'state', spots);
     if (ended === 'paused') this.#ended = 'it was interrupted';
     spots.settle();
-    const found = subtract(rangesOf(spots), rangesOf(this.#comparison));
+    const found = subtract(spots.differences.sequences(), this.#comparison.differences.sequences());
     if (this.#ended !== null || found.length === 0) return;
     this.#comparison.add(await this.#onLeaders(facts, found));
   }
@@ -279,15 +296,7 @@ class Verification {
   /** Returns the differences that still exist at these sequences. */
   async #onLeaders(facts: Facts, ranges: Ranges): Promise<MirrorComparison> {
     const { hasher, signal } = this.#tools;
-    const { bytesPerSecond } = this.#request;
-    const again = await recheck(
-      {
-        ...{ sides: this.#sides, facts, hasher, bytesPerSecond, load: this.#load },
-        now: () => this.#now(),
-        pause: () => signal.aborted,
-      },
-      ranges,
-    );
+    const again = await recheck({ ...this.#reads(facts), hasher, now: () => this.#now() }, ranges);
     if (signal.aborted) this.#ended = 'it was interrupted';
     return again;
   }
@@ -317,10 +326,8 @@ class Verification {
    * Groups the differences of an object store by object. If this fails, the result still stands.
    */
   async #objects(facts: Facts): Promise<readonly ObjectFinding[]> {
-    const { bytesPerSecond } = this.#request;
-    const asked = { sides: this.#sides, facts, bytesPerSecond, load: this.#load };
     try {
-      const { objects, hasMore } = await objectsOf(asked, this.#comparison);
+      const { objects, hasMore } = await objectsOf(this.#reads(facts), this.#comparison);
       if (hasMore) this.#notes.push(`objects are those of the first ${SEQUENCES_MAX} sequences`);
       return objects;
     } catch (error) {
@@ -346,14 +353,6 @@ class Verification {
   #now(): bigint {
     return BigInt(this.#tools.clock()) * NS_PER_MS + this.#skew;
   }
-}
-
-/** The sequences at which it found differences. */
-function rangesOf({ differences }: MirrorComparison): SeqRange[] {
-  const ranges = differences.all().flatMap(({ ranges: some, first, last }) => {
-    return some ?? [{ first, last }];
-  });
-  return setOf(ranges).ranges();
 }
 
 /**

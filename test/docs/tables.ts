@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { ERRORS } from '../../src/base/errors.js';
 import { PHASES } from '../../src/base/cells.js';
-import { assumptionRows } from '../../src/nats/assumptions.js';
+import { assumptionRows } from './assumptions.js';
 import { calibrationTable } from './calibration-table.js';
 import { eventTables } from './event-tables.js';
 import { faultTables } from './fault-tables.js';

@@ -1,5 +1,5 @@
 /** What a driven origin does when its servers refuse, against connections that are played by hand. */
-import type { Msg, NatsConnection, SubscriptionOptions } from 'nats';
+import type { Msg, SubscriptionOptions } from 'nats';
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import type { JetStreamAccess } from '../../src/nats/access.js';
@@ -54,8 +54,7 @@ it('driven origin: if recreating fails, publishing continues at the current sequ
     ...{ plan: madeOrigin('nats', plan), seed: 1, hasher, placing: {}, onEvent: () => undefined },
     names: { origin: 'O', mirror: 'M', prefix: '' },
     access: { settings: { inboxPrefix: null }, api: { stream } } as unknown as JetStreamAccess,
-    admin: {} as unknown as JetStreamAdmin,
-    connection: server as unknown as NatsConnection,
+    admin: { connection: server } as unknown as JetStreamAdmin,
     // What is not acknowledged is not waited for.
     now: () => (nowMs += 1_000),
   });

@@ -17,11 +17,10 @@ onServer('what is stored of what was sent', () => {
     server.freeze();
     const payload = new Uint8Array(512);
     for (let seq = 1; seq <= MESSAGES; seq++) client.connection.publish('orders.a', payload);
-    const stored = lastStored({
-      ...{ connection: client.connection, stream: 'ORDERS', subject: 'orders.b' },
-      // Another connection, whose requests overtake what is on its way.
-      ...{ api: new JetStreamApi(other.connection, settings), timeoutMs: 30_000 },
-    });
+    // Another connection, whose requests overtake what is on its way.
+    const api = new JetStreamApi(other.connection, settings);
+    const access = { api, settings: { ...settings, timeoutMs: 30_000 } };
+    const stored = lastStored(client.connection, access, { stream: 'ORDERS', subject: 'orders.b' });
     server.thaw();
     expect(await stored).toBe(MESSAGES);
     expect(await client.lastOf('ORDERS')).toBe(MESSAGES);

@@ -51,12 +51,10 @@ onServer('cluster: three servers', () => {
     await using cluster = await startCluster();
     const before = (await leaderSeenBy(cluster.servers[0]!))!;
     const others = cluster.servers.filter(({ name }) => name !== before);
-    for (const reset of [false, true]) {
-      const heals = others.map(({ name }) => cluster.cut(before, name, { reset }));
-      await expect.poll(() => Promise.all(others.map(leaderSeenBy))).not.toContain(before);
-      for (const heal of heals) heal();
-      await cluster.ready();
-    }
+    const heals = others.map(({ name }) => cluster.cut(before, name));
+    await expect.poll(() => Promise.all(others.map(leaderSeenBy))).not.toContain(before);
+    for (const heal of heals) heal();
+    await cluster.ready();
   });
 
   it('none starts: the reason, and every log is kept', async () => {

@@ -3,12 +3,13 @@
  * and a reader for each replica.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JetStreamAccess } from '../../nats/access.js';
+import { sumOf } from '../../base/collections.js';
+import type { Load } from '../../nats/batches.js';
 import { patiently } from '../../nats/patience.js';
 import type { SeqRange } from '../../stream/types.js';
 import type { MessageSource } from '../merge.js';
 import { replicatedStream, type ReplicatedStream } from './facts.js';
-import { openReplicas } from './readers.js';
+import { openReplicas, type ReplicaReading } from './readers.js';
 
 /** Reads one replica. */
 export interface ReplicaReader extends MessageSource {
@@ -18,7 +19,7 @@ export interface ReplicaReader extends MessageSource {
   readonly failure: string | null;
   /** Whether the replica may hold messages above those that were read. */
   readonly mayHoldMore: boolean;
-  readonly load: { readonly messages: number; readonly bytes: number };
+  readonly load: Readonly<Load>;
   close(): Promise<void>;
 }
 
@@ -41,27 +42,18 @@ export interface ReplicaAccess {
   readonly calls: number;
 }
 
-export interface ReplicaAccessOptions {
-  readonly access: JetStreamAccess;
-  readonly stream: string;
-  /** For each replica; null: unlimited. */
-  readonly bytesPerSecond: number | null;
-  /** How long to wait for a server that does not answer; default 20 s. */
-  readonly patienceMs?: number;
-}
-
 /** How long followers may take to catch up before they count as lagging. */
 const SETTLE_MS = 10_000;
 const LOOK_EVERY_MS = 500;
 
 export class ServerReplicas implements ReplicaAccess {
-  readonly #options: ReplicaAccessOptions;
+  readonly #options: ReplicaReading;
   /** How far the servers' clock is ahead of ours. */
   #aheadNs = 0n;
   /** Servers that did not catch up in the grace period. */
   readonly #late = new Set<string>();
 
-  constructor(options: ReplicaAccessOptions) {
+  constructor(options: ReplicaReading) {
     this.#options = options;
   }
 
@@ -94,8 +86,8 @@ export class ServerReplicas implements ReplicaAccess {
     }
   }
 
-  open(servers: readonly string[], { first, last }: SeqRange): Promise<readonly ReplicaReader[]> {
-    return openReplicas(servers, { ...this.#options, from: first, to: last });
+  open(servers: readonly string[], range: SeqRange): Promise<readonly ReplicaReader[]> {
+    return openReplicas(servers, this.#options, range);
   }
 
   now(): bigint {
@@ -109,4 +101,9 @@ export class ServerReplicas implements ReplicaAccess {
 
 function ourNow(): bigint {
   return BigInt(Date.now()) * 1_000_000n;
+}
+
+export function loadOf(readers: readonly ReplicaReader[]): Load {
+  const messages = sumOf(readers, ({ load }) => load.messages);
+  return { messages, bytes: sumOf(readers, ({ load }) => load.bytes) };
 }

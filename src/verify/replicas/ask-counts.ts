@@ -1,7 +1,6 @@
 /** Asks every server for its own count of a stream until the answers allow a conclusion. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { LockstepError } from '../../base/errors.js';
 import type { JetStreamAccess } from '../../nats/access.js';
+import { interrupted, passes } from '../../nats/interruption.js';
 import type { Settings } from '../../nats/settings.js';
 import { ServerReplicas } from './access.js';
 import { concludeCounts, isCounted, type CountLook, type CountsReport } from './counts.js';
@@ -30,7 +29,6 @@ export async function countReplicas(
     const states = new Map(counted.map(({ server, state }) => [server, state]));
     looks.push({ atMs: performance.now(), states });
     if (isCounted(placed, looks)) return concludeCounts(placed, looks);
-    await sleep(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined);
-    if (signal.aborted) throw new LockstepError('interrupted', 'ended by a signal');
+    if (!(await passes(LOOK_EVERY_MS, signal))) throw interrupted();
   }
 }

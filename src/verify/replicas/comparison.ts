@@ -35,7 +35,6 @@ export interface ReplicaComparisonOptions {
 }
 
 export class ReplicaComparison implements MergeSink {
-  readonly wantsAlike = false;
   readonly differences = new Findings<Pattern>();
   /** For each part, the number of sequences at which it differs. */
   readonly parts: Record<MessagePart, number> = { time: 0, subject: 0, headers: 0, payload: 0 };
@@ -48,7 +47,7 @@ export class ReplicaComparison implements MergeSink {
   readonly #options: ReplicaComparisonOptions;
   readonly #held: (StoredMessage | null)[];
   /** Whether any difference was reported at this sequence. */
-  #isTold = false;
+  #differs = false;
 
   constructor(options: ReplicaComparisonOptions) {
     this.#options = options;
@@ -56,35 +55,27 @@ export class ReplicaComparison implements MergeSink {
   }
 
   missing(copy: number, message: StoredMessage): void {
-    this.#tell(copy, message, null);
+    this.#record(copy, message, null);
   }
 
   extra(copy: number, message: StoredMessage): void {
-    this.#tell(copy, null, message);
+    this.#record(copy, null, message);
   }
 
   unlike(copy: number, reference: StoredMessage, message: StoredMessage): void {
-    this.#tell(copy, reference, message);
-  }
-
-  alike(): void {
-    // Only differences are recorded.
-  }
-
-  border(): void {
-    // Not needed: a comparison of replicas always starts from scratch.
+    this.#record(copy, reference, message);
   }
 
   passed(seq: number): void {
     this.compared++;
     this.last = seq;
     const { isWanted, onAgreement, onDifference, replicas } = this.#options;
-    const isTold = this.#isTold;
-    this.#isTold = false;
-    const held = isTold ? this.#held.filter((message) => message !== null).length : replicas;
+    const differs = this.#differs;
+    this.#differs = false;
+    const held = differs ? this.#held.filter((message) => message !== null).length : replicas;
     if (held > 1) this.shared++;
     if (isWanted?.(seq) === false) return;
-    const pattern = isTold ? this.#pattern(seq) : '';
+    const pattern = differs ? this.#pattern(seq) : '';
     if (!isDifference(pattern)) {
       onAgreement?.(seq);
       return;
@@ -94,10 +85,10 @@ export class ReplicaComparison implements MergeSink {
     onDifference?.(seq, pattern, this.#held);
   }
 
-  #tell(copy: number, reference: StoredMessage | null, message: StoredMessage | null): void {
+  #record(copy: number, reference: StoredMessage | null, message: StoredMessage | null): void {
     // The merge reports only differences, so all other replicas hold what the reference holds.
-    if (!this.#isTold) this.#held.fill(reference);
-    this.#isTold = true;
+    if (!this.#differs) this.#held.fill(reference);
+    this.#differs = true;
     this.#held[copy + 1] = message;
   }
 
@@ -140,7 +131,7 @@ export function contentsOf(pattern: Pattern): string[] {
 }
 
 /** The parts in which two messages at one sequence differ. Replicas must match byte for byte. */
-export function partsBetween(one: StoredMessage, other: StoredMessage): MessagePart[] {
+function partsBetween(one: StoredMessage, other: StoredMessage): MessagePart[] {
   if (one === other) return [];
   const parts: MessagePart[] = [];
   if (one.timestamp !== other.timestamp) parts.push('time');

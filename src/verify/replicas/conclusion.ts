@@ -8,7 +8,8 @@ import { grouped, listed } from '../../base/text.js';
 import { isMadeAgain } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';
-import type { ReplicaReader } from './access.js';
+import { loadReport } from '../result.js';
+import { loadOf, type ReplicaReader } from './access.js';
 import type { ReplicaComparison } from './comparison.js';
 import type { ReplicatedStream } from './facts.js';
 import type { Rechecked } from './recheck.js';
@@ -44,19 +45,18 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
   const replicas = replicaReports(read);
   const differences = disagreements(read.differences, servers);
   const behind = disagreements(read.behind, servers);
-  const isAnew = isMadeAgain(read.before.facts, read.after.facts);
+  const isRecreated = isMadeAgain(read.before.facts, read.after.facts);
   const reasons = [
-    ...(isAnew ? [`${name} was made again while it was read`] : []),
+    ...(isRecreated ? [`${name} was made again while it was read`] : []),
     ...(isWhole ? [] : ['it was interrupted']),
     ...unnamed(read.before),
     ...doubts(replicas, behind, unconfirmed),
     ...(isUnshared(read) ? ['no message was there long enough to be read on two replicas'] : []),
   ];
   // The messages compared were not of one stream.
-  const isDifferent = differences.length > 0 && !isAnew;
+  const isDifferent = differences.length > 0 && !isRecreated;
   const result = resultOf(isDifferent, reasons.length > 0, explained.total > 0);
   const to = comparedTo(read);
-  const loads = read.sources.map(({ load }) => load);
   const report = {
     schema: 1 as const,
     result,
@@ -70,11 +70,7 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
     ...{ replicas, differences, against_origin: read.againstOrigin },
     parts: partsSeen(read.parts),
     ...{ explained: explained.all(), behind, unconfirmed: [...unconfirmed] },
-    load: {
-      msgs: loads.reduce((sum, { messages }) => sum + messages, 0),
-      bytes: loads.reduce((sum, { bytes }) => sum + bytes, 0),
-      api_calls: read.calls,
-    },
+    load: loadReport(loadOf(read.sources), read.calls),
   };
   return { ...report, next: nextStepOfReplicas(report) };
 }

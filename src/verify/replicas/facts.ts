@@ -2,20 +2,18 @@
  * The replicas of a stream as its leader reports them, and which of their differences a limit of
  * the stream explains. Upstream: jetstream_cluster.go, clusterInfo; raft.go, Peers.
  */
+import { objectOf, type Json } from '../../base/json.js';
+import { placementOf, type Follower } from '../../nats/descriptions.js';
 import type { StoredMessage } from '../../stream/types.js';
-import { headerOf, storedBytes } from '../record-compare.js';
-import { objectOf, streamFacts, textOf, type Json, type StreamFacts } from '../stream-facts.js';
-import { ttlMs } from '../ttl.js';
+import { storedBytes } from '../record-compare.js';
+import { streamFacts, type StreamFacts } from '../stream-facts.js';
+import { expiryOf } from '../ttl.js';
 
-export interface ReplicaState {
-  readonly server: string;
+export interface ReplicaState extends Follower {
   readonly isLeader: boolean;
-  /** Whether the leader reports it as caught up and recently active. */
-  readonly isCurrent: boolean;
-  readonly isOffline: boolean;
-  /** How many Raft entries it lags, as the leader reports. */
-  readonly lag: number;
 }
+
+const LEADING = { isLeader: true, isCurrent: true, isOffline: false, lag: 0 };
 
 export interface ReplicatedStream {
   readonly facts: StreamFacts;
@@ -35,26 +33,11 @@ export function replicatedStream(answer: Json, serverName: string): ReplicatedSt
   const facts = streamFacts(answer);
   const { replicas } = objectOf(answer['cluster']);
   const leader = facts.leader ?? (replicas === undefined ? serverName : null);
-  const followers = Array.isArray(replicas) ? (replicas as Json[]).map(follower) : [];
-  const leaders = leader === null ? [] : [leading(leader)];
+  const followers = placementOf(answer).followers.map((each) => ({ ...each, isLeader: false }));
+  const leaders = leader === null ? [] : [{ server: leader, ...LEADING }];
   const all = [...leaders, ...followers].sort((one, other) => (one.server < other.server ? -1 : 1));
   const { num_replicas: configured } = facts.config;
   return { facts, replicas: all, configured: typeof configured === 'number' ? configured : 1 };
-}
-
-function leading(server: string): ReplicaState {
-  return { server, isLeader: true, isCurrent: true, isOffline: false, lag: 0 };
-}
-
-function follower(replica: Json): ReplicaState {
-  const lag = replica['lag'];
-  return {
-    server: textOf(replica['name']),
-    isLeader: false,
-    isCurrent: replica['current'] === true,
-    isOffline: replica['offline'] === true,
-    lag: typeof lag === 'number' ? lag : 0,
-  };
 }
 
 /** Why replicas may rightly differ for a moment. They all agreed when they were read again. */
@@ -70,10 +53,6 @@ export type ReplicaExcuse =
   /** Below the stream's first sequence, and max_msgs or max_bytes leaves no room for it. */
   | 'head';
 
-/** Clocks differ, and servers remove expired messages slightly early or late. */
-const SLACK_NS = 2_000_000_000n;
-const NS_PER_MS = 1_000_000;
-
 /**
  * Returns the limit that may have removed this message from some replicas and not yet from others.
  *
@@ -84,13 +63,9 @@ export function excuseOf(
   facts: StreamFacts,
   now: bigint,
 ): Exclude<ReplicaExcuse, 'settled'> | null {
-  const { seq, timestamp, headers } = message;
-  const isPast = (ms: number): boolean =>
-    timestamp + BigInt(Math.round(ms * NS_PER_MS)) <= now + SLACK_NS;
-  if (facts.maxAgeMs > 0 && isPast(facts.maxAgeMs)) return 'expired';
-  const ttl = facts.allowsTtl && headers.length > 0 ? ttlMs(headerOf(headers, 'Nats-TTL')) : null;
-  if (ttl !== null && isPast(ttl)) return 'ttl';
-  if (seq < facts.state.first_seq && isFullFor(message, facts)) return 'head';
+  const expiry = expiryOf(message, facts, now);
+  if (expiry !== null) return expiry;
+  if (message.seq < facts.state.first_seq && isFullFor(message, facts)) return 'head';
   return facts.maxPerSubject > 0 ? 'per subject' : null;
 }
 

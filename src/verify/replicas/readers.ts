@@ -5,36 +5,35 @@
 import { toErrorData } from '../../base/errors.js';
 import type { JetStreamAccess } from '../../nats/access.js';
 import { isTransient } from '../../nats/answers.js';
-import type { ReadBatch } from '../../nats/reader-intake.js';
-import { openReader, type StreamReader } from '../../nats/stream-reader.js';
+import type { ReadBatch } from '../../nats/batches.js';
+import {
+  closeAll,
+  openReader,
+  type ReadRequest,
+  type StreamReader,
+} from '../../nats/stream-reader.js';
+import type { SeqRange } from '../../stream/types.js';
 import type { MessageSource } from '../merge.js';
 
 export interface ReplicaReading {
   readonly access: JetStreamAccess;
   readonly stream: string;
-  readonly from: number;
-  readonly to: number;
   /** For each replica; null: unlimited. */
   readonly bytesPerSecond: number | null;
+  /** How long to wait for a server that does not answer; default 20 s. */
   readonly patienceMs?: number;
 }
 
 /** Reads one replica. */
-export class ReplicaSource implements MessageSource {
-  readonly server: string;
+class ReplicaSource implements MessageSource {
   /** Why the reading stopped early; null: no failure so far. */
   failure: string | null = null;
   /** Messages still pending after the last batch; null: no batch came, so the number is unknown. */
   #pending: number | null = null;
   /** The last sequence that was read before a failure. */
-  #last: number;
+  #last = 0;
   #reader: StreamReader | null = null;
   #closed: Promise<void> | null = null;
-
-  constructor(server: string, from: number) {
-    this.server = server;
-    this.#last = from - 1;
-  }
 
   get load(): StreamReader['load'] {
     return this.#reader?.load ?? { messages: 0, bytes: 0 };
@@ -50,10 +49,8 @@ export class ReplicaSource implements MessageSource {
   }
 
   /** Errors: those that concern more than this replica. */
-  async open({ access, stream, from, to, ...rest }: ReplicaReading): Promise<void> {
-    const { bytesPerSecond, patienceMs } = rest;
-    const patience = patienceMs === undefined ? {} : { patienceMs };
-    const request = { stream, from, to, replica: this.server, bytesPerSecond, ...patience };
+  async open(access: JetStreamAccess, request: ReadRequest): Promise<void> {
+    this.#last = request.from - 1;
     try {
       this.#reader = await openReader(access, request);
     } catch (error) {
@@ -97,16 +94,15 @@ export class ReplicaSource implements MessageSource {
  */
 export async function openReplicas(
   servers: readonly string[],
-  reading: ReplicaReading,
+  { access, ...reading }: ReplicaReading,
+  { first: from, last: to }: SeqRange,
 ): Promise<ReplicaSource[]> {
-  const sources = servers.map((server) => new ReplicaSource(server, reading.from));
-  const opened = await Promise.allSettled(sources.map((source) => source.open(reading)));
+  const sources = servers.map(() => new ReplicaSource());
+  const opened = await Promise.allSettled(
+    servers.map((replica, at) => sources[at]!.open(access, { ...reading, from, to, replica })),
+  );
   const refused = opened.find((each) => each.status === 'rejected');
   if (refused === undefined) return sources;
-  await closeReplicas(sources);
+  await closeAll(sources);
   throw refused.reason;
-}
-
-export async function closeReplicas(sources: readonly ReplicaSource[]): Promise<void> {
-  await Promise.all(sources.map((source) => source.close()));
 }

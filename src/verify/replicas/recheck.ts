@@ -4,7 +4,10 @@
  * within seconds, so a limit explains only a difference that goes away. Replicas are identified by
  * their index in `servers`.
  */
+import { batchOf } from '../../nats/batches.js';
+import { closeAll } from '../../nats/stream-reader.js';
 import { IntervalSet } from '../../stream/intervals.js';
+import { readMessage } from '../../stream/layout.js';
 import type { SeqRange, StoredMessage } from '../../stream/types.js';
 import { countOf, intersect, setOf, span, subtract, type Ranges } from '../../verdict/ranges.js';
 import { Findings } from '../findings.js';
@@ -79,7 +82,7 @@ export async function recheckReplicas(
     const look = new Look(access, servers, await access.settled());
     await look.at(left);
     const { differences, behind, unconfirmed, comparison } = look;
-    const open = unionOf([...rangesIn(differences), ...rangesIn(behind), ...unconfirmed]);
+    const open = setOf([...look.judged(), ...unconfirmed]).ranges();
     tallySettled(explained, limited, subtract(left, open), look.agreed.ranges());
     limited.addAll(look.limited);
     left = open;
@@ -166,6 +169,11 @@ class Look {
     for (const window of windowsOf(ranges)) await this.#read(window, ranges);
   }
 
+  /** The sequences at which the replicas still disagree. */
+  judged(): SeqRange[] {
+    return setOf([...this.differences.sequences(), ...this.behind.sequences()]).ranges();
+  }
+
   async #read(window: SeqRange, ranges: Ranges): Promise<void> {
     const sources = await this.#access.open(this.#servers, window);
     try {
@@ -174,10 +182,9 @@ class Look {
       const readTo = Math.min(...sources.map((source) => source.readTo));
       if (readTo >= window.last) return;
       const unread = intersect(ranges, span(Math.max(readTo + 1, window.first), window.last));
-      const told = [this.differences, this.behind].flatMap((each) => rangesIn(each));
-      this.unconfirmed.push(...subtract(unread, unionOf(told)));
+      this.unconfirmed.push(...subtract(unread, this.judged()));
     } finally {
-      await Promise.all(sources.map((source) => source.close()));
+      await closeAll(sources);
     }
   }
 
@@ -207,21 +214,7 @@ class Look {
 /** Copies a message, because its views are valid only during the call. */
 function copied(message: StoredMessage | null): StoredMessage | null {
   if (message === null) return null;
-  const { subject, headers, payload } = message;
-  return {
-    ...message,
-    subject: new Uint8Array(subject),
-    headers: new Uint8Array(headers),
-    payload: new Uint8Array(payload),
-  };
-}
-
-function rangesIn<Kind extends string>(findings: Findings<Kind>): SeqRange[] {
-  return findings.all().flatMap(({ ranges }) => [...(ranges ?? [])]);
-}
-
-function unionOf(ranges: Ranges): SeqRange[] {
-  return setOf(ranges).ranges();
+  return readMessage(batchOf([message]).bytes, 0);
 }
 
 /** Merges the ranges into a few windows that cover them all. */

@@ -6,10 +6,12 @@
  */
 import { LockstepError } from '../../base/errors.js';
 import { SEQ_MAX } from '../../base/limits.js';
+import { closeAll } from '../../nats/stream-reader.js';
 import type { SeqRange, StoredMessage } from '../../stream/types.js';
 import { setOf, type Ranges } from '../../verdict/ranges.js';
 import { merge } from '../merge.js';
-import type { ReplicaAccess, ReplicaReader } from './access.js';
+import { checkFrom } from '../scope.js';
+import { loadOf, type ReplicaAccess, type ReplicaReader } from './access.js';
 import { ReplicaComparison, UNREAD } from './comparison.js';
 import { concludeReplicas } from './conclusion.js';
 import type { ReplicatedStream } from './facts.js';
@@ -23,7 +25,7 @@ export interface ReplicasRequest {
   readonly from: number | null;
   readonly to: number | null;
   /** For a mirror: its replicas' differences are compared with the origin. */
-  readonly origin?: OriginMessages;
+  readonly origin?: OriginMessages | null;
   /** Called between two batches: true ends the comparison there. */
   readonly pause?: () => boolean;
   /** Called between two batches. */
@@ -62,7 +64,7 @@ export async function compareReplicas(
     const read = { sources, from, to, comparison, isWhole, againstOrigin, calls };
     return concludeReplicas({ before: stream, after, servers, ...read, ...rechecked });
   } finally {
-    await Promise.all(sources.map((source) => source.close()));
+    await closeAll(sources);
   }
 }
 
@@ -123,10 +125,7 @@ function refuse({ facts, replicas, configured }: ReplicatedStream): void {
  */
 function scopeOf({ from, to }: ReplicasRequest, { facts }: ReplicatedStream): SeqRange {
   const { last_seq } = facts.state;
-  if (from !== null && from > last_seq) {
-    const text = `--from: ${from} lies above the last of ${facts.name}, ${last_seq}`;
-    throw new LockstepError('usage', text);
-  }
+  checkFrom(from, facts);
   return { first: from ?? 1, last: Math.min(last_seq, to ?? last_seq) };
 }
 
@@ -146,20 +145,14 @@ async function walked(
   });
   const { differences } = comparison;
   const pause = (): boolean => {
-    const loads = sources.map(({ load }) => load);
-    request.progress?.({
-      ...{ next: comparison.last + 1, from: request.from, to: request.to },
-      messages: loads.reduce((sum, { messages }) => sum + messages, 0),
-      bytes: loads.reduce((sum, { bytes }) => sum + bytes, 0),
-      differences: differences.total,
-    });
+    const place = { next: comparison.last + 1, from: request.from, to: request.to };
+    request.progress?.({ ...place, ...loadOf(sources), differences: differences.total });
     return request.pause?.() === true;
   };
   const [reference, ...copies] = sources;
   const ended =
     reference === undefined ? 'ended' : await merge(reference, copies, comparison, pause);
-  const found = setOf(differences.all().flatMap(({ ranges }) => [...(ranges ?? [])])).ranges();
-  return { comparison, found, isWhole: ended === 'ended' };
+  return { comparison, found: differences.sequences(), isWhole: ended === 'ended' };
 }
 
 async function heldAgainst(

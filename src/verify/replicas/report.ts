@@ -2,6 +2,7 @@
 import type { SeqRange } from '../../stream/types.js';
 import type { Findings, Found } from '../findings.js';
 import type { MessagePart } from '../record-compare.js';
+import type { LoadReport } from '../result.js';
 import { contentsOf, kindOf, NONE, UNREAD, type Pattern } from './comparison.js';
 import type { ReplicaExcuse } from './facts.js';
 import type { StateFacts } from '../stream-facts.js';
@@ -74,7 +75,7 @@ export interface ReplicasReport {
   readonly behind: readonly Disagreement[];
   /** Differences that could not be read a second time. */
   readonly unconfirmed: readonly SeqRange[];
-  readonly load: { readonly msgs: number; readonly bytes: number; readonly api_calls: number };
+  readonly load: LoadReport;
   /** The recommended next step, in one or two sentences. */
   readonly next: string;
 }
