@@ -1,7 +1,6 @@
 /** The times below the lanes, with lines through them. */
 import { svg } from './dom.js';
-import type { Scale } from './lanes.js';
-import type { View } from './view.js';
+import type { Scale, View } from './view.js';
 import { time } from './words.js';
 
 /** Pixels between two times, at least. */

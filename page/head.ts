@@ -2,8 +2,7 @@
 import type { Story } from '../src/page/types.js';
 import { el } from './dom.js';
 import { goTo } from './lists.js';
-import { isWorst } from './moment.js';
-import type { View } from './view.js';
+import { isWorst, type View } from './view.js';
 import { time } from './words.js';
 
 export function head(view: View): HTMLElement {

@@ -6,8 +6,7 @@ import type { FaultBand, Lane, Mark, Story } from '../src/page/types.js';
 import { axis } from './axis.js';
 import { calls } from './calls.js';
 import { el, svg } from './dom.js';
-import { isWorst } from './moment.js';
-import type { View } from './view.js';
+import { isWorst, type Scale, type View } from './view.js';
 import { number, ROLE_WORDS, time } from './words.js';
 
 export const LEFT = 80;
@@ -25,9 +24,6 @@ interface Row {
   readonly lane: Lane | null;
   readonly faults: readonly FaultBand[];
 }
-
-/** The place of a time on the lanes. */
-export type Scale = (ms: number) => number;
 
 export function lanes(view: View): HTMLElement {
   const { story } = view;

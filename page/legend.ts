@@ -1,7 +1,7 @@
 /** The legend of the lane colours that this run uses. */
 import type { Story } from '../src/page/types.js';
 import { el, svg } from './dom.js';
-import { isWorst } from './moment.js';
+import { isWorst } from './view.js';
 import { ROLE_WORDS } from './words.js';
 
 const SIZE = { width: 14, height: 10 };

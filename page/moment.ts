@@ -1,17 +1,11 @@
 /** One moment of the run: a slider to choose it, and the state of each replica just then. */
-import type { Lane, Mark, MarkKind, Story } from '../src/page/types.js';
+import type { Lane, Mark, Story } from '../src/page/types.js';
 import { button, el } from './dom.js';
 import type { View } from './view.js';
 import { number, ROLE_WORDS, time } from './words.js';
 
-/** The marks that fail a run. */
-const WORST: ReadonlySet<MarkKind> = new Set(['violation', 'harness', 'failure']);
 /** Calls of clients that are listed. */
 const CALLS_MAX = 8;
-
-export function isWorst({ kind }: Mark): boolean {
-  return WORST.has(kind);
-}
 
 /** Chooses the moment, and how much of the run the lanes and charts show. */
 export function slider(view: View): HTMLElement {

@@ -1,6 +1,5 @@
 /** The state that all parts of the page share: the visible time range and the selected moment. */
-import type { Story } from '../src/page/types.js';
-import { isWorst } from './moment.js';
+import type { Mark, MarkKind, Story } from '../src/page/types.js';
 
 export class View {
   readonly story: Story;
@@ -62,4 +61,14 @@ export class View {
   #changed(): void {
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** The place of a time on the lanes. */
+export type Scale = (ms: number) => number;
+
+/** What a run is blamed for. */
+const WORST: ReadonlySet<MarkKind> = new Set(['violation', 'harness', 'failure']);
+
+export function isWorst({ kind }: Mark): boolean {
+  return WORST.has(kind);
 }

@@ -141,6 +141,12 @@ export function ruleError(where: string, rule: string): LockstepError {
   return new LockstepError('usage', `${inOneLine(where)}: ${text}`, { where, expected: text });
 }
 
+/** For an option that has a single value. Errors: usage. */
+export function checkWord(where: string, value: unknown, word: string): void {
+  if (value === undefined || value === word) return;
+  throw ruleError(where, `write '${word}', or leave it out`);
+}
+
 export function toErrorData(error: unknown): ErrorData {
   if (error instanceof LockstepError) {
     return error.detail === undefined

@@ -38,9 +38,19 @@ export function jsonLine(value: unknown): string {
   return `${text}\n`;
 }
 
+/** JSON for a file that people read too. */
+export function jsonFile(value: unknown): string {
+  return `${JSON.stringify(value, null, 2)}\n`;
+}
+
+/** Ends each line with a newline. Nothing is escaped. */
+export function joinLines(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join('');
+}
+
 /** Lines as they are printed. Names that others chose stay text, whatever they contain. */
 export function printed(lines: readonly string[]): string {
-  return lines.map((line) => `${printable(line)}\n`).join('');
+  return joinLines(lines.map(printable));
 }
 
 /** Columns wide enough for their cells; those of `right` are aligned to the right. */

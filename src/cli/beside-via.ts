@@ -1,7 +1,8 @@
 /** Refuses flags that do not go with `--via`, or that need it. */
 import type { Command } from 'commander';
-import { LockstepError } from '../base/errors.js';
-import { connectionWords } from './connection-given.js';
+import { ruleError } from '../base/errors.js';
+import { shownConnection } from './connection-given.js';
+import { refuseGiven, refuseTyped } from './flag-rules.js';
 import type { SweepFlags } from './sweep-request.js';
 
 /** Flags of a sweep that only make sense on the machine that plays its seeds. */
@@ -16,19 +17,8 @@ const LOCAL = {
 
 /** Errors: usage. */
 export function refuseBesideVia(flags: SweepFlags, command: Command): void {
-  if (flags.via === undefined) {
-    const [word] = connectionWords(flags);
-    if (word === undefined) return;
-    throw new LockstepError('usage', `${word} belongs to --via`);
-  }
-  for (const [key, instead] of Object.entries(LOCAL)) {
-    if (command.getOptionValueSource(key) !== 'cli') continue;
-    const name = command.options.find((option) => option.attributeName() === key)!.long!;
-    throw new LockstepError('usage', `${name}: not with --via: ${instead}`);
-  }
+  if (flags.via === undefined) return refuseGiven(shownConnection(flags), ' belongs to --via');
+  refuseTyped(command, '--via', LOCAL);
   if (flags.seeds !== undefined || flags.for !== undefined) return;
-  throw new LockstepError(
-    'usage',
-    '--via: give --seeds: the workers share a given number of seeds',
-  );
+  throw ruleError('--via', 'give --seeds: the workers share a given number of seeds');
 }

@@ -4,7 +4,6 @@ import { extname } from 'node:path';
 import type { Command, Option } from 'commander';
 import { TEST_DRIVERS } from '../kit/driver-names.js';
 import { EXTENSIONS, packagedNames } from './packaged.js';
-import type { Shell } from './commands/completion.js';
 import { FLAG_WORDS } from './flag-words.js';
 
 /** Values of flags that are not declared to commander as choices. */
@@ -15,6 +14,8 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
 };
 const TAKE_FILES = ['run', 'sweep', 'bench'];
 const TAKE_SCENARIOS = [...TAKE_FILES, 'scenarios'];
+
+export type Shell = 'bash' | 'zsh' | 'fish';
 
 export interface Candidate {
   readonly name: string;

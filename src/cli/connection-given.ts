@@ -1,7 +1,9 @@
 /** A user's connection settings: read from flags, and written for a printed command. */
+import { defined } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
 import { Secret } from '../base/secret.js';
 import { parsePositiveDuration } from '../base/units.js';
+import { variable, type Environment } from '../nats/environment.js';
 import { NO_PROXY, PROXY_REFUSED } from '../nats/settings.js';
 import {
   credentialGiven,
@@ -14,14 +16,13 @@ import {
 } from '../scenario/connection.js';
 import { subjectsOf } from '../scenario/subjects.js';
 import type { ConnectionFlags } from './connection-flags.js';
+import type { GivenFlags } from './flag-rules.js';
 
 const SUBJECT_FLAGS = {
   jsDomain: '--js-domain',
   jsApiPrefix: '--js-api-prefix',
   inboxPrefix: '--inbox-prefix',
 };
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Reads the connection settings from the flags. Errors: usage. */
 export function connectionOf(flags: ConnectionFlags, env: Environment): ConnectionGiven {
@@ -31,56 +32,45 @@ export function connectionOf(flags: ConnectionFlags, env: Environment): Connecti
   if (socksProxy !== undefined && !NO_PROXY.includes(socksProxy)) {
     throw new LockstepError('usage', `--socks-proxy: ${PROXY_REFUSED}`);
   }
-  const files = {
+  const { servers, ...login } = server === undefined ? {} : serversOf(server, flag);
+  return defined({
+    ...withLogin(keysOf(flags), login),
+    servers,
+    ...loginGiven(flags, env),
     tlsCert: flags.tlscert,
     tlsKey: flags.tlskey,
     tlsCa: flags.tlsca,
     tlsFirst: flags.tlsfirst ?? flags.tlsFirst,
-  };
-  const { servers, ...login } = server === undefined ? {} : serversOf(server, flag);
-  return {
-    ...withLogin(keysOf(flags), login),
-    ...(servers === undefined ? {} : { servers }),
-    ...loginGiven(flags, env),
-    ...Object.fromEntries(Object.entries(files).filter(([, value]) => value !== undefined)),
     ...subjectsOf({ ...flags, jsDomain: flags.jsDomain ?? flags.domain }, SUBJECT_FLAGS),
-    ...(typeof context === 'string' ? { context } : {}),
-    ...(context === false ? { noContext: true } : {}),
-    ...(socksProxy === undefined ? {} : { noProxy: true }),
-    ...(timeout === undefined ? {} : { timeoutMs: parsePositiveDuration('--timeout', timeout) }),
-  };
+    ...(context === false ? { noContext: true } : { context }),
+    noProxy: socksProxy === undefined ? undefined : true,
+    timeoutMs: timeout === undefined ? undefined : parsePositiveDuration('--timeout', timeout),
+  });
 }
 
 /** The flags that repeat the same connection in a printed command, without secrets. */
-export function connectionWords(flags: ConnectionFlags): string[] {
-  const words: [string, string | undefined][] = [
-    [
-      '--server',
-      flags.server === undefined
-        ? undefined
-        : serversOf(flags.server, '--server').servers!.join(','),
-    ],
-    ['--context', typeof flags.context === 'string' ? flags.context : undefined],
-    ['--creds', openOf(flags.creds)],
-    ['--nkey', openOf(flags.nkey)],
-    ['--jwt', openOf(flags.jwt)],
-    ['--user-seed', openOf(flags.userSeed)],
+export function shownConnection(flags: ConnectionFlags): GivenFlags {
+  const { server, context } = flags;
+  return {
+    '--server': server !== undefined && serversOf(server, '--server').servers!.join(','),
+    '--context': context,
+    '--creds': openOf(flags.creds),
+    '--nkey': openOf(flags.nkey),
+    '--jwt': openOf(flags.jwt),
+    '--user-seed': openOf(flags.userSeed),
     // Without a password, --user would be read as a token.
-    ['--user', flags.password === undefined ? undefined : flags.user],
-    ['--tlscert', flags.tlscert],
-    ['--tlskey', flags.tlskey],
-    ['--tlsca', flags.tlsca],
-    ['--socks-proxy', flags.socksProxy],
-    ['--js-domain', flags.jsDomain ?? flags.domain],
-    ['--js-api-prefix', flags.jsApiPrefix],
-    ['--inbox-prefix', flags.inboxPrefix],
-    ['--timeout', flags.timeout],
-  ];
-  return [
-    ...words.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value])),
-    ...(flags.context === false ? ['--no-context'] : []),
-    ...((flags.tlsfirst ?? flags.tlsFirst) === true ? ['--tlsfirst'] : []),
-  ];
+    '--user': flags.password !== undefined && flags.user,
+    '--tlscert': flags.tlscert,
+    '--tlskey': flags.tlskey,
+    '--tlsca': flags.tlsca,
+    '--socks-proxy': flags.socksProxy,
+    '--js-domain': flags.jsDomain ?? flags.domain,
+    '--js-api-prefix': flags.jsApiPrefix,
+    '--inbox-prefix': flags.inboxPrefix,
+    '--timeout': flags.timeout,
+    '--no-context': context === false,
+    '--tlsfirst': flags.tlsfirst ?? flags.tlsFirst,
+  };
 }
 
 function serversOf(
@@ -95,10 +85,8 @@ function serversOf(
 }
 
 function keysOf({ creds, nkey, jwt, userSeed }: ConnectionFlags): ConnectionGiven {
-  const words = Object.entries({ creds, nkey, jwt, seed: userSeed });
-  return Object.fromEntries(
-    words.flatMap(([key, text]) => (text === undefined ? [] : [[key, credentialGiven(text)]])),
-  );
+  const words = Object.entries(defined({ creds, nkey, jwt, seed: userSeed }));
+  return Object.fromEntries(words.map(([key, text]) => [key, credentialGiven(text)]));
 }
 
 /**
@@ -108,22 +96,13 @@ function keysOf({ creds, nkey, jwt, userSeed }: ConnectionFlags): ConnectionGive
 function loginGiven({ user, password, token }: ConnectionFlags, env: Environment): Credentials {
   const given = token === undefined ? {} : { token: new Secret(token) };
   if (user !== undefined) {
-    return { ...given, ...loginOf(user, password ?? filled(env['NATS_PASSWORD'])) };
+    return { ...given, ...loginOf(user, password ?? variable(env, 'NATS_PASSWORD')) };
   }
   if (password === undefined) return given;
-  const name = filled(env['NATS_USER']);
-  return {
-    ...given,
-    ...(name === undefined ? {} : { user: name }),
-    password: new Secret(password),
-  };
+  return defined({ ...given, user: variable(env, 'NATS_USER'), password: new Secret(password) });
 }
 
 /** Returns the location of a credential; undefined if the text may be a secret itself. */
 function openOf(text: string | undefined): string | undefined {
   return text !== undefined && holdsSecret(text) ? undefined : text;
-}
-
-function filled(value: string | undefined): string | undefined {
-  return value === '' ? undefined : value;
 }

@@ -3,7 +3,7 @@ import { CommanderError } from 'commander';
 import { toErrorData } from '../base/errors.js';
 import { inOneLine } from '../base/plain.js';
 import { EXIT, EXIT_USAGE } from '../verdict/types.js';
-import { ALREADY_PRINTED } from './already-printed.js';
+import { ALREADY_PRINTED } from './exit-codes.js';
 
 export interface Ending {
   readonly code: number;

@@ -113,3 +113,6 @@ export const PLAIN_CODES: readonly ExitCode[] = [
   USAGE,
   HARNESS,
 ];
+
+/** The code of an error that the command has already printed. Only its exit code remains. */
+export const ALREADY_PRINTED = 'lockstep.alreadyPrinted';

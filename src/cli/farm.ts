@@ -1,27 +1,23 @@
 /** `lockstep sweep --for 8h --keep DIR`: plays new seeds for hours, and keeps what failed. */
 import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
-import { LockstepError } from '../base/errors.js';
+import { ruleError } from '../base/errors.js';
 import { loadHasher } from '../base/hasher.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { playFarm } from '../farm/farm.js';
 import { KeptReplays } from '../farm/kept.js';
 import { FarmTally } from '../farm/tally.js';
-import { replayText } from '../kit/replay-files.js';
+import { replayText, scenarioAt } from '../kit/replay-files.js';
 import { keptText, renderFarm } from '../report/farm.js';
 import { jsonLine } from '../base/text.js';
-import { listing } from '../scenario/input-file.js';
-import { drawSwarm } from '../sim/swarm/swarm.js';
 import { farmSummary } from '../verdict/farm.js';
-import type { SeedFailure } from '../verdict/sweep.js';
 import { EXIT } from '../verdict/types.js';
+import { refuseTyped } from './flag-rules.js';
 import { statusStream } from './output-flags.js';
-import { noteText } from './progress.js';
-import { readReplay } from './replay-files.js';
-import { Signals } from './signals.js';
-import { SweepFiles } from './sweep-files.js';
+import { readReplay } from './replay.js';
+import type { SweepFiles } from './sweep-files.js';
 import { SweepProgress } from './sweep-progress.js';
-import { replaySeed, sweepRequest, type SweepCommand, type SweepFlags } from './sweep-request.js';
+import { replaySeed, type SweepCommand, type SweepFlags } from './sweep-request.js';
 import { warn } from './warn.js';
 
 /** First seeds are drawn below this: short enough to type. */
@@ -42,33 +38,28 @@ const OTHERS = {
 /** Returns the flags of the farm as those of a sweep. Errors: usage. */
 export function farmFlags(flags: SweepFlags, command: Command): SweepFlags {
   const { for: forText, keep } = flags;
-  if (keep === undefined) throw refused('--for: give --keep DIR, the folder for failed runs');
-  if (forText === undefined) throw refused('--keep: give --for, how long new seeds are played');
-  for (const [key, instead] of Object.entries(OTHERS)) {
-    if (command.getOptionValueSource(key) !== 'cli') continue;
-    const name = command.options.find((option) => option.attributeName() === key)!.long!;
-    throw refused(`${name}: not with --keep: ${instead}`);
-  }
+  if (keep === undefined) throw ruleError('--for', 'give --keep DIR, the folder for failed runs');
+  if (forText === undefined) throw ruleError('--keep', 'give --for, how long new seeds are played');
+  refuseTyped(command, '--keep', OTHERS);
   parsePositiveDuration('--for', forText);
   const isDrawn = command.getOptionValueSource('seed') === 'default';
   const seed = isDrawn ? String(randomInt(FIRST_MAX)) : flags.seed;
   return { ...flags, timeLimit: forText, seed };
 }
 
-export async function runFarm(scenario: string | undefined, flags: SweepFlags): Promise<number> {
-  const reads: string[] = [];
-  const request = sweepRequest(scenario, flags, listing(reads));
-  const { asked, subject, note } = request;
+export async function runFarm(
+  request: SweepCommand,
+  flags: SweepFlags,
+  files: SweepFiles,
+  signal: AbortSignal,
+): Promise<number> {
+  const { asked, subject, source } = request;
   const status = statusStream(flags);
-  if (note !== null) status.write(`${noteText(note)}\n`);
-  using files = await SweepFiles.open(flags, reads);
-  using signals = new Signals();
-  const signal = signals.asked;
   using kept = await KeptReplays.open({
     dir: flags.keep!,
     scenario: subject.kind === 'drawn' ? null : subject.plan.name,
     read: (path) => readReplay(path).of,
-    textOf: textOf(request, flags.keep!),
+    textOf: (seed, failure) => replayText(flags.keep!, scenarioAt(seed, source, asked), failure),
     onWarning: warn,
   });
   await kept.check(await loadHasher(), signal, (replay) => status.write(`${keptText(replay)}\n`));
@@ -99,18 +90,4 @@ function later(signal: AbortSignal): AbortSignal {
   const end = (): void => ending.abort();
   signal.addEventListener('abort', () => setTimeout(end, REMOVED_WITHIN_MS).unref());
   return ending.signal;
-}
-
-function textOf(
-  { subject, source }: SweepCommand,
-  dir: string,
-): (seed: number, failure: SeedFailure) => string {
-  return (seed, failure) => {
-    const failing = subject.kind === 'drawn' ? drawSwarm(seed, subject) : { ...source!, seed };
-    return replayText(dir, failing, failure);
-  };
-}
-
-function refused(text: string): LockstepError {
-  return new LockstepError('usage', text);
 }

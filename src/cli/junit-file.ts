@@ -10,11 +10,10 @@ import {
   realPlace,
 } from '../files/output-file.js';
 import { shownPath } from '../scenario/source.js';
+import type { SummaryFlags } from './output-flags.js';
 import { warn } from './warn.js';
 
-export interface JunitFlags {
-  readonly junit?: string;
-}
+export type JunitFlags = Pick<SummaryFlags, 'junit'>;
 
 /** The other files that the command reads and writes. */
 export interface OtherFiles {

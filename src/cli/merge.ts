@@ -6,14 +6,11 @@ import { jsonLine } from '../base/text.js';
 import { readInput } from '../scenario/input-file.js';
 import { mergeShards } from '../sim/sweep/merge.js';
 import { EXIT } from '../verdict/types.js';
-import type { OutputFlags } from './output-flags.js';
+import type { SummaryFlags } from './output-flags.js';
 import { SweepFiles } from './sweep-files.js';
 
-export interface MergeFlags extends OutputFlags {
+export interface MergeFlags extends SummaryFlags {
   readonly coverage?: boolean;
-  readonly json?: boolean;
-  readonly junit?: string;
-  readonly outDir?: string;
 }
 
 export async function merge(paths: readonly string[], flags: MergeFlags): Promise<number> {

@@ -1,11 +1,10 @@
 /** `lockstep nats up`: starts a temporary cluster of nats-servers for experiments. */
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { LockstepError, toErrorData, usageError } from '../base/errors.js';
+import { LockstepError, ruleError, toErrorData, usageError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/cluster.js';
+import { settlesWithin, unlessAborted } from '../nats/interruption.js';
 import { isNameable } from '../nats/server-config.js';
 import { findServer, type NatsServer } from '../nats/server.js';
 import { jsonLine, listed, printable } from '../base/text.js';
@@ -40,8 +39,7 @@ const HOW_TO_GET_ONE =
 
 export async function natsUp(flags: UpFlags): Promise<number> {
   using copy = flags.config === undefined ? null : copyFor(flags.config);
-  const config = copy?.path ?? flags.config;
-  const request = requestOf({ ...flags, ...(config === undefined ? {} : { config }) });
+  const request = requestOf(flags, copy?.path ?? flags.config);
   return await up(request, flags.json === true);
 }
 
@@ -64,7 +62,7 @@ async function up(request: UpRequest, asJson: boolean): Promise<number> {
   using signals = new Signals();
   try {
     await using cluster = await NatsCluster.start({ ...request, signal: signals.asked });
-    tellReplaced(request.configFile, cluster);
+    printReplaced(request.configFile, cluster);
     process.stdout.write(asJson ? jsonLine(placesOf(cluster)) : textOf(cluster, request));
     return await stand(cluster, request.forMs, signals.asked);
   } catch (error) {
@@ -77,7 +75,7 @@ async function up(request: UpRequest, asJson: boolean): Promise<number> {
  * Prints which settings of the user's file do not apply, because servers on one machine cannot
  * share them.
  */
-function tellReplaced(file: string | undefined, { servers }: NatsCluster): void {
+function printReplaced(file: string | undefined, { servers }: NatsCluster): void {
   if (file === undefined) return;
   const isLimited = servers.every(({ keepsLimits }) => keepsLimits);
   const limits = isLimited ? '' : '; without its store_dir the limits of JetStream would be kept';
@@ -96,25 +94,14 @@ async function stand(
 ): Promise<number> {
   const deaths = servers.map(async (server) => {
     await server.untilDied;
-    tellDeath(server, servers);
+    printDeath(server, servers);
   });
-  const over = new AbortController();
   const lost = Promise.all(deaths).then(() => EXIT.harness);
-  const ended = passes(forMs, AbortSignal.any([asked, over.signal])).then(() => 0);
-  try {
-    return await Promise.race([lost, ended]);
-  } finally {
-    over.abort();
-  }
+  const ended = unlessAborted(lost, asked).catch(() => 0);
+  return forMs === null || (await settlesWithin(forMs, ended)) ? await ended : 0;
 }
 
-/** @param ms  null: no time limit, only the signal ends it */
-async function passes(ms: number | null, signal: AbortSignal): Promise<void> {
-  if (ms !== null) await sleep(ms, undefined, { signal }).catch(() => undefined);
-  else if (!signal.aborted) await once(signal, 'abort');
-}
-
-function tellDeath(server: NatsServer, servers: readonly NatsServer[]): void {
+function printDeath(server: NatsServer, servers: readonly NatsServer[]): void {
   const left = servers.filter(({ died }) => died === null).map(({ name }) => name);
   const rest =
     left.length === 0
@@ -124,13 +111,16 @@ function tellDeath(server: NatsServer, servers: readonly NatsServer[]): void {
 }
 
 /** Errors: usage. */
-function requestOf(flags: UpFlags): UpRequest {
+function requestOf(flags: UpFlags, configFile: string | undefined): UpRequest {
   const servers = CLUSTER_SIZES.find((size) => String(size) === flags.servers);
   if (servers === undefined) throw usageError('--servers', flags.servers, '1, 3 or 5');
   const forMs = flags.for === undefined ? null : parsePositiveDuration('--for', flags.for);
-  if (flags.config !== undefined) checkConfig(flags.config);
+  if (configFile !== undefined && !isNameable(configFile)) {
+    const rule = 'a nats-server reads no file with such a name';
+    throw ruleError(`--config: ${plain(configFile)}`, rule);
+  }
   const binary = findServer(process.env);
-  if (binary !== null) return { servers, forMs, configFile: flags.config, binary };
+  if (binary !== null) return { servers, forMs, configFile, binary };
   throw new LockstepError('usage', `${noServer(process.env)}; one comes with ${HOW_TO_GET_ONE}`);
 }
 
@@ -140,14 +130,6 @@ function noServer(env: NodeJS.ProcessEnv): string {
     return 'no nats-server on the PATH, and LOCKSTEP_NATS_SERVER names none';
   }
   return `LOCKSTEP_NATS_SERVER: ${plain(named)} is not a program that can be run`;
-}
-
-/** Every server reads this file itself. Errors: usage. */
-function checkConfig(path: string): void {
-  readText('--config', path, readInput);
-  if (isNameable(path)) return;
-  const text = `--config: ${plain(path)}: a nats-server reads no file with such a name`;
-  throw new LockstepError('usage', text);
 }
 
 function placesOf({ version, urls, servers }: NatsCluster): object {

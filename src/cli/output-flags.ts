@@ -1,5 +1,6 @@
 /** How much a command prints, and whether it uses colours. */
 import { Option, type Command } from 'commander';
+import type { Environment } from '../nats/environment.js';
 import type { StatusStream } from './status-line.js';
 
 export interface OutputFlags {
@@ -10,8 +11,6 @@ export interface OutputFlags {
 /** Prints nothing and is not a terminal. */
 const SILENT: StatusStream = { isTTY: false, columns: 0, write: () => true };
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 export function addOutputFlags(command: Command): Command {
   return command
     .addOption(
@@ -21,6 +20,13 @@ export function addOutputFlags(command: Command): Command {
       ).choices(['auto', 'always', 'never']),
     )
     .option('-q, --quiet', 'print the result alone: no progress, no notes, no tables');
+}
+
+/** Flags of the commands that end with a summary. */
+export interface SummaryFlags extends OutputFlags {
+  readonly json?: boolean;
+  readonly junit?: string;
+  readonly outDir?: string;
 }
 
 /** The stream for a command's progress. Errors are always printed. */

@@ -18,7 +18,7 @@ export function overview(): string {
   return [
     'lockstep mirrors a stream into a cluster, breaks the cluster and checks every replica.',
     '',
-    ...table(rows, new Set()),
+    ...table(rows),
     '',
     `${program} --help lists all commands; COMMAND --help has examples and exit codes.`,
     '',

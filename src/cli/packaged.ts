@@ -1,8 +1,9 @@
 /** The scenarios that come with lockstep and are played by name. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import { LockstepError } from '../base/errors.js';
+import { attempt, LockstepError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
+import { namesIn } from '../files/directory.js';
 import { packagePath } from '../kit/package.js';
 import { STANDARD_INPUT } from '../scenario/source.js';
 import { nearest } from '../scenario/words.js';
@@ -57,7 +58,7 @@ export function scenarioFile(word: string): ScenarioFile {
 /** Suggests a similar file in the same folder, or a scenario of lockstep. */
 function hint(word: string, names: readonly string[]): string {
   const folder = dirname(word);
-  const files = filesIn(folder).filter((file) => EXTENSIONS.includes(extname(file)));
+  const files = namesIn(folder).filter((file) => EXTENSIONS.includes(extname(file)));
   const near = nearest(
     word,
     files.map((file) => join(folder, file)),
@@ -65,22 +66,10 @@ function hint(word: string, names: readonly string[]): string {
   return near === '' ? nearest(basename(word, extname(word)), names) : near;
 }
 
-function filesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
-
 function isFile(path: string): boolean {
   return existsSync(path) && !statSync(path).isDirectory();
 }
 
 function isMissing(path: string): boolean {
-  try {
-    return statSync(path, { throwIfNoEntry: false }) === undefined;
-  } catch {
-    return false;
-  }
+  return attempt(() => statSync(path, { throwIfNoEntry: false })) === undefined;
 }

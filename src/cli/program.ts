@@ -8,7 +8,7 @@ import { withHelp } from './commands/help.js';
 import { addInitCommand } from './commands/init.js';
 import { addMergeCommand } from './commands/merge.js';
 import { addNatsCommand } from './commands/nats-up.js';
-import { refuseTwice } from './once.js';
+import { refuseTwice } from './flag-rules.js';
 import { addReplayCommand } from './commands/replay.js';
 import { addReportCommand } from './commands/report.js';
 import { addRunCommand } from './commands/run.js';

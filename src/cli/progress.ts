@@ -8,11 +8,8 @@ import type { ClusterEvent } from '../scenario/driver.js';
 import type { Plan } from '../scenario/types.js';
 import { howFar, leftOf, StatusLine, type StatusStream } from './status-line.js';
 
-const REDRAW_MS = 200;
-
-export class RunProgress implements Disposable {
+export class RunProgress extends StatusLine {
   readonly #isTerminal: boolean;
-  readonly #line: StatusLine;
   /** The last sequence of the origin; null: unknown before the run. */
   readonly #end: number | null;
   readonly #last = new Map<Slot, number>();
@@ -22,27 +19,20 @@ export class RunProgress implements Disposable {
   readonly #planned: number;
   readonly #startedMs = performance.now();
   #leader: Slot | null = null;
-  #drawnMs = this.#startedMs;
 
   constructor(stream: StatusStream, { origin, faults }: Pick<Plan, 'origin' | 'faults'>) {
+    super(stream);
     this.#isTerminal = stream.isTTY;
-    this.#line = new StatusLine(stream);
     this.#end = endOf(origin);
     this.#planned = faults.length;
   }
 
   event(event: ClusterEvent): void {
-    if (event.kind === 'note') this.#line.keep(noteText(event.text));
+    if (event.kind === 'note') this.keep(noteText(event.text));
     if (!this.#isTerminal) return;
     this.#take(event);
-    const nowMs = performance.now();
-    if (this.#last.size === 0 || nowMs - this.#drawnMs < REDRAW_MS) return;
-    this.#drawnMs = nowMs;
-    this.#line.draw(this.#parts(nowMs - this.#startedMs));
-  }
-
-  [Symbol.dispose](): void {
-    this.#line[Symbol.dispose]();
+    if (this.#last.size === 0 || !this.isDue) return;
+    this.show(this.#parts(performance.now() - this.#startedMs));
   }
 
   #take(event: ClusterEvent): void {

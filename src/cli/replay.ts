@@ -1,8 +1,18 @@
 /** `lockstep replay`: plays a file again in virtual time and prints the end of its conversation. */
 import { loadHasher } from '../base/hasher.js';
 import { parseCount } from '../base/units.js';
-import { jsonLine, printable } from '../base/text.js';
+import { joinLines, jsonLine, printable } from '../base/text.js';
+import { TRANSCRIPT_FILE } from '../files/layout.js';
+import { planOnSim } from '../kit/drivers.js';
+import { drawnEnd } from '../kit/event-log.js';
+import { commandLine } from '../kit/program.js';
+import { readInput } from '../scenario/input-file.js';
+import { planScenario, scenarioSource } from '../scenario/parse.js';
+import { readText } from '../scenario/source.js';
+import type { Plan } from '../scenario/types.js';
+import { parseReplay } from '../sim/replay/first-format.js';
 import {
+  ofScenario,
   playReplay,
   type Replayable,
   type Replayed,
@@ -10,24 +20,30 @@ import {
 } from '../sim/replay/replay.js';
 import { renderLine } from '../sim/replay/transcript.js';
 import { EXIT } from '../verdict/types.js';
-import { type OutputFlags } from './output-flags.js';
-import { readReplay, replayAgain, ReplayFiles } from './replay-files.js';
+import type { SummaryFlags } from './output-flags.js';
+import { RunFolders } from './run-files.js';
 
-export interface ReplayFlags extends OutputFlags {
+export interface ReplayFlags extends Omit<SummaryFlags, 'junit'> {
   readonly until?: string;
   readonly lines: string;
-  readonly json?: boolean;
-  readonly outDir?: string;
 }
 
 export async function replay(path: string, flags: ReplayFlags): Promise<number> {
   const lines = flags.lines === 'all' ? Infinity : parseCount('--lines', flags.lines, { min: 0 });
-  const { of, logged } = readReplay(path);
+  const { of, plan } = readReplay(path);
   const { outDir, until = null } = flags;
-  using kept = outDir === undefined ? null : await ReplayFiles.open(outDir, path, logged);
-  const replayed = await playReplay(of, await loadHasher(), until, kept?.onEvent(until));
-  kept?.ended(replayed);
+  using folders =
+    outDir === undefined
+      ? null
+      : await RunFolders.open(outDir, plan, ['sim'], [path], [TRANSCRIPT_FILE]);
+  const files = folders?.of('sim');
+  // With --until the events are known only after the whole run, so they are written at the end.
+  const onEvent = until === null ? files?.event : undefined;
+  const replayed = await playReplay(of, await loadHasher(), until, onEvent);
   const { summary } = replayed;
+  if (until !== null) for (const event of replayed.events) files?.event(event);
+  files?.folder.write(TRANSCRIPT_FILE, joinLines(replayed.lines.map(renderLine)));
+  files?.finish(drawnEnd(summary, summary.verdict, replayAgain(path, summary.until)), summary);
   if (flags.json === true) process.stdout.write(jsonLine(summary));
   else if (flags.quiet === true) process.stdout.write(`${outcomeLines(summary, of).join('\n')}\n`);
   else process.stdout.write(textOf(path, of, replayed, lines));
@@ -64,4 +80,30 @@ function outcomeLines(summary: ReplaySummary, { failure }: Replayable): string[]
     `${verdict}${what}`,
     ...(asExpected || expected === null ? [] : [`the file says ${said}`]),
   ];
+}
+
+/** A replay file of the first release is JSON, too, but lacks this field of a scenario. */
+const SCENARIO = /(?:^|[{,])\s*["']?version["']?\s*:\s*1\b/m;
+
+export interface ReplayInput {
+  readonly of: Replayable;
+  readonly plan: Plan;
+}
+
+/** Reads a replay file or a scenario. Errors: usage, in one line. */
+export function readReplay(path: string): ReplayInput {
+  const text = readText('replay', path, readInput);
+  if (/^\s*\{/.test(text) && !SCENARIO.test(text)) {
+    const { scenario, expected } = parseReplay(text, path);
+    const plan = planScenario(scenario, path, readInput);
+    return { of: { ...ofScenario(plan), expected }, plan };
+  }
+  const source = scenarioSource(path, (name) => (name === path ? text : readInput(name)));
+  const plan = planOnSim(source, readInput);
+  return { of: ofScenario(plan), plan };
+}
+
+/** The command that plays the file again. */
+function replayAgain(path: string, until: string | null): string {
+  return commandLine(['replay', path, ...(until === null ? [] : ['--until', until])]);
 }

@@ -1,10 +1,9 @@
 /** Writes a run's files for `--out-dir`: every event as it happens, and the summary. */
 import { join } from 'node:path';
+import { jsonFile } from '../base/text.js';
 import { EVENTS_FILE, PAGE_FILE, SUMMARY_FILE } from '../files/layout.js';
 import { OutputFolder } from '../files/output-folder.js';
-import { EventLog, loggedScenario } from '../kit/event-log.js';
-import type { ClusterEvent } from '../scenario/driver.js';
-import type { PlayResult } from '../scenario/play.js';
+import { EventLog, loggedScenario, type LoggedEnd } from '../kit/event-log.js';
 import type { DriverName, Plan } from '../scenario/types.js';
 import { warn } from './warn.js';
 
@@ -20,6 +19,7 @@ export class RunFolders implements Disposable {
 
   /**
    * @param reads  the scenario file, which may be in the folder
+   * @param more  other files that the command writes there
    *
    * Errors: usage, if a folder is not writable or is in use.
    */
@@ -28,6 +28,7 @@ export class RunFolders implements Disposable {
     plan: Plan,
     drivers: readonly DriverName[],
     reads: readonly string[],
+    more: readonly string[] = [],
   ): Promise<RunFolders> {
     const folders = new RunFolders();
     const options = { option: '--out-dir', reads, onWarning: warn };
@@ -36,9 +37,9 @@ export class RunFolders implements Disposable {
       if (isShared) folders.#folders.push(await OutputFolder.open(dir, options));
       for (const driver of drivers) {
         const path = isShared ? join(dir, driver) : dir;
-        const folder = await OutputFolder.open(path, { ...options, writes: FILES });
+        const folder = await OutputFolder.open(path, { ...options, writes: [...FILES, ...more] });
         folders.#folders.push(folder);
-        folders.#files.set(driver, new RunFiles(folder, plan, driver));
+        folders.#files.set(driver, new RunFiles(folder, loggedScenario(plan, driver)));
       }
       return folders;
     } catch (error) {
@@ -62,22 +63,11 @@ export class RunFolders implements Disposable {
 }
 
 /** The files of one driver. */
-export class RunFiles {
-  readonly #folder: OutputFolder;
-  readonly #log: EventLog;
-
-  constructor(folder: OutputFolder, plan: Plan, driver: DriverName) {
-    this.#folder = folder;
-    this.#log = new EventLog(folder.file(EVENTS_FILE), loggedScenario(plan, driver));
-  }
-
-  event(event: ClusterEvent): void {
-    this.#log.event(event);
-  }
-
-  ended(result: PlayResult): void {
-    this.#log.ended(result);
-    this.#folder.write(SUMMARY_FILE, `${JSON.stringify(result.summary, null, 2)}\n`);
-    this.#folder.write(PAGE_FILE, () => this.#log.page());
+export class RunFiles extends EventLog {
+  /** Ends the events, and writes the summary and the HTML report. */
+  finish(end: LoggedEnd, summary: object = end.summary): void {
+    this.ended(end);
+    this.folder.write(SUMMARY_FILE, jsonFile(summary));
+    this.writePage();
   }
 }

@@ -2,19 +2,19 @@
  * `--dir`: the folder in which the replicas of a run keep their journals. Its file run.json
  * describes the run, and `--resume` accepts only the same run.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { LockstepError, usageError } from '../base/errors.js';
+import { attempt, LockstepError } from '../base/errors.js';
+import { jsonFile } from '../base/text.js';
 import type { Claim } from '../files/claim.js';
-import { makeDirectory } from '../files/directory.js';
-import { claimed } from '../files/output-folder.js';
-import { partOf } from '../files/layout.js';
-import { cannotWrite, checkName } from '../files/output-file.js';
-import { SYNC_MODES, type SyncMode } from '../journal/types.js';
+import { claimFolder } from '../files/output-folder.js';
+import { checkName, replaceFile } from '../files/output-file.js';
+import type { SyncMode } from '../journal/types.js';
 import type { Driver, KeptJournals } from '../scenario/driver.js';
 import { factsOf } from '../scenario/kinds.js';
 import type { Plan } from '../scenario/types.js';
+import { wordOf } from './flag-words.js';
 
 export interface JournalFlags {
   readonly dir?: string;
@@ -63,10 +63,10 @@ export class JournalFolder implements Disposable {
       if (!resume && flags.sync === undefined) return null;
       throw new LockstepError('usage', `${resume ? '--resume' : '--sync'} belongs to --dir`);
     }
-    const kept = { dir, resume, sync: syncOf(flags.sync) };
+    const kept = { dir, resume, sync: wordOf('--sync', flags.sync ?? 'always') as SyncMode };
     checkKeepable(plan, drivers);
     checkName('--dir', dir, 'folder');
-    const claim = await claimFolder(dir);
+    const claim = await claimFolder('--dir', dir);
     try {
       begin(kept, { ...runOf(plan), command });
       return new JournalFolder(kept, claim);
@@ -93,13 +93,6 @@ export function resumed(plan: Plan): Plan {
   return { ...plan, expect: { ...plan.expect, covered: [] } };
 }
 
-function syncOf(text: string | undefined): SyncMode {
-  if (text === undefined) return 'always';
-  const mode = SYNC_MODES.find((known) => known === text);
-  if (mode === undefined) throw usageError('--sync', text, `one of ${SYNC_MODES.join(', ')}`);
-  return mode;
-}
-
 /** A resumed run creates its origin again, so the origin must be reproducible. */
 function checkKeepable({ origin, faults }: Plan, drivers: readonly Driver[]): void {
   if (drivers.some(({ name }) => name !== 'threads')) {
@@ -115,22 +108,11 @@ function checkKeepable({ origin, faults }: Plan, drivers: readonly Driver[]): vo
   throw new LockstepError('usage', `--dir: ${text}; leave the fault or --dir out`);
 }
 
-async function claimFolder(dir: string): Promise<Claim> {
-  try {
-    makeDirectory(dir);
-    return await claimed('--dir', dir);
-  } catch (error) {
-    throw error instanceof LockstepError ? error : cannotWrite('--dir', dir, error);
-  }
-}
-
 function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
   const file = join(dir, RUN_FILE);
   if (!existsSync(file)) {
     if (resume) throw new LockstepError('usage', `--resume: ${dir} holds no run; leave it out`);
-    // Written to a temporary file and renamed, so a killed process leaves no partial file.
-    writeFileSync(partOf(file), `${JSON.stringify(run, null, 2)}\n`, { flush: true });
-    renameSync(partOf(file), file);
+    replaceFile(file, jsonFile(run), true);
     return;
   }
   const before = keptRun(file);
@@ -143,12 +125,7 @@ function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
 }
 
 function keptRun(file: string): KeptRun {
-  let kept: Partial<KeptRun> | null = null;
-  try {
-    kept = JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptRun> | null;
-  } catch {
-    // Reported below: the file was not written by lockstep.
-  }
+  const kept = attempt(() => JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptRun> | null);
   const { format = 0, replicas, seed, origin, command } = kept ?? {};
   if (format > FORMAT) {
     const text = `a later lockstep wrote it (format ${format}; this one reads ${FORMAT})`;

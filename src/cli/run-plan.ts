@@ -1,5 +1,6 @@
 /** Determines what `lockstep run` plays: a scenario or the main job, overridden by flags. */
 import { LockstepError, usageError } from '../base/errors.js';
+import { isObject, objectOf } from '../base/json.js';
 import { meantNumber } from '../base/written-number.js';
 import { playersOf } from '../kit/drivers.js';
 import { holdsSecret, overlaid, withLogin } from '../scenario/connection.js';
@@ -16,13 +17,12 @@ import type { Plan } from '../scenario/types.js';
 import { connectionOf } from './connection-given.js';
 import { atFlag, FLAGS } from './flag-places.js';
 import { wordOf } from './flag-words.js';
-import type { JunitFlags } from './junit-file.js';
-import type { OutputFlags } from './output-flags.js';
+import type { SummaryFlags } from './output-flags.js';
 import { MAIN_JOB, packagedFile, scenarioFile, type ScenarioFile } from './packaged.js';
 import type { DriverFlags } from './run-drivers.js';
 import type { JournalFlags } from './run-journals.js';
 
-export interface RunFlags extends DriverFlags, OutputFlags, JunitFlags, JournalFlags {
+export interface RunFlags extends DriverFlags, SummaryFlags, JournalFlags {
   readonly origin?: string;
   readonly replicas?: string;
   readonly skip?: string;
@@ -33,8 +33,6 @@ export interface RunFlags extends DriverFlags, OutputFlags, JunitFlags, JournalF
   readonly timing?: string;
   readonly timeLimit?: string;
   readonly beyondQuorum?: boolean;
-  readonly json?: boolean;
-  readonly outDir?: string;
   readonly details?: boolean;
 }
 
@@ -52,8 +50,8 @@ const DEFAULT_SOURCE: ScenarioSource = {
 export function playedFile(scenario: string | undefined, flags: RunFlags): ScenarioFile | null {
   if (scenario !== undefined) return scenarioFile(scenario);
   const { origin, fault, cluster, replicas } = flags;
-  const isSaid = origin !== undefined || fault !== undefined || cluster !== undefined;
-  return isSaid || replicas === '1' ? null : { path: packagedFile(MAIN_JOB), note: null };
+  const isGiven = origin !== undefined || fault !== undefined || cluster !== undefined;
+  return isGiven || replicas === '1' ? null : { path: packagedFile(MAIN_JOB), note: null };
 }
 
 /**
@@ -80,10 +78,11 @@ export function planOf(
     const [, key = '', index] = /^([^.[]*)(?:\[(\d+))?/.exec(path) ?? [];
     return Object.hasOwn(fields, key) || (key === 'faults' && Number(index) >= ownCount);
   };
+  const { timing } = flags;
   const whole = {
     ...(flags.origin === undefined ? raw : withoutState(raw)),
     ...fields,
-    ...(flags.timing === undefined ? {} : { sim: withTiming(raw['sim'], flags.timing) }),
+    ...(timing === undefined ? {} : { sim: { ...objectOf(raw['sim']), timing } }),
     ...(lines.length === 0 ? {} : { faults }),
   };
   const placeOf = (path: string): string => (isFlag(path) ? FLAGS : where(path));
@@ -106,11 +105,6 @@ function checkTiming({ timing, election, timeScale }: RunFlags, drivers: readonl
   if (drivers.length > 1 || (election === undefined && timeScale === undefined)) return;
   const other = election === undefined ? '--time-scale' : '--election';
   throw new LockstepError('usage', `${other}: leave it out: --timing sets it`);
-}
-
-/** The simulator's part of a scenario, with the constants of this server. */
-function withTiming(sim: unknown, timing: string): unknown {
-  return { ...(isObject(sim) ? sim : {}), timing };
 }
 
 /** Removes the expected end state, which belongs to the scenario's own origin. */
@@ -160,8 +154,4 @@ function scaleOf(text: string): number | 'upstream' {
   if (/^(\d+(\.\d+)?|\.\d+)$/.test(text)) return Number(text);
   const expected = `upstream or a number from 0.001 to 10${meantNumber(text)}`;
   throw usageError('--time-scale', text, expected);
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

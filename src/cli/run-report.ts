@@ -1,8 +1,8 @@
 /** Prints the outcome of a run: the result, the details, only the verdict, or JSON. */
 import { join } from 'node:path';
-import type { Driver } from '../scenario/driver.js';
+import { PAGE_FILE } from '../files/layout.js';
 import type { PlayResult } from '../scenario/play.js';
-import type { Plan } from '../scenario/types.js';
+import type { DriverName, Plan } from '../scenario/types.js';
 import { renderPartings } from '../report/parting.js';
 import { renderResult } from '../report/result.js';
 import { renderRun } from '../report/terminal.js';
@@ -34,7 +34,7 @@ export function printRun(plan: Plan, flags: RunFlags, result: PlayResult): void 
 function lookAt({ outDir }: RunFlags): string {
   return outDir === undefined
     ? 'add --details, or --out-dir DIR for a report in a browser'
-    : join(printable(outDir), 'report.html');
+    : join(printable(outDir), PAGE_FILE);
 }
 
 /**
@@ -45,16 +45,15 @@ export function printPartings(
   plan: Plan,
   { json, quiet }: RunFlags,
   results: readonly PlayResult[],
-  rest: readonly Driver[],
+  notPlayed: readonly DriverName[],
 ): void {
   const runs = results.map(({ summary }) => summary);
   const whole = results.filter(({ cutShort }) => !cutShort).map(({ summary }) => summary);
   const parts = partings(whole);
   const compared = whole.map(({ driver }) => driver);
-  const notPlayed = rest.map(({ name }) => name);
   if (json === true) {
     const drivers = runs.map(({ driver }) => driver);
-    const verdict = verdictOfAll(runs, rest.length);
+    const verdict = verdictOfAll(runs, notPlayed.length);
     const played = { schema: 1, verdict, drivers, compared, notPlayed };
     process.stdout.write(jsonLine({ ...played, partings: parts, runs }));
     return;

@@ -1,11 +1,11 @@
 /** `lockstep scenarios`: lists the scenarios that come with lockstep, or prints one of them. */
 import { usageError } from '../base/errors.js';
-import { jsonLine, table } from '../base/text.js';
+import { isObject } from '../base/json.js';
+import { joinLines, jsonLine, table } from '../base/text.js';
 import { readInput } from '../scenario/input-file.js';
 import { scenarioSource } from '../scenario/parse.js';
 import { nearest } from '../scenario/words.js';
 import { packagedFile, packagedNames } from './packaged.js';
-import { isObject } from './run-plan.js';
 
 export interface ScenariosFlags {
   readonly json?: boolean;
@@ -32,14 +32,7 @@ function listed(): { readonly name: string; readonly title: string }[] {
 }
 
 function renderList(): string {
-  const rows = table(
-    listed().map(({ name, title }) => [name, title]),
-    new Set(),
-  );
-  return [
-    ...rows,
-    '',
-    'lockstep run NAME plays one; lockstep scenarios NAME prints its file.',
-    '',
-  ].join('\n');
+  const rows = table(listed().map(({ name, title }) => [name, title]));
+  const hint = 'lockstep run NAME plays one; lockstep scenarios NAME prints its file.';
+  return joinLines([...rows, '', hint]);
 }

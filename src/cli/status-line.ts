@@ -5,6 +5,9 @@ const COLUMNS_DEFAULT = 80;
 /** The smallest part of the work that allows an estimate of the rest. */
 const DONE_LEAST = 0.001;
 
+const REDRAW_MS = 200;
+const LINE_MS = 5_000;
+
 export type StatusStream = Pick<NodeJS.WriteStream, 'isTTY' | 'columns' | 'write'>;
 
 export class StatusLine implements Disposable {
@@ -12,8 +15,26 @@ export class StatusLine implements Disposable {
   /** The number of characters to erase. */
   #drawn = 0;
 
+  #shownMs = performance.now();
+
   constructor(stream: StatusStream) {
     this.#stream = stream;
+  }
+
+  /** The time between two updates. */
+  get everyMs(): number {
+    return this.#stream.isTTY ? REDRAW_MS : LINE_MS;
+  }
+
+  get isDue(): boolean {
+    return performance.now() - this.#shownMs >= this.everyMs;
+  }
+
+  /** Redraws the line on a terminal. A file gets a new line. */
+  show(parts: readonly string[]): void {
+    this.#shownMs = performance.now();
+    if (this.#stream.isTTY) this.draw(parts);
+    else this.keep(parts.join(', '));
   }
 
   /** Draws as many parts as fit into the terminal's width, starting with the first. */

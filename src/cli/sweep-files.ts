@@ -1,6 +1,7 @@
 /** Writes the files of a sweep: a JUnit report, its summary, and files for failed seeds. */
 import { loadHasher } from '../base/hasher.js';
 import { toErrorData } from '../base/errors.js';
+import { jsonFile } from '../base/text.js';
 import { seedEventsFile, SUMMARY_FILE } from '../files/layout.js';
 import type { OutputFile } from '../files/output-file.js';
 import { OutputFolder } from '../files/output-folder.js';
@@ -9,6 +10,7 @@ import { logSeed } from '../kit/seed-log.js';
 import type { SweepSubject } from '../sim/sweep/seeds.js';
 import type { SweepSummary } from '../verdict/sweep.js';
 import { junitFile } from './junit-file.js';
+import type { SummaryFlags } from './output-flags.js';
 import type { StatusStream } from './status-line.js';
 import type { SweepShrink } from './sweep-request.js';
 import { warn } from './warn.js';
@@ -24,7 +26,7 @@ export class SweepFiles implements Disposable {
   readonly #junit: OutputFile | null;
   readonly #folder: OutputFolder | null;
   readonly #reads: readonly string[];
-  #saving: NodeJS.Timeout | null = null;
+  #saving: NodeJS.Timeout | undefined;
 
   private constructor(
     junit: OutputFile | null,
@@ -41,15 +43,13 @@ export class SweepFiles implements Disposable {
    *
    * Errors: usage, before anything is played, if something is not writable.
    */
-  static async open(
-    { junit, outDir }: { readonly junit?: string; readonly outDir?: string },
-    reads: readonly string[],
-  ): Promise<SweepFiles> {
+  static async open(flags: SummaryFlags, reads: readonly string[]): Promise<SweepFiles> {
+    const { outDir } = flags;
     const options = { option: '--out-dir', writes: [SUMMARY_FILE], reads, onWarning: warn };
     const folder = outDir === undefined ? null : await OutputFolder.open(outDir, options);
     try {
       // The report may be in the folder, so the folder is opened first.
-      const report = junitFile(junit === undefined ? {} : { junit }, { reads, outDir });
+      const report = junitFile(flags, { reads, outDir });
       return new SweepFiles(report, folder, reads);
     } catch (error) {
       folder?.discard();
@@ -62,7 +62,7 @@ export class SweepFiles implements Disposable {
   readonly onFailure = (soFar: () => SweepSummary): void => {
     if (this.#folder === null) return;
     this.#saving ??= setTimeout(() => {
-      this.#saving = null;
+      this.#saving = undefined;
       this.#save(soFar());
     }, SAVE_EVERY_MS).unref();
   };
@@ -91,7 +91,7 @@ export class SweepFiles implements Disposable {
       this.#junit.write(junitOf(summary));
     }
     // A pending save has older data and would overwrite this summary.
-    this.#saveNoMore();
+    clearTimeout(this.#saving);
     this.#save(summary);
     const folder = this.#folder;
     if (folder === null || subject === null) return;
@@ -104,17 +104,13 @@ export class SweepFiles implements Disposable {
     }
   }
 
-  #saveNoMore(): void {
-    if (this.#saving !== null) clearTimeout(this.#saving);
-  }
-
   #save(summary: SweepSummary): void {
-    this.#folder?.write(SUMMARY_FILE, `${JSON.stringify(summary, null, 2)}\n`);
+    this.#folder?.write(SUMMARY_FILE, jsonFile(summary));
   }
 
   /** If the sweep wrote nothing, the folder stays unchanged. */
   [Symbol.dispose](): void {
-    this.#saveNoMore();
+    clearTimeout(this.#saving);
     this.#junit?.[Symbol.dispose]();
     const folder = this.#folder;
     if (folder?.isBegun === false) folder.discard();

@@ -6,9 +6,6 @@ import { counted, grouped, printable } from '../base/text.js';
 import type { SweepTally } from '../verdict/sweep.js';
 import { howFar, leftOf, StatusLine, type StatusStream } from './status-line.js';
 
-const REDRAW_MS = 200;
-const LINE_MS = 5_000;
-
 /** The limits of a sweep; null: no such limit. */
 export interface SweepEnds {
   /** The number of seeds in this shard. */
@@ -16,43 +13,30 @@ export interface SweepEnds {
   readonly timeLimitMs: number | null;
 }
 
-export class SweepProgress implements Disposable {
-  readonly #isTerminal: boolean;
-  readonly #line: StatusLine;
-  readonly #tally: SweepTally;
-  readonly #ends: SweepEnds;
-  readonly #startedAt = performance.now();
+export class SweepProgress extends StatusLine {
   readonly #timer: NodeJS.Timeout;
-  /** How many failed seeds were already printed. */
-  #named = 0;
 
   constructor(stream: StatusStream, tally: SweepTally, ends: SweepEnds) {
-    this.#isTerminal = stream.isTTY;
-    this.#line = new StatusLine(stream);
-    this.#tally = tally;
-    this.#ends = ends;
-    this.#timer = setInterval(() => this.#draw(), this.#isTerminal ? REDRAW_MS : LINE_MS);
+    super(stream);
+    const startedMs = performance.now();
+    let printed = 0;
+    this.#timer = setInterval(() => {
+      for (const { seed, property, text } of tally.failed.slice(printed)) {
+        this.keep(`seed ${seed} failed: ${printable(`${property}: ${text}`)}`);
+      }
+      printed = tally.failed.length;
+      this.show(sweepParts(tally, ends, performance.now() - startedMs));
+    }, this.everyMs);
   }
 
-  [Symbol.dispose](): void {
+  override [Symbol.dispose](): void {
     clearInterval(this.#timer);
-    this.#line[Symbol.dispose]();
-  }
-
-  #draw(): void {
-    const { failed } = this.#tally;
-    for (const { seed, property, text } of failed.slice(this.#named)) {
-      this.#line.keep(`seed ${seed} failed: ${printable(`${property}: ${text}`)}`);
-    }
-    this.#named = failed.length;
-    const parts = sweepParts(this.#tally, this.#ends, performance.now() - this.#startedAt);
-    if (this.#isTerminal) this.#line.draw(parts);
-    else this.#line.keep(parts.join(', '));
+    super[Symbol.dispose]();
   }
 }
 
 /** The most important parts come first, because a narrow terminal cuts off the rest. */
-export function sweepParts(tally: SweepTally, ends: SweepEnds, wallMs: number): string[] {
+function sweepParts(tally: SweepTally, ends: SweepEnds, wallMs: number): string[] {
   const { seeds, simulatedMs, cells, failed } = tally;
   // The limit that is reached first ends the sweep.
   const done = Math.max(

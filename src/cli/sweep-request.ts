@@ -1,35 +1,27 @@
 /** Checks all flags of a sweep before anything starts. */
-import { availableParallelism } from 'node:os';
-import { LockstepError, usageError } from '../base/errors.js';
+import { ruleError, usageError } from '../base/errors.js';
+import { isObject } from '../base/json.js';
 import { parseCount, parsePositiveDuration } from '../base/units.js';
-import { playersOf } from '../kit/drivers.js';
-import { simDriver } from '../sim/driver.js';
+import { planOnSim } from '../kit/drivers.js';
+import { parseCores } from '../kit/environment.js';
 import { checkMustHit } from '../sim/sweep/must-hit.js';
 import type { SweepSubject } from '../sim/sweep/seeds.js';
 import type { SwarmFocus } from '../sim/swarm/focus.js';
 import type { SweepAsked } from '../verdict/sweep.js';
 import { readInput } from '../scenario/input-file.js';
-import { refuseLive } from '../scenario/origins.js';
-import {
-  planScenario,
-  scenarioSource,
-  type ReadFile,
-  type ScenarioSource,
-} from '../scenario/parse.js';
+import { scenarioSource, type ReadFile, type ScenarioSource } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
 import type { TimingName } from '../scenario/timings.js';
-import type { SweepShrinkRequest } from '../kit/replay-files.js';
+import { SHRINK_LIMIT_DEFAULT, type SweepShrinkRequest } from '../kit/replay-files.js';
 import { onSimulator, type Shard, type SweepRequest } from '../kit/sweep.js';
 import { commandLine } from '../kit/program.js';
 import { version } from '../kit/version.js';
 import type { ConnectionFlags } from './connection-flags.js';
-import type { OutputFlags } from './output-flags.js';
+import { refuseGiven } from './flag-rules.js';
+import type { SummaryFlags } from './output-flags.js';
 import { scenarioFile } from './packaged.js';
-import { isObject } from './run-plan.js';
 
-const SHRINK_LIMIT_DEFAULT = '30s';
-
-export interface SweepFlags extends OutputFlags, ConnectionFlags {
+export interface SweepFlags extends SummaryFlags, ConnectionFlags {
   readonly seeds?: string;
   readonly seed: string;
   readonly cores?: string;
@@ -45,9 +37,6 @@ export interface SweepFlags extends OutputFlags, ConnectionFlags {
   readonly focus?: SwarmFocus;
   readonly shard?: string;
   readonly scaling?: boolean;
-  readonly json?: boolean;
-  readonly junit?: string;
-  readonly outDir?: string;
   readonly shrink?: boolean;
   readonly shrinkLimit?: string;
   readonly for?: string;
@@ -74,7 +63,7 @@ export function sweepRequest(
 ): SweepCommand {
   const seeds = flags.seeds === undefined ? null : parseCount('--seeds', flags.seeds, { min: 1 });
   const first = parseCount('--seed', flags.seed, { min: 0 });
-  const cores = parseCount('--cores', flags.cores ?? availableParallelism(), { min: 1, max: 256 });
+  const cores = parseCores('--cores', flags.cores);
   const { timeLimit, untilPlateau } = flags;
   const plateau =
     untilPlateau === undefined ? null : parseCount('--until-plateau', untilPlateau, { min: 1 });
@@ -83,25 +72,26 @@ export function sweepRequest(
     throw usageError('--seed', flags.seed, 'a first seed that leaves the last below 2^53');
   }
   if (flags.scaling === true && seeds === null) {
-    throw refused('--scaling: give --seeds, so that every number of cores plays the same ones');
+    throw ruleError('--scaling', 'give --seeds, so that every number of cores plays the same ones');
   }
   const shard = flags.shard === undefined ? null : shardOf(flags.shard, seeds);
   const file = scenario === undefined ? null : scenarioFile(scenario);
   const source = file === null ? null : sourceOf(file.path, flags, readFile);
   const subject = subjectOf(source, flags, readFile);
   const mustHit = checkMustHit('--must-hit', flags.mustHit ?? [], subject);
-  const shrink = shrinkOf(source, flags, subject, readFile);
+  // It was planned successfully, so it is a valid scenario.
+  const valid = source === null ? null : (source.raw as Scenario);
+  const shrink = shrinkOf(flags, valid && { scenario: valid, readFile });
   // Checked last, because an error in a given flag is reported before a missing flag.
   if (seeds === null && plateau === null && limitMs === null) {
-    throw refused('sweep: give --seeds, --time-limit or --until-plateau, or it has no end');
+    throw ruleError('sweep', 'give --seeds, --time-limit or --until-plateau, or it has no end');
   }
   return {
     cores,
     shard,
     subject,
     shrink,
-    // It was planned successfully, so it is a valid scenario.
-    source: source === null ? null : (source.raw as Scenario),
+    source: valid,
     note: file?.note ?? null,
     asked: {
       version: version(),
@@ -129,18 +119,12 @@ function subjectOf(
 ): SweepSubject {
   const { conditions, timing, beyondQuorum, focus } = flags;
   if (source !== null) {
-    if (focus !== undefined) throw refused('--focus: only for drawn runs; a scenario says it all');
-    const players = playersOf([simDriver], 'use lockstep run --on');
-    const plan = planScenario(source.raw, source.where, readFile, { players });
-    refuseLive('sim', plan);
-    return { kind: 'scenario', plan };
+    refuseGiven({ '--focus': focus }, ': only for drawn runs; a scenario says it all');
+    return { kind: 'scenario', plan: planOnSim(source, readFile) };
   }
-  if (conditions !== undefined) {
-    throw refused('--conditions: only for a scenario file; drawn runs draw theirs');
-  }
-  if (timing !== undefined) {
-    throw refused('--timing: only for a scenario file; drawn runs draw their time-outs');
-  }
+  const rule = ': only for a scenario file; drawn runs draw';
+  refuseGiven({ '--conditions': conditions }, `${rule} theirs`);
+  refuseGiven({ '--timing': timing }, `${rule} their time-outs`);
   return { kind: 'drawn', beyondQuorum: beyondQuorum === true, focus };
 }
 
@@ -158,21 +142,13 @@ function sourceOf(
   return { raw: beyondQuorum === true && isObject(raw) ? { ...raw, beyondQuorum } : raw, where };
 }
 
-function shrinkOf(
-  source: ScenarioSource | null,
-  { shrink, shrinkLimit }: SweepFlags,
-  subject: SweepSubject,
-  readFile: ReadFile,
-): SweepShrink | null {
+function shrinkOf(flags: SweepFlags, scenario: SweepShrink['scenario']): SweepShrink | null {
+  const { shrink, shrinkLimit = SHRINK_LIMIT_DEFAULT } = flags;
   if (shrink !== true) {
-    if (shrinkLimit === undefined) return null;
-    throw refused('--shrink-limit belongs to --shrink');
+    refuseGiven({ '--shrink-limit': flags.shrinkLimit }, ' belongs to --shrink');
+    return null;
   }
-  const limitMs = parsePositiveDuration('--shrink-limit', shrinkLimit ?? SHRINK_LIMIT_DEFAULT);
-  if (source === null || subject.kind === 'drawn') return { limitMs, scenario: null };
-  // The source was planned successfully, so it is a valid scenario.
-  const scenario = source.raw as Scenario;
-  return { limitMs, scenario: { scenario, readFile } };
+  return { limitMs: parsePositiveDuration('--shrink-limit', shrinkLimit), scenario };
 }
 
 function shardOf(text: string, seeds: number | null): Shard {
@@ -198,8 +174,4 @@ export function replaySeed(asked: SweepAsked, seed: number): string {
   if (focus !== null) words.push('--focus', focus);
   words.push('--seeds', '1', '--seed', String(seed));
   return commandLine(words);
-}
-
-function refused(text: string): LockstepError {
-  return new LockstepError('usage', text);
 }

@@ -23,14 +23,12 @@ import { replaySeed, sweepRequest, type SweepCommand, type SweepFlags } from './
 /** @param command  knows which flags were typed */
 export async function sweep(
   scenario: string | undefined,
-  flags: SweepFlags,
+  given: SweepFlags,
   command: Command,
 ): Promise<number> {
-  refuseBesideVia(flags, command);
-  if (flags.for !== undefined || flags.keep !== undefined) {
-    const { farmFlags, runFarm } = await import('./farm.js');
-    return await runFarm(scenario, farmFlags(flags, command));
-  }
+  refuseBesideVia(given, command);
+  const farm = (given.for ?? given.keep) === undefined ? null : await import('./farm.js');
+  const flags = farm?.farmFlags(given, command) ?? given;
   const reads: string[] = [];
   const request = sweepRequest(scenario, flags, listing(reads));
   const status = statusStream(flags);
@@ -38,6 +36,7 @@ export async function sweep(
   using files = await SweepFiles.open(flags, reads);
   using signals = new Signals();
   const signal = signals.asked;
+  if (farm !== null) return await farm.runFarm(request, flags, files, signal);
   await using via =
     flags.via === undefined
       ? null

@@ -1,32 +1,37 @@
 /** `lockstep verify`: compares a mirror with its origin. */
 import { randomInt } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { LockstepError, toErrorData, usageError } from '../base/errors.js';
+import { LockstepError, ruleError, toErrorData, usageError } from '../base/errors.js';
 import { loadHasher, type Hasher } from '../base/hasher.js';
 import { parseCount, parsePositiveDuration, parseSize } from '../base/units.js';
 import { checkWritable } from '../files/output-file.js';
+import { passes } from '../nats/interruption.js';
 import { resolveSettings, settingsOfContext, type Settings } from '../nats/settings.js';
-import { formatReplicas } from '../report/replica-formats.js';
-import { formatVerify, nagiosExit, unknown, type VerifyFormat } from '../report/verify-formats.js';
+import {
+  formatVerify,
+  nagiosExit,
+  unknown,
+  type Verification,
+  type VerifyFormat,
+} from '../report/verify-formats.js';
 import { verifyJunit } from '../report/verify-junit.js';
-import { formatSources } from '../report/source-formats.js';
 import { jsonLine } from '../base/text.js';
 import { STANDARD_INPUT } from '../scenario/source.js';
 import { isStreamName } from '../scenario/subjects.js';
 import { dryRun, permissions } from '../verify/plan.js';
 import { exitOf, worstOf, type Depth, type VerifyReport } from '../verify/result.js';
+import type { ResumeToken } from '../verify/resume.js';
 import { dryRunReplicas, verifyReplicas } from '../verify/verify-replicas.js';
 import type { VerifyRequest, VerifyTools } from '../verify/request.js';
 import { dryRunSources, verifySources } from '../verify/sources.js';
 import { verifyMirror } from '../verify/verify.js';
 import { NAGIOS_UNKNOWN } from './exit-codes.js';
+import { refuseGiven } from './flag-rules.js';
 import { checkedJunitFile, junitFile, type JunitFlags } from './junit-file.js';
 import { statusStream, type OutputFlags } from './output-flags.js';
 import { keepToken, removeToken, tokenIn } from './resume-file.js';
 import { Signals } from './signals.js';
 import type { ConnectionFlags } from './connection-flags.js';
 import { connectionOf } from './connection-given.js';
-import type { StatusStream } from './status-line.js';
 import { VerifyProgressLine } from './verify-progress.js';
 
 export interface VerifyFlags extends ConnectionFlags, OutputFlags, JunitFlags {
@@ -66,10 +71,10 @@ async function verified(stream: string, flags: VerifyFlags): Promise<number> {
   refuseIdle(flags);
   const request = requestOf(stream, flags);
   if (flags.permissions === true)
-    return say(permissionLines(request, flags.replicas !== true || flags.origin !== undefined));
+    return print(permissionLines(request, flags.replicas !== true || flags.origin !== undefined));
   if (flags.dryRun === true) {
-    if (flags.replicas === true) return say(await dryRunReplicas(request));
-    return say(await dryRun(request).catch(orSources(flags, () => dryRunSources(request))));
+    if (flags.replicas === true) return print(await dryRunReplicas(request));
+    return print(await dryRun(request).catch(orSources(flags, () => dryRunSources(request))));
   }
   if (flags.resume === STANDARD_INPUT) {
     const text = '--resume: name a file: where the comparison ends is written to it';
@@ -90,7 +95,7 @@ async function verified(stream: string, flags: VerifyFlags): Promise<number> {
     } catch (error) {
       // The request worked in the first round, so this error may be temporary.
       code = concluded('inconclusive', flags);
-      sayUnknown(again, flags, `inconclusive: ${toErrorData(error).message}`);
+      printUnknown(again, flags, `inconclusive: ${toErrorData(error).message}`);
     }
   }
   return code;
@@ -109,8 +114,7 @@ async function once(
   hasher: Hasher,
   signal: AbortSignal,
 ): Promise<number> {
-  const { format, strict = false, replicas = false, resume } = flags;
-  const status = statusStream(flags);
+  const { format, strict = false, resume } = flags;
   const startedMs = performance.now();
   const report = (result: VerifyReport['result'], text: string): void => {
     const seconds = (performance.now() - startedMs) / 1_000;
@@ -119,27 +123,7 @@ async function once(
     file?.write(verifyJunit({ stream: request.stream, result, isFine, text, seconds }));
   };
   try {
-    const tools = { hasher, signal, clock: Date.now, seed: randomInt(2 ** 32) };
-    if (replicas) {
-      const outcome = await watched(status, (progress) =>
-        verifyReplicas(request, { ...tools, progress }),
-      );
-      process.stdout.write(shown(formatReplicas(outcome, format, strict), flags));
-      report(outcome.result, formatReplicas(outcome, 'text', strict));
-      return concluded(outcome.result, flags);
-    }
-    const outcome = await watched(status, (progress) =>
-      verifyMirror(request, { ...tools, progress }).catch(
-        orSources(flags, () => verifySources(request, { ...tools, progress })),
-      ),
-    );
-    if (Array.isArray(outcome)) {
-      const result = worstOf(outcome.map((each) => each.result));
-      process.stdout.write(shown(formatSources(outcome, result, format, strict), flags));
-      report(result, formatSources(outcome, result, 'text', strict));
-      return concluded(result, flags);
-    }
-    const { report: found, token } = outcome;
+    const { report: found, token = null } = await compared(request, flags, { hasher, signal });
     process.stdout.write(shown(formatVerify(found, format, strict), flags));
     if (token !== null) keepToken(token, resume);
     else if (request.resume !== null) removeToken(resume!);
@@ -149,14 +133,14 @@ async function once(
     const { code, message } = toErrorData(error);
     // An error of the server proves nothing about the mirror.
     if (code !== 'timeout' && code !== 'originRefused' && code !== 'interrupted') throw error;
-    sayUnknown(request, flags, `inconclusive: ${message}`);
+    printUnknown(request, flags, `inconclusive: ${message}`);
     report('inconclusive', `inconclusive: ${message}`);
     return concluded('inconclusive', flags);
   }
 }
 
 /** Prints why there is no result, in the place where readers of the format expect it. */
-function sayUnknown({ stream }: VerifyRequest, flags: VerifyFlags, problem: string): void {
+function printUnknown({ stream }: VerifyRequest, flags: VerifyFlags, problem: string): void {
   const { format, watch } = flags;
   process.stdout.write(unknown(format, stream, problem));
   const when = watch === undefined ? '' : `${new Date().toISOString()} `;
@@ -177,22 +161,24 @@ function shown(text: string, { quiet, format, watch }: VerifyFlags): string {
   return `${at} ${whole}${isBrief ? '' : '\n'}`;
 }
 
-/** Shows the progress during the reading. */
-async function watched<Outcome>(
-  status: StatusStream,
-  verify: (progress: VerifyTools['progress']) => Promise<Outcome>,
-): Promise<Outcome> {
-  using line = new VerifyProgressLine(status);
-  return await verify((now) => {
-    line.tell(now);
-  });
+/** Runs the comparison that suits the flags and the stream, and shows its progress. */
+async function compared(
+  request: VerifyRequest,
+  flags: VerifyFlags,
+  given: Pick<VerifyTools, 'hasher' | 'signal'>,
+): Promise<{ readonly report: Verification; readonly token?: ResumeToken | null }> {
+  using line = new VerifyProgressLine(statusStream(flags));
+  const tools = { ...given, clock: Date.now, seed: randomInt(2 ** 32), progress: line.update };
+  if (flags.replicas === true) return { report: await verifyReplicas(request, tools) };
+  return await verifyMirror(request, tools).catch(
+    orSources(flags, async () => {
+      const sources = await verifySources(request, tools);
+      return { report: { result: worstOf(sources.map(({ result }) => result)), sources } };
+    }),
+  );
 }
 
-async function passes(ms: number, signal: AbortSignal): Promise<boolean> {
-  return await sleep(ms, !signal.aborted, { signal }).catch(() => false);
-}
-
-function say(lines: readonly string[]): number {
+function print(lines: readonly string[]): number {
   process.stdout.write(`${lines.join('\n')}\n`);
   return 0;
 }
@@ -207,36 +193,27 @@ function permissionLines(request: VerifyRequest, withOrigin: boolean): string[] 
 }
 
 /** Errors: usage, naming the flag. */
-function refuseBeside({ depth, hasDepth, resume }: VerifyFlags): void {
-  if (hasDepth && depth !== 'full') {
-    const text = `--depth: ${depth} does not go with --replicas, which reads everything`;
-    throw new LockstepError('usage', text);
-  }
-  if (resume === undefined) return;
-  const text = '--resume: does not go with --replicas; --from goes on where it ended';
-  throw new LockstepError('usage', text);
+function refuseBeside(flags: VerifyFlags): void {
+  refuseDepth(flags, '--replicas, which reads everything');
+  const rule = ': does not go with --replicas; --from goes on where it ended';
+  refuseGiven({ '--resume': flags.resume }, rule);
+}
+
+function refuseDepth({ depth, hasDepth }: VerifyFlags, other: string): void {
+  if (!hasDepth || depth === 'full') return;
+  throw ruleError('--depth', `${depth} does not go with ${other}`);
 }
 
 /** Runs another comparison instead if the stream has sources. */
 function orSources<T>(flags: VerifyFlags, gathering: () => Promise<T>) {
   return async (error: unknown): Promise<T> => {
     if (toErrorData(error).detail?.['hasSources'] !== true) throw error;
-    refuseWithSources(flags);
+    refuseDepth(flags, 'a stream that has sources: all of it is read');
+    // Each source has its own sequences.
+    const ranges = { '--from': flags.from, '--to': flags.to, '--resume': flags.resume };
+    refuseGiven(ranges, ': does not go with a stream that has sources');
     return await gathering();
   };
-}
-
-/** Each source has its own sequences. Errors: usage, naming the flag. */
-function refuseWithSources({ from, to, resume, depth, hasDepth }: VerifyFlags): void {
-  if (hasDepth && depth !== 'full') {
-    const text = `--depth: ${depth} does not go with a stream that has sources: all of it is read`;
-    throw new LockstepError('usage', text);
-  }
-  const [flag] = Object.entries({ '--from': from, '--to': to, '--resume': resume }).find(
-    ([, given]) => given !== undefined,
-  ) ?? [null];
-  if (flag === null) return;
-  throw new LockstepError('usage', `${flag}: does not go with a stream that has sources`);
 }
 
 /** Refuses comparison flags if nothing is compared. Errors: usage, naming the flag. */
@@ -244,21 +221,15 @@ function refuseIdle(flags: VerifyFlags): void {
   const { permissions, dryRun, watch, resume, strict } = flags;
   if (permissions !== true && dryRun !== true) return;
   const beside = permissions === true ? '--permissions' : '--dry-run';
-  const [idle] = Object.entries({
-    ...{ '--watch': watch, '--resume': resume, '--strict': strict },
-    '--dry-run': permissions === true ? dryRun : undefined,
-  }).find(([, given]) => given !== undefined) ?? [null];
-  if (idle === null) return;
-  throw new LockstepError('usage', `${idle}: does not go with ${beside}, which compares nothing`);
+  const rule = `: does not go with ${beside}, which compares nothing`;
+  refuseGiven({ '--watch': watch, '--resume': resume, '--strict': strict }, rule);
+  if (permissions === true) refuseGiven({ '--dry-run': dryRun }, rule);
 }
 
 /** Errors: usage, naming the flag. */
 function requestOf(stream: string, flags: VerifyFlags): VerifyRequest {
   const { origin = null, depth } = flags;
-  for (const [where, name] of [
-    ['stream', stream],
-    ['--origin', origin],
-  ] as const) {
+  for (const [where, name] of Object.entries({ stream, '--origin': origin })) {
     if (name !== null && !isStreamName(name)) throw usageError(where, name, 'a name of a stream');
   }
   const rate = parseSize('--rate', flags.rate.replace(/\/s$/, ''));

@@ -1,9 +1,9 @@
 /** `lockstep worker`: plays seeds for sweeps that were started on other machines. */
-import { availableParallelism } from 'node:os';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { parseCount, parsePositiveDuration } from '../base/units.js';
+import { parsePositiveDuration } from '../base/units.js';
 import { sweepsOn } from '../farm/sweeps.js';
 import { work } from '../farm/worker.js';
+import { parseCores } from '../kit/environment.js';
 import { version } from '../kit/version.js';
 import { counted, grouped, jsonLine, printed, table } from '../base/text.js';
 import type { ConnectionFlags } from './connection-flags.js';
@@ -18,7 +18,7 @@ export interface WorkerFlags extends ConnectionFlags, OutputFlags {
   readonly json?: boolean;
 }
 
-const SAY_EVERY_MS = 5_000;
+const PRINT_EVERY_MS = 5_000;
 
 export async function worker(flags: WorkerFlags): Promise<void> {
   using signals = new Signals();
@@ -31,23 +31,23 @@ export async function worker(flags: WorkerFlags): Promise<void> {
 
 async function run(flags: WorkerFlags, signal: AbortSignal): Promise<void> {
   if (flags.json === true) throw new LockstepError('usage', '--json belongs to --list');
-  const cores = parseCount('--cores', flags.cores ?? availableParallelism(), { min: 1, max: 256 });
+  const cores = parseCores('--cores', flags.cores);
   const idleMs = flags.idle === undefined ? null : parsePositiveDuration('--idle', flags.idle);
   const status = statusStream(flags);
   await using board = await openBoard(flags, signal);
   status.write(`worker: ready, ${counted(cores, 'core')}\n`);
   let seeds = 0;
-  let saidMs = performance.now();
-  const say = (): void => {
-    saidMs = performance.now();
+  let printedMs = performance.now();
+  const print = (): void => {
+    printedMs = performance.now();
     status.write(`worker: ${counted(seeds, 'seed')} judged\n`);
   };
   const onSeeds = (more: number): void => {
     seeds += more;
-    if (performance.now() - saidMs >= SAY_EVERY_MS) say();
+    if (performance.now() - printedMs >= PRINT_EVERY_MS) print();
   };
   await work({ board, version: version(), cores, idleMs, signal, onSeeds });
-  say();
+  print();
 }
 
 async function list(flags: WorkerFlags, signal: AbortSignal): Promise<void> {

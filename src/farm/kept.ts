@@ -3,15 +3,13 @@
  * file changes only as a whole, so that neither a signal nor a full disk loses a replay. Replays
  * that hold in this version stay, and a new failure gets a file of its own.
  */
-import { readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { LockstepError } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import type { Claim } from '../files/claim.js';
-import { makeDirectory, removeQuietly } from '../files/directory.js';
-import { isKept, keptName, partOf } from '../files/layout.js';
-import { cannotWrite, causeOf } from '../files/output-file.js';
-import { claimed } from '../files/output-folder.js';
+import { isKept, keptName } from '../files/layout.js';
+import { cannotWrite, causeOf, replaceFile } from '../files/output-file.js';
+import { claimFolder } from '../files/output-folder.js';
 import { canShrink } from '../kit/replay-files.js';
 import type { Replayable } from '../sim/replay/replay.js';
 import type { KeptReplay } from '../verdict/farm.js';
@@ -53,19 +51,14 @@ export class KeptReplays implements Disposable {
   /** Errors: usage, if the folder is in use or not writable, or if a replay cannot be read. */
   static async open(options: KeptOptions): Promise<KeptReplays> {
     const { dir, read } = options;
-    let claim: Claim | null = null;
+    const claim = await claimFolder('--keep', dir);
     try {
-      makeDirectory(dir);
-      claim = await claimed('--keep', dir);
       const names = readdirSync(dir).filter(isKept).sort();
-      return new KeptReplays(
-        options,
-        claim,
-        new Map(names.map((name) => [name, read(join(dir, name))])),
-      );
+      const runs = new Map(names.map((name) => [name, read(join(dir, name))]));
+      return new KeptReplays(options, claim, runs);
     } catch (error) {
-      claim?.[Symbol.dispose]();
-      throw error instanceof LockstepError ? error : cannotWrite('--keep', dir, error);
+      claim[Symbol.dispose]();
+      throw cannotWrite('--keep', dir, error);
     }
   }
 
@@ -128,11 +121,9 @@ export class KeptReplays implements Disposable {
     for (const [name, text] of this.#unwritten) {
       const path = join(this.#options.dir, name);
       try {
-        writeFileSync(partOf(path), text, { flush: true });
-        renameSync(partOf(path), path);
+        replaceFile(path, text, true);
         this.#unwritten.delete(name);
       } catch (error) {
-        removeQuietly(partOf(path));
         const text = `--keep: ${path}: not written (${causeOf(error)})`;
         if (!this.#hasWarned) this.#options.onWarning(text);
         this.#hasWarned = true;

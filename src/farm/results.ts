@@ -29,6 +29,6 @@ export async function resultAt(
       await ask();
       askedAt = performance.now();
     }
-    await sleep(LOOK_EVERY_MS, undefined, signal === undefined ? {} : { signal });
+    await sleep(LOOK_EVERY_MS, undefined, { signal });
   }
 }

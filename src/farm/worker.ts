@@ -2,6 +2,7 @@
  * A worker takes ranges of seeds from the board, plays them, and acknowledges a range once its
  * reports are stored. A range whose worker dies is handed to another one.
  */
+import { getOrInsert } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
 import { unlessAborted } from '../nats/interruption.js';
 import type { Taken, WorkBoard } from '../nats/work-board.js';
@@ -15,7 +16,7 @@ export interface WorkerOptions {
   readonly version: string;
   /** Threads that play seeds. */
   readonly cores: number;
-  /** Ends after this long without work; null: waits for ever. */
+  /** Ends after this long without work; null: never. */
   readonly idleMs: number | null;
   readonly signal: AbortSignal;
   /** Called with the number of seeds whose reports were just stored. */
@@ -153,14 +154,11 @@ class Players implements AsyncDisposable {
   }
 
   #open(sweep: string): Promise<Opened | null> {
-    const known = this.#opened.get(sweep);
-    if (known !== undefined) return known;
-    const opening = this.#board.load(sweep).then((bytes) => {
+    return getOrInsert(this.#opened, sweep, async () => {
+      const bytes = await this.#board.load(sweep);
       if (bytes === null) return null;
       const job = decodeJob(bytes);
       return { job, pool: new SeedPool(this.#cores, { subject: job.subject }) };
     });
-    this.#opened.set(sweep, opening);
-    return opening;
   }
 }

@@ -12,6 +12,7 @@ import { closeSync, openSync, readdirSync, rmSync, statSync, writeFileSync } fro
 import { join } from 'node:path';
 import { clearInterval, setInterval } from 'node:timers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { attempt } from '../base/errors.js';
 import { removeQuietly } from './directory.js';
 import { isRunning, thisProcess } from './owner.js';
 
@@ -117,11 +118,8 @@ function renewedMs(path: string): number | null {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? null;
 }
 
+/** If the folder or its disk is gone, writes to its files report that. */
 function renew(path: string): void {
-  try {
-    // Written, not touched: the time is then that of the machine that has the disk.
-    writeFileSync(path, '\n', { flag: 'r+' });
-  } catch {
-    // The folder was removed, or its disk is gone. Writes to its files will report that.
-  }
+  // Written, not touched: the time is then that of the machine that has the disk.
+  attempt(() => writeFileSync(path, '\n', { flag: 'r+' }));
 }

@@ -48,12 +48,8 @@ export function isKept(name: string): boolean {
 /** A file name has up to 255 bytes. */
 const KEPT_MAX = 200;
 
-const NAMES = [
-  /^events\.ndjson$/,
-  /^summary\.json$/,
-  /^bench\.json$/,
-  /^transcript\.txt$/,
-  /^report\.html$/,
+const NAMES = [EVENTS_FILE, SUMMARY_FILE, BENCH_FILE, TRANSCRIPT_FILE, PAGE_FILE];
+const PATTERNS = [
   /^log-[\w-]+\.txt$/,
   /^seed-\d+\.(ndjson|html)$/,
   /^replay-([a-z0-9]+-)*\d+\.(json|yaml|ndjson|html)$/,
@@ -61,7 +57,7 @@ const NAMES = [
 
 export function isOurs(name: string): boolean {
   const whole = name.replace(/\.part$/, '');
-  return NAMES.some((pattern) => pattern.test(whole));
+  return NAMES.includes(whole) || PATTERNS.some((pattern) => pattern.test(whole));
 }
 
 /** The name of a file until it is complete. */

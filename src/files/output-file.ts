@@ -7,13 +7,15 @@ import {
   existsSync,
   openSync,
   realpathSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { LockstepError, toErrorData } from '../base/errors.js';
-import { makeDirectory, removeIfEmpty } from './directory.js';
+import { attempt, LockstepError, toErrorData } from '../base/errors.js';
+import { makeDirectory, removeIfEmpty, removeQuietly } from './directory.js';
+import { partOf } from './layout.js';
 
 /** As the name of an output, this means standard output. */
 export const STANDARD_OUTPUT = '-';
@@ -38,7 +40,7 @@ export function checkOutputFile(option: string, path: string): void {
     made = makeDirectory(dirname(path));
     checkWritable(option, path);
   } catch (error) {
-    throw error instanceof LockstepError ? error : cannotWrite(option, path, error);
+    throw cannotWrite(option, path, error);
   } finally {
     for (const dir of made.reverse()) removeIfEmpty(dir);
   }
@@ -57,7 +59,7 @@ export function checkName(option: string | null, path: string, what: 'file' | 'f
 
 /** Whether both paths lead to one existing file. */
 export function isSameFile(path: string, other: string): boolean {
-  return existsSync(path) && existsSync(other) && realpathSync(path) === realpathSync(other);
+  return attempt(() => realpathSync(path) === realpathSync(other)) ?? false;
 }
 
 /** The path without links. The file and its folders may be missing. */
@@ -75,7 +77,18 @@ export function tryToOpen(path: string): void {
   if (stats === undefined) rmSync(realpathSync(path));
 }
 
+/** After a crash the file has its old text or the new one. Throws the file system's error. */
+export function replaceFile(path: string, text: string | Uint8Array, flush = false): void {
+  try {
+    writeFileSync(partOf(path), text, { flush });
+    renameSync(partOf(path), path);
+  } finally {
+    removeQuietly(partOf(path));
+  }
+}
+
 export function cannotWrite(option: string | null, path: string, error: unknown): LockstepError {
+  if (error instanceof LockstepError) return error;
   const text = `${placeOf(option, path)}: cannot be written to (${causeOf(error)})`;
   return new LockstepError('usage', text);
 }

@@ -3,29 +3,22 @@
  * earlier run are first moved to a folder inside it, `earlier-1` and so on. So files of different
  * runs never mix, and none is lost.
  */
-import {
-  copyFileSync,
-  lstatSync,
-  readdirSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, lstatSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { LockstepError, toErrorData } from '../base/errors.js';
+import { attempt, LockstepError, toErrorData } from '../base/errors.js';
 import { Claim } from './claim.js';
 import { makeDirectory, removeIfEmpty, removeQuietly } from './directory.js';
+import { DRIVER_FOLDERS, earlierFolder, EVENTS_FILE, isOurs, nthOfEarlier } from './layout.js';
 import {
-  DRIVER_FOLDERS,
-  earlierFolder,
-  EVENTS_FILE,
-  isOurs,
-  nthOfEarlier,
-  partOf,
-} from './layout.js';
-import { cannotWrite, causeOf, OutputFile, placeOf, checkName, tryToOpen } from './output-file.js';
+  cannotWrite,
+  causeOf,
+  checkName,
+  isSameFile,
+  OutputFile,
+  placeOf,
+  replaceFile,
+  tryToOpen,
+} from './output-file.js';
 
 export interface OutputOptions {
   /** The option that named the folder, for errors and warnings: `--out-dir`. Null: none did. */
@@ -82,7 +75,6 @@ export class OutputFolder implements Disposable {
     } catch (error) {
       folder?.discard();
       folder?.[Symbol.dispose]();
-      if (error instanceof LockstepError) throw error;
       throw cannotWrite(option, path, error);
     }
   }
@@ -119,17 +111,14 @@ export class OutputFolder implements Disposable {
    */
   write(name: string, text: string | Uint8Array | (() => string)): string | null {
     const path = join(this.path, name);
-    const part = partOf(path);
     try {
       makeDirectory(this.path);
-      const isThrough = isOther(path);
-      writeFileSync(isThrough ? path : part, typeof text === 'function' ? text() : text);
-      if (!isThrough) renameSync(part, path);
+      const write = isOther(path) ? writeFileSync : replaceFile;
+      write(path, typeof text === 'function' ? text() : text);
       this.#whole.add(path);
       return path;
     } catch (error) {
       this.#failed(error);
-      rmSync(part, { force: true });
       return null;
     }
   }
@@ -170,9 +159,8 @@ export class OutputFolder implements Disposable {
 
   async #setEarlierAside(): Promise<void> {
     const { option, reads = [], writes = [] } = this.#options;
-    const inputs = reads.flatMap((path) => realPathOf(path) ?? []);
     const isInput = (name: string): boolean =>
-      !writes.includes(name) && inputs.includes(realPathOf(join(this.path, name)) ?? '');
+      !writes.includes(name) && reads.some((path) => isSameFile(path, join(this.path, name)));
     for (const name of readdirSync(this.path).filter(isOurs)) {
       if (!isInput(name)) this.#move(name);
     }
@@ -201,8 +189,18 @@ export class OutputFolder implements Disposable {
   }
 }
 
+/** Creates a folder and claims it. Errors: usage, if it is not writable or is in use. */
+export async function claimFolder(option: string, dir: string): Promise<Claim> {
+  try {
+    makeDirectory(dir);
+    return await claimed(option, dir);
+  } catch (error) {
+    throw cannotWrite(option, dir, error);
+  }
+}
+
 /** Errors: usage, if another running process holds the folder. */
-export async function claimed(option: string | null, dir: string): Promise<Claim> {
+async function claimed(option: string | null, dir: string): Promise<Claim> {
   const claim = await Claim.take(dir);
   if (claim instanceof Claim) return claim;
   const text =
@@ -223,18 +221,5 @@ function isOther(path: string): boolean {
 }
 
 function isPlainFile(path: string): boolean {
-  try {
-    return lstatSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
-
-/** Null: there is no such file. */
-function realPathOf(path: string): string | null {
-  try {
-    return realpathSync(path);
-  } catch {
-    return null;
-  }
+  return attempt(() => lstatSync(path).isFile()) ?? false;
 }

@@ -5,6 +5,7 @@
  */
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { textIn } from './directory.js';
 
 export interface Owner {
   readonly pid: number;
@@ -47,12 +48,8 @@ function startOf(pid: number): string | null {
 
 /** Null: this system does not report it, or the process is gone. */
 function statusOf(pid: number): readonly string[] | null {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  } catch {
-    return null;
-  }
+  const stat = textIn(`/proc/${pid}/stat`);
+  return stat === '' ? null : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 export function spaceOf(): string {

@@ -3,7 +3,8 @@
  * checkers read nothing else, so a history can come from a recorder, from a file, or from a program
  * in another language.
  */
-import { LockstepError } from '../base/errors.js';
+import { getOrInsert } from '../base/collections.js';
+import { LockstepError, ruleError } from '../base/errors.js';
 import { refusal } from '../scenario/words.js';
 
 /** The names of the operations of each kind of object. */
@@ -54,9 +55,7 @@ export function callsOf(name: ObjectName, history: History): Map<string, Call[]>
   const byKey = new Map<string, Call[]>();
   for (const [at, operation] of operations.entries()) {
     const call = checkedCall(name, operation, at);
-    const calls = byKey.get(operation.key);
-    if (calls === undefined) byKey.set(operation.key, [call]);
-    else calls.push(call);
+    getOrInsert(byKey, operation.key, () => []).push(call);
   }
   return byKey;
 }
@@ -142,10 +141,7 @@ export function dataOf(value: unknown, where: string, depth = 0): unknown {
   if (value === 0) return 0;
   if (typeof value !== 'object') return value;
   if (depth === DEPTH_MAX) {
-    throw new LockstepError(
-      'usage',
-      `${where}: more than ${DEPTH_MAX} lists or objects inside each other`,
-    );
+    throw ruleError(where, `more than ${DEPTH_MAX} lists or objects inside each other`);
   }
   const inner = (each: unknown): unknown => dataOf(each, where, depth + 1);
   if (value instanceof Uint8Array) return Uint8Array.from(value);

@@ -6,7 +6,7 @@
  *
  * A dequeue without an answer may have taken any one value, which excuses one that is missing.
  */
-import { LockstepError, ruleError } from '../base/errors.js';
+import { checkWord, ruleError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
 import { counted } from '../base/text.js';
 import { checkKeys, refusal } from '../scenario/words.js';
@@ -19,8 +19,16 @@ import {
   type Call,
   type History,
 } from './operation.js';
-import { aboutKey, OK, unanswered, unknown, violated } from './report.js';
-import type { Explanation, HistoryReport, Violation } from './report.js';
+import {
+  aboutKey,
+  OK,
+  unanswered,
+  unknown,
+  violated,
+  type Explanation,
+  type HistoryReport,
+  type Violation,
+} from './report.js';
 
 export interface QueueOptions {
   /** At least once is enough; by default a second time is wrong. */
@@ -36,9 +44,7 @@ export interface QueueOptions {
 export function checkQueue(history: History, options: QueueOptions = {}): HistoryReport {
   checkKeys('checkQueue', options, ['duplicates', 'order']);
   const { duplicates, order } = options;
-  if (duplicates !== undefined && duplicates !== 'allowed') {
-    throw ruleError('checkQueue: duplicates', "write 'allowed', or leave it out");
-  }
+  checkWord('checkQueue: duplicates', duplicates, 'allowed');
   if (order !== undefined && order !== 'any' && order !== 'total') {
     throw refusal('checkQueue: order', order, 'total or any');
   }
@@ -107,10 +113,7 @@ class Queue {
     const where = `history[${call.at}].value`;
     if (value === NOTHING) throw refusal(where, null, 'a value to enqueue');
     if (this.#values.has(value)) {
-      throw new LockstepError(
-        'usage',
-        `${where}: ${plain(value)} is enqueued twice; add an id to it`,
-      );
+      throw ruleError(where, `${plain(value)} is enqueued twice; add an id to it`);
     }
     this.#values.set(value, { text: plain(value), enqueue: call, dequeue: undefined });
   }

@@ -2,6 +2,7 @@
  * A set for each key. Each of its elements is an object by itself that is there or not, so a long
  * history of large answers is checked in a time that grows with the answers.
  */
+import { getOrInsert } from '../base/collections.js';
 import { plain } from '../base/plain.js';
 import { checkKeys } from '../scenario/words.js';
 import { checkParts, LIMITS, type Limits, type Part } from './linearizable.js';
@@ -126,11 +127,7 @@ class Elements {
   }
 
   #element(member: string): Element {
-    let element = this.#elements.get(member);
-    if (element === undefined) {
-      element = { changes: [], isRemoved: false, with: [], without: [] };
-      this.#elements.set(member, element);
-    }
-    return element;
+    const unseen = (): Element => ({ changes: [], isRemoved: false, with: [], without: [] });
+    return getOrInsert(this.#elements, member, unseen);
   }
 }

@@ -159,5 +159,5 @@ function slotAt(position: number): string {
 }
 
 function rowsOf(rows: readonly (readonly string[])[]): string[] {
-  return table(rows, new Set()).map((line) => `  ${line}`);
+  return table(rows).map((line) => `  ${line}`);
 }

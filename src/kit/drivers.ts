@@ -1,8 +1,12 @@
 /** The drivers that a caller can name. */
 import type { Driver } from '../scenario/driver.js';
+import { refuseLive } from '../scenario/origins.js';
+import { planScenario } from '../scenario/parse.js';
 import type { Players } from '../scenario/possible.js';
 import type { Environment } from '../nats/environment.js';
 import { lacksServer, natsDriver } from '../nats/driver.js';
+import type { ReadFile, ScenarioSource } from '../scenario/source.js';
+import type { Plan } from '../scenario/types.js';
 import { simDriver } from '../sim/driver.js';
 import { threadsDriver } from '../threads/driver.js';
 import { driverNameOf, type TestDriver } from './driver-names.js';
@@ -29,4 +33,15 @@ export function playersOf(drivers: readonly Driver[], choose: string): Players {
 /** Errors: usage. */
 export function driverOf(where: string, name: string): Driver {
   return DRIVERS[driverNameOf(where, name)];
+}
+
+/** Plans a scenario that only the simulator plays. Errors: usage. */
+export function planOnSim(
+  { raw, where }: ScenarioSource,
+  readFile: ReadFile,
+  choose = 'use lockstep run --on',
+): Plan {
+  const plan = planScenario(raw, where, readFile, { players: playersOf([simDriver], choose) });
+  refuseLive('sim', plan);
+  return plan;
 }

@@ -2,13 +2,13 @@
  * All environment variables of lockstep in one table: the flag that each one replaces and how its
  * value is parsed. Any other variable that starts with LOCKSTEP_ counts as a typing error.
  */
+import { availableParallelism } from 'node:os';
 import { LockstepError, usageError } from '../base/errors.js';
 import { plain } from '../base/plain.js';
 import { parseCount, parsePositiveDuration } from '../base/units.js';
+import type { Environment } from '../nats/environment.js';
 import { meant } from '../scenario/words.js';
 import { driverNameOf, type TestDriver } from './driver-names.js';
-
-export type Environment = Readonly<Record<string, string | undefined>>;
 
 interface Variable<Value> {
   /** Commands with this flag use the variable if the flag is not given. */
@@ -18,15 +18,15 @@ interface Variable<Value> {
 }
 
 const PREFIX = 'LOCKSTEP_';
-export const CORES_MAX = 256;
+/** Errors: usage. */
+export function parseCores(where: string, cores: unknown = availableParallelism()): number {
+  return parseCount(where, cores, { min: 1, max: 256 });
+}
 
 const VARIABLES = {
   SEED: { flag: '--seed', read: (name, text) => parseCount(name, text, { min: 0 }) },
   SEEDS: { flag: '--seeds', read: (name, text) => parseCount(name, text, { min: 1 }) },
-  CORES: {
-    flag: '--cores',
-    read: (name, text) => parseCount(name, text, { min: 1, max: CORES_MAX }),
-  },
+  CORES: { flag: '--cores', read: parseCores },
   ON: { flag: '--on', read: driversIn },
   TIME_LIMIT: { flag: '--time-limit', read: parsePositiveDuration },
   CHECK_DETERMINISM: { flag: '--check-determinism', read: switchIn },

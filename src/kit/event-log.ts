@@ -2,7 +2,8 @@
  * Writes the event stream of one run to a file while the run plays: first `run` and `config`, then
  * the driver's events, and last the result.
  */
-import type { OutputFile } from '../files/output-file.js';
+import { EVENTS_FILE, pageFileOf } from '../files/layout.js';
+import type { OutputFolder } from '../files/output-folder.js';
 import { renderPage } from '../page/document.js';
 import { StoryTeller } from '../page/story.js';
 import type { ClusterEvent } from '../scenario/driver.js';
@@ -56,15 +57,18 @@ export function drawnEnd(
 }
 
 export class EventLog {
+  readonly folder: OutputFolder;
   readonly #teller = new StoryTeller();
-  readonly #file: OutputFile;
+  readonly #name: string;
   readonly #run: LoggedRun;
   #isBegun = false;
   #isEnded = false;
   #lastMs = 0;
 
-  constructor(file: OutputFile, run: LoggedRun) {
-    this.#file = file;
+  /** @param name  of the file; the HTML report is written beside it */
+  constructor(folder: OutputFolder, run: LoggedRun, name = EVENTS_FILE) {
+    this.folder = folder;
+    this.#name = name;
     this.#run = run;
   }
 
@@ -85,8 +89,10 @@ export class EventLog {
     this.#isEnded = true;
   }
 
-  /** Renders the HTML report of all events so far. */
-  readonly page = (): string => renderPage(this.#teller.story());
+  /** Writes the HTML report of all events so far. Returns its path; null: it was not written. */
+  writePage(): string | null {
+    return this.folder.write(pageFileOf(this.#name), () => renderPage(this.#teller.story()));
+  }
 
   #begin(): void {
     this.#isBegun = true;
@@ -97,7 +103,7 @@ export class EventLog {
 
   #write(atMs: number, body: RunEventBody): void {
     if (!this.#isBegun) this.#begin();
-    this.#file.write(`${encodeEvent(atMs, body)}\n`);
+    this.folder.file(this.#name).write(`${encodeEvent(atMs, body)}\n`);
     this.#teller.take({ ...body, at: atMs });
   }
 }

@@ -2,9 +2,10 @@
  * How a user starts this program again in the same folder. Printed commands start with it, so that
  * they can be pasted: `npx lockstep`, `lockstep` or `node dist/src/cli/main.js`.
  */
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { quoted } from '../base/text.js';
+import { isSameFile } from '../files/output-file.js';
 import { packagePath } from './package.js';
 
 /** How this process was started. */
@@ -48,7 +49,7 @@ function packageFlags(env: Start['env']): string[] {
 function isInstalledFor(folder: string): boolean {
   const bin = join(folder, PACKAGE_BINS, BIN);
   if (existsSync(bin) || existsSync(`${bin}.cmd`)) {
-    return isSame(join(folder, 'node_modules', 'lockstep'), packagePath());
+    return isSameFile(join(folder, 'node_modules', 'lockstep'), packagePath());
   }
   const parent = dirname(folder);
   return parent !== folder && isInstalledFor(parent);
@@ -62,9 +63,5 @@ function isOnPath(path: string): boolean {
   const own = packagePath('dist/src/cli/main.js');
   const folders = path.split(delimiter).filter((folder) => !folder.endsWith(PACKAGE_BINS));
   const first = folders.map((folder) => join(folder, BIN)).find((file) => existsSync(file));
-  return first !== undefined && isSame(first, own);
-}
-
-function isSame(one: string, other: string): boolean {
-  return existsSync(one) && existsSync(other) && realpathSync(one) === realpathSync(other);
+  return first !== undefined && isSameFile(first, own);
 }

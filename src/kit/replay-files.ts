@@ -14,7 +14,7 @@ import { shrinkScenario, type ShrunkScenario } from '../sim/shrink/scenario.js';
 import type { Shrinker } from '../sim/shrink/shrinker.js';
 import { FOCUSES } from '../sim/swarm/focus.js';
 import { drawSwarm } from '../sim/swarm/swarm.js';
-import type { FailedSeed, SeedFailure, SweepSummary } from '../verdict/sweep.js';
+import type { FailedSeed, SeedFailure, SweepAsked, SweepSummary } from '../verdict/sweep.js';
 import { commandLine } from './program.js';
 import { scenarioFile } from './scenario-file.js';
 import { logSeed } from './seed-log.js';
@@ -35,6 +35,9 @@ export interface SweepShrinkRequest extends ShrinkRequest {
   readonly scenario: { readonly scenario: Scenario; readonly readFile: ReadFile } | null;
 }
 
+/** The time for shrinking one seed. */
+export const SHRINK_LIMIT_DEFAULT = '30s';
+
 /** Only the first few failures of a sweep are shrunk, because one bug often fails many seeds. */
 const SHRUNK_MAX = 3;
 
@@ -50,21 +53,15 @@ export async function withReplays(
   onText: (line: string) => void,
 ): Promise<SweepSummary> {
   const hasher = await loadHasher();
-  const { beyondQuorum, focus: leaning } = summary.asked;
-  const focus = FOCUSES.find((each) => each === leaning);
-  const { scenario, folder } = request;
+  const { scenario = null, readFile = noFile } = request.scenario ?? {};
+  const options = { hasher, folder: request.folder, shrink: request, readFile };
   const failed: FailedSeed[] = [];
   let shrunk = 0;
   for (const each of summary.failed) {
     const { seed } = each;
     const written =
       shrunk < SHRUNK_MAX && canShrink(each)
-        ? await writeReplay(
-            scenario === null
-              ? drawSwarm(seed, { beyondQuorum, focus })
-              : { ...scenario.scenario, seed },
-            { hasher, folder, shrink: request, readFile: scenario?.readFile ?? noFile },
-          )
+        ? await writeReplay(scenarioAt(seed, scenario, summary.asked), options)
         : null;
     if (written !== null) {
       shrunk++;
@@ -73,6 +70,13 @@ export async function withReplays(
     failed.push({ ...each, replay: written?.command ?? each.replay });
   }
   return { ...summary, failed };
+}
+
+/** The run of one seed of a sweep. @param scenario  null: the run is drawn */
+export function scenarioAt(seed: number, scenario: Scenario | null, asked: SweepAsked): Scenario {
+  if (scenario !== null) return { ...scenario, seed };
+  const focus = FOCUSES.find((each) => each === asked.focus);
+  return drawSwarm(seed, { beyondQuorum: asked.beyondQuorum, focus });
 }
 
 /** A drawn run reads no file. */

@@ -1,6 +1,5 @@
 /** Plays one seed of a sweep again to keep its events. */
 import type { Hasher } from '../base/hasher.js';
-import { pageFileOf } from '../files/layout.js';
 import type { OutputFolder } from '../files/output-folder.js';
 import type { PlayResult } from '../scenario/play.js';
 import { drawnPlan, playSeed, type SweepSubject } from '../sim/sweep/seeds.js';
@@ -18,14 +17,13 @@ export async function logSeed(
     subject.kind === 'drawn' ? drawnPlan(drawSwarm(seed, subject)) : { ...subject.plan, seed };
   const logged = loggedScenario(plan, 'sim');
   const run = subject.kind === 'drawn' ? { ...logged, name: 'drawn' } : logged;
-  const file = folder.file(name);
-  const log = new EventLog(file, run);
+  const log = new EventLog(folder, run, name);
   let result: PlayResult | null = null;
   const onResult = (ended: PlayResult): void => void (result = ended);
   const report = await playSeed(subject, seed, hasher, { onEvent: log.event, onResult });
   log.ended(endOf(report, result, replay));
-  file[Symbol.dispose]();
-  folder.write(pageFileOf(name), () => log.page());
+  folder.file(name)[Symbol.dispose]();
+  log.writePage();
   return report;
 }
 

@@ -2,6 +2,8 @@
  * Runs one sweep from its first seed to its summary. It plays the seeds on several cores and ends
  * when the first of these occurs: no more seeds, a plateau, the time limit, a failure, a signal.
  */
+import { defined } from '../base/collections.js';
+import { isObject, objectOf } from '../base/json.js';
 import { loaded } from '../scenario/own-origin.js';
 import type { ScenarioSource } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
@@ -32,10 +34,9 @@ export function onSimulator(
   settings: NonNullable<Scenario['sim']>,
 ): ScenarioSource {
   const { raw } = source;
-  const given = Object.entries(settings).filter(([, value]) => value !== undefined);
-  if (given.length === 0 || typeof raw !== 'object' || raw === null) return source;
-  const own = 'sim' in raw && typeof raw.sim === 'object' ? raw.sim : {};
-  return { ...source, raw: { ...raw, sim: { ...own, ...Object.fromEntries(given) } } };
+  const given = defined(settings);
+  if (Object.keys(given).length === 0 || !isObject(raw)) return source;
+  return { ...source, raw: { ...raw, sim: { ...objectOf(raw['sim']), ...given } } };
 }
 
 /**

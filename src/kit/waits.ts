@@ -57,7 +57,7 @@ function callFrames(what: string): string {
   return frames.filter((frame) => !frame.includes(OWN)).join('\n');
 }
 
-function framesOf({ stack = '' }: Error): string {
+export function framesOf({ stack = '' }: { readonly stack?: string }): string {
   const from = stack.search(/^ +at /m);
   return from < 0 ? '' : stack.slice(from);
 }
@@ -73,13 +73,13 @@ const WAITING = 'was still waiting when the test ended';
 
 export class Waits {
   readonly #begun: Begun[] = [];
-  #isTold = false;
+  #isReported = false;
 
   /**
    * From now on the caller reports forgotten calls, so their failures are not unhandled rejections.
    */
   tell(): void {
-    this.#isTold = true;
+    this.#isReported = true;
   }
 
   /**
@@ -98,7 +98,7 @@ export class Waits {
       () => (begun.state = 'was over in time, but nobody waited for it'),
       (error: unknown) => (begun.state = `failed (${plain(toErrorData(error).message)})`),
     );
-    if (this.#isTold) wait.quiet();
+    if (this.#isReported) wait.quiet();
     this.#begun.push(begun);
     return wait;
   }

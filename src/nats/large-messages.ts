@@ -14,6 +14,7 @@ import type { SeqRange, StoredMessage } from '../stream/types.js';
 import type { JetStreamAccess } from './access.js';
 import { takesNoReader } from './answers.js';
 import { messagesOf } from './batches.js';
+import { askOnce } from './patience.js';
 import { batchesOf, leaderOf, openConsumerReader, type ReadRequest } from './stream-reader.js';
 
 /** The sizes of a stream's messages, as far as its description reveals them. */
@@ -106,7 +107,7 @@ export class LargeMessages {
   }
 
   #shapeOf(stream: string): Promise<Shape> {
-    return kept(this.#shapes, stream, () => this.#shape(stream));
+    return askOnce(this.#shapes, stream, () => this.#shape(stream));
   }
 
   async #shape(stream: string): Promise<Shape> {
@@ -140,7 +141,7 @@ export class LargeMessages {
   #sizesAt(stream: string, seq: number, { part, last }: Shape): Promise<Sizes | null> {
     const at = Math.floor(seq / part);
     const range = { from: Math.max(1, at * part), to: Math.min(last, (at + 1) * part - 1) };
-    return kept(this.#sizes, `${stream} ${at}`, () =>
+    return askOnce(this.#sizes, `${stream} ${at}`, () =>
       this.#inTurn(() =>
         this.#list({ stream, ...range, ...(part < SEQ_MAX ? { atMost: part } : {}) }),
       ),
@@ -167,17 +168,6 @@ export class LargeMessages {
     }
     return { seqs, large };
   }
-}
-
-/**
- * Keeps each result, so that it is requested only once. A failure is not kept, because the server
- * may answer next time.
- */
-function kept<T>(known: Map<string, Promise<T>>, key: string, find: () => Promise<T>): Promise<T> {
-  const found = known.get(key) ?? find();
-  known.set(key, found);
-  found.catch(() => known.delete(key));
-  return found;
 }
 
 /**

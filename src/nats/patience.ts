@@ -1,5 +1,6 @@
 /** Retries requests for a while, because a server may be starting or a leader moving. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { getOrInsert } from '../base/collections.js';
 import { givenUp, isTransient } from './answers.js';
 
 /** How long to wait for a server that does not answer. */
@@ -27,4 +28,15 @@ export async function patiently<T>(
       await sleep(RETRY_MS);
     }
   }
+}
+
+/** Keeps each result, so that it is requested only once. After a failure the next call retries. */
+export function askOnce<T>(
+  known: Map<string, Promise<T>>,
+  key: string,
+  ask: () => Promise<T>,
+): Promise<T> {
+  const asked = getOrInsert(known, key, ask);
+  asked.catch(() => known.delete(key));
+  return asked;
 }

@@ -1,4 +1,5 @@
 /** The faults of a run: when each was in force, on whom, and how the cluster recovered from it. */
+import { getOrInsert } from '../base/collections.js';
 import { fieldsOf, listOf, numberOrNull, textOf, type Fields } from './fields.js';
 import type { FaultBand } from './types.js';
 
@@ -70,11 +71,8 @@ export class Bands {
   }
 
   #courseOf(id: string): Course {
-    const there = this.#courses.get(id);
-    if (there !== undefined) return there;
     const rest = { links: '', fromMs: null, toMs: null, reason: '', forMs: 0 };
     const course = { kind: '', slot: '', ...rest, state: 'uncovered' };
-    this.#courses.set(id, course);
-    return course;
+    return getOrInsert(this.#courses, id, () => course);
   }
 }

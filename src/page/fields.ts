@@ -1,5 +1,6 @@
 /** Fields of an event from a file. A field of another type reads as if it were missing. */
-export type Fields = Readonly<Record<string, unknown>>;
+import { isObject, type Json } from '../base/json.js';
+export type Fields = Json;
 
 export function textOf(fields: Fields, name: string): string {
   const value = fields[name];
@@ -19,14 +20,10 @@ export function numberOrNull(fields: Fields, name: string): number | null {
 
 export function fieldsOf(fields: Fields, name: string): Fields {
   const value = fields[name];
-  return isFields(value) ? value : {};
+  return isObject(value) ? value : {};
 }
 
 export function listOf(fields: Fields, name: string): readonly Fields[] {
   const value = fields[name];
-  return Array.isArray(value) ? value.filter(isFields) : [];
-}
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return Array.isArray(value) ? value.filter(isObject) : [];
 }

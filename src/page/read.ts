@@ -1,6 +1,7 @@
 /** Reads events line by line, however many there are, into the story of their run. */
-import { LockstepError, usageError } from '../base/errors.js';
-import { isFields, type Fields } from './fields.js';
+import { attempt, LockstepError, usageError } from '../base/errors.js';
+import { objectOf } from '../base/json.js';
+import type { Fields } from './fields.js';
 import { StoryTeller } from './story.js';
 import type { Story } from './types.js';
 
@@ -47,11 +48,6 @@ async function* linesOf(input: AsyncIterable<string>): AsyncGenerator<string> {
 
 /** Null: the line is not an event, which has a kind and a time. */
 function eventOf(line: string): Fields | null {
-  try {
-    const event: unknown = JSON.parse(line);
-    if (!isFields(event) || !Number.isFinite(event['at'])) return null;
-    return typeof event['kind'] === 'string' ? event : null;
-  } catch {
-    return null;
-  }
+  const event = objectOf(attempt((): unknown => JSON.parse(line)));
+  return Number.isFinite(event['at']) && typeof event['kind'] === 'string' ? event : null;
 }

@@ -2,9 +2,9 @@
  * Takes in the events of a run one by one, in the order of their file, and tells its story in a
  * bounded amount of data. Files of every release are read; unknown kinds of events are passed over.
  */
+import { getOrInsert } from '../base/collections.js';
 import { listOf as gapsIn, packed, type Gapped } from '../base/packed-gaps.js';
-import type { BucketSeries } from './buckets.js';
-import { TimeAxis } from './buckets.js';
+import { type BucketSeries, TimeAxis } from './buckets.js';
 import { Bands } from './bands.js';
 import { fieldsOf, listOf, numberOf, numberOrNull, textOf, type Fields } from './fields.js';
 import { LaneBuilder } from './lanes.js';
@@ -198,11 +198,7 @@ export class StoryTeller {
   }
 
   #laneOf(slot: string): LaneBuilder {
-    const there = this.#lanes.get(slot);
-    if (there !== undefined) return there;
-    const lane = new LaneBuilder(slot, this.#axis);
-    this.#lanes.set(slot, lane);
-    return lane;
+    return getOrInsert(this.#lanes, slot, () => new LaneBuilder(slot, this.#axis));
   }
 }
 

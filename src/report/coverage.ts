@@ -4,6 +4,7 @@
  * phase.
  */
 import { faultCellOf, PHASES } from '../base/cells.js';
+import { getOrInsert } from '../base/collections.js';
 import type { Cells, Gate } from '../verdict/coverage.js';
 import type { SweptFault } from '../verdict/swept-faults.js';
 import { grouped, printable, table } from '../base/text.js';
@@ -85,22 +86,14 @@ function countsOf(cells: Cells): Map<string, ByPhase> {
   for (const [name, count] of Object.entries(cells)) {
     const cell = faultCellOf(name);
     if (cell === null) continue;
-    const phases = entry(counts, cell.role, (): ByPhase => new Map());
-    entry(phases, cell.phase, (): ByKind => new Map()).set(cell.kind, count);
+    const phases = getOrInsert(counts, cell.role, (): ByPhase => new Map());
+    getOrInsert(phases, cell.phase, (): ByKind => new Map()).set(cell.kind, count);
   }
   // If faults fell on a role, its empty phases are worth a row, too. Other roles are left out.
   for (const [role, phases] of counts) {
     if ([...phases.values()].every((of) => of.size === 0)) counts.delete(role);
   }
   return counts;
-}
-
-function entry<V>(map: Map<string, V>, key: string, make: () => V): V {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const made = make();
-  map.set(key, made);
-  return made;
 }
 
 /** Splits words into rows of at most this many columns. The two spaces before each word count. */

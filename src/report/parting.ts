@@ -2,7 +2,7 @@
 import type { DriverName } from '../scenario/types.js';
 import type { Parting } from '../verdict/parting.js';
 import type { RunSummary } from '../verdict/types.js';
-import { duration, grouped, printable, table } from '../base/text.js';
+import { duration, grouped, joinLines, printable, table } from '../base/text.js';
 
 const HEAD = ['', 'verdict', 'last', 'messages', 'elections', 'stall', 'took', 'faults'];
 const RIGHT = new Set([2, 3, 4, 5, 6]);
@@ -33,8 +33,8 @@ export function renderPartings(
     ...summaries.map(({ driver, verdict }) => `${driver}: ${verdict}`),
     ...notPlayed.map((driver) => `${driver}: not played`),
   ];
-  if (isBrief) return textOf([...results, ...differences.filter((line) => line !== '')]);
-  return textOf([
+  if (isBrief) return joinLines([...results, ...differences.filter((line) => line !== '')]);
+  return joinLines([
     `scenario: ${printable(name)}`,
     `on ${drivers.join(', ')}, seed ${summaries[0]?.seed ?? 0}`,
     '',
@@ -44,10 +44,6 @@ export function renderPartings(
     ...uncomparedLines(drivers, compared),
     ...summaries.map(({ driver, replay }) => `replay on ${driver}: ${printable(replay)}`),
   ]);
-}
-
-function textOf(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
 }
 
 function notPlayedRow(driver: DriverName): string[] {
@@ -89,6 +85,6 @@ function partingLines(drivers: readonly string[], found: readonly Parting[]): st
   if (found.length === 0) return ['drivers agree', ''];
   return found.flatMap(({ what, found: texts }) => {
     const rows = drivers.map((driver, at) => [`  ${driver}`, printable(texts[at] ?? '')]);
-    return [`drivers differ in: ${what}`, ...table(rows, new Set()), ''];
+    return [`drivers differ in: ${what}`, ...table(rows), ''];
   });
 }

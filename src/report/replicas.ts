@@ -1,8 +1,18 @@
-/** A comparison of a stream's replicas, as text for people and machines. */
+/** A comparison of a stream's replicas, as text for people. */
+import { duration } from '../base/duration-text.js';
+import type { CountsReport } from '../verify/replicas/counts.js';
 import type { AgainstOrigin, Disagreement, ReplicasReport } from '../verify/replicas/report.js';
 import type { ReplicaExcuse } from '../verify/replicas/facts.js';
-import { counted, grouped, groupedRange, listed, printed, section, table } from '../base/text.js';
-import { RANGES_SHOWN, sizeText, spanText } from './verify.js';
+import {
+  counted,
+  countsText,
+  grouped,
+  groupedRange,
+  listed,
+  section,
+  table,
+} from '../base/text.js';
+import { loadText, RANGES_SHOWN, reasonText, sizeText, spanText, total } from './verify.js';
 
 const MEANING: Readonly<Record<ReplicaExcuse, string>> = {
   settled: 'they agreed when they were read again',
@@ -12,7 +22,7 @@ const MEANING: Readonly<Record<ReplicaExcuse, string>> = {
   head: "below the stream's first: max_msgs or max_bytes leaves no room for it",
 };
 
-export function renderReplicas(report: ReplicasReport): string {
+export function replicasLines(report: ReplicasReport): string[] {
   const { replicas, coverage, differences, behind, explained, unconfirmed, load } = report;
   const rows = Object.entries(replicas).map(([server, { leader, current, read, ...rest }]) => [
     `replica ${server}`,
@@ -24,7 +34,7 @@ export function renderReplicas(report: ReplicasReport): string {
     return `${grouped(count)} ${kind}: ${groupedRange({ first, last })}: ${MEANING[kind]}`;
   });
   const seenOnce = unconfirmed.map((range) => `${groupedRange(range)}: could not be judged again`);
-  const lines = [
+  return [
     replicasHeadline(report),
     '',
     ...table(rows, new Set([2])),
@@ -34,32 +44,19 @@ export function renderReplicas(report: ReplicasReport): string {
     ...section('behind', behind.map(disagreementText)),
     ...section('seen once', seenOnce.slice(0, RANGES_SHOWN)),
     ...section('explained', explanations),
-    `load      ${counted(load.msgs, 'message')}, ${sizeText(load.bytes)}, ` +
-      counted(load.api_calls, 'request'),
+    `load      ${loadText(load)}`,
     `next      ${report.next}`,
   ];
-  return printed(lines);
 }
 
-/** The result in one line: the first line of the text, and all that a monitor shows. */
-export function replicasHeadline(report: ReplicasReport): string {
-  const { result, reason, stream, replicas, coverage, differences } = report;
+/** The result in one line. */
+function replicasHeadline(report: ReplicasReport): string {
+  const { result, stream, replicas, coverage, differences } = report;
   const read = Object.keys(replicas).filter((server) => replicas[server]!.read !== 'none');
   const whole = `${stream.name} on ${listed(read)}`;
   const text = `${result}: ${whole}, ${spanText(coverage, 1)}`;
-  const why = reason === null ? '' : `: ${reason}`;
-  switch (result) {
-    case 'identical':
-      return text;
-    case 'explained':
-      return `${text}: every difference has its reason`;
-    case 'different': {
-      const count = differences.reduce((sum, difference) => sum + difference.count, 0);
-      return `${text}: they disagree at ${counted(count, 'sequence')}${why}`;
-    }
-    case 'inconclusive':
-      return text + why;
-  }
+  const disagree = `: they disagree at ${counted(total(differences), 'sequence')}`;
+  return text + (result === 'different' ? disagree : '') + reasonText(report);
 }
 
 /** `1 missing: 51: n1 and n2 hold the same, n3 has none` */
@@ -69,9 +66,11 @@ function disagreementText(difference: Disagreement): string {
   const more = ranges.length - RANGES_SHOWN;
   const rest = more > 0 ? ` and ${counted(more, 'more range')}` : '';
   const parties = [
-    ...holding.map((servers, at) => `${named(servers)} ${heldText(servers, at)}`),
-    ...(lacking.length === 0 ? [] : [`${named(lacking)} ${have(lacking)} none`]),
-    ...(unread.length === 0 ? [] : [`${named(unread)} ${be(unread)} not read there`]),
+    ...holding.map((servers, at) => `${listed(servers)} ${heldText(servers, at)}`),
+    ...(lacking.length === 0 ? [] : [`${listed(lacking)} ${verb(lacking, 'has', 'have')} none`]),
+    ...(unread.length === 0
+      ? []
+      : [`${listed(unread)} ${verb(unread, 'was', 'were')} not read there`]),
   ];
   return `${grouped(count)} ${kind}: ${shown}${rest}: ${parties.join(', ')}`;
 }
@@ -81,27 +80,34 @@ function againstText({ seq, held_by_origin, like_origin, unlike_origin }: Agains
   const text = `${grouped(seq)}: the origin holds`;
   if (!held_by_origin) return `${text} none that the mirror takes`;
   if (like_origin.length === 0) return `${text} another one than each of them`;
-  const unlike = unlike_origin.length === 0 ? '' : `, and ${named(unlike_origin)} not`;
-  return `${text} what ${named(like_origin)} ${hold(like_origin)}${unlike}`;
+  const unlike = unlike_origin.length === 0 ? '' : `, and ${listed(unlike_origin)} not`;
+  return `${text} what ${listed(like_origin)} ${verb(like_origin, 'holds', 'hold')}${unlike}`;
 }
 
-function hold(servers: readonly string[]): string {
-  return servers.length === 1 ? 'holds' : 'hold';
+function verb(servers: readonly string[], singular: string, plural: string): string {
+  return servers.length === 1 ? singular : plural;
 }
 
 function heldText(servers: readonly string[], at: number): string {
-  if (at > 0) return `${have(servers)} another one`;
+  if (at > 0) return `${verb(servers, 'has', 'have')} another one`;
   return servers.length > 1 ? 'hold the same' : 'has one';
 }
 
-function named(servers: readonly string[]): string {
-  return listed(servers);
-}
-
-function have(servers: readonly string[]): string {
-  return servers.length === 1 ? 'has' : 'have';
-}
-
-function be(servers: readonly string[]): string {
-  return servers.length === 1 ? 'was' : 'were';
+/** Replicas compared by the counts of their servers. */
+export function countsLines(report: CountsReport): string[] {
+  const rows = Object.entries(report.replicas).map(([server, { leader, current, state }]) => [
+    `replica ${server}`,
+    leader ? 'leader' : current ? 'current' : 'not current',
+    ...(state === null ? ['no answer'] : [countsText(state), sizeText(state.bytes)]),
+  ]);
+  const { looks, watchedMs } = report;
+  const watched = looks === 1 ? '' : ` in ${duration(watchedMs)}`;
+  const whole = `${report.stream.name} on ${listed(Object.keys(report.replicas))}`;
+  return [
+    `${report.result}: ${whole}, by the counts of their servers${reasonText(report)}`,
+    '',
+    ...table(rows),
+    `counted   ${counted(looks, 'time')}${watched}: ${report.claim}`,
+    `next      ${report.next}`,
+  ];
 }

@@ -5,7 +5,7 @@
 import type { Difference, FaultSummary, RunSummary } from '../verdict/types.js';
 import { verdictLines } from './run-verdict.js';
 import { messagesText, stallText, type RunExtras } from './terminal.js';
-import { duration, grouped, listed, printable, section } from '../base/text.js';
+import { duration, grouped, joinLines, listed, printable, section } from '../base/text.js';
 
 /** How many lines each part shows. The rest is counted. */
 const SHOWN = 3;
@@ -34,7 +34,7 @@ export function renderResult(summary: RunSummary, extras: ResultExtras): string 
     ...section('stall', [stallText(stallMs, extras)]),
     ...section('details', [extras.look]),
   ].map((line, at) => (at === 0 ? line : `  ${line}`));
-  return [...lines, replay].map((line) => `${line}\n`).join('');
+  return joinLines([...lines, replay]);
 }
 
 function few(texts: readonly string[], things: string): string[] {

@@ -50,7 +50,7 @@ function seenLines(summary: SweepSummary, isWhole: boolean): string[] {
     ]),
   ];
   const seen = isWhole ? coverageMatrix(summary.coverage) : coverageTable(summary.coverage);
-  return [...withBlank(seen), ...table(rows, new Set()), ''];
+  return [...withBlank(seen), ...table(rows), ''];
 }
 
 /** How many faults of each kind fell, and which other cells were hit. */

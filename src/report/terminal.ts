@@ -7,7 +7,7 @@ import { beyondLimit } from '../base/duration-text.js';
 import type { Difference, FaultSummary, Reason, RunSummary } from '../verdict/types.js';
 import type { RunTimeline } from '../verdict/timeline.js';
 import { verdictLines } from './run-verdict.js';
-import { counted, duration, grouped, listed, printable, table } from '../base/text.js';
+import { counted, duration, grouped, joinLines, listed, printable, table } from '../base/text.js';
 
 const MOMENTS_SHOWN = 12;
 
@@ -30,9 +30,9 @@ export interface RunExtras {
 export function renderRun(summary: RunSummary, timeline: RunTimeline, extras: RunExtras): string {
   if (extras.isBrief === true) {
     const lines = verdictLines(summary, extras);
-    return textOf(summary.verdict === 'held' ? lines.slice(0, 1) : lines);
+    return joinLines(summary.verdict === 'held' ? lines.slice(0, 1) : lines);
   }
-  return textOf([
+  return joinLines([
     ...heading(summary, extras),
     ...section('leaders', leaderLines(timeline)),
     ...section('moments', momentLines(timeline)),
@@ -46,13 +46,9 @@ export function renderRun(summary: RunSummary, timeline: RunTimeline, extras: Ru
   ]);
 }
 
-function textOf(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join('');
-}
-
 function heading(summary: RunSummary, extras: RunExtras): string[] {
   const { driver, seed, replicas, skip, elapsedMs } = summary;
-  const size = replicas.length === 1 ? '1 replica' : `${replicas.length} replicas`;
+  const size = counted(replicas.length, 'replica');
   return [
     `scenario: ${printable(extras.name)}`,
     `on ${driver}, seed ${seed}, ${size} judged, skip ${skip.encoding}, ${duration(elapsedMs)}`,
@@ -71,7 +67,7 @@ function leaderLines({ leaders }: RunTimeline): string[] {
     `from ${duration(fromMs)}`,
     toMs === null ? 'to the end' : `to ${duration(toMs)}`,
   ]);
-  return table(rows, new Set());
+  return table(rows);
 }
 
 function momentLines({ moments, omitted }: RunTimeline): string[] {
@@ -128,7 +124,7 @@ function countLines(summary: RunSummary, extras: RunExtras): string[] {
   if (tailGap !== null) {
     rows.push(['tail gap', `${tailGap.first} to ${tailGap.last} cannot be reached`]);
   }
-  return table(rows, new Set());
+  return table(rows);
 }
 
 /** `100,001 ok, 3 lost, compared in 12 ms`. */
@@ -193,5 +189,5 @@ function differenceLines(differences: readonly Difference[]): string[] {
     `at ${grouped(seq)}`,
     printable(text),
   ]);
-  return table(rows, new Set());
+  return table(rows);
 }

@@ -1,20 +1,18 @@
 /** A verification as text for a person. */
+import { sumOf } from '../base/collections.js';
 import type { DifferenceKind, Excuse } from '../verify/findings.js';
 import type { ObjectFinding } from '../verify/objects.js';
-import type { BacklogReport, Shared, SideReport, VerifyReport } from '../verify/result.js';
-import {
-  counted,
-  duration,
-  grouped,
-  groupedRange,
-  listed,
-  printed,
-  section,
-  table,
-} from '../base/text.js';
+import type {
+  BacklogReport,
+  ChangedParts,
+  Shared,
+  SideReport,
+  VerifyReport,
+} from '../verify/result.js';
+import { counted, duration, grouped, groupedRange, listed, section, table } from '../base/text.js';
 
 /** The meaning and the limits of each kind. */
-export const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
+const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
   missing: 'the origin has it, the mirror not, and nothing explains it; the cause is unknown',
   changed: 'both have it, and it is not the same message',
   beyond: 'the mirror has it, and the origin ends below: not the stream that was mirrored',
@@ -32,79 +30,54 @@ export const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
 export const RANGES_SHOWN = 5;
 const OBJECTS_SHOWN = 20;
 
-export function renderVerify(report: VerifyReport): string {
+type Finding = Shared<DifferenceKind | Excuse> & { readonly parts?: ChangedParts };
+
+export function mirrorLines(report: VerifyReport): string[] {
   const { origin, mirror, coverage, differences, unknown, explained, notes, load } = report;
   const isSample = coverage.sampled !== null;
   const [from, to] = report.gathers === true ? ['source', 'stream'] : ['origin', 'mirror'];
-  const lines = [
+  const texts = (all: readonly Finding[]): string[] => all.map((one) => foundText(one, isSample));
+  return [
     headline(report),
     '',
-    ...table(
-      [
-        [from, ...sideCells(origin)],
-        [to, ...sideCells(mirror)],
-      ],
-      new Set(),
-    ),
+    ...table([sideCells(from, origin), sideCells(to, mirror)]),
     `read    ${coverage.depth}: ${coverage.claim}`,
     `backlog ${backlogText(report.backlog, mirror.state.last_seq)}${reportedText(report)}`,
-    ...section(
-      'different',
-      differences.map((found) => differenceText(found, isSample)),
-    ),
-    ...section(
-      'unknown',
-      unknown.map((found) => foundText(found, isSample)),
-    ),
-    ...section(
-      'explained',
-      explained.map((found) => foundText(found, isSample)),
-    ),
+    ...section('different', texts(differences)),
+    ...section('unknown', texts(unknown)),
+    ...section('explained', texts(explained)),
     ...section('objects', objectTexts(report.objects)),
     ...notes.map((note) => `note    ${note}`),
-    loadText(load),
+    `load    ${loadText(load)}`,
     `next    ${report.next}`,
   ];
-  return printed(lines);
 }
 
-/** The result in one line: the first line of the text, and all that a monitor shows. */
-export function headline({
-  gathers,
-  result,
-  reason,
-  origin,
-  mirror,
-  coverage,
-  differences,
-}: VerifyReport): string {
+/** The result in one line. */
+function headline(report: VerifyReport): string {
+  const { gathers, result, reason, origin, mirror, coverage, differences } = report;
   const relation = gathers === true ? 'with its source' : 'mirror of';
   const through = origin.api === undefined ? '' : ` (${origin.api})`;
   const names = `${mirror.name}, ${relation} ${origin.name}${through}`;
   const lowest = Math.min(origin.state.first_seq, mirror.state.first_seq);
-  const where = spanText(coverage, lowest);
-  switch (result) {
-    case 'identical':
-      return `identical: ${names}, ${where}`;
-    case 'no difference seen':
-      return `no difference seen: ${names}, ${where}`;
-    case 'explained':
-      return `explained: ${names}, ${where}: every difference has its reason`;
-    case 'different': {
-      const counts = differences.map(({ kind, count, first }) => {
-        return `${grouped(count)} ${kind} (${count === 1 ? '' : 'from '}${grouped(first)})`;
-      });
-      const { sampled } = coverage;
-      const least = sampled === null ? '' : 'at least ';
-      const read = sampled === null ? '' : `, of ${grouped(sampled)} sequences that were read`;
-      const what = reason ?? `${least}${counts.join(', ')}${read}`;
-      return `different: ${names}, ${where}: ${what}`;
-    }
-    case 'inconclusive':
-      return `inconclusive: ${names}, ${where}: ${reason ?? ''}`;
-    case 'behind':
-      return `behind: ${names}, ${where}: ${reason ?? ''}`;
-  }
+  const text = `${result}: ${names}, ${spanText(coverage, lowest)}`;
+  if (result !== 'different' || reason !== null) return text + reasonText(report);
+  const counts = differences.map(({ kind, count, first }) => {
+    return `${grouped(count)} ${kind} (${count === 1 ? '' : 'from '}${grouped(first)})`;
+  });
+  if (coverage.sampled === null) return `${text}: ${counts.join(', ')}`;
+  const read = `${grouped(coverage.sampled)} sequences that were read`;
+  return `${text}: at least ${counts.join(', ')}, of ${read}`;
+}
+
+/** The end of a headline. */
+export function reasonText({ result, reason }: Pick<VerifyReport, 'result' | 'reason'>): string {
+  if (result === 'explained') return ': every difference has its reason';
+  return reason === null ? '' : `: ${reason}`;
+}
+
+export function total(found: readonly { readonly count: number }[]): number {
+  return sumOf(found, ({ count }) => count);
 }
 
 /** The part that was read of sequences that begin at `lowest`: `up to 20`, `from 5 to 20`. */
@@ -116,10 +89,11 @@ export function spanText(
   return `${from > Math.max(1, lowest) ? `from ${grouped(from)} ` : 'up '}to ${grouped(to)}`;
 }
 
-function sideCells({ name, exists, created, state }: SideReport): string[] {
-  if (!exists) return [name, 'does not exist'];
+function sideCells(side: string, { name, exists, created, state }: SideReport): string[] {
+  if (!exists) return [side, name, 'does not exist'];
   const { first_seq, last_seq, messages, num_deleted } = state;
   return [
+    side,
     name,
     `${grouped(first_seq)} to ${grouped(last_seq)}`,
     counted(messages, 'message'),
@@ -128,9 +102,9 @@ function sideCells({ name, exists, created, state }: SideReport): string[] {
   ];
 }
 
-function loadText({ msgs, bytes, api_calls }: VerifyReport['load']): string {
+export function loadText({ msgs, bytes, api_calls }: VerifyReport['load']): string {
   const read = `${counted(msgs, 'message')}, ${sizeText(bytes)}`;
-  return `load    ${read}, ${counted(api_calls, 'request')}`;
+  return `${read}, ${counted(api_calls, 'request')}`;
 }
 
 function backlogText(
@@ -150,15 +124,8 @@ function reportedText({ mirror }: VerifyReport): string {
   return ` (the mirror itself reports lag ${grouped(mirror.reported.lag)})`;
 }
 
-function differenceText(found: VerifyReport['differences'][number], isSample: boolean): string {
-  const parts = Object.entries(found.parts ?? {}).map(([part, count]) => `${part} of ${count}`);
-  return foundText(found, isSample) + (parts.length === 0 ? '' : ` (${parts.join(', ')})`);
-}
-
-function foundText(
-  { kind, count, first, last, ranges, subject }: Shared<DifferenceKind | Excuse>,
-  isSample: boolean,
-): string {
+function foundText(found: Finding, isSample: boolean): string {
+  const { kind, count, first, last, ranges, subject } = found;
   const shown = (ranges ?? [{ first, last }]).slice(0, RANGES_SHOWN);
   const within = ranges === null && count < last - first + 1 ? 'within ' : '';
   const more = (ranges?.length ?? 0) - shown.length;
@@ -166,7 +133,9 @@ function foundText(
   const rest = more > 0 ? ` and ${counted(more, 'more range')}, to ${grouped(last)}` : '';
   const least = isSample ? 'at least ' : '';
   const on = subject === null ? '' : `, ${count === 1 ? '' : 'all '}on ${subject}`;
-  return `${least}${grouped(count)} ${kind}: ${within}${where}${rest}${on}: ${MEANING[kind]}`;
+  const parts = Object.entries(found.parts ?? {}).map(([part, times]) => `${part} of ${times}`);
+  const meaning = MEANING[kind] + (parts.length === 0 ? '' : ` (${parts.join(', ')})`);
+  return `${least}${grouped(count)} ${kind}: ${within}${where}${rest}${on}: ${meaning}`;
 }
 
 function objectTexts(objects: readonly ObjectFinding[]): string[] {

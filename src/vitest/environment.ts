@@ -3,9 +3,11 @@
  * own options, so that a run can be repeated. LOCKSTEP_SEEDS plays each test with that many seeds.
  */
 import { availableParallelism } from 'node:os';
-import { LockstepError, usageError } from '../base/errors.js';
+import { usageError } from '../base/errors.js';
 import type { TestDriver } from '../kit/driver-names.js';
-import { checkVariables, variable, type Environment } from '../kit/environment.js';
+import { checkVariables, variable } from '../kit/environment.js';
+import type { Environment } from '../nats/environment.js';
+import { withoutStack } from './test-error.js';
 
 export interface Asked {
   /** The first seed. Undefined: the test's own. */
@@ -26,12 +28,7 @@ export interface Asked {
 
 /** Errors: usage, in one line without a stack, because a test runner prints both. */
 export function askedOf(environment: Environment): Asked {
-  try {
-    return parse(environment);
-  } catch (error) {
-    if (error instanceof LockstepError) error.stack = `${error.name}: ${error.message}`;
-    throw error;
-  }
+  return withoutStack(() => parse(environment));
 }
 
 function parse(environment: Environment): Asked {

@@ -4,12 +4,13 @@
  * error gets the seed, the command to repeat the run and the path of the event file.
  */
 import { basename, dirname } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestContext } from 'vitest';
 import { toErrorData } from '../base/errors.js';
 import { EVENTS_FILE, PAGE_FILE } from '../files/layout.js';
 import type { Cluster } from '../kit/cluster.js';
+import type { TestDriver } from '../kit/driver-names.js';
 import { EventLog } from '../kit/event-log.js';
+import { settlesWithin } from '../nats/interruption.js';
 import { renderPage } from '../page/document.js';
 import { StoryTeller } from '../page/story.js';
 import type { TimedEvent } from '../service/fault-log.js';
@@ -17,6 +18,8 @@ import { encodeEvent } from '../verdict/events.js';
 import type { ClusterObserver } from '../kit/observer.js';
 import { recordRun, type FailedRun } from './artifacts.js';
 import { atMost, REMARKS_MAX } from './lines.js';
+import { replayOf } from './replay.js';
+import { groupOf, turnOf } from './seeds.js';
 import { addLines, nextErrorOf } from './test-error.js';
 import { TestFolder } from './test-folder.js';
 
@@ -52,9 +55,8 @@ export class Evidence implements ClusterObserver {
   }
 
   readonly begins: ClusterObserver['begins'] = (plan, driver, faults) => {
-    const file = this.#folder.output?.file(EVENTS_FILE);
-    if (file !== undefined)
-      this.#log = new EventLog(file, { name: plan.name, driver, plan, faults });
+    const { output } = this.#folder;
+    this.#log = output && new EventLog(output, { name: plan.name, driver, plan, faults });
   };
 
   readonly event: ClusterObserver['event'] = (event) => this.#log?.event(event);
@@ -85,10 +87,12 @@ export class Evidence implements ClusterObserver {
 
   /** Writes the HTML report of all events so far. */
   writePage(message = ''): void {
+    const course = this.#course;
     const page =
-      this.#course === null ? this.#log?.page : () => this.#write(this.#course!(message));
-    if (page === undefined) return;
-    this.#page = this.#folder.output?.write(PAGE_FILE, page) ?? null;
+      course === null
+        ? this.#log?.writePage()
+        : this.#folder.output?.write(PAGE_FILE, () => this.#write(course(message)));
+    this.#page = page ?? null;
   }
 
   /** Returns their HTML report. */
@@ -127,6 +131,7 @@ function logsText(paths: readonly string[]): string {
 
 /** A run of a test, observed until the test ends. */
 export interface Followed {
+  readonly run: FailedRun;
   readonly evidence: Evidence;
   /** Additional lines for the test's error, if it fails. */
   readonly remarks: string[];
@@ -136,22 +141,26 @@ export interface Followed {
   ending: Promise<unknown>;
 }
 
-/** @param onFailed  called if the test failed */
+/** @param first  the seed of the test's first turn. If the test fails, later turns are skipped. */
 export async function follow(
   { task, onTestFinished }: Pick<TestContext, 'task' | 'onTestFinished'>,
-  run: FailedRun,
-  onFailed: () => void,
+  driver: TestDriver,
+  first: number,
 ): Promise<Followed> {
+  const turn = turnOf(task);
+  const seed = first + turn.offset;
+  const run = { driver, seed, replay: replayOf(task, driver, seed) };
   const nextError = nextErrorOf(task);
   const evidence = await Evidence.open(task);
-  const followed = { evidence, remarks: [] as string[], isOver: false, ending: Promise.resolve() };
+  const remarks: string[] = [];
+  const followed = { run, evidence, remarks, isOver: false, ending: Promise.resolve() };
   onTestFinished(async () => {
     followed.isOver = true;
     const error = nextError();
     const isKept = error !== undefined && task.fails !== true;
     if (isKept) {
-      onFailed();
-      await Promise.race([followed.ending.catch(noMore), sleep(ENDING_MS)]);
+      groupOf(turn).failedSeed = seed;
+      await settlesWithin(ENDING_MS, followed.ending);
       evidence.writePage(error.message);
       await recordRun(task, run, evidence.paths).catch((problem: unknown) => {
         followed.remarks.push(`artifact: not recorded: ${toErrorData(problem).message}`);
@@ -162,8 +171,6 @@ export async function follow(
   }, HOOK_MS);
   return followed;
 }
-
-const noMore = (): void => undefined;
 
 /** From now on the error of a failed matcher lists the event files of this cluster. */
 export function followsCluster(cluster: Cluster, evidence: Evidence): void {

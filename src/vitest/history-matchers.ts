@@ -3,6 +3,7 @@
  * with `not` as well, because it is unknown whether the service is correct.
  */
 import { expect, type MatcherResult } from 'vitest';
+import { isObject } from '../base/json.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { checkCounter, type CounterOptions } from '../history/counter.js';
 import { checkUniqueIds } from '../history/ids.js';
@@ -59,10 +60,7 @@ const HEADS: Readonly<Record<HistoryReport['verdict'], string>> = {
 };
 
 function historyOf(name: string, received: unknown): History {
-  const operations =
-    typeof received === 'object' && received !== null && 'operations' in received
-      ? received.operations
-      : received;
+  const operations = isObject(received) ? received['operations'] : received;
   if (Array.isArray(operations)) return operations as History;
   throw refusal(name, received, 'a history: recordHistory() or a list of operations');
 }

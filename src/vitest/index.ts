@@ -16,16 +16,16 @@ import type { NatsOptions } from '../service/shared-servers.js';
 import type { Stage } from '../service/stage.js';
 import { askedOf } from './environment.js';
 import { follow, followsCluster } from './evidence.js';
+import { notHeld } from './findings.js';
 import { forgottenIn, watch } from './forgotten.js';
 import { Histories } from './histories.js';
-import './history-matchers.js';
-import './matchers.js';
 import { atMost, FOUND_MAX } from './lines.js';
 import { courseOf, keepLogs, ServerPool } from './nats.js';
-import { replayOf } from './replay.js';
 import { testFile, type Check } from './scenario.js';
 import { compared, groupOf, seeded, turnOf, whyNot } from './seeds.js';
 import { failWith, planSweep, sweepTest, type SweepOptions, type SweepScenario } from './sweep.js';
+import './history-matchers.js';
+import './matchers.js';
 
 export { expect };
 export { recordHistory } from './histories.js';
@@ -87,20 +87,12 @@ const clustered = base.extend<Shared>({
   ],
   clusterOptions: {},
   cluster: async ({ clusterOptions, task, skip, onTestFinished }, use) => {
-    const turn = turnOf(task);
-    const group = groupOf(turn);
     const on = asked.on?.[0] ?? clusterOptions.on ?? 'threads';
-    skipWithout(on, skip);
-    const why = whyNot(group, asked) ?? (turn.again && on !== 'sim' ? 'only sim repeats' : null);
-    skip(why !== null, why ?? '');
+    skipIfNeeded({ task, skip }, on);
     const first = asked.seed ?? parseCount('seed', clusterOptions.seed ?? 1, { min: 0 });
-    const seed = first + turn.offset;
-    const replay = replayOf(task, on, seed);
-    const followed = await follow({ task, onTestFinished }, { driver: on, seed, replay }, () => {
-      group.failedSeed = seed;
-    });
-    const { evidence } = followed;
-    const own = { name: task.name, ...clusterOptions, on, seed, replay };
+    const followed = await follow({ task, onTestFinished }, on, first);
+    const { evidence, run } = followed;
+    const own = { name: task.name, ...clusterOptions, on, seed: run.seed, replay: run.replay };
     const starting = startObserved(own, evidence);
     // If the test times out before its cluster has started, nothing else closes the cluster.
     followed.ending = starting.then(
@@ -119,20 +111,14 @@ const clustered = base.extend<Shared>({
     }
     const against = forgotten.length > 0 ? forgotten : await unasked(cluster, clusterOptions);
     if (against.length > 0) failWith(atMost(against, FOUND_MAX));
-    if (asked.checkDeterminism && on === 'sim') compared(group, turn, cluster.events);
+    const turn = turnOf(task);
+    if (asked.checkDeterminism && on === 'sim') compared(groupOf(turn), turn, cluster.events);
   },
   natsOptions: {},
   nats: async ({ natsPool, natsOptions, task, skip, onTestFinished }, use) => {
-    skipWithout('nats', skip);
-    const turn = turnOf(task);
-    const group = groupOf(turn);
-    const why = whyNot(group, asked) ?? (turn.again ? 'only sim repeats' : null);
-    skip(why !== null, why ?? '');
-    const seed = (asked.seed ?? 1) + turn.offset;
-    const run = { driver: 'nats', seed, replay: replayOf(task, 'nats', seed) };
-    const followed = await follow({ task, onTestFinished }, run, () => {
-      group.failedSeed = seed;
-    });
+    skipIfNeeded({ task, skip }, 'nats');
+    const followed = await follow({ task, onTestFinished }, 'nats', asked.seed ?? 1);
+    const { run } = followed;
     const servers = await natsPool.get(natsOptions);
     let against: readonly string[] = [];
     {
@@ -168,16 +154,21 @@ async function unasked(cluster: Cluster, { expect: expected }: ClusterOptions): 
     );
   }
   if (cluster.isOver) return [CLOSED];
-  const { summary, reasons } = await cluster.verify();
-  return summary.verdict === 'held'
-    ? []
-    : reasons.map(({ verdict, text }) => `${verdict}: ${text}`);
+  const { against, unknown } = notHeld(await cluster.verify());
+  return [...against, ...unknown];
 }
 
-/** A test on nats skips if there is no nats-server, unless LOCKSTEP_REQUIRE_NATS is set. */
-function skipWithout(on: TestDriver, skip: TestContext['skip']): void {
+/**
+ * Skips a test on nats if there is no nats-server, unless LOCKSTEP_REQUIRE_NATS is set, and a turn
+ * of a seed that is not needed.
+ */
+function skipIfNeeded({ task, skip }: Pick<TestContext, 'task' | 'skip'>, on: TestDriver): void {
   const lack = lacking(on, process.env);
   skip(lack !== null && !asked.requireNats, lack ?? '');
+  const turn = turnOf(task);
+  const why = whyNot(groupOf(turn), asked);
+  skip(why !== null, why ?? '');
+  skip(turn.again && on !== 'sim', 'only sim repeats');
 }
 
 /**
@@ -236,12 +227,9 @@ function scenarioTests(file: string, options: ScenarioOptions = {}): void {
     }
     const each = seeded(base, { ...asked, checkDeterminism: false });
     each(name, limit, async (context: TestContext) => {
-      const { task, skip } = context;
-      const group = groupOf(turnOf(task));
+      const { skip } = context;
       skip(asked.on?.includes(driver) === false, `LOCKSTEP_ON is ${asked.on?.join(',') ?? ''}`);
-      skipWithout(driver, skip);
-      const why = whyNot(group, asked);
-      skip(why !== null, why ?? '');
+      skipIfNeeded(context, driver);
       await testFile({ file, on: driver, check }, asked, context);
     });
   }

@@ -3,9 +3,9 @@
  * comparison is not possible, the matcher fails with `not` as well.
  */
 import type { MatcherResult, MatcherState } from 'vitest';
-import { ruleError } from '../base/errors.js';
+import { checkWord } from '../base/errors.js';
 import { loadHasher } from '../base/hasher.js';
-import { counted, grouped, printable } from '../base/text.js';
+import { counted, grouped } from '../base/text.js';
 import { checkKeys, refusal } from '../scenario/words.js';
 import { changesNothing, stateFaults, type Fold } from '../service/fold.js';
 import type { StreamMessage } from '../service/messages.js';
@@ -19,7 +19,7 @@ import {
 } from '../verdict/received.js';
 import type { TestLedger } from '../verdict/test-ledger.js';
 import { awaitable } from './forgotten.js';
-import { FOUND_MAX, someOfEach } from './lines.js';
+import { FOUND_MAX, indented, someOfEach } from './lines.js';
 
 /** The messages that were delivered. */
 export type Ledger = TestLedger | Stream | readonly ReceivedMessage[];
@@ -57,7 +57,7 @@ async function compared(received: unknown, ledger: Ledger, options: ReceivedOpti
   const { counts, named } = report;
   const isNothing = Object.values(counts).every((count) => count === 0);
   const unknown = isNothing ? ['nothing was handed out'] : report.unknown;
-  if (named.length === 0 && unknown.length > 0) throw untold('toMatchLedger', unknown);
+  if (named.length === 0 && unknown.length > 0) throw undecided('toMatchLedger', unknown);
   const texts = Object.entries(counts).map(([kind, count]) => `${grouped(count)} ${kind}`);
   const pass = named.length === 0;
   const head = `toMatchLedger: ${pass ? 'it does' : 'failed'}: ${texts.join(', ')}`;
@@ -86,12 +86,8 @@ async function reportOf(
 function checkOptions(options: ReceivedOptions): void {
   checkKeys('toMatchLedger', options, ['duplicates', 'bodies', 'order']);
   const { duplicates, bodies, order } = options;
-  if (duplicates !== undefined && duplicates !== 'allowed') {
-    throw ruleError('toMatchLedger: duplicates', "write 'allowed', or leave it out");
-  }
-  if (bodies !== undefined && bodies !== 'ignored') {
-    throw ruleError('toMatchLedger: bodies', "write 'ignored', or leave it out");
-  }
+  checkWord('toMatchLedger: duplicates', duplicates, 'allowed');
+  checkWord('toMatchLedger: bodies', bodies, 'ignored');
   if (order !== undefined && !ORDERS.includes(order)) {
     throw refusal('toMatchLedger: order', order, `one of ${ORDERS.join(', ')}`);
   }
@@ -114,12 +110,12 @@ async function foldCompared<State>(
   refuseUnfinished('toMatchFold', stream);
   const isStream = stream instanceof Stream;
   const messages = isStream ? await stream.messages() : stream;
-  if (messages.length === 0) throw untold('toMatchFold', ['nothing was published']);
+  if (messages.length === 0) throw undecided('toMatchFold', ['nothing was published']);
   const faults = isStream ? stream.faults(messages) : [];
   const found = stateFaults(state, { messages, fold, from }, { faults, equals });
   const pass = found.length === 0;
   if (pass && changesNothing({ messages, fold, from }, equals)) {
-    throw untold('toMatchFold', ['no message changes the state; does the function return it?']);
+    throw undecided('toMatchFold', ['no message changes the state; does the function return it?']);
   }
   const text = `${counted(messages.length, 'message')} give ${pass ? 'this' : 'another'} state`;
   const head = `toMatchFold: ${pass ? 'it does' : 'failed'}: ${text}`;
@@ -128,14 +124,10 @@ async function foldCompared<State>(
 
 function refuseUnfinished(name: string, ledger: unknown): void {
   if (!(ledger instanceof Stream) || !ledger.isPublishing) return;
-  throw untold(name, [`${ledger.name}: publish is not over: await it before the comparison`]);
+  throw undecided(name, [`${ledger.name}: publish is not over: await it before the comparison`]);
 }
 
 /** Thrown, so that the matcher also fails with `not`: the answer is unknown. */
-function untold(name: string, reasons: readonly string[]): Error {
+function undecided(name: string, reasons: readonly string[]): Error {
   return new Error([`${name}: cannot decide`, ...indented(reasons)].join('\n'));
-}
-
-function indented(lines: readonly string[]): string[] {
-  return lines.map((line) => `  ${printable(line)}`);
 }

@@ -2,7 +2,7 @@
  * Limits the lines of errors. The error of a failed test has at most 20: what a matcher found, the
  * faults, how to repeat the run, and where its files are.
  */
-import { counted } from '../base/text.js';
+import { counted, printable } from '../base/text.js';
 
 /** For what a matcher found, its first line included. */
 export const FOUND_MAX = 12;
@@ -32,4 +32,8 @@ export function someOfEach(findings: readonly string[], max: number): readonly s
     if (shown.length < max) return [...shown, `… and ${findings.length - shown.length} more`];
   }
   return atMost(findings, max);
+}
+
+export function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${printable(line)}`);
 }

@@ -7,7 +7,7 @@ import { expect, type MatcherResult, type MatcherState } from 'vitest';
 import { Cluster } from '../kit/cluster.js';
 import { eventLines } from './evidence.js';
 import { awaitable } from './forgotten.js';
-import { atMost } from './lines.js';
+import { atMost, indented } from './lines.js';
 import { toMatchFold, toMatchLedger, type Ledger } from './ledger-matchers.js';
 import { printable } from '../base/text.js';
 import type { PlayResult } from '../scenario/run.js';
@@ -106,7 +106,7 @@ function answer(
   kept: readonly string[] = [],
 ): Awaited<MatcherResult> {
   const text = (how: string, lines: readonly string[]): string =>
-    [`${name}: ${how}`, ...told(result, lines), ...kept].join('\n');
+    [`${name}: ${how}`, ...linesOf(result, lines), ...kept].join('\n');
   const { against, unknown } = found;
   if (against.length > 0) {
     return { pass: false, message: () => text('failed', [...against, ...unknown]) };
@@ -116,15 +116,15 @@ function answer(
   return { pass: true, message: () => text('it does', []) };
 }
 
-function told({ summary, reasons }: PlayResult, against: readonly string[]): string[] {
+function linesOf({ summary, reasons }: PlayResult, against: readonly string[]): string[] {
   const { driver, seed, verdict, replay } = summary;
   const others = reasons
     .map((reason) => `${reason.verdict}: ${reason.text}`)
     .filter((text) => !against.includes(text));
   return [
-    ...atMost(against, AGAINST_MAX).map((line) => `  ${printable(line)}`),
+    ...indented(atMost(against, AGAINST_MAX)),
     `on ${driver}, seed ${seed}: ${verdict}`,
-    ...atMost(others, OTHERS_MAX).map((line) => `  ${printable(line)}`),
+    ...indented(atMost(others, OTHERS_MAX)),
     ...(replay === '' ? [] : [`replay: ${printable(replay)}`]),
   ];
 }

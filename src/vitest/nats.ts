@@ -6,6 +6,8 @@ import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { toErrorData } from '../base/errors.js';
 import { version } from '../kit/version.js';
+import { disposeAll } from '../nats/closing.js';
+import { askOnce } from '../nats/patience.js';
 import type { FaultLog, TimedEvent } from '../service/fault-log.js';
 import { SharedServers, type NatsOptions } from '../service/shared-servers.js';
 import type { Stage } from '../service/stage.js';
@@ -19,19 +21,13 @@ export class ServerPool implements AsyncDisposable {
 
   /** Errors: those of SharedServers.start. After a failed start the next test tries again. */
   get(options: NatsOptions): Promise<SharedServers> {
-    const key = JSON.stringify(options);
-    const known = this.#started.get(key);
-    if (known !== undefined) return known;
-    const starting = SharedServers.start(options);
-    this.#started.set(key, starting);
-    starting.catch(() => this.#started.delete(key));
-    return starting;
+    return askOnce(this.#started, JSON.stringify(options), () => SharedServers.start(options));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const started = await Promise.allSettled(this.#started.values());
     const servers = started.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
-    await Promise.all(servers.map((each) => each[Symbol.asyncDispose]()));
+    await disposeAll(servers);
   }
 }
 

@@ -3,29 +3,29 @@ import { expect, type TestContext } from 'vitest';
 import { LockstepError } from '../base/errors.js';
 import { loadHasher } from '../base/hasher.js';
 import { parseCount, parsePositiveDuration } from '../base/units.js';
-import { playersOf } from '../kit/drivers.js';
+import { planOnSim } from '../kit/drivers.js';
+import { parseCores } from '../kit/environment.js';
+import { canShrink, scenarioAt, SHRINK_LIMIT_DEFAULT, writeReplay } from '../kit/replay-files.js';
+import { scenarioFile } from '../kit/scenario-file.js';
 import { onSimulator, playSweep, type SweepRequest } from '../kit/sweep.js';
 import { version } from '../kit/version.js';
 import { missedFaults, missedText } from '../report/coverage.js';
 import { counted, printable } from '../base/text.js';
 import { withoutDemands } from '../scenario/demands.js';
 import { readInput } from '../scenario/input-file.js';
-import { refuseLive } from '../scenario/origins.js';
-import { planScenario, scenarioSource } from '../scenario/parse.js';
+import { scenarioSource } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
 import { checkKeys } from '../scenario/words.js';
 import { checkMustHit } from '../sim/sweep/must-hit.js';
 import type { SweepSubject } from '../sim/sweep/seeds.js';
 import type { SwarmFocus } from '../sim/swarm/focus.js';
-import { drawSwarm } from '../sim/swarm/swarm.js';
 import { SweepTally, type FailedSeed, type SweepSummary } from '../verdict/sweep.js';
-import { simDriver } from '../sim/driver.js';
 import { recordRun } from './artifacts.js';
 import { SharedCores } from './cores.js';
 import type { Asked } from './environment.js';
-import { findingOf, type Finding } from './finding.js';
+import { indented } from './lines.js';
 import { replayOf } from './replay.js';
-import { addLines, nextErrorOf } from './test-error.js';
+import { addLines, nextErrorOf, withoutStack } from './test-error.js';
 import { ARTIFACTS_DIR, TestFolder } from './test-folder.js';
 
 /**
@@ -67,7 +67,6 @@ const OPTIONS: readonly (keyof SweepOptions)[] = [
 ];
 const DRAWN = 'drawn';
 const SEEDS_DEFAULT = 100;
-const SHRINK_DEFAULT_MS = 30_000;
 const TIMEOUT_DEFAULT_MS = 600_000;
 const SLACK_MS = 60_000;
 const ENDED = { timeLimit: 'its time limit', plateau: 'a plateau', signal: 'a signal' } as const;
@@ -77,27 +76,24 @@ interface SweepPlan {
   readonly request: SweepRequest;
   readonly shrinkMs: number | null;
   readonly timeoutMs: number;
-  /** The failing run for a seed. */
-  readonly failingAt: (seed: number) => Scenario;
+  /** Null: the runs are drawn. */
+  readonly scenario: Scenario | null;
 }
 
 /** Errors: usage. */
 export function planSweep(of: SweepScenario, options: SweepOptions, asked: Asked): SweepPlan {
   checkKeys('test.sweep', options, OPTIONS);
-  const { timeLimit, shrink, focus } = options;
+  const { timeLimit, shrink = SHRINK_LIMIT_DEFAULT, focus } = options;
   // A replay of one seed need not meet the demands on all seeds together.
   const isReplay = asked.seed !== undefined && asked.seeds === undefined;
   const source =
     of === DRAWN ? null : onSimulator(sourceOf(of), { conditions: options.conditions });
-  const players = playersOf([simDriver], 'use test.scenario with on:');
-  const plan =
-    source === null ? null : planScenario(source.raw, source.where, readInput, { players });
-  if (plan !== null) refuseLive('sim', plan);
+  const plan = source && planOnSim(source, readInput, 'use test.scenario with on:');
   const own = timeLimit === undefined ? null : parsePositiveDuration('timeLimit', timeLimit);
   const limitMs = asked.timeLimitMs ?? own;
   const beyondQuorum = options.beyondQuorum ?? false;
-  const shrinkMs = shrinkLimit(shrink);
-  const cores = coreCount(options.cores) ?? asked.cores;
+  const shrinkMs = shrink === false ? null : parsePositiveDuration('shrink', shrink);
+  const cores = options.cores === undefined ? asked.cores : parseCores('cores', options.cores);
   const subject: SweepSubject =
     plan === null
       ? { kind: DRAWN, beyondQuorum, focus }
@@ -106,10 +102,7 @@ export function planSweep(of: SweepScenario, options: SweepOptions, asked: Asked
   return {
     shrinkMs,
     timeoutMs: timeoutOf(options, limitMs, shrinkMs),
-    failingAt: (seed) =>
-      source === null
-        ? drawSwarm(seed, { beyondQuorum, focus })
-        : { ...(source.raw as Scenario), seed },
+    scenario: source && (source.raw as Scenario),
     request: {
       ...{ subject, cores },
       shared: new SharedCores(Math.max(cores, asked.cores)),
@@ -134,7 +127,7 @@ export function planSweep(of: SweepScenario, options: SweepOptions, asked: Asked
 
 /** The body of the test. */
 export async function sweepTest(plan: SweepPlan, context: TestContext): Promise<void> {
-  const { request, failingAt, shrinkMs } = plan;
+  const { request } = plan;
   const { task, signal, annotate } = context;
   const again = (seed: number): string => replayOf(task, 'sim', seed);
   const { first, seeds: wanted } = request.asked;
@@ -160,45 +153,45 @@ export async function sweepTest(plan: SweepPlan, context: TestContext): Promise<
     return failWith([...notHeldLines(summary), whole(Math.max(1, summary.seeds))]);
   }
   using folder = await TestFolder.open(task);
-  const found = await findingOf(failingAt(failed.seed), failed, {
-    ...{ hasher: await loadHasher(), readFile: readInput, shrinkMs, folder },
-  });
-  await keep(context, failed, found);
+  const lines = await keepFailure(plan, failed, folder, context);
   const { problem } = folder;
   const missing = problem === null ? [] : [`artifacts: not complete: ${problem}`];
-  failWith([...notHeldLines(summary), ...failureLines(failed, found), ...missing]);
+  failWith([...notHeldLines(summary), ...lines, ...missing]);
 }
 
-/** Records the finding as an annotation and as artifacts of vitest. */
-export async function keep(
-  { task, annotate }: TestContext,
+/**
+ * Shrinks a failed seed, and records its files as artifacts of vitest. Returns lines for the test's
+ * error: what failed, the smallest run that still fails, the commands to repeat it, and the files.
+ */
+async function keepFailure(
+  { request, scenario, shrinkMs }: SweepPlan,
   failed: FailedSeed,
-  { paths, replay }: Finding,
-): Promise<void> {
-  await annotate(`replay: ${replay ?? failed.replay}`, 'error');
-  const { seed } = failed;
-  await recordRun(task, { driver: 'sim', seed, replay: failed.replay }, paths);
-}
-
-/** The lines of a failed test for one finding. */
-export function failureLines(failed: FailedSeed, { lines, paths, replay }: Finding): string[] {
+  { output: folder }: TestFolder,
+  { task, annotate }: TestContext,
+): Promise<string[]> {
+  const { seed, replay } = failed;
+  const shrink = { limitMs: shrinkMs ?? 0 };
+  const options = { hasher: await loadHasher(), readFile: readInput, folder, shrink };
+  const failing = scenarioAt(seed, scenario, request.asked);
+  const least = canShrink(failed) ? await writeReplay(failing, options) : null;
+  await annotate(`replay: ${least?.command ?? replay}`, 'error');
+  await recordRun(task, { driver: 'sim', seed, replay }, least?.paths ?? []);
+  const head = `seed ${seed}: ${failed.property}: ${printable(failed.text)}`;
+  if (least === null) return [head, replay];
+  const { paths, command, shrunk, failure } = least;
   return [
-    `seed ${failed.seed}: ${failed.property}: ${printable(failed.text)}`,
-    ...lines,
-    failed.replay,
-    ...(replay === null ? [] : [`replay: ${replay}`]),
+    head,
+    ...(shrinkMs === null ? [] : [`${shrunk}: ${printable(failure.text)}`]),
+    ...indented(scenarioFile(least.scenario, []).trimEnd().split('\n')),
+    replay,
+    ...(command === null ? [] : [`replay: ${command}`]),
     ...(paths.length === 0 ? [] : [`artifacts in ${ARTIFACTS_DIR}: ${paths.join(', ')}`]),
   ];
 }
 
-/** Fails with the message alone: the stack would only show where lockstep threw the error. */
+/** Fails the test with these lines alone. */
 export function failWith(lines: readonly string[]): never {
-  try {
-    expect.fail(lines.join('\n'));
-  } catch (error) {
-    if (error instanceof Error) error.stack = `${error.name}: ${error.message}`;
-    throw error;
-  }
+  return withoutStack(() => expect.fail(lines.join('\n')));
 }
 
 function notHeldLines(summary: SweepSummary): string[] {
@@ -218,21 +211,12 @@ function sourceOf(of: SweepScenario): ReturnType<typeof scenarioSource> {
   throw new LockstepError('usage', 'test.sweep: takes a scenario, the path of one, or drawn');
 }
 
-function coreCount(count: number | undefined): number | undefined {
-  return count === undefined ? undefined : parseCount('cores', count, { min: 1, max: 256 });
-}
-
 /** LOCKSTEP_SEED alone plays only that seed. */
 function seedCount({ seeds }: SweepOptions, limitMs: number | null, asked: Asked): number | null {
   if (asked.seeds !== undefined) return asked.seeds;
   if (asked.seed !== undefined) return 1;
   if (seeds !== undefined) return parseCount('seeds', seeds, { min: 1 });
   return limitMs === null ? SEEDS_DEFAULT : null;
-}
-
-function shrinkLimit(shrink: SweepOptions['shrink']): number | null {
-  if (shrink === false) return null;
-  return shrink === undefined ? SHRINK_DEFAULT_MS : parsePositiveDuration('shrink', shrink);
 }
 
 function timeoutOf(

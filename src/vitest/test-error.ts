@@ -1,5 +1,6 @@
 /** The errors of a failed test. lockstep adds what it knows about the run to the first one. */
 import type { RunnerTaskResult, TestContext } from 'vitest';
+import { framesOf } from '../kit/waits.js';
 
 type Task = TestContext['task'];
 type TestError = NonNullable<RunnerTaskResult['errors']>[number];
@@ -24,7 +25,16 @@ export function addLines(error: TestError, lines: readonly string[]): void {
   error.message = [message, ...lines.filter((line) => !isSaid(line))].join('\n');
   // Some reporters show the message, others the stack. The stack of a timeout starts with another
   // text.
-  const frames = error.stack?.search(/^ +at /m) ?? -1;
-  if (frames < 0) return;
-  error.stack = `${error.name ?? 'Error'}: ${error.message}\n${error.stack!.slice(frames)}`;
+  const frames = framesOf(error);
+  if (frames !== '') error.stack = `${error.name ?? 'Error'}: ${error.message}\n${frames}`;
+}
+
+/** Errors of the step keep only their message: the stack would show only lockstep's own code. */
+export function withoutStack<T>(step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    if (error instanceof Error) error.stack = `${error.name}: ${error.message}`;
+    throw error;
+  }
 }

@@ -1,8 +1,9 @@
 /** The mirror of a bucket of objects: what differs is told by the objects' names. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ObjectStore } from 'nats';
+import { printed } from '../../src/base/text.js';
 import type { NatsServer } from '../../src/nats/server.js';
-import { renderVerify } from '../../src/report/verify.js';
+import { mirrorLines } from '../../src/report/verify.js';
 import type { VerifyReport } from '../../src/verify/result.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { addMirror, gist, verify } from './verify-stage.js';
@@ -36,7 +37,7 @@ onServer('verify: objects', () => {
   }
 
   function sections({ report }: { readonly report: VerifyReport }): string[] {
-    const lines = renderVerify(report).split('\n');
+    const lines = printed(mirrorLines(report)).split('\n');
     const at = lines.findIndex((line) => line.startsWith('objects'));
     const length = lines.slice(at + 1).findIndex((line) => !line.startsWith('  '));
     return at < 0 ? [] : lines.slice(at, at + 1 + length);

@@ -3,16 +3,17 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ErrorCode } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { printed } from '../../src/base/text.js';
 import { JetStreamAccess } from '../../src/nats/access.js';
 import { NatsCluster } from '../../src/nats/cluster.js';
 import { patiently } from '../../src/nats/patience.js';
 import { findServer, type NatsServer } from '../../src/nats/server.js';
 import { resolveSettings } from '../../src/nats/settings.js';
+import { replicasLines } from '../../src/report/replicas.js';
 import { ServerReplicas } from '../../src/verify/replicas/access.js';
 import type { ReplicasReport } from '../../src/verify/replicas/report.js';
 import { compareReplicas, type ReplicasRequest } from '../../src/verify/replicas/replicas.js';
 import { verifyReplicas } from '../../src/verify/verify-replicas.js';
-import { renderReplicas } from '../../src/report/replicas.js';
 import { blockOf, shapeOf } from '../docs/blocks.js';
 import { Client, hasher, onServer } from '../nats/stage.js';
 import { addMirror, verify } from './verify-stage.js';
@@ -166,7 +167,9 @@ onServer('replicas: three servers', () => {
       ],
     });
     expect(replicas['n3']).toMatchObject({ current: true, read: 'whole', reason: null });
-    expect(linesOf(renderReplicas(report))).toEqual(linesOf(textOf('$ lockstep verify ORDERS')));
+    expect(linesOf(printed(replicasLines(report)))).toEqual(
+      linesOf(textOf('$ lockstep verify ORDERS')),
+    );
   });
 
   it('of a mirror: also compared with the origin, which agrees with two replicas', async () => {

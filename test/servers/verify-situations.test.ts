@@ -1,8 +1,9 @@
 /** Mirrors of a real server in every situation that is told apart, and what is said of them. */
 import { headers as newHeaders } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { printed } from '../../src/base/text.js';
 import type { NatsServer } from '../../src/nats/server.js';
-import { renderVerify } from '../../src/report/verify.js';
+import { mirrorLines } from '../../src/report/verify.js';
 import { blockOf, shapeOf } from '../docs/blocks.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { addMirror, gist, reached, verify } from './verify-stage.js';
@@ -83,7 +84,7 @@ onServer('verify: situations', () => {
     const [, shown = ''] = blockOf('README.md', '$ nats server').split(
       '$ lockstep verify M_ORDERS\n',
     );
-    const text = renderVerify(report).replaceAll(
+    const text = printed(mirrorLines(report)).replaceAll(
       /\b(?:ME|E|e\.\d)\b/g,
       (name) => NAMES[name] ?? 'orders.new',
     );

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import type { Operation } from '../../src/history/operation.js';
 import type { StreamMessage } from '../../src/service/messages.js';
 import { Stream } from '../../src/service/stream.js';
-import '../../src/vitest/history-matchers.js';
 import { FOUND_MAX } from '../../src/vitest/lines.js';
+import '../../src/vitest/history-matchers.js';
 import '../../src/vitest/matchers.js';
 
 const PUBLISHED = Array.from({ length: 400 }, (_, at) => ({ seq: at + 1, body: `${at + 1}` }));
@@ -63,7 +63,7 @@ it('toMatchFold: a function that does not return the state compares nothing', as
 
 it('a stream to which the test still publishes is not compared', async () => {
   const connection = { request: () => new Promise(() => undefined) };
-  const orders = new Stream('ORDERS', { connection } as never);
+  const orders = new Stream('ORDERS', { admin: { connection } } as never);
   void orders.publish({ subject: 'orders' });
   const why = 'ORDERS: publish is not over: await it before the comparison';
   await expect(expect([]).toMatchLedger(orders)).rejects.toThrow(why);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Stream } from '../../src/service/stream.js';
 
 function streamThat(request: () => Promise<unknown>, subjects: string[] | null): Stream {
-  return new Stream('ORDERS', { connection: { request } } as never, subjects);
+  return new Stream('ORDERS', { admin: { connection: { request } } } as never, subjects);
 }
 const nobody = (): Promise<never> => Promise.reject(Object.assign(new Error(), { code: '503' }));
 const message = { subject: 'order.ann' };

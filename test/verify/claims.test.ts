@@ -1,7 +1,5 @@
 /** What is claimed of what was read, in the claim and in every format's first words. */
 import { describe, expect, it } from 'vitest';
-import { formatReplicas } from '../../src/report/replica-formats.js';
-import { formatSources } from '../../src/report/source-formats.js';
 import { formatVerify, unknown } from '../../src/report/verify-formats.js';
 import type { StoredMessage } from '../../src/stream/types.js';
 import { claimOf, type Reading } from '../../src/verify/claims.js';
@@ -123,7 +121,11 @@ describe('verify: claims', () => {
     async (format) => {
       const identical = await report();
       const ended = await report({ reached: 4 }, 'it was interrupted');
-      const text = formatSources([identical, ended], ended.result, format, false);
+      const text = formatVerify(
+        { result: ended.result, sources: [identical, ended] },
+        format,
+        false,
+      );
       expect(text).toMatch(/^(UNKNOWN )?inconclusive: M, [^]*identical: M, /);
     },
   );
@@ -315,7 +317,7 @@ describe('verify: claims', () => {
     const replicas = { result: 'inconclusive', reason: 'n3 was not read (offline)' };
     const lists = { differences: [], behind: [], explained: [], unconfirmed: [] };
     const outcome = { result: 'inconclusive', mirror, replicas: { ...replicas, ...lists } };
-    expect(JSON.parse(formatReplicas(outcome as never, 'json', false))).toMatchObject({
+    expect(JSON.parse(formatVerify(outcome as never, 'json', false))).toMatchObject({
       ...{ result: 'inconclusive', reason: 'n3 was not read (offline)' },
       agreement: replicas,
     });

@@ -1,6 +1,6 @@
 /** Replicas by what their servers count: each count comes at its own moment. */
 import { expect, it } from 'vitest';
-import { formatReplicas } from '../../src/report/replica-formats.js';
+import { formatVerify } from '../../src/report/verify-formats.js';
 import { concludeCounts, isCounted, type CountLook } from '../../src/verify/replicas/counts.js';
 import type { ReplicatedStream } from '../../src/verify/replicas/facts.js';
 import { stateFacts } from '../../src/verify/stream-facts.js';
@@ -128,7 +128,7 @@ it('as text and for machines', () => {
   );
   const outcome = { result: counts.result, mirror: null, replicas: null, counts };
   const [text, json, nagios, prometheus] = (['text', 'json', 'nagios', 'prometheus'] as const).map(
-    (format) => formatReplicas(outcome, format, false),
+    (format) => formatVerify(outcome, format, false),
   );
   expect(text!.split('\n')).toEqual([
     'different: WORK on n1, n2 and n3, by the counts of their servers: 5 to 20, 9 messages on n1 ' +

@@ -1,8 +1,8 @@
 /** Replicas of one stream against each other: what is said of every way in which they differ. */
 import { describe, expect, it } from 'vitest';
-import { formatReplicas } from '../../src/report/replica-formats.js';
-import { renderReplicas } from '../../src/report/replicas.js';
-import type { VerifyFormat } from '../../src/report/verify-formats.js';
+import { printed } from '../../src/base/text.js';
+import { replicasLines } from '../../src/report/replicas.js';
+import { formatVerify, type VerifyFormat } from '../../src/report/verify-formats.js';
 import type { StoredMessage } from '../../src/stream/types.js';
 import type { ReplicasReport } from '../../src/verify/replicas/report.js';
 import { compareReplicas, type ReplicasRequest } from '../../src/verify/replicas/replicas.js';
@@ -508,7 +508,7 @@ describe('replicas: of a mirror', () => {
       ...[{ seq: 7, held_by_origin: false, like_origin: [], unlike_origin: [] }],
       ...[{ seq: 9, held_by_origin: true, like_origin: [], unlike_origin: ['n1', 'n2', 'n3'] }],
     ]);
-    expect(renderReplicas(report).split('\n').slice(9, 13)).toEqual([
+    expect(printed(replicasLines(report)).split('\n').slice(9, 13)).toEqual([
       'origin    3: the origin holds what n2 and n3 hold, and n1 not',
       '          5: the origin holds what n1 and n3 hold, and n2 not',
       '          7: the origin holds none that the mirror takes',
@@ -591,7 +591,7 @@ describe('replicas: as text', () => {
     replicas.onOpen = (reading) => {
       if (reading === 2) replicas.put('n1', 2, null);
     };
-    expect(renderReplicas(await compare(replicas))).toBe(
+    expect(printed(replicasLines(await compare(replicas)))).toBe(
       [
         'different: ORDERS on n1, n2 and n3, up to 20: they disagree at 8 sequences: n4 was not read (offline)',
         '',
@@ -619,7 +619,7 @@ describe('replicas: for machines', () => {
     replicas.put('n2', 9, { payload: bytes('x') });
     const report = await compare(replicas);
     const outcome = { result: report.result, mirror: null, replicas: report, counts: null };
-    return formatReplicas(outcome, format, false);
+    return formatVerify(outcome, format, false);
   }
 
   it('JSON', async () => {

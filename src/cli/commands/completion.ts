@@ -1,10 +1,10 @@
 /** `lockstep completion`: prints the completion script of a shell. */
 import { Argument, type Command } from 'commander';
+import type { Shell } from '../completion.js';
 import { PLAIN_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 
-const SHELLS = ['bash', 'zsh', 'fish'] as const;
-export type Shell = (typeof SHELLS)[number];
+const SHELLS: readonly Shell[] = ['bash', 'zsh', 'fish'];
 
 export function addCompletionCommand(program: Command): void {
   const command = program

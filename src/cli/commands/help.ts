@@ -21,5 +21,5 @@ export function withHelp(
 
 function codeLines(codes: readonly ExitCode[]): string[] {
   const rows = codes.map(({ code, name, meaning }) => [`  ${code}`, `${name}: ${meaning}`]);
-  return table(rows, new Set());
+  return table(rows);
 }

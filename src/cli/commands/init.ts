@@ -32,7 +32,7 @@ export function addInitCommand(program: Command): void {
     .description('write a scenario, a test and a CI workflow; files that exist stay as they are')
     .action(() => {
       const rows = FILES.map((file) => [written(file) ? 'wrote' : 'kept', file.path, file.what]);
-      process.stdout.write(`${[...table(rows, new Set()), '', ...nextLines()].join('\n')}\n`);
+      process.stdout.write(`${[...table(rows), '', ...nextLines()].join('\n')}\n`);
     });
   withHelp(command, [['in the folder of package.json', 'init']], PLAIN_CODES);
 }

@@ -2,8 +2,8 @@
 import type { Command } from 'commander';
 import { addConnectionFlags } from '../connection-flags.js';
 import { VERDICT_CODES } from '../exit-codes.js';
+import { collect } from '../flag-rules.js';
 import { withHelp, type Example } from './help.js';
-import { collect } from '../once.js';
 import { addOutputFlags } from '../output-flags.js';
 import type { RunFlags } from '../run-plan.js';
 

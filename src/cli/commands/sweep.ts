@@ -4,9 +4,9 @@ import { TIMING_NAMES } from '../../scenario/timings.js';
 import { FOCUSES } from '../../sim/swarm/focus.js';
 import { addConnectionFlags, VIA } from '../connection-flags.js';
 import { VERDICT_CODES } from '../exit-codes.js';
+import { collect } from '../flag-rules.js';
 import { withHelp, type Example } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import { collect } from '../once.js';
 import type { SweepFlags } from '../sweep-request.js';
 
 const EXAMPLES: readonly Example[] = [

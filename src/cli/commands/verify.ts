@@ -1,10 +1,9 @@
 /** `lockstep verify`: compares a mirror with its origin. */
 import { CommanderError, Option, type Command } from 'commander';
 import { unknown, VERIFY_FORMATS } from '../../report/verify-formats.js';
-import { NAGIOS_UNKNOWN, VERIFY_CODES } from '../exit-codes.js';
+import { ALREADY_PRINTED, NAGIOS_UNKNOWN, VERIFY_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import { ALREADY_PRINTED } from '../already-printed.js';
 import type { VerifyFlags } from '../verify.js';
 import { addConnectionFlags } from '../connection-flags.js';
 
