@@ -66,7 +66,7 @@ export class View {
 /** The place of a time on the lanes. */
 export type Scale = (ms: number) => number;
 
-/** What a run is blamed for. */
+/** The marks that fail a run. */
 const WORST: ReadonlySet<MarkKind> = new Set(['violation', 'harness', 'failure']);
 
 export function isWorst({ kind }: Mark): boolean {

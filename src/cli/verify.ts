@@ -243,7 +243,11 @@ function requestOf(stream: string, flags: VerifyFlags): VerifyRequest {
   const { userSeed = flags.seed } = flags;
   const reached = userSeed === undefined ? flags : { ...flags, userSeed };
   return {
-    ...{ stream, origin, depth, from, to },
+    stream,
+    origin,
+    depth,
+    from,
+    to,
     settings: resolveSettings(connectionOf(reached, process.env), process.env),
     originSettings: settingsOf(flags.originContext, flags),
     sysSettings: settingsOf(flags.sysContext, flags),

@@ -77,7 +77,11 @@ export function tryToOpen(path: string): void {
   if (stats === undefined) rmSync(realpathSync(path));
 }
 
-/** After a crash the file has its old text or the new one. Throws the file system's error. */
+/**
+ * After a crash the file has its old text or the new one. Throws the file system's error.
+ *
+ * @param flush  also after a power failure
+ */
 export function replaceFile(path: string, text: string | Uint8Array, flush = false): void {
   try {
     writeFileSync(partOf(path), text, { flush });

@@ -91,7 +91,8 @@ export async function playSweep(
   const ownSeeds = seeds === null ? Number.POSITIVE_INFINITY : Math.ceil(seeds / (shard?.of ?? 1));
   try {
     await sweep({
-      ...{ subject, shared },
+      subject,
+      shared,
       // A thread without a seed would only load the simulator.
       cores: Math.min(cores, ownSeeds),
       seeds: seedsOf(first, seeds, shard),

@@ -1,4 +1,4 @@
-/** Closes what outlives the function that opened it. Node 20 has no AsyncDisposableStack. */
+/** Closes resources that outlive their opening function. Node 20 has no AsyncDisposableStack. */
 
 /** Runs the next step of a start. The resource stays open only if the step succeeds. */
 export async function closingOnError<T>(

@@ -22,9 +22,23 @@ export interface NatsContext {
 }
 
 const TEXTS = [
-  ...(['url', 'token', 'user', 'password', 'creds', 'nkey', 'user_jwt', 'user_seed'] as const),
-  ...(['cert', 'key', 'ca', 'jetstream_domain', 'jetstream_api_prefix', 'inbox_prefix'] as const),
-  ...(['nsc', 'socks_proxy', 'windows_cert_store'] as const),
+  'url',
+  'token',
+  'user',
+  'password',
+  'creds',
+  'nkey',
+  'user_jwt',
+  'user_seed',
+  'cert',
+  'key',
+  'ca',
+  'jetstream_domain',
+  'jetstream_api_prefix',
+  'inbox_prefix',
+  'nsc',
+  'socks_proxy',
+  'windows_cert_store',
 ] as const;
 type ContextText = (typeof TEXTS)[number];
 

@@ -1,4 +1,4 @@
-/** What a push consumer sends, and where its deliveries are written. Upstream: consumer.go. */
+/** The messages of a push consumer, and the memory for its deliveries. Upstream: consumer.go. */
 import { viewOf } from '../stream/layout.js';
 
 const SEGMENT_BYTES = 8 * 1024 * 1024;

@@ -132,13 +132,11 @@ export class DrivenOrigin {
     if (this.#isOver) return;
     const { plan, names, access, admin, now, onEvent, isShared = false } = this.#options;
     const publisher = new Publisher({
-      ...{
-        connection: admin.connection,
-        now,
-        filler: this.#filler,
-        prefix: names.prefix,
-        acknowledged,
-      },
+      connection: admin.connection,
+      now,
+      filler: this.#filler,
+      prefix: names.prefix,
+      acknowledged,
       content: this.#present,
       rate: this.#lives === 1 ? plan.rate : null,
       bytesPerSecond: isShared ? RUN_BYTES_A_SECOND : null,
@@ -293,8 +291,12 @@ export class DrivenOrigin {
       const seq = this.#stream.nextSeq(range.first);
       if (seq === undefined || seq > range.last) continue;
       onEvent({
-        ...{ kind: 'violation', property: 'what is acknowledged is kept', slot: null, seq },
-        ...{ text: `the origin has lost ${rangeText(range)}`, atMs: now() },
+        kind: 'violation',
+        property: 'what is acknowledged is kept',
+        slot: null,
+        seq,
+        text: `the origin has lost ${rangeText(range)}`,
+        atMs: now(),
       });
     }
   }

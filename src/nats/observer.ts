@@ -50,8 +50,12 @@ export class Observer {
     const arms = armsOf(faults);
     this.#options = options;
     this.#members = slots.map((slot) => ({
-      ...{ slot, arms: new Arms(arms, slot, budget), isSeen: false },
-      ...{ role: 'follower', term: 0, state: NOTHING },
+      slot,
+      arms: new Arms(arms, slot, budget),
+      isSeen: false,
+      role: 'follower',
+      term: 0,
+      state: NOTHING,
     }));
   }
 
@@ -120,7 +124,9 @@ export class Observer {
       const { state, term } = this.#member(slot);
       const opening = { member: memberOf(slot, 1), term, generation: this.#openings.size };
       onEvent({
-        ...{ kind: 'replica', slot, atMs: now() },
+        kind: 'replica',
+        slot,
+        atMs: now(),
         event: { kind: 'opening', state: 'opened', opening, startSeq: state.last + 1 },
       });
     }

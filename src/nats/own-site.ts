@@ -78,7 +78,8 @@ export class OwnSite implements Site {
     const password = randomUUID();
     const originServer = `n${replicas + 1}`;
     const servers = await NatsCluster.start({
-      ...{ binary, signal },
+      binary,
+      signal,
       servers: replicas + 1,
       config: (name) => configOf(name === originServer ? 'origin' : 'mirror', password),
     });

@@ -40,10 +40,7 @@ export class OwnedProcess {
     const out = openSync(log, 'a');
     this.#withChildren = withChildren;
     // A process group of its own, because an interrupt typed at a terminal is for lockstep.
-    this.#process = spawn(binary, args, {
-      ...{ stdio: ['ignore', out, out], detached: true },
-      ...place,
-    });
+    this.#process = spawn(binary, args, { stdio: ['ignore', out, out], detached: true, ...place });
     closeSync(out);
     const { pid } = this.#process;
     this.#watcher = pid === undefined ? null : watch(withChildren ? -pid : pid);

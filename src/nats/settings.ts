@@ -70,7 +70,10 @@ export function resolveSettings(
   const ofContext = context === null ? {} : subjectsOfContext(context);
   const servers = named.length > 0 ? named : (fromContext.servers ?? []);
   const who = resolveLogin({
-    ...{ given, env, context, variables },
+    given,
+    env,
+    context,
+    variables,
     // Credentials in a url are for the servers of that url.
     envUrl: given.servers?.length ? {} : environment,
     contextUrl: named.length > 0 ? {} : fromContext,

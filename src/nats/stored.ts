@@ -19,7 +19,7 @@ const STORED = { withinMs: 2_000, everyMs: RETRY_MS };
 
 /**
  * The last stored sequence, once everything sent before on this connection is stored or refused.
- * Errors: originRefused, timeout.
+ * The subject is one of the stream's. Errors: originRefused, timeout.
  */
 export async function lastStored(
   connection: NatsConnection,

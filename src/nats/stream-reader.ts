@@ -260,7 +260,8 @@ class ConsumerReader implements StreamReader {
         name,
         startSeq: this.#next,
         bytesPerSecond: isPaced ? bytesPerSecond : null,
-        ...{ deliverSubject: listening.subject, heartbeatMs: HEARTBEAT_MS },
+        deliverSubject: listening.subject,
+        heartbeatMs: HEARTBEAT_MS,
         inactiveMs: INACTIVE_MS,
       });
       intake.counted(pending);

@@ -47,7 +47,8 @@ export class SystemAccount implements AsyncDisposable {
     try {
       const subject = `$SYS.REQ.SERVER.PING.${page}`;
       const replies = await this.#connection.requestMany(subject, JSON.stringify(options), {
-        ...{ strategy: RequestStrategy.JitterTimer, jitter: QUIET_MS },
+        strategy: RequestStrategy.JitterTimer,
+        jitter: QUIET_MS,
         maxWait: this.#timeoutMs,
       });
       for await (const reply of replies) {

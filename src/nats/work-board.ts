@@ -28,7 +28,9 @@ const STREAMS = {
     name: `OBJ_${BUCKET}`,
     subjects: [`$O.${BUCKET}.C.>`, `$O.${BUCKET}.M.>`],
     retention: 'limits',
-    ...{ discard: 'new', allow_direct: true, allow_rollup_hdrs: true },
+    discard: 'new',
+    allow_direct: true,
+    allow_rollup_hdrs: true,
   },
 } as const;
 /** Messages are removed after this time. */

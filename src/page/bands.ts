@@ -58,7 +58,10 @@ export class Bands {
       const isInForce = fromMs !== null && forMs > 0 && course.state === 'installed';
       const toMs = course.toMs ?? (isInForce ? Math.min(lastMs, fromMs + forMs) : null);
       return {
-        ...{ id, kind, slot, links },
+        id,
+        kind,
+        slot,
+        links,
         fromMs: fromMs === null ? (numberOrNull(summary, 'atMs') ?? 0) : fromMs - originMs,
         toMs: toMs === null ? null : toMs - originMs,
         state: textOf(summary, 'status') || course.state,

@@ -1,6 +1,5 @@
 /** The lane of each replica: its roles, how far its store and its log came. */
-import type { BucketSeries } from './buckets.js';
-import { type TimeAxis } from './buckets.js';
+import type { BucketSeries, TimeAxis } from './buckets.js';
 import { numberOf, textOf, type Fields } from './fields.js';
 import type { Lane, LaneRole, Span } from './types.js';
 
@@ -86,7 +85,8 @@ export class LaneBuilder {
     const buckets = this.#what === 'replica' ? used : 0;
     const messages = Array.from({ length: buckets }, (_, at) => this.#messages.get(at) ?? 0);
     return {
-      ...{ slot: this.slot, what: this.#what },
+      slot: this.slot,
+      what: this.#what,
       spans: this.#spans(toMs).map((span) => ({
         ...span,
         fromMs: span.fromMs - originMs,

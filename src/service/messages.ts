@@ -25,11 +25,11 @@ export class StreamMessage {
 
   static of({ seq, subject, headers, payload, timestamp }: StoredMessage): StreamMessage {
     return new StreamMessage({
-      ...{ seq, subject: DECODER.decode(subject), body: payload },
-      ...{
-        headers: byName(headerPairs(DECODER.decode(headers))),
-        atMs: Number(timestamp / NS_PER_MS),
-      },
+      seq,
+      subject: DECODER.decode(subject),
+      body: payload,
+      headers: byName(headerPairs(DECODER.decode(headers))),
+      atMs: Number(timestamp / NS_PER_MS),
     });
   }
 

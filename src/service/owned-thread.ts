@@ -26,7 +26,10 @@ export class OwnedThread {
     const write = (text: string | Uint8Array): void => appendFileSync(log, text);
     write('');
     this.#worker = new Worker(workerFile('service'), {
-      ...{ workerData, env, stdout: true, stderr: true },
+      workerData,
+      env,
+      stdout: true,
+      stderr: true,
     });
     for (const output of [this.#worker.stdout, this.#worker.stderr]) output.on('data', write);
     this.#worker.on('error', (error: unknown) => {

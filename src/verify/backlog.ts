@@ -53,11 +53,7 @@ export async function sampleBacklog(
   // The consumer may be on a follower that lacks messages, so a 0 is confirmed by the leader.
   const isDoubtful = seen === 0 && origin.state.last_seq > after;
   const pending = isDoubtful ? await pendingByRequest(api, origin.name, after + 1, subjects) : seen;
-  return {
-    ...{ atMs: performance.now(), pending },
-    originLast: origin.state.last_seq,
-    mirrorLast: after,
-  };
+  return { atMs: performance.now(), pending, originLast: origin.state.last_seq, mirrorLast: after };
 }
 
 async function pendingFrom(

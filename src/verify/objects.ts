@@ -185,8 +185,15 @@ function findingOf(
   chunks: number[],
 ): ObjectFinding {
   return {
-    ...{ kind, bucket, nuid, name: entry?.name ?? null },
-    ...{ count: seqs.length, first: Math.min(...seqs), last: Math.max(...seqs) },
-    ...{ entry: seqs.length > chunkSeqs.length, chunks, of: entry?.chunks ?? null },
+    kind,
+    bucket,
+    nuid,
+    name: entry?.name ?? null,
+    count: seqs.length,
+    first: Math.min(...seqs),
+    last: Math.max(...seqs),
+    entry: seqs.length > chunkSeqs.length,
+    chunks,
+    of: entry?.chunks ?? null,
   };
 }

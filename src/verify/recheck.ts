@@ -24,7 +24,10 @@ export async function recheck(
   const { facts, hasher, now } = options;
   const superseded = new Superseded();
   const comparison = new MirrorComparison({
-    ...{ ...facts, hasher, now, isWhole: false },
+    ...facts,
+    hasher,
+    now,
+    isWhole: false,
     onMissing: (message) => {
       if (facts.mirror.maxPerSubject <= 0 || superseded.missing(message)) return;
       comparison.excuse(message.seq, 'unknown');

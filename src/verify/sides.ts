@@ -46,7 +46,7 @@ export interface Facts {
   readonly origin: StreamFacts;
 }
 
-/** What every way of reading both sides needs. */
+/** The inputs of every way of reading both sides. */
 export interface Reads {
   readonly sides: Sides;
   readonly facts: Facts;

@@ -145,10 +145,21 @@ class SourceVerification {
       backlog = UNKNOWN_BACKLOG;
     }
     const report = reportOf({
-      ...{ start: facts, end: facts, comparison, ended: null, objects: [], backlog, notes },
+      start: facts,
+      end: facts,
+      comparison,
+      ended: null,
+      objects: [],
+      backlog,
+      notes,
       reading: {
-        ...{ depth: 'full', from: 1, to: last, reached: last },
-        ...{ sample: null, resumedAt: null, servers: [[], []] },
+        depth: 'full',
+        from: 1,
+        to: last,
+        reached: last,
+        sample: null,
+        resumedAt: null,
+        servers: [[], []],
       },
       load: loadReport(this.#load, this.#gathering.side.access.api.calls),
     });
@@ -235,7 +246,10 @@ function comparisonOf({ origin, mirror }: Facts, { hasher, clock }: VerifyTools)
   const open = { maxMessages: 0, maxBytes: 0, maxPerSubject: 0, maxAgeMs: 0, allowsTtl: false };
   const retention = isLimited(mirror) ? 'limited' : mirror.retention;
   const comparison: MirrorComparison = new MirrorComparison({
-    ...{ origin, mirror: { ...mirror, ...open, retention }, hasher, isWhole: true },
+    origin,
+    mirror: { ...mirror, ...open, retention },
+    hasher,
+    isWhole: true,
     now: () => BigInt(clock()) * NS_PER_MS,
     ownParts: addsUp(mirror) ? ['time', 'headers', 'payload'] : ['time'],
     onMissing: ({ seq, headers }) => {

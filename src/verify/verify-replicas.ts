@@ -78,7 +78,8 @@ function outcomeOf(
   return {
     result: worstOf(reports.map(({ result }) => result)),
     mirror: mirror === null ? null : { ...mirror, next: nextStep(mirror, agreement) },
-    ...{ replicas, counts },
+    replicas,
+    counts,
   };
 }
 

@@ -120,7 +120,12 @@ class Verification {
       comparison: this.#comparison,
       objects,
       reading: {
-        ...{ depth, from, to, sample: this.#sample, resumedAt, servers: this.#servers },
+        depth,
+        from,
+        to,
+        sample: this.#sample,
+        resumedAt,
+        servers: this.#servers,
         reached: this.#isRead ? to : Math.min(to, Math.max(from, this.#comparison.next) - 1),
       },
       backlog: backlog === null ? UNKNOWN_BACKLOG : backlogReport(backlog, second, facts.mirror),

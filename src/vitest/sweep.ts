@@ -62,8 +62,17 @@ export interface SweepOptions {
 }
 
 const OPTIONS: readonly (keyof SweepOptions)[] = [
-  ...(['seeds', 'seed', 'cores', 'timeLimit', 'conditions', 'checkDeterminism'] as const),
-  ...(['beyondQuorum', 'focus', 'mustHit', 'shrink', 'timeout'] as const),
+  'seeds',
+  'seed',
+  'cores',
+  'timeLimit',
+  'conditions',
+  'checkDeterminism',
+  'beyondQuorum',
+  'focus',
+  'mustHit',
+  'shrink',
+  'timeout',
 ];
 const DRAWN = 'drawn';
 const SEEDS_DEFAULT = 100;
@@ -104,7 +113,8 @@ export function planSweep(of: SweepScenario, options: SweepOptions, asked: Asked
     timeoutMs: timeoutOf(options, limitMs, shrinkMs),
     scenario: source && (source.raw as Scenario),
     request: {
-      ...{ subject, cores },
+      subject,
+      cores,
       shared: new SharedCores(Math.max(cores, asked.cores)),
       shard: null,
       asked: {

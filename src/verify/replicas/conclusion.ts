@@ -64,12 +64,19 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
     stream: { name, created: createdText, state },
     up_to: to,
     coverage: {
-      ...{ depth: 'full' as const, from, to, compared: comparison.compared },
+      depth: 'full' as const,
+      from,
+      to,
+      compared: comparison.compared,
       claim: claimed(read, result, replicas, { first: from, last: to }),
     },
-    ...{ replicas, differences, against_origin: read.againstOrigin },
+    replicas,
+    differences,
+    against_origin: read.againstOrigin,
     parts: partsSeen(read.parts),
-    ...{ explained: explained.all(), behind, unconfirmed: [...unconfirmed] },
+    explained: explained.all(),
+    behind,
+    unconfirmed: [...unconfirmed],
     load: loadReport(loadOf(read.sources), read.calls),
   };
   return { ...report, next: nextStepOfReplicas(report) };
@@ -100,7 +107,9 @@ function replicaReports({ before, after, servers, sources, isWhole }: ReplicasRe
       leader: now?.isLeader ?? false,
       current: now?.isCurrent ?? false,
       read: isRead ? 'whole' : unread,
-      ...{ messages, bytes, reason },
+      messages,
+      bytes,
+      reason,
     };
   }
   return reports;

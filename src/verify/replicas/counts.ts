@@ -81,7 +81,9 @@ export function concludeCounts(
     const holding = groupsIn(last, late);
     const had = `what the others had ${duration(APART_MS)} before`;
     return {
-      ...{ ...report, result: 'different', reason: countsOf(copies).join('; ') },
+      ...report,
+      result: 'different',
+      reason: countsOf(copies).join('; '),
       claim: `${listed(late)} did not reach ${had}; ${UNSEEN}`,
       next: outlierStep({ ...report, differences: [{ holding, lacking: [] }] }),
     };
@@ -89,7 +91,9 @@ export function concludeCounts(
   const doubts = doubtsOf(stream, looks);
   if (doubts.length > 0) {
     return {
-      ...{ ...report, result: 'inconclusive', reason: doubts.join('; ') },
+      ...report,
+      result: 'inconclusive',
+      reason: doubts.join('; '),
       claim: `no difference that stands was seen; ${UNSEEN}`,
       next: 'Run it again when all servers are up and fewer messages come and go.',
     };
@@ -99,7 +103,9 @@ export function concludeCounts(
     ? `${listed(servers)} count the same`
     : `each of ${listed(servers)} reached what the others had ${duration(APART_MS)} before`;
   return {
-    ...{ ...report, result: 'no difference seen', reason: null },
+    ...report,
+    result: 'no difference seen',
+    reason: null,
     claim: `${seen}; ${UNSEEN}`,
     next: `As far as counts show, any replica of ${name} may lead.`,
   };

@@ -119,8 +119,12 @@ function tallySettled(
 
 function nothingFound(): Rechecked {
   return {
-    ...{ differences: new Findings(), explained: new Findings(), behind: new Findings() },
-    ...{ unconfirmed: [], examples: [], parts: { time: 0, subject: 0, headers: 0, payload: 0 } },
+    differences: new Findings(),
+    explained: new Findings(),
+    behind: new Findings(),
+    unconfirmed: [],
+    examples: [],
+    parts: { time: 0, subject: 0, headers: 0, payload: 0 },
   };
 }
 

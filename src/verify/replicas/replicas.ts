@@ -170,7 +170,9 @@ async function heldAgainst(
       return message !== null && other !== null && origin.isAlike(message, other);
     });
     all.push({
-      ...{ seq, held_by_origin: message !== null, like_origin: like },
+      seq,
+      held_by_origin: message !== null,
+      like_origin: like,
       unlike_origin: message === null ? [] : read.filter((server) => !like.includes(server)),
     });
   }
