@@ -30,9 +30,11 @@ export function drawFaults(prng: Prng, draws: FaultDraws): FaultText[] {
   if (draws.beyondQuorum) kinds.push('wipe', 'kill', 'killAll', 'partition');
   if (kinds.length === 0) return [];
   const most = draws.beyondQuorum ? FAULTS_MAX_BEYOND : faultsMax;
-  const faults = Array.from({ length: prng.below('count', most + 1) }, (_, at) =>
-    drawFault(prng.fork(`${at + 1}`), prng.pick('kind', kinds), draws),
-  );
+  const faults: Drawn[] = [];
+  for (let left = prng.between('count', 1, most); left > 0; left--) {
+    const own = prng.fork(`${faults.length + 1}`);
+    faults.push(drawFault(own, prng.pick('kind', kinds), draws, faults.at(-1)));
+  }
   return faults
     .sort((a, b) => a.atMs - b.atMs)
     .flatMap(({ atMs, text }, at) => {
@@ -44,21 +46,27 @@ export function drawFaults(prng: Prng, draws: FaultDraws): FaultText[] {
 
 interface Drawn {
   readonly atMs: number;
+  readonly who: string;
   /** Null: the fault could change nothing. */
   readonly text: FaultText | null;
 }
 
-function drawFault(prng: Prng, kind: DrawnKind, draws: FaultDraws): Drawn {
+/** Some faults strike the target of the one before, soon after it, so that the two overlap. */
+function drawFault(prng: Prng, kind: DrawnKind, draws: FaultDraws, before?: Drawn): Drawn {
   const { waits, moments } = draws.leaning;
   const isLeader = prng.chance('leader', 3, 5);
-  const atMs = prng.between('at', 1, draws.safetyMs);
+  const follows = before !== undefined && prng.chance('follows', 2, 5);
+  const atMs = follows
+    ? Math.min(draws.safetyMs, before.atMs + prng.below('after', 60))
+    : prng.between('at', 1, draws.safetyMs);
   const slots = slotsOf(draws.replicas);
-  const who = isLeader ? 'leader' : slots[prng.below('position', slots.length)]!;
+  const anyone = isLeader ? 'leader' : slots[prng.below('position', slots.length)]!;
+  const who = follows ? before.who : anyone;
   // After a long absence a member lacks more than the others' logs hold.
   const longestMs = prng.pick('longest', [100, 100, 700, 700, 700, draws.safetyMs]);
   const duration = `${prng.between('while', 1, longestMs)}ms`;
   const times = prng.between('times', 1, 5);
   const text = DRAWS[kind].draw({ prng, who, slots, last: draws.last, duration, times });
-  if (text === null || !prng.chance('waits', waits, 20)) return { atMs, text };
-  return { atMs, text: { ...text, when: { moment: prng.pick('moment', moments) } } };
+  if (text === null || !prng.chance('waits', waits, 20)) return { atMs, who, text };
+  return { atMs, who, text: { ...text, when: { moment: prng.pick('moment', moments) } } };
 }

@@ -47,7 +47,7 @@ export interface Leaning {
 const MIXED: Leaning = {
   replicas: [1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7],
   elections: ['both', 'both', 'timers', 'conductor'],
-  electionTicks: [10, 20, 20, 30],
+  electionTicks: [5, 10, 10, 20],
   faultsMax: 20,
   waits: 10,
   moments: MOMENT_NAMES,
@@ -131,7 +131,7 @@ const LOGS: Leaning = {
   electionTicks: [5, 10, 20],
   chances: {
     partition: 18,
-    diskFull: 8,
+    diskFull: 14,
     slow: 8,
     clog: 14,
     echo: 14,
@@ -140,7 +140,7 @@ const LOGS: Leaning = {
     overrun: 8,
     kill: 12,
     slowDisk: 14,
-    failWriteOnce: 8,
+    failWriteOnce: 14,
     failSync: 8,
     tornTail: 14,
     freeze: 10,

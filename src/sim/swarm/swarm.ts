@@ -71,7 +71,7 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
   const origin = drawOrigin(prng.fork('origin'), { safetyMs, size, gapCounts, leaning });
   const { messages, rate, gaps } = origin;
   const last = gaps.reduce((sum, { count }) => sum + count, messages);
-  const load = drawLoad(prng.fork('load'), origin, sizeMax);
+  const load = drawLoad(prng.fork('load'), origin, { sizeMax, safetyMs });
   const core = drawCore(prng.fork('core'), replicas);
   const draws = { replicas, safetyMs, last, beyondQuorum, leaning };
   return {
@@ -125,13 +125,15 @@ function drawOrigin(
   return { kind: 'synthetic', messages, size: of.size, rate, gaps };
 }
 
-/** Most runs without a rate publish in bursts. */
-function drawLoad(prng: Prng, { messages, rate }: SyntheticOriginPlan, sizeMax: number): LoadShape {
+/** Most runs without a rate publish in bursts, over the whole phase. */
+function drawLoad(
+  prng: Prng,
+  { messages, rate }: SyntheticOriginPlan,
+  { sizeMax, safetyMs }: { readonly sizeMax: number; readonly safetyMs: number },
+): LoadShape {
   const bursts = rate === null && prng.chance('bursts', 3, 4);
-  const burst = {
-    messages: prng.between('burst', 1, Math.ceil(messages / 4)),
-    everyMs: prng.between('every', 5, 300),
-  };
+  const count = prng.between('count', 4, 40);
+  const burst = { messages: Math.ceil(messages / count), everyMs: Math.ceil(safetyMs / count) };
   return {
     heldBack: prng.between('held back', 1, 15),
     burst: bursts ? burst : null,
@@ -200,7 +202,7 @@ export function drawConditions(prng: Prng, { links } = LEANINGS.mixed): Conditio
     origin: drawLink(prng.fork('origin'), LEANINGS.mixed.links),
     control: drawLink(prng.fork('control'), LEANINGS.mixed.links),
     writeMinUs: 10,
-    writeMaxUs: prng.pick('write', [50, 500, 5_000, 20_000]),
+    writeMaxUs: prng.pick('write', [50, 500, 5_000, 20_000, 40_000]),
     turnUs: prng.pick('turn', [5, 20, 200]),
     driftPerMille: prng.pick('drift', [0, 0, 20, 100]),
   };
