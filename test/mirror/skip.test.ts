@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { SkipJob } from '../../src/mirror/skip-job.js';
 import { readSafe, SKIP_BYTES, viewOf } from '../../src/stream/layout.js';
 import type { ProposalRefusal } from '../../src/mirror/ports.js';
 import type { MirrorCause, MirrorEvent, OriginCommand } from '../../src/mirror/types.js';
@@ -126,6 +127,15 @@ describe('mirror: gap: batches', () => {
       proposed('skips', 7, 7),
       proposed('messages', 8, 8),
     ]);
+  });
+
+  it('a gap across 2^32 -> each skip keeps its whole sequence', () => {
+    const job = new SkipJob(
+      { first: 2 ** 32, last: 2 ** 32 + 1 },
+      { encoding: 'entries', batchCountMax: 2, setUp: false },
+    );
+    const view = viewOf(job.batch((size) => new Uint8Array(size)).bytes);
+    expect([readSafe(view, 8), readSafe(view, SKIP_BYTES + 8)]).toEqual([2 ** 32 - 1, 2 ** 32]);
   });
 
   it('a gap to 2^53-1 -> one batch a step, whatever its size', () => {

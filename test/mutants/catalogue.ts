@@ -1,6 +1,7 @@
 /** All mutants, and those that wait for what they would break. */
 import { CASE_MUTANTS } from './cases.js';
 import { CATCH_UP_MUTANTS } from './catch-up.js';
+import { HELD_OUT_MUTANTS } from './held-out.js';
 import { MIRROR_MUTANTS } from './mirror.js';
 import { PULL_8152_MUTANTS } from './pull-8152.js';
 import { QUIET_MUTANTS } from './quiet.js';
@@ -16,6 +17,7 @@ export const SWARM_MUTANTS: readonly SwarmMutant[] = [
   ...PULL_8152_MUTANTS,
   ...CASE_MUTANTS,
   ...QUIET_MUTANTS,
+  ...HELD_OUT_MUTANTS.map(({ test, titled, ...bug }) => ({ ...bug, directed: { test, titled } })),
 ];
 
 export { TESTED_MUTANTS } from './tested.js';

@@ -34,7 +34,7 @@ interface Flags {
   readonly note?: string;
 }
 
-const PATIENCE_MS = 300_000;
+const PATIENCE_MS = 600_000;
 
 async function run(flags: Flags): Promise<number> {
   if (flags.write !== undefined) return writePage(flags.write, flags.note ?? null);

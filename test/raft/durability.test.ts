@@ -114,6 +114,13 @@ describe('durability: ABA', () => {
     expect(raft.durableIndex).toBe(2);
   });
 
+  it('durability: entries that replace a tail are written', () => {
+    const raft = followerOf({ journal: journalOf([1, 1, 1]) }, 2);
+    const entries = [entryAt(2, 2)];
+    raft.step(append({ term: 2, prevIndex: 1, prevTerm: 1, entries }));
+    expect(raft.ready().persist?.entries).toEqual(entries);
+  });
+
   it('durability: ABA: durable entries that were replaced are durable no more', () => {
     const raft = memberOf({ journal: journalOf([1, 1, 1]) });
     expect(raft.durableIndex).toBe(3);

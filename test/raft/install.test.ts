@@ -185,6 +185,14 @@ describe('raft: install: the leader', () => {
     expect(toB(raft)).toEqual([said(next)]);
   });
 
+  it('only the last compacted entry is missing -> asks where the follower stands', () => {
+    const raft = leaderOf({
+      journal: { term: 4, vote: null, baseIndex: 5, baseTerm: 3, entries: [] },
+    });
+    raft.step(refused({ term: 5, index: 5, hintIndex: 4, hintTerm: 3 }));
+    expect(toB(raft)).toEqual([said(install(null, 5))]);
+  });
+
   it('the applied index of a follower commits nothing: only appended entries count', () => {
     const { raft } = leader();
     raft.step(installReply({ term: 5, index: 5, position: 9 }));

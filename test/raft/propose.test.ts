@@ -153,6 +153,17 @@ describe('replication: in flight', () => {
     expect(appendsOf(flow(raft).sendNow)).toEqual([[B, 4, 1]]);
   });
 
+  it('in flight: lost bytes leave the window', () => {
+    const raft = settledLeader({ limits: { inflightBytesMax: 4 } });
+    raft.propose(1, batchOf(4));
+    rest(raft);
+    raft.step(refused({ index: 2, hintIndex: 1, hintTerm: 1 }));
+    rest(raft);
+    raft.step(accepted({ index: 2 }));
+    raft.propose(1, batchOf(4));
+    expect(raft.ready().sendNow).toMatchObject([{ type: 'append', to: B, prevIndex: 2 }]);
+  });
+
   it('in flight: an append holds entries up to its bytes, a larger one travels alone', () => {
     const raft = settledLeader(limited({ appendBytesMax: 10 }));
     for (const size of [4, 4, 4, 50, 1]) raft.propose(1, batchOf(size));

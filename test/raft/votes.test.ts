@@ -123,6 +123,26 @@ describe('votes: pre-votes', () => {
 });
 
 describe('votes: given once', () => {
+  it('votes: one given in a term that is already durable is written', () => {
+    const raft = memberOf({ journal: journalOf([], { term: 1 }) });
+    raft.step(vote({}));
+    expect(raft.ready().persist).toMatchObject({ term: 1, vote: B });
+  });
+
+  it('votes: a candidate that voted for another in the term before votes for itself', () => {
+    const raft = memberOf({ journal: journalOf([], { term: 1, vote: B }) });
+    raft.campaign({ term: 1, deadLeader: null });
+    expect(raft.ready().persist).toMatchObject({ term: 2, vote: A });
+  });
+
+  it('votes: every entry is released -> a shorter log is still refused', () => {
+    const raft = memberOf({
+      journal: { term: 1, vote: null, baseIndex: 5, baseTerm: 1, entries: [] },
+    });
+    raft.step(vote({ term: 2, lastIndex: 4, lastTerm: 1 }));
+    expect(raft.ready().sendAfterPersist).toEqual([said(voteReply({ term: 2, granted: false }))]);
+  });
+
   it('votes: a candidate that follows in its term keeps the vote for itself', () => {
     const raft = candidate();
     raft.step(heartbeat({}));

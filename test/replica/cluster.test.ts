@@ -116,6 +116,14 @@ describe('replica: cluster', () => {
     expect(new Set(terms).size).toBe(2);
   });
 
+  it('a leader steps down at rest -> its opening is closed', () => {
+    const stage = new Stage(synthetic(5));
+    stage.until(() => caughtUp(stage));
+    const { host } = stage.serving!;
+    host.input({ type: 'stepDown', to: null });
+    expect(host.replica.openingPhase).toBeNull();
+  });
+
   it('a leader whose write failed sends nothing any more; the others go on', () => {
     const stage = new Stage(synthetic(200));
     stage.until(() => stage.serving !== undefined);

@@ -127,3 +127,22 @@ describe('host', () => {
     expect(bench.host.replica.ticks).toBe(90);
   });
 });
+
+describe('host: writes under way', () => {
+  it('the first of two writes completes -> only its entries are acknowledged', () => {
+    const bench = new Bench();
+    bench.turn(append({ entries: [entryAt(1, 1)] }));
+    const first = bench.issued();
+    bench.turn(append({ prevIndex: 1, prevTerm: 1, entries: [entryAt(2, 1)] }));
+    bench.host.completed(first);
+    bench.turn();
+    expect(bench.sent).toEqual([said(accepted({ index: 1 }))]);
+  });
+
+  it('an append comes again during its write -> not acknowledged yet', () => {
+    const bench = new Bench();
+    bench.turn(append({ entries: [entryAt(1, 1)] }));
+    bench.turn(append({ entries: [entryAt(1, 1)] }));
+    expect(bench.sent).toEqual([]);
+  });
+});

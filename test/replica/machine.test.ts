@@ -37,3 +37,10 @@ it('machine: a chunk that ends before the identity does not contain it', () => {
   follower.apply(entries[1]!);
   expect([follower.hash, follower.store.identity]).toEqual([leader.hash, leader.store.identity]);
 });
+
+it('machine: a chunk that ends at the identity contains it', () => {
+  const [leader, follower] = [machine(), machine()];
+  leader.apply(entry(1, identity()));
+  follower.install(leader.chunkAfter(0, 0)!);
+  expect(follower.store.identity).toEqual({ name: 'ORDERS', created: 7n });
+});

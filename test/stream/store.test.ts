@@ -227,6 +227,17 @@ describe('store: last time (nats-server #8327)', () => {
 });
 
 describe('store: bytes', () => {
+  test('store: bytes: a batch in the middle of its memory -> read at its place', () => {
+    const store = storeOf(...messages(1, 5));
+    store.apply(pack(messages(1, 200)).subarray(pack(messages(1, 5)).length), 195);
+    expect(store.read(200)?.seq).toBe(200);
+    const range = { after: 100, last: 200, isNamed: false };
+    expect(store.commandsBetween(range, (size) => new Uint8Array(size))).toEqual({
+      count: 100,
+      bytes: pack(messages(101, 200)),
+    });
+  });
+
   test('store: bytes: a read returns a view of the applied bytes', () => {
     const bytes = pack(messages(1, 40));
     const store = new Store({ hasher });
