@@ -1,5 +1,5 @@
 /**
- * Every limit of lockstep in one place, with their relations checked at load time. Raft runs in
+ * Limits that several parts share, with their relations checked at load time. Raft runs in
  * unscaled ticks. The mirror constants come from upstream (nats-server stream.go). They are in
  * milliseconds and are multiplied by the run's time scale.
  */
@@ -58,6 +58,9 @@ export const FAULTS_MAX = 10_000;
  */
 export const SCENARIO_BYTES_MAX = 4 * 1024 * 1024;
 export const INPUT_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Ranges of one kind that the JSON of a verification lists. Its count includes the others. */
+export const LISTED_RANGES_MAX = 1_000;
 
 export const SEGMENT_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -3,15 +3,11 @@
  * line every 5 s. Each failed seed is printed once as soon as it fails, above the progress.
  */
 import { counted, grouped, printable } from '../base/text.js';
-import type { SweepTally } from '../verdict/sweep.js';
+import type { SweepAsked, SweepTally } from '../verdict/sweep.js';
 import { howFar, leftOf, StatusLine, type StatusStream } from './status-line.js';
 
-/** The limits of a sweep; null: no such limit. */
-export interface SweepEnds {
-  /** The number of seeds in this shard. */
-  readonly seeds: number | null;
-  readonly timeLimitMs: number | null;
-}
+/** The limits of this shard of a sweep. */
+type SweepEnds = Pick<SweepAsked, 'seeds' | 'timeLimitMs'>;
 
 export class SweepProgress extends StatusLine {
   readonly #timer: NodeJS.Timeout;

@@ -10,13 +10,12 @@ import { SweepTally, type SweepSummary } from '../verdict/sweep.js';
 import { EXIT } from '../verdict/types.js';
 import type { FarmedSweep } from '../farm/sweep.js';
 import { describeDrawn, drawnJson } from '../kit/drawn-text.js';
-import { playSweep, type SweepEnding } from '../kit/sweep.js';
+import { ownSeeds, playSweep } from '../kit/sweep.js';
 import { refuseBesideVia } from './beside-via.js';
 import { statusStream } from './output-flags.js';
 import { noteText } from './progress.js';
 import { Signals } from './signals.js';
 import { SweepFiles } from './sweep-files.js';
-import type { StatusStream } from './status-line.js';
 import { SweepProgress } from './sweep-progress.js';
 import { replaySeed, sweepRequest, type SweepCommand, type SweepFlags } from './sweep-request.js';
 
@@ -37,16 +36,32 @@ export async function sweep(
   using signals = new Signals();
   const signal = signals.asked;
   if (farm !== null) return await farm.runFarm(request, flags, files, signal);
-  await using via =
-    flags.via === undefined
-      ? null
-      : await (await import('./via.js')).SweepVia.open(request, flags, status, signal);
+  if (flags.via === undefined) return await runSweep(request, flags, files, signal);
+  const { withWorkers } = await import('./via.js');
+  return await withWorkers(request, flags, signal, (via) =>
+    runSweep(request, flags, files, signal, via),
+  );
+}
+
+/** @param via  undefined: the seeds are played here */
+async function runSweep(
+  request: SweepCommand,
+  flags: SweepFlags,
+  files: SweepFiles,
+  signal: AbortSignal,
+  via?: FarmedSweep,
+): Promise<number> {
+  const status = statusStream(flags);
   const ending = { keepGoing: flags.keepGoing === true, signal, onFailure: files.onFailure };
-  const play = (cores: number): Promise<SweepSummary> =>
-    once({ ...request, cores }, status, ending, via?.sweep);
+  const play = async (cores: number): Promise<SweepSummary> => {
+    const { asked } = request;
+    const tally = new SweepTally((seed) => replaySeed(asked, seed));
+    using _ = new SweepProgress(status, tally, { ...asked, seeds: ownSeeds(request) });
+    return await (via?.play(tally, ending) ?? playSweep({ ...request, cores }, tally, ending));
+  };
   const { cores, shrink } = request;
   const played = flags.scaling === true ? await scaled(play, cores) : await play(cores);
-  const shrinking = shrink && { ...shrink, signal, shrinker: via?.sweep.shrinker };
+  const shrinking = shrink && { ...shrink, signal, shrinker: via?.shrinker };
   const summary = shrinking === null ? played : await files.shrunk(played, shrinking, status);
   const drawn = drawnOf(request);
   const whole = drawn === null ? summary : { ...summary, drawn: drawnJson(drawn) };
@@ -56,7 +71,6 @@ export async function sweep(
   // Printed before failed seeds are played again for their events, which may take long.
   process.stdout.write(text);
   await files.ended(summary, request.subject);
-  await via?.ended();
   return EXIT[summary.verdict];
 }
 
@@ -82,19 +96,4 @@ async function scaled(
     { cores, seedsPerSecond: all.seedsPerSecond },
   ];
   return { ...all, scaling };
-}
-
-async function once(
-  request: SweepCommand,
-  status: StatusStream,
-  ending: SweepEnding,
-  elsewhere: FarmedSweep | undefined,
-): Promise<SweepSummary> {
-  const { asked, shard } = request;
-  const tally = new SweepTally((seed) => replaySeed(asked, seed));
-  const { seeds, timeLimitMs } = asked;
-  const ownSeeds = seeds === null ? null : Math.ceil(seeds / (shard?.of ?? 1));
-  using _ = new SweepProgress(status, tally, { seeds: ownSeeds, timeLimitMs });
-  if (elsewhere !== undefined) return await elsewhere.play(tally, ending);
-  return await playSweep(request, tally, ending);
 }

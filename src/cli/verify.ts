@@ -238,7 +238,7 @@ function requestOf(stream: string, flags: VerifyFlags): VerifyRequest {
     throw new LockstepError('usage', `--from: ${from} lies above --to, ${to}`);
   }
   if (flags.resume !== undefined && depth !== 'full') {
-    throw new LockstepError('usage', '--resume: only --depth full can be gone on with');
+    throw new LockstepError('usage', '--resume: only --depth full can be resumed');
   }
   const { userSeed = flags.seed } = flags;
   const reached = userSeed === undefined ? flags : { ...flags, userSeed };

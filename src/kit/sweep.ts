@@ -48,6 +48,11 @@ export interface Shard {
   readonly of: number;
 }
 
+/** The number of seeds in this shard, at most; null: no limit. */
+export function ownSeeds({ asked: { seeds }, shard }: SweepRequest): number | null {
+  return seeds === null ? null : Math.ceil(seeds / (shard?.of ?? 1));
+}
+
 export interface SweepEnding {
   /** Whether the sweep continues after a failed seed. */
   readonly keepGoing?: boolean;
@@ -88,13 +93,12 @@ export async function playSweep(
   const startedAt = performance.now();
   const summary = (by: SweepEnd): SweepSummary =>
     tally.summary(performance.now() - startedAt, by, asked);
-  const ownSeeds = seeds === null ? Number.POSITIVE_INFINITY : Math.ceil(seeds / (shard?.of ?? 1));
   try {
     await sweep({
       subject,
       shared,
       // A thread without a seed would only load the simulator.
-      cores: Math.min(cores, ownSeeds),
+      cores: Math.min(cores, ownSeeds(request) ?? Infinity),
       seeds: seedsOf(first, seeds, shard),
       checkDeterminism: asked.checkDeterminism,
       signal: abort.signal,

@@ -5,6 +5,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../base/errors.js';
+import { disposeAll } from './closing.js';
 import { poll, refuseIfEnded } from './interruption.js';
 import { untilPlaceable } from './placing.js';
 import { RouteProxy } from './route-proxy.js';
@@ -150,8 +151,8 @@ export class NatsCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.servers.map((server) => server[Symbol.asyncDispose]()));
-    await Promise.all([...this.#proxies.values()].map((proxy) => proxy[Symbol.asyncDispose]()));
+    await disposeAll(this.servers);
+    await disposeAll(this.#proxies.values());
   }
 
   #proxy(from: string, to: string): RouteProxy {

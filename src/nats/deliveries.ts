@@ -1,7 +1,10 @@
 /** The messages of a push consumer, and the memory for its deliveries. Upstream: consumer.go. */
+import { ORIGIN_FRAME_MESSAGES_MAX } from '../base/limits.js';
 import { viewOf } from '../stream/layout.js';
 
 const SEGMENT_BYTES = 8 * 1024 * 1024;
+/** Of records that are handed on together. */
+export const PIECE_BYTES_MAX = 512 * 1024;
 const STATUS_100 = new TextEncoder().encode('NATS/1.0 100');
 const DECODER = new TextDecoder();
 
@@ -28,6 +31,12 @@ export class SegmentWriter {
 
   constructor(allocate: (size: number) => Uint8Array) {
     this.#allocate = allocate;
+  }
+
+  /** Whether a record can join `count` others that begin at `from`. They share one segment. */
+  fits(size: number, from: number, count: number, bytesMax = PIECE_BYTES_MAX): boolean {
+    const end = this.at + size;
+    return count < ORIGIN_FRAME_MESSAGES_MAX && end - from <= bytesMax && end <= this.bytes.length;
   }
 
   /** Begins a new segment if this one has no room for this many bytes. */

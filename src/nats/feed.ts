@@ -6,7 +6,6 @@
  * back. The feed does not know the connection. Upstream: stream.go, processInboundMirrorMsg;
  * consumer.go, flow control.
  */
-import { ORIGIN_FRAME_MESSAGES_MAX } from '../base/limits.js';
 import type { OriginFaults } from '../origin/faults.js';
 import { messageSize, writeMessage } from '../stream/layout.js';
 import type { SeqRange } from '../stream/types.js';
@@ -38,7 +37,6 @@ export type Queued = Piece | FlowRequest;
 
 const NO_BYTES = new Uint8Array(0);
 const SUBJECT_BYTES_MAX = 0xffff;
-const PIECE_BYTES_MAX = 512 * 1024;
 /**
  * The server sends at most 32 MiB before it waits for a flow-control reply (consumer.go). If a
  * server does not wait, deliveries beyond this limit are dropped. The mirror notices that by their
@@ -132,7 +130,8 @@ export class Feed {
       return;
     }
     const copies = this.#options.faults.takeCopies(1, this.#options.now());
-    if (!this.#continues(copies) || !this.#hasRoom(size)) this.#close();
+    const fits = this.#options.writer.fits(size, this.#from, this.#piece.count);
+    if (!fits || !this.#continues(copies)) this.#close();
     this.#options.writer.reserve(size);
     if (this.#piece.count === 0) {
       this.#from = this.#options.writer.at;
@@ -147,17 +146,6 @@ export class Feed {
     const piece = this.#piece;
     if (deliverySeq !== piece.deliverySeq + piece.count || copies !== piece.copies) return false;
     return seq > (this.#runs.at(-1)?.last ?? 0);
-  }
-
-  /** Whether the open piece has room. All records of a piece lie in one segment. */
-  #hasRoom(size: number): boolean {
-    const { writer } = this.#options;
-    const bytes = this.#openBytes + size;
-    return (
-      this.#piece.count < ORIGIN_FRAME_MESSAGES_MAX &&
-      bytes <= PIECE_BYTES_MAX &&
-      writer.at + size <= writer.bytes.length
-    );
   }
 
   get #openBytes(): number {

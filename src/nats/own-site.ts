@@ -58,9 +58,7 @@ export class OwnSite implements Site {
     for (let at = 1; at <= replicas; at++) this.#named.set(`n${at}`, null);
     this.remarks = [
       `nats-server ${version}: ${budgetText(version)}`,
-      ...(this.tellsOpenings
-        ? []
-        : [`nats-server ${version} tells of no opening: none is counted`]),
+      ...(this.tellsOpenings ? [] : [`nats-server ${version} reports no opening: none is counted`]),
     ];
     this.placing = {
       origin: { num_replicas: 1, placement: { tags: ['origin'] } },

@@ -40,3 +40,8 @@ export function askOnce<T>(
   asked.catch(() => known.delete(key));
   return asked;
 }
+
+/**
+ * Closing waits no longer than this. A server that does not answer deletes the consumer by itself.
+ */
+export const CLOSE_MS = 2_000;

@@ -9,6 +9,7 @@ import type { ReadBatch } from './batches.js';
 import {
   controlOf,
   isControl,
+  PIECE_BYTES_MAX,
   SegmentWriter,
   type Control,
   type FlowRequest,
@@ -16,8 +17,6 @@ import {
 } from './deliveries.js';
 import { isDeliveryReply, ReplySubject } from './reply-subject.js';
 
-const BATCH_COUNT_MAX = 4_096;
-const BATCH_BYTES_MAX = 512 * 1024;
 const DECODER = new TextDecoder();
 
 export class ReaderIntake {
@@ -46,7 +45,7 @@ export class ReaderIntake {
    * @param bytesPerSecond  limits a batch to what a quarter of a second may deliver
    */
   constructor(to: number, goOn: (subject: string) => void, bytesPerSecond = Infinity) {
-    this.#batchBytesMax = Math.min(BATCH_BYTES_MAX, bytesPerSecond / 4);
+    this.#batchBytesMax = Math.min(PIECE_BYTES_MAX, bytesPerSecond / 4);
     this.#to = to;
     this.#goOn = goOn;
   }
@@ -105,7 +104,7 @@ export class ReaderIntake {
     const { seq, timestamp, pending } = this.#reply;
     const writer = this.#writer;
     const size = messageSize(subject.length, headers.length, payload.length);
-    if (!this.#hasRoom(size)) this.#close();
+    if (!writer.fits(size, this.#from, this.#count, this.#batchBytesMax)) this.#close();
     writer.reserve(size);
     if (this.#count === 0) this.#from = writer.at;
     const message = { seq, timestamp, subject, headers, payload };
@@ -114,13 +113,6 @@ export class ReaderIntake {
     this.#size += subject.length + headers.length + payload.length;
     this.#last = seq;
     this.#pending = pending;
-  }
-
-  #hasRoom(size: number): boolean {
-    const { at, bytes } = this.#writer;
-    const isBounded =
-      this.#count < BATCH_COUNT_MAX && at - this.#from + size <= this.#batchBytesMax;
-    return isBounded && at + size <= bytes.length;
   }
 
   #close(): void {

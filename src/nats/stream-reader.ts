@@ -17,7 +17,7 @@ import { givenUp, isTransient, takesNoReader } from './answers.js';
 import { placementOf } from './descriptions.js';
 import { refuseIfEnded, settlesWithin } from './interruption.js';
 import type { Listening } from './listening.js';
-import { PATIENCE_TIMEOUTS, RETRY_MS } from './patience.js';
+import { CLOSE_MS, PATIENCE_TIMEOUTS, RETRY_MS } from './patience.js';
 import { RequestReader } from './request-reader.js';
 import { ReaderIntake } from './reader-intake.js';
 
@@ -75,7 +75,6 @@ const CONSUMERS_MAX = 5;
 const UNANSWERED_MAX = 8;
 /** Consumers that were placed on another server, and are recreated without a pause. */
 const MISPLACED_AT_ONCE = 12;
-const CLOSE_MS = 2_000;
 /** After a signal, the reader ends if no frame comes for this long. */
 const AFTER_SIGNAL_MS = 1_000;
 

@@ -1,6 +1,7 @@
 /** The faults of a run: when each was in force, on whom, and how the cluster recovered from it. */
 import { getOrInsert } from '../base/collections.js';
-import { fieldsOf, listOf, numberOrNull, textOf, type Fields } from './fields.js';
+import { listOf, objectOf, textOf, type Json } from '../base/json.js';
+import { numberOrNull } from './fields.js';
 import type { FaultBand } from './types.js';
 
 interface Course {
@@ -19,29 +20,29 @@ export class Bands {
   readonly #courses = new Map<string, Course>();
 
   /** Faults of the plan are listed even if no event names them; those of other drivers are not. */
-  planned(plan: Fields, driver: string): void {
+  planned(plan: Json, driver: string): void {
     const left = new Set<string>();
-    for (const fault of listOf(plan, 'faults')) {
-      const id = textOf(fault, 'id');
+    for (const fault of listOf(plan['faults'])) {
+      const id = textOf(fault['id']);
       const on = fault['on'];
       const isOthers = Array.isArray(on) && !on.includes(driver);
-      if (isOthers || left.has(textOf(fieldsOf(fault, 'trigger'), 'fault'))) left.add(id);
+      if (isOthers || left.has(textOf(objectOf(fault['trigger'])['fault']))) left.add(id);
       else if (id !== '') {
-        const action = fieldsOf(fault, 'action');
+        const action = objectOf(fault['action']);
         const course = this.#courseOf(id);
-        course.kind = textOf(action, 'kind');
-        course.forMs = numberOrNull({ ...fieldsOf(action, 'dose'), ...action }, 'forMs') ?? 0;
+        course.kind = textOf(action['kind']);
+        course.forMs = numberOrNull({ ...objectOf(action['dose']), ...action }, 'forMs') ?? 0;
       }
     }
   }
 
-  fault(atMs: number, event: Fields): void {
-    const course = this.#courseOf(textOf(event, 'id'));
-    const state = textOf(event, 'state');
-    course.kind = textOf(event, 'fault');
-    course.slot = textOf(event, 'slot') || course.slot;
-    course.links = textOf(fieldsOf(event, 'links'), 'text') || course.links;
-    course.reason = textOf(event, 'reason') || course.reason;
+  fault(atMs: number, event: Json): void {
+    const course = this.#courseOf(textOf(event['id']));
+    const state = textOf(event['state']);
+    course.kind = textOf(event['fault']);
+    course.slot = textOf(event['slot']) || course.slot;
+    course.links = textOf(objectOf(event['links'])['text']) || course.links;
+    course.reason = textOf(event['reason']) || course.reason;
     if (state === 'healed') course.toMs = atMs;
     else course.state = state;
     if (state !== 'healed') course.fromMs = atMs;
@@ -51,7 +52,7 @@ export class Bands {
    * @param summaries  of the run's summary: in the order of the plan, added faults last
    * @param lastMs  the end of the run, which also ends the faults that are in force
    */
-  all(summaries: readonly Fields[], originMs: number, lastMs: number): FaultBand[] {
+  all(summaries: readonly Json[], originMs: number, lastMs: number): FaultBand[] {
     return [...this.#courses].map(([id, course], at) => {
       const summary = summaries[at] ?? {};
       const { kind, slot, links, fromMs, forMs } = course;
@@ -64,8 +65,8 @@ export class Bands {
         links,
         fromMs: fromMs === null ? (numberOrNull(summary, 'atMs') ?? 0) : fromMs - originMs,
         toMs: toMs === null ? null : toMs - originMs,
-        state: textOf(summary, 'status') || course.state,
-        reason: textOf(summary, 'reason') || course.reason,
+        state: textOf(summary['status']) || course.state,
+        reason: textOf(summary['reason']) || course.reason,
         newLeaderMs: numberOrNull(summary, 'newLeaderMs'),
         firstMessageMs: numberOrNull(summary, 'firstMessageMs'),
         caughtUpMs: numberOrNull(summary, 'caughtUpMs'),

@@ -1,6 +1,7 @@
 /** The lane of each replica: its roles, how far its store and its log came. */
+import { textOf, type Json } from '../base/json.js';
 import type { BucketSeries, TimeAxis } from './buckets.js';
-import { numberOf, textOf, type Fields } from './fields.js';
+import { numberOf } from './fields.js';
 import type { Lane, LaneRole, Span } from './types.js';
 
 /** Roles of one lane that are drawn each by itself; beyond it short ones are drawn as one. */
@@ -36,14 +37,14 @@ export class LaneBuilder {
     this.#applied = axis.series(later);
   }
 
-  role(atMs: number, event: Fields): void {
-    const role = textOf(event, 'role') as LaneRole;
+  role(atMs: number, event: Json): void {
+    const role = textOf(event['role']) as LaneRole;
     this.#turn({ atMs, role, term: numberOf(event, 'term') });
   }
 
-  process(atMs: number, event: Fields): void {
-    this.#what = textOf(event, 'what') === 'service' ? 'service' : 'server';
-    this.#turn({ atMs, role: textOf(event, 'state') as LaneRole, term: 0 });
+  process(atMs: number, event: Json): void {
+    this.#what = textOf(event['what']) === 'service' ? 'service' : 'server';
+    this.#turn({ atMs, role: textOf(event['state']) as LaneRole, term: 0 });
   }
 
   ended(atMs: number): void {
@@ -51,7 +52,7 @@ export class LaneBuilder {
     this.#held = 0;
   }
 
-  progress(atMs: number, event: Fields): void {
+  progress(atMs: number, event: Json): void {
     const bucket = this.#axis.at(atMs);
     const messages = numberOf(event, 'messages');
     this.#last.add(bucket, numberOf(event, 'last'));
@@ -72,11 +73,11 @@ export class LaneBuilder {
     return passed;
   }
 
-  committed(atMs: number, event: Fields): void {
+  committed(atMs: number, event: Json): void {
     this.#committed.add(this.#axis.at(atMs), numberOf(event, 'index'));
   }
 
-  applied(atMs: number, event: Fields): void {
+  applied(atMs: number, event: Json): void {
     this.#applied.add(this.#axis.at(atMs), numberOf(event, 'index'));
   }
 

@@ -1,6 +1,7 @@
 /** The calls on a service. If there are too many to draw, neighbours of one state become one. */
+import { textOf, type Json } from '../base/json.js';
 import type { TimeAxis } from './buckets.js';
-import { numberOf, numberOrNull, textOf, type Fields } from './fields.js';
+import { numberOf, numberOrNull } from './fields.js';
 import type { Operations } from './types.js';
 
 /** Drawn one by one. */
@@ -14,12 +15,12 @@ export class Calls {
     this.#axis = axis;
   }
 
-  add(fromMs: number, event: Fields): void {
+  add(fromMs: number, event: Json): void {
     const tookMs = numberOrNull(event, 'tookMs');
     const answered = tookMs === null ? 'unanswered' : 'answered';
     const state = event['isWrong'] === true ? 'wrong' : answered;
     const toMs = tookMs === null ? null : fromMs + numberOf(event, 'tookMs');
-    const text = `${textOf(event, 'key')}: ${textOf(event, 'text')}`;
+    const text = `${textOf(event['key'])}: ${textOf(event['text'])}`;
     this.#all.push({ fromMs, toMs, state, text, count: 1 });
     if (this.#all.length > 2 * ALONE_MAX) this.#merge();
   }

@@ -1,7 +1,6 @@
 /** Reads events line by line, however many there are, into the story of their run. */
 import { attempt, LockstepError, usageError } from '../base/errors.js';
-import { objectOf } from '../base/json.js';
-import type { Fields } from './fields.js';
+import { objectOf, type Json } from '../base/json.js';
 import { StoryTeller } from './story.js';
 import type { Story } from './types.js';
 
@@ -47,7 +46,7 @@ async function* linesOf(input: AsyncIterable<string>): AsyncGenerator<string> {
 }
 
 /** Null: the line is not an event, which has a kind and a time. */
-function eventOf(line: string): Fields | null {
+function eventOf(line: string): Json | null {
   const event = objectOf(attempt((): unknown => JSON.parse(line)));
   return Number.isFinite(event['at']) && typeof event['kind'] === 'string' ? event : null;
 }

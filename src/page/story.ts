@@ -3,10 +3,11 @@
  * bounded amount of data. Files of every release are read; unknown kinds of events are passed over.
  */
 import { getOrInsert } from '../base/collections.js';
+import { listOf, objectOf, textOf, type Json } from '../base/json.js';
 import { listOf as gapsIn, packed, type Gapped } from '../base/packed-gaps.js';
 import { type BucketSeries, TimeAxis } from './buckets.js';
 import { Bands } from './bands.js';
-import { fieldsOf, listOf, numberOf, numberOrNull, textOf, type Fields } from './fields.js';
+import { numberOf, numberOrNull } from './fields.js';
 import { LaneBuilder } from './lanes.js';
 import { Marks } from './marks.js';
 import { Calls } from './operations.js';
@@ -27,21 +28,21 @@ export class StoryTeller {
   readonly #marks = new Marks(this.#axis);
   readonly #calls = new Calls(this.#axis);
   readonly #skips: BucketSeries<Skips> = this.#axis.series(joinedSkips);
-  #run: Fields = {};
-  #plan: Fields = {};
-  #end: Fields = {};
+  #run: Json = {};
+  #plan: Json = {};
+  #end: Json = {};
   /** The end of a test of a service. */
-  #failure: Fields | null = null;
+  #failure: Json | null = null;
   /** The time of the first event that happened; later ones count from it. */
   #beganAt: number | null = null;
   #firstDeliveryMs: number | null = null;
   #lastMs = 0;
 
   /** Returns whether the event is of a kind that the report shows. */
-  take(event: Fields): boolean {
-    const kind = textOf(event, 'kind');
+  take(event: Json): boolean {
+    const kind = textOf(event['kind']);
     if (kind === 'run') this.#run = event;
-    else if (kind === 'config') this.#configured(fieldsOf(event, 'plan'));
+    else if (kind === 'config') this.#configured(objectOf(event['plan']));
     else if (kind === 'summary') this.#end = event;
     else return this.#happened(kind, this.#since(numberOf(event, 'at')), event);
     return true;
@@ -49,7 +50,7 @@ export class StoryTeller {
 
   story(): Story {
     const originMs = this.#firstDeliveryMs ?? 0;
-    const summary = fieldsOf(this.#end, 'summary');
+    const summary = objectOf(this.#end['summary']);
     const { widthMs, used } = this.#axis;
     const shifted = <T extends { readonly atMs: number }>(one: T): T => {
       return { ...one, atMs: one.atMs - originMs };
@@ -60,24 +61,24 @@ export class StoryTeller {
     const timesMs = Array.from({ length: used }, (_, at) => (at + 1) * widthMs - originMs);
     const failed = this.#failure;
     const skips = Array.from({ length: used }, (_, at) => this.#skips.get(at) ?? []).flat();
-    const gaps = gapsOf(fieldsOf(this.#plan, 'origin'));
+    const gaps = gapsOf(objectOf(this.#plan['origin']));
     return {
-      name: textOf(this.#run, 'name'),
-      driver: textOf(this.#run, 'driver') || textOf(summary, 'driver'),
+      name: textOf(this.#run['name']),
+      driver: textOf(this.#run['driver']) || textOf(summary['driver']),
       seed: numberOrNull(this.#run, 'seed') ?? numberOrNull(summary, 'seed'),
-      version: textOf(this.#run, 'version'),
-      verdict: failed === null ? textOf(summary, 'verdict') || null : 'failed',
+      version: textOf(this.#run['version']),
+      verdict: failed === null ? textOf(summary['verdict']) || null : 'failed',
       reasons:
         failed === null
-          ? listOf(this.#end, 'reasons').map((reason) => textOf(reason, 'text'))
-          : textOf(failed, 'text').split('\n'),
-      replay: textOf(failed ?? summary, 'replay'),
+          ? listOf(this.#end['reasons']).map((reason) => textOf(reason['text']))
+          : textOf(failed['text']).split('\n'),
+      replay: textOf((failed ?? summary)['replay']),
       fromMs: -originMs,
       toMs: this.#lastMs - originMs,
       timesMs,
       lanes,
       pause: longestPause(lanes, timesMs),
-      faults: this.#bands.all(listOf(summary, 'faults'), originMs, this.#lastMs),
+      faults: this.#bands.all(listOf(summary['faults']), originMs, this.#lastMs),
       marks: this.#marksWith(skips, gaps).map(shifted),
       operations: this.#calls.all(originMs),
       skips: skips.map(shifted),
@@ -87,8 +88,8 @@ export class StoryTeller {
 
   #marksWith(skips: readonly Skips[], gaps: Gaps): Mark[] {
     const marks = this.#marks.all();
-    const isViolated = textOf(fieldsOf(this.#end, 'summary'), 'verdict') === 'violated';
-    const isPlanned = textOf(fieldsOf(this.#plan, 'origin'), 'kind') === 'synthetic';
+    const isViolated = textOf(objectOf(this.#end['summary'])['verdict']) === 'violated';
+    const isPlanned = textOf(objectOf(this.#plan['origin'])['kind']) === 'synthetic';
     if (!isViolated || !isPlanned || this.#marks.isBlamed) return marks;
     const unplanned = firstUnplanned(skips, gaps);
     return unplanned === null
@@ -96,9 +97,9 @@ export class StoryTeller {
       : [...marks, unplanned].sort((one, other) => one.atMs - other.atMs);
   }
 
-  #configured(plan: Fields): void {
+  #configured(plan: Json): void {
     this.#plan = plan;
-    this.#bands.planned(plan, textOf(this.#run, 'driver'));
+    this.#bands.planned(plan, textOf(this.#run['driver']));
   }
 
   #since(at: number): number {
@@ -109,8 +110,8 @@ export class StoryTeller {
     return ms;
   }
 
-  #happened(kind: string, atMs: number, event: Fields): boolean {
-    const slot = textOf(event, 'slot');
+  #happened(kind: string, atMs: number, event: Json): boolean {
+    const slot = textOf(event['slot']);
     switch (kind) {
       case 'role':
         this.#laneOf(slot).role(atMs, event);
@@ -126,12 +127,12 @@ export class StoryTeller {
         return true;
       case 'exit':
         this.#laneOf(slot).ended(atMs);
-        this.#marks.add(atMs, 'ended', slot, `ended: ${textOf(event, 'reason')}`);
+        this.#marks.add(atMs, 'ended', slot, `ended: ${textOf(event['reason'])}`);
         return true;
       case 'process':
         this.#laneOf(slot).process(atMs, event);
-        if (textOf(event, 'reason') === '') return true;
-        this.#marks.add(atMs, 'violation', slot, textOf(event, 'reason'));
+        if (textOf(event['reason']) === '') return true;
+        this.#marks.add(atMs, 'violation', slot, textOf(event['reason']));
         return true;
       case 'operation':
         this.#calls.add(atMs, event);
@@ -154,40 +155,40 @@ export class StoryTeller {
     }
   }
 
-  #marked(kind: string, atMs: number, slot: string, event: Fields): boolean {
+  #marked(kind: string, atMs: number, slot: string, event: Json): boolean {
     const marks = this.#marks;
     if (kind === 'violation') {
-      const text = `${textOf(event, 'property')}: ${textOf(event, 'text')}`;
+      const text = `${textOf(event['property'])}: ${textOf(event['text'])}`;
       marks.add(this.#wentWrongAt(atMs, slot, event), 'violation', slot, text);
-    } else if (kind === 'harness') marks.add(atMs, 'harness', '', textOf(event, 'reason'));
-    else if (kind === 'note') marks.add(atMs, 'note', '', textOf(event, 'text'));
+    } else if (kind === 'harness') marks.add(atMs, 'harness', '', textOf(event['reason']));
+    else if (kind === 'note') marks.add(atMs, 'note', '', textOf(event['text']));
     else if (kind === 'late') {
-      const text = `${textOf(event, 'who')} was ${numberOf(event, 'byMs')} ms late`;
+      const text = `${textOf(event['who'])} was ${numberOf(event, 'byMs')} ms late`;
       marks.add(atMs, 'late', '', text);
     } else if (kind === 'transfer') {
-      const text = `transfer to ${textOf(event, 'to')} ${textOf(event, 'state')}`;
+      const text = `transfer to ${textOf(event['to'])} ${textOf(event['state'])}`;
       marks.add(atMs, 'transfer', slot, text);
     } else if (kind === 'condition') {
-      const text = `mirror ${textOf(event, 'condition')}: ${textOf(event, 'reason')}`;
+      const text = `mirror ${textOf(event['condition'])}: ${textOf(event['reason'])}`;
       marks.add(atMs, 'condition', slot, text);
     } else return false;
     return true;
   }
 
   /** Stores are compared at the end: a wrong message came when its store passed the sequence. */
-  #wentWrongAt(atMs: number, slot: string, event: Fields): number {
+  #wentWrongAt(atMs: number, slot: string, event: Json): number {
     const seq = numberOrNull(event, 'seq');
     const passedMs = seq === null ? null : this.#lanes.get(slot)?.passedAt(seq);
     return Math.min(atMs, passedMs ?? atMs);
   }
 
-  #proposed(atMs: number, slot: string, event: Fields): void {
+  #proposed(atMs: number, slot: string, event: Json): void {
     const [first, last] = [numberOf(event, 'first'), numberOf(event, 'last')];
-    const error = fieldsOf(event, 'refused');
+    const error = objectOf(event['refused']);
     const isRefused = error['code'] !== undefined;
-    const what = textOf(event, 'what');
+    const what = textOf(event['what']);
     if (isRefused) {
-      const text = `${what} ${first} to ${last} refused: ${textOf(error, 'code')}`;
+      const text = `${what} ${first} to ${last} refused: ${textOf(error['code'])}`;
       this.#marks.add(atMs, 'refusal', slot, text);
     }
     if (what === 'messages' || what === 'identity') return;
@@ -226,11 +227,11 @@ function packedGapsOf(bounds: Float64Array): Gaps {
 }
 
 /** Gaps are given by sequences, or by the number of messages that they follow. */
-function gapsOf(origin: Fields): Gaps {
+function gapsOf(origin: Json): Gaps {
   const bounds = packed(origin as unknown as Gapped)?.bounds;
   if (bounds !== undefined) return packedGapsOf(bounds);
   let sequences = 0;
-  const ranges = listOf(origin, 'gaps').map((gap) => {
+  const ranges = listOf(origin['gaps']).map((gap) => {
     const first = numberOrNull(gap, 'first') ?? numberOf(gap, 'after') + sequences + 1;
     const last = numberOrNull(gap, 'last') ?? first + numberOf(gap, 'count') - 1;
     sequences += last - first + 1;

@@ -1,10 +1,8 @@
 /** A verification as JSON. */
+import { LISTED_RANGES_MAX } from '../base/limits.js';
 import type { ReplicasReport } from '../verify/replicas/report.js';
 import type { VerifyReport } from '../verify/result.js';
 import type { ReplicasOutcome } from '../verify/verify-replicas.js';
-
-/** How many ranges of one kind JSON lists. The count includes the others. */
-const RANGES_MAX = 1_000;
 
 /**
  * Lists each range as `{kind, first, last, count}`. A kind that is only counted has one range
@@ -28,7 +26,7 @@ function rangesOf(
   const parts = 'parts' in found ? { parts: found.parts } : {};
   if (ranges === null) return [{ kind, first, last, count, subject, ...parts }];
   return ranges
-    .slice(0, RANGES_MAX)
+    .slice(0, LISTED_RANGES_MAX)
     .map((range) => ({ kind, ...range, count: range.last - range.first + 1, subject }));
 }
 
@@ -45,12 +43,12 @@ export function replicasJson({ result, mirror, replicas, counts }: ReplicasOutco
 
 function agreementJson(report: ReplicasReport): object {
   const bounded = (found: ReplicasReport['differences']): object[] =>
-    found.map(({ ranges, ...each }) => ({ ...each, ranges: ranges.slice(0, RANGES_MAX) }));
+    found.map(({ ranges, ...each }) => ({ ...each, ranges: ranges.slice(0, LISTED_RANGES_MAX) }));
   return {
     ...report,
     differences: bounded(report.differences),
     behind: bounded(report.behind),
     explained: report.explained.map(({ ranges: _, ...counted }) => counted),
-    unconfirmed: report.unconfirmed.slice(0, RANGES_MAX),
+    unconfirmed: report.unconfirmed.slice(0, LISTED_RANGES_MAX),
   };
 }

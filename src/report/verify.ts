@@ -1,10 +1,10 @@
 /** A verification as text for a person. */
 import { sumOf } from '../base/collections.js';
 import type { DifferenceKind, Excuse } from '../verify/findings.js';
-import type { ObjectFinding } from '../verify/objects.js';
 import type {
   BacklogReport,
   ChangedParts,
+  ObjectFinding,
   Shared,
   SideReport,
   VerifyReport,
@@ -21,7 +21,7 @@ const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
   expired: "older than the mirror's max_age",
   ttl: 'its own time to live has passed (Nats-TTL)',
   outOfScope: 'before the start in the configuration of the mirror',
-  unknown: 'a limit of the mirror or an acknowledgement there may have removed it: or not',
+  unknown: 'a limit of the mirror or an acknowledgement there may have removed it',
   settled: 'not confirmed on the leaders: it arrived late, or a follower differs (use --replicas)',
   tailGap: "the origin's last sequences hold no message: the mirror follows with the next one",
 };

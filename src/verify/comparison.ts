@@ -197,10 +197,10 @@ export class MirrorComparison implements MergeSink {
     confirmed.compared = this.compared;
     confirmed.next = this.next;
     confirmed.lastBorder = this.lastBorder;
-    confirmed.explained.addAll(this.explained);
+    confirmed.explained.addAll(this.explained.all());
     for (const { first, last } of reread) confirmed.explained.remove('kept', first, last);
-    confirmed.explained.addAll(again.explained);
-    confirmed.differences.addAll(again.differences);
+    confirmed.explained.addAll(again.explained.all());
+    confirmed.differences.addAll(again.differences.all());
     const upToEnd = span(1, again.#options.origin.state.last_seq);
     const beyond = this.differences.ranges('beyond');
     for (const { first, last } of subtract(beyond, upToEnd)) {
@@ -222,7 +222,7 @@ export class MirrorComparison implements MergeSink {
       const lasts = seen.map(({ last }) => last);
       confirmed.explained.tally('settled', Math.min(...firsts), Math.max(...lasts), settled);
     }
-    confirmed.parts.addAll(again.parts);
+    confirmed.parts.addAll(again.parts.all());
     confirmed.examples.push(...again.examples);
     confirmed.#join(again);
     const kept = this.subjects.get('kept');
@@ -232,8 +232,8 @@ export class MirrorComparison implements MergeSink {
 
   /** Adds differences that only another reading found. */
   add(other: MirrorComparison): void {
-    this.differences.addAll(other.differences);
-    this.parts.addAll(other.parts);
+    this.differences.addAll(other.differences.all());
+    this.parts.addAll(other.parts.all());
     this.examples.push(...other.examples.slice(0, EXAMPLES_MAX - this.examples.length));
     this.#join(other);
   }

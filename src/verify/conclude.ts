@@ -1,17 +1,18 @@
 /** Turns all findings into one result and its report. */
+import { LISTED_RANGES_MAX } from '../base/limits.js';
 import { grouped } from '../base/text.js';
 import type { SeqRange } from '../stream/types.js';
 import type { MirrorComparison } from './comparison.js';
 import { claimOf, type Reading } from './claims.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
 import { nextStep } from './next-step.js';
-import type { ObjectFinding } from './objects.js';
 import { isOlderThanOrigin, remarks } from './remarks.js';
 import type {
   BacklogReport,
   BacklogStatus,
   ChangedParts,
   LoadReport,
+  ObjectFinding,
   Shared,
   SideReport,
   VerifyReport,
@@ -33,8 +34,6 @@ export interface Conclusion {
   readonly load: LoadReport;
 }
 
-/** The JSON report lists parts for this many ranges at most. */
-const RANGES_WITH_PARTS = 1_000;
 /** The origin has more messages, and the mirror has not taken them. */
 const BEHIND: readonly BacklogStatus[] = ['lagging', 'stopped', 'stopped: sealed', 'pending'];
 
@@ -102,7 +101,7 @@ function withParts(
     return Object.fromEntries(counts.filter(([, count]) => count > 0));
   };
   const ranges = found.ranges?.map((range, at) => {
-    return at < RANGES_WITH_PARTS ? { ...range, parts: partsIn(range) } : range;
+    return at < LISTED_RANGES_MAX ? { ...range, parts: partsIn(range) } : range;
   });
   return { ...found, parts: partsIn(found), ranges: ranges ?? null };
 }
@@ -141,7 +140,7 @@ function resultOf(conclusion: Conclusion): { result: VerifyResultKind; reason: s
   if (isStuck) return { result: 'behind', reason: behindReason(backlog) };
   if (explained.count('unknown') > 0) {
     const many = grouped(explained.count('unknown'));
-    const reason = `the mirror's own rules may have removed ${many} that it lacks: or not`;
+    const reason = `the mirror's own rules may have removed ${many} that it lacks`;
     return { result: 'inconclusive', reason };
   }
   if (explained.total > 0) return { result: 'explained', reason: null };

@@ -55,8 +55,8 @@ export class Findings<Kind extends string> {
     tally.last = Math.max(tally.last, last);
   }
 
-  addAll(others: Findings<Kind>): void {
-    for (const { kind, ranges, first, last, count } of others.all()) {
+  addAll(others: readonly Found<Kind>[]): void {
+    for (const { kind, ranges, first, last, count } of others) {
       for (const range of ranges ?? []) this.add(kind, range.first, range.last);
       if (ranges === null) this.tally(kind, first, last, count);
     }

@@ -46,7 +46,7 @@ function ownStep({ origin, mirror }: Concluded): string {
 }
 
 function safeStep({ mirror, replicas }: Concluded, agreement: Agreement, waits = ''): string {
-  if (agreement === 'open') return `Before you promote ${mirror.name}, put its replicas right.`;
+  if (agreement === 'open') return `Before you promote ${mirror.name}, repair its replicas.`;
   const isLeaderAlone = agreement === null && replicas.mirror.length > 1;
   const followers = isLeaderAlone ? '; --replicas checks its followers too' : '';
   return `${mirror.name} is safe to promote${waits}${followers}.`;
@@ -59,7 +59,7 @@ function isWhole({ coverage, origin, mirror }: Concluded): boolean {
 }
 
 /**
- * How to replace a mirror. A new one lacks what its origin let go of, and a sample may have missed
+ * How to replace a mirror. A new one lacks what its origin removed, and a sample may have missed
  * such messages.
  */
 function againStep(report: Concluded): string {
@@ -110,7 +110,7 @@ function explainedStep(report: Concluded, replicas: Agreement): string {
   }
   const whole = coverage.depth === 'full' ? '' : ', and compare all of it first: --depth full';
   return has(explained, 'kept')
-    ? `If you promote ${mirror.name}, messages that ${origin.name} let go of are back${whole}.`
+    ? `If you promote ${mirror.name}, messages that ${origin.name} removed are back${whole}.`
     : `Promote ${mirror.name} if it may lack what is explained${whole}.`;
 }
 

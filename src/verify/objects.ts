@@ -11,30 +11,11 @@ import type { StoredMessage } from '../stream/types.js';
 import { countOf } from '../verdict/ranges.js';
 import { pendingOnSubjects } from './backlog.js';
 import type { MirrorComparison } from './comparison.js';
-import type { DifferenceKind } from './findings.js';
+import type { ObjectFinding } from './result.js';
 import type { Reads, Side, Sides } from './sides.js';
 import { headOf, messagesAt, pacedWindows } from './single-reads.js';
 
-type Kind = DifferenceKind | 'kept';
-
-/** Sequences of one kind that belong to one version of one object. */
-export interface ObjectFinding {
-  readonly kind: Kind;
-  readonly bucket: string;
-  /** Null: no entry names the object any more. */
-  readonly name: string | null;
-  /** The token in the subject of its chunks; null: the entry does not contain it. */
-  readonly nuid: string | null;
-  readonly count: number;
-  readonly first: number;
-  readonly last: number;
-  /** Whether the object's entry is among them. */
-  readonly entry: boolean;
-  /** Which chunks of the object, counted from 1; empty: unknown. */
-  readonly chunks: readonly number[];
-  /** How many chunks the object has; null: the entry does not contain it. */
-  readonly of: number | null;
-}
+type Kind = ObjectFinding['kind'];
 
 export interface ObjectFindings {
   readonly objects: readonly ObjectFinding[];

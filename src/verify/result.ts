@@ -5,7 +5,6 @@ import type { Load } from '../nats/batches.js';
 import type { MessagePart } from './record-compare.js';
 import type { Example } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
-import type { ObjectFinding } from './objects.js';
 import type { SeqRange } from '../stream/types.js';
 import type { StateFacts } from './stream-facts.js';
 
@@ -137,4 +136,23 @@ export type LoadReport = Readonly<Record<'msgs' | 'bytes' | 'api_calls', number>
 
 export function loadReport({ messages, bytes }: Load, calls: number): LoadReport {
   return { msgs: messages, bytes, api_calls: calls };
+}
+
+/** Sequences of one kind that belong to one version of one object. */
+export interface ObjectFinding {
+  readonly kind: DifferenceKind | 'kept';
+  readonly bucket: string;
+  /** Null: no entry names the object any more. */
+  readonly name: string | null;
+  /** The token in the subject of its chunks; null: the entry does not contain it. */
+  readonly nuid: string | null;
+  readonly count: number;
+  readonly first: number;
+  readonly last: number;
+  /** Whether the object's entry is among them. */
+  readonly entry: boolean;
+  /** Which chunks of the object, counted from 1; empty: unknown. */
+  readonly chunks: readonly number[];
+  /** How many chunks the object has; null: the entry does not contain it. */
+  readonly of: number | null;
 }

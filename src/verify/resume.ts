@@ -11,7 +11,7 @@ import { digestText, type Hasher } from '../base/hasher.js';
 import type { Json } from '../base/json.js';
 import { parseJson } from '../scenario/json.js';
 import type { Border, MirrorComparison } from './comparison.js';
-import type { Found } from './findings.js';
+import type { DifferenceKind, Excuse, Found } from './findings.js';
 import { isMadeAgain } from './identity.js';
 import type { Facts } from './sides.js';
 
@@ -103,7 +103,7 @@ export function checkToken(
       : `message ${border.seq} of ${origin.name} is another one`,
   ].find((reason) => reason !== null);
   if (changed === undefined) return;
-  throw ruleError('--resume', `cannot go on: ${changed}; leave it out to begin again`);
+  throw ruleError('--resume', `cannot continue: ${changed}; leave it out to begin again`);
 }
 
 /** Restores the earlier findings from the token. */
@@ -114,20 +114,18 @@ export function restore(token: ResumeToken, comparison: MirrorComparison): void 
   // The token does not contain the subjects of earlier findings.
   for (const { kind } of [...token.differences, ...token.explained])
     comparison.forget(kind as never);
-  for (const [findings, list] of [
-    [comparison.differences, token.differences],
-    [comparison.explained, token.explained],
-  ] as const) {
-    for (const { kind, first, last, count, ranges } of list) {
-      for (const range of ranges ?? []) findings.add(kind as never, range[0], range[1]);
-      if (ranges === null) findings.tally(kind as never, first, last, count);
-    }
-  }
+  comparison.differences.addAll(token.differences.map(unpacked<DifferenceKind>));
+  comparison.explained.addAll(token.explained.map(unpacked<Excuse>));
 }
 
 function packed(found: Found<string>): ResumeToken['differences'][number] {
   const ranges = found.ranges?.map(({ first, last }): [number, number] => [first, last]) ?? null;
   return { ...found, ranges };
+}
+
+function unpacked<Kind extends string>(stored: z.infer<typeof found>): Found<Kind> {
+  const ranges = stored.ranges?.map(([first, last]) => ({ first, last })) ?? null;
+  return { ...stored, kind: stored.kind as Kind, ranges };
 }
 
 function configDigest({ origin, mirror }: Facts, hasher: Hasher): string {

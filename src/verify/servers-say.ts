@@ -46,7 +46,7 @@ export function saidOf(
 function copiesText(name: string, copies: readonly ServerCopy[]): string {
   if (copies.length === 0) return `${plain(name)}: no server that answers holds it`;
   const texts = countsOf(copies);
-  const differ = texts.length > 1 ? ': they differed at that moment, --replicas tells' : '';
+  const differ = texts.length > 1 ? ': they differed at that moment, --replicas compares them' : '';
   return `${plain(name)} by its servers: ${texts.join('; ')}${differ}`;
 }
 

@@ -115,7 +115,7 @@ export function changeBetween(before: Facts, after: Facts): string | null {
   const { name } = after.mirror;
   return rulesOf(before.mirror) === rulesOf(after.mirror)
     ? null
-    : `${name} was configured otherwise while it was read`;
+    : `${name} was reconfigured while it was read`;
 }
 
 /**

@@ -36,7 +36,7 @@ import {
   type Side,
 } from './sides.js';
 import { sourcesOf, type Source } from './source-config.js';
-import { asCopy, asSource, type SourceLives } from './sourced-messages.js';
+import { asCopy, asSource } from './sourced-messages.js';
 import type { StreamFacts } from './stream-facts.js';
 
 const NS_PER_MS = 1_000_000n;
@@ -233,8 +233,14 @@ class SourceVerification {
       sysSettings === null
         ? []
         : await serversSay(sysSettings, sides, { origin, mirror: gathering });
-    const earlier = earlierNotes(gathering, origin, this.#source.lives);
-    return [...counterNotes(gathering), ...earlier, ...ofServers];
+    const { name } = gathering;
+    const { before } = this.#source.lives;
+    const earlier = `${before} more of an earlier ${origin.name}: it was deleted and made again`;
+    return [
+      ...(addsUp(gathering) ? [`${name} adds up counters: values are not compared`] : []),
+      ...(before === 0 ? [] : [`${name} holds ${earlier}`]),
+      ...ofServers,
+    ];
   }
 }
 
@@ -267,18 +273,4 @@ function comparisonOf({ origin, mirror }: Facts, { hasher, clock }: VerifyTools)
  */
 function addsUp({ config }: StreamFacts): boolean {
   return config['allow_msg_counter'] === true;
-}
-
-function counterNotes(gathering: StreamFacts): string[] {
-  return addsUp(gathering) ? [`${gathering.name} adds up counters: values are not compared`] : [];
-}
-
-function earlierNotes(
-  gathering: StreamFacts,
-  source: StreamFacts,
-  { before }: SourceLives,
-): string[] {
-  if (before === 0) return [];
-  const earlier = `${before} more of an earlier ${source.name}`;
-  return [`${gathering.name} holds ${earlier}: it was deleted and made again`];
 }

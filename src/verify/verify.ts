@@ -28,11 +28,11 @@ import {
   type ReadFrom,
   type ReadingTools,
 } from './reading.js';
-import { objectsOf, SEQUENCES_MAX, type ObjectFinding } from './objects.js';
+import { objectsOf, SEQUENCES_MAX } from './objects.js';
 import { recheck } from './recheck.js';
 import { isBeyondOrigin } from './remarks.js';
 import type { VerifyOutcome, VerifyRequest, VerifyTools } from './request.js';
-import { loadReport } from './result.js';
+import { loadReport, type ObjectFinding } from './result.js';
 import { checkToken, restore, resumeToken, type ResumeToken } from './resume.js';
 import type { Sample } from './sampling.js';
 import { scopeOf } from './scope.js';

@@ -119,7 +119,7 @@ export class Evidence implements ClusterObserver {
   }
 
   close(isKept: boolean): void {
-    if (!isKept) this.#folder.discard();
+    if (!isKept) this.#folder.output?.discard();
     this.#folder[Symbol.dispose]();
   }
 }

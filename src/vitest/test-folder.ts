@@ -22,36 +22,21 @@ const LETTERS_MAX = 55;
  */
 export class TestFolder implements Disposable {
   /** Null: no files can be written. */
-  readonly output: OutputFolder | null;
-  #problem: string | null;
-
-  private constructor(output: OutputFolder | null, problem: string | null) {
-    this.output = output;
-    this.#problem = problem;
-  }
+  output: OutputFolder | null = null;
+  /** Why files are missing or incomplete; null: they are complete. */
+  problem: string | null = null;
 
   /** @param task  undefined: outside of a test */
   static async open(task: Task | undefined): Promise<TestFolder> {
-    const onWarning = (text: string): void => void (folder.#problem = text);
+    const folder = new TestFolder();
+    const onWarning = (text: string): void => void (folder.problem = text);
     const path = join(ARTIFACTS_DIR, task === undefined ? 'no-test' : nameOf(task));
-    let folder: TestFolder;
     try {
-      const output = await OutputFolder.openFree(path, { option: null, onWarning });
-      folder = new TestFolder(output, null);
+      folder.output = await OutputFolder.openFree(path, { option: null, onWarning });
     } catch (error) {
-      folder = new TestFolder(null, toErrorData(error).message);
+      onWarning(toErrorData(error).message);
     }
     return folder;
-  }
-
-  /** Why files are missing or incomplete; null: they are complete. */
-  get problem(): string | null {
-    return this.#problem;
-  }
-
-  /** Removes the files of this try. */
-  discard(): void {
-    this.output?.discard();
   }
 
   [Symbol.dispose](): void {

@@ -127,7 +127,7 @@ onServer('lockstep verify: the command', () => {
     expect(await run(again)).toEqual({
       ...{ code: 64, stdout: '' },
       stderr:
-        'lockstep: --resume: cannot go on: a configuration was changed; leave it out to begin again\n',
+        'lockstep: --resume: cannot continue: a configuration was changed; leave it out to begin again\n',
     });
     writeFileSync(file, '{}');
     expect((await run(again)).stderr).toBe(
@@ -249,12 +249,7 @@ onServer('lockstep verify: the command', () => {
       /20001 lies above the last of MIRROR/,
     ],
     ['a name', ['MI.RROR'], undefined, /stream: "MI\.RROR" is not a name of a stream/],
-    [
-      'a resumed state',
-      ['MIRROR', '--resume', 'x'],
-      undefined,
-      /only --depth full can be gone on with/,
-    ],
+    ['a resumed state', ['MIRROR', '--resume', 'x'], undefined, /only --depth full can be resumed/],
   ])('%s: one line, exit 64', async (_title, args, user, says) => {
     const { code, stdout, stderr } = await run(args, user);
     expect({ code, stdout, lines: stderr.split('\n').length }, stderr).toEqual({

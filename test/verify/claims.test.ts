@@ -136,14 +136,14 @@ describe('verify: claims', () => {
     expect(([null, 'agree', 'open'] as const).map((each) => nextStep(followed, each))).toEqual([
       'M is safe to promote; --replicas checks its followers too.',
       'M is safe to promote.',
-      'Before you promote M, put its replicas right.',
+      'Before you promote M, repair its replicas.',
     ]);
   });
 
   it.each<[string, Partial<Reading>, number[], string]>([
     ['all was read, and it holds nothing more', {}, [1, 2, 4], 'delete it'],
     [
-      'it holds what its origin let go of',
+      'it holds what its origin removed',
       {},
       [1, 2, 4, 5],
       'save what only M holds, then delete it',
@@ -191,7 +191,7 @@ describe('verify: claims', () => {
       backlog: { status: 'caught up', messages: 0, watchedMs: null, mirrorLast: null },
       ...{ ended: null, notes: [], objects: [], load: { msgs: 10, bytes: 20, api_calls: 4 } },
     });
-    const why = "the mirror's own rules may have removed 1 that it lacks: or not";
+    const why = "the mirror's own rules may have removed 1 that it lacks";
     const head = `inconclusive: M, mirror of S, up to 9: ${why}`;
     expect(all).toMatchObject({
       explained: [],

@@ -175,7 +175,7 @@ describe('identity', () => {
       { origin: origin(9), mirror: of(9, { max_msgs: -1 }) },
       { origin: origin(9), mirror: of(9, { mirror: undefined }) },
     ].map((after) => changeBetween(before, after));
-    const otherwise = 'M was configured otherwise while it was read';
+    const otherwise = 'M was reconfigured while it was read';
     expect(changes).toEqual([
       ...[null, 'S was made again while it was read', 'M lost its end while it was read'],
       ...[otherwise, otherwise],

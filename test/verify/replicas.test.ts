@@ -357,7 +357,7 @@ describe('replicas: unknown results', () => {
     expect(await compare(replicas)).toMatchObject({
       result: 'inconclusive',
       reason: 'n3 was not read (offline)',
-      coverage: { claim: 'no difference that stands was seen from 1 to 20 among n1 and n2' },
+      coverage: { claim: 'no lasting difference was seen from 1 to 20 among n1 and n2' },
       replicas: { n3: { current: false, read: 'none', messages: 0, reason: 'offline' } },
     });
     expect(replicas.opened).toEqual(['n1 n2 1-20']);
@@ -369,7 +369,7 @@ describe('replicas: unknown results', () => {
     replicas.followers = [{ name: 'n2', current: true }];
     expect(await compare(replicas)).toMatchObject({
       ...{ result: 'inconclusive', reason: 'the leader names 2 of 3 replicas' },
-      coverage: { claim: 'no difference that stands was seen from 1 to 20 among n1 and n2' },
+      coverage: { claim: 'no lasting difference was seen from 1 to 20 among n1 and n2' },
     });
   });
 
@@ -465,9 +465,9 @@ describe('replicas: unknown results', () => {
   });
 
   it.each([
-    [3, undefined, 'n1, n2 and n3 compared from 1 to 8, no difference that stands was seen; go on'],
-    [3, 'n3 offline', 'n1 and n2 compared from 1 to 8, no difference that stands was seen'],
-    [3, 'n3 behind', 'n1, n2 and n3 compared from 1 to 8, no difference that stands was seen'],
+    [3, undefined, 'n1, n2 and n3 compared from 1 to 8, no lasting difference was seen; go on'],
+    [3, 'n3 offline', 'n1 and n2 compared from 1 to 8, no lasting difference was seen'],
+    [3, 'n3 behind', 'n1, n2 and n3 compared from 1 to 8, no lasting difference was seen'],
     [1, undefined, 'nothing: it was interrupted before anything was compared'],
   ])('interrupted at pause %i, %s: %s', async (at, what, claim) => {
     let asked = 0;

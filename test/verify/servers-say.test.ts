@@ -62,7 +62,7 @@ describe('reports of servers', () => {
       [
         'S by its servers: 1 to 3, 3 messages on n1',
         'M by its servers: 1 to 3, 3 messages on n1; 1 to 3, 2 messages on n2: they differed at ' +
-          'that moment, --replicas tells',
+          'that moment, --replicas compares them',
         'S was delivered to 2 mirrors up to 2 and 3',
       ],
     ],

@@ -11,7 +11,7 @@ import { partsSeen } from '../record-compare.js';
 import { loadReport } from '../result.js';
 import { loadOf, type ReplicaReader } from './access.js';
 import type { ReplicaComparison } from './comparison.js';
-import type { ReplicatedStream } from './facts.js';
+import { unnamed, type ReplicatedStream } from './facts.js';
 import type { Rechecked } from './recheck.js';
 import {
   disagreements,
@@ -115,12 +115,6 @@ function replicaReports({ before, after, servers, sources, isWhole }: ReplicasRe
   return reports;
 }
 
-/** The leader may name fewer replicas than configured. The others were not read. */
-function unnamed({ replicas, configured }: ReplicatedStream): string[] {
-  const { length } = replicas;
-  return length >= configured ? [] : [`the leader names ${length} of ${configured} replicas`];
-}
-
 /** Reasons against a conclusion; empty: there are none. */
 function doubts(
   replicas: Replicas,
@@ -181,7 +175,7 @@ function interruptedClaim(
   const isAll = names.length === before.replicas.length && unnamed(before).length === 0;
   const isOpen = behind.total > 0 || unconfirmed.length > 0;
   const goOn = isAll && !isOpen ? `; go on with --from ${last + 1}` : '';
-  const seen = result === 'different' ? 'they differ' : 'no difference that stands was seen';
+  const seen = result === 'different' ? 'they differ' : 'no lasting difference was seen';
   return `${listed(names)} compared from ${grouped(first)} to ${grouped(last)}, ${seen}${goOn}`;
 }
 
@@ -195,10 +189,10 @@ function claimOf(result: ReplicasResult, replicas: Replicas, { first, last }: Se
     case 'identical':
       return `${names} hold the same, bit by bit, ${where}`;
     case 'explained':
-      return `${names} hold the same ${where}, but for what is explained`;
+      return `${names} hold the same ${where}, except for what is explained`;
     case 'different':
       return `${names} were read ${where}, and do not hold the same`;
     case 'inconclusive':
-      return `no difference that stands was seen ${where} among ${names}`;
+      return `no lasting difference was seen ${where} among ${names}`;
   }
 }

@@ -6,7 +6,7 @@
  */
 import { duration, listed } from '../../base/text.js';
 import { outlierStep } from '../next-step.js';
-import type { ReplicatedStream } from './facts.js';
+import { unnamed, type ReplicatedStream } from './facts.js';
 import { countsOf } from '../servers-say.js';
 import type { StateFacts } from '../stream-facts.js';
 
@@ -94,7 +94,7 @@ export function concludeCounts(
       ...report,
       result: 'inconclusive',
       reason: doubts.join('; '),
-      claim: `no difference that stands was seen; ${UNSEEN}`,
+      claim: `no lasting difference was seen; ${UNSEEN}`,
       next: 'Run it again when all servers are up and fewer messages come and go.',
     };
   }
@@ -143,10 +143,8 @@ function isBelow(one: StateFacts, other: StateFacts | undefined): boolean {
 }
 
 /** Reasons against a conclusion; empty: there are none. */
-function doubtsOf(
-  { replicas, configured }: ReplicatedStream,
-  looks: readonly CountLook[],
-): string[] {
+function doubtsOf(stream: ReplicatedStream, looks: readonly CountLook[]): string[] {
+  const { replicas } = stream;
   const last = looks.at(-1)!;
   const isUncounted = (server: string): boolean => !last.states.has(server);
   const servers = replicas.map(({ server }) => server);
@@ -155,9 +153,7 @@ function doubtsOf(
     if (isUncounted(server)) return [`${server} did not answer`];
     return isCurrent ? [] : [`${server} is not current: it does not follow its leader`];
   });
-  if (replicas.length < configured) {
-    problems.unshift(`the leader names ${replicas.length} of ${configured} replicas`);
-  }
+  problems.unshift(...unnamed(stream));
   if (problems.length > 0 || isAlike(last, counted)) return problems;
   const states = counted.map((server) => last.states.get(server)!);
   if (new Set(states.map((state) => progressOf(state).join())).size === 1) {

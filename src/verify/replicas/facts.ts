@@ -81,3 +81,8 @@ function isFullFor(message: StoredMessage, facts: StreamFacts): boolean {
     (maxBytes > 0 && state.bytes + storedBytes(message) >= maxBytes)
   );
 }
+
+/** The leader may name fewer replicas than configured. The others were not compared. */
+export function unnamed({ replicas: { length }, configured }: ReplicatedStream): string[] {
+  return length >= configured ? [] : [`the leader names ${length} of ${configured} replicas`];
+}

@@ -60,6 +60,15 @@ const NEAR = 10_000;
 const WINDOWS_MAX = 100;
 const EXAMPLES_MAX = 10;
 
+const NOTHING_FOUND: Rechecked = {
+  differences: new Findings(),
+  explained: new Findings(),
+  behind: new Findings(),
+  unconfirmed: [],
+  examples: [],
+  parts: { time: 0, subject: 0, headers: 0, payload: 0 },
+};
+
 /**
  * @param servers  those that were read
  * @param found  sequences at which they differed
@@ -73,7 +82,7 @@ export async function recheckReplicas(
 ): Promise<Rechecked> {
   const explained = new Findings<ReplicaExcuse>();
   // Without differences there is nothing to read again, so do not wait for followers.
-  if (found.length === 0) return nothingFound();
+  if (found.length === 0) return NOTHING_FOUND;
   const rounds = countOf(found) > MANY ? 1 : ROUNDS;
   const limited = new Findings<ReplicaExcuse>();
   let left = found;
@@ -84,7 +93,7 @@ export async function recheckReplicas(
     const { differences, behind, unconfirmed, comparison } = look;
     const open = setOf([...look.judged(), ...unconfirmed]).ranges();
     tallySettled(explained, limited, subtract(left, open), look.agreed.ranges());
-    limited.addAll(look.limited);
+    limited.addAll(look.limited.all());
     left = open;
     const isLimited = look.limited.total > 0;
     if (left.length === 0 || round > rounds || (round === rounds && !isLimited)) {
@@ -115,17 +124,6 @@ function tallySettled(
     rest = subtract(rest, ranges ?? []);
   }
   tally('settled', rest);
-}
-
-function nothingFound(): Rechecked {
-  return {
-    differences: new Findings(),
-    explained: new Findings(),
-    behind: new Findings(),
-    unconfirmed: [],
-    examples: [],
-    parts: { time: 0, subject: 0, headers: 0, payload: 0 },
-  };
 }
 
 /** One reading of all remaining differences. */
