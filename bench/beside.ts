@@ -1,7 +1,7 @@
 /** The same work and the same faults on threads and on real servers. */
 import { ownServers, ratesOnServers } from '../src/bench/servers.js';
 import { throughFaults, type Span } from '../src/bench/through-faults.js';
-import { natsDriver } from '../src/nats/driver.js';
+import { natsDriver } from '../src/nats/run/driver.js';
 import { threadsDriver } from '../src/threads/driver.js';
 import type { Group, Setting } from './measure.js';
 import { clusterRate } from './throughput.js';

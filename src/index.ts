@@ -16,7 +16,7 @@ export type { ClusterOptions } from './kit/cluster-options.js';
 export type { TestDriver } from './kit/driver-names.js';
 export type { MemberState } from './kit/members.js';
 export type { WaitOptions } from './kit/waits.js';
-export { findServer, NatsServer, type ServerOptions } from './nats/server.js';
+export { findServer, NatsServer, type ServerOptions } from './nats/servers/server.js';
 export {
   fault,
   scenario,

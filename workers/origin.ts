@@ -10,7 +10,7 @@ import type { OpenLive } from '../src/threads/protocol.js';
 invariant(parentPort !== null, 'this file runs as a worker');
 const openLive: OpenLive = async (plan, tools) => {
   // Imported on demand: a made origin needs no network.
-  const { openLiveOrigin } = await import('../src/nats/origin.js');
+  const { openLiveOrigin } = await import('../src/nats/live/open.js');
   return openLiveOrigin(plan, tools);
 };
 Comlink.expose(new OriginWorker(await loadHasher(), openLive), nodeEndpoint(parentPort));

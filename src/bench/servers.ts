@@ -1,11 +1,11 @@
 /** Measurements of real nats-servers at rest: servers started for a run, or a user's cluster. */
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { OwnSite } from '../nats/own-site.js';
-import { findServer } from '../nats/server.js';
-import type { Site } from '../nats/site.js';
-import { measureStreams, type StreamRates } from '../nats/stream-rates.js';
-import { StreamTimes } from '../nats/stream-times.js';
-import { TheirSite, type TheirCluster } from '../nats/their-site.js';
+import { OwnSite } from '../nats/run/own-site.js';
+import { findServer } from '../nats/servers/server.js';
+import type { Site } from '../nats/run/site.js';
+import { measureStreams, type StreamRates } from '../nats/run/stream-rates.js';
+import { StreamTimes } from '../nats/run/stream-times.js';
+import { TheirSite, type TheirCluster } from '../nats/run/their-site.js';
 import { grouped } from '../base/text.js';
 import { commitFigures, COMMITS_A_SECOND, COMMITS_FOR_S, commitValues } from './measurements.js';
 import { builtIn } from './plan.js';

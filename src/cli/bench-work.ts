@@ -8,8 +8,8 @@ import { ownServers, ratesOnServers, theirServers, timesOnServers } from '../ben
 import { simulatorMeasurements } from '../bench/simulator.js';
 import { throughFaults, type Span, type ThroughFaults } from '../bench/through-faults.js';
 import type { Measurement, NotMeasured, Work } from '../bench/types.js';
-import { lacksServer, natsDriver, natsDriverOn } from '../nats/driver.js';
-import { bytesMostOf } from '../nats/stream-rates.js';
+import { lacksServer, natsDriver, natsDriverOn } from '../nats/run/driver.js';
+import { bytesMostOf } from '../nats/run/stream-rates.js';
 import type { Driver } from '../scenario/driver.js';
 import type { DriverName } from '../scenario/types.js';
 import { connectionOf } from './connection-given.js';

@@ -4,7 +4,7 @@ import { LockstepError } from '../base/errors.js';
 import { Secret } from '../base/secret.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { variable, type Environment } from '../nats/environment.js';
-import { NO_PROXY, PROXY_REFUSED } from '../nats/settings.js';
+import { NO_PROXY, PROXY_REFUSED } from '../nats/connect/settings.js';
 import {
   credentialGiven,
   holdsSecret,

@@ -1,8 +1,8 @@
 /** Selects the drivers for `lockstep run` from --on, --cluster and related flags. */
 import { LockstepError, usageError } from '../base/errors.js';
 import { driverOf } from '../kit/drivers.js';
-import { natsDriverOn } from '../nats/driver.js';
-import type { TheirCluster } from '../nats/their-site.js';
+import { natsDriverOn } from '../nats/run/driver.js';
+import type { TheirCluster } from '../nats/run/their-site.js';
 import type { Driver } from '../scenario/driver.js';
 import { parseServerUrl, withLogin, type ConnectionGiven } from '../scenario/connection.js';
 import type { ConnectionFlags } from './connection-flags.js';

@@ -4,8 +4,8 @@ import { LockstepError, ruleError, toErrorData, usageError } from '../base/error
 import { loadHasher, type Hasher } from '../base/hasher.js';
 import { parseCount, parsePositiveDuration, parseSize } from '../base/units.js';
 import { checkWritable } from '../files/output-file.js';
-import { passes } from '../nats/interruption.js';
-import { resolveSettings, settingsOfContext, type Settings } from '../nats/settings.js';
+import { passes } from '../nats/waits.js';
+import { resolveSettings, settingsOfContext, type Settings } from '../nats/connect/settings.js';
 import {
   formatVerify,
   nagiosExit,

@@ -1,7 +1,7 @@
 /** `--via`: shares work through a NATS server. */
 import { refuseLocal, type Job } from '../farm/job.js';
 import { FarmedSweep } from '../farm/sweep.js';
-import { resolveSettings } from '../nats/settings.js';
+import { resolveSettings } from '../nats/connect/settings.js';
 import { WorkBoard } from '../nats/work-board.js';
 import type { ConnectionFlags } from './connection-flags.js';
 import { connectionOf } from './connection-given.js';

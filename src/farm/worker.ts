@@ -4,7 +4,7 @@
  */
 import { getOrInsert } from '../base/collections.js';
 import { LockstepError } from '../base/errors.js';
-import { unlessAborted } from '../nats/interruption.js';
+import { unlessAborted } from '../nats/waits.js';
 import type { Taken, WorkBoard } from '../nats/work-board.js';
 import { SeedPool } from '../sim/sweep/seed-pool.js';
 import { decodeJob, encodeReports, groupOf, seedsOfRange, type Job } from './job.js';

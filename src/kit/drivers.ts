@@ -4,7 +4,7 @@ import { refuseLive } from '../scenario/origins.js';
 import { planScenario } from '../scenario/parse.js';
 import type { Players } from '../scenario/possible.js';
 import type { Environment } from '../nats/environment.js';
-import { lacksServer, natsDriver } from '../nats/driver.js';
+import { lacksServer, natsDriver } from '../nats/run/driver.js';
 import type { ReadFile, ScenarioSource } from '../scenario/source.js';
 import type { Plan } from '../scenario/types.js';
 import { simDriver } from '../sim/driver.js';

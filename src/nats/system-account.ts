@@ -3,8 +3,8 @@
  * reachable. Upstream: events.go, serverPingReqSubj.
  */
 import { RequestStrategy, type NatsConnection } from 'nats';
-import { openConnection } from './connection.js';
-import type { Settings } from './settings.js';
+import { openConnection } from './connect/connection.js';
+import type { Settings } from './connect/settings.js';
 
 export interface ServerAnswer {
   readonly server: string;

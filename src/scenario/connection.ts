@@ -1,6 +1,6 @@
 /**
  * How to reach a NATS server, as given in a scenario, an --origin or flags. Missing fields come
- * from the environment or a natscli context (src/nats/settings.ts) when the connection is made.
+ * from the environment or a natscli context (src/nats/connect/settings.ts) when connecting.
  * Credentials given as text are kept as Secret and never printed.
  */
 import { LockstepError } from '../base/errors.js';
@@ -39,7 +39,7 @@ export interface ConnectionGiven {
 }
 
 /**
- * Where a credential is, as written (src/nats/located.ts). Secret: it may be the credential itself.
+ * The location of a credential (src/nats/connect/located.ts). Secret: it may be the credential.
  */
 export type Credential = string | Secret;
 

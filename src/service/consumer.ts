@@ -2,11 +2,11 @@
 import { LockstepError } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
 import { parseCount } from '../base/units.js';
-import { apiErrorOf, isTransient } from '../nats/answers.js';
+import { apiErrorOf, isTransient } from '../nats/jetstream/answers.js';
 import { API_ERROR } from '../nats/assumptions.js';
-import type { JetStreamApi } from '../nats/api.js';
+import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { counted, grouped } from '../base/text.js';
-import { placementOf } from '../nats/descriptions.js';
+import { placementOf } from '../nats/jetstream/descriptions.js';
 import { until, type Look, type Within } from './until.js';
 
 interface Filters {

@@ -3,8 +3,8 @@
  * to the account of its test. The client's connections can be counted, cut and reset here.
  */
 import { disposeAll } from '../nats/closing.js';
-import type { NatsCluster } from '../nats/cluster.js';
-import { RouteProxy, type Way } from '../nats/route-proxy.js';
+import type { NatsCluster } from '../nats/servers/cluster.js';
+import { RouteProxy, type Way } from '../nats/servers/route-proxy.js';
 import { Admission, type User } from './admission.js';
 
 interface Delay {

@@ -3,7 +3,7 @@
  * only: for a while nothing arrives, then the connection breaks with all that was sent since.
  */
 import { createPrng } from '../base/prng.js';
-import { passes } from '../nats/interruption.js';
+import { passes } from '../nats/waits.js';
 import type { Gates } from './gates.js';
 
 export interface LossPlan {

@@ -1,5 +1,5 @@
 /** The messages of a stream, in the form that tests use. */
-import { headerPairs } from '../nats/batches.js';
+import { headerPairs } from '../nats/jetstream/batches.js';
 import type { StoredMessage } from '../stream/types.js';
 
 const DECODER = new TextDecoder();

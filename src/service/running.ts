@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ruleError } from '../base/errors.js';
-import { OwnedProcess } from '../nats/owned-process.js';
+import { OwnedProcess } from '../nats/servers/owned-process.js';
 import { checkKeys, refusal } from '../scenario/words.js';
 import { OwnedThread } from './owned-thread.js';
 import type { Command, ServiceFunction } from './program.js';

@@ -7,7 +7,7 @@ import { plain } from '../base/plain.js';
 import { parseCount, parsePositiveDuration } from '../base/units.js';
 import { textIn } from '../files/directory.js';
 import { checkKeys } from '../scenario/words.js';
-import type { Way } from '../nats/route-proxy.js';
+import type { Way } from '../nats/servers/route-proxy.js';
 import type { FaultLog, Strike } from './fault-log.js';
 import type { Gates } from './gates.js';
 import type { Healings, Lasting } from './healings.js';

@@ -6,10 +6,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../base/units.js';
-import type { JetStreamAdmin } from '../nats/admin.js';
-import { hasNoResponders, isTransient } from '../nats/answers.js';
-import { patiently } from '../nats/patience.js';
-import { publishOnce } from '../nats/publish.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { hasNoResponders, isTransient } from '../nats/jetstream/answers.js';
+import { patiently } from '../nats/jetstream/patience.js';
+import { publishOnce } from '../nats/jetstream/publish.js';
 import { checkKeys, refusal } from '../scenario/words.js';
 import type { FaultMark } from '../verdict/fault-marks.js';
 import { matches } from '../verify/selection.js';

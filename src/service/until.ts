@@ -4,7 +4,7 @@
  */
 import { LockstepError } from '../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../base/units.js';
-import { poll } from '../nats/interruption.js';
+import { poll } from '../nats/waits.js';
 import { checkKeys } from '../scenario/words.js';
 
 export interface Within {

@@ -4,10 +4,10 @@
  * at the tail. So this creates a consumer where the mirror's next one would start, and reads its
  * pending count.
  */
-import { takesNoReader } from '../nats/answers.js';
-import { consumerName, type JetStreamApi } from '../nats/api.js';
+import { takesNoReader } from '../nats/jetstream/answers.js';
+import { consumerName, type JetStreamApi } from '../nats/jetstream/api.js';
 import { budgetOf } from '../nats/budgets.js';
-import { patiently } from '../nats/patience.js';
+import { patiently } from '../nats/jetstream/patience.js';
 import { Selection } from './selection.js';
 import type { StreamFacts } from './stream-facts.js';
 import type { BacklogReport, BacklogStatus } from './result.js';

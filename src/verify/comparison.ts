@@ -5,7 +5,7 @@
  */
 import { getOrInsert } from '../base/collections.js';
 import { digestText, type Hasher } from '../base/hasher.js';
-import { subjectOf } from '../nats/batches.js';
+import { subjectOf } from '../nats/jetstream/batches.js';
 import { intersect, span, subtract } from '../verdict/ranges.js';
 import { digestParts } from '../stream/store.js';
 import type { SeqRange, StoredMessage } from '../stream/types.js';

@@ -6,9 +6,9 @@
 import { toErrorData } from '../base/errors.js';
 import { objectOf, textOf, type Json } from '../base/json.js';
 import { SEQ_MAX } from '../base/limits.js';
-import type { JetStreamApi } from '../nats/api.js';
-import { nanosecondsOf } from '../nats/descriptions.js';
-import { patiently } from '../nats/patience.js';
+import type { JetStreamApi } from '../nats/jetstream/api.js';
+import { nanosecondsOf } from '../nats/jetstream/descriptions.js';
+import { patiently } from '../nats/jetstream/patience.js';
 import type { MirrorSource, StreamFacts } from './stream-facts.js';
 
 /** Returns the mirror with the rules of its consumer. Errors: timeout. */

@@ -2,8 +2,8 @@
  * Reads a stream that has sources, from its first message to its current last. It keeps only a few
  * numbers for each source.
  */
-import { messagesOf } from '../nats/batches.js';
-import { batchesOf } from '../nats/stream-reader.js';
+import { messagesOf } from '../nats/jetstream/batches.js';
+import { batchesOf } from '../nats/jetstream/stream-reader.js';
 import { readLeader } from './reading.js';
 import type { Source } from './source-config.js';
 import { sourcedOf } from './sourced-messages.js';

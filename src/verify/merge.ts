@@ -3,7 +3,7 @@
  * reference at every sequence. Memory holds one batch per reader and nothing that was already
  * compared.
  */
-import type { ReadBatch } from '../nats/batches.js';
+import type { ReadBatch } from '../nats/jetstream/batches.js';
 import { expectedOf, readMessage, recordSize, viewOf } from '../stream/layout.js';
 import { messageAt, sameRecord, type RecordCursor } from './record-compare.js';
 import type { StoredMessage } from '../stream/types.js';

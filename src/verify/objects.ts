@@ -5,8 +5,8 @@
  */
 import { attempt } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
-import { messagesOf, subjectOf } from '../nats/batches.js';
-import { batchesOf, openReader } from '../nats/stream-reader.js';
+import { messagesOf, subjectOf } from '../nats/jetstream/batches.js';
+import { batchesOf, openReader } from '../nats/jetstream/stream-reader.js';
 import type { StoredMessage } from '../stream/types.js';
 import { countOf } from '../verdict/ranges.js';
 import { pendingOnSubjects } from './backlog.js';

@@ -1,5 +1,5 @@
 /** Lists the requests of a verification and the permissions that it needs. */
-import { FLOW_SUBJECTS } from '../nats/access.js';
+import { FLOW_SUBJECTS } from '../nats/jetstream/access.js';
 import { openSides, type SidesGiven } from './sides.js';
 import type { Depth } from './result.js';
 import { SAMPLE_LENGTH, SAMPLE_RANGES, SPOT_READS } from './sampling.js';

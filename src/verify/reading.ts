@@ -6,7 +6,7 @@ import {
   openReader,
   type ReadRequest,
   type StreamReader,
-} from '../nats/stream-reader.js';
+} from '../nats/jetstream/stream-reader.js';
 import type { SeqRange } from '../stream/types.js';
 import { countOf, intersect, span, subtract, type Ranges } from '../verdict/ranges.js';
 import type { MirrorComparison } from './comparison.js';

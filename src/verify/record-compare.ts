@@ -3,7 +3,7 @@
  * headers and payload. It drops the headers that were conditions for publishing. Upstream:
  * stream.go, processInboundMirrorMsg.
  */
-import { contentSize, headerPairs } from '../nats/batches.js';
+import { contentSize, headerPairs } from '../nats/jetstream/batches.js';
 import { readMessage, recordSize } from '../stream/layout.js';
 import type { StoredMessage } from '../stream/types.js';
 

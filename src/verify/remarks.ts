@@ -1,5 +1,5 @@
 /** Explains what follows from the two configurations alone, for the report. */
-import { nanosecondsOf } from '../nats/descriptions.js';
+import { nanosecondsOf } from '../nats/jetstream/descriptions.js';
 import { Selection } from './selection.js';
 import type { Facts } from './sides.js';
 import type { StreamFacts } from './stream-facts.js';

@@ -1,7 +1,7 @@
 /**
  * The result of a verification, its report and its exit code. `schema` rises when a field changes.
  */
-import type { Load } from '../nats/batches.js';
+import type { Load } from '../nats/jetstream/batches.js';
 import type { MessagePart } from './record-compare.js';
 import type { Example } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';

@@ -3,7 +3,7 @@
  * and `{{wildcard(1)}}` are supported. If a transform uses another function, subjects are not
  * compared, and the report says so. Upstream: subject_transform.go.
  */
-import { subjectOf } from '../nats/batches.js';
+import { subjectOf } from '../nats/jetstream/batches.js';
 import type { StoredMessage } from '../stream/types.js';
 import type { MirrorSource, SubjectTransform } from './stream-facts.js';
 

@@ -5,19 +5,19 @@
  */
 import { API_ERROR } from '../nats/assumptions.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { JetStreamAccess } from '../nats/access.js';
+import { JetStreamAccess } from '../nats/jetstream/access.js';
 import {
   apiErrorOf,
   hasNoResponders,
   isNotEnabled,
   isTransient,
   unlessApiError,
-} from '../nats/answers.js';
-import type { JetStreamApi } from '../nats/api.js';
-import type { Load } from '../nats/batches.js';
+} from '../nats/jetstream/answers.js';
+import type { JetStreamApi } from '../nats/jetstream/api.js';
+import type { Load } from '../nats/jetstream/batches.js';
 import { disposeAll } from '../nats/closing.js';
-import { findStream } from '../nats/find-stream.js';
-import type { Settings } from '../nats/settings.js';
+import { findStream } from '../nats/jetstream/find-stream.js';
+import type { Settings } from '../nats/connect/settings.js';
 import { withConsumerRules } from './feeding-consumer.js';
 import { isMadeAgain } from './identity.js';
 import { absentStream, streamFacts, type MirrorSource, type StreamFacts } from './stream-facts.js';

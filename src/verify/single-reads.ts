@@ -3,9 +3,9 @@
  * merge would. It never uses direct get, because a mirror may answer that for its origin. Upstream:
  * stream.go, processDirectGetRequest.
  */
-import { contentSize } from '../nats/batches.js';
-import { ByteRate } from '../nats/byte-rate.js';
-import { patiently } from '../nats/patience.js';
+import { contentSize } from '../nats/jetstream/batches.js';
+import { ByteRate } from '../nats/jetstream/byte-rate.js';
+import { patiently } from '../nats/jetstream/patience.js';
 import type { SeqRange, StoredMessage } from '../stream/types.js';
 import { span, type Ranges } from '../verdict/ranges.js';
 import type { MirrorComparison } from './comparison.js';

@@ -3,7 +3,7 @@
  * each message names the source and the sequence there. Upstream: stream.go, streamAndSeq and
  * composeIName.
  */
-import { batchOf, messagesOf, type ReadBatch } from '../nats/batches.js';
+import { batchOf, messagesOf, type ReadBatch } from '../nats/jetstream/batches.js';
 import type { StoredMessage } from '../stream/types.js';
 import type { MessageSource } from './merge.js';
 import { headerOf } from './record-compare.js';

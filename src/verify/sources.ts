@@ -5,8 +5,8 @@
  * is unknown, not missing.
  */
 import { ruleError } from '../base/errors.js';
-import { JetStreamAccess } from '../nats/access.js';
-import { passes, refuseIfEnded } from '../nats/interruption.js';
+import { JetStreamAccess } from '../nats/jetstream/access.js';
+import { passes, refuseIfEnded } from '../nats/waits.js';
 import {
   backlogReport,
   isLimited,

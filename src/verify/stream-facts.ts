@@ -5,7 +5,7 @@
  */
 import { listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import { plain } from '../base/plain.js';
-import { countOf, nanosecondsOf, placementOf } from '../nats/descriptions.js';
+import { countOf, nanosecondsOf, placementOf } from '../nats/jetstream/descriptions.js';
 import type { SeqRange } from '../stream/types.js';
 import { rangesOf } from '../verdict/ranges.js';
 

@@ -5,7 +5,7 @@
  * message backwards.
  */
 import { getOrInsert } from '../base/collections.js';
-import { patiently } from '../nats/patience.js';
+import { patiently } from '../nats/jetstream/patience.js';
 import type { StoredMessage } from '../stream/types.js';
 import { pendingOnSubjects } from './backlog.js';
 import { isAskable } from './record-compare.js';

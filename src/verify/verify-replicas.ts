@@ -5,8 +5,8 @@
  * account, the servers' own counts are compared as well; some streams allow nothing else.
  */
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { JetStreamAccess } from '../nats/access.js';
-import { patiently } from '../nats/patience.js';
+import { JetStreamAccess } from '../nats/jetstream/access.js';
+import { patiently } from '../nats/jetstream/patience.js';
 import { countReplicas } from './replicas/ask-counts.js';
 import { dryRun, SYSTEM_SUBJECT } from './plan.js';
 import { differingParts } from './record-compare.js';

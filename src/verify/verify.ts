@@ -8,7 +8,7 @@ import { API_ERROR } from '../nats/assumptions.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
-import { apiErrorOf } from '../nats/answers.js';
+import { apiErrorOf } from '../nats/jetstream/answers.js';
 import { counted } from '../base/text.js';
 import {
   backlogReport,

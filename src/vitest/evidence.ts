@@ -10,7 +10,7 @@ import { EVENTS_FILE, PAGE_FILE } from '../files/layout.js';
 import type { Cluster } from '../kit/cluster.js';
 import type { TestDriver } from '../kit/driver-names.js';
 import { EventLog } from '../kit/event-log.js';
-import { settlesWithin } from '../nats/interruption.js';
+import { settlesWithin } from '../nats/waits.js';
 import { renderPage } from '../page/document.js';
 import { StoryTeller } from '../page/story.js';
 import type { TimedEvent } from '../service/fault-log.js';

@@ -7,7 +7,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { toErrorData } from '../base/errors.js';
 import { version } from '../kit/version.js';
 import { disposeAll } from '../nats/closing.js';
-import { askOnce } from '../nats/patience.js';
+import { askOnce } from '../nats/jetstream/patience.js';
 import type { FaultLog, TimedEvent } from '../service/fault-log.js';
 import { SharedServers, type NatsOptions } from '../service/shared-servers.js';
 import type { Stage } from '../service/stage.js';

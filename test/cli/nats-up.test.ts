@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SERVERS_CODES } from '../../src/cli/exit-codes.js';
-import { findServer } from '../../src/nats/server.js';
+import { findServer } from '../../src/nats/servers/server.js';
 import { isAlive, onServer, serverFiles } from '../nats/stage.js';
 import { lockstep, lockstepHere } from './stage.js';
 

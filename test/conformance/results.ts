@@ -8,7 +8,7 @@ import type { Driver } from '../../src/scenario/driver.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { DriverName, Plan } from '../../src/scenario/types.js';
 import { simDriver } from '../../src/sim/driver.js';
-import { natsDriver } from '../../src/nats/driver.js';
+import { natsDriver } from '../../src/nats/run/driver.js';
 import { threadsDriver } from '../../src/threads/driver.js';
 import type { Outcome } from './outcome.js';
 

@@ -1,5 +1,5 @@
 /** The tables of docs/faults.md: every kind of fault, and which drivers can play it. */
-import { cannotOnServers, PLAYED } from '../../src/nats/cannot.js';
+import { cannotOnServers, PLAYED } from '../../src/nats/run/cannot.js';
 import type { KindFacts } from '../../src/scenario/kind-facts.js';
 import { FAULT_KINDS, factsOf } from '../../src/scenario/kinds.js';
 import { MOMENTS } from '../../src/scenario/moments.js';

@@ -1,6 +1,6 @@
 /** Asks the built command line, as a user would, and reads its JSON. */
 import { execFile } from 'node:child_process';
-import type { NatsCluster } from '../../src/nats/cluster.js';
+import type { NatsCluster } from '../../src/nats/servers/cluster.js';
 import { EXIT } from '../../src/verdict/types.js';
 import type { KnownCase, Said } from './types.js';
 

@@ -1,7 +1,7 @@
 /** Cases of replicas that hold different things while every report looks healthy. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NatsServer } from '../../src/nats/server.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
 import type { Known, KnownCase } from './types.js';
 
 /** Whose payload is damaged, of 100. */

@@ -1,6 +1,6 @@
 /** Plays the cases on a cluster of one version and compares what is seen with what is known. */
 import { setTimeout } from 'node:timers/promises';
-import { NatsCluster } from '../../src/nats/cluster.js';
+import { NatsCluster } from '../../src/nats/servers/cluster.js';
 import { askVerify } from './ask-verify.js';
 import { Session } from './session.js';
 import { statesOf } from './states.js';

@@ -1,7 +1,7 @@
 /** A client of one cluster that makes streams and fills them, by JetStream's requests alone. */
 import { connect, headers, type MsgHdrs, type NatsConnection } from 'nats';
 import { setTimeout } from 'node:timers/promises';
-import type { NatsCluster } from '../../src/nats/cluster.js';
+import type { NatsCluster } from '../../src/nats/servers/cluster.js';
 
 export interface Published {
   readonly subject: string;

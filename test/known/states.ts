@@ -1,5 +1,5 @@
 /** What each server itself holds of a stream, from its own monitor. */
-import type { NatsCluster } from '../../src/nats/cluster.js';
+import type { NatsCluster } from '../../src/nats/servers/cluster.js';
 import type { StateText } from './types.js';
 
 interface Streams {

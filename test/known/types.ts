@@ -1,5 +1,5 @@
 /** A case whose answer is known: what to do to real servers, and what they and verify then say. */
-import type { NatsCluster } from '../../src/nats/cluster.js';
+import type { NatsCluster } from '../../src/nats/servers/cluster.js';
 import type { Session } from './session.js';
 
 /** Lines of versions that the cases tell apart. */

@@ -1,12 +1,12 @@
 /** `lockstep bench` on a cluster that is there: what it measures, and that it leaves nothing. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BenchResult } from '../../src/bench/types.js';
-import { JetStreamApi } from '../../src/nats/api.js';
-import { NatsCluster } from '../../src/nats/cluster.js';
-import { openConnection } from '../../src/nats/connection.js';
-import { untilPlaceable } from '../../src/nats/placing.js';
-import { findServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import { JetStreamApi } from '../../src/nats/jetstream/api.js';
+import { NatsCluster } from '../../src/nats/servers/cluster.js';
+import { openConnection } from '../../src/nats/connect/connection.js';
+import { untilPlaceable } from '../../src/nats/jetstream/placing.js';
+import { findServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { lockstep } from '../cli/stage.js';
 import { onServers } from './stage.js';
 

@@ -1,12 +1,12 @@
 /** A cluster that is there already: what a run asks for before it strikes, and what it leaves. */
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { NatsCluster } from '../../src/nats/cluster.js';
-import { openConnection } from '../../src/nats/connection.js';
-import { natsDriverOn } from '../../src/nats/driver.js';
-import { JetStreamApi } from '../../src/nats/api.js';
-import { findServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import { NatsCluster } from '../../src/nats/servers/cluster.js';
+import { openConnection } from '../../src/nats/connect/connection.js';
+import { natsDriverOn } from '../../src/nats/run/driver.js';
+import { JetStreamApi } from '../../src/nats/jetstream/api.js';
+import { findServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import { play, type PlayResult } from '../../src/scenario/play.js';
 import { expectState, onServers } from './stage.js';

@@ -1,7 +1,7 @@
 /** A server that ends while a run goes on, and no fault of the run did it. */
 import { rmSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { NatsServer } from '../../src/nats/server.js';
+import { NatsServer } from '../../src/nats/servers/server.js';
 import { onServers, played, type Played } from './stage.js';
 
 /** Sends a signal to a server as soon as something was mirrored. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { natsDriver } from '../../src/nats/driver.js';
+import { natsDriver } from '../../src/nats/run/driver.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import { play } from '../../src/scenario/play.js';
 import { serverFiles } from '../nats/stage.js';

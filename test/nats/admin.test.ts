@@ -1,8 +1,8 @@
 /** What is asked of a server's API to change a stream, against answers that are made by hand. */
 import type { NatsConnection } from 'nats';
 import { expect, it } from 'vitest';
-import { JetStreamAdmin } from '../../src/nats/admin.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import { JetStreamAdmin } from '../../src/nats/jetstream/admin.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 
 function answering(answer: object): JetStreamAdmin {
   const connection = { request: () => Promise.resolve({ json: () => answer }) };

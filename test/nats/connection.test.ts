@@ -4,9 +4,9 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import dns from 'node:dns';
 import { Events } from 'nats';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { JetStreamApi } from '../../src/nats/api.js';
-import { openConnection } from '../../src/nats/connection.js';
-import { resolveSettings, type Settings } from '../../src/nats/settings.js';
+import { JetStreamApi } from '../../src/nats/jetstream/api.js';
+import { openConnection } from '../../src/nats/connect/connection.js';
+import { resolveSettings, type Settings } from '../../src/nats/connect/settings.js';
 import { Turnstile } from './turnstile.js';
 
 const HELLO = 'INFO {"server_id":"x","version":"2.15.2","max_payload":1024,"proto":1}\r\n';

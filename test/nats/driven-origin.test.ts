@@ -2,9 +2,9 @@
 import type { Msg, SubscriptionOptions } from 'nats';
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import type { JetStreamAccess } from '../../src/nats/access.js';
-import type { JetStreamAdmin } from '../../src/nats/admin.js';
-import { DrivenOrigin } from '../../src/nats/driven-origin.js';
+import type { JetStreamAccess } from '../../src/nats/jetstream/access.js';
+import type { JetStreamAdmin } from '../../src/nats/jetstream/admin.js';
+import { DrivenOrigin } from '../../src/nats/run/driven-origin.js';
 import { madeOrigin } from '../../src/scenario/origins.js';
 import { planScenario } from '../../src/scenario/parse.js';
 

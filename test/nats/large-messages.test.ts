@@ -1,7 +1,7 @@
 /** Which messages are not asked for, because the answer could close the link of a leafnode. */
 import { expect, it } from 'vitest';
-import type { JetStreamAccess } from '../../src/nats/access.js';
-import { LargeMessages } from '../../src/nats/large-messages.js';
+import type { JetStreamAccess } from '../../src/nats/jetstream/access.js';
+import { LargeMessages } from '../../src/nats/jetstream/large-messages.js';
 
 const PAYLOAD_MAX = 65_536;
 

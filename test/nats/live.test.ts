@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { NatsServer } from '../../src/nats/server.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
 import { play, type PlayResult } from '../../src/scenario/play.js';
 import type { ClusterEvent } from '../../src/scenario/driver.js';
 import { simDriver } from '../../src/sim/driver.js';

@@ -1,10 +1,10 @@
 /** What arrives at a server, counted: never more than docs/servers.md says. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { JetStreamAccess } from '../../src/nats/access.js';
-import { ByteBudget, REQUESTS_A_SECOND } from '../../src/nats/load-limits.js';
-import type { NatsServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
-import { openReader } from '../../src/nats/stream-reader.js';
+import { JetStreamAccess } from '../../src/nats/jetstream/access.js';
+import { ByteBudget, REQUESTS_A_SECOND } from '../../src/nats/jetstream/load-limits.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
+import { openReader } from '../../src/nats/jetstream/stream-reader.js';
 import { CountingProxy } from './counting-proxy.js';
 import { Client, onServer, startServer } from './stage.js';
 

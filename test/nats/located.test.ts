@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Secret } from '../../src/base/secret.js';
 import { accountHome } from '../../src/nats/environment.js';
-import { contentOf, locate, pathOf, wordOf, type Bare } from '../../src/nats/located.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import { contentOf, locate, pathOf, wordOf, type Bare } from '../../src/nats/connect/located.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 
 const NATSCLI = join(import.meta.dirname, '../fixtures/natscli');
 const SEED = `SU${'A'.repeat(56)}`;

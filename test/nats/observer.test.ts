@@ -1,6 +1,6 @@
 /** What looks at members come to, where servers tell no term and where one looks back late. */
 import { expect, it } from 'vitest';
-import { Observer, type MemberSight } from '../../src/nats/observer.js';
+import { Observer, type MemberSight } from '../../src/nats/run/observer.js';
 import { FaultBudget } from '../../src/scenario/budget.js';
 import type { ClusterEvent } from '../../src/scenario/driver.js';
 import { planOf } from '../scenario/stage.js';

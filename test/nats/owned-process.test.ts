@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import type { OwnedProcess as Owned } from '../../src/nats/owned-process.js';
+import type { OwnedProcess as Owned } from '../../src/nats/servers/owned-process.js';
 
 /** lockstep's class on a machine without a shell. The mock ends before a later file loads a module. */
 async function withoutShell(): Promise<typeof Owned> {
@@ -18,7 +18,7 @@ async function withoutShell(): Promise<typeof Owned> {
     return { ...real, spawn: mocked };
   });
   try {
-    return (await import('../../src/nats/owned-process.js')).OwnedProcess;
+    return (await import('../../src/nats/servers/owned-process.js')).OwnedProcess;
   } finally {
     vi.doUnmock('node:child_process');
     vi.resetModules();

@@ -1,8 +1,8 @@
 /** Servers that have just met: a stream is asked for again until it finds its place. */
 import { expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import { placed, untilPlaceable } from '../../src/nats/placing.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import { placed, untilPlaceable } from '../../src/nats/jetstream/placing.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 
 function refusal(apiError: number, status: number): LockstepError {
   return new LockstepError('originRefused', 'refused', { apiError, status });

@@ -2,7 +2,7 @@
 import type { Msg, NatsConnection, SubscriptionOptions } from 'nats';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { Publisher, type PublisherOptions } from '../../src/nats/publisher.js';
+import { Publisher, type PublisherOptions } from '../../src/nats/run/publisher.js';
 import { OriginContent } from '../../src/origin/content.js';
 import { madeOrigin } from '../../src/scenario/origins.js';
 import { planScenario } from '../../src/scenario/parse.js';

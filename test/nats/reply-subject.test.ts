@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ReplySubject } from '../../src/nats/reply-subject.js';
+import { ReplySubject } from '../../src/nats/jetstream/reply-subject.js';
 
 const reply = new ReplySubject();
 const SAFE = Number.MAX_SAFE_INTEGER;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { RouteProxy } from '../../src/nats/route-proxy.js';
+import { RouteProxy } from '../../src/nats/servers/route-proxy.js';
 
 /** Answers each piece with itself. */
 let echo: Server;

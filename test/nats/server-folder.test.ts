@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { keepFolder, makeFolder, sweep } from '../../src/nats/server-folder.js';
+import { keepFolder, makeFolder, sweep } from '../../src/nats/servers/folder.js';
 
 /** An own place for temporary files, and a process that is gone. */
 function stage(): { readonly root: string; readonly gone: number } {

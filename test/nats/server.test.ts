@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { sweep } from '../../src/nats/server-folder.js';
-import { findServer, NatsServer } from '../../src/nats/server.js';
+import { sweep } from '../../src/nats/servers/folder.js';
+import { findServer, NatsServer } from '../../src/nats/servers/server.js';
 import { Client, isAlive, onServer, startServer } from './stage.js';
 
 it('server: uses the named binary, else the first on the PATH', () => {
@@ -91,7 +91,7 @@ onServer('server: one process', () => {
   it('ends when its parent is killed', async () => {
     const program = `
       Symbol.asyncDispose ??= Symbol('Symbol.asyncDispose');
-      const { NatsServer } = await import('./dist/src/nats/server.js');
+      const { NatsServer } = await import('./dist/src/nats/servers/server.js');
       const server = await NatsServer.start({ binary: process.argv[1] });
       process.stdout.write(JSON.stringify({ pid: server.pid, dir: server.dir }));
       setInterval(() => undefined, 1_000);

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Secret } from '../../src/base/secret.js';
-import type { Located } from '../../src/nats/located.js';
-import { resolveSettings, settingsOfContext } from '../../src/nats/settings.js';
+import type { Located } from '../../src/nats/connect/located.js';
+import { resolveSettings, settingsOfContext } from '../../src/nats/connect/settings.js';
 import {
   parseServerUrl,
   revealed,

@@ -1,8 +1,8 @@
 /** How far a stream came with what is on its way to it. */
 import { expect, it } from 'vitest';
-import { JetStreamApi } from '../../src/nats/api.js';
-import { resolveSettings } from '../../src/nats/settings.js';
-import { lastStored } from '../../src/nats/stored.js';
+import { JetStreamApi } from '../../src/nats/jetstream/api.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
+import { lastStored } from '../../src/nats/run/stored.js';
 import { Client, onServer, startServer } from './stage.js';
 
 const MESSAGES = 20_000;

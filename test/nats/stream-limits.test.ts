@@ -1,9 +1,9 @@
 /** Streams with ordinary limits, and messages as large as a server takes: all of them can be read. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { JetStreamAccess } from '../../src/nats/access.js';
-import type { NatsServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
-import { openReader, type ReadRequest } from '../../src/nats/stream-reader.js';
+import { JetStreamAccess } from '../../src/nats/jetstream/access.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
+import { openReader, type ReadRequest } from '../../src/nats/jetstream/stream-reader.js';
 import { CountingProxy } from './counting-proxy.js';
 import { Client, onServer, startServer } from './stage.js';
 

@@ -2,13 +2,17 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
 import { Secret } from '../../src/base/secret.js';
-import { JetStreamAccess } from '../../src/nats/access.js';
-import type { JetStreamApi } from '../../src/nats/api.js';
-import type { ReadBatch } from '../../src/nats/batches.js';
-import { ReaderIntake } from '../../src/nats/reader-intake.js';
-import type { NatsServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
-import { openReader, type ReadRequest, type StreamReader } from '../../src/nats/stream-reader.js';
+import { JetStreamAccess } from '../../src/nats/jetstream/access.js';
+import type { JetStreamApi } from '../../src/nats/jetstream/api.js';
+import type { ReadBatch } from '../../src/nats/jetstream/batches.js';
+import { ReaderIntake } from '../../src/nats/jetstream/reader-intake.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
+import {
+  openReader,
+  type ReadRequest,
+  type StreamReader,
+} from '../../src/nats/jetstream/stream-reader.js';
 import { readMessage, recordSize, viewOf } from '../../src/stream/layout.js';
 import type { SeqRange, StoredMessage } from '../../src/stream/types.js';
 import { rangesOf } from '../../src/verdict/ranges.js';

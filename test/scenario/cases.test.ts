@@ -1,7 +1,7 @@
 /** The scenario files and the table of them, scenarios/README.md, say the same. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { natsDriver } from '../../src/nats/driver.js';
+import { natsDriver } from '../../src/nats/run/driver.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import { threadsDriver } from '../../src/threads/driver.js';
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TestDriver } from '../../src/kit/driver-names.js';
 import { driverOf, playersOf } from '../../src/kit/drivers.js';
-import { natsDriverOn } from '../../src/nats/driver.js';
+import { natsDriverOn } from '../../src/nats/run/driver.js';
 import { planOn, unmetDemands, withoutDemands, type Fate } from '../../src/scenario/demands.js';
 import type { Driver } from '../../src/scenario/driver.js';
 import { planScenario } from '../../src/scenario/parse.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { natsDriverOn } from '../../src/nats/driver.js';
+import { natsDriverOn } from '../../src/nats/run/driver.js';
 import { loaded } from '../../src/scenario/own-origin.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import { play } from '../../src/scenario/play.js';

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { NatsCluster, type ClusterOptions } from '../../src/nats/cluster.js';
-import { findServer, versionOf, type NatsServer } from '../../src/nats/server.js';
+import { NatsCluster, type ClusterOptions } from '../../src/nats/servers/cluster.js';
+import { findServer, versionOf, type NatsServer } from '../../src/nats/servers/server.js';
 import { onServer } from '../nats/stage.js';
 
 const binary = findServer(process.env)!;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nkeys, credsAuthenticator, type ConnectionOptions } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { NatsServer } from '../../src/nats/server.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
 import { lockstep, type Ended } from '../cli/stage.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { operated } from './jwt.js';

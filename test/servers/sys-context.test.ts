@@ -1,11 +1,11 @@
 /** `--sys-context`: every server of a cluster is asked through the system account. */
 import { expect, it } from 'vitest';
-import { JetStreamAccess } from '../../src/nats/access.js';
+import { JetStreamAccess } from '../../src/nats/jetstream/access.js';
 import { Secret } from '../../src/base/secret.js';
 import { API_ERROR } from '../../src/nats/assumptions.js';
-import { NatsCluster } from '../../src/nats/cluster.js';
-import { findServer } from '../../src/nats/server.js';
-import { resolveSettings, type Settings } from '../../src/nats/settings.js';
+import { NatsCluster } from '../../src/nats/servers/cluster.js';
+import { findServer } from '../../src/nats/servers/server.js';
+import { resolveSettings, type Settings } from '../../src/nats/connect/settings.js';
 import { countReplicas } from '../../src/verify/replicas/ask-counts.js';
 import { Client, onServer } from '../nats/stage.js';
 import { addMirror, reached, verify } from './verify-stage.js';

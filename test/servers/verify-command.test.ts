@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { NatsServer } from '../../src/nats/server.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
 import { spanText } from '../../src/report/verify.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { addMirror } from './verify-stage.js';

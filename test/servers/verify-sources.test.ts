@@ -1,8 +1,8 @@
 /** Streams that gather others, on a real server: what came from each source, and what did not. */
 import { headers } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { NatsServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { isAtLeast } from '../../src/nats/version.js';
 import type { VerifyReport } from '../../src/verify/result.js';
 import { verifySources } from '../../src/verify/sources.js';

@@ -1,7 +1,7 @@
 /** Streams on a real server, their mirrors, and what a verification says of them. */
 import { expect, vi } from 'vitest';
-import type { NatsServer } from '../../src/nats/server.js';
-import { resolveSettings } from '../../src/nats/settings.js';
+import type { NatsServer } from '../../src/nats/servers/server.js';
+import { resolveSettings } from '../../src/nats/connect/settings.js';
 import type { ConnectionGiven } from '../../src/scenario/connection.js';
 import type { VerifyReport } from '../../src/verify/result.js';
 import type { VerifyOutcome, VerifyRequest, VerifyTools } from '../../src/verify/request.js';

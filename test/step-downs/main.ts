@@ -14,8 +14,8 @@ import { connect } from 'nats';
 import { LockstepError } from '../../src/base/errors.js';
 import { duration } from '../../src/base/text.js';
 import { parseCount } from '../../src/base/units.js';
-import { NatsCluster } from '../../src/nats/cluster.js';
-import { findServer } from '../../src/nats/server.js';
+import { NatsCluster } from '../../src/nats/servers/cluster.js';
+import { findServer } from '../../src/nats/servers/server.js';
 import { parseFlags, runProgram } from '../program.js';
 import { PAYLOAD_BYTES, Streams } from './streams.js';
 

@@ -1,7 +1,7 @@
 /** Mirrors that a durable consumer feeds: filter and start are the consumer's. */
 import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import type { JetStreamApi } from '../../src/nats/api.js';
+import type { JetStreamApi } from '../../src/nats/jetstream/api.js';
 import { withConsumerRules } from '../../src/verify/feeding-consumer.js';
 import { remarks } from '../../src/verify/remarks.js';
 import { compareFacts, counts, facts, message, STORED } from './stage.js';

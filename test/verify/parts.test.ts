@@ -1,7 +1,7 @@
 /** The smaller parts: transforms, samples, backlogs, tokens, times to live. */
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import type { JetStreamApi } from '../../src/nats/api.js';
+import type { JetStreamApi } from '../../src/nats/jetstream/api.js';
 import {
   backlogReport,
   sampleBacklog,

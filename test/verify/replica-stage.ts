@@ -1,5 +1,5 @@
 /** Replicas in memory, for comparisons that ask no server: what each holds, and when it fails. */
-import type { ReadBatch } from '../../src/nats/batches.js';
+import type { ReadBatch } from '../../src/nats/jetstream/batches.js';
 import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
 import type { SeqRange, StoredMessage } from '../../src/stream/types.js';
 import type { ReplicaAccess, ReplicaReader } from '../../src/verify/replicas/access.js';

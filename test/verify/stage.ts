@@ -1,6 +1,6 @@
 /** Streams and messages made by hand, and what a comparison says of them. */
 import { loadHasher } from '../../src/base/hasher.js';
-import type { ReadBatch } from '../../src/nats/batches.js';
+import type { ReadBatch } from '../../src/nats/jetstream/batches.js';
 import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
 import type { StoredMessage } from '../../src/stream/types.js';
 import { MirrorComparison } from '../../src/verify/comparison.js';

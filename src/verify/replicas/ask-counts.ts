@@ -1,7 +1,7 @@
 /** Asks every server for its own count of a stream until the answers allow a conclusion. */
-import type { JetStreamAccess } from '../../nats/access.js';
-import { interrupted, passes } from '../../nats/interruption.js';
-import type { Settings } from '../../nats/settings.js';
+import type { JetStreamAccess } from '../../nats/jetstream/access.js';
+import { interrupted, passes } from '../../nats/waits.js';
+import type { Settings } from '../../nats/connect/settings.js';
 import { ServerReplicas } from './access.js';
 import { concludeCounts, isCounted, type CountLook, type CountsReport } from './counts.js';
 import { ServerCopies } from '../server-copies.js';

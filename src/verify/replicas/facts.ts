@@ -3,7 +3,7 @@
  * the stream explains. Upstream: jetstream_cluster.go, clusterInfo; raft.go, Peers.
  */
 import { objectOf, type Json } from '../../base/json.js';
-import { placementOf, type Follower } from '../../nats/descriptions.js';
+import { placementOf, type Follower } from '../../nats/jetstream/descriptions.js';
 import type { StoredMessage } from '../../stream/types.js';
 import { storedBytes } from '../record-compare.js';
 import { streamFacts, type StreamFacts } from '../stream-facts.js';

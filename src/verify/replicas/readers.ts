@@ -3,15 +3,15 @@
  * comparison continues. The failed reader reports why it stopped, and where.
  */
 import { toErrorData } from '../../base/errors.js';
-import type { JetStreamAccess } from '../../nats/access.js';
-import { isTransient } from '../../nats/answers.js';
-import type { ReadBatch } from '../../nats/batches.js';
+import type { JetStreamAccess } from '../../nats/jetstream/access.js';
+import { isTransient } from '../../nats/jetstream/answers.js';
+import type { ReadBatch } from '../../nats/jetstream/batches.js';
 import {
   closeAll,
   openReader,
   type ReadRequest,
   type StreamReader,
-} from '../../nats/stream-reader.js';
+} from '../../nats/jetstream/stream-reader.js';
 import type { SeqRange } from '../../stream/types.js';
 import type { MessageSource } from '../merge.js';
 

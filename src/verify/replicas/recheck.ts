@@ -4,8 +4,8 @@
  * within seconds, so a limit explains only a difference that goes away. Replicas are identified by
  * their index in `servers`.
  */
-import { batchOf } from '../../nats/batches.js';
-import { closeAll } from '../../nats/stream-reader.js';
+import { batchOf } from '../../nats/jetstream/batches.js';
+import { closeAll } from '../../nats/jetstream/stream-reader.js';
 import { IntervalSet } from '../../stream/intervals.js';
 import { readMessage } from '../../stream/layout.js';
 import type { SeqRange, StoredMessage } from '../../stream/types.js';

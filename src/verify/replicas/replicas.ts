@@ -6,7 +6,7 @@
  */
 import { LockstepError } from '../../base/errors.js';
 import { SEQ_MAX } from '../../base/limits.js';
-import { closeAll } from '../../nats/stream-reader.js';
+import { closeAll } from '../../nats/jetstream/stream-reader.js';
 import type { SeqRange, StoredMessage } from '../../stream/types.js';
 import { setOf, type Ranges } from '../../verdict/ranges.js';
 import { merge } from '../merge.js';

@@ -4,7 +4,7 @@
  * becomes leader. While messages are published, a follower may be briefly ahead, so the leader is
  * asked again before anything is reported.
  */
-import { closeAll } from '../../nats/stream-reader.js';
+import { closeAll } from '../../nats/jetstream/stream-reader.js';
 import type { SeqRange } from '../../stream/types.js';
 import { span, type Ranges } from '../../verdict/ranges.js';
 import type { ReplicaAccess, ReplicaReader } from './access.js';

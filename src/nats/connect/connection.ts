@@ -1,0 +1,96 @@
+/**
+ * Opens a connection from settings, or says in one line why there is none. Every part of lockstep
+ * that connects does it here. Credentials are therefore handled in one place, errors read alike,
+ * and no server is asked more often than it should be.
+ */
+import { isIP } from 'node:net';
+import { connect, type ConnectionOptions, type NatsConnection, type TlsOptions } from 'nats';
+import type { LockstepError } from '../../base/errors.js';
+import { ClientInsides } from './client-insides.js';
+import { authenticatorsOf, tlsOf } from './credentials.js';
+import { Dials } from './dials.js';
+import { interrupted, unlessAborted } from '../waits.js';
+import { Lifeline } from './lifeline.js';
+import { refusalOf, revocationOf } from './refusals.js';
+import type { Settings } from './settings.js';
+
+/**
+ * Tries each server once, in the given order. No socket stays open after a failure, or after the
+ * connection is closed.
+ *
+ * Errors: usage, if a server refuses the connection or a file cannot be used; timeout, if no server
+ * can be reached; interrupted.
+ */
+export async function openConnection(
+  settings: Settings,
+  signal?: AbortSignal,
+): Promise<NatsConnection> {
+  const dials = new Dials();
+  const lifeline = new Lifeline();
+  const options = optionsOf(settings, dials, lifeline);
+  try {
+    const opening = dials.run(() => firstToAnswer(settings, options, signal));
+    const connection = await unlessAborted(opening, signal);
+    lifeline.hold(connection, (code) => revocationOf(code, settings));
+    void connection.closed().then(() => {
+      dials.end();
+    });
+    return connection;
+  } catch (error) {
+    dials.end();
+    throw error;
+  }
+}
+
+/**
+ * Connects to one server at a time, and adds the others only afterwards. A server names the others
+ * of its cluster before it checks a login. If nats 2.29 knows all of them, it keeps retrying a
+ * refused login on each in turn.
+ */
+async function firstToAnswer(
+  { servers, ...settings }: Settings,
+  options: ConnectionOptions,
+  signal: AbortSignal | undefined,
+): Promise<NatsConnection> {
+  let worst: LockstepError | null = null;
+  for (const server of servers) {
+    if (signal?.aborted === true) break;
+    try {
+      const one = { servers: [server], ignoreClusterUpdates: true };
+      const connection = await connect({ ...options, ...one, ...tlsNameOf(server, options) });
+      new ClientInsides(connection).widen(servers.filter((other) => other !== server));
+      return connection;
+    } catch (error) {
+      const refusal = refusalOf(error, { ...settings, servers });
+      // A refusal by one server says more than the silence of another.
+      if (worst === null || refusal.code === 'usage') worst = refusal;
+    }
+  }
+  throw worst ?? interrupted();
+}
+
+function optionsOf(settings: Settings, dials: Dials, lifeline: Lifeline): ConnectionOptions {
+  const { timeoutMs, inboxPrefix } = settings;
+  const authenticator = authenticatorsOf(settings);
+  const tls = tlsOf(settings);
+  return {
+    name: 'lockstep',
+    timeout: timeoutMs,
+    // Use the system's resolver, as other programs do, so that /etc/hosts counts.
+    resolve: false,
+    noRandomize: true,
+    maxReconnectAttempts: -1,
+    reconnectDelayHandler: lifeline.pauseMs,
+    ignoreAuthErrorAbort: true,
+    ...(authenticator.length === 0 ? {} : { authenticator }),
+    ...(tls === null ? {} : { tls: { ...tls, signal: dials.signal } as TlsOptions }),
+    ...(inboxPrefix === null ? {} : { inboxPrefix }),
+  };
+}
+
+/** The host name to send in the TLS handshake. A router may choose the server by it. */
+function tlsNameOf(server: string, { tls }: ConnectionOptions): Pick<ConnectionOptions, 'tls'> {
+  const hostname = new URL(server).hostname.replace(/^\[|\]$/g, '');
+  if (tls === undefined || tls === null || isIP(hostname) !== 0) return {};
+  return { tls: { ...tls, servername: hostname } as TlsOptions };
+}

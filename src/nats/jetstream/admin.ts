@@ -1,0 +1,68 @@
+/**
+ * JetStream requests that change something: what a driver does to its own streams, and what it asks
+ * of their leaders. Code that only reads uses api.ts.
+ */
+import { numberOf, type Json } from '../../base/json.js';
+import { JetStreamApi } from './api.js';
+import { API_ERROR } from '../assumptions.js';
+import type { NatsConnection } from 'nats';
+import { unlessApiError } from './answers.js';
+import { openConnection } from '../connect/connection.js';
+import { placementOf, type Placement } from './descriptions.js';
+import type { Settings } from '../connect/settings.js';
+
+export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
+  /** Also for publishing. */
+  declare readonly connection: NatsConnection;
+
+  /** Opens a connection of its own. Errors: those of openConnection. */
+  static async open(settings: Settings, signal?: AbortSignal): Promise<JetStreamAdmin> {
+    return new JetStreamAdmin(await openConnection(settings, signal), settings);
+  }
+
+  /** @param config  a stream configuration in the server's own format, including the name */
+  async createStream(config: Json & { readonly name: string }): Promise<void> {
+    await this.request(`STREAM.CREATE.${config.name}`, config);
+  }
+
+  /** A stream that is already gone counts as deleted. */
+  async deleteStream(name: string): Promise<void> {
+    await unlessApiError(this.request(`STREAM.DELETE.${name}`), API_ERROR.streamNotFound);
+  }
+
+  async placement(name: string): Promise<Placement> {
+    return placementOf(await this.streamInfo(name));
+  }
+
+  /** A message that is already gone counts as deleted. */
+  async deleteMessage(stream: string, seq: number): Promise<void> {
+    const asked = this.request(`STREAM.MSG.DELETE.${stream}`, { seq, no_erase: true });
+    await unlessApiError(asked, API_ERROR.deleteFailed);
+  }
+
+  /**
+   * Purges the messages of one subject, or those below a sequence. Returns how many were removed.
+   */
+  async purge(
+    stream: string,
+    what: { readonly filter: string } | { readonly seq: number },
+  ): Promise<number> {
+    const { purged } = await this.request(`STREAM.PURGE.${stream}`, what);
+    return numberOf(purged);
+  }
+
+  /** @param preferred  the server that should lead next; null: the current leader chooses */
+  async stepDown(stream: string, preferred: string | null): Promise<void> {
+    const wish = preferred === null ? {} : { placement: { preferred } };
+    await this.request(`STREAM.LEADER.STEPDOWN.${stream}`, wish);
+  }
+
+  /** Makes JetStream's meta leader step down. The connection must belong to the system account. */
+  async stepDownMeta(): Promise<void> {
+    await this.request('META.LEADER.STEPDOWN');
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.connection.close();
+  }
+}

@@ -1,0 +1,108 @@
+/** The time of a gap and of one commit, on nats-servers that lockstep started. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NatsConnection } from 'nats';
+import { LockstepError } from '../../base/errors.js';
+import { slotsOf } from '../../base/member.js';
+import { JetStreamAdmin } from '../jetstream/admin.js';
+import { checked, failureOf } from '../jetstream/answers.js';
+import { openConnection } from '../connect/connection.js';
+import { refuseIfEnded } from '../waits.js';
+import { placed } from '../jetstream/placing.js';
+import type { Site } from './site.js';
+
+export interface TimedWork {
+  readonly replicas: number;
+  /** Bytes of payload. */
+  readonly size: number;
+  /** Sequences of the gap. */
+  readonly gap: number;
+}
+
+const SUBJECT = 'bench';
+const LOOK_EVERY_MS = 10;
+const MIRRORED_WITHIN_MS = 120_000;
+
+export class StreamTimes implements AsyncDisposable {
+  readonly #site: Site;
+  readonly #work: TimedWork;
+  readonly #signal: AbortSignal;
+  readonly #connection: NatsConnection;
+  readonly #admin: JetStreamAdmin;
+
+  private constructor(
+    site: Site,
+    work: TimedWork,
+    signal: AbortSignal,
+    connection: NatsConnection,
+  ) {
+    this.#site = site;
+    this.#work = work;
+    this.#signal = signal;
+    this.#connection = connection;
+    this.#admin = new JetStreamAdmin(connection, site.settings);
+  }
+
+  static async open(site: Site, work: TimedWork, signal: AbortSignal): Promise<StreamTimes> {
+    return new StreamTimes(site, work, signal, await openConnection(site.settings, signal));
+  }
+
+  /** From the message after a gap until every replica holds it. Errors: timeout, interrupted. */
+  async gapMs(): Promise<number> {
+    const { names, placing } = this.#site;
+    const seq = this.#work.gap + 2;
+    await this.#create({ name: names.origin, subjects: [SUBJECT], ...placing.origin });
+    await this.#create({ name: names.mirror, mirror: { name: names.origin }, ...placing.mirror });
+    await this.#publish();
+    await this.#mirrored(1);
+    // A purge beyond the end moves the next sequence, so nothing has to be published for the gap.
+    await this.#admin.purge(names.origin, { seq });
+    const beganMs = performance.now();
+    await this.#publish();
+    await this.#mirrored(seq);
+    return performance.now() - beganMs;
+  }
+
+  /** From a publish to a replicated stream until its acknowledgement, the client included. */
+  async commitsMs(rate: number, seconds: number): Promise<number[]> {
+    const { names, placing } = this.#site;
+    await this.#create({ name: names.origin, subjects: [SUBJECT], ...placing.mirror });
+    const times: number[] = [];
+    while (times.length < rate * seconds) {
+      await sleep(1_000 / rate);
+      const beganMs = performance.now();
+      await this.#publish();
+      times.push(performance.now() - beganMs);
+    }
+    return times;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#connection.close();
+  }
+
+  #create(config: Parameters<JetStreamAdmin['createStream']>[0]): Promise<void> {
+    return placed(() => this.#admin.createStream({ storage: 'file', ...config }), this.#signal);
+  }
+
+  async #publish(): Promise<void> {
+    refuseIfEnded(this.#signal);
+    const answer = await this.#connection
+      .request(SUBJECT, new Uint8Array(this.#work.size), { timeout: this.#site.settings.timeoutMs })
+      .catch((error: unknown) => {
+        throw failureOf(SUBJECT, error);
+      });
+    checked(SUBJECT, answer.json());
+  }
+
+  async #mirrored(seq: number): Promise<void> {
+    const untilMs = performance.now() + MIRRORED_WITHIN_MS;
+    while (performance.now() < untilMs) {
+      refuseIfEnded(this.#signal);
+      const looks = slotsOf(this.#work.replicas).map((slot) => this.#site.look(slot));
+      if ((await Promise.all(looks)).every((sight) => sight?.state.last === seq)) return;
+      await sleep(LOOK_EVERY_MS);
+    }
+    const text = `the mirror did not reach sequence ${seq} within ${MIRRORED_WITHIN_MS} ms`;
+    throw new LockstepError('timeout', text);
+  }
+}

@@ -1,0 +1,239 @@
+/**
+ * A cluster of nats-servers on loopback, in processes that lockstep starts. Each server reaches
+ * every other one through a proxy for that ordered pair, so any two can be cut off from each other,
+ * even in one direction only. Closing the cluster ends and removes all of it, whatever a test did.
+ */
+import { randomUUID } from 'node:crypto';
+import { LockstepError, toErrorData } from '../../base/errors.js';
+import { disposeAll } from '../closing.js';
+import { poll, refuseIfEnded } from '../waits.js';
+import { untilPlaceable } from '../jetstream/placing.js';
+import { RouteProxy } from './route-proxy.js';
+import { NatsServer, versionOf } from './server.js';
+import { settingsFor } from '../connect/settings.js';
+
+export const CLUSTER_SIZES = [1, 3, 5] as const;
+export type ClusterSize = (typeof CLUSTER_SIZES)[number];
+
+export interface ClusterOptions {
+  /** Number of servers. A cluster for streams of three replicas and one more server has four. */
+  readonly servers: number;
+  /** Path of nats-server. */
+  readonly binary: string;
+  /**
+   * Lines for every server's configuration file (accounts, users, TLS), or a function that returns
+   * them for a server's name.
+   */
+  readonly config?: string | ((name: string) => string);
+  /** Path of a user's file that every server includes. */
+  readonly configFile?: string | undefined;
+  /** Clients use only the servers that they were given, and learn of no others. */
+  readonly noAdvertise?: boolean;
+  /** Ends the start with the error `interrupted`, and leaves nothing of the cluster. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const READY = { withinMs: 60_000, everyMs: 50 };
+
+export class NatsCluster implements AsyncDisposable {
+  /** n1, n2, …, including killed servers. */
+  readonly servers: readonly NatsServer[];
+  /** `2.15.2`. */
+  readonly version: string;
+  /** By `from>to`: the proxy that `from` connects to. */
+  readonly #proxies: ReadonlyMap<string, RouteProxy>;
+
+  private constructor(
+    servers: readonly NatsServer[],
+    version: string,
+    proxies: ReadonlyMap<string, RouteProxy>,
+  ) {
+    this.servers = servers;
+    this.version = version;
+    this.#proxies = proxies;
+  }
+
+  /**
+   * Resolves when JetStream is ready on every server. If the servers admit anybody, a stream must
+   * also find its replicas. If the lines or the file define accounts, lockstep does not know which
+   * of them may create a stream.
+   *
+   * Errors: harness, with the last state seen, and the servers' folders are kept; usage, if the
+   * servers refuse the user's file; interrupted.
+   */
+  static async start(options: ClusterOptions): Promise<NatsCluster> {
+    const { binary, config = '', configFile, noAdvertise = false, signal } = options;
+    const version = await versionOf(binary, signal);
+    const names = Array.from({ length: options.servers }, (_, at) => `n${at + 1}`);
+    const running = new Map<string, NatsServer>();
+    const proxies = await openProxies(names, (name) => running.get(name)?.routePort ?? null);
+    // A unique name: by the time a server tries a port, another cluster of ours may have it.
+    const cluster = `lockstep-${randomUUID()}`;
+    const started = await Promise.allSettled(
+      names.map(async (name) => {
+        const routes = names.flatMap((to) => proxies.get(`${name}>${to}`)?.url ?? []);
+        // A server without routes is not part of a cluster.
+        const place = routes.length > 0 && { membership: { cluster, name, routes, noAdvertise } };
+        const lines = typeof config === 'string' ? config : config(name);
+        const given = { binary, config: lines, configFile, signal, ...place };
+        running.set(name, await NatsServer.start(given));
+      }),
+    );
+    const servers = names.flatMap((name) => running.get(name) ?? []);
+    const whole = new NatsCluster(servers, version, proxies);
+    try {
+      for (const each of started) if (each.status === 'rejected') throw each.reason;
+      await whole.ready(signal);
+      const admitsAnybody = options.config === undefined && options.configFile === undefined;
+      if (admitsAnybody && options.servers > 1) {
+        await untilPlaceable(settingsFor(whole.urls), options.servers, signal);
+      }
+    } catch (error) {
+      if (toErrorData(error).code === 'harness') whole.keep();
+      await whole[Symbol.asyncDispose]();
+      throw error;
+    }
+    return whole;
+  }
+
+  /** Client URLs of all servers. */
+  get urls(): string[] {
+    return this.servers.map(({ url }) => url);
+  }
+
+  /** Errors: harness, if no server has this name. */
+  server(name: string): NatsServer {
+    const found = this.servers.find((server) => server.name === name);
+    if (found !== undefined) return found;
+    throw new LockstepError('harness', `no server ${name} in this cluster`);
+  }
+
+  /**
+   * Waits until all running servers agree on JetStream's meta leader, and that leader reports every
+   * one of them as current. Each server's monitor is asked, because log messages change between
+   * versions.
+   *
+   * Errors: harness, with the last answer of each server, or the reason why one ended; interrupted.
+   */
+  async ready(signal?: AbortSignal): Promise<void> {
+    const look = async (): Promise<View[]> => {
+      const up = this.servers.filter(({ isUp }) => isUp);
+      const views = await Promise.all(up.map((server) => viewOf(server, signal)));
+      refuseIfEnded(signal);
+      const dead = this.servers.find(({ died }) => died !== null);
+      if (dead === undefined) return views;
+      throw new LockstepError('harness', `nats-server ${dead.name} ${dead.died ?? ''}`);
+    };
+    const views = await poll(READY, look, (seen) => isReady(seen, this.servers.length));
+    if (!isReady(views, this.servers.length)) throw notReady(views, this.version, READY.withinMs);
+  }
+
+  /**
+   * Cuts two servers off from each other, whichever of them opened the connection. Returns a
+   * function that ends the cut. If cuts overlap, the last one to end restores the connection.
+   *
+   * @param oneWay  messages from the second server to the first still arrive
+   */
+  cut(from: string, to: string, { oneWay = false } = {}): () => void {
+    const there = this.#proxy(from, to);
+    const back = this.#proxy(to, from);
+    const healings = oneWay
+      ? [there.hold(['there']), back.hold(['back'])]
+      : [there.hold(['there', 'back']), back.hold(['there', 'back'])];
+    return () => {
+      for (const heal of healings) heal();
+    };
+  }
+
+  /** Keeps the folders of all servers after the cluster is closed. */
+  keep(): void {
+    for (const server of this.servers) server.keep();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await disposeAll(this.servers);
+    await disposeAll(this.#proxies.values());
+  }
+
+  #proxy(from: string, to: string): RouteProxy {
+    const proxy = this.#proxies.get(`${from}>${to}`);
+    if (proxy !== undefined) return proxy;
+    throw new LockstepError('harness', `no route from ${from} to ${to} in this cluster`);
+  }
+}
+
+async function openProxies(
+  names: readonly string[],
+  portOf: (name: string) => number | null,
+): Promise<Map<string, RouteProxy>> {
+  const proxies = new Map<string, RouteProxy>();
+  for (const from of names) {
+    for (const to of names) {
+      if (from === to) continue;
+      proxies.set(`${from}>${to}`, await RouteProxy.open(() => portOf(to)));
+    }
+  }
+  return proxies;
+}
+
+interface Peer {
+  readonly name: string;
+  readonly current: boolean;
+  /** The leader has not heard from it yet. No stream is placed there, even if it is current. */
+  readonly offline?: boolean;
+}
+
+/** The monitor's page about JetStream. */
+interface Jsz {
+  readonly disabled?: boolean;
+  readonly meta_cluster?: {
+    readonly leader?: string;
+    readonly cluster_size?: number;
+    /** Reported only by the leader. */
+    readonly replicas?: readonly Peer[];
+  };
+}
+
+interface View {
+  readonly name: string;
+  /** Null: the server does not answer. */
+  readonly jsz: Jsz | null;
+}
+
+async function viewOf(server: NatsServer, signal: AbortSignal | undefined): Promise<View> {
+  return { name: server.name, jsz: await server.monitor<Jsz>('jsz', signal).catch(() => null) };
+}
+
+function isReady(views: readonly View[], size: number): boolean {
+  if (views.some(({ jsz }) => jsz === null || jsz.disabled === true)) return false;
+  if (size === 1) return views.length === 1;
+  const leaders = new Set(views.map(({ jsz }) => jsz?.meta_cluster?.leader ?? ''));
+  const [leader] = leaders;
+  if (leaders.size !== 1 || leader === undefined || leader === '') return false;
+  const meta = views.find(({ name }) => name === leader)?.jsz?.meta_cluster;
+  const isCurrent = (name: string): boolean =>
+    meta?.replicas?.some((peer) => peer.name === name && isPresent(peer)) === true;
+  return (
+    meta?.cluster_size === size && views.every(({ name }) => name === leader || isCurrent(name))
+  );
+}
+
+function isPresent({ current, offline }: Peer): boolean {
+  return current && offline !== true;
+}
+
+function notReady(views: readonly View[], version: string, waitedMs: number): LockstepError {
+  const said = views.map(({ name, jsz }) => `${name}: ${saidBy(jsz)}`).join('; ');
+  const text = `nats-server ${version}: JetStream is not ready after ${waitedMs} ms: ${said}`;
+  return new LockstepError('harness', text);
+}
+
+function saidBy(jsz: Jsz | null): string {
+  if (jsz === null) return 'no answer';
+  if (jsz.disabled === true) return 'JetStream is disabled';
+  const { leader = '', cluster_size = 0, replicas = [] } = jsz.meta_cluster ?? {};
+  const behind = replicas.filter((peer) => !isPresent(peer)).map(({ name }) => name);
+  const led = leader === '' ? 'no meta leader' : `meta leader ${leader}`;
+  const missing = behind.length === 0 ? '' : `, not current: ${behind.join(', ')}`;
+  return `${led} of ${cluster_size}${missing}`;
+}

@@ -1,0 +1,77 @@
+/**
+ * One server's report on its monitoring port: its own copy of a stream, whatever the leader
+ * holds, and its own place in that stream's raft group. Upstream: server/monitor.go, Jsz and Raftz;
+ * Raftz came with 2.11.
+ */
+import { isObject, listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
+import type { StreamState } from '../../stream/types.js';
+import type { NatsServer } from './server.js';
+
+/** One server's own copy of a stream. */
+export interface SeenStream {
+  readonly state: StreamState;
+  /** The leader that this server knows; null: none. */
+  readonly leader: string | null;
+  /** The stream's raft group; null: it has none. */
+  readonly group: string | null;
+  /** Names of consumers that no list shows, such as those of mirrors. */
+  readonly hiddenConsumers: readonly string[];
+}
+
+/** One server's place in a raft group. */
+export interface SeenGroup {
+  readonly role: 'leader' | 'candidate' | 'follower';
+  readonly term: number;
+}
+
+/** Null: the server has no such stream, or it is down, frozen or too busy to answer. */
+export async function streamOn(
+  server: NatsServer,
+  account: string,
+  name: string,
+): Promise<SeenStream | null> {
+  const page = `jsz?acc=${account}&streams=true&consumers=true&direct-consumers=true`;
+  const found = streamIn(await server.monitor<Json>(page).catch(() => ({})), name);
+  return found === undefined ? null : seenOf(found);
+}
+
+/** Null: the server does not answer, knows no such group or is too old to report it. */
+export async function groupOn(
+  server: NatsServer,
+  account: string,
+  name: string,
+): Promise<SeenGroup | null> {
+  const answer = await server.monitor<Json>(`raftz?acc=${account}&group=${name}`).catch(() => null);
+  const group = objectOf(answer?.[account])[name];
+  return isObject(group) ? { role: roleOf(group['state']), term: numberOf(group['term']) } : null;
+}
+
+/** Finds a stream in a server's page about JetStream. */
+export function streamIn({ account_details: accounts }: Json, name: string): Json | undefined {
+  const streams = listOf(accounts).flatMap((account) => listOf(account['stream_detail']));
+  return streams.find((stream) => stream['name'] === name);
+}
+
+export function seenOf(stream: Json): SeenStream {
+  const state = objectOf(stream['state']);
+  const cluster = objectOf(stream['cluster']);
+  const group = stream['stream_raft_group'] ?? cluster['raft_group'];
+  const consumers = listOf(stream['direct_consumer_detail']);
+  return {
+    state: {
+      first: numberOf(state['first_seq']),
+      last: numberOf(state['last_seq']),
+      messages: numberOf(state['messages']),
+      deleted: numberOf(state['num_deleted']),
+    },
+    leader: textOf(cluster['leader']) || null,
+    group: textOf(group) || null,
+    // A consumer that was recreated under the same name counts as a new one.
+    hiddenConsumers: consumers.map((each) => `${String(each['name'])} ${String(each['created'])}`),
+  };
+}
+
+function roleOf(state: unknown): SeenGroup['role'] {
+  if (state === 'LEADER') return 'leader';
+  return state === 'CANDIDATE' ? 'candidate' : 'follower';
+}

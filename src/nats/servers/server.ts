@@ -1,0 +1,371 @@
+/**
+ * One nats-server process on loopback, with free ports and its own folder, alone or in a cluster.
+ * Its log is kept if it fails.
+ */
+import { execFile } from 'node:child_process';
+import { accessSync, constants, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { attempt, LockstepError, toErrorData } from '../../base/errors.js';
+import { plain } from '../../base/plain.js';
+import { textIn } from '../../files/directory.js';
+import type { Environment } from '../environment.js';
+import { poll, refuseIfEnded } from '../waits.js';
+import { OwnedProcess } from './owned-process.js';
+import {
+  includeLine,
+  JETSTREAM_ON,
+  ourLines,
+  refusalIn,
+  TWO_STORES,
+  type Membership,
+  type Ports,
+} from './config.js';
+import { keepFolder, makeFolder } from './folder.js';
+
+export interface ServerOptions {
+  /** Path of nats-server. */
+  readonly binary: string;
+  /** Lines of a configuration file: accounts, users, TLS. */
+  readonly config?: string;
+  /** Path of a user's file. If the server rejects it, that is a usage error. */
+  readonly configFile?: string | undefined;
+  /** Default true. */
+  readonly jetStream?: boolean;
+  readonly membership?: Membership;
+  /** Ends the start with the error `interrupted`. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const START_WITHIN_MS = 20_000;
+const VERSION_WITHIN_MS = 10_000;
+const RELOAD = { withinMs: 10_000, everyMs: 5 };
+const ANSWER_WITHIN_MS = 5_000;
+const LOOK_EVERY_MS = 5;
+const LOG_SHOWN = 400;
+/** The first line of a crash, before its long stack trace. */
+const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
+/** The binary that LOCKSTEP_NATS_SERVER names, else the one on the PATH; null: there is none. */
+export function findServer(env: Environment): string | null {
+  const named = env['LOCKSTEP_NATS_SERVER'];
+  if (named !== undefined && named !== '') return isExecutable(named) ? named : null;
+  const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
+  return folders.map((folder) => join(folder, 'nats-server')).find(isExecutable) ?? null;
+}
+
+/** `2.15.2`. Errors: usage, if the binary prints no version; interrupted. */
+export async function versionOf(binary: string, signal?: AbortSignal): Promise<string> {
+  const output = await promisify(execFile)(binary, ['--version'], {
+    signal,
+    timeout: VERSION_WITHIN_MS,
+  })
+    .then(({ stdout }) => stdout.trim())
+    .catch((error: unknown) => toErrorData(error).message);
+  refuseIfEnded(signal);
+  const version = /^nats-server: v(\d+\.\d+\.\d+\S*)$/.exec(output)?.[1];
+  if (version !== undefined) return version;
+  const text = `${plain(binary)} is not a nats-server: --version says "${plain(output)}"`;
+  throw new LockstepError('usage', text);
+}
+
+export class NatsServer implements AsyncDisposable {
+  /** Holds the store, the configuration and the log. */
+  readonly dir: string;
+  readonly name: string;
+  readonly #options: ServerOptions;
+  #ports: Ports | null = null;
+  #process: OwnedProcess | null = null;
+  /** Resolves when the last process that lockstep stopped has ended. */
+  #stopped: Promise<void> = Promise.resolve();
+  /** The caller's lines. Ours follow, and later lines win. */
+  #config: string;
+  #ours: readonly string[] = [];
+  /** False: our lines replace the caller's settings of JetStream. */
+  keepsLimits = true;
+  #isKept = false;
+  #isClosed = false;
+  #onDeath: () => void = () => undefined;
+  /** Resolves when the process ends although lockstep did not stop it. */
+  readonly untilDied = new Promise<void>((resolve) => (this.#onDeath = resolve));
+
+  private constructor(options: ServerOptions) {
+    this.#options = options;
+    this.name = options.membership?.name ?? 'n1';
+    this.dir = makeFolder();
+    const { config = '', configFile } = options;
+    this.#config = configFile === undefined ? config : includeLine(this.dir, configFile);
+  }
+
+  /**
+   * Resolves once the server accepts connections.
+   *
+   * Errors: harness, with the end of its log; usage, if it rejects the user's file; interrupted.
+   */
+  static async start(options: ServerOptions): Promise<NatsServer> {
+    const server = new NatsServer(options);
+    await server.#start(options.signal);
+    return server;
+  }
+
+  get url(): string {
+    return `nats://127.0.0.1:${this.port}`;
+  }
+
+  get port(): number {
+    return this.#started.client;
+  }
+
+  get monitorUrl(): string {
+    return `http://127.0.0.1:${this.#started.monitor}`;
+  }
+
+  /** Changes with each start; null: the server is alone, or not running. */
+  get routePort(): number | null {
+    return this.#started.route;
+  }
+
+  /** The store of JetStream. */
+  get storeDir(): string {
+    return join(this.dir, 'store');
+  }
+
+  /** Id of the process; null: lockstep stopped it. */
+  get pid(): number | null {
+    return this.#process?.pid ?? null;
+  }
+
+  /** Whether the server runs and is not frozen. */
+  get isUp(): boolean {
+    return this.#process?.ended === null && !this.#process.isFrozen;
+  }
+
+  /**
+   * Why the process ended although lockstep did not stop it, with its last words; null: it did not.
+   */
+  get died(): string | null {
+    const reason = this.#process?.ended ?? null;
+    return reason === null ? null : `${reason}; ${this.logFile}: ${lastWordsIn(this.#log)}`;
+  }
+
+  /** Whether it crashed. Otherwise a signal from outside killed it, or asked it to exit. */
+  get hasCrashed(): boolean {
+    return this.#process?.refused === true && !this.#log.trimEnd().endsWith(IN_ORDER);
+  }
+
+  /** The end of the log, in one line. */
+  get log(): string {
+    return endOf(this.#log);
+  }
+
+  get logFile(): string {
+    return join(this.dir, 'server.log');
+  }
+
+  /** Keeps the folder when the server is stopped, and also if lockstep is killed. */
+  keep(): void {
+    this.#isKept = true;
+    keepFolder(this.dir);
+  }
+
+  /** Like a power failure that spares the disk. Resolves when the process has ended. */
+  async kill(): Promise<void> {
+    await this.#end('SIGKILL');
+  }
+
+  /** Like an operator's stop: the server saves its state. Resolves when the process has ended. */
+  async stop(): Promise<void> {
+    await this.#end('SIGTERM');
+  }
+
+  /**
+   * Kills the server, and starts it with the same ports, store and configuration. Errors: harness,
+   * also if the server was closed.
+   */
+  async restart(): Promise<void> {
+    await this.#end('SIGKILL');
+    await this.#start();
+  }
+
+  /** Like a machine that hangs: connections stay open, and nothing is answered. */
+  freeze(): void {
+    this.#process?.freeze();
+  }
+
+  thaw(): void {
+    this.#process?.thaw();
+  }
+
+  /**
+   * Makes the server reload its configuration.
+   *
+   * @param config  new lines; omitted: the same lines again
+   * Errors: timeout, if the server does not reload.
+   */
+  async reload(config?: string): Promise<void> {
+    this.#config = config ?? this.#config;
+    this.#configure();
+    const loadedAt = async (): Promise<string | undefined> =>
+      (await this.monitor<{ readonly config_load_time?: string }>('varz')).config_load_time;
+    const before = await loadedAt();
+    this.#process?.signal('SIGHUP');
+    if (await poll(RELOAD, async () => (await loadedAt()) !== before)) return;
+    throw new LockstepError('timeout', `${this.name} did not reload; its log: ${this.log}`);
+  }
+
+  /**
+   * Reads a page of its monitor, such as `jsz?streams=true`: its own view, whatever others report.
+   *
+   * @param signal  ends the wait
+   * Errors: timeout, if the monitor does not answer.
+   */
+  async monitor<T>(page: string, signal?: AbortSignal): Promise<T> {
+    try {
+      const late = AbortSignal.timeout(ANSWER_WITHIN_MS);
+      const answer = await fetch(`${this.monitorUrl}/${page}`, {
+        signal: signal === undefined ? late : AbortSignal.any([late, signal]),
+      });
+      return (await answer.json()) as T;
+    } catch {
+      throw new LockstepError('timeout', `${this.name}: its monitor does not answer /${page}`);
+    }
+  }
+
+  /** Closes the server permanently: a later restart fails. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
+    await this.#end('SIGTERM');
+    if (!this.#isKept) rmSync(this.dir, { recursive: true, force: true });
+  }
+
+  get #log(): string {
+    return textIn(this.logFile).trimEnd() || 'it logged nothing';
+  }
+
+  get #file(): string {
+    return join(this.dir, 'server.conf');
+  }
+
+  get #started(): Ports {
+    if (this.#ports !== null) return this.#ports;
+    throw new LockstepError('harness', 'the server was not started');
+  }
+
+  async #start(signal?: AbortSignal): Promise<void> {
+    if (this.#isClosed) throw new LockstepError('harness', `${this.name} was closed`);
+    const { binary, jetStream = true, membership } = this.#options;
+    const { name, dir, storeDir, keepsLimits } = this;
+    const store = jetStream ? { dir: storeDir, keepsLimits } : null;
+    this.#ours = ourLines({ name, dir, store, membership, ports: this.#ports });
+    this.#configure();
+    for (const file of portsFilesIn(dir)) rmSync(file);
+    const flags = jetStream ? ['-js'] : [];
+    const server = new OwnedProcess(binary, ['-c', this.#file, ...flags], this.logFile);
+    this.#process = server;
+    for (let waitedMs = 0; waitedMs < START_WITHIN_MS; waitedMs += LOOK_EVERY_MS) {
+      // The server writes its ports to a file once it accepts connections.
+      const [file] = portsFilesIn(dir);
+      const chosen = file === undefined ? null : portsIn(file);
+      if (chosen !== null) {
+        this.#ports = chosen;
+        void server.gone.then(() => this.#noteDeath(server));
+        return;
+      }
+      if (server.ended !== null || signal?.aborted === true) break;
+      await setTimeout(LOOK_EVERY_MS);
+    }
+    await this.#giveUp(server, signal);
+  }
+
+  /** Errors: the reason why the server did not start. */
+  async #giveUp(server: OwnedProcess, signal: AbortSignal | undefined): Promise<void> {
+    const { configFile } = this.#options;
+    const { ended } = server;
+    await this.#end('SIGKILL');
+    const log = this.#log;
+    if (this.keepsLimits && log.includes(TWO_STORES)) {
+      this.keepsLimits = false;
+      rmSync(this.logFile);
+      return this.#start(signal);
+    }
+    if (signal?.aborted !== true && (configFile === undefined || !server.refused)) this.keep();
+    else rmSync(this.dir, { recursive: true, force: true });
+    refuseIfEnded(signal);
+    if (configFile !== undefined && server.refused) {
+      const why = refusalIn(log, this.dir, configFile);
+      throw new LockstepError(
+        'usage',
+        `--config ${plain(configFile)}: nats-server refuses it: ${why}`,
+      );
+    }
+    const reason = ended ?? `takes no connections after ${START_WITHIN_MS} ms`;
+    throw new LockstepError('harness', `nats-server ${reason}; ${this.logFile}: ${endOf(log)}`);
+  }
+
+  #noteDeath(server: OwnedProcess): void {
+    if (server !== this.#process) return;
+    // Its log says why it ended.
+    this.keep();
+    this.#onDeath();
+  }
+
+  /** Writes everything to the file, because flags do not survive a reload on every version. */
+  #configure(): void {
+    const { jetStream = true } = this.#options;
+    const lines = [...(jetStream ? [JETSTREAM_ON] : []), this.#config, ...this.#ours];
+    writeFileSync(this.#file, `${lines.join('\n')}\n`);
+  }
+
+  async #end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    const server = this.#process;
+    this.#process = null;
+    if (this.#ports !== null) this.#ports = { ...this.#ports, route: null };
+    if (server !== null) this.#stopped = server.end(signal);
+    await this.#stopped;
+  }
+}
+
+/** The file is named after the program and its process id. Upstream: server.go, logPorts. */
+function portsFilesIn(dir: string): string[] {
+  return readdirSync(dir)
+    .filter((name) => name.endsWith('.ports'))
+    .map((name) => join(dir, name));
+}
+
+function portsIn(file: string): Ports | null {
+  type Listed = Readonly<Record<'nats' | 'monitoring' | 'cluster', readonly string[] | undefined>>;
+  try {
+    const { nats, monitoring, cluster } = JSON.parse(readFileSync(file, 'utf8')) as Listed;
+    const route = cluster?.[0];
+    return {
+      client: portOf(nats![0]!),
+      monitor: portOf(monitoring![0]!),
+      route: route === undefined ? null : portOf(route),
+    };
+  } catch {
+    // The file is missing or incomplete.
+    return null;
+  }
+}
+
+function portOf(url: string): number {
+  return Number(new URL(url).port);
+}
+
+/** The last line that a server logs if it was asked to exit. */
+const IN_ORDER = 'Server Exiting..';
+
+/** The line that reports a crash, or else the last line. */
+function lastWordsIn(log: string): string {
+  const lines = log.split('\n');
+  return lines.findLast((line) => CRASH.test(line)) ?? lines.at(-1)!;
+}
+
+/** The end of a text, in one line. */
+function endOf(text: string): string {
+  return text.slice(-LOG_SHOWN).replaceAll(/\s*\n/g, ' | ');
+}
+
+function isExecutable(path: string): boolean {
+  return attempt(() => accessSync(path, constants.X_OK)) !== null;
+}
