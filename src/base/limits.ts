@@ -8,6 +8,9 @@ import { invariant } from './errors.js';
 /** Highest sequence that a JavaScript number holds exactly; checked wherever sequences come in. */
 export const SEQ_MAX = Number.MAX_SAFE_INTEGER;
 
+/** Slots of a cluster. Only the simulator's healed runs may begin with more. */
+export const REPLICAS_MAX = 7;
+
 export const TICK_MS = 10;
 export const HEARTBEAT_TICKS = 5;
 export const ELECTION_TICKS_MIN = 20;

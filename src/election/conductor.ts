@@ -44,6 +44,16 @@ export interface ConductorOptions {
   readonly restMs: number;
 }
 
+/** How often drivers ask their conductor for orders, and the times that they give it. */
+export const CONDUCT_EVERY_MS = 5;
+export const CONDUCTOR_TIMES: Omit<ConductorOptions, 'members'> = {
+  viewMaxAgeMs: 300,
+  probeMs: 10,
+  probeMostMs: 100,
+  orderMs: 150,
+  restMs: 400,
+};
+
 type Phase =
   | { readonly name: 'led' }
   | { readonly name: 'probing'; readonly sinceMs: number }

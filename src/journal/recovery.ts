@@ -60,6 +60,22 @@ export function recoverWrites(segments: readonly SegmentBytes[], hasher: Hasher)
   return { journal: log.journal(), lastWrite: log.lastWrite, lastSegment, ends };
 }
 
+/** The whole writes of a segment that follow write number `after`, up to the first hole. */
+export function* writesIn(
+  bytes: Uint8Array,
+  { salt, after }: { readonly salt: bigint; readonly after: number },
+  hasher: Hasher,
+): Generator<{ readonly write: JournalWrite; readonly end: number }> {
+  for (let end = SEGMENT_HEAD_BYTES, number = after + 1; ; number++) {
+    const head = readWriteHead(bytes, end, salt, hasher);
+    if (head?.number !== number) return;
+    const write = readWrite(bytes, end, head, hasher);
+    if (write === null) return;
+    end += head.size;
+    yield { write, end };
+  }
+}
+
 /** The term, vote and log that the writes add up to. */
 class WrittenLog {
   lastWrite = 0;
@@ -72,14 +88,11 @@ class WrittenLog {
   /** Reads the writes of a segment that continue the log. Returns the offset where they end. */
   readFrom(bytes: Uint8Array, salt: bigint, hasher: Hasher): number {
     let at = SEGMENT_HEAD_BYTES;
-    for (;;) {
-      const head = readWriteHead(bytes, at, salt, hasher);
-      if (head?.number !== this.lastWrite + 1) return at;
-      const write = readWrite(bytes, at, head, hasher);
-      if (write === null) return at;
+    for (const { write, end } of writesIn(bytes, { salt, after: this.lastWrite }, hasher)) {
       this.#add(write);
-      at += head.size;
+      at = end;
     }
+    return at;
   }
 
   journal(): RaftJournal | null {

@@ -17,12 +17,13 @@ export interface MemberState {
 
 type Heard = Omit<MemberState, 'alive'>;
 
+const FRESH = { role: 'follower', term: 0, last: 0, messages: 0 } as const;
+
 export class MemberStates {
   readonly #states: Map<Slot, Heard>;
 
   constructor(slots: readonly Slot[]) {
-    const fresh = { role: 'follower', term: 0, last: 0, messages: 0 } as const;
-    this.#states = new Map(slots.map((slot) => [slot, { slot, ...fresh }]));
+    this.#states = new Map(slots.map((slot) => [slot, { slot, ...FRESH }]));
   }
 
   add(event: ClusterEvent): void {
@@ -30,6 +31,10 @@ export class MemberStates {
       case 'replica':
         if (event.event.kind !== 'role') return;
         return this.#change(event.slot, { role: event.event.role, term: event.event.term });
+      case 'member':
+        if (event.state === 'removed') this.#states.delete(event.slot);
+        if (event.state === 'joined') this.#change(event.slot, FRESH);
+        return;
       case 'progress':
         return this.#change(event.slot, { last: event.last, messages: event.messages });
       default:
@@ -43,13 +48,16 @@ export class MemberStates {
 
   /** By slot. */
   list(living: readonly Slot[]): MemberState[] {
-    return [...this.#states.values()].map((state) => ({
+    const states = [...this.#states.values()].sort((one, other) =>
+      one.slot.localeCompare(other.slot),
+    );
+    return states.map((state) => ({
       ...state,
       alive: living.includes(state.slot),
     }));
   }
 
   #change(slot: Slot, change: Partial<Heard>): void {
-    this.#states.set(slot, { ...this.#states.get(slot)!, ...change });
+    this.#states.set(slot, { slot, ...FRESH, ...this.#states.get(slot), ...change });
   }
 }

@@ -93,6 +93,8 @@ export class Leadership {
     else {
       this.#append('config', 0, encodeMembership({ version: version + 1, ...step }));
       this.replication.followMembership();
+      // Fewer voters may already be a majority for earlier entries.
+      this.advanceCommit();
     }
     return true;
   }

@@ -7,6 +7,7 @@ import type { Slot } from '../base/member.js';
 import type { Role } from '../raft/types.js';
 import type { ReplicaView } from '../replica/types.js';
 import type { FaultBudget } from './budget.js';
+import { isMembershipAction } from './kinds.js';
 import { isKnownToLeader } from './links.js';
 import type { FaultPlan, StateTrigger } from './types.js';
 
@@ -124,7 +125,9 @@ function mayMeet(fault: FaultPlan, slot: Slot): boolean {
 
 function watches(fault: FaultPlan, slot: Slot, view: ReplicaView): boolean {
   const { trigger } = fault;
-  if (trigger.kind === 'state' && trigger.state.kind === 'phase') return isInNoop(view);
+  if (trigger.kind === 'state' && trigger.state.kind === 'phase') {
+    return trigger.state.phase === 'noop' ? isInNoop(view) : view.log.isSendingChunks;
+  }
   if (isLeaders(fault)) return view.serving;
   switch (fault.target!.kind) {
     case 'follower':
@@ -147,6 +150,7 @@ function isEnactedHere({ action, target }: FaultPlan, slot: Slot, view: ReplicaV
     case 'any':
       return false;
     case undefined:
+      if (isMembershipAction(action)) return false;
       return !('links' in action) || isKnownToLeader(action);
   }
 }

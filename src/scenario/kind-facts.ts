@@ -8,7 +8,7 @@ type OriginCount =
 
 export interface KindFacts {
   /** `leader`: a member, but only while it leads. `meta`: the leader of all of JetStream. */
-  readonly strikes: 'leader' | 'member' | 'all' | 'links' | 'origin' | 'meta';
+  readonly strikes: 'leader' | 'member' | 'all' | 'membership' | 'links' | 'origin' | 'meta';
   /** Its effect, for the manual and for editors. */
   readonly about: string;
   /** The type of the value after the kind, if that value names neither a member nor links. */

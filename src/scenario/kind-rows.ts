@@ -25,6 +25,8 @@ import {
   troubleOf,
   valueOf,
   wayOf,
+  joiningOf,
+  leavingOf,
   type Given,
 } from './parameters.js';
 import {
@@ -128,7 +130,9 @@ export const KINDS = {
   // replaced.
   wipe: {
     strikes: 'member',
-    about: 'it ends, and its disk is lost: it stays down (below)',
+    about: 'it ends, and its disk is lost: with `restartAfter` a new member takes its slot',
+    takes: { restartAfter: '' },
+    plan: restartOf,
     ends: 'wiped',
     losesDisk: true,
   },
@@ -227,6 +231,21 @@ export const KINDS = {
     plan: restartOf,
     ends: 'killed',
     only: 'sim',
+  },
+  addReplica: {
+    strikes: 'membership',
+    about: 'a new member starts in this slot, or in the `next` free one; it catches up, then votes',
+    plan: joiningOf,
+  },
+  removeReplica: {
+    strikes: 'membership',
+    about: 'the cluster removes the member, which then ends; a leader hands over first',
+    plan: leavingOf,
+  },
+  replace: {
+    strikes: 'membership',
+    about: 'the member ends, unless it is `down` already, and a new one takes its slot',
+    plan: leavingOf,
   },
   partition: {
     strikes: 'links',

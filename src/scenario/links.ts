@@ -1,9 +1,9 @@
 /**
  * Finds the links that a fault touches when it fires, in the same way on every driver. Members are
- * given by their position. The origin's position is the number of members.
+ * given by their position. The origin's position is the number of slots.
  */
 import type { Slot } from '../base/member.js';
-import { cutsOfShape, shapeShift, type Shape } from './shapes.js';
+import { cutsOfShape, SHAPE_MEMBERS_MIN, shapeShift, type Shape } from './shapes.js';
 import type { LinkAction, LinkSelection, Target } from './types.js';
 
 /** One direction of a link. */
@@ -37,6 +37,8 @@ export interface Parted {
 /** The state of the cluster when a selection is resolved. */
 export interface Standing {
   readonly slots: readonly Slot[];
+  /** The slots that hold a member; not given: all. */
+  readonly seated?: readonly Slot[];
   /** Position of the member that serves; null: there is none. */
   readonly leader: number | null;
   /** Position of the member that a target names now; null: there is none, or it is down. */
@@ -54,6 +56,11 @@ export function touchedLinks(action: LinkAction, standing: Standing): TouchedLin
       ? touchedByShape(action, links, standing)
       : touchedBySides(action, links, standing);
   return touched?.links.some((link) => isInUse(link, standing)) === true ? touched : null;
+}
+
+/** The positions of all members. */
+function everyoneOf({ slots, seated = slots }: Standing): number[] {
+  return slots.flatMap((slot, at) => (seated.includes(slot) ? at : []));
 }
 
 /** Whether both ends are up. The origin always is. */
@@ -80,13 +87,20 @@ function touchedBySides(
       : sides.reduce((best, side) => (side.length > best.length ? side : best));
   const apart = sides.filter((side) => side !== greatest).flat();
   const fromOrigin = selection.kind === 'all' ? sides.flat() : apart;
+  // A member that joins while the fault lasts is on the side that continues, if there is one.
+  const everyone = everyoneOf(standing);
+  const empty = [...standing.slots.keys()].filter((at) => !everyone.includes(at));
+  const later =
+    selection.kind === 'all'
+      ? [...sides, ...empty.map((at) => [at])]
+      : sides.map((side) => (side === greatest ? [...side, ...empty] : side));
   const links = [
-    ...(between === 'origin' ? [] : across(sides, way)),
+    ...(between === 'origin' ? [] : across(later, way)),
     ...(between === 'peers' ? [] : withOrigin(fromOrigin, standing.slots.length, way)),
   ];
   const isCutOff = action.kind === 'partition' && between !== 'origin';
   const { slots } = standing;
-  const outvoted = sides.filter((side) => side.length * 2 <= slots.length).flat();
+  const outvoted = sides.filter((side) => side.length * 2 <= everyone.length).flat();
   const namesOfAll = (positions: readonly number[]): Slot[] => positions.map((at) => slots[at]!);
   return {
     links,
@@ -108,20 +122,26 @@ function touchedBySides(
 function touchedByShape(
   action: LinkAction,
   { shape, who }: Extract<LinkSelection, { kind: 'shape' }>,
-  { slots, leader, positionOf }: Standing,
+  standing: Standing,
 ): TouchedLinks | null {
-  const members = slots.length;
+  const { slots, leader, positionOf } = standing;
+  const everyone = everyoneOf(standing);
+  const members = everyone.length;
+  if (members < Math.min(SHAPE_MEMBERS_MIN[shape], slots.length)) return null;
   const place = who === null ? null : positionOf(who);
   if (who !== null && place === null) return null;
-  const cuts = cutsOfShape(shape, members, place === null ? 0 : shapeShift(shape, place, members));
+  const shift = place === null ? 0 : shapeShift(shape, everyone.indexOf(place), members);
+  const cuts = cutsOfShape(shape, members, shift).map(
+    ([from, to]) => [everyone[from]!, everyone[to]!] as const,
+  );
   const unseenBy = (at: number): number[] => cuts.flatMap(([from, to]) => (from === at ? to : []));
-  const everyone = slots.map((_, at) => at);
+
   const weak = everyone.filter((at) => (members - unseenBy(at).length) * 2 <= members);
   const inTrouble = everyone.filter((at) => unseenBy(at).length > 0);
   const isCutOff = action.kind === 'partition' && action.between !== 'origin';
   const links = [
     ...(action.between === 'origin' ? [] : cuts.map(([from, to]) => ({ from, to }))),
-    ...(action.between === 'peers' ? [] : withOrigin(inTrouble, members, 'both')),
+    ...(action.between === 'peers' ? [] : withOrigin(inTrouble, slots.length, 'both')),
   ];
   const apart = weak.length > 0 ? weak : unseenMost(everyone, unseenBy, leader ?? 0);
   return {
@@ -231,12 +251,14 @@ function sidesOf(
   selection: Exclude<LinkSelection, { kind: 'shape' }>,
   standing: Standing,
 ): number[][] | null {
-  const everyone = standing.slots.map((_, at) => at);
+  const everyone = everyoneOf(standing);
   switch (selection.kind) {
     case 'all':
       return everyone.map((at) => [at]);
     case 'sides': {
-      const sides = selection.sides.map((side) => side.map((slot) => standing.slots.indexOf(slot)));
+      const sides = selection.sides.map((side) =>
+        side.map((slot) => standing.slots.indexOf(slot)).filter((at) => everyone.includes(at)),
+      );
       const named = sides.flat();
       const rest = everyone.filter((at) => !named.includes(at));
       return rest.length === 0 ? sides : [...sides, rest];

@@ -12,7 +12,7 @@ import { coveredMs, Spans, type Span } from '../verdict/spans.js';
 import { StallClock, type Stall } from '../verdict/stall.js';
 import { Standings, type Debt } from '../verdict/standings.js';
 import type { Reason } from '../verdict/types.js';
-import type { FaultEvent } from './driver.js';
+import type { FaultEvent, MemberChange } from './driver.js';
 import { keepsFromWork } from './hindrance.js';
 import { endsMember, factsOf, isLinkAction } from './kinds.js';
 import type { FaultAction, FaultPlan, Plan } from './types.js';
@@ -43,6 +43,8 @@ export class Liveness {
   /** When the mirror was stopped, as the scenario expects it to be. */
   readonly #stopped = new Spans();
   #isServed = false;
+  /** Since when the run waits for nothing but the next step of a change of members. */
+  #changeSinceMs: number | null = null;
   #overMs = 0;
   /** The last sequence of the origin. */
   #last = 0;
@@ -111,6 +113,15 @@ export class Liveness {
     this.#turn(atMs);
   }
 
+  changed(change: MemberChange): void {
+    const { slot, state, atMs } = change;
+    this.#changeSinceMs = null;
+    this.#availability.changed(change);
+
+    if (state === 'joined') this.returned(slot, atMs);
+    else if (state === 'removed') this.ended(slot, atMs);
+  }
+
   /** Records something that did not come and is no longer waited for. */
   overdue(delay: Delay): void {
     this.#overdue.push(delay);
@@ -168,6 +179,26 @@ export class Liveness {
   /** Whether a majority will come back by itself. */
   get isChanging(): boolean {
     return this.#availability.isChanging;
+  }
+
+  get owesChange(): boolean {
+    return this.#availability.owedChanges.length > 0;
+  }
+
+  /** Whether a run at rest should wait for a change of members. One that is overdue is a stall. */
+  awaitsChange(nowMs: number): boolean {
+    const [owed] = this.#availability.owedChanges;
+    if (owed === undefined) return false;
+    if (this.isChanging || !this.hasMajority) {
+      this.#changeSinceMs = null;
+      return this.isChanging;
+    }
+    const fromMs = (this.#changeSinceMs ??= nowMs);
+    const overMs = nowMs - fromMs - this.#limitMs;
+    if (overMs <= GRACE_MS) return true;
+    const text = `${owed} in ${beyondLimit(nowMs - fromMs, this.#limitMs)}`;
+    this.overdue({ text, fromMs, toMs: nowMs, overMs });
+    return false;
   }
 
   /** Whether waiting is pointless: everything that is owed has had more time than its limit. */

@@ -14,6 +14,7 @@ export const MOMENTS = {
   voted: 'its vote has just left it',
   acknowledged: 'its acknowledgement of entries has just left it',
   appendUnsynced: 'entries are on their way to its disk',
+  changing: 'it leads and is sending a change of members that is not committed yet',
   openingRequested: 'it asked the origin and was not answered',
 } as const;
 

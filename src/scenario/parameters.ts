@@ -10,8 +10,15 @@ import {
   parsePositiveDuration,
 } from '../base/units.js';
 import { chance, count, duration, durations, line, text } from './fields.js';
-import { linkSelection } from './selections.js';
-import type { Between, Dose, LinkSelection, LinkTrouble, OriginRange } from './fault-parts.js';
+import { joiningTarget, leavingTarget, linkSelection } from './selections.js';
+import type {
+  Between,
+  Dose,
+  LinkSelection,
+  LinkTrouble,
+  OriginRange,
+  Target,
+} from './fault-parts.js';
 import { FALSEHOODS, type Falsehood } from './untruths.js';
 import { nearest } from './words.js';
 
@@ -115,6 +122,14 @@ export function saysOf({ fault }: Given): Falsehood {
 }
 
 /** The schema has checked the type of the value. */
+export function joiningOf({ where, kind, value }: Given): { readonly who: Target | 'next' } {
+  return { who: joiningTarget(`${where}.${kind}`, value as string) };
+}
+
+export function leavingOf({ where, kind, value, slots }: Given): { readonly who: Target | 'down' } {
+  return { who: leavingTarget(`${where}.${kind}`, value as string, slots) };
+}
+
 export function linksOf({ where, kind, value, slots }: Given): LinkSelection {
   return linkSelection(`${where}.${kind}`, value as string | readonly string[][], slots);
 }

@@ -3,9 +3,9 @@
  * was expected. Every check comes before anything starts.
  */
 import { LockstepError, ruleError, usageError } from '../base/errors.js';
-import { FAULTS_MAX, SCENARIO_BYTES_MAX } from '../base/limits.js';
+import { CUT_BYTES, REPLICAS_MAX, FAULTS_MAX, SCENARIO_BYTES_MAX } from '../base/limits.js';
 import { slotsOf } from '../base/member.js';
-import { parseCount, parseDuration, parsePositiveDuration } from '../base/units.js';
+import { parseCount, parseSize, parseDuration, parsePositiveDuration } from '../base/units.js';
 import { meantNumber, refuseTwoReadings } from '../base/written-number.js';
 import { LATER_FAULTS_MAX } from './budget.js';
 import {
@@ -139,7 +139,8 @@ export function planAdded(raw: unknown, plan: Plan, known: readonly FaultPlan[])
   if (known.length >= plan.faults.length + LATER_FAULTS_MAX) {
     throw ruleError(where, `a test adds at most ${LATER_FAULTS_MAX} faults to a run`);
   }
-  const [added] = planFault(where, text, slotsOf(plan.replicas), plan.seed);
+  const hasGrown = known.some(({ action }) => action.kind === 'addReplica');
+  const [added] = planFault(where, text, slotsOf(hasGrown ? REPLICAS_MAX : plan.replicas), plan);
   const written = [...known, added!].map((each) => ({ where: each.id, plan: each }));
   checkReferences(written);
   checkTimes(written, plan.origin);
@@ -151,7 +152,8 @@ export function planAdded(raw: unknown, plan: Plan, known: readonly FaultPlan[])
 function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): Plan {
   const { expect, sim, timeLimit } = scenario;
   const replicas = parseReplicas(scenario.replicas ?? 3, sim?.healAfter !== undefined);
-  const slots = slotsOf(replicas);
+  const grown = grownSize(scenario, replicas);
+  const slots = slotsOf(grown ?? replicas);
   const heal = planHeal(sim, slots);
   const seed = parseCount('seed', scenario.seed ?? 1, { min: 0 });
   const written: Written[] = [];
@@ -159,7 +161,7 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
   for (const [index, fault] of (scenario.faults ?? []).entries()) {
     const where = `faults[${index}]`;
     const isOptional = index < optionalBelow;
-    for (const planned of planFault(where, fault, slots, seed)) {
+    for (const planned of planFault(where, fault, slots, { seed, replicas })) {
       written.push({ where, plan: isOptional ? { ...planned, optional: true } : planned });
     }
     if (written.length <= FAULTS_MAX) continue;
@@ -182,6 +184,8 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
     name: scenario.name,
     seed,
     replicas,
+    ...(grown !== null && { slots: grown }),
+    ...(scenario.log !== undefined && { log: logOf(scenario.log) }),
     election: scenario.election ?? 'both',
     skip: scenario.mirror?.skip ?? 'entries',
     timeScale: parseTimeScale(scenario.timeScale ?? TIME_SCALE_DEFAULT),
@@ -207,6 +211,23 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
   };
   if (options.players !== undefined) checkPossible(written, plan, options.players);
   return plan;
+}
+
+/** How many slots the faults that add replicas may fill; null: no fault adds one. */
+function grownSize({ faults = [] }: Scenario, replicas: number): number | null {
+  const adding = faults.filter(({ addReplica }) => addReplica !== undefined);
+  if (adding.length === 0) return null;
+  const named = adding.map(({ addReplica }) => slotsOf(REPLICAS_MAX).indexOf(addReplica!) + 1);
+  const counted = adding.reduce(
+    (sum, { repeat = 1 }) => sum + (Number(repeat) || REPLICAS_MAX),
+    replicas,
+  );
+  return Math.max(replicas, ...named, Math.min(counted, REPLICAS_MAX));
+}
+
+function logOf({ keep }: NonNullable<Scenario['log']>): NonNullable<Plan['log']> {
+  const keptBytesMax = parseSize('log.keep', keep);
+  return { keptBytesMax, cutBytes: Math.min(keptBytesMax, CUT_BYTES) };
 }
 
 function parseReplicas(value: number | string, isHealed: boolean): number {

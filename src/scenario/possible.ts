@@ -26,10 +26,11 @@ const SAME_CLOCK = 'a factor of 1 changes nothing';
 /** Null: the driver can inject this fault. Otherwise the reason why not. */
 export function whyNotInjected(fault: FaultPlan, plan: Plan, driver: Driver): string | null {
   const { action, target, trigger } = fault;
-  const isAlone = plan.replicas === 1 && (target?.kind === 'follower' || needsRaft(trigger));
+  const isAlone =
+    (plan.slots ?? plan.replicas) === 1 && (target?.kind === 'follower' || needsRaft(trigger));
   const isSame = action.kind === 'clockRate' && action.factor === 1;
   const why = isSame ? SAME_CLOCK : isAlone ? ALONE : null;
-  return unreachable(trigger) ?? driver.cannot(action, plan) ?? why;
+  return driver.cannot(action, plan) ?? why;
 }
 
 /** Null: the driver sees when this fault is due. Otherwise the reason why not. */
@@ -106,12 +107,6 @@ function adviceOf(fault: FaultPlan, { plan, driver, players: { known, choose } }
   return names.length === 0
     ? 'change the fault, or leave it out'
     : `${choose} ${names.join(' or ')}`;
-}
-
-/** Why no driver can reach a state yet; null: it can be reached. */
-function unreachable(trigger: Trigger): string | null {
-  if (trigger.kind !== 'state' || trigger.state.kind !== 'phase') return null;
-  return trigger.state.phase === 'snapshot' ? 'comes with snapshots' : null;
 }
 
 /** Whether a member can have this state only in a cluster with others. */

@@ -5,6 +5,7 @@ import type { Slot } from '../base/member.js';
 import type { MirrorCondition } from '../mirror/types.js';
 import { reasonOf, VERDICTS } from '../verdict/blame.js';
 import type { Judgement } from '../verdict/judge.js';
+import { mismatchText, outvoted, violations } from '../verdict/reasons.js';
 import { Tally } from '../verdict/tally.js';
 import { Timeline, type RunTimeline } from '../verdict/timeline.js';
 import type { FaultSummary, LedgerReport, Reason, RunSummary, Verdict } from '../verdict/types.js';
@@ -102,6 +103,10 @@ export class RunRecord {
         return this.faults.progress(event.slot, event.atMs, event.last);
       case 'fault':
         return this.#faultEvent(event);
+      case 'member':
+        this.#timeline.note(event.atMs, event.slot, `${event.member} ${event.state}`);
+        this.liveness.changed(event);
+        return this.faults.changed(event);
       case 'due':
         return this.faults.due(event.id);
       case 'firstDelivery':
@@ -159,6 +164,10 @@ export class RunRecord {
     return this.#held !== null && living.length > 0 && isReached;
   }
 
+  get isChangingMembers(): boolean {
+    return this.faults.absences.awaitsNewMember || this.liveness.owesChange;
+  }
+
   /** Whether the mirror stopped permanently and nothing is in flight: it will not catch up. */
   hasStopped(living: readonly Slot[]): boolean {
     const lasts = new Set(living.map((slot) => this.liveness.lastOf(slot)));
@@ -195,7 +204,7 @@ export class RunRecord {
   }
 
   summary(judgement: Judgement | null, verdict: Verdict, replay: string): RunSummary {
-    const { skip, replicas, seed } = this.#plan;
+    const { skip, replicas, slots = replicas, seed } = this.#plan;
     const ledger = this.ledger;
     const counts = { ok: 0, lost: 0, duplicated: 0, reordered: 0, corrupt: 0, phantom: 0 };
     const elapsedMs = tenths(this.#elapsedMs());
@@ -212,7 +221,7 @@ export class RunRecord {
       },
       replicas: judgement?.replicas ?? [],
       messages: judgement?.counts ?? { ...counts, unknown: this.#originMessages },
-      skip: this.#tally.skip(replicas === 1 ? 'direct' : skip),
+      skip: this.#tally.skip(slots === 1 ? 'direct' : skip),
       leadership: this.#tally.leadership,
       mirror: this.#tally.mirror,
       faults: this.faults.summaries(this.#zeroMs),
@@ -367,31 +376,6 @@ export class RunRecord {
     const late = this.liveness.reason({ text, fromMs, toMs: endedMs, overMs });
     return [late.verdict === 'inconclusive' ? late : { verdict, text }];
   }
-}
-
-/** An expectation that was not met when no majority was left to meet it. */
-function outvoted(text: string): Reason {
-  return { verdict: 'inconclusive', text: `${text}; no majority was left` };
-}
-
-function violations(judgement: Judgement, mismatches: number): Reason[] {
-  const reasons: Reason[] = judgement.differences.map(({ kind, replica, seq, text }) => ({
-    verdict: 'violated',
-    text: `${kind} at ${seq} on ${replica}: ${text}`,
-  }));
-  if (mismatches > 0) {
-    reasons.push({ verdict: 'violated', text: mismatchText(mismatches) });
-  }
-  const { unknown } = judgement.counts;
-  if (unknown > 0) {
-    const text = `${unknown} messages not compared: nobody kept what was handed out there`;
-    reasons.push({ verdict: 'inconclusive', text });
-  }
-  return reasons;
-}
-
-function mismatchText(mismatches: number): string {
-  return `${mismatches} committed commands did not follow the last sequence`;
 }
 
 function faultText(kind: string, { state, reason }: { state: string; reason?: string }): string {

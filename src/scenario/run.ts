@@ -201,15 +201,18 @@ export class Run {
 
   #isOver(): boolean {
     if (this.#mustStop()) return true;
+    // The member may have to come back, and then its copy counts.
+    if (this.#cluster.hasUnreportedExit === true) return false;
     const { faults, liveness } = this.#record;
     if (this.#isAtRest()) {
-      if (faults.awaitsReturn() || faults.isUnderWay(this.#begun, this.#cluster.now())) {
+      if (faults.absences.awaitsAnyone || faults.isUnderWay(this.#begun, this.#cluster.now())) {
         return false;
       }
-      return this.#due.size === 0 && this.#canServeAgain();
+      const isSettled = this.#due.size === 0 && this.#canServeAgain();
+      return isSettled && !liveness.awaitsChange(this.#cluster.now());
     }
     // Without a majority nothing is owed until members come back.
-    if (!liveness.hasMajority && faults.awaitsReturn()) return false;
+    if (!liveness.hasMajority && faults.absences.awaitsAnyone) return false;
     return liveness.isOver(this.#cluster.now(), this.#cluster.origin.last);
   }
 
@@ -280,7 +283,7 @@ export class Run {
   }
 
   #targetWaitMs(): number {
-    if (this.#isAtRest()) return TARGET_WAIT_AT_REST_MS;
+    if (this.#isAtRest() && !this.#record.isChangingMembers) return TARGET_WAIT_AT_REST_MS;
     return this.#cluster.targetWaitMs ?? TARGET_WAIT_MS;
   }
 

@@ -1,6 +1,7 @@
 /** Turns the targets and links of faults, as written, into planned ones. */
 import { ruleError, usageError } from '../base/errors.js';
-import type { Slot } from '../base/member.js';
+import { REPLICAS_MAX } from '../base/limits.js';
+import { slotsOf, type Slot } from '../base/member.js';
 import { SHAPE_MEMBERS_MIN } from './shapes.js';
 import type { LinkSelection, Target } from './fault-parts.js';
 import { nearest } from './words.js';
@@ -36,7 +37,7 @@ export type LinksText =
   | `${keyof typeof WAYS | (typeof SHAPES)[number]}:${MemberText}`
   | `${SlotText}${string}/${SlotText}${string}`
   | SlotText[][];
-type SlotText = `r${number}`;
+export type SlotText = `r${number}`;
 
 /** The target of a fault that only a leader can suffer. Errors: usage. */
 export function leadingTarget(where: string, word: string, slots: readonly Slot[]): Target {
@@ -48,12 +49,26 @@ export function memberTarget(where: string, word: string, slots: readonly Slot[]
   return targetOf(where, word, slots, MEMBERS);
 }
 
-function targetOf(
+/** The slot of a new member. Errors: usage. */
+export function joiningTarget(where: string, word: string): Target | 'next' {
+  return targetOf(where, word, slotsOf(REPLICAS_MAX), { next: 'next' } as const);
+}
+
+/** The member to remove or to replace. Errors: usage. */
+export function leavingTarget(
   where: string,
   word: string,
   slots: readonly Slot[],
-  known: Words<Target>,
-): Target {
+): Target | 'down' {
+  return targetOf<Target | 'down'>(where, word, slots, { ...MEMBERS, down: 'down' });
+}
+
+function targetOf<T = Target>(
+  where: string,
+  word: string,
+  slots: readonly Slot[],
+  known: Words<T>,
+): Target | T {
   if (slots.includes(word)) return { kind: 'slot', slot: word };
   if (Object.hasOwn(known, word)) return known[word]!;
   const words = [...Object.keys(known), ...slots];

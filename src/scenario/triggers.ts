@@ -17,6 +17,8 @@ export interface FaultSource {
   readonly where: string;
   readonly fault: FaultText;
   readonly slots: readonly Slot[];
+  /** How many replicas the run begins with. */
+  readonly replicas: number;
 }
 
 /**
@@ -57,7 +59,7 @@ function strokesOf({ where, fault }: FaultSource): number {
   return parseCount(`${where}.repeat`, fault.repeat, { min: 2, max: REPEATS_MAX });
 }
 
-function firstOf({ where, fault, slots }: FaultSource, prng: Prng): Trigger {
+function firstOf({ where, fault, replicas }: FaultSource, prng: Prng): Trigger {
   const given = (['at', 'when', 'after'] as const).filter((known) => fault[known] !== undefined);
   const isFrom = fault.when?.moment !== undefined && given.join() === 'at,when';
   if (given.length !== 1 && !isFrom) {
@@ -81,7 +83,7 @@ function firstOf({ where, fault, slots }: FaultSource, prng: Prng): Trigger {
     fault.within === undefined
       ? WITHIN_DEFAULT_MS
       : parsePositiveDuration(`${where}.within`, fault.within);
-  const state = stateOf(`${where}.when`, fault.when!, slots.length);
+  const state = stateOf(`${where}.when`, fault.when!, replicas);
   return { kind: 'state', state, withinMs, ...(atMs !== null && { fromMs: atMs }) };
 }
 

@@ -87,7 +87,7 @@ export type StateTrigger =
   | { readonly kind: 'appended'; readonly on: number; readonly of: number }
   /**
    * `noop`: the member was elected, has applied messages before, and has not applied its own no-op
-   * yet. `snapshot`: a snapshot is in progress.
+   * yet. `snapshot`: the leader sends chunks of its store to a follower.
    */
   | { readonly kind: 'phase'; readonly phase: Phase }
   /** The member that strikes, or is struck, has just reached this moment. */
@@ -142,6 +142,8 @@ export type ParameterOf<K extends FaultKind> = Kinds[K] extends { readonly takes
   ? keyof T & Parameter
   : never;
 
+export type MembershipAction = ActionOf<KindsThat<'membership'>>;
+
 /** Kinds that only a leader can suffer. */
 export type LeadingKind = KindsThat<'leader'>;
 /** Faults that strike one member. */
@@ -174,6 +176,10 @@ export interface Plan {
   readonly name: string;
   readonly seed: number;
   readonly replicas: number;
+  /** If faults add replicas: the slots that the run may use. Even one replica then has raft. */
+  readonly slots?: number;
+  /** Not given: the bounds of base/limits.ts. */
+  readonly log?: { readonly keptBytesMax: number; readonly cutBytes: number };
   readonly election: ElectionMode;
   readonly skip: SkipEncoding;
   /** Scales every mirror constant, jitter included; 1 is upstream's. */

@@ -2,6 +2,7 @@
  * A simulated cluster that plays a scenario. Virtual time passes only in `pause`: everything that
  * falls into the pause happens before the call returns, so its promise is already resolved.
  */
+import { REPLICAS_MAX } from '../base/limits.js';
 import type { Conditions } from '../scenario/sim-block.js';
 import { toErrorData } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
@@ -24,6 +25,8 @@ export interface SimOptions {
   /** Default: the conditions of the plan. */
   readonly conditions?: Conditions;
   readonly taps?: Taps | undefined;
+  /** Faults may be added during the run, and with them members. */
+  readonly takesMore?: boolean | undefined;
   /** As in the plan of a world. */
   readonly planted?: boolean | undefined;
   /** Receives the coverage cell and the id of each fault as it strikes. */
@@ -57,6 +60,7 @@ export class SimCluster implements RunningCluster {
         origin: madeOrigin('sim', plan),
         planted: options.planted,
       },
+      slots: options.takesMore === true ? Math.max(REPLICAS_MAX, plan.replicas) : undefined,
       conditions: options.conditions ?? conditionsOf(plan, options.taps),
       hasher,
       onEvent,
@@ -123,6 +127,7 @@ export class SimCluster implements RunningCluster {
 
   living(): Slot[] {
     return this.#world.nodes
+      .filter(({ isSeated }) => isSeated)
       .map(({ slot }) => slot)
       .filter((slot) => !this.#injector.ended.has(slot));
   }

@@ -10,9 +10,10 @@ import type { Prng } from '../base/prng.js';
 import type { Cut, CutWrite, Persist, RaftJournal, Stretch } from '../raft/types.js';
 import type { Agenda } from './agenda.js';
 import { copyBatch, copyEntries } from './copies.js';
-import { decodeWrite, encodeWrite, ENTRY_BYTES_MIN } from './journal.js';
+
 import { KeptLog } from './kept-log.js';
 import { SimMemory } from './memory.js';
+import { readAfterCut } from './power-cut.js';
 
 /** A log by its terms; indices start at 1. */
 export interface JournalView {
@@ -273,7 +274,7 @@ export class MemoryDisk implements JournalView {
       completed(write.ticket, isTaken ? null : FAILED[this.failure]);
       return;
     }
-    this.#keep(write, write);
+    this.#keep(write);
     this.#completed++;
     completed(write.ticket, null);
   }
@@ -295,10 +296,7 @@ export class MemoryDisk implements JournalView {
     });
   }
 
-  #keep(
-    { term, vote }: Pick<Persist, 'term' | 'vote'>,
-    { cuts = [], entries }: Pick<Persist, 'cuts' | 'entries'>,
-  ): void {
+  #keep({ term, vote, cuts = [], entries }: Omit<Persist, 'ticket'>): void {
     this.#empty = false;
     this.#term = term;
     this.#vote = vote;
@@ -321,36 +319,17 @@ export class MemoryDisk implements JournalView {
     this.#longest = Math.max(this.#longest, index);
   }
 
-  /**
-   * A power cut: keeps whole writes and part of the next one, up to any byte. The rest of it is
-   * missing or garbage.
-   */
+  /** A power cut keeps the oldest writes, and may tear the next one. */
   #keepPart(unsynced: readonly Persist[]): void {
-    if (this.#tears) return this.#keepTorn(unsynced);
-    const whole = this.#prng.below('kept', unsynced.length + 1);
-    for (const write of unsynced.slice(0, whole)) this.#keep(write, write);
-    const next = unsynced[whole];
-    if (next === undefined || !this.#prng.chance('torn', 1, 2)) return;
-    const bytes = encodeWrite(next, this.#hasher);
-    this.#keepBytes(bytes, this.#prng.below('cut', bytes.length));
-  }
-
-  /**
-   * Keeps all writes before the last one with entries. The last record of that one is incomplete.
-   */
-  #keepTorn(unsynced: readonly Persist[]): void {
-    const torn = unsynced.findLastIndex(({ entries }) => entries.length > 0);
-    for (const write of unsynced.slice(0, torn)) this.#keep(write, write);
-    const bytes = encodeWrite(unsynced[torn]!, this.#hasher);
-    this.#keepBytes(bytes, bytes.length - this.#prng.between('torn off', 1, ENTRY_BYTES_MIN));
-  }
-
-  #keepBytes(bytes: Uint8Array, cut: number): void {
-    const isGarbage = this.#prng.chance('garbage', 1, 2);
-    const remains = isGarbage ? bytes.fill(0xa5, cut) : bytes.subarray(0, cut);
-    const { state, isTorn, ...logged } = decodeWrite(remains, this.#hasher);
+    const whole = this.#tears
+      ? unsynced.findLastIndex(({ entries }) => entries.length > 0)
+      : this.#prng.below('kept', unsynced.length + 1);
+    const isTorn = this.#tears || (whole < unsynced.length && this.#prng.chance('torn', 1, 2));
     if (isTorn) this.#torn++;
-    if (state !== null) this.#keep(state, logged);
+    const kept = isTorn
+      ? readAfterCut(unsynced, whole, this.#prng, this.#hasher)
+      : unsynced.slice(0, whole);
+    for (const write of kept) this.#keep(write);
   }
 
   #writtenView(): JournalView {

@@ -30,10 +30,10 @@ export function simDriverWith(options: SimDriverOptions): Driver {
       options.onHealed?.(played.report);
       return played.healed;
     },
-    start: async (plan, onEvent) => {
+    start: async (plan, onEvent, { takesMore } = {}) => {
       checkSimGaps(plan);
       const hasher = options.hasher ?? (await loadHasher());
-      return new SimCluster(plan, { ...options, hasher, onEvent });
+      return new SimCluster(plan, { ...options, hasher, onEvent, takesMore });
     },
   };
 }

@@ -54,6 +54,11 @@ export class Moments {
       this.#reached('voted', node, false);
     } else if (message.type === 'appendReply' && message.accepted && message.index > 0) {
       this.#reached('acknowledged', node, false);
+    } else if (
+      message.type === 'append' &&
+      message.entries.some(({ kind, index }) => kind === 'config' && index > message.commit)
+    ) {
+      this.#reached('changing', node, false);
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * One slot of a simulation: its disk and, while the member lives, a host with its own queues and
+ * One member of a simulation: its disk and, while it lives, a host with its own queues and
  * clock. Turns run one at a time, when input waits or a tick is due. The input of a frozen member
  * waits. A fault may strike in the middle of a turn: the member dies there, or is held up and
  * resumes later.
@@ -36,7 +36,7 @@ export interface EarlyCampaigns {
 /** The part of a plan that a simulated world needs. */
 export interface WorldPlan extends Pick<
   Plan,
-  'seed' | 'replicas' | 'election' | 'skip' | 'timeScale'
+  'seed' | 'replicas' | 'slots' | 'log' | 'election' | 'skip' | 'timeScale'
 > {
   readonly origin: MadeOriginPlan;
   /** Default: the values of base/limits.ts, with pre-vote and check-quorum. */
@@ -95,6 +95,8 @@ export class SimNode implements Watched {
   readonly disk: MemoryDisk;
   /** Everything that the member receives is copied into this memory. */
   readonly memory: SimMemory;
+  /** False: the member has not joined yet, or was removed or replaced. */
+  isSeated = false;
   /** Extra time that each turn takes. */
   slowUs = 0;
   readMs = 0;
@@ -192,7 +194,8 @@ export class SimNode implements Watched {
         preVote,
         checkQuorum,
         beatsCommits,
-        limits,
+        limits: { ...limits, ...plan.log },
+        grows: plan.slots !== undefined,
         allocate: (size) => new Uint8Array(size),
       },
       this.#io(),
@@ -250,7 +253,7 @@ export class SimNode implements Watched {
   }
 
   #take(message: Message): void {
-    if (this.#host === null) return;
+    if (this.#host === null || message.to !== this.member) return;
     this.#options.outputs.received(this, message, this.#host.replica);
     this.#inbox.peers.push(message);
     this.wake();

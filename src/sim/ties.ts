@@ -3,7 +3,7 @@
  * the conductor. Each link has its own draws, labelled by its name, and its own fates.
  */
 import type { Conditions, LinkFate } from '../scenario/sim-block.js';
-import type { Member, Slot } from '../base/member.js';
+import { positionOf, type Member, type Slot } from '../base/member.js';
 import type { Prng } from '../base/prng.js';
 import type { ConductorOrder, MemberView } from '../election/conductor.js';
 import type { OriginCommand, OriginFrame } from '../mirror/types.js';
@@ -28,6 +28,7 @@ export interface TieOptions {
   /** Draws for the links only. */
   readonly draws: Prng;
   readonly conditions: Conditions;
+  /** By slot. A link leads to whichever member holds the slot when a message arrives. */
   readonly nodes: readonly SimNode[];
   readonly fates: readonly LinkFate[];
   readonly taps: Taps;
@@ -54,6 +55,13 @@ export function tieAll(options: TieOptions): ReadonlyMap<Slot, Ties> {
   return new Map(nodes.map((node) => [node.slot, tie(node, options, link)]));
 }
 
+/** The links to a slot lead to its new member. */
+export function retie({ peers }: Ties, old: Member, member: Member): void {
+  const link = peers.get(old);
+  peers.delete(old);
+  if (link !== undefined) peers.set(member, link);
+}
+
 /** Gives all links these conditions, mends all cuts and drops the scripted fates. */
 export function mendTies(ties: Ties, { peers, origin, control }: Conditions): void {
   for (const link of ties.peers.values()) link.mend(peers);
@@ -65,29 +73,35 @@ export function mendTies(ties: Ties, { peers, origin, control }: Conditions): vo
 
 function tie(node: SimNode, options: TieOptions, link: MakeLink): Ties {
   const { slot } = node;
+  const present = (first: SimNode): (() => SimNode) => {
+    const at = positionOf(first.slot);
+    return () => options.nodes[at]!;
+  };
+  const own = present(node);
   const toPeers = options.nodes
     .filter((other) => other !== node)
     .map((other) => {
+      const peer = present(other);
       const ends = heard(options, slot, other.slot, {
-        copy: (message: Message) => copyMessage(message, other.memory),
-        deliver: (message) => other.receive(message),
+        copy: (message: Message) => copyMessage(message, peer().memory),
+        deliver: (message) => peer().receive(message),
         crossed: (message) => ({ kind: 'message', message }),
       });
       return [other.member, link(slot, other.slot, 'peers', ends)] as const;
     });
   const toOrigin = heard(options, slot, 'origin', {
     copy: copyCommand,
-    deliver: (command) => options.toOrigin(node.member, command),
+    deliver: (command) => options.toOrigin(command.opening.member, command),
     crossed: (command) => ({ kind: 'command', command }),
   });
   const fromOrigin = heard(options, 'origin', slot, {
-    copy: (frame: OriginFrame) => copyFrame(frame, node.memory),
-    deliver: (frame) => node.receiveFrame(frame),
+    copy: (frame: OriginFrame) => copyFrame(frame, own().memory),
+    deliver: (frame) => own().receiveFrame(frame),
     crossed: (frame) => ({ kind: 'frame', frame }),
   });
   const orders = heard(options, 'conductor', slot, {
     copy: copyOrder,
-    deliver: (order) => options.order(node, order),
+    deliver: (order) => options.order(own(), order),
     crossed: (order) => ({ kind: 'order', order }),
   });
   return {

@@ -4,12 +4,17 @@
  * link, disk and member. The world uses no clock, timer, promise or hash-table order, so the same
  * plan and conditions give the same events.
  */
+import type { Membership } from '../base/membership.js';
 import type { Conditions, LinkFate } from '../scenario/sim-block.js';
 import type { Hasher } from '../base/hasher.js';
-import { ELECTION_TICKS_MAX, ELECTION_TICKS_MIN } from '../base/limits.js';
-import { memberOf, slotsOf, type Member, type Slot } from '../base/member.js';
+import { foundersOf, positionOf, slotOf, type Member, type Slot } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
-import { Conductor, type ConductorOrder } from '../election/conductor.js';
+import {
+  CONDUCT_EVERY_MS,
+  Conductor,
+  CONDUCTOR_TIMES,
+  type ConductorOrder,
+} from '../election/conductor.js';
 import type { Role } from '../raft/types.js';
 import type { OriginFrame } from '../mirror/types.js';
 import type { Replica } from '../replica/replica.js';
@@ -23,14 +28,15 @@ import { Moments, type Reached } from './moments.js';
 import { SimNode, type NodeOutputs, type WorldPlan } from './node.js';
 import { SimOrigin } from './origin.js';
 import type { Taps } from './taps.js';
-import { mendTies, tieAll, type Ties } from './ties.js';
+import { mendTies, retie, tieAll, type Ties } from './ties.js';
 import type { Touched } from './link.js';
-import type { Run } from './invariants/invariant.js';
-import { DEFAULT_LIMITS } from './invariants/limits.js';
+import { watchedRun } from './watched-run.js';
 import { Watch } from './invariants/watch.js';
 
 export interface WorldOptions {
   readonly plan: WorldPlan;
+  /** How many slots there are; default: as many as the plan needs. */
+  readonly slots?: number | undefined;
   readonly conditions: Conditions;
   readonly hasher: Hasher;
   readonly onEvent: (event: ClusterEvent) => void;
@@ -54,21 +60,17 @@ interface Seen {
   last: number;
 }
 
-const CONDUCT_EVERY_US = 5_000;
 const VIEW_EVERY_US = 50_000;
 /** For this long after a probe, the member sends its view after every turn. */
 const WATCH_US = 30_000;
-const CONDUCTOR = {
-  viewMaxAgeMs: 300,
-  probeMs: 10,
-  probeMostMs: 100,
-  orderMs: 150,
-  restMs: 400,
-};
 
 export class SimWorld {
   readonly agenda = new Agenda();
-  readonly nodes: readonly SimNode[];
+  /** By slot: its member, or one that is not seated if it has none. */
+  readonly nodes: SimNode[];
+  /** Every member that there ever was. */
+  readonly #members = new Map<Member, SimNode>();
+  readonly #create: (member: Member) => SimNode;
   readonly origin: SimOrigin;
   readonly #onEvent: (event: ClusterEvent) => void;
   readonly #armed: ((node: SimNode, view: ReplicaView) => void) | undefined;
@@ -82,10 +84,10 @@ export class SimWorld {
   readonly #conductor: Conductor | null;
   readonly #campaigning: Campaigning | undefined;
   readonly #ties: ReadonlyMap<Slot, Ties>;
-  readonly #seen: ReadonlyMap<Slot, Seen>;
+  readonly #seen = new Map<Slot, Seen>();
   readonly #conduct = (conductor: Conductor): void => {
     for (const order of conductor.tick(this.agenda.nowMs)) {
-      this.tiesOf(this.#nodeOf(order.to)).orders.send(order, this.agenda.nowUs);
+      this.tiesOf(this.nodeOf(order.to)).orders.send(order, this.agenda.nowUs);
     }
     this.#conductLater(conductor);
   };
@@ -96,42 +98,37 @@ export class SimWorld {
     this.#armed = armed;
     this.#reported = reported;
     const { agenda } = this;
-    const slots = slotsOf(plan.replicas);
-    const members = slots.map((slot) => memberOf(slot, 1));
+    const members = foundersOf(plan.replicas);
     const outputs = this.#outputs();
     this.conductorFaults = new ConductorFaults(members);
     const prng = createPrng(plan.seed, taps.onDraw);
-    this.nodes = slots.map((slot, at) => {
-      const member = members[at]!;
-      return new SimNode({
-        agenda,
+    const termOf = (index: number): number => this.#watch.termOf(index);
+    const common = { agenda, members, plan, conditions, hasher, outputs, termOf };
+    this.#create = (member) => {
+      const slot = slotOf(member);
+      const node = new SimNode({
+        ...common,
         slot,
         member,
-        members,
-        plan,
-        conditions,
-        hasher,
-        outputs,
-        termOf: (index) => this.#watch.termOf(index),
-        prng: prng.fork(slot),
+        prng: prng.fork(members.includes(member) ? slot : member),
       });
-    });
+      node.isSeated = members.includes(member);
+      this.#members.set(member, node);
+      this.#seen.set(slot, neverSeen());
+      return node;
+    };
+    this.nodes = foundersOf(options.slots ?? plan.slots ?? plan.replicas).map(this.#create);
     this.origin = new SimOrigin(agenda, plan, hasher, {
-      send: ({ to, frame }) => this.#frame(this.#nodeOf(to), frame),
+      send: ({ to, frame }) => this.#frame(this.nodeOf(to), frame),
       firstDelivery: () => onEvent({ kind: 'firstDelivery', atMs: agenda.nowMs }),
       handedOut: () => onEvent({ kind: 'handedOut', atMs: agenda.nowMs }),
     });
-    const run: Run = {
-      hasher,
-      ...settingsOf(plan),
-      nodeOf: (member) => this.#nodeOf(member),
-      votersOf: () => this.nodes,
-    };
+    const run = watchedRun(plan, hasher, (member) => this.nodeOf(member));
     this.#watch = new Watch(run, (violation) =>
       onEvent({ kind: 'violation', ...violation, seq: null, atMs: agenda.nowMs }),
     );
-    const conducts = plan.election !== 'timers' && plan.replicas > 1;
-    this.#conductor = conducts ? new Conductor({ members, ...CONDUCTOR }) : null;
+    const conducts = plan.election !== 'timers' && run.hasRaft;
+    this.#conductor = conducts ? new Conductor({ members, ...CONDUCTOR_TIMES }) : null;
     this.#ties = tieAll({
       agenda,
       conditions,
@@ -146,7 +143,7 @@ export class SimWorld {
       },
       order: (node, order) => this.#order(node, order),
     });
-    this.#seen = new Map(slots.map((slot) => [slot, neverSeen()]));
+
     this.#begin(prng.fork('start'));
     const { campaigns } = plan;
     this.#campaigning = campaigns && new Campaigning(agenda, prng.fork('campaigns'), campaigns);
@@ -161,11 +158,15 @@ export class SimWorld {
     return this.nodes.find((node) => node.slot === slot)!;
   }
 
+  nodeOf(member: Member): SimNode {
+    return this.#members.get(member)!;
+  }
+
   /** The living member that serves. If there are two, the one with the later term. */
   leader(): SimNode | null {
     let best: SimNode | null = null;
     for (const node of this.nodes) {
-      if (node.replica?.serving !== true) continue;
+      if (!node.isSeated || node.replica?.serving !== true) continue;
       if (best === null || node.replica.log.term > best.replica!.log.term) best = node;
     }
     return best;
@@ -180,16 +181,35 @@ export class SimWorld {
     this.#conductor?.exited(node.member);
   }
 
-  restart(node: SimNode): void {
-    if (node.isAlive) return;
-    this.#watch.started(node);
-    this.#conductor?.returned(node.member);
-    this.#seen.get(node.slot)!.last = 0;
-    this.#campaigning?.restarts(node);
-    node.start();
+  /** Starts a new member. A removed one that still runs in its slot ends. */
+  seat(member: Member): void {
+    const old = this.node(slotOf(member));
+    if (old.isAlive) old.crash();
+    const node = this.#create(member);
+    node.isSeated = true;
+    this.nodes[positionOf(node.slot)] = node;
+    for (const ties of this.#ties.values()) retie(ties, old.member, member);
+    this.restart(node);
   }
 
-  /** One direction between two positions. The origin's position is the number of members. */
+  /** The cluster committed this membership. */
+  changed(membership: Membership): void {
+    this.#conductor?.follow(membership);
+  }
+
+  restart(node: SimNode): void {
+    if (node.isAlive || !node.isSeated) return;
+    this.#watch.started(node);
+    this.#conductor?.returned(node.member);
+    this.#campaigning?.restarts(node);
+    const seen = this.#seen.get(node.slot)!;
+    // Recovered messages are reported at the first turn, once the run knows of the return.
+    seen.last = Infinity;
+    node.start();
+    seen.last = 0;
+  }
+
+  /** One direction between two positions. The origin's position is the number of slots. */
   link({ from, to }: DirectedLink): Touched | undefined {
     const origin = this.nodes.length;
     if (from === origin) return this.tiesOf(this.nodes[to]!).fromOrigin;
@@ -283,10 +303,11 @@ export class SimWorld {
   }
 
   #conductLater(conductor: Conductor): void {
-    this.agenda.at(this.agenda.nowUs + CONDUCT_EVERY_US, this.#conduct, conductor);
+    this.agenda.at(this.agenda.nowUs + CONDUCT_EVERY_MS * 1_000, this.#conduct, conductor);
   }
 
   #order(node: SimNode, order: ConductorOrder): void {
+    if (order.to !== node.member) return;
     if (order.type === 'campaign') {
       const { term, deadLeader } = order;
       node.order({ type: 'campaign', term, deadLeader });
@@ -321,16 +342,6 @@ export class SimWorld {
     const view = { member, role, term, leader, lastIndex, lastTerm, hears };
     this.tiesOf(node).views.send(view, nowUs);
   }
-
-  #nodeOf(member: Member): SimNode {
-    return this.nodes.find((node) => node.member === member)!;
-  }
-}
-
-/** In ticks. Infinite if only the conductor starts elections, or if there is a single member. */
-function longestTimeout({ replicas, election, tuning }: WorldPlan): number {
-  if (election === 'conductor' || replicas === 1) return Number.POSITIVE_INFINITY;
-  return tuning?.limits.electionTicksMax ?? ELECTION_TICKS_MAX;
 }
 
 function neverSeen(): Seen {
@@ -355,19 +366,4 @@ function changes(seen: Seen, { log, serving }: Replica): boolean {
   seen.leader = leader;
   seen.serves = serving;
   return true;
-}
-
-function settingsOf(plan: WorldPlan): Omit<Run, 'hasher' | 'nodeOf' | 'votersOf'> {
-  return {
-    timeScale: plan.timeScale,
-    gateOf: plan.gateOf ?? 'member',
-    timeoutTicks: longestTimeout(plan),
-    leaseTicks: plan.tuning?.limits.electionTicksMin ?? ELECTION_TICKS_MIN,
-    checkQuorum: plan.tuning?.checkQuorum ?? true,
-    transferTicks: plan.tuning?.limits.electionTicksMax ?? ELECTION_TICKS_MAX,
-    preVote: plan.tuning?.preVote ?? true,
-    skip: plan.skip,
-    limits: { ...DEFAULT_LIMITS, ...plan.tuning?.limits },
-    hasRaft: plan.replicas > 1,
-  };
 }

@@ -3,15 +3,17 @@
  * for each pair. The main thread watches reports, helps elections and injects the faults that are
  * due by time. No data passes through it.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { invariant } from '../base/errors.js';
-import { slotsOf, type Member, type Slot } from '../base/member.js';
+
+import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worker_threads';
+import { invariant, toErrorData } from '../base/errors.js';
+import { REPLICAS_MAX } from '../base/limits.js';
+import { foundersOf, type Member, type Slot } from '../base/member.js';
 import { furthestSeen } from '../scenario/arms.js';
 import { FaultBudget } from '../scenario/budget.js';
 import { revealed } from '../scenario/connection.js';
 import type { ClusterEvent, RunningCluster, StartOptions } from '../scenario/driver.js';
 import { Pauses } from '../scenario/pauses.js';
+import { foundingState, Roster, type RosterState } from '../scenario/roster.js';
 import type { FaultPlan, Plan } from '../scenario/types.js';
 import type { CopyReader, LedgerReader } from '../verdict/types.js';
 import { monotonicMs } from './clock.js';
@@ -20,14 +22,14 @@ import { Conducting } from './conducting.js';
 import { ControlledWorker } from './control.js';
 import { Injector } from './injector.js';
 import { Journals } from './journals.js';
+import { Lives } from './lives.js';
 import { meshOf, workerFile, type PeerPort } from './mesh.js';
 import { posted } from './posted-plan.js';
 import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
 import { Pulse } from './pulse.js';
-import { Returns } from './returns.js';
+import { readRoster, writeRoster } from './roster-file.js';
 import { Starter } from './starter.js';
 import {
-  endingOf,
   haltReplica,
   isLatenessExplained,
   lastSeenBy,
@@ -42,27 +44,25 @@ const REPORT_DEADLINE_MS = 120_000;
 /** Heap limits: in a scenario with `outOfMemory`, and in a test that may add that fault later. */
 const HEAP_MB = 128;
 const HEAP_MAYBE_MB = 512;
-/** How long after a worker's exit its last report may arrive. */
-const EXIT_GRACE_MS = 50;
 
 export class ThreadCluster implements RunningCluster {
   readonly #plan: Plan;
   readonly #onEvent: (event: ClusterEvent) => void;
-  readonly #replicas: readonly ReplicaHandle[];
+  readonly #replicas: ReplicaHandle[];
   readonly #originWorker: ControlledWorker<OriginControl>;
   readonly #budget: FaultBudget;
-  readonly #words: SharedArrayBuffer;
-  readonly #conditions: SharedConditions;
-  readonly #conducting: Conducting | null;
+  readonly #roster: Roster;
+  readonly #conditions = new SharedConditions(REPLICAS_MAX);
+  readonly #conducting: Conducting;
   readonly #injector: Injector;
   readonly #originReports = new MessageChannel();
   readonly #journals: Journals | null;
   readonly #resumes: boolean;
   readonly #starter: Starter;
-  readonly #returns: Returns;
+  readonly #lives: Lives;
+
   readonly #pauses = new Pauses();
-  /** For each replica: resolves once its exit was reported. */
-  readonly #exits = new Map<ReplicaHandle, Promise<void>>();
+
   readonly #pulse = new Pulse((late) => {
     this.#onEvent({ kind: 'late', who: 'main', ...late });
   });
@@ -72,67 +72,65 @@ export class ThreadCluster implements RunningCluster {
   private constructor(
     plan: Plan,
     onEvent: (event: ClusterEvent) => void,
-    { takesMore = false, journals }: StartOptions,
+    { takesMore = false, journals: kept }: StartOptions,
   ) {
-    this.#resumes = journals?.resume ?? false;
-    this.#journals = Journals.of(plan, { takesMore, journals });
+    this.#resumes = kept?.resume ?? false;
+    const saved = kept?.resume === true ? readRoster(kept.dir) : null;
+    const state = saved ?? foundingState(plan.replicas);
+    const grows = plan.slots !== undefined || saved !== null;
+    const journals = Journals.of(plan, { takesMore, journals: kept });
+    for (const member of state.named) if (!state.seated.includes(member)) journals?.discard(member);
+    const words = new SharedArrayBuffer(
+      FaultBudget.wordsFor(plan.faults.length) * Int32Array.BYTES_PER_ELEMENT,
+    );
+    const budget = new FaultBudget(new Int32Array(words), plan.beyondQuorum);
+    const threads = threadsOf(plan, takesMore);
+    const replicas = state.seated.toSorted().map((member) => startHandle(member, threads));
+    const origin = new ControlledWorker<OriginControl>('origin', workerFile('origin'));
+    const roster = new Roster(state, budget, {
+      now: monotonicMs,
+      onEvent,
+      start: (member, started) => this.#lives.join(member, started),
+      retire: (slot, why, retired) => this.#lives.retire(slot, why, retired),
+      save: (next) => kept !== undefined && this.#save(kept.dir, next),
+    });
+    const parts = { plan, replicas, origin, budget, roster, journals };
     this.#plan = plan;
     this.#onEvent = onEvent;
-    const words = FaultBudget.wordsFor(plan.faults.length);
-    this.#words = new SharedArrayBuffer(words * Int32Array.BYTES_PER_ELEMENT);
-    this.#budget = new FaultBudget(new Int32Array(this.#words), this.#tolerated);
-    // Heaps are limited only for `outOfMemory`: in a scenario that has it, and in every cluster of
-    // a test, which may add the fault later.
-    const runsOut = plan.faults.some(({ action }) => action.kind === 'outOfMemory');
-    const heapMb = runsOut ? HEAP_MB : HEAP_MAYBE_MB;
-    const isLimited = runsOut || takesMore;
-    const limits = isLimited ? { resourceLimits: { maxOldGenerationSizeMb: heapMb } } : {};
-    this.#conditions = new SharedConditions(plan.replicas);
-    this.#replicas = slotsOf(plan.replicas).map((slot) => startHandle(slot, limits));
-    this.#originWorker = new ControlledWorker<OriginControl>('origin', workerFile('origin'));
+
+    this.#journals = journals;
+    this.#budget = budget;
+    this.#replicas = replicas;
+    this.#originWorker = origin;
+    this.#roster = roster;
     this.#injector = new Injector({
-      plan,
+      ...parts,
       onEvent,
-      replicas: this.#replicas,
-      origin: this.#originWorker,
-      budget: this.#budget,
       conditions: this.#conditions,
-      runsOut: isLimited,
-      keepsJournals: this.#journals !== null,
+      runsOut: threads.resourceLimits !== undefined,
+      keepsJournals: journals !== null,
     });
     this.#starter = new Starter({
-      plan,
-      replicas: this.#replicas,
-      origin: this.#originWorker,
-      journals: this.#journals,
-      threads: limits,
-      shared: {
-        budget: this.#words,
-        tolerated: this.#tolerated,
-        conditions: this.#conditions.memory,
-      },
+      ...parts,
+      shared: { budget: words, grows, conditions: this.#conditions.memory },
       arms: () => this.#injector.arms(),
-      onReport: (replica, report) => {
-        this.#reported(replica, report);
-      },
+      onReport: (replica, report) => this.#reported(replica, report),
     });
-    this.#returns = new Returns({
-      replicas: this.#replicas,
+    this.#conducting = new Conducting({
+      ...parts,
+      elects: plan.election !== 'timers' && (plan.replicas > 1 || grows),
+      onFailure: (reason) => this.#harness(reason),
+    });
+    this.#lives = new Lives({
+      ...parts,
+      threads,
       starter: this.#starter,
-      budget: this.#budget,
-      onReturn: (replica, by) => {
-        this.#returned(replica, by);
-      },
-      onFailure: (reason) => {
-        this.#harness(reason);
+      conducting: this.#conducting,
+      onEvent: (event) => {
+        onEvent(event);
+        this.#pauses.wake();
       },
     });
-    const conducts = plan.election !== 'timers' && plan.replicas > 1;
-    this.#conducting = conducts
-      ? new Conducting(this.#replicas, (reason) => {
-          if (!this.#closing) this.#harness(reason);
-        })
-      : null;
   }
 
   static async start(
@@ -182,19 +180,21 @@ export class ThreadCluster implements RunningCluster {
   }
 
   async halt(): Promise<void> {
-    this.#conducting?.stop();
+    this.#conducting.stop();
     this.#pulse.stop();
-    this.#returns.end();
+    this.#lives.end();
     await this.#originWorker.call('halt', [], { deadlineMs: CALL_DEADLINE_MS });
     const living = this.#replicas.filter(({ alive }) => alive);
     await Promise.all(living.map(haltReplica));
-    // Wait until recent exits are reported, so that the verdict takes them into account.
-    const ended = this.#replicas.filter(({ worker }) => worker.exit !== null);
-    await Promise.all(ended.map((replica) => this.#exits.get(replica)!));
+    await this.#lives.reported();
   }
 
   pause(ms: number): Promise<void> {
     return this.#pauses.pause(ms);
+  }
+
+  get hasUnreportedExit(): boolean {
+    return this.#lives.hasUnreportedExit;
   }
 
   living(): Slot[] {
@@ -231,13 +231,11 @@ export class ThreadCluster implements RunningCluster {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing = true;
-    this.#conducting?.stop();
+    this.#conducting.stop();
     this.#pulse.stop();
     this.#injector.close();
-    this.#returns.end();
     this.#pauses.wake();
-    const workers = [...this.#replicas.map(({ worker }) => worker), this.#originWorker];
-    await Promise.all(workers.map((worker) => worker.terminate()));
+    await Promise.all([this.#lives.close(), this.#originWorker.terminate()]);
     this.#starter[Symbol.dispose]();
     this.#originReports.port1.close();
     this.#journals?.[Symbol.dispose]();
@@ -249,14 +247,11 @@ export class ThreadCluster implements RunningCluster {
     return this.#replicas.map(({ member }) => member);
   }
 
-  get #tolerated(): number {
-    return FaultBudget.tolerated(this.#plan.replicas, this.#plan.beyondQuorum);
-  }
-
   async #start(): Promise<void> {
-    for (const replica of this.#replicas) this.#exits.set(replica, this.#watchExit(replica));
+    for (const replica of this.#replicas) this.#lives.begin(replica);
+    this.#roster.reportChangesSince(foundersOf(this.#plan.replicas));
     void this.#originWorker.exited.then(({ code, error }) => {
-      if (!this.#closing) this.#harness(`the origin's thread ended: ${error ?? `code ${code}`}`);
+      this.#harness(`the origin's thread ended: ${error ?? `code ${code}`}`);
     });
     const originPorts = this.#replicas.map(() => new MessageChannel());
     const pairs = meshOf(this.#members);
@@ -269,8 +264,9 @@ export class ThreadCluster implements RunningCluster {
         this.#startReplica(replica, pairs[at]!, originPorts[at]!.port2),
       ),
     ]);
+
     this.#pulse.start();
-    this.#conducting?.start();
+    this.#conducting.start();
   }
 
   async #startOrigin(ports: readonly MessagePort[]): Promise<void> {
@@ -312,13 +308,14 @@ export class ThreadCluster implements RunningCluster {
     }
     const { slot } = replica;
     if (report.view !== null) {
-      this.#conducting?.view(report.view);
+      this.#conducting.view(report.view);
       if (report.serving !== replica.serving) this.#pauses.wake();
       replica.serving = report.serving;
       replica.term = report.view.term;
     }
     for (const { atMs, event } of report.events) {
       this.#onEvent({ kind: 'replica', slot, atMs, event });
+      if (event.kind === 'membership') this.#roster.applied(event);
     }
     for (const mark of report.marks) {
       replica.last = Math.max(replica.last, mark.last);
@@ -330,34 +327,19 @@ export class ThreadCluster implements RunningCluster {
     if (byMs > 0) this.#onEvent({ kind: 'late', who: slot, atMs, byMs });
   }
 
-  async #watchExit(replica: ReplicaHandle): Promise<void> {
-    const { code, error } = await replica.worker.exited;
-    Object.assign(replica, { alive: false, serving: false });
-    this.#conducting?.exited(replica.member);
-    if (this.#closing) return;
-    // A worker ended by a fault reports it before it exits. The report may arrive a moment later.
-    await sleep(EXIT_GRACE_MS);
-    const { slot } = replica;
-    const ending = endingOf(replica, error);
-    const fault = ending !== null;
-    const reason = ending?.reason ?? error ?? `ended with code ${code}`;
-    const who = ending === null ? { blame: 'lockstep' as const } : { by: ending.by };
-    this.#onEvent({ kind: 'exit', slot, atMs: this.now(), fault, ...who, reason });
-    this.#pauses.wake();
-    if (ending !== null) this.#returns.later(replica, ending, EXIT_GRACE_MS);
-  }
-
-  #returned(replica: ReplicaHandle, by: string): void {
-    const { slot, member } = replica;
-    const atMs = this.now();
-    this.#exits.set(replica, this.#watchExit(replica));
-    this.#conducting?.returned(member);
-    replica.thawedMs = atMs;
-    this.#onEvent({ kind: 'fault', id: by, slot, state: 'healed', atMs });
-    this.#pauses.wake();
+  /** A change that cannot be saved must not go on: a resumed run would not know of it. */
+  #save(folder: string, state: RosterState): void {
+    try {
+      writeRoster(folder, state);
+    } catch (error) {
+      this.#lives.end();
+      this.#conducting.stop();
+      this.#harness(`the members could not be saved: ${toErrorData(error).message}`);
+    }
   }
 
   #harness(reason: string): void {
+    if (this.#closing) return;
     this.#onEvent({ kind: 'harness', atMs: this.now(), reason });
     this.#pauses.wake();
   }
@@ -367,4 +349,14 @@ export class ThreadCluster implements RunningCluster {
     invariant(replica !== undefined, `slot ${slot} exists`);
     return replica;
   }
+}
+
+/**
+ * Heaps are limited only for `outOfMemory`: in a scenario that has it, and in every cluster of a
+ * test, which may add the fault later.
+ */
+function threadsOf({ faults }: Plan, takesMore: boolean): WorkerOptions {
+  const runsOut = faults.some(({ action }) => action.kind === 'outOfMemory');
+  if (!runsOut && !takesMore) return {};
+  return { resourceLimits: { maxOldGenerationSizeMb: runsOut ? HEAP_MB : HEAP_MAYBE_MB } };
 }

@@ -1,40 +1,53 @@
-/** Keeps a leader elected: sends the conductor's orders to the threads of the members. */
+/** Sends orders to the threads of the members: the conductor's to elect, the roster's to change. */
 import { toErrorData } from '../base/errors.js';
 import type { Member } from '../base/member.js';
-import { Conductor, type ConductorOrder, type MemberView } from '../election/conductor.js';
+import {
+  CONDUCT_EVERY_MS,
+  Conductor,
+  CONDUCTOR_TIMES,
+  type ConductorOrder,
+  type MemberView,
+} from '../election/conductor.js';
+import type { Roster } from '../scenario/roster.js';
 import { monotonicMs } from './clock.js';
-import type { ReplicaHandle } from './replica-handle.js';
+import { leaderOf, type ReplicaHandle } from './replica-handle.js';
 
-const CALL_DEADLINE_MS = 10_000;
-const CONDUCT_EVERY_MS = 5;
+const DEADLINE = { deadlineMs: 10_000 };
+
+export interface ConductingOptions {
+  readonly replicas: readonly ReplicaHandle[];
+  readonly roster: Roster;
+  /** False: members elect by their timers alone, or have no raft. */
+  readonly elects: boolean;
+  readonly onFailure: (reason: string) => void;
+}
 
 export class Conducting {
-  readonly #replicas: readonly ReplicaHandle[];
-  readonly #onFailure: (reason: string) => void;
+  readonly #options: ConductingOptions;
   readonly #conductor: Conductor;
-  #ticking: NodeJS.Timeout | null = null;
+  /** Leaders that have not answered an order to change yet. They get no second one. */
+  readonly #asked = new Set<ReplicaHandle>();
+  #ticking: NodeJS.Timeout | undefined;
 
-  constructor(replicas: readonly ReplicaHandle[], onFailure: (reason: string) => void) {
-    this.#replicas = replicas;
-    this.#onFailure = onFailure;
+  constructor(options: ConductingOptions) {
+    this.#options = options;
     this.#conductor = new Conductor({
-      members: replicas.map(({ member }) => member),
-      viewMaxAgeMs: 300,
-      probeMs: 10,
-      probeMostMs: 100,
-      orderMs: 150,
-      restMs: 400,
+      members: options.roster.membership.voters,
+      ...CONDUCTOR_TIMES,
     });
   }
 
   start(): void {
     this.#ticking = setInterval(() => {
-      for (const order of this.#conductor.tick(monotonicMs())) void this.#order(order);
+      this.#change();
+      if (!this.#options.elects) return;
+      this.#conductor.follow(this.#options.roster.membership);
+      for (const order of this.#conductor.tick(monotonicMs())) this.#order(order);
     }, CONDUCT_EVERY_MS);
   }
 
   stop(): void {
-    if (this.#ticking !== null) clearInterval(this.#ticking);
+    clearInterval(this.#ticking);
   }
 
   view(view: MemberView): void {
@@ -49,21 +62,36 @@ export class Conducting {
     this.#conductor.returned(member);
   }
 
-  /** Sends an order once. If it fails, the conductor sees that in the views and repeats it. */
-  async #order(order: ConductorOrder): Promise<void> {
-    const { worker, alive } = this.#replicas.find(({ member }) => member === order.to)!;
-    if (!alive) return;
-    const options = { deadlineMs: CALL_DEADLINE_MS };
+  #change(): void {
+    const { order } = this.#options.roster;
+    if (order === null) return;
+    const leader = leaderOf(this.#options.replicas);
+    if (leader === null || this.#asked.has(leader)) return;
+    this.#asked.add(leader);
+    void this.#sent(leader.worker.call('change', [order], DEADLINE)).then(() =>
+      this.#asked.delete(leader),
+    );
+  }
+
+  #order(order: ConductorOrder): void {
+    const worker = this.#options.replicas.find(
+      ({ member, alive }) => alive && member === order.to,
+    )?.worker;
+    if (worker === undefined) return;
+    void this.#sent(
+      order.type === 'probe'
+        ? worker.call('probe', [], DEADLINE)
+        : worker.call('campaign', [order], DEADLINE),
+    );
+  }
+
+  /** An order is sent once. If it is lost, the next reports show that, and it is given again. */
+  async #sent(call: Promise<null>): Promise<void> {
     try {
-      if (order.type === 'probe') {
-        await worker.call('probe', [], options);
-      } else {
-        const { term, deadLeader } = order;
-        await worker.call('campaign', [{ term, deadLeader }], options);
-      }
+      await call;
     } catch (error) {
       const { code, message } = toErrorData(error);
-      if (code === 'harness') this.#onFailure(message);
+      if (code === 'harness') this.#options.onFailure(message);
     }
   }
 }

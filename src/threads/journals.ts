@@ -45,6 +45,11 @@ export class Journals implements Disposable {
     return { folder: join(this.#folder, member), sync: this.#sync };
   }
 
+  /** The member never starts again. */
+  discard(member: Member): void {
+    rmSync(this.placeOf(member).folder, { recursive: true, force: true });
+  }
+
   [Symbol.dispose](): void {
     if (this.#sync === null) rmSync(this.#folder, { recursive: true, force: true });
   }

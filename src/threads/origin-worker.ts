@@ -2,7 +2,8 @@
 import { threadId } from 'node:worker_threads';
 import { invariant, LockstepError, type Reply } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
-import type { Member } from '../base/member.js';
+import { REPLICAS_MAX } from '../base/limits.js';
+import { positionOf, slotOf, type Member } from '../base/member.js';
 import { createPrng } from '../base/prng.js';
 import type { OriginFrame } from '../mirror/types.js';
 import { OriginContent } from '../origin/content.js';
@@ -113,6 +114,7 @@ class RunningOrigin {
   readonly #hasher: Hasher;
   readonly #links = new Map<Member, Link>();
   readonly #edges = new Map<Member, Edge>();
+  readonly #edgeTo: (member: Member) => Edge;
   readonly #table = new SegmentTable();
   readonly #pulse = new Pulse((late) => {
     this.#post({ kind: 'late', ...late });
@@ -131,18 +133,20 @@ class RunningOrigin {
     this.#start = start;
     this.#faults = [...start.faults];
     this.#hasher = hasher;
-    const conditions = new SharedConditions(start.links.length, start.conditions);
+    const conditions = new SharedConditions(REPLICAS_MAX, start.conditions);
     const prng = createPrng(start.seed).fork('edges of the origin');
-    start.links.forEach((link, to) => {
-      const { member } = link;
-      const edge = new Edge(conditions, { from: start.links.length, to }, prng.fork(member));
-      this.#edges.set(member, edge);
-      this.connect(link);
-    });
+    this.#edgeTo = (member) =>
+      new Edge(
+        conditions,
+        { from: REPLICAS_MAX, to: positionOf(slotOf(member)) },
+        prng.fork(member),
+      );
+    for (const link of start.links) this.connect(link);
   }
 
   connect({ member, port }: PeerPort): null {
     this.#links.get(member)?.close();
+    if (!this.#edges.has(member)) this.#edges.set(member, this.#edgeTo(member));
     const link = new Link(port, this.#table, () => {
       this.#turn();
     });

@@ -6,6 +6,8 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Reply } from '../base/errors.js';
 import type { Member, Slot } from '../base/member.js';
 import type { MemberView } from '../election/conductor.js';
+import type { ChangeOrder } from '../raft/types.js';
+import type { ReplicaLimits } from '../replica/replica.js';
 import type { ReplicaEvent, ReplicaStatus } from '../replica/types.js';
 import type { Arm } from '../scenario/arms.js';
 import type { OriginSource, OriginTools } from '../origin/source.js';
@@ -28,16 +30,19 @@ import type { PostedPlan } from './posted-plan.js';
 export interface ReplicaStart {
   readonly slot: Slot;
   readonly member: Member;
+  /** The voters that the cluster began with. */
   readonly members: readonly Member[];
+  readonly grows: boolean;
+  readonly limits: Partial<ReplicaLimits>;
   readonly seed: number;
   readonly skip: SkipEncoding;
   readonly timeScale: number;
   readonly timers: boolean;
   readonly arms: readonly Arm[];
-  readonly slots: readonly Slot[];
+
   /** Memory of the run's FaultBudget. */
   readonly budget: SharedArrayBuffer;
-  readonly tolerated: number;
+
   readonly beyondQuorum: boolean;
   /** Memory of the run's SharedConditions. */
   readonly conditions: SharedArrayBuffer;
@@ -46,8 +51,8 @@ export interface ReplicaStart {
   readonly reports: MessagePort;
   /** Null: the journal is in memory. */
   readonly journal: JournalPlace | null;
-  /** How often this member was started before. */
-  readonly restarts: number;
+  /** How many threads of replicas the run started before this one. */
+  readonly ordinal: number;
 }
 
 /**
@@ -64,7 +69,8 @@ export interface ReplicaControl {
   /** Probes the peers. Their answers show in the next views on the report port. */
   probe(): Reply<null>;
   campaign(order: { readonly term: number; readonly deadLeader: Member | null }): Reply<null>;
-  /** A peer came back: this port leads to its new thread. */
+  change(order: ChangeOrder): Reply<null>;
+  /** A peer joined or came back: this port leads to its new thread. */
   connect(peer: PeerPort): Reply<null>;
   /** Watches for the state of one more fault. */
   arm(arm: Arm): Reply<null>;
@@ -116,7 +122,7 @@ export interface OriginControl {
   start(start: OriginStart): Promise<Reply<OriginFacts>>;
   /** Starts to serve openings. Rates and time triggers count from the first delivery. */
   serve(): Reply<null>;
-  /** A member came back: this port leads to its new thread. */
+  /** A member joined or came back: this port leads to its new thread. */
   connect(link: PeerPort): Reply<null>;
   /** Adds a fault whose state members watch for. */
   arm(arm: Arm): Reply<null>;

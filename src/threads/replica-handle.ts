@@ -1,7 +1,7 @@
 /** The main thread's record of a replica's thread, and calls to threads that may not answer. */
 import type { WorkerOptions } from 'node:worker_threads';
 import { toErrorData } from '../base/errors.js';
-import { memberOf, type Member, type Slot } from '../base/member.js';
+import { slotOf, type Member, type Slot } from '../base/member.js';
 import { KINDS } from '../scenario/kind-rows.js';
 import { ControlledWorker } from './control.js';
 import { Lateness } from './lateness.js';
@@ -13,8 +13,8 @@ export interface ReplicaHandle {
   readonly member: Member;
   /** The worker of its current life. */
   worker: ControlledWorker<ReplicaControl>;
-  /** How often the member came back from its journal. */
-  restarts: number;
+  /** It was removed or replaced, and never comes back. */
+  isRetired: boolean;
   alive: boolean;
   serving: boolean;
   /** The last term that it reported. */
@@ -38,10 +38,12 @@ export interface ReplicaHandle {
 
 /** A fault of the scenario that ends a member. */
 export interface Ending {
-  readonly by: string;
+  readonly by: string | undefined;
   readonly reason: string;
   /** The member comes back this long after its end; null: it stays down. */
   readonly restartMs: number | null;
+  /** Its journal is lost, so a new member comes back in its place. */
+  readonly isWiped?: boolean;
 }
 
 /**
@@ -73,15 +75,16 @@ const SEEN_DEADLINE_MS = 1_000;
 /** The state of a member whose thread has not reported yet. */
 const UNSEEN = { serving: false, term: 0, last: 0, ending: null, doom: null, endings: 0 } as const;
 
-/** A new thread for the first member of a slot. */
-export function startHandle(slot: Slot, options: WorkerOptions): ReplicaHandle {
+/** A thread for a new member. It counts as alive once it is started. */
+export function startHandle(member: Member, options: WorkerOptions): ReplicaHandle {
+  const slot = slotOf(member);
   return {
     ...UNSEEN,
     slot,
-    member: memberOf(slot, 1),
+    member,
     worker: threadOf(slot, options),
-    restarts: 0,
-    alive: true,
+    isRetired: false,
+    alive: false,
     frozen: 0,
     slowed: 0,
     thawedMs: Number.NEGATIVE_INFINITY,
@@ -92,7 +95,7 @@ export function startHandle(slot: Slot, options: WorkerOptions): ReplicaHandle {
 /** Makes a new thread for a member that ended. It counts as alive once started from its journal. */
 export function revive(replica: ReplicaHandle, options: WorkerOptions): void {
   const worker = threadOf(replica.slot, options);
-  Object.assign(replica, { ...UNSEEN, worker, restarts: replica.restarts + 1 });
+  Object.assign(replica, { ...UNSEEN, worker });
 }
 
 function threadOf(slot: Slot, options: WorkerOptions): ControlledWorker<ReplicaControl> {

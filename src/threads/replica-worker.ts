@@ -5,10 +5,11 @@
 import { threadId, type MessagePort } from 'node:worker_threads';
 import { LockstepError, type Reply } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
-import type { Member } from '../base/member.js';
+import { REPLICAS_MAX } from '../base/limits.js';
+import { positionOf, slotOf, type Member } from '../base/member.js';
 import { createPrng } from '../base/prng.js';
 import type { OriginFrame } from '../mirror/types.js';
-import type { Message, RaftJournal } from '../raft/types.js';
+import type { ChangeOrder, Message, RaftJournal } from '../raft/types.js';
 import { ReplicaHost, type Inbox } from '../replica/host.js';
 import type { HostIo, Input } from '../replica/types.js';
 import type { Arm } from '../scenario/arms.js';
@@ -49,6 +50,10 @@ export class ReplicaWorker implements ReplicaControl {
 
   campaign(order: { term: number; deadLeader: Member | null }): Reply<null> {
     return answer(() => this.#replica.order({ type: 'campaign', ...order }));
+  }
+
+  change(order: ChangeOrder): Reply<null> {
+    return answer(() => this.#replica.order({ type: 'change', ...order }));
   }
 
   connect(peer: PeerPort): Reply<null> {
@@ -119,13 +124,13 @@ class RunningReplica {
 
   constructor(start: ReplicaStart, hasher: Hasher) {
     const { members, member } = start;
-    const conditions = new SharedConditions(members.length, start.conditions);
+    const conditions = new SharedConditions(REPLICAS_MAX, start.conditions);
     this.#start = start;
     const prng = createPrng(start.seed).fork(start.slot);
-    const from = members.indexOf(member);
+    const from = positionOf(start.slot);
     this.#clock = new HostClock(conditions, from);
     this.#edgeTo = (to) => new Edge(conditions, { from, to }, prng.fork(`edge ${to}`));
-    this.#origin = { link: this.#linkOf(start.origin), edge: this.#edgeTo(members.length) };
+    this.#origin = { link: this.#linkOf(start.origin), edge: this.#edgeTo(REPLICAS_MAX) };
     this.#inbox = new PortInbox(this.#origin.link);
     for (const peer of start.peers) this.connect(peer);
     this.#reporter = new Reporter(start.reports, member);
@@ -160,6 +165,8 @@ class RunningReplica {
         members,
         prng,
         hasher,
+        grows: start.grows,
+        limits: start.limits,
         skip: start.skip,
         timeScale: start.timeScale,
         timers: start.timers,
@@ -171,12 +178,16 @@ class RunningReplica {
     this.#ticker = this.#tickEvery(this.#tickMs);
   }
 
-  /** Links this member with a peer, or with a restarted peer's new thread. */
+  /** Links this member with a peer, in place of any earlier thread in the peer's slot. */
   connect({ member, port }: PeerPort): null {
-    const before = this.#peers.get(member);
-    before?.link.close();
+    for (const [other, { link, edge }] of this.#peers) {
+      if (slotOf(other) !== slotOf(member)) continue;
+      edge.close();
+      link.close();
+      this.#peers.delete(other);
+    }
     const link = this.#linkOf(port);
-    const edge = before?.edge ?? this.#edgeTo(this.#start.members.indexOf(member));
+    const edge = this.#edgeTo(positionOf(slotOf(member)));
     this.#peers.set(member, { link, edge });
     this.#inbox.hear([...this.#peers.values()].map((peer) => peer.link));
     return null;
@@ -273,14 +284,10 @@ class RunningReplica {
   /** Recovered entries lie in memory of their own. Peers receive that memory when they need it. */
   #recover(): RaftJournal | null {
     const journal = this.#journal.recover();
-    const { member, members, restarts } = this.#start;
     const memories = new Set(journal?.entries.map(({ bytes }) => bytes.buffer));
     // The origin's segments count up from 0. These count down, and each is unique within the run.
-    let segment = -1 - members.indexOf(member) - members.length * restarts * SEGMENTS_MAX;
-    for (const memory of memories) {
-      this.#table.add(segment, memory as SharedArrayBuffer);
-      segment -= members.length;
-    }
+    let segment = -1 - this.#start.ordinal * SEGMENTS_MAX;
+    for (const memory of memories) this.#table.add(segment--, memory as SharedArrayBuffer);
     return journal;
   }
 }

@@ -78,6 +78,8 @@ export class Reporter {
   }
 
   turnEnded(host: ReplicaHost): void {
+    // A restarted member may hold everything already, and apply nothing.
+    this.#pendingMark ||= this.#progress === null && host.replica.store.lastSeq > 0;
     if (this.#pendingMark) this.#mark(host.replica);
     const now = monotonicMs();
     const key = viewKey(host.replica);

@@ -1,16 +1,16 @@
 /**
- * Starts the threads of replicas: all of them at first, and later the members that come back from
- * their journals. A returning member gets new ports to all others, which keep running.
+ * Starts the threads of replicas: all of them at first, and later the members that join or come
+ * back from their journals. A later one gets new ports to all others, which keep running.
  */
-import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worker_threads';
-import { slotsOf } from '../base/member.js';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { foundersOf } from '../base/member.js';
 import type { Arm } from '../scenario/arms.js';
 import type { Plan } from '../scenario/types.js';
 import type { ControlledWorker } from './control.js';
 import type { Journals } from './journals.js';
 import type { PeerPort } from './mesh.js';
 import type { OriginControl, ReplicaControl, ReplicaReport, ReplicaStart } from './protocol.js';
-import { revive, type ReplicaHandle } from './replica-handle.js';
+import type { ReplicaHandle } from './replica-handle.js';
 
 /** For a thread that still has to load. A busy machine takes long to load all of them. */
 const START_DEADLINE_MS = 60_000;
@@ -21,8 +21,8 @@ export interface StarterOptions {
   readonly origin: ControlledWorker<OriginControl>;
   /** Null: journals are in memory, and no member comes back. */
   readonly journals: Journals | null;
-  readonly threads: WorkerOptions;
-  readonly shared: Pick<ReplicaStart, 'budget' | 'tolerated' | 'conditions'>;
+
+  readonly shared: Pick<ReplicaStart, 'budget' | 'grows' | 'conditions'>;
   readonly arms: () => readonly Arm[];
   readonly onReport: (replica: ReplicaHandle, report: ReplicaReport) => void;
 }
@@ -30,8 +30,6 @@ export interface StarterOptions {
 export class Starter implements Disposable {
   readonly #options: StarterOptions;
   readonly #reportPorts: MessagePort[] = [];
-  /** Members come back one at a time, so that each is linked to all that run by then. */
-  #last: Promise<void> = Promise.resolve();
 
   constructor(options: StarterOptions) {
     this.#options = options;
@@ -42,7 +40,7 @@ export class Starter implements Disposable {
     peers: readonly PeerPort[],
     origin: MessagePort,
   ): Promise<{ readonly threadId: number; readonly file: string }> {
-    const { plan, replicas, journals, shared, arms, onReport } = this.#options;
+    const { plan, journals, shared, arms, onReport } = this.#options;
     const { slot, member, worker } = replica;
     const { port1, port2 } = new MessageChannel();
     this.#reportPorts.push(port1);
@@ -52,33 +50,27 @@ export class Starter implements Disposable {
     const { seed, skip, timeScale, election, beyondQuorum } = plan;
     const start: ReplicaStart = {
       ...{ slot, member, seed, skip, timeScale, beyondQuorum, peers, origin, ...shared },
-      members: replicas.map((each) => each.member),
-      slots: slotsOf(plan.replicas),
+      members: foundersOf(plan.replicas),
+      limits: plan.log ?? {},
       timers: election !== 'conductor',
       arms: arms(),
       reports: port2,
       journal: journals?.placeOf(member) ?? null,
-      restarts: replica.restarts,
+      ordinal: this.#reportPorts.length - 1,
     };
     const transfer = [port2, origin, ...peers.map(({ port }) => port)];
     return worker.call('start', [start], { deadlineMs: START_DEADLINE_MS, transfer });
-  }
-
-  /** Starts a new thread for a member that ended. Resolves once it runs from its journal. */
-  restart(replica: ReplicaHandle): Promise<void> {
-    const next = this.#last.then(() => this.#restart(replica));
-    this.#last = next.catch(() => undefined);
-    return next;
   }
 
   [Symbol.dispose](): void {
     for (const port of this.#reportPorts) port.close();
   }
 
-  async #restart(replica: ReplicaHandle): Promise<void> {
-    const { replicas, origin, threads } = this.#options;
+  /** Starts a member beside those that run. Calls must not overlap, or two would not be linked. */
+  async startLater(replica: ReplicaHandle): Promise<void> {
+    const { replicas, origin } = this.#options;
     const { member } = replica;
-    revive(replica, threads);
+
     const toOrigin = new MessageChannel();
     const living = replicas.filter((other) => other !== replica && other.alive);
     const links = living.map((peer) => ({ peer, channel: new MessageChannel() }));
@@ -89,7 +81,6 @@ export class Starter implements Disposable {
     for (const { peer, channel } of links) {
       connect(peer.worker, { member, port: channel.port2 }).catch(() => undefined);
     }
-    replica.alive = true;
   }
 }
 

@@ -1,5 +1,6 @@
 /** Finds the members and links that a fault strikes at this moment. */
-import type { Member, Slot } from '../base/member.js';
+import { REPLICAS_MAX } from '../base/limits.js';
+import { positionOf, slotsOf, type Member } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
 import { touchedLinks, type TouchedLinks } from '../scenario/links.js';
 import {
@@ -26,28 +27,32 @@ export class Targets {
 
   /** The living member that the fault strikes; null: no member matches its target. */
   member(action: MemberAction, { id, target }: FaultPlan): ReplicaHandle | null {
-    return resolveStruck(action, target, this.#members(id));
+    return resolveStruck(action, target, this.members(id));
   }
 
   /** Null: the fault has no links to strike at this moment. */
   links(action: LinkAction, { id }: FaultPlan): TouchedLinks | null {
-    const positionOf = (target: Target | null): number | null => {
-      const replica = resolveTarget(target, this.#members(id));
-      return replica === null ? null : this.#replicas.indexOf(replica);
+    const find = (target: Target | null): number | null => {
+      const replica = resolveTarget(target, this.members(id));
+      return replica === null ? null : positionOf(replica.slot);
     };
     return touchedLinks(action, {
-      slots: this.#replicas.map(({ slot }) => slot),
-      leader: positionOf({ kind: 'leader' }),
-      positionOf,
+      slots: slotsOf(REPLICAS_MAX),
+      seated: this.#replicas.map(({ slot }) => slot),
+      leader: find({ kind: 'leader' }),
+      positionOf: find,
     });
   }
 
   /** Whom a leader that steps down names. */
   successor(action: MemberAction): Member | 'best' | null {
-    return transferTarget(action, (named) => this.#memberOf(named));
+    return transferTarget(
+      action,
+      (named) => this.#replicas.find(({ slot }) => slot === named)?.member,
+    );
   }
 
-  #members(id: string): LivingMembers<ReplicaHandle> {
+  members(id: string): LivingMembers<ReplicaHandle> {
     const living = this.living();
     return {
       living,
@@ -56,9 +61,5 @@ export class Targets {
       lastOf: ({ last }) => last,
       draw: (bound) => this.#draws.below(id, bound),
     };
-  }
-
-  #memberOf(slot: Slot): Member {
-    return this.#replicas.find((replica) => replica.slot === slot)!.member;
   }
 }

@@ -1,9 +1,11 @@
 /**
  * Tracks which members could do their work, and when. The cluster owes progress and a leader while
  * a majority takes part: members that have not ended, are not stopped and are not cut off from the
- * others.
+ * others. While members change, it takes a majority of the voters at every step.
  */
-import type { Slot } from '../base/member.js';
+import { memberOf, slotOf, type Member, type Slot } from '../base/member.js';
+import { isMajority } from '../base/membership.js';
+import type { MemberChange } from '../scenario/driver.js';
 import { Spans, type Span } from './spans.js';
 
 /** A fault or an ended process that keeps members from their work. */
@@ -16,12 +18,41 @@ export interface Hold {
 }
 
 export class Availability {
-  readonly #members: ReadonlyMap<Slot, Spans>;
+  readonly #members: Map<Slot, Spans>;
+  readonly #seated: Map<Slot, Member>;
+  readonly #voters: Set<Member>;
+  readonly #wanted: Set<Member>;
   readonly #holds = new Map<string, Hold>();
   readonly #withoutMajority = new Spans();
 
   constructor(slots: readonly Slot[]) {
     this.#members = new Map(slots.map((slot) => [slot, new Spans()]));
+    this.#seated = new Map(slots.map((slot) => [slot, memberOf(slot, 1)]));
+    this.#voters = new Set(this.#seated.values());
+    this.#wanted = new Set(this.#voters);
+  }
+
+  changed({ slot, member, state, atMs }: MemberChange): void {
+    if (state === 'joined') {
+      if (!this.#members.has(slot)) this.#members.set(slot, new Spans());
+      this.#seated.set(slot, member);
+      this.#wanted.add(member);
+    } else if (state === 'voter') this.#voters.add(member);
+    else this.#wanted.delete(member);
+    if (state === 'removed' || state === 'replaced') this.#voters.delete(member);
+    this.#turn(atMs);
+  }
+
+  /** The changes that the cluster still has to commit. Nothing is owed to a member that ended. */
+  get owedChanges(): string[] {
+    const joining = [...this.#wanted].filter(
+      (member) => !this.#voters.has(member) && !this.#holds.has(endOf(slotOf(member))),
+    );
+    const leaving = [...this.#voters].filter((member) => !this.#wanted.has(member));
+    return [
+      ...joining.map((member) => `${member} was not made a voter`),
+      ...leaving.map((member) => `${member} was not removed`),
+    ];
   }
 
   /** @param by  the id of the fault; `released` takes the same one */
@@ -72,7 +103,17 @@ export class Availability {
   #turn(atMs: number): void {
     const holds = [...this.#holds.values()];
     const out = new Set(holds.flatMap((hold) => hold.out));
-    this.#withoutMajority.turn(out.size * 2 >= this.#members.size, atMs);
+    const takesPart = (member: Member): boolean =>
+      this.#seated.get(slotOf(member)) === member && !out.has(slotOf(member));
+    // The worst step on the way: those that leave are gone, but only if they took part.
+    const between = [...this.#voters].filter(
+      (voter) => this.#wanted.has(voter) || !takesPart(voter),
+    );
+    const steps = [[...this.#voters], between, [...this.#wanted]].filter(
+      ({ length }) => length > 0,
+    );
+    const hasMajority = steps.every((voters) => isMajority(voters, takesPart));
+    this.#withoutMajority.turn(!hasMajority, atMs);
     const held = new Set(holds.flatMap(({ slots }) => slots));
     for (const [slot, spans] of this.#members) spans.turn(held.has(slot), atMs);
   }

@@ -6,7 +6,7 @@ import { listText, packed, type Gapped } from '../base/packed-gaps.js';
 import { Secret } from '../base/secret.js';
 import type { Member, Slot } from '../base/member.js';
 import type { ReplicaEvent } from '../replica/types.js';
-import type { ClusterEvent } from '../scenario/driver.js';
+import type { ClusterEvent, MemberChange } from '../scenario/driver.js';
 import type { DriverName, Plan } from '../scenario/types.js';
 import type { Blamed } from './blame.js';
 import type { Reason, RunSummary } from './types.js';
@@ -18,6 +18,7 @@ export type MemberEvent = ReplicaEvent & { readonly slot: Slot; readonly member?
 
 export type RunEventBody =
   | MemberEvent
+  | Omit<MemberChange, 'atMs'>
   /** The first event of a run. */
   | {
       readonly kind: 'run';
@@ -55,7 +56,7 @@ export type RunEventBody =
       readonly kind: 'exit';
       readonly slot: Slot;
       readonly fault: boolean;
-      readonly by?: string;
+      readonly by?: string | undefined;
       readonly blame?: Blamed;
       readonly reason: string;
     }

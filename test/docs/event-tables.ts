@@ -46,6 +46,10 @@ const OF_THE_RUN = {
       reason: 'of the last two states',
     },
   },
+  member: {
+    about: 'a `member` takes a step into the cluster or out of it',
+    fields: { state: '`joined` (it runs), `voter`, `leaving`, then `removed` or `replaced`' },
+  },
   violation: {
     about: 'a safety rule was broken. `slot` is null if the whole cluster broke it',
     fields: { property: 'the rule', seq: 'the sequence, or null', text: 'what happened' },
@@ -70,6 +74,14 @@ const OF_MEMBERS = {
       term: '',
       leader: 'the member that it follows, or null',
       cause: 'why it changed',
+    },
+  },
+  membership: {
+    about: 'the replica applied a change of members',
+    fields: {
+      version: 'how many changes there were',
+      voters: '',
+      learners: 'they get the log and do not count',
     },
   },
   transfer: {

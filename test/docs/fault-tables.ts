@@ -32,6 +32,12 @@ export function faultTables(row: (...cells: readonly string[]) => string): reado
         return row(`\`${kind}\``, target, parametersOf(kind), about, onThreads(kind));
       }),
     },
+    {
+      page: PAGE,
+      name: 'membership',
+      columns: ['kind', 'what it does'],
+      rows: of('membership').map((kind) => row(`\`${kind}\``, factsOf(kind).about)),
+    },
     { page: PAGE, name: 'links', columns, rows: rows(of('links')) },
     { page: PAGE, name: 'origin', columns, rows: rows(of('origin')) },
     { page: PAGE, name: 'whole', columns, rows: rows(of('all', 'meta')) },

@@ -191,9 +191,9 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen: a node that crashed is left out of the final reads',
     edits: [
       {
-        file: 'src/threads/cluster.js',
-        find: "this.#onEvent({ kind: 'exit', slot,",
-        replace: "if (fault) this.#onEvent({ kind: 'exit', slot,",
+        file: 'src/threads/lives.js',
+        find: "this.#options.onEvent({ kind: 'exit', slot,",
+        replace: "if (ending) this.#options.onEvent({ kind: 'exit', slot,",
       },
     ],
     test: 'test/threads/exit.test.ts',

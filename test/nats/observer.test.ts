@@ -13,7 +13,7 @@ const LED: MemberSight = {
 
 it('observer: a leader of an old term is not reported as the leader', () => {
   const events: ClusterEvent[] = [];
-  const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(0)), 1);
+  const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(0)), false);
   const observer = new Observer({
     ...{ slots: ['r1', 'r2'], budget, faults: [] },
     ...{ now: () => 0, onEvent: (event: ClusterEvent) => events.push(event) },
@@ -38,7 +38,7 @@ it('observer: a fault that waits for a skip is due once the leader has passed ov
   const faults = planOf({
     faults: [{ id: 'f', stepDown: 'leader', when: { skipped: 100 } }],
   }).faults;
-  const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(1)), 1);
+  const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(1)), false);
   const observer = new Observer({
     ...{ slots: ['r1', 'r2'], budget, faults, now: () => 0 },
     onEvent: (event) => {
@@ -57,7 +57,7 @@ it('observer: a fault that waits for a skip is due once the leader has passed ov
 
 it('observer: an opening seen without a leader belongs to the next leader', () => {
   const opened: string[] = [];
-  const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(0)), 1);
+  const budget = new FaultBudget(new Int32Array(FaultBudget.wordsFor(0)), false);
   const observer = new Observer({
     ...{ slots: ['r1', 'r2'], budget, faults: [], now: () => 0 },
     onEvent: (event) => {

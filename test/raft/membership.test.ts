@@ -4,7 +4,29 @@ import { encodeMembership, founding, type Membership } from '../../src/base/memb
 import type { Raft } from '../../src/raft/raft.js';
 import type { Entry } from '../../src/raft/types.js';
 import { Network } from './network.js';
-import { A, accepted, append, B, batchOf, C, entryAt, FIVE, flow, followerOf, heartbeatReply, journalOf, leaderOf, memberOf, rest, settledLeader, THREE, ticks, timeoutNow, vote, voteReply } from './stage.js';
+import {
+  A,
+  accepted,
+  append,
+  B,
+  batchOf,
+  C,
+  entryAt,
+  FIVE,
+  flow,
+  followerOf,
+  heartbeatReply,
+  journalOf,
+  leaderOf,
+  memberOf,
+  rest,
+  settledLeader,
+  THREE,
+  ticks,
+  timeoutNow,
+  vote,
+  voteReply,
+} from './stage.js';
 
 const D = 'r4.1';
 const FOUR = [...THREE, D];
@@ -17,7 +39,10 @@ function configAt(index: number, term: number, membership: Membership): Entry {
 
 /** A member whose journal ends with this membership. */
 function knowing(membership: Membership, member = A): Raft {
-  return memberOf({ member, journal: { ...journalOf([1]), entries: [configAt(1, 1, membership)] } });
+  return memberOf({
+    member,
+    journal: { ...journalOf([1]), entries: [configAt(1, 1, membership)] },
+  });
 }
 
 function want(raft: Raft, wanted: readonly string[]): boolean {
@@ -116,13 +141,16 @@ describe('membership: other members', () => {
     expect(raft.membership).toEqual(founding(THREE));
   });
 
-  it.each([WITHOUT_C, undefined])('a chunk replaces the membership of the log: %j', (membership) => {
-    const raft = knowing(LEARNING);
-    const chunk = { index: 9, term: 2, hash: 0n, membership, after: 0, commands: batchOf() };
-    raft.step({ type: 'install', from: B, to: A, term: 2, chunk });
-    expect(raft.membership).toEqual(membership ?? founding(THREE));
-    expect(raft.ready().persist!.cuts![0]!.membership).toEqual(membership);
-  });
+  it.each([WITHOUT_C, undefined])(
+    'a chunk replaces the membership of the log: %j',
+    (membership) => {
+      const raft = knowing(LEARNING);
+      const chunk = { index: 9, term: 2, hash: 0n, membership, after: 0, commands: batchOf() };
+      raft.step({ type: 'install', from: B, to: A, term: 2, chunk });
+      expect(raft.membership).toEqual(membership ?? founding(THREE));
+      expect(raft.ready().persist!.cuts![0]!.membership).toEqual(membership);
+    },
+  );
 
   it('a restart takes the membership of the last cut', () => {
     const applied = [{ index: 5, term: 1, hash: 0n, membership: WITHOUT_C, commands: [] }];

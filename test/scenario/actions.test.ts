@@ -186,8 +186,8 @@ describe('actions: refused', () => {
       '.factor: "2x" is not a factor from 0.1 to 10, such as 1.5',
     ],
     [
-      { wipe: 'leader', restartAfter: '1s' },
-      `.restartAfter: wipe does not take it; ${takersOf('restartAfter')} do`,
+      { replace: 'leader', restartAfter: '1s' },
+      `.restartAfter: replace does not take it; ${takersOf('restartAfter')} do`,
     ],
     [
       { tornTail: 'leader', restartAfter: '0ms' },

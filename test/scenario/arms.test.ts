@@ -20,7 +20,7 @@ function fault(id: string, target: Target | null, state: StateTrigger): FaultPla
 }
 
 function budgetOf(faults: readonly FaultPlan[]): FaultBudget {
-  return new FaultBudget(new Int32Array(FaultBudget.wordsFor(faults.length)), 1);
+  return new FaultBudget(new Int32Array(FaultBudget.wordsFor(faults.length)), false);
 }
 
 function armed(faults: readonly FaultPlan[], who: string, budget = budgetOf(faults)): Arms {
@@ -39,7 +39,12 @@ interface Seen {
 
 function view({ serving = false, skipsAccepted = 0, stored = 0, on, ...log }: Seen): ReplicaView {
   const appendedOn = (members: number): boolean => members === on;
-  return { serving, skipsAccepted, stored, log: { role: 'follower', term: 1, ...log, appendedOn } };
+  return {
+    serving,
+    skipsAccepted,
+    stored,
+    log: { isSendingChunks: false, role: 'follower', term: 1, ...log, appendedOn },
+  };
 }
 
 /** A leader whose noop is applied. */

@@ -141,9 +141,10 @@ describe('demands: impossible faults are refused', () => {
         'out',
     ],
     [
-      { faults: [{ stepDown: 'leader', when: { phase: 'snapshot' } }] },
+      { replicas: 1, faults: [{ replace: 'r1', at: '0ms' }] },
       'sim',
-      'stepDown cannot happen on sim: comes with snapshots; change the fault, or leave it out',
+      'replace cannot happen on sim: a cluster of one has raft only if the faults that it starts with add a ' +
+        'replica; change the fault, or leave it out',
     ],
   ])('%j', (scenario, driver, text) => {
     expect(line(scenario, driver)).toBe(`a.yaml: faults[0]: ${text}`);

@@ -33,6 +33,7 @@ describe('schema: for editors', () => {
     const all = [...mappings(schema, '')];
     expect(all.map(([path]) => path)).toEqual([
       '',
+      '.log',
       '.origin',
       '.origin.synthetic',
       '.origin.synthetic.gaps[]',
@@ -46,6 +47,7 @@ describe('schema: for editors', () => {
       '.sim',
       ...['.sim.conditions', '.sim.conditions.peers'],
       ...['.sim.conditions.origin', '.sim.conditions.control'],
+      ...['', '.peers', '.origin', '.control'].map((part) => `.sim.healedTo${part}`),
       ...['.sim.tuning', '.sim.tuning.limits', '.sim.tuning.window'],
       ...['.sim.load', '.sim.load.burst', '.sim.fates[]', '.sim.found'],
       '.expect',

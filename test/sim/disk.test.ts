@@ -4,7 +4,7 @@ import { createPrng } from '../../src/base/prng.js';
 import type { Entry, Persist } from '../../src/raft/types.js';
 import { Agenda } from '../../src/sim/agenda.js';
 import { MemoryDisk } from '../../src/sim/disk.js';
-import { decodeWrite, encodeWrite } from '../../src/sim/journal.js';
+
 import { hasher } from './stage.js';
 
 describe('sim: disk', () => {
@@ -95,7 +95,7 @@ describe('sim: disk', () => {
     expect(disk.lastIndex).toBe(1);
   });
 
-  it('torn: struck in the middle of the next write of entries, whose last record is found torn', () => {
+  it('torn: struck in the middle of the next write of entries, which is found torn', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { agenda, disk, ended, write } = stage(seed);
       let strikes = 0;
@@ -109,7 +109,7 @@ describe('sim: disk', () => {
       write(writeOf(2, 1, entryOf(1, 1), entryOf(2, 1)));
       agenda.runUntil(1_000);
       expect([strikes, ended, disk.torn]).toEqual([1, ['1 durable'], 1]);
-      expect(disk.recover()!.entries).toEqual([entryOf(1, 1)]);
+      expect(disk.recover()!.entries).toEqual([]);
     }
   });
 
@@ -172,13 +172,14 @@ describe('sim: disk', () => {
     expect([...kept].sort()).toEqual([1, 2, 3]);
   });
 
-  it('a write cut in its middle leaves its first entries at most; recovery drops the torn one', () => {
+  it('recovery drops a torn write whole, and later writes that reached the disk before it', () => {
     const kept = new Set<string>();
     for (let seed = 1; seed <= 60; seed++) {
       const { agenda, disk, write } = stage(seed);
       write(writeOf(1, 1, entryOf(1, 1), entryOf(2, 1), entryOf(3, 1)));
       agenda.runUntil(1_000);
       write({ ...writeOf(2, 2, entryOf(2, 2), entryOf(3, 2)), vote: 'r2.1' });
+      write({ ...writeOf(3, 2, entryOf(4, 2)), vote: 'r2.1' });
       disk.crash();
       const { term, vote, entries } = disk.recover()!;
       kept.add(`${term} ${vote}: ${entries.map((entry) => entry.term).join(' ')} ${disk.torn}`);
@@ -186,60 +187,9 @@ describe('sim: disk', () => {
     expect([...kept].sort()).toEqual([
       '1 r1.1: 1 1 1 0',
       '1 r1.1: 1 1 1 1',
-      '2 r2.1: 1 1 1 1',
-      '2 r2.1: 1 2 1',
       '2 r2.1: 1 2 2 0',
+      '2 r2.1: 1 2 2 1',
+      '2 r2.1: 1 2 2 2 0',
     ]);
-  });
-});
-
-describe('sim: journal', () => {
-  const entries: Entry[] = [
-    { term: 3, index: 8, kind: 'noop', count: 0, bytes: new Uint8Array(0) },
-    { term: 3, index: 9, kind: 'batch', count: 2, bytes: Uint8Array.of(1, 2, 3) },
-  ];
-  const write: Persist = { ticket: 4, term: 3, vote: 'r1.1', entries };
-  const bytes = encodeWrite(write, hasher);
-  const cuts = [
-    { term: 2, index: 6, hash: 9n, from: 6, commands: null },
-    {
-      term: 3,
-      index: 7,
-      hash: 2n ** 63n,
-      from: 6,
-      commands: { count: 1, bytes: Uint8Array.of(7) },
-    },
-  ];
-
-  it('a whole write is read back as it was', () => {
-    const state = { term: 3, vote: 'r1.1' };
-    expect(decodeWrite(bytes, hasher)).toEqual({ state, cuts: [], entries, isTorn: false });
-    const withCuts = encodeWrite({ ...write, cuts }, hasher);
-    expect(decodeWrite(withCuts, hasher)).toEqual({ state, cuts, entries, isTorn: false });
-    const voteless = encodeWrite({ ...write, vote: null, entries: [] }, hasher);
-    const none = { state: { term: 3, vote: null }, cuts: [], entries: [], isTorn: false };
-    expect(decodeWrite(voteless, hasher)).toEqual(none);
-  });
-
-  it('cut at any byte: whole records before the cut, nothing of the torn one', () => {
-    const counts: string[] = [];
-    for (let cut = 0; cut < bytes.length; cut++) {
-      const { state, entries: left, isTorn } = decodeWrite(bytes.subarray(0, cut), hasher);
-      expect(left).toEqual(entries.slice(0, left.length));
-      counts.push(`${state === null ? 0 : 1 + left.length}${isTorn ? ' torn' : ''}`);
-    }
-    const edges = counts.filter((text) => !text.endsWith('torn'));
-    expect(edges).toEqual(['0', '1', '2']);
-    expect(counts).toEqual([...counts].sort());
-  });
-
-  it('reading stops at any corrupt byte', () => {
-    for (let at = 0; at < bytes.length; at++) {
-      const spoilt = bytes.slice();
-      spoilt[at]! ^= 0x10;
-      const { state, entries: left, isTorn } = decodeWrite(spoilt, hasher);
-      expect(isTorn).toBe(true);
-      expect(state === null ? 0 : 1 + left.length).toBe(at < 25 ? 0 : at < 58 ? 1 : 2);
-    }
   });
 });

@@ -176,7 +176,7 @@ describe('sim: invariants: raft', () => {
     const ends = { from: 'r2.1', to: 'r1.1' } as const;
     const vote = { ...ends, type: 'vote', lastIndex: 1, lastTerm: 1 } as const;
     const reads = (message: Message): Finding => {
-      r1.restarts().on('received', message);
+      r1.restarts().on('reads', message, { log: { membership: { voters: ['r2.1'] } } });
       return stands(3);
     };
     const reply = (term: number): Message => ({ ...ends, type: 'heartbeatReply', term });

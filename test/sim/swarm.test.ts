@@ -56,10 +56,8 @@ describe('sim: swarm: seeds', () => {
     const same = (focus: SwarmFocus) => (seed: number) =>
       isDeepStrictEqual(drawSwarm(seed, { focus }), drawSwarm(seed));
     const counts = FOCUSES.map((focus) => seeds.filter(same(focus)).length);
-    expect([counts.every((count) => count >= 3), counts.reduce((a, b) => a + b)]).toEqual([
-      true,
-      seeds.length,
-    ]);
+    expect(counts.filter((count) => count < 3)).toEqual([]);
+    expect(seeds.filter((seed) => !FOCUSES.some((focus) => same(focus)(seed)))).toEqual([]);
   });
 
   it('one fault less -> nothing before it changes', async () => {

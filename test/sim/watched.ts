@@ -1,5 +1,6 @@
 /** Made-up members under the watch of one invariant. A test gives only the fields that matter. */
 import { loadHasher } from '../../src/base/hasher.js';
+import { foundersOf } from '../../src/base/member.js';
 import type { Role, RoleCause } from '../../src/raft/types.js';
 import type { ReplicaEvent } from '../../src/replica/types.js';
 import type { JournalView } from '../../src/sim/disk.js';
@@ -25,7 +26,7 @@ export interface MadeUp {
   restarts(): MadeUp;
 }
 
-export const RUN: Omit<Run, 'nodeOf' | 'votersOf'> = {
+export const RUN: Omit<Run, 'nodeOf' | 'founders' | 'votersOf'> = {
   hasher: await loadHasher(),
   timeScale: 0.05,
   gateOf: 'member',
@@ -54,6 +55,7 @@ export function watched(
   const run: Run = {
     ...RUN,
     nodeOf: (member) => nodes.find((node) => node.member === member)!,
+    founders: foundersOf(voters),
     votersOf: () => nodes.slice(0, voters),
     ...settings,
   };

@@ -242,10 +242,10 @@ describe('sim: words: states', () => {
     expect(opened).toBe(-1);
   });
 
-  it('phase snapshot: skipped, with the reason', async () => {
+  it('phase snapshot: not reached while no member needs chunks', async () => {
     const run = await played({ faults: [{ kill: 'leader', when: { phase: 'snapshot' } }] });
     expect(run.summary.faults.map(({ status, reason }) => [status, reason])).toEqual([
-      ['skipped', 'comes with snapshots'],
+      ['uncovered', 'waited for phase = snapshot; last seen 0'],
     ]);
   });
 });

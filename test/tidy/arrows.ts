@@ -42,7 +42,7 @@ const ARROWS: Readonly<Record<string, Arrows>> = {
   // The driver with worker threads.
   threads: { value: [...DRIVEN, 'journal'], type: [] },
   // The driver with virtual time, its invariants and sweeps.
-  sim: { value: DRIVEN, type: [] },
+  sim: { value: [...DRIVEN, 'journal'], type: [] },
   // Output folders and claims on them.
   files: { value: ['base'], type: [] },
   // Builds the HTML report.

@@ -11,7 +11,7 @@ export const PLAYED: Readonly<Partial<Record<FaultKind, string>>> = {
   stepDown:
     "asked of the stream's leader; `to` a slot is its wish (from 2.11 on), `to: none` cannot be",
   kill: 'SIGKILL; with `restartAfter` it is started again',
-  wipe: 'SIGKILL, then its store is removed',
+  wipe: 'SIGKILL, then its store is removed; with `restartAfter` it starts empty',
   reload: 'SIGHUP',
   freeze: 'SIGSTOP and SIGCONT',
   partition: 'routes go through proxies that hold what is sent; every shape, `between: origin` too',
@@ -26,6 +26,7 @@ export const PLAYED: Readonly<Partial<Record<FaultKind, string>>> = {
 };
 
 const NO_DISK = 'nothing makes the disk of one server fail or slow down';
+const NO_SPARE = 'lockstep starts no spare server and changes no peers of a stream';
 const NOTHING = 'nothing makes a server suffer it';
 
 const WHY_NOT: Readonly<Partial<Record<FaultKind, string>>> = {
@@ -38,6 +39,9 @@ const WHY_NOT: Readonly<Partial<Record<FaultKind, string>>> = {
   tornTail: NO_DISK,
   slowDisk: NO_DISK,
   diskFull: NO_DISK,
+  addReplica: NO_SPARE,
+  removeReplica: NO_SPARE,
+  replace: NO_SPARE,
   clockRate: 'a server has the clock of its machine',
   slow: 'nothing slows one server down; freeze stops it for a while',
   failPropose: "a server's proposals cannot be refused from outside",

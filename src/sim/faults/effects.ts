@@ -9,7 +9,13 @@ import type { ReplicaEvent } from '../../replica/types.js';
 import { KINDS } from '../../scenario/kind-rows.js';
 import type { TouchedLinks } from '../../scenario/links.js';
 import { flapInputs, transferTarget } from '../../scenario/target.js';
-import type { ActionOf, FaultKind, OriginAction, SimOriginAction } from '../../scenario/types.js';
+import type {
+  ActionOf,
+  FaultKind,
+  MembershipAction,
+  OriginAction,
+  SimOriginAction,
+} from '../../scenario/types.js';
 import type { DiskFailure } from '../disk.js';
 import type { SimLink } from '../link.js';
 import type { Give, SimNode } from '../node.js';
@@ -43,7 +49,10 @@ export interface Stage {
 /** A fault of the origin returns false if it finds nothing to strike. */
 export type Effect<K extends FaultKind> = (action: ActionOf<K>, stage: Stage) => unknown;
 
-export const EFFECTS: { readonly [K in FaultKind]: Effect<K> } = {
+/** Changes of members are the same on every driver: scenario/roster.ts makes them. */
+type OwnKind = Exclude<FaultKind, MembershipAction['kind']>;
+
+export const EFFECTS: { readonly [K in OwnKind]: Effect<K> } = {
   stepDown(action, { world, node, give }) {
     give(node, { type: 'stepDown', to: transferTarget(action, (slot) => world.node(slot).member) });
   },

@@ -2,7 +2,7 @@
  * Decides when and whom the faults of a scenario strike, within its budget. Timed faults strike
  * between turns. Faults armed for a state strike in the middle of the turn that reaches it.
  */
-import type { Slot } from '../../base/member.js';
+import { positionOf, type Slot } from '../../base/member.js';
 import type { ReplicaEvent, ReplicaView } from '../../replica/types.js';
 import { Arms, armsOf, furthestSeen, waitsForState, type Arm } from '../../scenario/arms.js';
 import { FaultBudget, OVER_BUDGET, refusedStrike } from '../../scenario/budget.js';
@@ -13,6 +13,7 @@ import {
   factsOf,
   isLinkAction,
   isMemberAction,
+  isMembershipAction,
 } from '../../scenario/kinds.js';
 import { resolveStruck, resolveTarget } from '../../scenario/target.js';
 import type { FaultPlan, Plan, Target } from '../../scenario/types.js';
@@ -145,7 +146,7 @@ export class SimInjector {
     const strike = this.#aim(fault, self);
     if (strike === null) return false;
     const struck = isMemberAction(action) ? strike.node : null;
-    const reason = this.#book(strike);
+    const reason = strike.refusal === undefined ? this.#book(strike) : strike.refusal;
     if (reason !== null) {
       this.#striker.tell({ fault, node: struck }, 'skipped', { reason, ...linksOf(strike) });
       return true;
@@ -158,11 +159,15 @@ export class SimInjector {
   }
 
   /** Null: there is nothing to strike at this moment. */
-  #aim(fault: FaultPlan, self: SimNode | null): Strike | null {
+  #aim(fault: FaultPlan, self: SimNode | null): (Strike & { refusal?: string | null }) | null {
     const { action, target } = fault;
     // For faults that it triggers, an elected member is the leader even before its mirror is open.
     const leader = self?.replica?.log.role === 'leader' ? self : undefined;
     const members = this.#striker.members(fault, leader);
+    if (isMembershipAction(action)) {
+      const aimed = this.#striker.roster.aim(action, members);
+      return aimed && { fault, node: this.#options.world.node(aimed.slot), refusal: aimed.refusal };
+    }
     if (isLinkAction(action)) {
       const touched = this.#striker.links(action, (who) => resolveTarget(who, members));
       return touched && { fault, node: null, touched };
@@ -192,11 +197,15 @@ export class SimInjector {
 
   /** A restarted member remembers its vote and all that it acknowledged, so it is healthy again. */
   #release({ fault: { action }, node, touched }: Strike): void {
-    const { world, plan } = this.#options;
+    const { plan } = this.#options;
     if (touched && !plan.beyondQuorum) this.#budget.mend(touched.apart);
     if (node === null || !breaksMember(action)) return;
-    const position = world.nodes.indexOf(node);
-    if (!endsMember(action.kind)) return this.#budget.mend([position]);
+    if (endsMember(action.kind)) this.#forgetEndings(node);
+    else this.#budget.mend([positionOf(node.slot)]);
+  }
+
+  #forgetEndings(node: SimNode): void {
+    const position = positionOf(node.slot);
     this.#budget.mend(this.#endings.filter((at) => at === position));
     this.#endings = this.#endings.filter((at) => at !== position);
     this.ended.delete(node.slot);
@@ -204,6 +213,9 @@ export class SimInjector {
 
   #rules(): Rules {
     return {
+      budget: this.#budget,
+      sparesRemoved: false,
+      retired: (node) => this.#forgetEndings(node),
       mayEnd: ({ node }) => {
         if (this.ended.has(node.slot)) return false;
         this.ended.add(node.slot);

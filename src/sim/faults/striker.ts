@@ -6,8 +6,15 @@
 import { createPrng, type Prng } from '../../base/prng.js';
 import type { ReplicaEvent } from '../../replica/types.js';
 import type { ClusterEvent, FaultMore, FaultState } from '../../scenario/driver.js';
-import { durationMs, factsOf, isMemberAction, restartMsOf } from '../../scenario/kinds.js';
+import {
+  durationMs,
+  factsOf,
+  isMemberAction,
+  isMembershipAction,
+  restartMsOf,
+} from '../../scenario/kinds.js';
 import { touchedLinks, type TouchedLinks } from '../../scenario/links.js';
+import type { Roster } from '../../scenario/roster.js';
 import type { LivingMembers } from '../../scenario/target.js';
 import { Touches } from '../../scenario/touches.js';
 import type { FaultKind, FaultPlan, LinkAction, Target } from '../../scenario/types.js';
@@ -15,6 +22,7 @@ import type { DiskFailure } from '../disk.js';
 import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
 import { EFFECTS, usOf, type Effect, type Stage } from './effects.js';
+import { SimSeating, type SeatingRules } from './seating.js';
 import { LinkTroubles } from './troubles.js';
 
 /** A fault and what it strikes. */
@@ -29,7 +37,7 @@ export interface MemberStrike extends Strike {
 }
 
 /** Everything in which scenarios and healed runs differ. Stored replays depend on both ways. */
-export interface Rules {
+export interface Rules extends SeatingRules {
   /** A fault is about to end this member. False: it is left alone. */
   mayEnd(strike: MemberStrike): boolean;
   /** Makes the disk fail, and ends its member at some later time. */
@@ -50,6 +58,7 @@ export class Striker {
   readonly #rules: Rules;
   readonly #draws: Prng;
   readonly #troubles: LinkTroubles;
+  readonly #seating: SimSeating;
   readonly #dosed = new Map<FaultKind, number>();
   /** Events that faults wait for in order to count. */
   readonly #expected = new Set<(node: SimNode, event: ReplicaEvent) => boolean>();
@@ -63,12 +72,17 @@ export class Striker {
     this.#rules = rules;
     this.#draws = createPrng(seed).fork('targets');
     this.#troubles = new LinkTroubles(world);
+    this.#seating = new SimSeating(world, onEvent, rules);
+  }
+
+  get roster(): Roster {
+    return this.#seating.roster;
   }
 
   /** The members among which the target of this fault is found. */
   members({ id }: FaultPlan, leader = this.#world.leader()): LivingMembers<SimNode> {
     return {
-      living: this.#world.nodes.filter(({ isAlive }) => isAlive),
+      living: this.#world.nodes.filter(({ isAlive, isSeated }) => isAlive && isSeated),
       leader,
       isFrozen: (node) => node.isFrozen,
       lastOf: (node) => node.replica!.store.lastSeq,
@@ -80,10 +94,16 @@ export class Striker {
     const { nodes } = this.#world;
     const positionOf = (target: Target): number | null => {
       const node = resolve(target);
-      return node && nodes.indexOf(node);
+      return node?.isSeated === true ? nodes.indexOf(node) : null;
     };
     const leader = positionOf({ kind: 'leader' });
-    return touchedLinks(action, { slots: nodes.map(({ slot }) => slot), leader, positionOf });
+    const seated = nodes.filter(({ isSeated }) => isSeated).map(({ slot }) => slot);
+    return touchedLinks(action, {
+      seated,
+      slots: nodes.map(({ slot }) => slot),
+      leader,
+      positionOf,
+    });
   }
 
   /**
@@ -94,6 +114,15 @@ export class Striker {
   strike(strike: Strike, give: Give, onStrike: () => void): boolean {
     const { fault, node, touched } = strike;
     const { action } = fault;
+    if (isMembershipAction(action)) {
+      onStrike();
+      this.tell(strike, 'installed');
+      this.roster.begin(action.kind, node!.slot, {
+        by: fault.id,
+        done: () => this.tell(strike, 'healed'),
+      });
+      return true;
+    }
     let takeBack: (() => void) | undefined;
     const stage = this.#stage(strike as MemberStrike, give, (undo) => (takeBack = undo));
     const effect = EFFECTS[action.kind] as Effect<FaultKind>;
@@ -112,14 +141,18 @@ export class Striker {
   }
 
   reported(node: SimNode, event: ReplicaEvent): void {
+    this.#seating.reported(event);
     for (const isMeant of this.#expected) if (isMeant(node, event)) this.#expected.delete(isMeant);
   }
 
   /** Ends a member, and plans its restart if the fault has one. */
   end(strike: MemberStrike): void {
-    if (!this.#rules.mayEnd(strike)) return;
+    if (!strike.node.isSeated || !this.#rules.mayEnd(strike)) return;
     const restartMs = restartMsOf(strike.fault.action);
-    if (restartMs !== null) this.#lasts(strike, restartMs, () => this.#world.restart(strike.node));
+    if (restartMs !== null && factsOf(strike.fault.action.kind).losesDisk)
+      this.#rejoin(strike, restartMs);
+    else if (restartMs !== null)
+      this.#lasts(strike, restartMs, () => this.#world.restart(strike.node));
     this.crash(strike);
   }
 
@@ -148,12 +181,23 @@ export class Striker {
     this.#onEvent({ kind: 'fault', id, slot: node?.slot ?? null, state, atMs, ...more });
   }
 
+  /** Healing a run does not cancel it: only a new member makes up for a wiped one. */
+  #rejoin(strike: MemberStrike, afterMs: number): void {
+    const { fault, node } = strike;
+    this.#world.agenda.after(usOf(afterMs), () => {
+      if (node.isSeated)
+        this.roster.rejoin(node.slot, { by: fault.id, done: () => this.tell(strike, 'healed') });
+    });
+  }
+
   #lasts(strike: Strike, forMs: number, takeBack?: () => void): void {
     this.#lasting.add(strike);
     this.later(forMs, () => {
+      this.#lasting.delete(strike);
+      // A member that lost its slot does not come back.
+      if (strike.node?.isSeated === false && restartMsOf(strike.fault.action) !== null) return;
       const more = this.#rules.heals?.(strike);
       takeBack?.();
-      this.#lasting.delete(strike);
       this.tell(strike, 'healed', more);
     });
   }

@@ -2,12 +2,20 @@
  * Decides when and whom the faults of a healed run strike: each at its time or, from then on, at
  * the moment that it waits for. No budget limits them. All faults end when the core is healed.
  */
+import { positionOf } from '../../base/member.js';
 import type { ReplicaEvent } from '../../replica/types.js';
 import { FaultBudget } from '../../scenario/budget.js';
 import { cannotAlone, type ClusterEvent } from '../../scenario/driver.js';
-import { factsOf, isLinkAction, isMemberAction, restartMsOf } from '../../scenario/kinds.js';
+import {
+  factsOf,
+  isLinkAction,
+  isMemberAction,
+  isMembershipAction,
+  restartMsOf,
+} from '../../scenario/kinds.js';
 import type { TouchedLinks } from '../../scenario/links.js';
 import type { Moment } from '../../scenario/moments.js';
+import type { Roster } from '../../scenario/roster.js';
 import { resolveTarget } from '../../scenario/target.js';
 import type { FaultAction, FaultKind, FaultPlan, Target, Trigger } from '../../scenario/types.js';
 import { HEALED } from '../conditions.js';
@@ -24,6 +32,8 @@ export class HealedFaults {
   readonly #world: SimWorld;
   readonly #plan: HealedPlan;
   readonly #striker: Striker;
+  /** Counts only the members that lost their disk: all others come back when the run is healed. */
+  readonly #lost: FaultBudget;
   /** Faults that struck, by kind. A fault that found no target is not counted. */
   readonly installed = new Map<FaultKind, number>();
   /** Where faults struck, and at which moments. */
@@ -39,7 +49,12 @@ export class HealedFaults {
   constructor(world: SimWorld, plan: HealedPlan, onEvent: (event: ClusterEvent) => void) {
     this.#world = world;
     this.#plan = plan;
+    this.#lost = FaultBudget.ofPlan(plan);
     this.#striker = new Striker(world, plan.seed, onEvent, this.#rules());
+  }
+
+  get roster(): Roster {
+    return this.#striker.roster;
   }
 
   reported(node: SimNode, event: ReplicaEvent): void {
@@ -143,7 +158,12 @@ export class HealedFaults {
       return this.#skipped(fault, cannot ?? NOTHING);
     }
     const leader = this.#world.leader();
-    const node = factsOf(kind).strikes === 'all' ? (self ?? leader ?? this.#world.nodes[0]!) : self;
+    let node = factsOf(kind).strikes === 'all' ? (self ?? leader ?? this.#world.nodes[0]!) : self;
+    if (isMembershipAction(action)) {
+      const aimed = this.roster.aim(action, this.#striker.members(fault));
+      if (aimed?.refusal !== null) return this.#skipped(fault, aimed?.refusal ?? NOTHING);
+      node = this.#world.node(aimed.slot);
+    }
     const hasStruck = this.#striker.strike({ fault, node, touched }, give, () => {
       this.installed.set(kind, (this.installed.get(kind) ?? 0) + 1);
       this.#cells.set(id, faultCells({ kind, struck, leader, moment: momentOf(trigger) }));
@@ -156,20 +176,23 @@ export class HealedFaults {
   #canStrike(action: FaultAction, node: SimNode | null, touched: TouchedLinks | null): boolean {
     if (isLinkAction(action)) return touched !== null && touched.links.length > 0;
     if (!isMemberAction(action)) return true;
-    if (factsOf(action.kind).losesDisk) {
-      const { replicas, beyondQuorum } = this.#plan;
-      if (this.wiped.size >= FaultBudget.tolerated(replicas, beyondQuorum)) return false;
-    }
+    if (!node!.isSeated) return false;
+    const lost = Math.max(this.wiped.size, this.#lost.broken);
+    if (factsOf(action.kind).losesDisk && lost >= this.#lost.tolerated) return false;
     if (factsOf(action.kind).deposes === 'returns') return node!.replica?.log.role === 'leader';
     return node!.isAlive || factsOf(action.kind).whileDown === true;
   }
 
   #rules(): Rules {
     return {
+      budget: this.#lost,
+      sparesRemoved: true,
+      retired: (node) => this.wiped.delete(node) && this.#lost.mend([positionOf(node.slot)]),
       // The conductor learns only of a member that is gone permanently.
       mayEnd: ({ fault, node }) => {
         if (!factsOf(fault.action.kind).losesDisk) return true;
         this.wiped.add(node);
+        this.#lost.hold(positionOf(node.slot));
         this.#world.ended(node);
         return true;
       },
@@ -180,7 +203,7 @@ export class HealedFaults {
         node.disk.failure = failure;
         if (restartMs === null) return;
         this.#striker.later(restartMs, () => {
-          if (node.life !== life || !node.isAlive) return;
+          if (node.life !== life || !node.isAlive || !node.isSeated) return;
           this.#striker.crash(strike);
           this.#world.restart(node);
           this.#striker.tell(strike, 'healed');

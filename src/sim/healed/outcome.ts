@@ -2,6 +2,7 @@
  * The outcome of a healed run: whether its core has reached what it owes, where the core stands if
  * not, and whether the stall is excused.
  */
+import { positionOf } from '../../base/member.js';
 import { sameIdentity } from '../../mirror/answer.js';
 import type { ClusterEvent } from '../../scenario/driver.js';
 import type { SeedFailure } from '../../verdict/sweep.js';
@@ -49,7 +50,7 @@ export class HealedOutcome {
     const core = this.#core();
     const diverges = this.#diverges();
     const { owedSeq } = this;
-    if (core.length === 0) return false;
+    if (core.length === 0 || this.#owesChange()) return false;
     if (!core.every((node) => node.replica!.store.lastSeq >= owedSeq)) return false;
     return !diverges || this.#world.leader()?.replica!.status().mirror?.condition === 'diverged';
   }
@@ -71,10 +72,11 @@ export class HealedOutcome {
   /** Returns null if nothing excuses the stall. */
   excuse(): Excuse | null {
     if (this.isBlocked()) return 'message too large';
-    const { nodes } = this.#world;
-    const core = this.#plan.heal.core.map((at) => nodes[at]!);
+    const { voters } = this.#faults.roster.membership;
+    const nodes = voters.map((voter) => this.#world.nodeOf(voter));
+    const core = nodes.filter(({ slot }) => this.#plan.heal.core.includes(positionOf(slot)));
     const members: Standing[] = nodes.map((node) => {
-      const linked = core.includes(node) ? this.#plan.heal.core : [];
+      const linked = core.includes(node) ? core.map((other) => nodes.indexOf(other)) : [];
       const reachable = core.includes(node) && node.isAlive;
       return { reachable, wiped: this.#faults.wiped.has(node), linked, log: node.disk };
     });
@@ -96,8 +98,9 @@ export class HealedOutcome {
   }
 
   stalled(limitMs: number): SeedFailure {
-    const stands = this.#plan.heal.core.map((at) => {
-      const { slot, replica } = this.#world.nodes[at]!;
+    const stands = this.#plan.heal.core.flatMap((at) => {
+      const { slot, replica, isSeated } = this.#world.nodes[at]!;
+      if (!isSeated) return [];
       if (replica === null) return `${slot} down`;
       return `${slot} ${replica.log.role} at ${replica.store.lastSeq}`;
     });
@@ -110,14 +113,21 @@ export class HealedOutcome {
     const leads = `leads${mirror}, last error ${error ?? 'none'}`;
     const led = leader === null ? 'no leader' : `${leader.slot} ${leads}`;
     const owed = this.#diverges() ? 'diverged' : `at ${this.owedSeq}`;
-    const text = `not ${owed} ${within}: ${stands.join(', ')}; ${led}`;
+    const voters = this.#owesChange() ? ' with the wanted voters' : '';
+    const text = `not ${owed}${voters} ${within}: ${stands.join(', ')}; ${led}`;
     return { verdict: 'stalled', property: 'catch-up', text };
+  }
+
+  /** Whether the voters have to change, and all that should vote are in the core. */
+  #owesChange(): boolean {
+    const isInCore = (member: string): boolean => this.#core().includes(this.#world.nodeOf(member));
+    return this.#faults.roster.order?.wanted.every(isInCore) ?? false;
   }
 
   #core(): SimNode[] {
     return this.#plan.heal.core
       .map((at) => this.#world.nodes[at]!)
-      .filter((node) => !this.#faults.wiped.has(node));
+      .filter((node) => node.isSeated && !this.#faults.wiped.has(node));
   }
 
   #leaderSeq(): number {

@@ -169,7 +169,7 @@ async function judgeCopies(
   const { hasher, outcome, owes } = of;
   const { ledger } = origin;
   const living = nodes.filter(({ isAlive }) => isAlive);
-  const inCore = living.filter((node) => core.includes(nodes.indexOf(node)));
+  const inCore = living.filter((node) => node.isSeated && core.includes(nodes.indexOf(node)));
   let owed: Judgement | null = null;
   if (owes) {
     const copies = inCore.map((node) => copyOf(node, outcome.owedSeq));

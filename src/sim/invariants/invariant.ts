@@ -11,6 +11,7 @@ import type { Replica, ReplicaLimits } from '../../replica/replica.js';
 import type { Input, ReplicaEvent } from '../../replica/types.js';
 import type { JournalView, MemoryDisk } from '../disk.js';
 import type { Followers } from './followers.js';
+import type { Configs } from './configs.js';
 
 /** A member as the watch sees it. */
 export interface Watched {
@@ -48,13 +49,15 @@ export interface Run {
   /** A single replica has no log of terms and no no-op. */
   readonly hasRaft: boolean;
   nodeOf(member: Member): Watched;
-  /** The members of which this one needs a majority now. */
+  readonly founders: readonly Member[];
+  /** The voters by which this member goes now. members-of-log.ts checks that they are right. */
   votersOf(node: Watched): readonly Watched[];
 }
 
 /** The watch's record of one life. It is up to date when a hook is called. */
 export interface Life {
   readonly run: Run;
+  readonly configs: Configs;
   readonly node: Watched;
   /** The term that the member leads, or null. */
   readonly leads: number | null;

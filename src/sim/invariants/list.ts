@@ -24,8 +24,10 @@ import { logBounded } from './log-bounded.js';
 import { logMatching } from './log-matching.js';
 import { loggedAsAccepted } from './logged-as-accepted.js';
 import { mirrorWaits } from './mirror-waits.js';
+import { membersOfLog } from './members-of-log.js';
 import { monotonic } from './monotonic.js';
 import { newerLogVoted } from './newer-log-voted.js';
+import { oneChange } from './one-change.js';
 import { oneConsumer } from './one-consumer.js';
 import { ordersObeyed } from './orders-obeyed.js';
 import { ownNoopFirst } from './own-noop-first.js';
@@ -34,6 +36,7 @@ import { ownTermCommits } from './own-term-commits.js';
 import { proposalsFit } from './proposals-fit.js';
 import { refusalRestores } from './refusal-restores.js';
 import { requestsAnswered } from './requests-answered.js';
+import { removedIgnored } from './removed-ignored.js';
 import { retryPacing } from './retry-pacing.js';
 import { skipBatches } from './skip-batches.js';
 import { stateMachineSafety } from './state-machine-safety.js';
@@ -91,4 +94,7 @@ export const INVARIANTS = [
   mirrorWaits,
   proposalsFit,
   storeReads,
+  membersOfLog,
+  oneChange,
+  removedIgnored,
 ] as const;

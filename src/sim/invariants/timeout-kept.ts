@@ -1,5 +1,5 @@
 /**
- * A member that hears no leader and gives no vote campaigns within its longest election time-out.
+ * A voter that hears no leader and gives no vote campaigns within its longest election time-out.
  * Nothing else delays it, least of all a vote request that it refuses. A member that hears its
  * leader, gives a vote or has just campaigned waits at least for the shortest time-out. Otherwise
  * there would be no leader for long. Raft paper, section 5.2; nats-server
@@ -10,7 +10,7 @@ import { isOfLeader } from './messages.js';
 
 export const timeoutKept = ofLife(
   'time-out kept',
-  ({ node, run: { leaseTicks, timeoutTicks } }, say) => {
+  ({ node, configs, run: { leaseTicks, timeoutTicks } }, say) => {
     /** When it last had a reason to wait, in all ticks: unread messages do not stop time. */
     let waitsFrom = 0;
     /** When its time-out last began, in quiet ticks. */
@@ -47,6 +47,7 @@ export const timeoutKept = ofLife(
         // If the turn met an even later term, a given vote looks like a refused one. It counts.
         if (asked !== null && asked.term < log.term) since = asked.tick;
         asked = null;
+        if (!configs.of(node.disk.written).voters.includes(node.member)) since = node.quietTicks;
         const waited = node.quietTicks - since;
         if (waited <= timeoutTicks || leads) return;
         const longest = `its time-out is ${timeoutTicks} at most`;

@@ -8,6 +8,7 @@ import type { Replica } from '../../replica/replica.js';
 import type { ReplicaEvent } from '../../replica/types.js';
 import type { JournalView } from '../disk.js';
 import { Followers } from './followers.js';
+import { Configs } from './configs.js';
 import type { Hooks, Invariant, Life, Run, Watched } from './invariant.js';
 import { INVARIANTS } from './list.js';
 import { isOfLeader } from './messages.js';
@@ -20,6 +21,7 @@ export interface Violation {
 
 export class Watch {
   readonly #run: Run;
+  readonly #configs: Configs;
   readonly #watchers: readonly Watcher[];
   readonly #lives = new Map<Watched, WatchedLife>();
   /** Terms of the entries that any member applied, by index. */
@@ -31,6 +33,7 @@ export class Watch {
     invariants: readonly Invariant[] = INVARIANTS,
   ) {
     this.#run = run;
+    this.#configs = new Configs(run.founders);
     this.#watchers = invariants.map(({ property, watch }) => {
       const watchLife = watch(run);
       let isTold = false;
@@ -49,7 +52,14 @@ export class Watch {
 
   /** A member starts from what its disk holds. */
   started(node: Watched): void {
-    this.#lives.set(node, new WatchedLife(this.#run, node, this.#applied, this.#watchers));
+    this.#lives.set(
+      node,
+      new WatchedLife(
+        { run: this.#run, configs: this.#configs, node },
+        this.#applied,
+        this.#watchers,
+      ),
+    );
   }
 
   /** The latest life of a member that has started. */
@@ -65,6 +75,7 @@ type AnyHook = (first: unknown, second?: unknown) => void;
 /** Its methods stand for the hooks from which others are derived. The rest is called on `on`. */
 class WatchedLife implements Life {
   readonly run: Run;
+  readonly configs: Configs;
   readonly node: Watched;
   leads: Life['leads'] = null;
   followers = new Followers();
@@ -77,8 +88,13 @@ class WatchedLife implements Life {
   #votedIn: number | null;
   #commit = 0;
 
-  constructor(run: Run, node: Watched, applied: number[], watchers: readonly Watcher[]) {
+  constructor(
+    { run, configs, node }: Pick<Life, 'run' | 'configs' | 'node'>,
+    applied: number[],
+    watchers: readonly Watcher[],
+  ) {
     this.run = run;
+    this.configs = configs;
     this.node = node;
     this.#applied = applied;
     this.#votedIn = node.disk.vote === null ? null : node.disk.term;
@@ -130,6 +146,7 @@ class WatchedLife implements Life {
     this.on.appended?.(first, log.lastIndex);
     let termBefore = log.termAt(first - 1) ?? 0;
     for (const entry of entries) {
+      this.configs.add(entry);
       this.on.logged?.(entry, termBefore);
       termBefore = entry.term;
     }

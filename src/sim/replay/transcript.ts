@@ -91,6 +91,8 @@ function clusterWords(event: ClusterEvent, faults: ReadonlyMap<string, string>):
       return `violated: ${event.property}: ${event.slot ?? 'cluster'}: ${event.text}`;
     case 'exit':
       return `${event.slot}  ended: ${event.reason}`;
+    case 'member':
+      return `${event.slot}  ${event.member} ${event.state}`;
     case 'firstDelivery':
       return 'origin  first delivery';
     case 'handedOut':

@@ -1,5 +1,5 @@
 /** A healed run without one of its members: targets, sides, the core and links follow. */
-import { slotsOf } from '../../base/member.js';
+import { positionOf, slotsOf } from '../../base/member.js';
 import { FAULT_KINDS, factsOf } from '../../scenario/kinds.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { fatesIn, faultsIn, withFates, withFaults } from './events.js';
@@ -12,14 +12,14 @@ export function withoutReplica(of: Scenario, gone: number): Scenario | null {
   const slots = slotsOf(Number(of.replicas ?? 3));
   const left = slots.length - 1;
   const rename: Rename = (slot) => {
-    const at = slots.indexOf(slot);
-    return at === gone ? null : slots[at > gone ? at - 1 : at]!;
+    const at = positionOf(slot);
+    return at === gone ? null : at > gone ? `r${at}` : slot;
   };
   const { core: all = slots, ...sim } = of.sim ?? {};
   const core = all.flatMap((slot) => rename(slot) ?? []);
   if (core.length * 2 <= left) return null;
   const fates = fatesIn(of).flatMap((fate) => {
-    const ends = fate.link.split(' to ').map((end) => (slots.includes(end) ? rename(end) : end));
+    const ends = fate.link.split(' to ').map((end) => (/^r\d$/.test(end) ? rename(end) : end));
     return ends.includes(null) ? [] : [{ ...fate, link: ends.join(' to ') }];
   });
   const faults = faultsIn(of).flatMap((fault) => renamed(fault, rename, left) ?? []);

@@ -53,7 +53,7 @@ interface Drawn {
 
 /** Some faults strike the target of the one before, soon after it, so that the two overlap. */
 function drawFault(prng: Prng, kind: DrawnKind, draws: FaultDraws, before?: Drawn): Drawn {
-  const { waits, moments } = draws.leaning;
+  const { waits, moments, changesMembers = false } = draws.leaning;
   const isLeader = prng.chance('leader', 3, 5);
   const follows = before !== undefined && prng.chance('follows', 2, 5);
   const atMs = follows
@@ -66,7 +66,15 @@ function drawFault(prng: Prng, kind: DrawnKind, draws: FaultDraws, before?: Draw
   const longestMs = prng.pick('longest', [100, 100, 700, 700, 700, draws.safetyMs]);
   const duration = `${prng.between('while', 1, longestMs)}ms`;
   const times = prng.between('times', 1, 5);
-  const text = DRAWS[kind].draw({ prng, who, slots, last: draws.last, duration, times });
+  const text = DRAWS[kind].draw({
+    prng,
+    who,
+    slots,
+    last: draws.last,
+    duration,
+    times,
+    changesMembers,
+  });
   if (text === null || !prng.chance('waits', waits, 20)) return { atMs, who, text };
   return { atMs, who, text: { ...text, when: { moment: prng.pick('moment', moments) } } };
 }

@@ -14,8 +14,9 @@ import type { DrawnKind } from './kinds.js';
  * `logs`: leaders cut off with entries that no other member has, and appends that arrive late and
  * twice.
  * `openings`: an origin that refuses, answers late or wrongly, and changes between two openings.
+ * `members`: replicas join, leave and are replaced while leaders change and logs are compacted.
  */
-export const FOCUSES = ['mixed', 'skips', 'elections', 'logs', 'openings'] as const;
+export const FOCUSES = ['mixed', 'skips', 'elections', 'logs', 'openings', 'members'] as const;
 export type SwarmFocus = (typeof FOCUSES)[number];
 
 /** Values to pick from, unless noted otherwise. A value listed twice is picked twice as often. */
@@ -26,6 +27,8 @@ export interface Leaning {
   /** Kinds of fault, each with its chance, out of 20, to be part of a run. Default: kinds.ts. */
   readonly chances?: Readonly<Partial<Record<DrawnKind, number>>>;
   readonly faultsMax: number;
+  /** Members change, so no core can be named beforehand: all of them are healed. */
+  readonly changesMembers?: true;
   /** How many of 20 faults wait for a moment, and the moments that they wait for. */
   readonly waits: number;
   readonly moments: readonly Moment[];
@@ -50,7 +53,7 @@ const MIXED: Leaning = {
   electionTicks: [5, 10, 10, 20],
   faultsMax: 20,
   waits: 10,
-  moments: MOMENT_NAMES,
+  moments: MOMENT_NAMES.filter((moment) => moment !== 'changing'),
   gapsMin: 0,
   gapsMax: 3,
   tight: 10,
@@ -187,12 +190,38 @@ const OPENINGS: Leaning = {
   moments: ['openingRequested', 'openingRequested', 'elected', 'appendUnsynced', 'gapMet'],
 };
 
+const MEMBERS: Leaning = {
+  ...LOGS,
+  replicas: [1, 2, 3, 3, 4, 4, 5],
+  changesMembers: true,
+  chances: {
+    addReplica: 18,
+    removeReplica: 18,
+    replace: 12,
+    wipe: 8,
+    partition: 18,
+    clog: 10,
+    echo: 6,
+    flap: 8,
+    stepDown: 8,
+    kill: 12,
+    killAll: 4,
+    slowDisk: 8,
+    tornTail: 6,
+    freeze: 6,
+    misorder: 8,
+  },
+  moments: ['changing', 'changing', 'changing', 'elected', 'noopUncommitted', 'acknowledged'],
+  floods: 4,
+};
+
 export const LEANINGS: Readonly<Record<SwarmFocus, Leaning>> = {
   mixed: MIXED,
   skips: SKIPS,
   elections: ELECTIONS,
   logs: LOGS,
   openings: OPENINGS,
+  members: MEMBERS,
 };
 
 /** For runs without a requested focus. */

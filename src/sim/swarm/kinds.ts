@@ -16,6 +16,7 @@ export interface Given {
   readonly last: number;
   readonly duration: string;
   readonly times: number;
+  readonly changesMembers: boolean;
 }
 
 interface Row {
@@ -51,7 +52,10 @@ export const DRAWS = {
   failWriteOnce: row(10, (given) => ({ failWriteOnce: given.who, ...restart(given) })),
   failSync: row(8, (given) => ({ failSync: given.who, ...restart(given) })),
   tornTail: row(10, (given) => ({ tornTail: given.who, ...restart(given) })),
-  wipe: row(4, ({ who }) => ({ wipe: who })),
+  wipe: row(4, (given) => ({ wipe: given.who, ...(given.changesMembers && restart(given)) })),
+  addReplica: row(0, () => ({ addReplica: 'next' }), 2),
+  removeReplica: row(0, ({ who }) => ({ removeReplica: who }), 2),
+  replace: row(0, ({ prng, who }) => ({ replace: prng.pick('whom', [who, 'any', 'down']) })),
   reload: null,
   freeze: row(10, ({ who, duration }) => ({ freeze: who, for: duration })),
   slow: row(8, ({ prng, who, duration }) => {

@@ -89,7 +89,7 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
     expect: { covered: [] },
     sim: {
       healAfter: `${safetyMs}ms`,
-      ...(core.length < replicas && { core }),
+      ...(core.length < replicas && !leaning.changesMembers && { core }),
       restAfter: `${prng.between('sentinel', 0, 300)}ms`,
       ...statedConditions(drawConditions(prng.fork('conditions'), leaning)),
       ...(prng.chance('poor', 1, 3) && { healedTo: drawPoor(prng.fork('poor'), tuning) }),

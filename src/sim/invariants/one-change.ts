@@ -1,0 +1,26 @@
+/**
+ * A leader changes one voter at a time, and only once the change before and an entry of its own
+ * term are committed. Dissertation, section 4.1; Ongaro on raft-dev, July 2015.
+ */
+import { decodeMembership } from '../../base/membership.js';
+import { ofLife } from './invariant.js';
+
+export const oneChange = ofLife('one change at a time', (life, say) => {
+  let commit = 0;
+  return {
+    commit: ({ index }) => (commit = index),
+    logged({ kind, index, term, bytes }) {
+      if (kind !== 'config' || life.leads !== term) return;
+      const { member, disk } = life.node;
+      const before = life.configs.of(disk.written, index - 1);
+      const { voters } = decodeMembership(bytes);
+      const changed =
+        2 * new Set([...voters, ...before.voters]).size - voters.length - before.voters.length;
+      const changes = `${member} changes the members at ${index}`;
+      if (changed > 1) say(`${changes} by ${changed} voters`);
+      else if (commit < before.index) say(`${changes} before ${before.index} is committed`);
+      else if (disk.written.termAt(commit) !== term)
+        say(`${changes} and has committed no entry of term ${term}`);
+    },
+  };
+});
