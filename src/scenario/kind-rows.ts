@@ -2,7 +2,7 @@
  * Every kind of fault, one row each: what it strikes, what it does, which parameters it takes and
  * what they become in a plan. A scenario's schema, its types, the command line, the budget and the
  * tables of the manual are made from these rows. A driver that can play the kind has a function for
- * it: `src/sim/faults/effects.ts`, `src/threads/host-faults.ts`, `src/nats/run/injector.ts`.
+ * it: `src/sim/faults/effects.ts`, `src/threads/effects.ts`, `src/nats/run/injector.ts`.
  */
 import * as z from 'zod';
 import { count, line, text } from './fields.js';

@@ -189,11 +189,6 @@ export class SharedConditions {
   }
 }
 
-/** How much faster a clock runs, in thousandths. */
-export function perMilleOf({ factor }: { readonly factor: number }): number {
-  return Math.round((factor - 1) * 1_000);
-}
-
 /** Whole milliseconds in 32 bits, as one word of the shared memory holds them. */
 function wrapped(ms: number): number {
   return Math.floor(ms) | 0;

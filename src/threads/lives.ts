@@ -20,6 +20,7 @@ import {
   type ReplicaHandle,
 } from './replica-handle.js';
 import type { Starter } from './starter.js';
+import { Timers } from './timers.js';
 
 /** How long after a worker's exit its last report may arrive. */
 const EXIT_GRACE_MS = 50;
@@ -40,7 +41,7 @@ export class Lives {
   readonly #options: LivesOptions;
   /** For each replica whose exit was not reported yet: resolves once it is. */
   readonly #exits = new Map<ReplicaHandle, Promise<void>>();
-  readonly #waiting = new Set<NodeJS.Timeout>();
+  readonly #timers = new Timers();
   /** Members start and retire one at a time, so that each is linked to all that run by then. */
   #last: Promise<void> = Promise.resolve();
   #isOver = false;
@@ -90,7 +91,7 @@ export class Lives {
   /** The run is over: no more members start. */
   end(): void {
     this.#isOver = true;
-    for (const timer of this.#waiting) clearTimeout(timer);
+    this.#timers.clear();
   }
 
   /** Waits until recent exits are reported, so that the verdict takes them into account. */
@@ -131,14 +132,11 @@ export class Lives {
     const { slot } = replica;
     const done = (): void =>
       onEvent({ kind: 'fault', id: by, slot, state: 'healed', atMs: monotonicMs() });
-    const comeBack = (): void => {
-      this.#waiting.delete(timer);
+    this.#timers.later(Math.max(0, restartMs - EXIT_GRACE_MS), () => {
       if (replica.isRetired) return;
       if (isWiped) roster.rejoin(slot, { by, done });
       else this.#inTurn(`${slot} did not come back`, () => this.#restart(replica, done));
-    };
-    const timer = setTimeout(comeBack, Math.max(0, restartMs - EXIT_GRACE_MS));
-    this.#waiting.add(timer);
+    });
   }
 
   /** The member remembers its vote and all that it acknowledged, so it counts as before. */

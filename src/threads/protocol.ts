@@ -55,15 +55,6 @@ export interface ReplicaStart {
   readonly ordinal: number;
 }
 
-/**
- * Faults that the main thread requests from a member. It kills or wipes a member by ending the
- * worker. Slow hosts, slow disks and clock rates are words in shared memory.
- */
-export type MemberFault = Exclude<
-  MemberAction,
-  { kind: 'kill' | 'wipe' | 'slow' | 'slowDisk' | 'clockRate' }
->;
-
 export interface ReplicaControl {
   start(start: ReplicaStart): Reply<{ readonly threadId: number; readonly file: string }>;
   /** Probes the peers. Their answers show in the next views on the report port. */
@@ -75,7 +66,7 @@ export interface ReplicaControl {
   /** Watches for the state of one more fault. */
   arm(arm: Arm): Reply<null>;
   /** Resolves once the fault is in force; freeze resolves when the member wakes. */
-  inject(fault: MemberFault, to: Member | 'best' | null): Reply<null>;
+  inject(fault: MemberAction, to: Member | 'best' | null): Reply<null>;
   status(): Reply<ReplicaStatus>;
   report(): Reply<CopyReport>;
   records(range: SeqRange): Reply<readonly RecordDigest[]>;

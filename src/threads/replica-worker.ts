@@ -13,6 +13,7 @@ import type { ChangeOrder, Message, RaftJournal } from '../raft/types.js';
 import { ReplicaHost, type Inbox } from '../replica/host.js';
 import type { HostIo, Input } from '../replica/types.js';
 import type { Arm } from '../scenario/arms.js';
+import type { MemberAction } from '../scenario/types.js';
 import { copyReport } from '../verdict/copy.js';
 import { SharedConditions } from './conditions.js';
 import { Edge } from './edge.js';
@@ -21,7 +22,7 @@ import { HostFaults } from './host-faults.js';
 import { Link } from './links.js';
 import { MemberJournal } from './member-journal.js';
 import type { PeerPort } from './mesh.js';
-import type { MemberFault, ReplicaControl, ReplicaStart } from './protocol.js';
+import type { ReplicaControl, ReplicaStart } from './protocol.js';
 import { answer } from './reply.js';
 import { Reporter } from './reporter.js';
 import { SegmentTable } from './segments.js';
@@ -67,7 +68,7 @@ export class ReplicaWorker implements ReplicaControl {
     });
   }
 
-  inject(fault: MemberFault, to: Member | 'best' | null): Reply<null> {
+  inject(fault: MemberAction, to: Member | 'best' | null): Reply<null> {
     return answer(() => this.#replica.faults.inject(fault, to));
   }
 

@@ -193,7 +193,7 @@ describe('sim: invariants: raft', () => {
     expect(reads({ ...vote, term: 4, pre: true, ordered: true })).toBeNull();
     expect(reads({ ...vote, term: 4, pre: false, ordered: false })).toBeNull();
     // The latest of all counts, and only for the life that it reached.
-    r1.on('received', reply(9));
+    r1.on('reads', reply(9), { log: { membership: { voters: ['r2.1'] } } });
     r1.on('received', reply(8));
     expect(stands(8)).toBe("r1 is in term 8 after r2.1's heartbeatReply of term 9");
     expect([stands(9), stands(1, r2), stands(1, r1.restarts())]).toEqual([null, null, null]);
