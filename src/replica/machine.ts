@@ -81,8 +81,10 @@ export class Machine implements StateMachine {
   /** Judges every command of the entry and never stops in the middle of it. */
   apply({ kind, bytes, count, index, term }: Entry): ApplyOutcome {
     if (kind === 'config') this.#membership = decodeMembership(bytes);
+    // Hashing first streams the bytes into the cache. The store's walk would miss at each record.
+    const hash = this.#hasher.hash64(bytes, this.#hash);
     const outcome = this.#take(bytes, count);
-    this.#reach(index, term, chainHash(this.#hash, bytes, outcome, this.#hasher));
+    this.#reach(index, term, chainHash(hash, outcome, this.#hasher));
     return outcome;
   }
 

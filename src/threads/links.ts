@@ -2,15 +2,15 @@
  * The two kinds of link of a replica's thread: to a peer and to the origin. Both are MessagePorts.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import type { Member } from '../base/member.js';
 import type { OriginCommand, OriginFrame } from '../mirror/types.js';
 import type { Entry, Message } from '../raft/types.js';
 import type { PackedBytes, SegmentCarrier, SegmentTable } from './segments.js';
 import { SegmentSender } from './segments.js';
 
 type PackedEntry = Omit<Entry, 'bytes'> & { readonly bytes: PackedBytes };
-type PackedFrame = Omit<Extract<OriginFrame, { type: 'deliver' }>, 'bytes'> & {
-  readonly bytes: PackedBytes;
-};
+/** A delivery as an array: a port takes longer for the names of fields than for their values. */
+type PackedFrame = readonly [Member, number, number, number, number, number, PackedBytes];
 
 /** The contents of a link: each segment once, then the messages that refer to it. */
 type Parcel =
@@ -94,12 +94,13 @@ export class Link {
   }
 
   sendFrame(frame: OriginFrame): void {
-    if (frame.type !== 'deliver') this.#post({ kind: 'frame', frame });
-    else
-      this.#post({
-        kind: 'deliver',
-        frame: { ...frame, bytes: this.#pack(frame.bytes) },
-      });
+    if (frame.type !== 'deliver') return this.#post({ kind: 'frame', frame });
+    const { opening, deliverySeq, count, pending, bytes } = frame;
+    const { member, term, generation } = opening;
+    this.#post({
+      kind: 'deliver',
+      frame: [member, term, generation, deliverySeq, count, pending, this.#pack(bytes)],
+    });
   }
 
   sendCommand(command: OriginCommand): void {
@@ -148,10 +149,10 @@ export class Link {
         return { kind: 'message', message: { ...parcel.message, entries } };
       }
       case 'deliver': {
-        const frame = {
-          ...parcel.frame,
-          bytes: this.#table.unpack(parcel.frame.bytes),
-        };
+        const [member, term, generation, deliverySeq, count, pending, packed] = parcel.frame;
+        const opening = { member, term, generation };
+        const bytes = this.#table.unpack(packed);
+        const frame = { type: 'deliver', opening, deliverySeq, count, pending, bytes } as const;
         return { kind: 'frame', frame };
       }
       default:

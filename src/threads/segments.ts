@@ -1,19 +1,13 @@
 /**
  * Sends shared segments between threads. A port makes a new SharedArrayBuffer object each time one
  * is posted, so views of the same memory would look unrelated. Each segment is therefore sent once
- * per link, under an id of the run, and later messages carry {id, offset, length}. Bytes that are
+ * per link, under an id of the run, and later messages carry [id, offset, length]. Bytes that are
  * not shared (skips, small commands) are cloned by the port.
  */
 import { LockstepError } from '../base/errors.js';
 
 /** A view into a segment that the receiver knows, or bytes that are not shared. */
-export type PackedBytes =
-  | Uint8Array
-  | {
-      readonly segment: number;
-      readonly offset: number;
-      readonly length: number;
-    };
+export type PackedBytes = Uint8Array | readonly [segment: number, offset: number, length: number];
 
 export interface SegmentCarrier {
   readonly segment: number;
@@ -51,7 +45,8 @@ export class SegmentTable {
 
   unpack(packed: PackedBytes): Uint8Array {
     if (packed instanceof Uint8Array) return packed;
-    return new Uint8Array(this.memory(packed.segment), packed.offset, packed.length);
+    const [segment, offset, length] = packed;
+    return new Uint8Array(this.memory(segment), offset, length);
   }
 }
 
@@ -72,6 +67,6 @@ export class SegmentSender {
       this.#given.add(segment);
       onNew({ segment, memory: this.#table.memory(segment) });
     }
-    return { segment, offset: bytes.byteOffset, length: bytes.byteLength };
+    return [segment, bytes.byteOffset, bytes.byteLength];
   }
 }

@@ -253,7 +253,9 @@ describe('store: running hash', () => {
 
   test('store: running hash: same entry, same outcome, same past -> same hash', () => {
     const stored = outcome({ stored: 2 });
-    expect(chainHash(1n, entry.slice(), stored, hasher)).toBe(chainHash(1n, entry, stored, hasher));
+    expect(chainHash(hasher.hash64(entry.slice(), 1n), stored, hasher)).toBe(
+      chainHash(hasher.hash64(entry, 1n), stored, hasher),
+    );
   });
 
   test('store: running hash: another past, byte, length or outcome -> another hash', () => {
@@ -261,17 +263,17 @@ describe('store: running hash', () => {
     flipped[40]! ^= 1;
     const two = outcome({ seen: 2 });
     const hashes = [
-      chainHash(1n, entry, two, hasher),
-      chainHash(2n, entry, two, hasher),
-      chainHash(1n, flipped, two, hasher),
-      chainHash(1n, entry.subarray(8), two, hasher),
-      chainHash(1n, entry, outcome({ stored: 1, mismatched: 1 }), hasher),
-      chainHash(1n, entry, outcome({}), hasher),
-      chainHash(1n, entry, outcome({ seen: 3 }), hasher),
-      chainHash(1n, entry, outcome({ stored: 2 }), hasher),
-      chainHash(1n, entry, outcome({ mismatched: 2 }), hasher),
-      chainHash(1n, entry, outcome({ skipped: 2 }), hasher),
-      chainHash(1n, entry, outcome({ skipped: 10 }), hasher),
+      chainHash(hasher.hash64(entry, 1n), two, hasher),
+      chainHash(hasher.hash64(entry, 2n), two, hasher),
+      chainHash(hasher.hash64(flipped, 1n), two, hasher),
+      chainHash(hasher.hash64(entry.subarray(8), 1n), two, hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({ stored: 1, mismatched: 1 }), hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({}), hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({ seen: 3 }), hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({ stored: 2 }), hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({ mismatched: 2 }), hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({ skipped: 2 }), hasher),
+      chainHash(hasher.hash64(entry, 1n), outcome({ skipped: 10 }), hasher),
     ];
     expect(new Set(hashes).size).toBe(hashes.length);
   });
