@@ -39,7 +39,11 @@ export function faultHead({ timeline }: FaultReport): string {
 }
 
 /** `kill  37.2 ms  24.1 ms  41 ms  0  ▁▁▁▁▁▁▁▁▆▃▁▁▁▁▁`. */
-export function faultLine({ name, figures }: Measured, fault: FaultReport, label: string): string {
+export function faultLine(
+  { name, figures }: Pick<Measured, 'name' | 'figures'>,
+  fault: FaultReport,
+  label: string,
+): string {
   const times = [name, `${name}, leader`, `${name}, caught up`].map((wanted) => {
     const figure = figures.find((each) => each.name === wanted);
     return figure === undefined ? '-' : valueText(figure.median, 'ms');

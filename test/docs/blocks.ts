@@ -57,6 +57,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/journals.md': { '$ lockstep run --origin': 'test/docs/commands.test.ts' },
   'docs/performance.md': {
+    '             stopped': 'test/docs/tables.test.ts: it is made from results/bench.json',
     '$ lockstep bench --runs 5': 'takes minutes: test/cli/bench.test.ts compares short ones',
     '$ lockstep bench --on nats --cluster': "needs the reader's cluster",
   },

@@ -1,23 +1,48 @@
-/** The figures of the performance page, from a benchmark that was kept. */
-import { existsSync, readFileSync } from 'node:fs';
-import { short, valueText } from '../../src/bench/text.js';
-import type { BenchResult } from '../../src/bench/types.js';
-import type { Table } from './tables.js';
+/** The figures of the performance page and the README, from the result of `npm run goals`. */
+import { readFileSync } from 'node:fs';
+import {
+  figureOf,
+  figureText,
+  GOAL_COLUMNS,
+  goalRows,
+  RESULT_FILE,
+  type GoalsResult,
+} from '../../bench/goals.js';
+import { faultHead, faultLine } from '../../src/bench/text.js';
+import type { Part, Table } from './tables.js';
 
-/** `npm run bench -- --thorough --beside nats-server --out-dir results` writes it. */
-const KEPT = 'results/bench.json';
+const PAGE = 'docs/performance.md';
+const { figures, faults, machine, processor, load, server, problems } = JSON.parse(
+  readFileSync(RESULT_FILE, 'utf8'),
+) as GoalsResult;
+const CORES = `${machine.cores} ${load < machine.cores / 2 ? 'idle' : 'busy'} cores`;
 
-/** None where no benchmark was kept: the page stays as it is. */
 export function figureTables(row: (...cells: readonly string[]) => string): Table[] {
-  if (!existsSync(KEPT)) return [];
-  const { figures, ratios } = JSON.parse(readFileSync(KEPT, 'utf8')) as BenchResult;
-  const ours = figures.filter(({ on, isDetail }) => on === 'threads' && isDetail !== true);
-  const rows = ours.map(({ name, what, median, unit }) => {
-    const beside = ratios.find((each) => each.name === name);
-    const theirs = beside === undefined ? '' : valueText(beside.nats, unit);
-    const times = beside === undefined ? '' : `${short(beside.ratio)} x`;
-    return row(name, what, valueText(median, unit), theirs, times);
+  const rows = goalRows(figures).map((cells) => row(...cells));
+  const beside = (title: string, name: string): string =>
+    row(title, figureText(figureOf(figures, name)), figureText(figureOf(figures, name, 'nats')));
+  return [
+    { page: PAGE, name: 'figures', columns: GOAL_COLUMNS, rows },
+    {
+      ...{ page: 'README.md', name: 'headline' },
+      columns: [`3 replicas, ${CORES}`, 'lockstep, in memory', `nats-server ${server}, on disk`],
+      rows: [beside('mirror, 128 bytes', 'mirror'), beside('pause at a step-down', 'step-down')],
+    },
+  ];
+}
+
+export function figureParts(): Part[] {
+  const lines = faults.map((fault) => {
+    const { name, on } = fault;
+    const own = { name, figures: figures.filter((figure) => figure.on === on) };
+    return faultLine(own, fault, on === 'nats' ? '  on nats' : name);
   });
-  const columns = ['', 'what', 'threads', 'nats-server', 'ratio'];
-  return [{ page: 'docs/performance.md', name: 'figures', columns, rows }];
+  const where =
+    `${CORES} (${processor}, load ${load.toFixed(1)} at the start), Node ${machine.node}, ` +
+    `nats-server ${server}.`;
+  const failed = problems.map(({ measurement }) => `A run of "${measurement}" failed.`);
+  return [
+    { page: PAGE, name: 'machine', text: [where, ...failed].join('\n') },
+    { page: PAGE, name: 'chart', text: ['```', faultHead(faults[0]!), ...lines, '```'].join('\n') },
+  ];
 }

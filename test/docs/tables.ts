@@ -6,7 +6,7 @@ import { assumptionRows } from './assumptions.js';
 import { calibrationTable } from './calibration-table.js';
 import { eventTables } from './event-tables.js';
 import { faultTables } from './fault-tables.js';
-import { figureTables } from './figure-tables.js';
+import { figureParts, figureTables } from './figure-tables.js';
 
 export interface Part {
   readonly page: string;
@@ -63,6 +63,7 @@ export const PARTS: readonly Part[] = [
     const lines = [row(...columns), row(...columns.map(() => '---')), ...rows];
     return { page, name, text: lines.join('\n') };
   }),
+  ...figureParts(),
   ...EXAMPLES.map(([page, name]) => {
     const code = readFileSync(`examples/${name}.test.ts`, 'utf8');
     return { page, name, text: `\`\`\`ts\n${code}\`\`\`` };
