@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import type { Hasher } from '../base/hasher.js';
 import { SEGMENT_BYTES_MAX } from '../base/limits.js';
 import type { Member } from '../base/member.js';
-import type { Persist, RaftJournal } from '../raft/types.js';
+import type { CutWrite, Persist, RaftJournal } from '../raft/types.js';
 import { encodeWrite, WRITE_HEAD_BYTES } from './format.js';
 import { recoverWrites } from './recovery.js';
 import { readSegments, Segment, settleSegments, syncSegments } from './segment.js';
@@ -16,6 +16,8 @@ import type { Completed, Journal, SyncMode } from './types.js';
 const TORN_BYTES = WRITE_HEAD_BYTES / 2;
 /** In mode `50ms`: how long after a write the file is synced. */
 const SYNC_AFTER_MS = 50;
+/** In modes `50ms` and `never`: a cut is written this many segments later. */
+const CUT_DELAY_SEGMENTS = 3;
 
 export interface FileJournalOptions {
   /** Belongs to this member alone. Created if it does not exist. */
@@ -49,6 +51,8 @@ export class FileJournal implements Journal {
   #segments: Segment[] = [];
   #nextSegment = 1;
   #taken: Persist[] = [];
+  /** Cuts that are not written yet, and the segment from which on each may be. */
+  readonly #delayed: { readonly cut: CutWrite; readonly segment: number }[] = [];
   readonly #incomplete: Written[] = [];
   #number = 0;
   #synced: Synced = { number: 0, segment: 0, end: 0 };
@@ -87,7 +91,9 @@ export class FileJournal implements Journal {
   }
 
   write(write: Persist): void {
-    this.#taken.push(write);
+    const { sync } = this.#options;
+    const mayLose = sync === '50ms' || sync === 'never';
+    this.#taken.push(mayLose ? { ...write, cuts: this.#cutsDue(write.cuts ?? []) } : write);
   }
 
   flush(): void {
@@ -116,6 +122,23 @@ export class FileJournal implements Journal {
     this.#state = 'closed';
     if (this.#timer !== null) clearTimeout(this.#timer);
     if (!this.#isSyncing) this.#closeFiles();
+  }
+
+  /**
+   * Entries before a cut can never be replaced. Without the delay:
+   *   1. entry 100 is committed, but not synced anywhere; r3 writes a cut there;
+   *   2. the power fails: r3's disk keeps everything, those of r1 and r2 end at entry 20;
+   *   3. r2 elects r1, which appends another entry 21; r3 can never follow it.
+   * Every member syncs its full segments, so after the delay a majority keeps entry 100. A cut with
+   * commands cannot wait, because it takes the place of entries.
+   */
+  #cutsDue(cuts: readonly CutWrite[]): CutWrite[] {
+    const now = this.#nextSegment;
+    this.#delayed.push(...cuts.map((cut) => ({ cut, segment: now + CUT_DELAY_SEGMENTS })));
+    const last = this.#delayed.findLastIndex(
+      ({ cut, segment }) => segment <= now || cut.commands !== null,
+    );
+    return this.#delayed.splice(0, last + 1).map(({ cut }) => cut);
   }
 
   /** @param isTorn  of the last write, write only half of the head */

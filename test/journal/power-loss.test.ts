@@ -125,3 +125,23 @@ it.each([
   expect(running).toEqual([]);
   journal.close();
 });
+
+it.each([
+  ['always', 2, 1],
+  ['50ms', 4, 0],
+  ['never', 4, 0],
+  ['never', 5, 1],
+] as const)('sync: %s, a cut at 1 of %i segments: the log starts after %i', (sync, count, base) => {
+  const completed = (): void => undefined;
+  const options = { folder: folder(), hasher, completed, segmentBytesMax: 100 };
+  const journal = new FileJournal({ ...options, sync });
+  const cut = { index: 1, term: 1, hash: 7n, from: 1, commands: null };
+  journal.recover();
+  for (let index = 1; index <= count; index++) {
+    journal.write({ ...write(index, [entry(index)]), cuts: index === 2 ? [cut] : [] });
+    journal.flush();
+  }
+  journal.close();
+  const found = new FileJournal({ ...options, sync: null }).recover();
+  expect([found?.baseIndex, found?.entries.length]).toEqual([base, count - base]);
+});
