@@ -17,12 +17,9 @@ export function mirrorBeside(setting: Setting): Group {
   return { runs: 3, measurements: [ours, theirs] };
 }
 
-export function faultsBeside({ hasher }: Setting): Group {
-  const sides = [threadsDriver, natsDriver].flatMap(
-    (driver) => throughFaults(WORK, SPAN, { driver, hasher }).measurements,
-  );
-  const measurements = ['step-down', 'kill'].flatMap((fault) =>
-    sides.filter(({ name }) => name === fault),
-  );
-  return { runs: 3, measurements };
+export function faultBeside(fault: string, runs: number, { hasher }: Setting): Group {
+  const measurements = [threadsDriver, natsDriver]
+    .flatMap((driver) => throughFaults(WORK, SPAN, { driver, hasher }).measurements)
+    .filter(({ name }) => name === fault);
+  return { runs, measurements };
 }

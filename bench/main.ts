@@ -21,7 +21,7 @@ import { version } from '../src/kit/version.js';
 import { lacksServer } from '../src/nats/run/driver.js';
 import { findServer } from '../src/nats/servers/server.js';
 import { EXIT } from '../src/verdict/types.js';
-import { faultsBeside, mirrorBeside } from './beside.js';
+import { faultBeside, mirrorBeside } from './beside.js';
 import { GOAL_COLUMNS, goalRows, RESULT_FILE, type GoalsResult } from './goals.js';
 import { commits, mainJob, stepDowns } from './latency.js';
 import type { Group, Setting } from './measure.js';
@@ -34,10 +34,11 @@ const GROUPS = new Map<string, (setting: Setting) => Group>([
   ['commits', commits],
   ['step-downs', stepDowns],
   ['main-job', mainJob],
-  ['faults', faultsBeside],
+  ['step-down-beside', (setting) => faultBeside('step-down', 3, setting)],
+  ['kill-beside', (setting) => faultBeside('kill', 1, setting)],
   ['tens', inTens],
   ['memory', inMemory],
-  ['servers', mirrorBeside],
+  ['mirror-beside', mirrorBeside],
   ['disk', onDisk],
   ['recovery', recovery],
 ]);

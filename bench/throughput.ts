@@ -61,7 +61,7 @@ export function gaps(setting: Setting): Group {
     gap('large range', 'range', 1e12),
     gap('no gap', 'range', 0),
   ];
-  return { runs: 7, measurements };
+  return { runs: 5, measurements };
 }
 
 /** A whole run, with every message compared at its end. */

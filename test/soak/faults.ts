@@ -78,15 +78,15 @@ export interface SoakShape {
   readonly ends: boolean;
 }
 
-/** Messages a second while a member is away. */
-export const AWAY_RATE = 2_000;
+/** Messages a second while a member is away. They are large, so that the logs are soon full. */
+export const AWAY_RATE = 100;
 
 /** Raw data of a scenario in which a follower is away for so long, and then has to catch up. */
 export function awayScenario(seed: number, forMs: number): Record<string, unknown> {
   const messages = Math.ceil(((forMs + 5_000) * AWAY_RATE) / 1_000);
   return {
     ...{ version: 1, name: `away ${seed}`, seed, replicas: 3 },
-    origin: { synthetic: { messages, size: 128, rate: AWAY_RATE } },
+    origin: { synthetic: { messages, size: '8KiB', rate: AWAY_RATE } },
     faults: [{ kill: 'follower', at: '1s', restartAfter: `${forMs}ms` }],
     expect: { stallAtMost: '60s' },
     timeLimit: `${2 * forMs + 60_000}ms`,

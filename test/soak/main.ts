@@ -5,7 +5,7 @@
  * be started with --expose-gc and with probe.js preloaded into every thread.
  *
  * With `--away` it plays one cluster with journals on disk instead. A follower is away all the
- * time, so only compaction bounds the logs. They take two minutes to reach their bound.
+ * time, so only compaction bounds the logs. They take 80 s to reach their bound.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
