@@ -8,7 +8,7 @@ import { clusterRate } from './throughput.js';
 import { PAYLOAD_BYTES } from './trio/feed.js';
 
 const WORK = { replicas: 3, size: PAYLOAD_BYTES, rate: 1_000 };
-const SPAN: Span = { warmUpMs: 1_000, beforeMs: 700, loadMs: 3_800 };
+const SPAN: Span = { warmUpMs: 1_000, beforeMs: 750, loadMs: 3_800 };
 
 export function mirrorBeside(setting: Setting): Group {
   const messages = setting.scaled(1e6);

@@ -7,7 +7,10 @@ const LOW_MS = 1;
 const HIGH_MS = 1_000;
 
 export function chartOf({ slowestMs }: Timeline): string {
-  return slowestMs.map((ms) => (ms === null ? ' ' : barOf(ms))).join('');
+  return slowestMs
+    .map((ms) => (ms === null ? ' ' : barOf(ms)))
+    .join('')
+    .trimEnd();
 }
 
 /** An arrow above the part in which the fault fell, and what the bars mean. */

@@ -13,6 +13,8 @@ export interface LoadedRun {
   readonly zeroMs: number;
   /** Messages of this first while are not counted: threads start cold. */
   readonly warmUpMs: number;
+  /** Length of the timeline; default: from the warm-up to the last message. */
+  readonly shownMs?: number;
   /** Messages a second, and how many in all. */
   readonly rate: number;
   readonly messages: number;
@@ -63,7 +65,7 @@ export function costOf(run: LoadedRun, parts: number): Cost {
   const owed = Math.min(messages, Math.floor(((overMs - zeroMs) * rate) / 1_000) + 1);
   const caughtUpMs = heldByAllMs(run, owed);
   const latencies = { before: new Latencies(), during: new Latencies(), after: new Latencies() };
-  const spanMs = (messages * 1_000) / rate - warmUpMs;
+  const spanMs = run.shownMs ?? (messages * 1_000) / rate - warmUpMs;
   const slowestMs = new Array<number | null>(parts).fill(null);
   let number = 1;
   // A message that never arrived waited at least until the end.

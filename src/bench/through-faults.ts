@@ -78,7 +78,8 @@ export function throughFaults(
       ...{ name, on, figures: figuresOf(name, rate) },
       take: async (seed, signal) => {
         const run = await played({ ...plan, seed }, { ...playing, signal });
-        return sampleOf(run, { rate, messages, warmUpMs, graceMs: lateMs });
+        const shownMs = loadMs - warmUpMs;
+        return sampleOf(run, beforeMs, { rate, messages, shownMs, graceMs: lateMs });
       },
     });
   }
@@ -99,7 +100,8 @@ function figuresOf(name: string, rate: number): FigureSpec[] {
 
 function sampleOf(
   run: Played,
-  load: Pick<LoadedRun, 'rate' | 'messages' | 'warmUpMs' | 'graceMs'>,
+  beforeMs: number,
+  load: Pick<LoadedRun, 'rate' | 'messages' | 'shownMs' | 'graceMs'>,
 ): Sample {
   const { result, problem, zeroMs, marks } = run;
   const { messages, faults, replicas } = result.summary;
@@ -112,7 +114,9 @@ function sampleOf(
   const survivors: Slot[] = replicas.map(({ id }) => id);
   const { newLeaderMs, firstMessageMs, kind } = fault;
   const wentOnMs = Math.max(faultMs + (firstMessageMs ?? newLeaderMs ?? 0), healedMs ?? 0);
-  const cost = costOf({ ...load, marks, survivors, faultMs, wentOnMs, zeroMs }, PARTS);
+  // A fault may fall late. Counting back from it puts it in the same column of every chart.
+  const warmUpMs = faultMs - zeroMs - beforeMs;
+  const cost = costOf({ ...load, warmUpMs, marks, survivors, faultMs, wentOnMs, zeroMs }, PARTS);
   const lost = messages.unknown > 0 ? null : messages.lost;
   const values = problem === null ? [cost.stoppedMs, newLeaderMs, cost.caughtUpMs] : null;
   return { values, problem, strike: { ...cost, kind, newLeaderMs, lost } };
