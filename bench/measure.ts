@@ -1,4 +1,4 @@
-/** What all measurements of goals share. */
+/** The parts that all measurements of goals share. */
 import { toErrorData } from '../src/base/errors.js';
 import type { Hasher } from '../src/base/hasher.js';
 import { builtIn } from '../src/bench/plan.js';

@@ -38,7 +38,7 @@ const NONE: Stall = { ms: 0, fromMs: null, toMs: null };
 export class StallClock {
   readonly #marks = new Map<string, Marks>();
   #fromMs: number | null = null;
-  /** What is left of merged marks. The last pause has not ended. */
+  /** The pauses kept from merged marks. The last one has not ended. */
   #merged: readonly Pause[] = [];
 
   /** From now on the origin has something to deliver. */
