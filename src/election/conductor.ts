@@ -6,7 +6,7 @@
  */
 import type { Member } from '../base/member.js';
 import { everyoneIn, isMajority, type Membership } from '../base/membership.js';
-import type { Role } from '../raft/types.js';
+import type { RaftStatus, Role } from '../raft/types.js';
 
 /** A member's report about itself. */
 export interface MemberView {
@@ -18,6 +18,13 @@ export interface MemberView {
   readonly lastTerm: number;
   /** Members heard recently, itself included. */
   readonly hears: readonly Member[];
+  /** The voters by its own log, which may be ahead of what is committed. */
+  readonly voters: readonly Member[];
+}
+
+export function viewOf(log: { status(): RaftStatus; readonly membership: Membership }): MemberView {
+  const { member, role, term, leader, lastIndex, lastTerm, hears } = log.status();
+  return { member, role, term, leader, lastIndex, lastTerm, hears, voters: log.membership.voters };
 }
 
 export type ConductorOrder =
@@ -196,7 +203,8 @@ export class Conductor {
           other.member === view.member ||
           (view.hears.includes(other.member) && other.hears.includes(view.member)),
       );
-      return isMajority(this.#voters, (voter) => mutual.some(({ member }) => member === voter));
+      const isLinked = (voter: Member): boolean => mutual.some(({ member }) => member === voter);
+      return view.voters.includes(view.member) && isMajority(view.voters, isLinked);
     });
     return linked.sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
   }

@@ -151,7 +151,7 @@ export class FileJournal implements Journal {
     for (const write of writes) {
       const { ticket, term, vote } = write;
       const number = ++this.#number;
-      const isPromise = term !== this.#term || vote !== this.#vote;
+      const isPromise = term !== this.#term || vote !== this.#vote || holdsMembership(write);
       const waits = sync === 'always' || (sync !== null && isPromise);
       this.#term = term;
       this.#vote = vote;
@@ -271,4 +271,12 @@ export class FileJournal implements Journal {
     for (const segment of this.#segments) segment.close();
     this.#segments = [];
   }
+}
+
+/** Members are retired once a change is committed, so no power loss may take the change back. */
+function holdsMembership({ cuts = [], entries }: Persist): boolean {
+  const isInChunk = cuts.some(
+    ({ commands, membership }) => commands !== null && membership !== undefined,
+  );
+  return isInChunk || entries.some(({ kind }) => kind === 'config');
 }

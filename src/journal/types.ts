@@ -15,6 +15,7 @@ import type { Persist, RaftJournal } from '../raft/types.js';
  * - `never`: the operating system decides when to sync. Anything acknowledged may be lost.
  *
  * Every mode syncs a new term or vote before sending it, so no member votes twice in one term.
+ * It syncs a change of members, too. A failed sync loses as much as a power loss.
  */
 export type SyncMode = 'always' | '50ms' | 'never';
 

@@ -101,8 +101,9 @@ export class Raft {
   /** Drops replies of non-members and messages for another incarnation. */
   step(message: Message): void {
     const state = this.#state;
-    if (this.#failed || message.to !== state.member || this.#isStray(message)) return;
+    if (this.#failed || message.to !== state.member) return;
     state.heard(message.from);
+    if (this.#isStray(message)) return;
     if (message.type === 'vote') {
       voteRequested(state, message);
       return;

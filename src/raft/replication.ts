@@ -124,13 +124,13 @@ export class Replication {
   /** Whether send() has anything to say. */
   get isDue(): boolean {
     if (this.heartbeatDue) return true;
-    for (const progress of this.#followers) if (this.#isOwed(progress)) return true;
+    for (const progress of this.#served) if (this.#isOwed(progress)) return true;
     return false;
   }
 
   /** Sends followers what is due: appends as far as windows allow, and heartbeats. */
   send(): void {
-    for (const progress of this.#followers) {
+    for (const progress of this.#served) {
       if (this.#isBehind(progress)) this.#sendInstall(progress);
       else this.#sendAppends(progress);
       if (this.heartbeatDue || this.#owesCommit(progress)) this.#sendHeartbeat(progress);
@@ -144,6 +144,18 @@ export class Replication {
     let size = insert(held, 0, this.#state.durability.index);
     for (const { match } of this.#voters) size = insert(held, size, match);
     return held;
+  }
+
+  /**
+   * Learners get nothing until an entry of this term is committed. Otherwise:
+   *   1. r1 appends "promote r4", and nobody gets the entry;
+   *   2. r2 is elected by r3, sends its no-op to the learner r4 alone, and dies;
+   *   3. r1 needs the vote of r4, whose log is newer; r3 needs that of r1, whose log is longer; and
+   *      r4 may not campaign. Nobody is ever elected.
+   */
+  get #served(): readonly Progress[] {
+    const { log, commit } = this.#state;
+    return log.termAt(commit) === this.#term ? this.#followers : this.#voters;
   }
 
   /** Whether the follower's next entry is no longer in the log. */

@@ -115,7 +115,7 @@ export class Liveness {
 
   changed(change: MemberChange): void {
     const { slot, state, atMs } = change;
-    this.#changeSinceMs = null;
+    this.#endWaitForChange(atMs);
     this.#availability.changed(change);
 
     if (state === 'joined') this.returned(slot, atMs);
@@ -187,18 +187,29 @@ export class Liveness {
 
   /** Whether a run at rest should wait for a change of members. One that is overdue is a stall. */
   awaitsChange(nowMs: number): boolean {
-    const [owed] = this.#availability.owedChanges;
-    if (owed === undefined) return false;
+    if (!this.owesChange) return false;
     if (this.isChanging || !this.hasMajority) {
       this.#changeSinceMs = null;
       return this.isChanging;
     }
-    const fromMs = (this.#changeSinceMs ??= nowMs);
-    const overMs = nowMs - fromMs - this.#limitMs;
-    if (overMs <= GRACE_MS) return true;
-    const text = `${owed} in ${beyondLimit(nowMs - fromMs, this.#limitMs)}`;
-    this.overdue({ text, fromMs, toMs: nowMs, overMs });
+    this.#changeSinceMs ??= nowMs;
+    if (nowMs - this.#changeSinceMs <= this.#limitMs + GRACE_MS) return true;
+    this.#endWaitForChange(nowMs);
     return false;
+  }
+
+  #endWaitForChange(toMs: number): void {
+    const fromMs = this.#changeSinceMs ?? toMs;
+    const overMs = toMs - fromMs - this.#limitMs;
+    const [owed] = this.#availability.owedChanges;
+    this.#changeSinceMs = null;
+    if (overMs <= 0 || owed === undefined) return;
+    this.overdue({
+      text: `${owed} in ${beyondLimit(toMs - fromMs, this.#limitMs)}`,
+      fromMs,
+      toMs,
+      overMs,
+    });
   }
 
   /** Whether waiting is pointless: everything that is owed has had more time than its limit. */

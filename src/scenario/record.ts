@@ -198,6 +198,13 @@ export class RunRecord {
     const owesUntilMs = isHealed ? null : this.#endedMs;
     if (owesUntilMs !== null) reasons.push(...this.#livenessReasons(owesUntilMs));
     if (judgement !== null) reasons.push(...this.#stateReasons(judgement, reasons));
+    // The budget promises a majority. Without one nothing is owed, and that must not pass as held.
+    const isStranded =
+      owesUntilMs !== null &&
+      !this.liveness.hasMajority &&
+      !this.liveness.isReached(this.#originLast);
+    if (isStranded && !this.#plan.beyondQuorum && reasons.length === 0)
+      reasons.push(outvoted('the mirror did not reach the end'));
     // A run that did not begin, or that lockstep itself broke, does not owe any faults.
     const isPlayed = this.#servedMs !== null && !this.harnessFailed;
     return isPlayed ? [...reasons, ...this.faults.unmet()] : reasons;

@@ -59,7 +59,7 @@ interface Seat {
   readonly member: Member;
   phase: 'starting' | 'wanted' | 'leaving' | 'retiring';
   change: Change | null;
-  /** The member replaces a voter. The budget counts its slot as broken until it votes itself. */
+  /** The member replaces another. The budget counts its slot as broken until it votes itself. */
   standsIn: boolean;
 }
 
@@ -187,7 +187,8 @@ export class Roster {
   #seat(slot: Slot, by: string, change: Change | null, started?: () => void): void {
     const old = this.#seats.get(slot);
     const member = memberOf(slot, this.#named.filter((name) => slotOf(name) === slot).length + 1);
-    const standsIn = this.#staying().includes(slot);
+    // A learner counts, too: the entry that promotes it may be in force already.
+    const standsIn = old?.standsIn === true || this.#isListed(slot);
     const seat: Seat = { member, phase: 'starting', change, standsIn };
     if (standsIn && old?.standsIn !== true) this.#budget.hold(positionOf(slot));
     this.#named.push(member);

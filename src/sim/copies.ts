@@ -99,8 +99,8 @@ export function copyFrame(frame: OriginFrame, memory: SimMemory): OriginFrame {
 }
 
 export function copyView(view: MemberView): MemberView {
-  const { member, role, term, leader, lastIndex, lastTerm, hears } = view;
-  return { member, role, term, leader, lastIndex, lastTerm, hears: hears.slice() };
+  const { member, role, term, leader, lastIndex, lastTerm, hears, voters } = view;
+  return { member, role, term, leader, lastIndex, lastTerm, hears: hears.slice(), voters };
 }
 
 export function copyOrder(order: ConductorOrder): ConductorOrder {

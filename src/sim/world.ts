@@ -13,6 +13,7 @@ import {
   CONDUCT_EVERY_MS,
   Conductor,
   CONDUCTOR_TIMES,
+  viewOf,
   type ConductorOrder,
 } from '../election/conductor.js';
 import type { Role } from '../raft/types.js';
@@ -338,9 +339,7 @@ export class SimWorld {
     const isDue = nowUs < seen.watchUntilUs || nowUs - seen.viewedUs >= VIEW_EVERY_US;
     if (this.#conductor === null || !(changes(seen, replica) || isDue)) return;
     seen.viewedUs = nowUs;
-    const { member, role, term, leader, lastIndex, lastTerm, hears } = replica.log.status();
-    const view = { member, role, term, leader, lastIndex, lastTerm, hears };
-    this.tiesOf(node).views.send(view, nowUs);
+    this.tiesOf(node).views.send(viewOf(replica.log), nowUs);
   }
 }
 

@@ -27,7 +27,7 @@ import { meshOf, workerFile, type PeerPort } from './mesh.js';
 import { posted } from './posted-plan.js';
 import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
 import { Pulse } from './pulse.js';
-import { readRoster, writeRoster } from './roster-file.js';
+import { prepareFolder, readRoster, writeRoster } from './roster-file.js';
 import { Starter } from './starter.js';
 import {
   haltReplica,
@@ -79,7 +79,7 @@ export class ThreadCluster implements RunningCluster {
     const state = saved ?? foundingState(plan.replicas);
     const grows = plan.slots !== undefined || saved !== null;
     const journals = Journals.of(plan, { takesMore, journals: kept });
-    for (const member of state.named) if (!state.seated.includes(member)) journals?.discard(member);
+    if (kept !== undefined) prepareFolder(kept.dir, state);
     const words = new SharedArrayBuffer(
       FaultBudget.wordsFor(plan.faults.length) * Int32Array.BYTES_PER_ELEMENT,
     );

@@ -83,6 +83,7 @@ export class Lives {
       await this.#exits.get(replica);
       replicas.splice(replicas.indexOf(replica), 1);
       this.#mend(slot, replica.endings);
+      for (const heal of replica.healings) heal();
       journals?.discard(replica.member);
       retired();
     });
@@ -117,6 +118,9 @@ export class Lives {
     // A worker ended by a fault reports it before it exits. The report may arrive a moment later.
     await sleep(EXIT_GRACE_MS);
     const { slot } = replica;
+    this.#mend(slot, replica.ownFreezes);
+    replica.frozen -= replica.ownFreezes;
+    replica.ownFreezes = 0;
     const ending = endingOf(replica, error);
     const reason = ending?.reason ?? error ?? `ended with code ${code}`;
     const who = ending === null ? { blame: 'lockstep' as const } : { by: ending.by };
@@ -157,8 +161,8 @@ export class Lives {
     return true;
   }
 
-  #mend(slot: Slot, endings: number): void {
-    this.#options.budget.mend(Array.from({ length: endings }, () => positionOf(slot)));
+  #mend(slot: Slot, holds: number): void {
+    this.#options.budget.mend(Array.from({ length: holds }, () => positionOf(slot)));
   }
 
   #inTurn(failure: string, work: () => Promise<void>): void {

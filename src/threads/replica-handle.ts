@@ -22,6 +22,10 @@ export interface ReplicaHandle {
   /** How many faults currently stop its host, and how many slow it. */
   frozen: number;
   slowed: number;
+  /** Freezes that its thread began itself. It gives them back to the budget if it wakes. */
+  ownFreezes: number;
+  /** Undo the faults that last. A successor in its slot must not inherit them. */
+  readonly healings: Set<() => void>;
   /** When the last of these faults ended. */
   thawedMs: number;
   /** Lateness that no fault explains. */
@@ -87,6 +91,8 @@ export function startHandle(member: Member, options: WorkerOptions): ReplicaHand
     alive: false,
     frozen: 0,
     slowed: 0,
+    ownFreezes: 0,
+    healings: new Set(),
     thawedMs: Number.NEGATIVE_INFINITY,
     lateness: new Lateness(),
   };

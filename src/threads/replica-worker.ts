@@ -134,7 +134,7 @@ class RunningReplica {
     this.#origin = { link: this.#linkOf(start.origin), edge: this.#edgeTo(REPLICAS_MAX) };
     this.#inbox = new PortInbox(this.#origin.link);
     for (const peer of start.peers) this.connect(peer);
-    this.#reporter = new Reporter(start.reports, member);
+    this.#reporter = new Reporter(start.reports);
     this.faults = new HostFaults({
       start,
       conditions,

@@ -4,8 +4,8 @@
  * it changes and every 50 ms.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { Member } from '../base/member.js';
-import type { MemberView } from '../election/conductor.js';
+
+import { viewOf } from '../election/conductor.js';
 import type { ReplicaHost } from '../replica/host.js';
 import type { Replica } from '../replica/replica.js';
 import type { ReplicaEvent } from '../replica/types.js';
@@ -20,7 +20,7 @@ const MARK_AFTER_MS = 2;
 
 export class Reporter {
   readonly #port: MessagePort;
-  readonly #member: Member;
+
   #events: TimedEvent[] = [];
   #marks: ProgressMark[] = [];
   #progress: ProgressMark | null = null;
@@ -32,9 +32,8 @@ export class Reporter {
   #timed: { readonly atMs: number; readonly last: number } | null = null;
   #watchUntil = 0;
 
-  constructor(port: MessagePort, member: Member) {
+  constructor(port: MessagePort) {
     this.#port = port;
-    this.#member = member;
   }
 
   event(event: ReplicaEvent): void {
@@ -101,19 +100,6 @@ export class Reporter {
     this.#send(host, true);
   }
 
-  viewOf(replica: Replica): MemberView {
-    const { role, term, leader, lastIndex, lastTerm, hears } = replica.log.status();
-    return {
-      member: this.#member,
-      role,
-      term,
-      leader,
-      lastIndex,
-      lastTerm,
-      hears,
-    };
-  }
-
   close(): void {
     this.#port.close();
   }
@@ -142,7 +128,7 @@ export class Reporter {
   #send(host: ReplicaHost, withView: boolean): void {
     const report: ReplicaReport = {
       kind: 'turn',
-      view: withView ? this.viewOf(host.replica) : null,
+      view: withView ? viewOf(host.replica.log) : null,
       serving: host.replica.serving,
       events: this.#events,
       marks: this.#marks,

@@ -13,7 +13,7 @@ export interface Hold {
   readonly slots: readonly Slot[];
   /** Members that cannot be part of a majority. The other `slots` may only be slow or lagging. */
   readonly out: readonly Slot[];
-  /** The hold ends when its member ends. */
+  /** The hold is on the member, not on the links of its slot. */
   readonly isOfMember: boolean;
 }
 
@@ -36,6 +36,7 @@ export class Availability {
     if (state === 'joined') {
       if (!this.#members.has(slot)) this.#members.set(slot, new Spans());
       this.#seated.set(slot, member);
+      this.#drop(({ slots }) => slots.includes(slot));
       this.#wanted.add(member);
     } else if (state === 'voter') this.#voters.add(member);
     else this.#wanted.delete(member);
@@ -67,9 +68,8 @@ export class Availability {
   }
 
   ended(slot: Slot, atMs: number): void {
-    for (const [by, { isOfMember, slots }] of this.#holds) {
-      if (isOfMember && slots.includes(slot)) this.#holds.delete(by);
-    }
+    // A slow disk or host is still slow after a restart.
+    this.#drop(({ out }) => out.includes(slot));
     this.held(endOf(slot), { slots: [slot], out: [slot], isOfMember: true }, atMs);
   }
 
@@ -84,7 +84,9 @@ export class Availability {
 
   /** Whether a fault that will end by itself keeps members from their work. */
   get isChanging(): boolean {
-    return [...this.#holds.keys()].some((by) => !by.startsWith(END));
+    return [...this.#holds.values()].some(
+      ({ isOfMember, slots }) => !isOfMember || !slots.some((slot) => this.#holds.has(endOf(slot))),
+    );
   }
 
   get hasMajority(): boolean {
@@ -98,6 +100,11 @@ export class Availability {
 
   get withoutMajority(): readonly Span[] {
     return this.#withoutMajority.all;
+  }
+
+  #drop(isMeant: (hold: Hold) => boolean): void {
+    for (const [by, hold] of this.#holds)
+      if (hold.isOfMember && isMeant(hold)) this.#holds.delete(by);
   }
 
   #turn(atMs: number): void {

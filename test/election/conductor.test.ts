@@ -15,6 +15,7 @@ function view(member: string, fields: Partial<MemberView> = {}): MemberView {
   return {
     ...{ member, role: 'follower', term: 3, leader: null, lastIndex: 10, lastTerm: 3 },
     hears: THREE,
+    voters: THREE,
     ...fields,
   };
 }
@@ -166,7 +167,15 @@ describe('conductor: candidates', () => {
   it('linked: each must hear the majority directly, not through a chain', () => {
     const five = (member: string, hears: string[]): MemberView => view(member, { hears });
     const chain = [five(A, [A, B]), five(B, [A, B, C]), five(C, [B, C, D]), five(D, [C, D])];
-    expect(orderFrom(conductorOf(FIVE), chain)).toEqual([campaign(B)]);
+    const views = chain.map((each) => ({ ...each, voters: FIVE }));
+    expect(orderFrom(conductorOf(FIVE), views)).toEqual([campaign(B)]);
+  });
+
+  it('a member whose log holds an uncommitted removal needs a majority of the rest', () => {
+    const four = [A, B, C, D];
+    const ahead = view(A, { lastIndex: 11, hears: [A, B], voters: [A, B, D] });
+    const views = [ahead, view(B, { voters: four }), view(C, { hears: [B, C], voters: four })];
+    expect(orderFrom(conductorOf(four), views)).toEqual([campaign(A)]);
   });
 
   it('majority: of all members, also of those that exited or are silent', () => {

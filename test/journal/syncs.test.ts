@@ -78,3 +78,19 @@ it('nothing is written after a failed sync', async () => {
   expect(size()).toBe(before);
   expect(started(own).found?.entries).toEqual([entry(1, 1, 800)]);
 });
+
+it.each(['50ms', 'never'] as const)(
+  'sync %s: a change of members completes after a sync',
+  async (sync) => {
+    const completed = vi.fn();
+    const journal = new FileJournal({ folder: folder(), sync, hasher, completed });
+    onTestFinished(() => journal.close());
+    journal.recover();
+    const entries = [entry(1), { ...entry(2), kind: 'config' } as const];
+    for (const each of entries)
+      journal.write({ ticket: each.index, term: 0, vote: null, entries: [each] });
+    journal.flush();
+    expect(completed).toHaveBeenLastCalledWith(1, null);
+    await expect.poll(() => completed.mock.lastCall).toEqual([2, null]);
+  },
+);

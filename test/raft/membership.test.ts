@@ -94,6 +94,16 @@ describe('membership: the leader', () => {
     expect(raft.role).toBe('follower');
   });
 
+  it('sends a learner nothing until an entry of its term is committed', () => {
+    const raft = knowing(LEARNING);
+    raft.campaign({ term: 1, deadLeader: null });
+    rest(raft);
+    raft.step(voteReply({ term: 2 }));
+    expect(flow(raft).sendNow.map(({ to }) => to)).toEqual([B, C]);
+    acknowledge(raft, B);
+    expect(flow(raft).sendNow).toContainEqual(expect.objectContaining({ type: 'append', to: D }));
+  });
+
   it('promotes a learner once it has caught up, and counts it from the append on', () => {
     const raft = settledLeader();
     want(raft, FOUR);

@@ -38,6 +38,19 @@ describe('sim: membership', () => {
     expect(summary.faults.map(({ status }) => status)).toEqual(['installed', 'skipped']);
   });
 
+  it('a learner that is replaced counts as down: its promotion may be in force', async () => {
+    const run = await played(
+      [
+        { link: 'all', latency: '20ms', at: '10ms', for: '600ms' },
+        { addReplica: 'r4', at: '100ms' },
+        { replace: 'r4', at: '260ms' },
+        { kill: 'r2', at: '260ms' },
+      ],
+      { expect: { covered: [] } },
+    );
+    expect(endOf(run)).toBe('held: r1 r2 r3 r4');
+  });
+
   it('the budget grows and shrinks with the voters', async () => {
     const kills = ['r1', 'r2'].map((kill) => ({ kill, at: '200ms' }));
     const grown = await played([

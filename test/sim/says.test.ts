@@ -82,7 +82,7 @@ describe('sim: frame faults', () => {
 describe('sim: conductor faults', () => {
   const VIEW: MemberView = {
     ...({ member: 'r1.1', role: 'follower', term: 4, leader: 'r3.1' } as const),
-    ...{ lastIndex: 20, lastTerm: 3, hears: ['r1.1', 'r3.1'] },
+    ...{ lastIndex: 20, lastTerm: 3, voters: [], hears: ['r1.1', 'r3.1'] },
   };
 
   it.each<[Falsehood, Partial<MemberView>]>([

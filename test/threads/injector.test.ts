@@ -19,10 +19,18 @@ function stage(...faults: readonly object[]): Stage {
   const events: ClusterEvent[] = [];
   const worker = { call: () => Promise.resolve(null) };
   const replicas = ['r1', 'r2', 'r3'].map((slot) => {
-    const handle = { slot, worker, alive: true, ending: null, frozen: 0, thawedMs: 0 };
+    const handle = {
+      slot,
+      worker,
+      alive: true,
+      ending: null,
+      frozen: 0,
+      thawedMs: 0,
+      healings: new Set(),
+    };
     return handle as unknown as ReplicaHandle;
   });
-  const conditions = new SharedConditions(3);
+  const conditions = new SharedConditions(7);
   const injector = new Injector({
     ...{ plan, replicas, budget: FaultBudget.ofPlan(plan), runsOut: false, keepsJournals: true },
     onEvent: (event) => events.push(event),

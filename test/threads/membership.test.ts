@@ -1,5 +1,5 @@
 /** Members of real threads join, leave and come back, also across an interrupted run. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
@@ -65,6 +65,23 @@ describe('threads: membership', { tags: 'slow' }, () => {
       expect(readdirSync(dir).sort()).toEqual(['members.json', ...members]);
     },
   );
+
+  it('a journal is missing: refused', async () => {
+    const dir = folder();
+    cpSync('test/fixtures/journal-1', dir, { recursive: true });
+    rmSync(join(dir, 'r2.1'), { recursive: true });
+    await expect(playIn(dir, [])).rejects.toThrow('r2.1: is missing; restore it');
+  });
+
+  it('a replacement inherits neither the slow disk nor the freeze of its slot', async () => {
+    await using cluster = await startCluster(PATIENT);
+    await cluster.caughtUp(WITHIN);
+    await cluster.inject({ slowDisk: 'r3', by: '10m', for: '1h' });
+    await cluster.inject({ freeze: 'r3', for: '1h', when: { applied: 1 } });
+    await cluster.inject({ replace: 'r3' });
+    await cluster.caughtUp(WITHIN);
+    expect(await cluster.inject({ kill: 'r2' })).toMatchObject({ status: 'installed' });
+  });
 
   it('a damaged members.json is refused', async () => {
     const dir = folder();

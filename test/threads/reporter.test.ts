@@ -16,8 +16,8 @@ function told(gapsMs: readonly number[], mismatched = 0): Turn[] {
   const postMessage = (report: ReplicaReport): void => {
     if (report.kind === 'turn') turns.push(report);
   };
-  const reporter = new Reporter({ postMessage } as unknown as MessagePort, 'r1.1');
-  const log = { role: 'follower', term: 1, leader: null, status: () => ({}) };
+  const reporter = new Reporter({ postMessage } as unknown as MessagePort);
+  const log = { role: 'follower', term: 1, leader: null, status: () => ({}), membership: {} };
   gapsMs.forEach((gapMs, at) => {
     vi.advanceTimersByTime(gapMs);
     const last = at + 1;
@@ -49,8 +49,8 @@ it('progress is marked on both sides of a pause', () => {
 it('a leader times one batch of messages at a time, from its proposal until it is applied', () => {
   const turns: Turn[] = [];
   const postMessage = (report: Turn): number => turns.push(report);
-  const reporter = new Reporter({ postMessage } as unknown as MessagePort, 'r1.1');
-  const log = { role: 'leader', term: 1, leader: 'r1.1', status: () => ({}) };
+  const reporter = new Reporter({ postMessage } as unknown as MessagePort);
+  const log = { role: 'leader', term: 1, leader: 'r1.1', status: () => ({}), membership: {} };
   const proposes = (last: number): void => {
     const batch = {
       what: 'messages',
