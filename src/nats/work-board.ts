@@ -7,17 +7,17 @@ import { nanos, type Msg, type NatsConnection, type ObjectStore } from 'nats';
 import { LockstepError } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
 import { formatSize } from '../base/units.js';
-import { JetStreamAdmin } from './jetstream/admin.js';
-import { failureOf, isTransient, requestJson, unlessApiError } from './jetstream/answers.js';
 import { API_ERROR } from './assumptions.js';
 import { closingOnError } from './closing.js';
 import { openConnection } from './connect/connection.js';
+import type { Settings } from './connect/settings.js';
+import { JetStreamAdmin } from './jetstream/admin.js';
+import { failureOf, isTransient, requestJson, unlessApiError } from './jetstream/answers.js';
 import { storedFrom } from './jetstream/descriptions.js';
-import { refuseIfEnded, unlessAborted } from './waits.js';
 import { patiently } from './jetstream/patience.js';
 import { placed } from './jetstream/placing.js';
 import { publishOnce } from './jetstream/publish.js';
-import type { Settings } from './connect/settings.js';
+import { refuseIfEnded, unlessAborted } from './waits.js';
 
 const BUCKET = 'LOCKSTEP_SWEEPS';
 const STREAMS = {

@@ -1,11 +1,11 @@
 /** A consumer of a stream, for the waits of a test: its progress, and the server that leads it. */
 import { LockstepError } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
-import { parseCount } from '../base/units.js';
-import { apiErrorOf, isTransient } from '../nats/jetstream/answers.js';
-import { API_ERROR } from '../nats/assumptions.js';
-import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { counted, grouped } from '../base/text.js';
+import { parseCount } from '../base/units.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import { apiErrorOf, isTransient } from '../nats/jetstream/answers.js';
+import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
 import { until, type Look, type Within } from './until.js';
 

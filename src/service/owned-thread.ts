@@ -5,8 +5,8 @@
 import { appendFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { LockstepError } from '../base/errors.js';
-import { poll, settlesWithin } from '../nats/waits.js';
 import { STOP_WITHIN_MS } from '../nats/servers/owned-process.js';
+import { poll, settlesWithin } from '../nats/waits.js';
 import { workerFile } from '../threads/mesh.js';
 import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
 

@@ -4,8 +4,8 @@
  * between two others, and the client waits for it in vain.
  */
 import { LockstepError } from '../base/errors.js';
-import { poll } from '../nats/waits.js';
 import type { NatsServer } from '../nats/servers/server.js';
+import { poll } from '../nats/waits.js';
 
 const WITHIN_MS = 20_000;
 const LOOK_EVERY_MS = 20;

@@ -4,11 +4,11 @@
  */
 import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import { closingOnError } from '../nats/closing.js';
-import { CLUSTER_SIZES, NatsCluster } from '../nats/servers/cluster.js';
-import { lacksServer } from '../nats/run/driver.js';
-import { untilPlaceable } from '../nats/jetstream/placing.js';
-import { findServer } from '../nats/servers/server.js';
 import { settingsFor, type Settings } from '../nats/connect/settings.js';
+import { untilPlaceable } from '../nats/jetstream/placing.js';
+import { lacksServer } from '../nats/run/driver.js';
+import { CLUSTER_SIZES, NatsCluster } from '../nats/servers/cluster.js';
+import { findServer } from '../nats/servers/server.js';
 import { checkKeys } from '../scenario/words.js';
 import { Accounts } from './accounts.js';
 import type { User } from './admission.js';

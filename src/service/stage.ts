@@ -5,28 +5,28 @@
 import { join } from 'node:path';
 import { rmSync, statSync } from 'node:fs';
 import { LockstepError } from '../base/errors.js';
-import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { closingOnError, disposeAll } from '../nats/closing.js';
-import type { NatsCluster } from '../nats/servers/cluster.js';
+import type { Settings } from '../nats/connect/settings.js';
+import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { patiently } from '../nats/jetstream/patience.js';
 import { placed } from '../nats/jetstream/placing.js';
-import type { NatsServer } from '../nats/servers/server.js';
-import type { Settings } from '../nats/connect/settings.js';
+import type { NatsCluster } from '../nats/servers/cluster.js';
 import { makeFolder } from '../nats/servers/folder.js';
+import type { NatsServer } from '../nats/servers/server.js';
 import { isStreamName } from '../scenario/subjects.js';
 import { refusal } from '../scenario/words.js';
 import type { User } from './admission.js';
 import { keysOf, objectsOf } from './buckets.js';
+import { stateOf } from './consumer.js';
 import { FaultLog, type Floors } from './fault-log.js';
 import { Gates } from './gates.js';
 import { Healings, type Heal, type Lasting } from './healings.js';
 import type { Command, ServiceFunction } from './program.js';
-import { nameOf } from './running.js';
 import { untilRouted } from './routes.js';
+import { nameOf } from './running.js';
 import { checkService, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
 import { Stream, type StreamParts } from './stream.js';
-import { stateOf } from './consumer.js';
 
 /** With the server's own field names, such as `max_age` and `num_replicas`. */
 export type StreamConfig = Readonly<Record<string, unknown>> & {

@@ -4,13 +4,13 @@
  * at the tail. So this creates a consumer where the mirror's next one would start, and reads its
  * pending count.
  */
+import { budgetOf } from '../nats/budgets.js';
 import { takesNoReader } from '../nats/jetstream/answers.js';
 import { consumerName, type JetStreamApi } from '../nats/jetstream/api.js';
-import { budgetOf } from '../nats/budgets.js';
 import { patiently } from '../nats/jetstream/patience.js';
+import type { BacklogReport, BacklogStatus } from './result.js';
 import { Selection } from './selection.js';
 import type { StreamFacts } from './stream-facts.js';
-import type { BacklogReport, BacklogStatus } from './result.js';
 
 /** A mirror that noticed the loss of its consumer creates a new one within this time. */
 const GOING_ON_MS = 5_000;

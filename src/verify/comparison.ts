@@ -6,9 +6,9 @@
 import { getOrInsert } from '../base/collections.js';
 import { digestText, type Hasher } from '../base/hasher.js';
 import { subjectOf } from '../nats/jetstream/batches.js';
-import { intersect, span, subtract } from '../verdict/ranges.js';
 import { digestParts } from '../stream/store.js';
 import type { SeqRange, StoredMessage } from '../stream/types.js';
+import { intersect, span, subtract } from '../verdict/ranges.js';
 import { Findings, type DifferenceKind, type Excuse } from './findings.js';
 import { LaterOnSubject } from './later-on-subject.js';
 import type { MergeSink } from './merge.js';

@@ -2,8 +2,8 @@
 import { LISTED_RANGES_MAX } from '../base/limits.js';
 import { grouped } from '../base/text.js';
 import type { SeqRange } from '../stream/types.js';
-import type { MirrorComparison } from './comparison.js';
 import { claimOf, type Reading } from './claims.js';
+import type { MirrorComparison } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
 import { nextStep } from './next-step.js';
 import { isOlderThanOrigin, remarks } from './remarks.js';

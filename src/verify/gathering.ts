@@ -5,9 +5,9 @@
 import { messagesOf } from '../nats/jetstream/batches.js';
 import { batchesOf } from '../nats/jetstream/stream-reader.js';
 import { readLeader } from './reading.js';
+import { factsUnlessAbsent, type Side } from './sides.js';
 import type { Source } from './source-config.js';
 import { sourcedOf } from './sourced-messages.js';
-import { factsUnlessAbsent, type Side } from './sides.js';
 import type { StreamFacts } from './stream-facts.js';
 
 export class Gathering {

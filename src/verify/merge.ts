@@ -5,8 +5,8 @@
  */
 import type { ReadBatch } from '../nats/jetstream/batches.js';
 import { expectedOf, readMessage, recordSize, viewOf } from '../stream/layout.js';
-import { messageAt, sameRecord, type RecordCursor } from './record-compare.js';
 import type { StoredMessage } from '../stream/types.js';
+import { messageAt, sameRecord, type RecordCursor } from './record-compare.js';
 
 /** Returns messages in order of sequence; null: there are no more. */
 export interface MessageSource {

@@ -1,8 +1,8 @@
 /** Recommends the operator's next step: one or two sentences at the end of each result. */
+import { listed } from '../base/text.js';
 import type { DifferenceKind, Excuse } from './findings.js';
 import type { Disagreement, ReplicasReport } from './replicas/report.js';
 import type { VerifyReport } from './result.js';
-import { listed } from '../base/text.js';
 
 const MAKE_AGAIN = 'delete it and create it again with the same configuration';
 

@@ -1,8 +1,8 @@
 /** Lists the requests of a verification and the permissions that it needs. */
 import { FLOW_SUBJECTS } from '../nats/jetstream/access.js';
-import { openSides, type SidesGiven } from './sides.js';
 import type { Depth } from './result.js';
 import { SAMPLE_LENGTH, SAMPLE_RANGES, SPOT_READS } from './sampling.js';
+import { openSides, type SidesGiven } from './sides.js';
 
 /** The subject that `--sys-context` uses, in the system account. */
 export const SYSTEM_SUBJECT = '$SYS.REQ.SERVER.PING.JSZ';

@@ -1,7 +1,7 @@
 /** The request, the tools and the outcome of a verification. */
 import type { Hasher } from '../base/hasher.js';
-import type { Load } from '../nats/jetstream/batches.js';
 import type { Settings } from '../nats/connect/settings.js';
+import type { Load } from '../nats/jetstream/batches.js';
 import type { Depth, VerifyReport } from './result.js';
 import type { ResumeToken } from './resume.js';
 import type { SidesGiven } from './sides.js';

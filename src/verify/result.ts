@@ -2,10 +2,10 @@
  * The result of a verification, its report and its exit code. `schema` rises when a field changes.
  */
 import type { Load } from '../nats/jetstream/batches.js';
-import type { MessagePart } from './record-compare.js';
+import type { SeqRange } from '../stream/types.js';
 import type { Example } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
-import type { SeqRange } from '../stream/types.js';
+import type { MessagePart } from './record-compare.js';
 import type { StateFacts } from './stream-facts.js';
 
 export type Depth = 'state' | 'sample' | 'full';

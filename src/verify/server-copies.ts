@@ -4,9 +4,9 @@
  */
 import { LockstepError } from '../base/errors.js';
 import { listOf, objectOf, textOf, type Json } from '../base/json.js';
+import type { Settings } from '../nats/connect/settings.js';
 import { nanosecondsOf } from '../nats/jetstream/descriptions.js';
 import { streamIn } from '../nats/servers/monitor.js';
-import type { Settings } from '../nats/connect/settings.js';
 import { SystemAccount, type ServerAnswer } from '../nats/system-account.js';
 import { stateFacts, type StateFacts, type StreamFacts } from './stream-facts.js';
 

@@ -5,8 +5,8 @@
 import { getOrInsert } from '../base/collections.js';
 import { objectOf, textOf } from '../base/json.js';
 import { plain } from '../base/plain.js';
-import type { Settings } from '../nats/connect/settings.js';
 import { counted, countsText, grouped, listed } from '../base/text.js';
+import type { Settings } from '../nats/connect/settings.js';
 import { ServerCopies, type ServerCopy } from './server-copies.js';
 import type { Facts, Sides } from './sides.js';
 

@@ -3,8 +3,10 @@
  * compare. The mirror is described first: an origin only grows, so its last sequence is then at or
  * above the mirror's.
  */
-import { API_ERROR } from '../nats/assumptions.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import { disposeAll } from '../nats/closing.js';
+import type { Settings } from '../nats/connect/settings.js';
 import { JetStreamAccess } from '../nats/jetstream/access.js';
 import {
   apiErrorOf,
@@ -15,9 +17,7 @@ import {
 } from '../nats/jetstream/answers.js';
 import type { JetStreamApi } from '../nats/jetstream/api.js';
 import type { Load } from '../nats/jetstream/batches.js';
-import { disposeAll } from '../nats/closing.js';
 import { findStream } from '../nats/jetstream/find-stream.js';
-import type { Settings } from '../nats/connect/settings.js';
 import { withConsumerRules } from './feeding-consumer.js';
 import { isMadeAgain } from './identity.js';
 import { absentStream, streamFacts, type MirrorSource, type StreamFacts } from './stream-facts.js';

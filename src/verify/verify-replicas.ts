@@ -7,18 +7,18 @@
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { JetStreamAccess } from '../nats/jetstream/access.js';
 import { patiently } from '../nats/jetstream/patience.js';
-import { countReplicas } from './replicas/ask-counts.js';
+import { nextStep } from './next-step.js';
 import { dryRun, SYSTEM_SUBJECT } from './plan.js';
 import { differingParts } from './record-compare.js';
 import { ServerReplicas } from './replicas/access.js';
+import { countReplicas } from './replicas/ask-counts.js';
 import type { CountsReport } from './replicas/counts.js';
-import type { ReplicasReport } from './replicas/report.js';
-import { nextStep } from './next-step.js';
 import { compareReplicas, type OriginMessages } from './replicas/replicas.js';
+import type { ReplicasReport } from './replicas/report.js';
+import type { VerifyRequest, VerifyTools } from './request.js';
 import { exitOf, worstOf, type VerifyReport, type VerifyResultKind } from './result.js';
 import { Selection } from './selection.js';
 import { described, openSides, type Facts, type Side } from './sides.js';
-import type { VerifyRequest, VerifyTools } from './request.js';
 import { verifyMirror } from './verify.js';
 
 export interface ReplicasOutcome {

@@ -8,8 +8,10 @@ import { API_ERROR } from '../nats/assumptions.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
-import { apiErrorOf } from '../nats/jetstream/answers.js';
 import { counted } from '../base/text.js';
+import { apiErrorOf } from '../nats/jetstream/answers.js';
+import type { SeqRange } from '../stream/types.js';
+import { intersect, setOf, span, subtract, type Ranges } from '../verdict/ranges.js';
 import {
   backlogReport,
   isSettled,
@@ -20,6 +22,7 @@ import {
 } from './backlog.js';
 import { borderOf, MirrorComparison } from './comparison.js';
 import { reportOf } from './conclude.js';
+import { objectsOf, SEQUENCES_MAX } from './objects.js';
 import {
   isReadElsewhere,
   readAll,
@@ -28,7 +31,6 @@ import {
   type ReadFrom,
   type ReadingTools,
 } from './reading.js';
-import { objectsOf, SEQUENCES_MAX } from './objects.js';
 import { recheck } from './recheck.js';
 import { isBeyondOrigin } from './remarks.js';
 import type { VerifyOutcome, VerifyRequest, VerifyTools } from './request.js';
@@ -45,8 +47,6 @@ import {
   type Reads,
   type Sides,
 } from './sides.js';
-import type { SeqRange } from '../stream/types.js';
-import { intersect, setOf, span, subtract, type Ranges } from '../verdict/ranges.js';
 
 const LOOK_EVERY_MS = 1_000;
 const NS_PER_MS = 1_000_000n;

@@ -6,10 +6,10 @@
 import { isIP } from 'node:net';
 import { connect, type ConnectionOptions, type NatsConnection, type TlsOptions } from 'nats';
 import type { LockstepError } from '../../base/errors.js';
+import { interrupted, unlessAborted } from '../waits.js';
 import { ClientInsides } from './client-insides.js';
 import { authenticatorsOf, tlsOf } from './credentials.js';
 import { Dials } from './dials.js';
-import { interrupted, unlessAborted } from '../waits.js';
 import { Lifeline } from './lifeline.js';
 import { refusalOf, revocationOf } from './refusals.js';
 import type { Settings } from './settings.js';

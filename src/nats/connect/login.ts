@@ -7,8 +7,8 @@
 import { ruleError } from '../../base/errors.js';
 import { Secret } from '../../base/secret.js';
 import type { ConnectionGiven, Credential, Credentials } from '../../scenario/connection.js';
-import type { NatsContext } from './contexts.js';
 import { variable, type Environment } from '../environment.js';
+import type { NatsContext } from './contexts.js';
 import { locate, type Located, type Written } from './located.js';
 
 /** How a client proves who it is. */

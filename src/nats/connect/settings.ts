@@ -8,8 +8,8 @@ import { Secret } from '../../base/secret.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { parseServerUrl, type ConnectionGiven } from '../../scenario/connection.js';
 import { subjectsOf, type SubjectsGiven } from '../../scenario/subjects.js';
-import { readContext, selectedContext, type NatsContext } from './contexts.js';
 import { variable, type Environment } from '../environment.js';
+import { readContext, selectedContext, type NatsContext } from './contexts.js';
 import { pathOf } from './located.js';
 import { resolveLogin, type Who } from './login.js';
 

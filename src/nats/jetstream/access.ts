@@ -4,13 +4,13 @@
  */
 import { Events, type NatsConnection } from 'nats';
 import type { LockstepError } from '../../base/errors.js';
-import { JetStreamApi, PAYLOAD_MAX_DEFAULT } from './api.js';
 import { openConnection } from '../connect/connection.js';
+import type { Settings } from '../connect/settings.js';
+import { JetStreamApi, PAYLOAD_MAX_DEFAULT } from './api.js';
 import type { RawMessage } from './deliveries.js';
 import { forbidden } from './forbidden.js';
 import { LargeMessages } from './large-messages.js';
 import { listenOn, type Listening } from './listening.js';
-import type { Settings } from '../connect/settings.js';
 
 /** Subjects on which the server expects flow-control replies. */
 export const FLOW_SUBJECTS = '$JS.FC.>';

@@ -3,13 +3,13 @@
  * of their leaders. Code that only reads uses api.ts.
  */
 import { numberOf, type Json } from '../../base/json.js';
-import { JetStreamApi } from './api.js';
 import { API_ERROR } from '../assumptions.js';
+import { JetStreamApi } from './api.js';
 import type { NatsConnection } from 'nats';
-import { unlessApiError } from './answers.js';
 import { openConnection } from '../connect/connection.js';
-import { placementOf, type Placement } from './descriptions.js';
 import type { Settings } from '../connect/settings.js';
+import { unlessApiError } from './answers.js';
+import { placementOf, type Placement } from './descriptions.js';
 
 export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   /** Also for publishing. */

@@ -6,10 +6,10 @@ import { LockstepError } from '../../base/errors.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/plain.js';
 import { API_ERROR } from '../assumptions.js';
-import { forbidden } from './forbidden.js';
 import { whyGivenUp } from '../connect/lifeline.js';
-import { requestTurn } from './load-limits.js';
 import type { Settings } from '../connect/settings.js';
+import { forbidden } from './forbidden.js';
+import { requestTurn } from './load-limits.js';
 
 /**
  * Errors: originRefused, with the server's error number as detail; timeout; or the reason why

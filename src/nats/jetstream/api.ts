@@ -8,6 +8,8 @@ import { API_ERROR } from '../assumptions.js';
 import type { NatsConnection } from 'nats';
 import { SEQ_MAX } from '../../base/limits.js';
 import type { SeqRange, StoredMessage } from '../../stream/types.js';
+import type { Settings } from '../connect/settings.js';
+import { refuseIfEnded, unlessAborted } from '../waits.js';
 import { apiErrorOf, isTransient, requestJson, unlessApiError } from './answers.js';
 import {
   countOf,
@@ -16,8 +18,6 @@ import {
   storedFrom,
   type StreamDescription,
 } from './descriptions.js';
-import { refuseIfEnded, unlessAborted } from '../waits.js';
-import type { Settings } from '../connect/settings.js';
 
 /** The server's answer to the request for a consumer. */
 export interface CreatedConsumer {

@@ -1,7 +1,7 @@
 /** Finds a stream that a user named. If that fails, the error explains why in the user's terms. */
-import { API_ERROR } from '../assumptions.js';
 import { LockstepError } from '../../base/errors.js';
 import { nearest } from '../../scenario/words.js';
+import { API_ERROR } from '../assumptions.js';
 import { apiErrorOf, isNotEnabled } from './answers.js';
 import type { JetStreamApi } from './api.js';
 

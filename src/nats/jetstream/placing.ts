@@ -7,11 +7,11 @@
 import { API_ERROR } from '../assumptions.js';
 import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../../base/errors.js';
+import type { Settings } from '../connect/settings.js';
+import { refuseIfEnded } from '../waits.js';
 import { JetStreamAdmin } from './admin.js';
 import { apiErrorOf, isTransient } from './answers.js';
-import { refuseIfEnded } from '../waits.js';
 import { patiently } from './patience.js';
-import type { Settings } from '../connect/settings.js';
 
 const PLACED_WITHIN_MS = 20_000;
 

@@ -9,17 +9,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../../base/errors.js';
 import { Pauses } from '../../scenario/pauses.js';
+import { refuseIfEnded, settlesWithin } from '../waits.js';
 import type { JetStreamAccess } from './access.js';
+import { givenUp, isTransient, takesNoReader } from './answers.js';
 import { consumerName, type ConsumerRequest } from './api.js';
 import type { Load, ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
-import { givenUp, isTransient, takesNoReader } from './answers.js';
 import { placementOf } from './descriptions.js';
-import { refuseIfEnded, settlesWithin } from '../waits.js';
 import type { Listening } from './listening.js';
 import { CLOSE_MS, PATIENCE_TIMEOUTS, RETRY_MS } from './patience.js';
-import { RequestReader } from './request-reader.js';
 import { ReaderIntake } from './reader-intake.js';
+import { RequestReader } from './request-reader.js';
 
 export interface ReadRequest extends Pick<ConsumerRequest, 'subjects' | 'headersOnly' | 'atMost'> {
   readonly stream: string;

@@ -18,11 +18,11 @@ import { ContentLedger } from '../../verdict/content-ledger.js';
 import type { LedgerReport, RecordDigest } from '../../verdict/types.js';
 import type { JetStreamAccess } from '../jetstream/access.js';
 import { SegmentWriter, type RawMessage } from '../jetstream/deliveries.js';
-import { Feed, type Piece } from './feed.js';
-import { settlesWithin } from '../waits.js';
 import type { Listening } from '../jetstream/listening.js';
 import { ByteBudget, RUN_BYTES_A_SECOND } from '../jetstream/load-limits.js';
 import { CLOSE_MS } from '../jetstream/patience.js';
+import { settlesWithin } from '../waits.js';
+import { Feed, type Piece } from './feed.js';
 
 /** The state of the stream at the start. */
 export interface StartingPoint {

@@ -5,13 +5,13 @@
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { OriginTools } from '../../origin/source.js';
 import type { LiveOriginPlan } from '../../scenario/types.js';
+import { resolveSettings } from '../connect/settings.js';
 import { JetStreamAccess } from '../jetstream/access.js';
 import { consumerName, type JetStreamApi } from '../jetstream/api.js';
 import type { StreamDescription } from '../jetstream/descriptions.js';
 import { findStream } from '../jetstream/find-stream.js';
 import { LiveOrigin } from './live-origin.js';
 import { refuseLargeMessages } from './record-limit.js';
-import { resolveSettings } from '../connect/settings.js';
 
 /** Errors: usage, if the stream cannot be read as an origin; timeout, if no server answers. */
 export async function openLiveOrigin(

@@ -2,8 +2,8 @@
  * Checks whether the replicas of a run can store every message of a stream. If the server accepts
  * larger messages than a replica does, their sizes are read before anything starts.
  */
-import { RECORD_BYTES_MAX } from '../../base/limits.js';
 import { LockstepError } from '../../base/errors.js';
+import { RECORD_BYTES_MAX } from '../../base/limits.js';
 import { messageSize } from '../../stream/layout.js';
 import type { JetStreamAccess } from '../jetstream/access.js';
 import { messagesOf } from '../jetstream/batches.js';

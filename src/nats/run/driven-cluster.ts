@@ -6,18 +6,18 @@
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { slotsOf, type Slot } from '../../base/member.js';
+import { waitsForState } from '../../scenario/arms.js';
 import { FaultBudget } from '../../scenario/budget.js';
 import type { ClusterEvent, RunningCluster, ServerPlace } from '../../scenario/driver.js';
 import { madeOrigin } from '../../scenario/origins.js';
-import { waitsForState } from '../../scenario/arms.js';
 import { Pauses } from '../../scenario/pauses.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
 import type { CopyReader, CopyReport, LedgerReader } from '../../verdict/types.js';
 import { budgetOf } from '../budgets.js';
-import { DrivenOrigin } from './driven-origin.js';
 import { refuseIfEnded, unlessAborted } from '../waits.js';
-import { Observer } from './observer.js';
+import { DrivenOrigin } from './driven-origin.js';
 import { ServerInjector } from './injector.js';
+import { Observer } from './observer.js';
 import { connectTo, createOn, type Site, type SiteClients } from './site.js';
 import { StreamCopy } from './stream-copy.js';
 

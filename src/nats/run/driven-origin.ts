@@ -4,7 +4,6 @@
  * mirror is compared with. Messages that a fault removes are read first, so that their bytes are
  * known. The mirror may hold them or not.
  */
-import { SINCE } from '../assumptions.js';
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { OriginContent } from '../../origin/content.js';
@@ -14,14 +13,15 @@ import type { ContentChange, MadeOriginPlan, OriginAction } from '../../scenario
 import type { SeqRange } from '../../stream/types.js';
 import { rangeText, setOf, span, subtract } from '../../verdict/ranges.js';
 import type { LedgerReader, LedgerReport, RecordDigest } from '../../verdict/types.js';
+import { SINCE } from '../assumptions.js';
 import type { JetStreamAccess } from '../jetstream/access.js';
 import type { JetStreamAdmin } from '../jetstream/admin.js';
 import { RUN_BYTES_A_SECOND } from '../jetstream/load-limits.js';
 import { patiently } from '../jetstream/patience.js';
+import { isAtLeast } from '../version.js';
 import { Publisher } from './publisher.js';
 import { lastStored } from './stored.js';
 import { StreamCopy } from './stream-copy.js';
-import { isAtLeast } from '../version.js';
 
 /** Names that a run uses on its servers. */
 export interface RunNames {

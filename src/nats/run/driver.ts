@@ -7,9 +7,9 @@ import { loadHasher } from '../../base/hasher.js';
 import type { Driver } from '../../scenario/driver.js';
 import { refuseLive } from '../../scenario/origins.js';
 import type { Plan } from '../../scenario/types.js';
-import { cannotOnServers, unseenOnServers } from './cannot.js';
 import type { Environment } from '../environment.js';
 import { findServer } from '../servers/server.js';
+import { cannotOnServers, unseenOnServers } from './cannot.js';
 import type { TheirCluster } from './their-site.js';
 
 /** Numbers of replicas that a server's stream can have. */

@@ -9,6 +9,7 @@ import type { Slot } from '../../base/member.js';
 import { createPrng, type Prng } from '../../base/prng.js';
 import { OVER_BUDGET, refusedStrike, type FaultBudget } from '../../scenario/budget.js';
 import type { ClusterEvent, FaultMore, FaultState } from '../../scenario/driver.js';
+import { endsMember, restartMsOf } from '../../scenario/kinds.js';
 import { touchedLinks, type TouchedLinks } from '../../scenario/links.js';
 import { resolveStruck, resolveTarget, type LivingMembers } from '../../scenario/target.js';
 import type { FaultPlan, LinkAction, MemberAction, Plan, Target } from '../../scenario/types.js';
@@ -16,7 +17,6 @@ import type { JetStreamAdmin } from '../jetstream/admin.js';
 import type { DrivenOrigin } from './driven-origin.js';
 import type { Observer } from './observer.js';
 import type { Site } from './site.js';
-import { endsMember, restartMsOf } from '../../scenario/kinds.js';
 
 export interface ServerInjectorOptions {
   readonly plan: Plan;

@@ -2,14 +2,14 @@
 import { toErrorData } from '../../base/errors.js';
 import type { Json } from '../../base/json.js';
 import type { Slot } from '../../base/member.js';
+import { closingOnError, disposeAll } from '../closing.js';
+import type { Settings } from '../connect/settings.js';
 import { JetStreamAccess } from '../jetstream/access.js';
 import { JetStreamAdmin } from '../jetstream/admin.js';
-import { closingOnError, disposeAll } from '../closing.js';
-import type { RunNames } from './driven-origin.js';
-import type { NatsCluster } from '../servers/cluster.js';
-import type { MemberSight } from './observer.js';
 import { placed } from '../jetstream/placing.js';
-import type { Settings } from '../connect/settings.js';
+import type { NatsCluster } from '../servers/cluster.js';
+import type { RunNames } from './driven-origin.js';
+import type { MemberSight } from './observer.js';
 
 export interface Site extends AsyncDisposable {
   /** Version of the servers: `2.15.2`. */

@@ -5,14 +5,14 @@
  * processJetStreamMsgWithBatch; jetstream_batching.go, checkMsgHeadersPreClusteredProposal.
  */
 import { toErrorData } from '../../base/errors.js';
-import type { JetStreamAccess } from '../jetstream/access.js';
 import { API_ERROR } from '../assumptions.js';
+import type { JetStreamAccess } from '../jetstream/access.js';
 import type { NatsConnection } from 'nats';
 import { SEQ_MAX } from '../../base/limits.js';
 import { apiErrorOf, failureOf } from '../jetstream/answers.js';
-import { poll } from '../waits.js';
 import { RETRY_MS } from '../jetstream/patience.js';
 import { publishOnce } from '../jetstream/publish.js';
+import { poll } from '../waits.js';
 
 /** Time to store what a leader has proposed. After that, it counts as lost. */
 const STORED = { withinMs: 2_000, everyMs: RETRY_MS };

@@ -12,11 +12,11 @@ import { Pace } from '../../origin/pace.js';
 import type { JetStreamAccess } from '../jetstream/access.js';
 import type { JetStreamAdmin } from '../jetstream/admin.js';
 import { checked, failureOf } from '../jetstream/answers.js';
+import { publishOnce } from '../jetstream/publish.js';
+import { batchesOf, openReader } from '../jetstream/stream-reader.js';
 import { refuseIfEnded } from '../waits.js';
 import { PublishWindow } from './publish-window.js';
-import { publishOnce } from '../jetstream/publish.js';
 import { connectTo, createOn, type Site, type SiteClients } from './site.js';
-import { batchesOf, openReader } from '../jetstream/stream-reader.js';
 
 /** Messages a second. */
 export interface StreamRates {

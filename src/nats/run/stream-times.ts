@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { LockstepError } from '../../base/errors.js';
 import { slotsOf } from '../../base/member.js';
+import { openConnection } from '../connect/connection.js';
 import { JetStreamAdmin } from '../jetstream/admin.js';
 import { checked, failureOf } from '../jetstream/answers.js';
-import { openConnection } from '../connect/connection.js';
-import { refuseIfEnded } from '../waits.js';
 import { placed } from '../jetstream/placing.js';
+import { refuseIfEnded } from '../waits.js';
 import type { Site } from './site.js';
 
 export interface TimedWork {

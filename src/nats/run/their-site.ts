@@ -11,15 +11,15 @@ import { slotsOf, type Slot } from '../../base/member.js';
 import { plain } from '../../base/plain.js';
 import type { ConnectionGiven } from '../../scenario/connection.js';
 import type { Plan } from '../../scenario/types.js';
-import { JetStreamAdmin } from '../jetstream/admin.js';
 import { closingOnError } from '../closing.js';
-import { placementOf, type Placement } from '../jetstream/descriptions.js';
-import type { RunNames } from './driven-origin.js';
-import { poll } from '../waits.js';
-import { seenOf } from '../servers/monitor.js';
-import type { MemberSight } from './observer.js';
-import { patiently } from '../jetstream/patience.js';
 import { resolveSettings, type Settings } from '../connect/settings.js';
+import { JetStreamAdmin } from '../jetstream/admin.js';
+import { placementOf, type Placement } from '../jetstream/descriptions.js';
+import { patiently } from '../jetstream/patience.js';
+import { seenOf } from '../servers/monitor.js';
+import { poll } from '../waits.js';
+import type { RunNames } from './driven-origin.js';
+import type { MemberSight } from './observer.js';
 import type { Site } from './site.js';
 
 /** The user's settings for the cluster. */

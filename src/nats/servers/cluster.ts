@@ -6,11 +6,11 @@
 import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import { disposeAll } from '../closing.js';
-import { poll, refuseIfEnded } from '../waits.js';
+import { settingsFor } from '../connect/settings.js';
 import { untilPlaceable } from '../jetstream/placing.js';
+import { poll, refuseIfEnded } from '../waits.js';
 import { RouteProxy } from './route-proxy.js';
 import { NatsServer, versionOf } from './server.js';
-import { settingsFor } from '../connect/settings.js';
 
 export const CLUSTER_SIZES = [1, 3, 5] as const;
 export type ClusterSize = (typeof CLUSTER_SIZES)[number];

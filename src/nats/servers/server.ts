@@ -12,7 +12,6 @@ import { plain } from '../../base/plain.js';
 import { textIn } from '../../files/directory.js';
 import type { Environment } from '../environment.js';
 import { poll, refuseIfEnded } from '../waits.js';
-import { OwnedProcess } from './owned-process.js';
 import {
   includeLine,
   JETSTREAM_ON,
@@ -23,6 +22,7 @@ import {
   type Ports,
 } from './config.js';
 import { keepFolder, makeFolder } from './folder.js';
+import { OwnedProcess } from './owned-process.js';
 
 export interface ServerOptions {
   /** Path of nats-server. */

@@ -2,9 +2,9 @@
  * Turns the first reading and the second one into a result, with a claim that states only what they
  * prove.
  */
+import { grouped, listed } from '../../base/text.js';
 import type { SeqRange } from '../../stream/types.js';
 import { countOf, type Ranges } from '../../verdict/ranges.js';
-import { grouped, listed } from '../../base/text.js';
 import { isMadeAgain } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';

@@ -6,9 +6,9 @@
  */
 import { duration, listed } from '../../base/text.js';
 import { outlierStep } from '../next-step.js';
-import { unnamed, type ReplicatedStream } from './facts.js';
 import { countsOf } from '../servers-say.js';
 import type { StateFacts } from '../stream-facts.js';
+import { unnamed, type ReplicatedStream } from './facts.js';
 
 /** The count of each server, all requested at once. */
 export interface CountLook {

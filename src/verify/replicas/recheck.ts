@@ -12,6 +12,8 @@ import type { SeqRange, StoredMessage } from '../../stream/types.js';
 import { countOf, intersect, setOf, span, subtract, type Ranges } from '../../verdict/ranges.js';
 import { Findings } from '../findings.js';
 import { merge } from '../merge.js';
+import type { MessagePart } from '../record-compare.js';
+import type { ReplicaAccess, ReplicaReader } from './access.js';
 import {
   isDifference,
   kindOf,
@@ -22,8 +24,6 @@ import {
   type Pattern,
 } from './comparison.js';
 import { excuseOf, type ReplicaExcuse, type ReplicatedStream } from './facts.js';
-import type { ReplicaAccess, ReplicaReader } from './access.js';
-import type { MessagePart } from '../record-compare.js';
 
 /** The result of the second reading. */
 export interface Rechecked {

@@ -10,13 +10,13 @@ import { closeAll } from '../../nats/jetstream/stream-reader.js';
 import type { SeqRange, StoredMessage } from '../../stream/types.js';
 import { setOf, type Ranges } from '../../verdict/ranges.js';
 import { merge } from '../merge.js';
+import type { VerifyProgress } from '../request.js';
 import { checkFrom } from '../scope.js';
 import { loadOf, type ReplicaAccess, type ReplicaReader } from './access.js';
 import { ReplicaComparison, UNREAD } from './comparison.js';
 import { concludeReplicas } from './conclusion.js';
 import type { ReplicatedStream } from './facts.js';
 import { recheckReplicas, type HeldExample } from './recheck.js';
-import type { VerifyProgress } from '../request.js';
 import type { AgainstOrigin, ReplicasReport } from './report.js';
 import { heldAboveLeader } from './tail.js';
 

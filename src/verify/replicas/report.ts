@@ -3,9 +3,9 @@ import type { SeqRange } from '../../stream/types.js';
 import type { Findings, Found } from '../findings.js';
 import type { MessagePart } from '../record-compare.js';
 import type { LoadReport } from '../result.js';
+import type { StateFacts } from '../stream-facts.js';
 import { contentsOf, kindOf, NONE, UNREAD, type Pattern } from './comparison.js';
 import type { ReplicaExcuse } from './facts.js';
-import type { StateFacts } from '../stream-facts.js';
 
 export type ReplicasResult = 'identical' | 'explained' | 'different' | 'inconclusive';
 
