@@ -90,7 +90,8 @@ export class JournalFolder implements Disposable {
  * state they need may already have passed.
  */
 export function resumed(plan: Plan): Plan {
-  return { ...plan, expect: { ...plan.expect, covered: [] } };
+  const faults = plan.faults.map((fault) => ({ ...fault, optional: true as const }));
+  return { ...plan, faults, expect: { ...plan.expect, covered: [] } };
 }
 
 /** A resumed run creates its origin again, so the origin must be reproducible. */

@@ -58,7 +58,7 @@ export class Marks {
 
   #put(mark: Mark): void {
     const place = Math.floor(this.#axis.at(mark.atMs) / BUCKETS);
-    const key = `${place} ${mark.kind} ${mark.slot}`;
+    const key = `${place} ${mark.kind === 'member' ? mark.text : mark.kind} ${mark.slot}`;
     const there = this.#merged.get(key);
     const count = mark.count + (there?.count ?? 0);
     this.#merged.set(key, { ...(there ?? mark), count });

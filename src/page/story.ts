@@ -129,6 +129,17 @@ export class StoryTeller {
         this.#laneOf(slot).ended(atMs);
         this.#marks.add(atMs, 'ended', slot, `ended: ${textOf(event['reason'])}`);
         return true;
+      case 'member':
+        this.#marks.add(
+          atMs,
+          'member',
+          slot,
+          `${textOf(event['member'])} ${textOf(event['state'])}`,
+        );
+        return true;
+      case 'catchUp':
+        this.#marks.add(atMs, 'catchUp', slot, "takes chunks of the leader's store");
+        return true;
       case 'process':
         this.#laneOf(slot).process(atMs, event);
         if (textOf(event['reason']) === '') return true;

@@ -66,7 +66,9 @@ export type MarkKind =
   | 'ended'
   | 'condition'
   | 'note'
-  | 'late';
+  | 'late'
+  | 'member'
+  | 'catchUp';
 
 export interface Mark {
   readonly atMs: number;

@@ -85,6 +85,8 @@ export class Replica {
   #failed: ErrorData | null = null;
   #commitSeen: number;
   #membershipSeen = 0;
+  /** The index that the last chunk led to. */
+  #installed = -1;
   #ticks = 0;
   #quietTicks = 0;
   readonly #events = new Pending<ReplicaEvent>();
@@ -343,7 +345,12 @@ export class Replica {
     const machine = this.#machine;
     if (machine.applied >= end) return;
     const { chunk } = log;
-    if (chunk !== null) this.#tellApplied(chunk.commands.count, machine.install(chunk));
+    if (chunk !== null) {
+      if (this.#installed !== machine.applied)
+        this.#events.push({ kind: 'catchUp', after: chunk.after });
+      this.#installed = chunk.index;
+      this.#tellApplied(chunk.commands.count, machine.install(chunk));
+    }
     while (machine.applied < end) this.#applyEntry(log.entry(machine.applied + 1)!);
     log.appliedTo(machine.applied);
   }

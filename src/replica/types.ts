@@ -68,6 +68,8 @@ export type RefusalCode = 'overrun' | 'writeFailed';
 export type ReplicaEvent =
   | RaftEvent
   | MirrorEvent
+  /** This member begins to take chunks of the leader's store, after this sequence. */
+  | { readonly kind: 'catchUp'; readonly after: number }
   /** This member applied a change of membership. */
   | ({ readonly kind: 'membership' } & Membership)
   | { readonly kind: 'commit'; readonly index: number; readonly term: number }

@@ -74,7 +74,10 @@ function momentLines({ moments, omitted }: RunTimeline): string[] {
   const shown = moments.slice(0, MOMENTS_SHOWN);
   const rows = shown.map(({ atMs, who, text }) => [duration(atMs), who, printable(text)]);
   const more = moments.length - shown.length + omitted;
-  return [...table(rows, new Set([0])), ...(more > 0 ? [`and ${grouped(more)} more`] : [])];
+  return [
+    ...table(rows, new Set([0])),
+    ...(more > 0 ? [`and ${grouped(more)} more; --out-dir keeps all`] : []),
+  ];
 }
 
 function faultLines(faults: readonly FaultSummary[]): string[] {

@@ -227,7 +227,7 @@ function grownSize({ faults = [] }: Scenario, replicas: number): number | null {
 
 function logOf({ keep }: NonNullable<Scenario['log']>): NonNullable<Plan['log']> {
   const keptBytesMax = parseSize('log.keep', keep);
-  return { keptBytesMax, cutBytes: Math.min(keptBytesMax, CUT_BYTES) };
+  return { keptBytesMax, cutBytes: Math.max(1, Math.min(keptBytesMax, CUT_BYTES)) };
 }
 
 function parseReplicas(value: number | string, isHealed: boolean): number {

@@ -61,6 +61,7 @@ interface Seat {
   change: Change | null;
   /** The member replaces another. The budget counts its slot as broken until it votes itself. */
   standsIn: boolean;
+  isWiped?: true;
 }
 
 export function foundingState(replicas: number): RosterState {
@@ -140,6 +141,12 @@ export class Roster {
     this.#settle();
   }
 
+  /** The member of this slot lost its journal. A resumed run starts a new one in its place. */
+  wiped(slot: Slot): void {
+    this.#seats.get(slot)!.isWiped = true;
+    this.#settle();
+  }
+
   /** Brings a wiped member back as a new one, unless it has to leave. `done`: the new one runs. */
   rejoin(slot: Slot, { by, done }: Change): void {
     const seat = this.#seats.get(slot);
@@ -167,13 +174,20 @@ export class Roster {
     const slots = slotsOf(REPLICAS_MAX);
     const stays = (slot: Slot): boolean => this.#seats.get(slot)?.phase === 'wanted';
     const living = members.living.filter(({ slot }) => stays(slot));
-    if (who === 'next') return slots.find((slot) => !this.#seats.has(slot));
+    if (who === 'next')
+      return (
+        slots.find((slot) => !this.#seats.has(slot)) ??
+        slots.find((slot) => !stays(slot)) ??
+        slots.at(-1)
+      );
     if (who === 'down')
       return slots.find((slot) => stays(slot) && !living.some((member) => member.slot === slot));
     return who.kind === 'slot' ? who.slot : resolveTarget(who, { ...members, living })?.slot;
   }
 
   #refusal(kind: MembershipAction['kind'], slot: Slot): string | null {
+    if (kind === 'addReplica' && this.#seats.size === REPLICAS_MAX)
+      return `all ${REPLICAS_MAX} slots are taken`;
     if (kind === 'addReplica') return this.#seats.has(slot) ? `${slot} is a member already` : null;
     if (!this.#seats.has(slot)) return `${slot} is not a member`;
     const others = this.#staying().filter((other) => other !== slot).length;
@@ -186,7 +200,7 @@ export class Roster {
 
   #seat(slot: Slot, by: string, change: Change | null, started?: () => void): void {
     const old = this.#seats.get(slot);
-    const member = memberOf(slot, this.#named.filter((name) => slotOf(name) === slot).length + 1);
+    const member = this.#nextIn(slot);
     // A learner counts, too: the entry that promotes it may be in force already.
     const standsIn = old?.standsIn === true || this.#isListed(slot);
     const seat: Seat = { member, phase: 'starting', change, standsIn };
@@ -213,12 +227,7 @@ export class Roster {
     );
     for (const seat of gone) seat.phase = 'retiring';
     this.#budget.resize(this.#staying().length);
-    this.#seating.save?.({
-      membership: this.#membership,
-      named: this.#named,
-      seated: this.#membersThat('starting', 'wanted', 'leaving'),
-      leaving: this.#membersThat('leaving'),
-    });
+    this.#seating.save?.(this.#state());
     for (const seat of seats) {
       const slot = slotOf(seat.member);
       const voting = this.#membership.voters.filter((voter) => slotOf(voter) === slot);
@@ -231,6 +240,23 @@ export class Roster {
         this.#complete(seat);
       });
     }
+  }
+
+  #state(): RosterState {
+    const resumed = (member: Member): Member =>
+      this.#seats.get(slotOf(member))!.isWiped ? this.#nextIn(slotOf(member)) : member;
+    const seated = this.#membersThat('starting', 'wanted', 'leaving').map(resumed);
+    const leaving = this.#membersThat('leaving').map(resumed);
+    return {
+      membership: this.#membership,
+      named: [...new Set([...this.#named, ...seated])],
+      seated,
+      leaving,
+    };
+  }
+
+  #nextIn(slot: Slot): Member {
+    return memberOf(slot, this.#named.filter((name) => slotOf(name) === slot).length + 1);
   }
 
   #complete(seat: Seat): void {

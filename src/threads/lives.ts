@@ -124,6 +124,10 @@ export class Lives {
     const ending = endingOf(replica, error);
     const reason = ending?.reason ?? error ?? `ended with code ${code}`;
     const who = ending === null ? { blame: 'lockstep' as const } : { by: ending.by };
+    if (ending?.isWiped === true && !replica.isRetired && !this.#isClosed) {
+      this.#options.roster.wiped(slot);
+      this.#options.journals?.discard(replica.member);
+    }
     const atMs = monotonicMs();
     this.#exits.delete(replica);
     this.#options.onEvent({ kind: 'exit', slot, atMs, fault: ending !== null, ...who, reason });

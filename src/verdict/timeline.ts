@@ -95,6 +95,8 @@ function momentText(event: ReplicaEvent): string | null {
       return `retry ${event.attempt} in ${event.inTicks} ticks: ${event.cause}`;
     case 'condition':
       return event.condition === 'running' ? null : `${event.condition}: ${event.reason}`;
+    case 'catchUp':
+      return `takes chunks of the leader's store after sequence ${event.after}`;
     case 'transfer':
       return `transfer to ${event.to} ${event.state}`;
     default:

@@ -76,6 +76,10 @@ const OF_MEMBERS = {
       cause: 'why it changed',
     },
   },
+  catchUp: {
+    about: "the replica begins to take chunks of the leader's store",
+    fields: { after: 'its last sequence' },
+  },
   membership: {
     about: 'the replica applied a change of members',
     fields: {

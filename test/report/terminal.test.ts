@@ -153,7 +153,7 @@ test('report: terminal: more moments than fit -> the first twelve, the rest coun
   const from = shown.indexOf('moments');
   expect(shown.slice(from + 1, shown.indexOf('faults') - 1)).toEqual([
     ...moments.slice(0, 12).map(({ atMs, text }) => `  ${`${atMs} ms`.padStart(5)}  r1  ${text}`),
-    '  and 7 more',
+    '  and 7 more; --out-dir keeps all',
   ]);
 });
 

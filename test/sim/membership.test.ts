@@ -28,6 +28,8 @@ describe('sim: membership', () => {
     ]);
     expect(stepsOf(run)).toEqual(['r3.1 leaving', 'r3.2 joined', 'r3.1 replaced', 'r3.2 voter']);
     expect(endOf(run)).toBe('held: r1 r3');
+    const moments = run.timeline.moments.map(({ who, text }) => `${who} ${text}`);
+    expect(moments).toContain("r3 takes chunks of the leader's store after sequence 0");
   });
 
   it('a replacement counts as down until it votes', async () => {
@@ -73,6 +75,7 @@ describe('sim: membership', () => {
   });
 
   it.each([
+    [Array.from({ length: 5 }, () => ({ addReplica: 'next' })), 'all 7 slots are taken'],
     [[{ addReplica: 'r2' }], 'r2 is a member already'],
     [[{ removeReplica: 'r3' }, { replace: 'r3' }], 'r3 is not a member'],
     [['r1', 'r2', 'r3'].map((removeReplica) => ({ removeReplica })), 'r3 is the only voter'],

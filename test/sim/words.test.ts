@@ -245,7 +245,7 @@ describe('sim: words: states', () => {
   it('phase snapshot: not reached while no member needs chunks', async () => {
     const run = await played({ faults: [{ kill: 'leader', when: { phase: 'snapshot' } }] });
     expect(run.summary.faults.map(({ status, reason }) => [status, reason])).toEqual([
-      ['uncovered', 'waited for phase = snapshot; last seen 0'],
+      ['uncovered', 'waited for phase = snapshot; no member lacked more than log.keep'],
     ]);
   });
 });

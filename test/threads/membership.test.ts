@@ -36,7 +36,7 @@ describe('threads: membership', { tags: 'slow' }, () => {
   it.each(['threads', 'sim'] as const)(
     '%s: a member whose cuts hold everything is killed at rest, and is waited for',
     async (on) => {
-      await using cluster = await startCluster({ ...PATIENT, on, log: { keep: 1 } });
+      await using cluster = await startCluster({ ...PATIENT, on, log: { keep: 0 } });
       await cluster.caughtUp(WITHIN);
       await cluster.inject({ replace: 'r3' });
       await cluster.caughtUp(WITHIN);
@@ -47,6 +47,7 @@ describe('threads: membership', { tags: 'slow' }, () => {
 
   it.each([
     [{ wipe: 'r3', restartAfter: '1ms' }, ['r1.1', 'r2.1', 'r3.2']],
+    [{ wipe: 'r2' }, ['r1.1', 'r3.1', 'r2.2']],
     [{ addReplica: 'r5' }, ['r1.1', 'r2.1', 'r3.1', 'r5.1']],
     [{ removeReplica: 'r1' }, ['r2.1', 'r3.1']],
   ])(
@@ -58,11 +59,14 @@ describe('threads: membership', { tags: 'slow' }, () => {
         signal: interruption.signal,
         onEvent: ({ kind }) => kind === 'member' && interruption.abort(),
       });
-      const whole = members.map((member) => `${member.slice(0, 2)} 201`).join(', ');
+      const whole = members
+        .toSorted()
+        .map((member) => `${member.slice(0, 2)} 201`)
+        .join(', ');
       expect(endOf(await playIn(dir, []))).toBe(`held: ${whole}`);
       const saved: unknown = JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8'));
       expect(saved).toMatchObject({ membership: { voters: members, learners: [] } });
-      expect(readdirSync(dir).sort()).toEqual(['members.json', ...members]);
+      expect(readdirSync(dir).sort()).toEqual(['members.json', ...members.toSorted()]);
     },
   );
 

@@ -134,6 +134,8 @@ export function eventWords(event: ReplicaEvent): string | null {
       const of = role === 'follower' && leader !== null ? ` of ${leader}` : '';
       return `${ROLES[role]}${of}, term ${term} (${cause})`;
     }
+    case 'catchUp':
+      return null;
     case 'membership': {
       const learners = event.learners.length === 0 ? '' : `, learners ${event.learners.join(' ')}`;
       return `applies voters ${event.voters.join(' ')}${learners}`;
