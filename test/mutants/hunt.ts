@@ -81,11 +81,12 @@ export async function hunt(mutant: SwarmMutant, options: HuntOptions): Promise<H
 
 function requestOf(mutant: SwarmMutant, options: HuntOptions): HunterRequest {
   const { bases, seeds, shrinks, parts, aloneMs } = options;
+  const known = options.known === true ? knownSeed(mutant.id) : null;
   const request = {
     bases,
     seeds: Math.max(seeds, mutant.within ?? 0),
-    focus: mutant.focus ?? null,
-    known: options.known === true ? knownSeed(mutant.id) : null,
+    focus: known?.[1] ?? mutant.focus ?? null,
+    known: known?.[0] ?? null,
     cpuLimitMs: aloneMs ?? null,
     shrinks,
     parts,

@@ -4,9 +4,14 @@ import type { Outcome } from './outcome.js';
 import type { Result } from './page.js';
 import { tableMarkdown } from './table.js';
 
-export function markdownOf({ outcomes, seeds, bases }: Result, note: string | null): string {
+export function markdownOf(
+  { outcomes, seeds, bases }: Result,
+  first: Result,
+  note: string | null,
+): string {
   const isTested = ({ id }: Outcome): boolean => TESTED_MUTANTS.some((each) => each.id === id);
   const hunted = outcomes.filter((each) => !isTested(each) && each.state !== 'trouble');
+  const shrinks = hunted.some(({ shrunk }) => shrunk !== null) ? '' : ' --shrinks 0';
   const tried = outcomes.filter(isTested);
   const waiting = WAITING_MUTANTS.map(({ id, title, source, waitsFor }) => {
     return `- ${id}: ${title} (${source}). Waits for ${waitsFor}.`;
@@ -24,10 +29,11 @@ export function markdownOf({ outcomes, seeds, bases }: Result, note: string | nu
     'what notices them. Written by two commands; the figures are what the first one measured:',
     '',
     '```',
-    `npm run mutants -- --seeds ${seeds} --bases ${bases} --json > mutants.json`,
+    `npm run mutants -- --seeds ${seeds} --bases ${bases}${shrinks} --json > mutants.json`,
     'npm run mutants -- --write mutants.json',
     '```',
     '',
+    ...heldOutOf(first),
     '## Found by the swarm',
     '',
     `Drawn runs are played until a check fails, from up to ${bases} bases (*killed* says of how`,
@@ -100,6 +106,29 @@ function byHandOf(hunted: readonly Outcome[]): string[] {
   return [
     `Scripts by hand: ${byHand.length}; of ${played} runs of their parts ${killed} kill.`,
     `Shrunk to at most twice the script by hand: ${near.length} of ${compared.length}.`,
+  ];
+}
+
+function heldOutOf({ outcomes }: Result): string[] {
+  const seconds = outcomes.flatMap(({ cpuMs }) => (cpuMs === null ? [] : cpuMs.median / 1_000));
+  const missed = outcomes.filter(({ state }) => state !== 'killed');
+  const [middle, most] = [median(seconds).toFixed(1), Math.max(...seconds).toFixed(1)];
+  return [
+    '## Held out',
+    '',
+    'The bugs U were chosen without a look at the sweep, and the sweep was tuned without them.',
+    '[held-out.json](held-out.json) is their first measurement, as this command printed it:',
+    '',
+    '```',
+    'npm run mutants -- --only U --alone 60s --cores 1 --json',
+    '```',
+    '',
+    `The sweep alone found **${seconds.length} of ${outcomes.length}** within 60 CPU seconds each:`,
+    `the median after ${middle} s, the slowest after ${most} s. By chance, U19 and U26 have the`,
+    'same effects as L18 and L19, on which it was tuned. It missed:',
+    '',
+    ...missed.map(({ id, title }) => `- ${id}: ${title}`),
+    '',
   ];
 }
 

@@ -18,6 +18,8 @@ export interface Result {
 
 /** Compiled, this file lies in dist/test/mutants. */
 const PAGE = fileURLToPath(new URL('../../../results/mutants.md', import.meta.url));
+/** The first measurement of the held-out bugs. No command writes it again. */
+const HELD_OUT = fileURLToPath(new URL('../../../results/held-out.json', import.meta.url));
 
 /**
  * Several results add up: hunts from many bases, shrinks of a few, mutants that were changed since.
@@ -27,7 +29,7 @@ const PAGE = fileURLToPath(new URL('../../../results/mutants.md', import.meta.ur
  */
 export function writePage(files: readonly string[], note: string | null): number {
   const result = mergeResults(files.map(resultOf));
-  writeFileSync(PAGE, markdownOf(result, note));
+  writeFileSync(PAGE, markdownOf(result, resultOf(HELD_OUT), note));
   writeSeeds(result.outcomes);
   return 0;
 }

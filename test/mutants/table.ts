@@ -61,9 +61,16 @@ function replayText({ known, replays }: Outcome): string {
     : `${played}, ${same} same, ${held} held`;
 }
 
+/** The head and the rows, without the columns that no row fills. */
+function cellsOf(outcomes: readonly Outcome[]): string[][] {
+  const rows = outcomes.map(rowOf);
+  const isFilled = HEAD.map((_, column) => rows.some((row) => row[column] !== '-'));
+  return [HEAD, ...rows].map((row) => row.filter((_, column) => isFilled[column]));
+}
+
 export function tableText(outcomes: readonly Outcome[]): string {
-  const rows = [HEAD, ...outcomes.map(rowOf)];
-  const widths = HEAD.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
+  const rows = cellsOf(outcomes);
+  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   return rows
     .map((row) =>
       row
@@ -76,8 +83,7 @@ export function tableText(outcomes: readonly Outcome[]): string {
 
 export function tableMarkdown(outcomes: readonly Outcome[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  const rows = outcomes
-    .map(rowOf)
-    .map((row) => line(row.map((cell) => cell.replaceAll('|', '\\|'))));
-  return [line(HEAD), line(HEAD.map(() => '---')), ...rows].join('\n');
+  const [head = [], ...cells] = cellsOf(outcomes);
+  const rows = cells.map((row) => line(row.map((cell) => cell.replaceAll('|', '\\|'))));
+  return [line(head), line(head.map(() => '---')), ...rows].join('\n');
 }

@@ -51,10 +51,14 @@ const SMALL_BATCH = 1_000;
 /** Bytes of a message beyond its payload: subject, headers and padding. */
 const RECORD_EXTRA_BYTES = 88;
 
+export function drawFocus(seed: number, onDraw?: OnDraw): SwarmFocus {
+  return createPrng(seed, onDraw).fork('swarm').pick('focus', FOCUS_DRAWS);
+}
+
 export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
   const { beyondQuorum = false, onDraw } = options;
   const prng = createPrng(seed, onDraw).fork('swarm');
-  const drawn = prng.pick('focus', FOCUS_DRAWS);
+  const drawn = drawFocus(seed, onDraw);
   // A run beyond the quorum is mixed, unless a focus is asked for.
   const leaning = LEANINGS[options.focus ?? (beyondQuorum ? 'mixed' : drawn)];
   const replicas = options.replicas ?? prng.pick('replicas', leaning.replicas);
