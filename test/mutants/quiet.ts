@@ -33,6 +33,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     edits: [
       { file: 'src/raft/raft.js', find: 'else if (hasHungJournal)', replace: 'else if (false)' },
     ],
+    directed: { test: 'test/raft/campaign.test.ts', titled: 'its own journal completes nothing' },
   },
   {
     id: 'L4',
@@ -91,6 +92,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
         replace: 'transfer.sinceTick < this.#state.limits.electionTicksMin',
       },
     ],
+    directed: { test: 'test/raft/transfer.test.ts', titled: 'still transferring' },
   },
   {
     id: 'L10',
@@ -103,6 +105,10 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
         replace: 'return true;',
       },
     ],
+    directed: {
+      test: 'test/replica/cluster.test.ts',
+      titled: 'a batch becomes durable while the next opening delivers it a',
+    },
   },
   {
     id: 'L11',
@@ -115,6 +121,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
         replace: 'forgetAcknowledgement() { return;',
       },
     ],
+    directed: { test: 'test/raft/durability.test.ts', titled: 'a leader that was left' },
   },
   {
     id: 'L12',

@@ -84,11 +84,10 @@ class Due {
   readonly #startSeq: number;
   readonly #recordBytesMax: number;
   #deliverySeq = 0;
-  /** Messages that wait behind `seq`. */
-  #behind = 0;
-  /** Null: a batch ended before the last delivery, and the lag is not judged. */
-  #lag: number | null = null;
-  readonly #batches: { readonly last: number; readonly behind: number | null }[] = [];
+  #lag = 0;
+  /** From `first` on, a message's sequence and the number of those behind it add up to `sum`. */
+  readonly #stretches: { readonly first: number; readonly sum: number }[] = [];
+  readonly #batches: { readonly last: number; readonly behind: number }[] = [];
 
   constructor(opening: Opening, startSeq: number, recordBytesMax: number) {
     this.opening = opening;
@@ -111,7 +110,8 @@ class Due {
   }
 
   accepted(last: number): void {
-    this.#batches.push({ last, behind: last === this.seq ? this.#behind : null });
+    while ((this.#stretches[1]?.first ?? Infinity) <= last) this.#stretches.shift();
+    this.#batches.push({ last, behind: (this.#stretches[0]?.sum ?? last) - last });
   }
 
   applied(last: number): void {
@@ -127,7 +127,7 @@ class Due {
     const due = this.#deliverySeq;
     if (cursor.deliverySeq !== due) return `rests at delivery ${cursor.deliverySeq}, not ${due}`;
     if (this.credited < due || this.asksCredit) return `gives no credit for delivery ${due}`;
-    return this.#lag !== null && lag !== this.#lag ? `has lag ${lag}, not ${this.#lag}` : null;
+    return lag !== this.#lag ? `has lag ${lag}, not ${this.#lag}` : null;
   }
 
   #answered(
@@ -168,7 +168,8 @@ class Due {
       if (recordSize(view, at) > this.#recordBytesMax) return 'blocked';
       this.seq++;
       this.#deliverySeq = deliverySeq + nth;
-      this.#behind = pending + count - nth - 1;
+      const sum = this.seq + pending + count - nth - 1;
+      if (sum !== this.#stretches.at(-1)?.sum) this.#stretches.push({ first: this.seq, sum });
     }
     return null;
   }

@@ -3,6 +3,7 @@
  * and single messages. The judge compares copies at the end; this reads them while they grow.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { toErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import {
   expectedOf,
@@ -23,6 +24,7 @@ export const storeReads = ofLife('store reads', ({ node, run }, say) => {
   /** A batch of this life, to be read back once it is applied. */
   let sample: { index: number; term: number; bytes: Uint8Array } | null = null;
   let store: Store;
+  let isNamed = false;
   const judge = (fault: string | null): void => {
     if (fault !== null) say(`the store of ${node.member} ${fault}`);
   };
@@ -41,14 +43,20 @@ export const storeReads = ofLife('store reads', ({ node, run }, say) => {
       last += stored + skipped;
       // The first identity is the only command that no counter counts.
       const skips = count - stored - seen - mismatched;
-      if (last !== reached || skips < 0 || skips > skipped + 1) judge(`miscounts entry ${index}`);
+      if (last !== reached || skips < 0 || skips > skipped + (isNamed ? 0 : 1))
+        judge(`miscounts entry ${index}`);
       if (sample === null || index < sample.index) return;
       const isStored = index === sample.index && term === sample.term && seen + mismatched === 0;
-      judge(shapeFault(store) ?? (isStored ? readFault(store, sample.bytes, run.hasher) : null));
+      try {
+        judge(shapeFault(store) ?? (isStored ? readFault(store, sample.bytes, run.hasher) : null));
+      } catch (error) {
+        judge(`cannot be read: ${toErrorData(error).message}`);
+      }
       sample = null;
       readAt = applies * GROWTH;
     },
     worked({ stored }) {
+      isNamed = store.identity !== null;
       if (
         stored === messages &&
         store.messages === messages &&
