@@ -65,7 +65,14 @@ export const CASE_MUTANTS: readonly SwarmMutant[] = [
       },
     ],
     // Who leads anew with the mirror of its earlier leadership asks for no opening either.
-    fires: ['term fence', 'logged as accepted', 'one consumer', 'asks again', ...OUT_OF_PLACE],
+    fires: [
+      'status true',
+      'term fence',
+      'logged as accepted',
+      'one consumer',
+      'asks again',
+      ...OUT_OF_PLACE,
+    ],
     focus: 'elections',
     within: 300,
   },

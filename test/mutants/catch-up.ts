@@ -18,6 +18,7 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
       },
     ],
     fires: [
+      'log bounded',
       ...['committed on quorum', 'committed immutable', 'leader completeness'],
       ...['catch-up', 'replica assertion', 'state machine safety'],
     ],

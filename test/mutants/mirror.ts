@@ -37,7 +37,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
         replace: '!== KIND_MESSAGE || expectedOf(view, at) < before + count',
       },
     ],
-    fires: UNLIKE_ORIGIN,
+    fires: [...UNLIKE_ORIGIN, 'frames followed'],
   },
   {
     id: 'X2',
@@ -50,14 +50,14 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
         replace: 'this.startSeq = last + (opening.generation > 1 ? 2 : 1);',
       },
     ],
-    fires: UNLIKE_ORIGIN,
+    fires: [...UNLIKE_ORIGIN, 'frames followed'],
   },
   {
     id: 'X3',
     title: 'what the store has seen already is applied again',
     source: 'nats-server pull request 8045',
     edits: [{ file: STORE, find: 'if (end <= this.#last) {', replace: 'if (end < 0) {' }],
-    fires: UNLIKE_ORIGIN,
+    fires: [...UNLIKE_ORIGIN, 'store reads'],
   },
   {
     id: 'X4',
@@ -70,7 +70,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
         replace: 'if (startsAfter !== context.startSeq - 1) {',
       },
     ],
-    fires: UNLIKE_ORIGIN,
+    fires: [...UNLIKE_ORIGIN, 'frames followed'],
   },
   {
     id: 'X6',
@@ -84,6 +84,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
       },
     ],
     fires: [
+      'status true',
       'leader append-only',
       'votes for newer logs',
       'leader completeness',
@@ -131,7 +132,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
         replace: "if (log.role === 'leader')",
       },
     ],
-    fires: ['own no-op first', ...UNLIKE_ORIGIN],
+    fires: ['status true', 'own no-op first', ...UNLIKE_ORIGIN],
   },
   {
     id: 'X11',
@@ -151,7 +152,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     title: 'the lag does not move when messages are applied',
     source: 'nats-server stream.go, processInboundMirrorMsg (mirror lag)',
     edits: [{ file: 'src/mirror/lag.js', find: 'this.#value = batch.behind;', replace: '' }],
-    fires: ['applied lag'],
+    fires: ['frames followed', 'applied lag'],
   },
   {
     id: 'X13',
@@ -186,7 +187,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     edits: [
       { file: MIRROR, find: 'this.#pacing.attempts++;', replace: 'this.#pacing.attempts = 0;' },
     ],
-    fires: ['retry pacing'],
+    fires: ['mirror waits', 'retry pacing'],
   },
   {
     id: 'X16',
@@ -199,7 +200,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
         replace: 'if (true)',
       },
     ],
-    fires: ['asks again'],
+    fires: ['mirror waits', 'asks again'],
   },
   {
     id: 'X17',

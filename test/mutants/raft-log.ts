@@ -146,7 +146,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
         replace: 'void write;',
       },
     ],
-    fires: ['durable answers', ...UNLIKE_LOGS],
+    fires: ['status true', 'durable answers', ...UNLIKE_LOGS],
     focus: 'logs',
     within: 400,
     directed: {
@@ -208,7 +208,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
           '        this.probing = true;\n        this.paused = false;',
       },
     ],
-    fires: UNLIKE_LOGS,
+    fires: [...UNLIKE_LOGS, 'flow control'],
     focus: 'logs',
     within: 600,
     directed: { test: 'test/raft/replication.test.ts', titled: 'raft: probing' },
