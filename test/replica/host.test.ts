@@ -103,14 +103,13 @@ describe('host', () => {
     bench.host.completed(bench.issued());
     for (let tick = 1; tick < ELECTION_TICKS_MAX; tick++) {
       bench.now += TICK_MS;
-      bench.turn(
-        ...Array.from({ length: TURN_MESSAGES_MAX + 1 }, () => heartbeat({ from: 'x.1' })),
-      );
+      bench.turn(...Array.from({ length: TURN_MESSAGES_MAX + 1 }, () => heartbeat({ to: 'x.1' })));
       bench.peers.length = 0;
     }
-    const strangers = Array.from({ length: TURN_MESSAGES_MAX }, () => heartbeat({ from: 'x.1' }));
+    const misdirected = Array.from({ length: TURN_MESSAGES_MAX }, () => heartbeat({ to: 'x.1' }));
     bench.now += TICK_MS;
-    bench.turn(...strangers, heartbeat({}));
+    bench.turn(...misdirected, heartbeat({}));
+    expect(bench.sent.filter(({ type }) => type === 'vote')).toEqual([]);
     expect(bench.host.replica.log.role).toBe('follower');
     bench.turn();
     bench.now += TICK_MS;

@@ -36,7 +36,7 @@ export const requestsAnswered = ofLife('requests answered', (life, say) => {
   return {
     reads(message, { log }) {
       const { type, from: to, term } = message;
-      if (type === 'vote') return asked(message, log);
+      if (type === 'vote') asked(message, log);
       if (type !== 'append' && type !== 'install' && type !== 'heartbeat') return;
       if (term < log.term || type === 'heartbeat') {
         const atOnce = node.disk.term === Math.max(term, log.term);
