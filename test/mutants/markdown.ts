@@ -4,6 +4,24 @@ import type { Outcome } from './outcome.js';
 import type { Result } from './page.js';
 import { tableMarkdown } from './table.js';
 
+const COLUMNS = [
+  '- *seeds* and *CPU s*: to the first kill, median and 95th percentile; seeds are the same on',
+  '  every machine, CPU seconds are of one.',
+  '- *shrunk*: faults and fates of messages that shrinking left of the first kills, median;',
+  '  *shrink s*: CPU seconds that it took, median.',
+  '- *known*: the same of the shortest script that is known, a file of `test/mutants/scripts`.',
+  '  `by hand`: thought out, and verified: it kills, and no part of it (each set that lacks one',
+  '  of its events or more, from its seed and those after) does; below 0 there is nothing. What',
+  '  is no event: the world (delays, disks, bounds), and a healed core that leaves a leader out.',
+  '  The others are what shrinking left: the shortest known, and no claim that none is shorter.',
+  '- *replays*: replay files of shrunk kills and of the known script that were played. Each gave',
+  '  the same event stream twice, byte for byte, with the failure that it was written for, and',
+  '  held on the build without the bug; anything else is said.',
+  '- *by*: what failed first; `not` marks what is no kill; a test named behind the figures has',
+  '  killed what not every hunt found in so many seeds. `replica assertion` is an error that the',
+  '  replica itself threw. A fault of the simulator is never a kill.',
+];
+
 export function markdownOf(
   { outcomes, seeds, bases }: Result,
   first: Result,
@@ -40,21 +58,7 @@ export function markdownOf(
     `many), each of up to ${seeds} seeds (more where a mutant says so). *focus*: what they lean`,
     'to; not given: each draws it. Rows with fewer bases come from shorter runs.',
     '',
-    '- *seeds* and *CPU s*: to the first kill, median and 95th percentile; seeds are the same on',
-    '  every machine, CPU seconds are of one.',
-    '- *shrunk*: faults and fates of messages that shrinking left of the first kills, median;',
-    '  *shrink s*: CPU seconds that it took, median.',
-    '- *known*: the same of the shortest script that is known, a file of `test/mutants/scripts`.',
-    '  `by hand`: thought out, and verified: it kills, and no part of it (each set that lacks one',
-    '  of its events or more, from its seed and those after) does; below 0 there is nothing. What',
-    '  is no event: the world (delays, disks, bounds), and a healed core that leaves a leader out.',
-    '  The others are what shrinking left: the shortest known, and no claim that none is shorter.',
-    '- *replays*: replay files of shrunk kills and of the known script that were played. Each gave',
-    '  the same event stream twice, byte for byte, with the failure that it was written for, and',
-    '  held on the build without the bug; anything else is said.',
-    '- *by*: what failed first; `not` marks what is no kill; a test named behind the figures has',
-    '  killed what not every hunt found in so many seeds. `replica assertion` is an error that the',
-    '  replica itself threw. A fault of the simulator is never a kill.',
+    ...COLUMNS,
     '',
     ...summaryOf(hunted),
     ...(note === null ? [] : ['', note]),

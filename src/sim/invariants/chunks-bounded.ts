@@ -1,5 +1,5 @@
 /**
- * A chunk ends at the next cut of its sender at the latest, unless it is no larger than the
+ * A chunk ends at the next cut of its sender at the latest, unless it fits into the
  * distance between two cuts. It leaves the receiver where the entries left the others. A member
  * whose log holds the chunk's last entry keeps its log. docs/journals.md.
  */

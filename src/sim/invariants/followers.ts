@@ -1,4 +1,4 @@
-/** What a leader has read from its followers in its term, for invariants that judge it by that. */
+/** The answers that a leader has read from its followers in its term. */
 import type { Member } from '../../base/member.js';
 import type { Message } from '../../raft/types.js';
 import type { Replica } from '../../replica/replica.js';

@@ -118,7 +118,7 @@ class Due {
     while ((this.#batches[0]?.last ?? Infinity) <= last) this.#lag = this.#batches.shift()!.behind;
   }
 
-  /** What a mirror that rests has left undone, or null. */
+  /** The work that a resting mirror has left undone, or null. */
   left({ mirrorStanding: { cursor, lag } }: Replica): string | null {
     const end = this.beatShowsLoss === 'yes' ? 'lostDelivery' : this.end;
     if (end !== null) return `does not end as ${end}`;

@@ -1,5 +1,5 @@
 /**
- * A leader that is told to step down does so, or hands over. If it may choose, it takes the
+ * A leader with an order to step down does so, or hands over. If it may choose, it takes the
  * follower that holds most. It tells the target once, as soon as that holds the whole log, and
  * waits a full election time-out for it. Raft dissertation, section 3.10.
  */

@@ -21,7 +21,7 @@ export interface Watched {
   readonly disk: Readonly<MemoryDisk>;
   /** Milliseconds of the member's own clock. */
   readonly clockMs: number;
-  /** What that clock showed when the member last read it. */
+  /** The time of that clock when the member last read it. */
   readonly readMs: number;
   /** Ticks of the present life, as the replica counts them. */
   readonly ticks: number;
@@ -77,7 +77,7 @@ type EventHooks = {
 export interface Hooks extends EventHooks {
   /** The replica has read its journal and has had no turn yet. */
   started(replica: Replica): void;
-  /** A whole turn has just returned, and no write has failed. What is owed at once must be done. */
+  /** A whole turn has just returned, and no write has failed. Prompt duties are due now. */
   worked(replica: Replica, isWorkLeft: boolean): void;
   /** Follows `role` if the member now leads. */
   elected(term: number): void;

@@ -62,8 +62,7 @@ export const requestsAnswered = ofLife('requests answered', (life, say) => {
       if (debt?.to === message.to && debt.is?.(message) !== false) owed.delete(message.type);
     },
     worked({ log }) {
-      if (log.commit < commit)
-        say(`${node.member} was told of commit ${commit} and is at ${log.commit}`);
+      if (log.commit < commit) say(`${node.member} read commit ${commit} and is at ${log.commit}`);
       if (owed.size === 0) return;
       owed.forEach(({ to, what, atOnce }, type) => {
         if (atOnce !== true && !node.disk.isIdle) return;

@@ -1,4 +1,4 @@
-/** What several invariants ask about the voters of a member. */
+/** Questions of several invariants about the voters of a member. */
 import type { Member } from '../../base/member.js';
 import type { Life } from './invariant.js';
 

@@ -5,7 +5,7 @@ import { SHAPE_MEMBERS_MIN, shapeShift } from '../../scenario/shapes.js';
 import type { FaultKind } from '../../scenario/types.js';
 import { ANSWER_FAULTS, DELIVERY_FAULTS, FALSEHOODS } from '../../scenario/untruths.js';
 
-/** What is drawn for a fault of any kind. A row uses the part that it needs. */
+/** The draws for a fault of any kind. A row uses the part that it needs. */
 export interface Given {
   /** Draws for this fault only. */
   readonly prng: Prng;
