@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { RECORD_BYTES_MAX, SEQ_MAX } from '../base/limits.js';
 import { WRITTEN } from '../base/units.js';
 import { FAULT_KINDS, factsOf } from './kinds.js';
-import { PARAMETERS } from './parameters.js';
+import { PARAMETERS } from './fault-fields.js';
 import { scenarioSchema } from './schema.js';
 import type { FaultKind } from './types.js';
 

@@ -1,6 +1,6 @@
 /** The columns of kind-rows.ts: everything that a row can say about its kind of fault. */
-import type * as z from 'zod';
-import type { Given, Parameter, Takes } from './parameters.js';
+import type { Parameter, VALUES } from './fault-fields.js';
+import type { Given, Takes } from './parameters.js';
 
 /** The counts that an origin keeps of its faults. */
 type OriginCount =
@@ -12,7 +12,7 @@ export interface KindFacts {
   /** Its effect, for the manual and for editors. */
   readonly about: string;
   /** The type of the value after the kind, if that value names neither a member nor links. */
-  readonly value?: z.ZodType;
+  readonly value?: keyof typeof VALUES;
   /** The value is a count within these bounds. The shrinker lowers it. */
   readonly bounds?: Given['bounds'];
   readonly takes?: Takes;

@@ -4,8 +4,6 @@
  * tables of the manual are made from these rows. A driver that can play the kind has a function for
  * it: `src/sim/faults/effects.ts`, `src/threads/effects.ts`, `src/nats/run/injector.ts`.
  */
-import * as z from 'zod';
-import { count, line, text } from './fields.js';
 import type { KindFacts } from './kind-facts.js';
 import {
   betweenOf,
@@ -29,13 +27,7 @@ import {
   leavingOf,
   type Given,
 } from './parameters.js';
-import {
-  ANSWER_FAULTS,
-  DELIVERY_FAULTS,
-  FALSEHOODS,
-  type AnswerFault,
-  type DeliveryFault,
-} from './untruths.js';
+import { FALSEHOODS, type AnswerFault, type DeliveryFault } from './untruths.js';
 
 const FOR = '500ms';
 const BETWEEN = 'peers (default), origin or all';
@@ -313,7 +305,7 @@ export const KINDS = {
   spoilAnswer: {
     strikes: 'origin',
     about: 'the next `times` answers lack what they must have, or say what cannot be',
-    value: z.enum(ANSWER_FAULTS),
+    value: 'answerFault',
     takes: { times: '1' },
     plan: (given) => ({ how: given.value as AnswerFault, times: timesOf(given) }),
     countedBy: 'spoiltAnswers',
@@ -322,7 +314,7 @@ export const KINDS = {
   spoilDelivery: {
     strikes: 'origin',
     about: 'the next `times` deliveries are not what they say',
-    value: z.enum(DELIVERY_FAULTS),
+    value: 'deliveryFault',
     takes: { times: '1' },
     plan: (given) => ({ how: given.value as DeliveryFault, times: timesOf(given) }),
     countedBy: 'spoiltDeliveries',
@@ -339,21 +331,21 @@ export const KINDS = {
   originDelete: {
     strikes: 'origin',
     about: 'these sequences are deleted: `200..300`, `200`, or `next:50` not handed out yet',
-    value: z.union([z.number(), text], 'sequences such as 200..300, or next:50'),
+    value: 'sequences',
     plan: (given) => ({ range: rangeOf(given) }),
     changesContent: true,
   },
   originPurge: {
     strikes: 'origin',
     about: 'everything below this sequence goes, or below what follows the `next:50`',
-    value: z.union([z.number(), line], 'a sequence, or next:N'),
+    value: 'sequence',
     plan: (given) => ({ to: purgeOf(given) }),
     changesContent: true,
   },
   originExpire: {
     strikes: 'origin',
     about: 'this number of the oldest messages goes',
-    value: count,
+    value: 'count',
     plan: (given) => ({ count: valueOf(given) }),
     changesContent: true,
     bounds: { min: 1 },
@@ -363,7 +355,7 @@ export const KINDS = {
     about:
       'the stream is deleted and created again with this number of messages; the mirror must end ' +
       '*diverged*',
-    value: count,
+    value: 'count',
     plan: (given) => ({ messages: valueOf(given) }),
     changesContent: true,
     endsOpening: true,

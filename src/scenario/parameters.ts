@@ -1,5 +1,4 @@
 /** The parameters of a fault, besides its target and its trigger: as written, and as planned. */
-import * as z from 'zod';
 import { ruleError, usageError } from '../base/errors.js';
 import type { Slot } from '../base/member.js';
 import {
@@ -9,7 +8,7 @@ import {
   parseFactor,
   parsePositiveDuration,
 } from '../base/units.js';
-import { chance, count, duration, durations, line, text } from './fields.js';
+import type { Parameter, ParameterTexts } from './fault-fields.js';
 import { joiningTarget, leavingTarget, linkSelection } from './selections.js';
 import type {
   Between,
@@ -19,41 +18,8 @@ import type {
   OriginRange,
   Target,
 } from './fault-parts.js';
-import { FALSEHOODS, type Falsehood } from './untruths.js';
+import type { Falsehood } from './untruths.js';
 import { nearest } from './words.js';
-
-/**
- * Each parameter with its meaning. The rows of the kinds list who takes it, and its default there.
- */
-export const PARAMETERS = {
-  to: text.describe('who leads next'),
-  for: duration.describe('how long it lasts'),
-  by: duration.describe('by how much'),
-  factor: z.union([z.number(), line], 'a factor').describe('how many times as fast'),
-  restartAfter: duration.describe(
-    'back from its journal this long after its end; default: it stays down',
-  ),
-  entries: count.describe('how many may be proposed and not applied'),
-  times: count.describe('how many proposals, requests or deliveries; or else: rate'),
-  rate: chance.describe('by this chance for a while, instead of times'),
-  code: z.enum(['overrun', 'writeFailed']).describe('the error'),
-  between: z
-    .enum(['peers', 'origin', 'all'])
-    .describe('links to other members, to the origin, or both'),
-  way: z.enum(['both', 'in', 'out']).describe('what it sends, what it is sent, or both'),
-  says: z.enum(FALSEHOODS).describe('the false claim about it'),
-  latency: durations.describe('how much later, or from 1ms..20ms'),
-  loss: chance.describe('chance of a message to get lost'),
-  duplicate: chance.describe('chance to come twice'),
-  reorder: chance.describe('chance to be overtaken'),
-} as const satisfies Readonly<Record<string, z.ZodType>>;
-
-export type Parameter = keyof typeof PARAMETERS;
-
-/** The parameters of one fault as written. */
-export type ParameterTexts = {
-  readonly [P in Parameter]?: z.infer<(typeof PARAMETERS)[P]> | undefined;
-};
 
 /** The parameters that a kind takes, each with its default or its possible values. */
 export type Takes = Readonly<Partial<Record<Parameter, string>>>;

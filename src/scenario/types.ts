@@ -9,7 +9,7 @@ import type { Target } from './fault-parts.js';
 import type { KindFacts } from './kind-facts.js';
 import type { Kinds } from './kind-rows.js';
 import type { Moment } from './moments.js';
-import type { Parameter } from './parameters.js';
+import type { Parameter } from './fault-fields.js';
 import type { Found, HealPlan } from './sim-block.js';
 import type { TimingName } from './timings.js';
 

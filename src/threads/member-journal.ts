@@ -55,7 +55,8 @@ export class MemberJournal implements Omit<Journal, 'tear'> {
       place === null
         ? new MemoryJournal(completed)
         : new FileJournal({
-            ...{ ...place, hasher },
+            ...place,
+            hasher,
             completed: (ticket, error) => {
               completed(ticket, error);
               wake();

@@ -49,7 +49,15 @@ export class Starter implements Disposable {
     });
     const { seed, skip, timeScale, election, beyondQuorum } = plan;
     const start: ReplicaStart = {
-      ...{ slot, member, seed, skip, timeScale, beyondQuorum, peers, origin, ...shared },
+      slot,
+      member,
+      seed,
+      skip,
+      timeScale,
+      beyondQuorum,
+      peers,
+      origin,
+      ...shared,
       members: foundersOf(plan.replicas),
       limits: plan.log ?? {},
       timers: election !== 'conductor',
