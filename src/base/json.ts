@@ -10,6 +10,11 @@ export function objectOf(value: unknown): Json {
   return isObject(value) ? value : {};
 }
 
+/** Adds fields to a mapping. Any other given value stays, so that its schema refuses it. */
+export function merged(value: unknown, fields: object): unknown {
+  return value === undefined || value === null || isObject(value) ? { ...value, ...fields } : value;
+}
+
 export function listOf(value: unknown): readonly Json[] {
   return Array.isArray(value) ? value.filter(isObject) : [];
 }

@@ -1,6 +1,6 @@
 /** Determines what `lockstep run` plays: a scenario or the main job, overridden by flags. */
 import { LockstepError, usageError } from '../base/errors.js';
-import { isObject, objectOf } from '../base/json.js';
+import { isObject, merged } from '../base/json.js';
 import { meantNumber } from '../base/written-number.js';
 import { playersOf } from '../kit/drivers.js';
 import { holdsSecret, overlaid, withLogin } from '../scenario/connection.js';
@@ -82,7 +82,7 @@ export function planOf(
   const whole = {
     ...(flags.origin === undefined ? raw : withoutState(raw)),
     ...fields,
-    ...(timing === undefined ? {} : { sim: { ...objectOf(raw['sim']), timing } }),
+    ...(timing === undefined ? {} : { sim: merged(raw['sim'], { timing }) }),
     ...(lines.length === 0 ? {} : { faults }),
   };
   const placeOf = (path: string): string => (isFlag(path) ? FLAGS : where(path));

@@ -3,7 +3,7 @@
  * when the first of these occurs: no more seeds, a plateau, the time limit, a failure, a signal.
  */
 import { defined } from '../base/collections.js';
-import { isObject, objectOf } from '../base/json.js';
+import { isObject, merged } from '../base/json.js';
 import { loaded } from '../scenario/own-origin.js';
 import type { ScenarioSource } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
@@ -36,7 +36,7 @@ export function onSimulator(
   const { raw } = source;
   const given = defined(settings);
   if (Object.keys(given).length === 0 || !isObject(raw)) return source;
-  return { ...source, raw: { ...raw, sim: { ...objectOf(raw['sim']), ...given } } };
+  return { ...source, raw: { ...raw, sim: merged(raw['sim'], given) } };
 }
 
 /**

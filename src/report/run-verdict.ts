@@ -16,7 +16,7 @@ const MEANINGS: Readonly<Record<Verdict, string>> = {
   violated: 'safety was broken',
   harness: 'lockstep failed, which says nothing about the cluster',
   stalled: 'the mirror stood still longer than allowed',
-  inconclusive: 'the run does not tell',
+  inconclusive: 'the run proves nothing',
   uncovered: 'what was demanded did not happen',
 };
 

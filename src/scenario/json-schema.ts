@@ -4,14 +4,13 @@
  * order of two numbers, or files. Its patterns mean the same in every engine.
  */
 import * as z from 'zod';
+import type { Json } from '../base/json.js';
 import { RECORD_BYTES_MAX, SEQ_MAX } from '../base/limits.js';
 import { WRITTEN } from '../base/units.js';
 import { FAULT_KINDS, factsOf } from './kinds.js';
 import { PARAMETERS } from './fault-fields.js';
 import { scenarioSchema } from './schema.js';
 import type { FaultKind } from './types.js';
-
-type Json = Readonly<Record<string, unknown>>;
 
 const SLOT = 'r[1-9]';
 const MEMBER = `(?:leader|follower(?::lagging|:ahead)?|any|${SLOT})`;

@@ -19,7 +19,7 @@ import type { CopyReader, LedgerReader } from '../verdict/types.js';
 import { monotonicMs } from './clock.js';
 import { SharedConditions } from './conditions.js';
 import { Conducting } from './conducting.js';
-import { ControlledWorker } from './control.js';
+import { CALL_DEADLINE_MS, ControlledWorker } from './control.js';
 import { Injector } from './injector.js';
 import { Journals } from './journals.js';
 import { Lives } from './lives.js';
@@ -38,7 +38,6 @@ import {
   type ReplicaHandle,
 } from './replica-handle.js';
 
-const CALL_DEADLINE_MS = 10_000;
 /** Long, because the judge asks for digests of everything a replica holds. */
 const REPORT_DEADLINE_MS = 120_000;
 /** Heap limits: in a scenario with `outOfMemory`, and in a test that may add that fault later. */

@@ -10,9 +10,10 @@ import {
 } from '../election/conductor.js';
 import type { Roster } from '../scenario/roster.js';
 import { monotonicMs } from './clock.js';
+import { CALL_DEADLINE_MS } from './control.js';
 import { leaderOf, type ReplicaHandle } from './replica-handle.js';
 
-const DEADLINE = { deadlineMs: 10_000 };
+const DEADLINE = { deadlineMs: CALL_DEADLINE_MS };
 
 export interface ConductingOptions {
   readonly replicas: readonly ReplicaHandle[];

@@ -7,6 +7,9 @@ import * as Comlink from 'comlink';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { LockstepError, type Reply } from '../base/errors.js';
 
+/** For a call that has no work of its own to wait for. */
+export const CALL_DEADLINE_MS = 10_000;
+
 type Calls<T> = {
   readonly [K in keyof T]: T[K] extends (
     ...args: infer A

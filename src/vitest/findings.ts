@@ -126,7 +126,7 @@ export function electionFaults(result: PlayResult, expected: Elected = {}): Answ
   const { leader, times, atLeast = times ?? 1 } = expected;
   const { leaders } = result.timeline;
   const told = leaders.map(({ slot, term }) => `${slot} in term ${term}`).join(', ') || 'nobody';
-  const lines = [`elected were: ${told}; expected: ${expectationOf(expected)}`];
+  const lines = [`elected: ${told}; expected: ${expectationOf(expected)}`];
   // Every cluster elects a leader at its start, so one election alone proves nothing.
   const isPlain = (leader ?? expected.atLeast ?? times) === undefined;
   const isUnled = isPlain && result.leader === null;

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { SWARM_MUTANTS, TESTED_MUTANTS, WAITING_MUTANTS } from './catalogue.js';
+import { SWARM_MUTANTS, TESTED_MUTANTS } from './catalogue.js';
 
 const EDITED = [...SWARM_MUTANTS, ...TESTED_MUTANTS];
 
 describe('mutants: catalogue', () => {
   it('no two have the same id', () => {
-    const ids = [...EDITED, ...WAITING_MUTANTS].map(({ id }) => id);
+    const ids = EDITED.map(({ id }) => id);
     expect(ids.filter((id, at) => ids.indexOf(id) !== at)).toEqual([]);
   });
 

@@ -1,5 +1,5 @@
 /** results/mutants.md, as the command writes it. */
-import { SWARM_MUTANTS, TESTED_MUTANTS, WAITING_MUTANTS } from './catalogue.js';
+import { SWARM_MUTANTS, TESTED_MUTANTS } from './catalogue.js';
 import type { Outcome } from './outcome.js';
 import type { Result } from './page.js';
 import { tableMarkdown } from './table.js';
@@ -31,9 +31,7 @@ export function markdownOf(
   const hunted = outcomes.filter((each) => !isTested(each) && each.state !== 'trouble');
   const shrinks = hunted.some(({ shrunk }) => shrunk !== null) ? '' : ' --shrinks 0';
   const tried = outcomes.filter(isTested);
-  const waiting = WAITING_MUTANTS.map(({ id, title, source, waitsFor }) => {
-    return `- ${id}: ${title} (${source}). Waits for ${waitsFor}.`;
-  });
+
   const unplayed = [...SWARM_MUTANTS, ...TESTED_MUTANTS]
     .filter(
       ({ id }) => !outcomes.some((outcome) => outcome.id === id && outcome.state !== 'trouble'),
@@ -73,10 +71,7 @@ export function markdownOf(
     tableMarkdown(tried),
     '',
     ...(unplayed.length === 0 ? [] : notPlayed(unplayed)),
-    '## Waiting',
-    '',
-    ...waiting,
-    '',
+
     '## Where they were seen',
     '',
     ...sources,

@@ -44,8 +44,3 @@ export interface NamedTest {
 export interface TestedMutant extends Named, NamedTest {
   readonly edits: readonly Edit[];
 }
-
-/** Cannot be expressed yet: what it breaks does not exist. */
-export interface WaitingMutant extends Named {
-  readonly waitsFor: string;
-}

@@ -160,7 +160,7 @@ test('report: terminal: more moments than fit -> the first twelve, the rest coun
 test.each([
   ['held', '\x1b[1;32mheld\x1b[0m: nothing lost, no stall; 1 of 2 faults did not happen'],
   ['violated', '\x1b[1;31mviolated\x1b[0m: safety was broken'],
-  ['inconclusive', '\x1b[1;33minconclusive\x1b[0m: the run does not tell'],
+  ['inconclusive', '\x1b[1;33minconclusive\x1b[0m: the run proves nothing'],
 ] as const)(
   'report: terminal: colour asked for, %s -> only the verdict has it',
   (verdict, line) => {

@@ -104,7 +104,7 @@ describe('sim: invariants: elections', () => {
     const expiresAfter = (tick: number): void => {
       expect(r1.at(tick).on('stands', replica)).toBeNull();
       expect(r1.at(tick + 1).on('stands', replica)).toBe(
-        'r1 waits for a leader since 41 ticks, its time-out is 40 at most',
+        'r1 waits for a leader for 41 ticks, its time-out is 40 at most',
       );
     };
     expiresAfter(40);

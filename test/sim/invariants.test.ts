@@ -136,7 +136,7 @@ describe('sim: invariants: raft', () => {
     r1.at(7).on('reported', { kind: 'transfer', state: 'started', to: 'r2.1' });
     r1.at(30).on('reported', { kind: 'transfer', state: 'sent', to: 'r2.1' });
     expect(r1.at(47).on('stands')).toBeNull();
-    expect(r1.at(48).on('stands')).toBe('r1.1 hands over to r2.1 since 41 ticks, 40 at most');
+    expect(r1.at(48).on('stands')).toBe('r1.1 hands over to r2.1 for 41 ticks, 40 at most');
     const ordered = (term: number, log: number[]): Finding => {
       r2.holds({ ...logOf(...log), term });
       return r1.holds(logOf(1, 3)).on('sent', { type: 'timeoutNow', to: 'r2.1', term: 3 });

@@ -21,7 +21,7 @@ describe('sim: invariants: mirror: requests', () => {
 
   it('asks again: a leader without an opening waits longer than gate and jitter', () => {
     const { r1 } = watched(asksAgain);
-    const late = 'r1.1 leads and asks for no opening since 16 ticks, 15 at most';
+    const late = 'r1.1 leads and asks for no opening for 16 ticks, 15 at most';
     expect([serves(r1, 10), serves(r1, 25), serves(r1, 26)]).toEqual([null, null, late]);
     expect([r1.on('stands', { serving: false }), serves(r1, 40)]).toEqual([null, null]);
     r1.on('requested');

@@ -184,7 +184,7 @@ describe('vitest: matchers', () => {
   it('toHaveElected: others, fewer and more than that', () => {
     const told = GOOD.timeline.leaders.map(({ slot, term }) => `${slot} in term ${term}`);
     expect(textOf(() => expect(GOOD).toHaveElected({ leader: 'r9' }))).toContain(
-      `  elected were: ${told.join(', ')}; expected: r9\n`,
+      `  elected: ${told.join(', ')}; expected: r9\n`,
     );
     expect(textOf(() => expect(GOOD).toHaveElected({ times: 1 }))).toContain(
       '; expected: 1 election\n',
@@ -197,7 +197,7 @@ describe('vitest: matchers', () => {
     expect(GOOD).not.toHaveElected({ atLeast: 3 });
     expect({ ...GOOD, timeline: { ...GOOD.timeline, leaders: [] } }).not.toHaveElected();
     expect(textOf(() => expect({ ...GOOD, leader: null }).toHaveElected())).toContain(
-      `  elected were: ${told.join(', ')}; expected: a leader at the end\n`,
+      `  elected: ${told.join(', ')}; expected: a leader at the end\n`,
     );
   });
 

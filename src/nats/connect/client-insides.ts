@@ -1,6 +1,6 @@
 /**
  * Parts of a NATS client that lockstep uses beyond its published interface. nats 2.29 keeps these
- * in public fields of its classes. test/nats/client.test.ts fails if another version moves them.
+ * in public fields of its classes, so package.json holds it at that version.
  */
 import { isIP, type Socket } from 'node:net';
 import type { NatsConnection } from 'nats';

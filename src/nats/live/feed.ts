@@ -7,7 +7,7 @@
  * consumer.go, flow control.
  */
 import type { OriginFaults } from '../../origin/faults.js';
-import { messageSize, writeMessage } from '../../stream/layout.js';
+import { messageSize, writeMessage, SUBJECT_BYTES_MAX } from '../../stream/layout.js';
 import type { SeqRange } from '../../stream/types.js';
 import type { ContentLedger } from '../../verdict/content-ledger.js';
 import {
@@ -36,7 +36,7 @@ export interface Piece {
 export type Queued = Piece | FlowRequest;
 
 const NO_BYTES = new Uint8Array(0);
-const SUBJECT_BYTES_MAX = 0xffff;
+
 /**
  * The server sends at most 32 MiB before it waits for a flow-control reply (consumer.go). If a
  * server does not wait, deliveries beyond this limit are dropped. The mirror notices that by their

@@ -27,7 +27,7 @@ export const PLAYED: Readonly<Partial<Record<FaultKind, string>>> = {
 
 const NO_DISK = 'nothing makes the disk of one server fail or slow down';
 const NO_SPARE = 'lockstep starts no spare server and changes no peers of a stream';
-const NOTHING = 'nothing makes a server suffer it';
+const NOTHING = 'lockstep cannot inject it into a server';
 
 const WHY_NOT: Readonly<Partial<Record<FaultKind, string>>> = {
   flap: 'a server that steps down names another, and nothing makes it win at once',

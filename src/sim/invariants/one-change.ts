@@ -1,7 +1,7 @@
 /**
  * A leader changes one voter at a time, and only once the change before and an entry of its own
- * term are committed. Dissertation, section 4.1; Ongaro on raft-dev, July 2015. It sends a learner no
- * entry before that, either: raft/replication.ts says why.
+ * term are committed. Dissertation, section 4.1; Ongaro on raft-dev, July 2015. It sends a learner
+ * no entry before that, either: raft/replication.ts says why.
  */
 import { decodeMembership } from '../../base/membership.js';
 import { ofLife } from './invariant.js';

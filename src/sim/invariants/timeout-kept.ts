@@ -51,7 +51,7 @@ export const timeoutKept = ofLife(
         const waited = node.quietTicks - since;
         if (waited <= timeoutTicks || leads) return;
         const longest = `its time-out is ${timeoutTicks} at most`;
-        say(`${node.slot} waits for a leader since ${waited} ticks, ${longest}`);
+        say(`${node.slot} waits for a leader for ${waited} ticks, ${longest}`);
       },
     };
   },

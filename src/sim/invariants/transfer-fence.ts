@@ -28,7 +28,7 @@ export const transferFence = ofLife('transfer fence', (life, say) => {
       const waited = node.quietTicks - life.transfer.sinceTick;
       if (waited <= run.transferTicks) return;
       const most = `${run.transferTicks} at most`;
-      say(`${node.member} hands over to ${life.transfer.to} since ${waited} ticks, ${most}`);
+      say(`${node.member} hands over to ${life.transfer.to} for ${waited} ticks, ${most}`);
     },
   };
 });

@@ -81,7 +81,8 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
   return {
     version: 1,
     name: `drawn by seed ${seed}`,
-    ...{ seed, replicas },
+    seed,
+    replicas,
     election: prng.pick('election', leaning.elections),
     timeScale: prng.pick('time scale', [0.01, 0.01, 0.05]),
     mirror: { skip },
@@ -97,7 +98,8 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
       restAfter: `${prng.between('sentinel', 0, 300)}ms`,
       ...statedConditions(drawConditions(prng.fork('conditions'), leaning)),
       ...(prng.chance('poor', 1, 3) && { healedTo: drawPoor(prng.fork('poor'), tuning) }),
-      ...{ tuning, load },
+      tuning,
+      load,
     },
   };
 }

@@ -71,7 +71,9 @@ export async function playSeed(
   const { beyondQuorum = false, focus } = subject;
   const drawn = drawSwarm(seed, { beyondQuorum, focus, onDraw: witness?.onDraw });
   const { report } = await playHealed(drawnPlan(drawn), {
-    ...{ hasher, onEvent: witness?.onEvent, taps: witness },
+    hasher,
+    onEvent: witness?.onEvent,
+    taps: witness,
   });
   return report;
 }
