@@ -124,6 +124,7 @@ export class DirectLog implements CommandLog {
   }
 
   uncommittedRoom(): number {
+    if (this.#entries.length >= this.#limits.logEntriesMax) return 0;
     return this.#limits.uncommittedBytesMax - this.#uncommittedBytes;
   }
 
