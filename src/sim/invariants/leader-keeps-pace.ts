@@ -21,14 +21,13 @@ export const leaderKeepsPace = ofLife('leader keeps pace', (life, say) => {
   const { node, run } = life;
   const told = new Map<Member, Told>();
   let committedAt = 0;
-  /** After a change of members, the answers do not show who holds entries back. */
-  let hasChanged = false;
+
   /** The last heartbeat's tick and what it released, and the tick of the last turn. */
   let [beatAt, released, workedAt] = [0, 0, 0];
   return {
     role: () => told.clear(),
     elected: () => (workedAt = node.ticks),
-    logged: ({ kind }) => (hasChanged ||= kind === 'config'),
+
     commit: () => (committedAt = node.ticks),
     sent(message) {
       if (message.type !== 'append' && message.type !== 'heartbeat') return;
@@ -58,9 +57,9 @@ export const leaderKeepsPace = ofLife('leader keeps pace', (life, say) => {
         say(`${node.member} does not commit entry ${next}, which a majority holds`);
       }
       if (
-        !hasChanged &&
         beatAt > workedAt &&
-        released < Math.min(commit, durableIndex, ...[...told.keys()].map(held))
+        released <
+          Math.min(commit, durableIndex, ...[...told.keys(), ...log.membership.learners].map(held))
       ) {
         say(`${node.member} does not release entry ${released + 1}, which every member holds`);
       }

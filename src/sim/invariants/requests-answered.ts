@@ -29,6 +29,7 @@ export const requestsAnswered = ofLife('requests answered', (life, say) => {
     const hears = log.leader !== null && node.ticks - leasedAt < run.leaseTicks;
     const isLeased = log.role === 'leader' || hears;
     if (!pre) leasedAt = node.ticks;
+    if (!votesWith(life, to)) return;
     if (isLeased && run.checkQuorum && !ordered && term >= log.term) return;
     if (pre && term <= log.term) owed.set('heartbeatReply', { to, what: 'its term' });
     else owed.set('voteReply', voteOwed(request, log));
