@@ -8,7 +8,7 @@ import { clusterRate } from './throughput.js';
 import { PAYLOAD_BYTES } from './trio/feed.js';
 
 const WORK = { replicas: 3, size: PAYLOAD_BYTES, rate: 1_000 };
-const SPAN: Span = { warmUpMs: 1_000, beforeMs: 750, loadMs: 3_800 };
+const SPAN: Span = { warmUpMs: 1_000, beforeMs: 750, loadMs: 3_800, isBesideServers: true };
 
 export function mirrorBeside(setting: Setting): Group {
   const messages = setting.scaled(1e6);
@@ -17,9 +17,10 @@ export function mirrorBeside(setting: Setting): Group {
   return { runs: 3, measurements: [ours, theirs] };
 }
 
-export function faultBeside(fault: string, runs: number, { hasher }: Setting): Group {
+export function faultBeside(fault: string, runs: number, { hasher, isQuick }: Setting): Group {
+  const span = { ...SPAN, outlastsElection: !isQuick };
   const measurements = [threadsDriver, natsDriver]
-    .flatMap((driver) => throughFaults(WORK, SPAN, { driver, hasher }).measurements)
+    .flatMap((driver) => throughFaults(WORK, span, { driver, hasher }).measurements)
     .filter(({ name }) => name === fault);
   return { runs, measurements };
 }

@@ -5,7 +5,8 @@ import { grouped } from '../src/base/text.js';
 import { Latencies } from '../src/bench/latencies.js';
 import { median } from '../src/bench/statistics.js';
 import type { Measurement } from '../src/bench/types.js';
-import type { RunSummary } from '../src/verdict/types.js';
+import { planOf } from '../src/cli/run-plan.js';
+import { madeOrigin } from '../src/scenario/origins.js';
 import { BareFile } from './bare-file.js';
 import { held, measure, type Group, type Setting } from './measure.js';
 import { Scratch } from './scratch.js';
@@ -79,15 +80,18 @@ export function stepDowns(setting: Setting): Group {
 }
 
 export function mainJob(): Group {
-  const words = ['dist/src/cli/main.js', 'run', 'scenarios/main-job.yaml', '--json'];
+  const scenario = 'scenarios/main-job.yaml';
+  const { messages, rate } = madeOrigin('threads', planOf(scenario, { on: 'threads' }));
+  const loadMs = rate === null ? null : (messages * 1_000) / rate;
+  const words = ['dist/src/cli/main.js', 'run', scenario, '--json'];
   const figures = [
     { name: 'main job', unit: 'ms', what: 'from the start of the process to its exit' },
     { name: 'main job, load', unit: 'ms', what: 'its messages at their fixed rate' },
   ] as const;
   const measurement = measure(figures, async (signal) => {
     const beganMs = performance.now();
-    const { stdout } = await promisify(execFile)(process.execPath, words, { signal });
-    return [performance.now() - beganMs, (JSON.parse(stdout) as RunSummary).elapsedMs];
+    await promisify(execFile)(process.execPath, words, { signal });
+    return [performance.now() - beganMs, loadMs];
   });
   return { runs: 3, measurements: [measurement] };
 }

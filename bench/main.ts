@@ -66,13 +66,18 @@ async function measureGroups(
   signal: AbortSignal,
 ): Promise<BenchResult> {
   const hasher = await loadHasher();
-  const groups = groupsOf(names, { hasher, scaled: (amount) => (isQuick ? amount / 100 : amount) });
+  const groups = groupsOf(names, {
+    hasher,
+    isQuick,
+    scaled: (amount) => (isQuick ? amount / 100 : amount),
+  });
   const printer = new BenchPrinter(DRIVERS, console.log);
   const all: Measured[] = [];
   const speed: number[] = [];
   for (const { runs, measurements } of groups) {
     const found = await measured([measurements], {
-      ...{ runs: isQuick ? 1 : runs, signal },
+      runs: isQuick ? 1 : runs,
+      signal,
       onRun: async () => {
         // The engine does not count shared memory, so it would keep that of earlier runs.
         globalThis.gc?.();
@@ -84,8 +89,15 @@ async function measureGroups(
     all.push(...found);
   }
   return resultOf({
-    ...{ version: version(), drivers: DRIVERS, work: null, scenario: null, notMeasured: [] },
-    ...{ all, speed, earlier: null, isCutShort: signal.aborted },
+    version: version(),
+    drivers: DRIVERS,
+    work: null,
+    scenario: null,
+    notMeasured: [],
+    all,
+    speed,
+    earlier: null,
+    isCutShort: signal.aborted,
   });
 }
 

@@ -8,6 +8,7 @@ import { threadsDriver } from '../src/threads/driver.js';
 
 export interface Setting {
   readonly hasher: Hasher;
+  readonly isQuick: boolean;
   /** The amount of work for this full amount: less with `--quick`. */
   readonly scaled: (amount: number) => number;
 }
@@ -33,7 +34,9 @@ export function measure(
   take: (signal: AbortSignal) => Promise<readonly (number | null)[]>,
 ): Measurement {
   return {
-    ...{ name: figures[0].name, on: 'threads', figures },
+    name: figures[0].name,
+    on: 'threads',
+    figures,
     take: async (_run, signal) => {
       try {
         return { values: await take(signal), problem: null };

@@ -1,9 +1,10 @@
 /** Reads one journal in a thread of its own, whose memory is freed when it ends. */
+import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { invariant } from '../src/base/errors.js';
 import { loadHasher } from '../src/base/hasher.js';
 import { FileJournal } from '../src/journal/file-journal.js';
-import { readSegments } from '../src/journal/segment.js';
 import { Machine } from '../src/replica/machine.js';
 
 export interface RecoveryStart {
@@ -26,7 +27,17 @@ function recover(): number {
   return machine.stored;
 }
 
+/** Into one small buffer, so that the time includes no new memory. */
+function readFiles(): void {
+  const buffer = new Uint8Array(1024 * 1024);
+  for (const name of readdirSync(folder)) {
+    const fd = openSync(join(folder, name), 'r');
+    while (readSync(fd, buffer) > 0);
+    closeSync(fd);
+  }
+}
+
 const beganMs = performance.now();
-if (messages === null) readSegments(folder);
+if (messages === null) readFiles();
 else invariant(recover() === messages, 'the store holds every message again');
 parentPort!.postMessage(performance.now() - beganMs);

@@ -35,9 +35,15 @@ const journal =
 
 const host: ReplicaHost = new ReplicaHost(
   {
-    ...{ member, members: MEMBERS, hasher, prng: createPrng(1).fork(member) },
+    member,
+    members: MEMBERS,
+    hasher,
+    prng: createPrng(1).fork(member),
     // Only one member ever campaigns, and it stays leader on a busy machine.
-    ...{ timers: leads, checkQuorum: false, skip: 'entries', timeScale: 1 },
+    timers: leads,
+    checkQuorum: false,
+    skip: 'entries',
+    timeScale: 1,
     allocate: (size) => new Uint8Array(size),
   },
   {

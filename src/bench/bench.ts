@@ -10,6 +10,8 @@ export interface BenchOptions {
   readonly signal: AbortSignal;
   /** Before each run. */
   readonly onRun?: (measurement: Measurement, run: number) => Promise<void>;
+  /** The first figure of each run, where different measurements take turns and so end late. */
+  readonly onInterim?: (figure: Figure, run: number) => void;
   readonly onMeasured?: (measured: Measured) => void;
   readonly onProblem?: (measurement: Measurement, problem: Problem) => void;
 }
@@ -49,9 +51,10 @@ export async function measured(
 
 async function samplesOf(
   group: readonly Measurement[],
-  { runs, signal, onRun, onProblem }: BenchOptions,
+  { runs, signal, onRun, onInterim, onProblem }: BenchOptions,
 ): Promise<ReadonlyMap<Measurement, readonly Sample[]>> {
   const samples = new Map<Measurement, readonly Sample[]>();
+  const isMixed = new Set(group.map(({ name }) => name)).size > 1;
   for (let run = 1; run <= runs; run++) {
     // Every second run goes through the group backwards.
     for (const measurement of run % 2 === 1 ? group : group.toReversed()) {
@@ -62,22 +65,28 @@ async function samplesOf(
       if (signal.aborted && sample.problem !== null) return samples;
       samples.set(measurement, [...(samples.get(measurement) ?? []), sample]);
       if (sample.problem !== null) onProblem?.(measurement, sample.problem);
+      const [figure] = isMixed ? figuresOf(measurement, [sample]) : [];
+      if (figure !== undefined) onInterim?.(figure, run);
     }
   }
   return samples;
 }
 
-function measuredOf({ name, on, figures }: Measurement, taken: readonly Sample[]): Measured {
+function measuredOf(measurement: Measurement, taken: readonly Sample[]): Measured {
+  const { name, on } = measurement;
   const strikes = taken.flatMap(({ strike }) => strike ?? []);
   return {
-    ...{ name, on },
-    figures: figures.flatMap((spec, at) => {
-      const samples = taken
-        .map(({ values }) => values?.[at] ?? null)
-        .filter((each) => each !== null);
-      return samples.length === 0 ? [] : [{ ...spec, on, median: median(samples), samples }];
-    }),
+    name,
+    on,
+    figures: figuresOf(measurement, taken),
     fault: reportOf({ name, on }, strikes),
     problems: taken.flatMap(({ problem }) => problem ?? []),
   };
+}
+
+function figuresOf({ on, figures }: Measurement, taken: readonly Sample[]): Figure[] {
+  return figures.flatMap((spec, at) => {
+    const samples = taken.map(({ values }) => values?.[at] ?? null).filter((each) => each !== null);
+    return samples.length === 0 ? [] : [{ ...spec, on, median: median(samples), samples }];
+  });
 }

@@ -1,5 +1,5 @@
 /** A timeline in one line: a bar for each part, high where messages were slow. */
-import type { Timeline } from './cost.js';
+import type { Timeline } from './types.js';
 
 const BARS = '▁▂▃▄▅▆▇█';
 /** Of the lowest bar and of the highest; those between rise by the same factor. */

@@ -1,7 +1,8 @@
 /** A comparison with an earlier result, as people read it. */
 import { listed, table } from '../base/text.js';
-import type { Comparison } from './compare.js';
+import { isSteady } from './compare.js';
 import { short, valueText } from './text.js';
+import type { Comparison } from './types.js';
 
 /** @param path  of the earlier result */
 export function comparisonLines({ figures, ...found }: Comparison, path: string): string[] {
@@ -18,10 +19,11 @@ export function comparisonLines({ figures, ...found }: Comparison, path: string)
 
 function conclusion({ verdict, machineRatio, figures }: Comparison, path: string): string {
   if (verdict === 'notSlower') return `not slower than ${path}`;
-  if (verdict === 'unclear') {
+  if (!isSteady(machineRatio)) {
     const [times, how] = machineRatio < 1 ? [1 / machineRatio, 'slower'] : [machineRatio, 'faster'];
     return `unclear: the machine itself was ${short(times)} times ${how} than for ${path}`;
   }
-  const names = figures.filter(({ change }) => change === 'slower').map(({ name }) => name);
-  return `slower than ${path}: ${listed(names)}`;
+  const names = figures.filter(({ change }) => change === verdict).map(({ name }) => name);
+  if (verdict === 'slower') return `slower than ${path}: ${listed(names)}`;
+  return `unclear: ${listed(names)} may be slower than in ${path}; measure both with more --runs`;
 }

@@ -5,33 +5,16 @@
  * second comparison of equal programs slower.
  */
 import { isRate, median } from './statistics.js';
-import type { BenchResult, Figure } from './types.js';
+import type { BenchResult, Change, ComparedFigure, Comparison, Figure } from './types.js';
 
 /** How often a comparison of equal programs may find a difference, in any of its figures. */
 const CHANCE_MOST = 0.05;
 /** A smaller difference is not reported, however certain it is. */
 const RATIO_LEAST = 1.05;
+/** A median that is this much worse never passes as noise. */
+const RATIO_LARGE = 1.5;
 /** Beyond this the machine itself was another one, or had other things to do. */
 const SPEED_RATIO_MOST = 1.2;
-
-export type Change = 'slower' | 'faster' | 'none';
-
-export interface ComparedFigure extends Pick<Figure, 'name' | 'on' | 'unit'> {
-  readonly before: number;
-  readonly now: number;
-  /** How many times better it is now, by the medians. */
-  readonly ratio: number;
-  /** `none`: no difference beyond the noise. */
-  readonly change: Change;
-}
-
-export interface Comparison {
-  /** `unclear`: the machine was not as fast as then. */
-  readonly verdict: 'slower' | 'notSlower' | 'unclear';
-  /** How many times faster the machine did a fixed piece of work. */
-  readonly machineRatio: number;
-  readonly figures: readonly ComparedFigure[];
-}
 
 /** The part of an earlier result that is compared. */
 export interface Earlier {
@@ -53,13 +36,24 @@ export function compared(
     const ratio = isRate(unit) ? is / was : was / is;
     const [slow, fast] = isRate(unit) ? [earlier.samples, samples] : [samples, earlier.samples];
     const change = changeOf({ ratio, chance, slow, fast });
-    return { ...{ name, on, unit, ratio, change }, before: was, now: is };
+    return { name, on, unit, ratio, change, before: was, now: is };
   });
   const machineRatio = median(before.machine.speed) / median(now.machine.speed);
-  const isSteady = Math.max(machineRatio, 1 / machineRatio) <= SPEED_RATIO_MOST;
-  const isSlower = figures.some(({ change }) => change === 'slower');
-  const verdict = isSteady ? (isSlower ? 'slower' : 'notSlower') : 'unclear';
-  return { verdict, machineRatio, figures };
+  return {
+    verdict: isSteady(machineRatio) ? verdictOf(figures) : 'unclear',
+    machineRatio,
+    figures,
+  };
+}
+
+export function isSteady(machineRatio: number): boolean {
+  return Math.max(machineRatio, 1 / machineRatio) <= SPEED_RATIO_MOST;
+}
+
+function verdictOf(figures: readonly ComparedFigure[]): Comparison['verdict'] {
+  const changes = figures.map(({ change }) => change);
+  if (changes.includes('slower')) return 'slower';
+  return changes.includes('unclear') ? 'unclear' : 'notSlower';
 }
 
 interface Difference {
@@ -73,7 +67,7 @@ interface Difference {
 function changeOf({ ratio, chance, slow, fast }: Difference): Change {
   if (ratio < 1 / RATIO_LEAST && chanceOfRanks(slow, fast) <= chance) return 'slower';
   if (ratio > RATIO_LEAST && chanceOfRanks(fast, slow) <= chance) return 'faster';
-  return 'none';
+  return ratio <= 1 / RATIO_LARGE ? 'unclear' : 'none';
 }
 
 /**

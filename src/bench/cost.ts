@@ -6,6 +6,7 @@
 import type { Slot } from '../base/member.js';
 import { Latencies } from './latencies.js';
 import type { Mark } from './played.js';
+import type { Cost, Phase } from './types.js';
 
 /** A run under a constant load, with one fault. Times are milliseconds of the driver's clock. */
 export interface LoadedRun {
@@ -26,29 +27,6 @@ export interface LoadedRun {
   readonly wentOnMs: number;
   /** A pause that begins this much later is still the work of the fault. */
   readonly graceMs: number;
-}
-
-export const PHASES = ['before', 'during', 'after'] as const;
-export type Phase = (typeof PHASES)[number];
-
-export interface Cost {
-  /** The longest time without progress that the fault began. */
-  readonly stoppedMs: number;
-  /** From the fault until that time was over. */
-  readonly resumedMs: number;
-  /** Until every survivor held all that had come to exist by the end of the fault; null: never. */
-  readonly caughtUpMs: number | null;
-  /** Before: applied before the fault. After: came to exist when all had caught up. */
-  readonly latencies: Readonly<Record<Phase, Latencies>>;
-  /** The slowest message of each part of the run; null: none came to exist in it. */
-  readonly timeline: Timeline;
-}
-
-export interface Timeline {
-  /** Of the first part, since the fault. */
-  readonly fromMs: number;
-  readonly stepMs: number;
-  readonly slowestMs: readonly (number | null)[];
 }
 
 interface Step {

@@ -17,8 +17,12 @@ export interface LatencySummary {
 
 export class Latencies {
   readonly #histogram: Histogram = build({
-    ...{ bitBucketSize: 64, autoResize: true, highestTrackableValue: 2 },
-    ...{ lowestDiscernibleValue: 1, numberOfSignificantValueDigits: 3, useWebAssembly: false },
+    bitBucketSize: 64,
+    autoResize: true,
+    highestTrackableValue: 2,
+    lowestDiscernibleValue: 1,
+    numberOfSignificantValueDigits: 3,
+    useWebAssembly: false,
   });
 
   get count(): number {

@@ -23,7 +23,9 @@ export function measurementsOf(work: Work, playing: Omit<Playing, 'signal'>): Me
   ): Measurement => {
     const plan = builtIn({ name, replicas, ...fields });
     return {
-      ...{ name, figures, on: playing.driver.name },
+      name,
+      figures,
+      on: playing.driver.name,
       take: async (seed, signal) => {
         const run = await played({ ...plan, seed }, { ...playing, signal });
         return sampleOf(run, valuesOf(run));
@@ -75,7 +77,9 @@ export function scenarioMeasurement(plan: Plan, playing: Omit<Playing, 'signal'>
     }),
   ];
   return {
-    ...{ name: plan.name, figures, on: playing.driver.name },
+    name: plan.name,
+    figures,
+    on: playing.driver.name,
     take: async (_run, signal) => {
       const run = await played(plan, { ...playing, signal });
       const { origin, faults } = run.result.summary;

@@ -1,7 +1,7 @@
 /** Plays a plan and keeps what a benchmark reads off it: when how much was mirrored, by whom. */
 import type { Hasher } from '../base/hasher.js';
 import type { Slot } from '../base/member.js';
-import type { ClusterEvent, Driver, KeptJournals } from '../scenario/driver.js';
+import type { ClusterEvent, Driver, KeptJournals, RunningCluster } from '../scenario/driver.js';
 import { play, type PlayResult } from '../scenario/play.js';
 import type { Plan } from '../scenario/types.js';
 import type { Problem } from './types.js';
@@ -32,10 +32,11 @@ export interface Playing {
   readonly signal: AbortSignal;
   /** Default: in memory. */
   readonly journals?: KeptJournals | undefined;
+  readonly onNote?: (text: string) => void;
 }
 
-export async function played(plan: Plan, options: Playing): Promise<Played> {
-  let zeroMs: number | null = null;
+export async function played(plan: Plan, { onNote, ...options }: Playing): Promise<Played> {
+  let firstDeliveryMs: number | null = null;
   const fault: { installedMs: number | null; healedMs: number | null } = {
     installedMs: null,
     healedMs: null,
@@ -43,7 +44,8 @@ export async function played(plan: Plan, options: Playing): Promise<Played> {
   const marks: Mark[] = [];
   const commits = new Map<number, number>();
   const onEvent = (event: ClusterEvent): void => {
-    if (event.kind === 'firstDelivery') zeroMs ??= event.atMs;
+    if (event.kind === 'firstDelivery') firstDeliveryMs ??= event.atMs;
+    if (event.kind === 'note') onNote?.(event.text);
     if (event.kind === 'fault' && event.state === 'installed') fault.installedMs = event.atMs;
     if (event.kind === 'fault' && event.state === 'healed') fault.healedMs = event.atMs;
     if (event.kind !== 'progress') return;
@@ -52,29 +54,15 @@ export async function played(plan: Plan, options: Playing): Promise<Played> {
     // A mark may be reported twice.
     if (commitMs !== undefined) commits.set(atMs, commitMs);
   };
-  // On servers messages exist once the origin is opened, and the first is seen in a replica later.
-  const driver = noting(options.driver, (atMs) => {
-    if (driver.name === 'nats') zeroMs = atMs;
-  });
+  let cluster: RunningCluster | undefined;
+  const driver: Driver = {
+    ...options.driver,
+    start: async (...asked) => (cluster = await options.driver.start(...asked)),
+  };
   const result = await play(plan, { ...options, driver, replay: '', onEvent });
   const problem = problemOf(result);
+  const zeroMs = cluster?.firstPublishMs ?? firstDeliveryMs;
   return { result, problem, zeroMs, fault, marks, commitsMs: [...commits.values()] };
-}
-
-/** The same driver; reports when the origin is opened, by the driver's clock. */
-function noting(driver: Driver, onServe: (atMs: number) => void): Driver {
-  return {
-    ...driver,
-    start: async (...asked) => {
-      const cluster = await driver.start(...asked);
-      const serve = cluster.serve.bind(cluster);
-      cluster.serve = () => {
-        onServe(cluster.now());
-        return serve();
-      };
-      return cluster;
-    },
-  };
 }
 
 /** Null: the run held. */

@@ -37,8 +37,12 @@ export function resultOf({ all, speed, isCutShort, earlier, ...about }: Ended): 
   const machine = { node: process.version, cores: availableParallelism(), speed };
   const isComparable = earlier !== null && figures.length > 0 && !isCutShort;
   return {
-    ...{ schema: 1, verdict: worst === 'held' && isCutShort ? 'inconclusive' : worst },
-    ...{ ...about, machine, figures, problems },
+    schema: 1,
+    verdict: worst === 'held' && isCutShort ? 'inconclusive' : worst,
+    ...about,
+    machine,
+    figures,
+    problems,
     faults: all.flatMap(({ fault }) => fault ?? []),
     ratios: ratiosOf(figures),
     comparison: isComparable ? compared(earlier, { figures, machine }) : null,

@@ -21,7 +21,8 @@ export interface Servers {
 export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
   return {
     open: (signal) => OwnSite.start({ binary: findServer(process.env)!, replicas, signal }),
-    ...{ rate: null, isTheirs: false },
+    rate: null,
+    isTheirs: false,
   };
 }
 
@@ -30,15 +31,27 @@ export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
  *
  * @param rate  messages a second at most; null: publishing backs off when the servers queue
  */
-export function theirServers(their: TheirCluster, work: Work, rate: number | null): Servers {
+export function theirServers(
+  their: TheirCluster,
+  work: Work,
+  rate: number | null,
+  onNote: (text: string) => void,
+): Servers {
   const { replicas, messages, size } = work;
   // Its faults are checked against the cluster's name before anything is made.
   const faults = their.allowFaults ? [{ stepDown: 'leader', at: '0ms' }] : [];
   const plan = builtIn({
-    ...{ name: 'rates', replicas, faults },
+    name: 'rates',
+    replicas,
+    faults,
     origin: { synthetic: { messages, size } },
   });
-  return { open: () => TheirSite.open(their, plan), rate, isTheirs: true };
+  const open = async (): Promise<Site> => {
+    const site = await TheirSite.open(their, plan);
+    for (const text of site.remarks) onNote(text);
+    return site;
+  };
+  return { open, rate, isTheirs: true };
 }
 
 const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: string]>> = {
@@ -93,7 +106,9 @@ function onServers(
   valuesOf: (signal: AbortSignal) => Promise<readonly (number | null)[]>,
 ): Measurement {
   return {
-    ...{ name, on: 'nats', figures },
+    name,
+    on: 'nats',
+    figures,
     take: async (_run, signal) => {
       try {
         return { values: await valuesOf(signal), problem: null };

@@ -142,7 +142,8 @@ function secondCore(seeds: number): Measurement {
   };
   const what = `a sweep of ${seeds} seeds on two cores, as fast as on one`;
   return {
-    ...{ name: 'two cores', on: 'sim' },
+    name: 'two cores',
+    on: 'sim',
     figures: [{ name: 'two cores', unit: 'x', what }],
     take: async () => ({ values: [(await clockMs(1)) / (await clockMs(2))], problem: null }),
   };
@@ -158,7 +159,8 @@ function loads(seeds: number, hasher: Hasher): Measurement[] {
     });
     const what = `as fast as real time, three replicas for ${seconds} virtual seconds`;
     return {
-      ...{ name, on: 'sim' },
+      name,
+      on: 'sim',
       figures: [{ name, unit: 'x', what }],
       take: async (_run, signal) => {
         const before = process.cpuUsage();

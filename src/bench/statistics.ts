@@ -20,9 +20,12 @@ export function isRate(unit: Unit): boolean {
   return RATES.includes(unit);
 }
 
-/** Of every figure that was measured on threads and on servers. */
+/** Threads time these in the leader at a constant rate, servers in a client that waits for each. */
+const UNLIKE = ['commit', 'commit p99'];
+
+/** Of every figure that was measured alike on threads and on servers. */
 export function ratiosOf(figures: readonly Figure[]): Ratio[] {
-  const servers = figures.filter(({ on }) => on === 'nats');
+  const servers = figures.filter(({ name, on }) => on === 'nats' && !UNLIKE.includes(name));
   return servers.flatMap(({ name, unit, median: nats }) => {
     const ours = figures.find((each) => each.on === 'threads' && each.name === name);
     if (ours === undefined) return [];

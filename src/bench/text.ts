@@ -2,9 +2,15 @@
 import { grouped, table } from '../base/text.js';
 import type { Measured } from './bench.js';
 import { chartHead, chartOf } from './chart.js';
-import { PHASES } from './cost.js';
 import type { LatencySummary } from './latencies.js';
-import type { FaultReport, Figure, NotMeasured, Ratio, Unit } from './types.js';
+import {
+  PHASES,
+  type FaultReport,
+  type Figure,
+  type NotMeasured,
+  type Ratio,
+  type Unit,
+} from './types.js';
 
 const NAME_COLUMNS = 12;
 const VALUE_COLUMNS = 12;

@@ -1,23 +1,27 @@
 /** Measurements under a constant load, each with one fault in the middle of it. */
 import type { Slot } from '../base/member.js';
 import { grouped } from '../base/text.js';
-import { costOf, PHASES, type LoadedRun } from './cost.js';
+import { costOf, type LoadedRun } from './cost.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';
 import { played, type Played, type Playing } from './played.js';
 import { median } from './statistics.js';
-import type {
-  FaultReport,
-  FigureSpec,
-  Measurement,
-  NotMeasured,
-  Sample,
-  Strike,
-  Work,
+import {
+  PHASES,
+  type FaultReport,
+  type FigureSpec,
+  type Measurement,
+  type NotMeasured,
+  type Sample,
+  type Strike,
+  type Work,
 } from './types.js';
 
 /** Of faults that take their time. */
 const FOR = '400ms';
+/** Servers miss a silent leader after 4 to 9 s. The fault outlasts that, and the load the fault. */
+const OUTAGE = { for: '10s', loadAfterMs: 12_000 };
+const SILENCING = ['kill', 'freeze', 'partition'];
 /** Replicas still take what was under way when the next leader is seen, and only then pause. */
 const SERVER_GRACE_MS = 1_000;
 /** Parts of a timeline. */
@@ -38,6 +42,10 @@ export interface Span {
   readonly loadMs: number;
   /** A pause that begins this much later is still the work of the fault; default: by the driver. */
   readonly graceMs?: number;
+  /** Threads wait as long as servers do before they ask the origin again. */
+  readonly isBesideServers?: boolean;
+  /** Where the leader falls silent, fault and load last until servers have elected another. */
+  readonly outlastsElection?: boolean;
 }
 
 export interface ThroughFaults {
@@ -48,12 +56,12 @@ export interface ThroughFaults {
 /** Errors: usage. */
 export function throughFaults(
   { replicas, rate, size }: Pick<Work, 'replicas' | 'rate' | 'size'>,
-  { warmUpMs, beforeMs, loadMs, graceMs }: Span,
+  span: Span,
   playing: Omit<Playing, 'signal'>,
   faults: Readonly<Record<string, object>> = FAULTS,
 ): ThroughFaults {
   const on = playing.driver.name;
-  const lateMs = graceMs ?? (on === 'nats' ? SERVER_GRACE_MS : 0);
+  const lateMs = span.graceMs ?? (on === 'nats' ? SERVER_GRACE_MS : 0);
   if (replicas === 1) {
     const reason = 'a cluster of one does not outlive its faults';
     const names = Object.keys(faults);
@@ -61,10 +69,15 @@ export function throughFaults(
   }
   const measurements: Measurement[] = [];
   const notMeasured: NotMeasured[] = [];
-  const messages = Math.max(2, Math.round((rate * loadMs) / 1_000));
-  for (const [name, fault] of Object.entries(faults)) {
+  const timers = span.isBesideServers === true && on !== 'nats' ? { timeScale: 'upstream' } : {};
+  for (const [name, given] of Object.entries(faults)) {
+    const [fault, { warmUpMs, beforeMs, loadMs }] = stretched(given, span);
+    const messages = Math.max(2, Math.round((rate * loadMs) / 1_000));
     const plan = builtIn({
-      ...{ name, replicas, origin: { synthetic: { messages, rate, size } } },
+      name,
+      replicas,
+      origin: { synthetic: { messages, rate, size } },
+      ...timers,
       faults: [{ ...fault, at: `${warmUpMs + beforeMs}ms` }],
     });
     const [{ action }] = plan.faults as [(typeof plan.faults)[0]];
@@ -75,7 +88,9 @@ export function throughFaults(
       continue;
     }
     measurements.push({
-      ...{ name, on, figures: figuresOf(name, rate) },
+      name,
+      on,
+      figures: figuresOf(name, rate),
       take: async (seed, signal) => {
         const run = await played({ ...plan, seed }, { ...playing, signal });
         const shownMs = loadMs - warmUpMs;
@@ -86,13 +101,28 @@ export function throughFaults(
   return { measurements, notMeasured };
 }
 
+/** The time before the fault grows too, which keeps the fault in the same column of every chart. */
+function stretched(fault: object, span: Span): [fault: object, span: Span] {
+  if (span.outlastsElection !== true || !SILENCING.some((kind) => kind in fault))
+    return [fault, span];
+  const { warmUpMs } = span;
+  const times = OUTAGE.loadAfterMs / (span.loadMs - warmUpMs - span.beforeMs);
+  const beforeMs = Math.round(span.beforeMs * times);
+  return [
+    'for' in fault ? { ...fault, for: OUTAGE.for } : fault,
+    { warmUpMs, beforeMs, loadMs: warmUpMs + beforeMs + OUTAGE.loadAfterMs },
+  ];
+}
+
 function figuresOf(name: string, rate: number): FigureSpec[] {
   const load = `${grouped(rate)} messages a second`;
   return [
     { name, unit: 'ms', what: `without progress, ${load}` },
     { name: `${name}, leader`, unit: 'ms', what: 'until another one leads', isDetail: true },
     {
-      ...{ name: `${name}, caught up`, unit: 'ms', isDetail: true },
+      name: `${name}, caught up`,
+      unit: 'ms',
+      isDetail: true,
       what: 'until every replica held what was owed',
     },
   ];
@@ -140,7 +170,10 @@ export function reportOf(
   );
   const lost = strikes.map((strike) => strike.lost);
   return {
-    ...{ name, on, kind: first.kind, timeline: typical!.timeline },
+    name,
+    on,
+    kind: first.kind,
+    timeline: typical!.timeline,
     lost: lost.includes(null) ? null : lost.reduce<number>((sum, count) => sum + count!, 0),
     latencies: Object.fromEntries(latencies) as FaultReport['latencies'],
   };

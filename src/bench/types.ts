@@ -2,9 +2,7 @@
 import type { SkipEncoding } from '../mirror/types.js';
 import type { DriverName, FaultKind } from '../scenario/types.js';
 import type { Verdict } from '../verdict/types.js';
-import type { Comparison } from './compare.js';
-import type { Cost, Phase, Timeline } from './cost.js';
-import type { LatencySummary } from './latencies.js';
+import type { Latencies, LatencySummary } from './latencies.js';
 
 /** Of rates more is better, of times less. */
 export type Unit = 'msgs/s' | 'seeds/s' | 'x' | 'ms' | 'us';
@@ -34,6 +32,29 @@ export interface Sample {
   readonly problem: Problem | null;
   /** Of a run through a fault. */
   readonly strike?: Strike;
+}
+
+export const PHASES = ['before', 'during', 'after'] as const;
+export type Phase = (typeof PHASES)[number];
+
+export interface Cost {
+  /** The longest time without progress that the fault began. */
+  readonly stoppedMs: number;
+  /** From the fault until that time was over. */
+  readonly resumedMs: number;
+  /** Until every survivor held all that had come to exist by the end of the fault; null: never. */
+  readonly caughtUpMs: number | null;
+  /** Before: applied before the fault. After: came to exist when all had caught up. */
+  readonly latencies: Readonly<Record<Phase, Latencies>>;
+  /** The slowest message of each part of the run; null: none came to exist in it. */
+  readonly timeline: Timeline;
+}
+
+export interface Timeline {
+  /** Of the first part, since the fault. */
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly slowestMs: readonly (number | null)[];
 }
 
 /** The effect of one fault in one run. */
@@ -98,6 +119,25 @@ export interface NotMeasured {
   readonly name: string;
   readonly on: DriverName;
   readonly reason: string;
+}
+
+export type Change = 'slower' | 'faster' | 'unclear' | 'none';
+
+export interface ComparedFigure extends Pick<Figure, 'name' | 'on' | 'unit'> {
+  readonly before: number;
+  readonly now: number;
+  /** How many times better it is now, by the medians. */
+  readonly ratio: number;
+  /** `none`: no difference beyond the noise. `unclear`: much worse, but the runs overlap. */
+  readonly change: Change;
+}
+
+export interface Comparison {
+  /** `unclear`: the machine was not as fast as then, or a figure is unclear. */
+  readonly verdict: 'slower' | 'notSlower' | 'unclear';
+  /** How many times faster the machine did a fixed piece of work. */
+  readonly machineRatio: number;
+  readonly figures: readonly ComparedFigure[];
 }
 
 /** The content of `bench.json`, and of the output with `--json`. */

@@ -8,6 +8,7 @@ import { ownServers, ratesOnServers, theirServers, timesOnServers } from '../ben
 import { simulatorMeasurements } from '../bench/simulator.js';
 import { throughFaults, type Span, type ThroughFaults } from '../bench/through-faults.js';
 import type { Measurement, NotMeasured, Work } from '../bench/types.js';
+import { PUBLISHED_BESIDE, RUN_BYTES_A_SECOND } from '../nats/jetstream/load-limits.js';
 import { lacksServer, natsDriver, natsDriverOn } from '../nats/run/driver.js';
 import { bytesMostOf } from '../nats/run/stream-rates.js';
 import type { Driver } from '../scenario/driver.js';
@@ -18,6 +19,7 @@ import type { OutputFlags } from './output-flags.js';
 import { scenarioFile } from './packaged.js';
 import { driversOf, theirCluster, type DriverFlags } from './run-drivers.js';
 import { planOf } from './run-plan.js';
+import { warn } from './warn.js';
 
 /** Flags that select what is measured. */
 export interface WorkFlags extends DriverFlags, OutputFlags {
@@ -118,7 +120,10 @@ function ofScenario(scenario: string, driver: Driver, { flags, hasher, size }: A
   if (stray !== undefined) throw refused(`--${stray}: the scenario has its own`);
   const plan = planOf(scenarioFile(scenario).path, flags, [driver]);
   return {
-    ...{ runs: EXTENTS[size].runs, drivers: [driver.name], notMeasured: [], work: null },
+    runs: EXTENTS[size].runs,
+    drivers: [driver.name],
+    notMeasured: [],
+    work: null,
     groups: [[scenarioMeasurement(plan, { driver, hasher })]],
   };
 }
@@ -128,7 +133,7 @@ function ofSimulator({ flags, hasher, size }: Asked): Measuring {
   if (stray !== undefined) throw refused(`--${stray}: on sim only with a scenario`);
   const { runs, seeds } = EXTENTS[size];
   const groups = grouped(simulatorMeasurements(seeds, hasher), size);
-  return { ...{ runs, groups, drivers: ['sim'] }, notMeasured: [], work: null };
+  return { runs, groups, drivers: ['sim'], notMeasured: [], work: null };
 }
 
 /** Measures on threads, on servers that lockstep starts, or the same work on both. */
@@ -139,9 +144,10 @@ function ofOwn(drivers: readonly Driver[], { flags, hasher, size }: Asked): Meas
   const extent = (hasServers ? SERVER_EXTENTS : EXTENTS)[size];
   const work = workOf(flags, extent, hasServers ? SERVER_MESSAGES_MAX : MESSAGES_MAX);
   const rates = drivers.length > 1 ? (['mirrored'] as const) : ALL_RATES;
+  const onServers = { ...SERVER_SPAN, isBesideServers: true, outlastsElection: size !== 'quick' };
   const sides = drivers.map((driver) => {
     const playing = { driver, hasher };
-    const struck = throughFaults(work, hasServers ? SERVER_SPAN : SPAN, playing);
+    const struck = throughFaults(work, hasServers ? onServers : SPAN, playing);
     const atRest =
       driver === natsDriver
         ? [ratesOnServers(work, ownServers(work), rates), ...timesOnServers(work)]
@@ -150,7 +156,9 @@ function ofOwn(drivers: readonly Driver[], { flags, hasher, size }: Asked): Meas
   });
   const measurements = sides.flatMap((side) => side.measurements);
   return {
-    ...{ runs: extent.runs, work, drivers: drivers.map(({ name }) => name) },
+    runs: extent.runs,
+    work,
+    drivers: drivers.map(({ name }) => name),
     groups: grouped(measurements, size),
     notMeasured: sides.flatMap(({ notMeasured }) => notMeasured),
   };
@@ -169,17 +177,32 @@ function ofTheirs({ flags, hasher, size }: Asked): Measuring {
   }
   const extent = THEIR_EXTENTS[size];
   const work = workOf(flags, extent, SERVER_MESSAGES_MAX);
-  const messages = Math.max(work.messages, (work.rate * SERVER_SPAN.loadMs) / 1_000);
+  // Beyond it, the cluster would be charged for messages that lockstep itself holds back.
+  const rateMost = Math.floor(RUN_BYTES_A_SECOND / (work.size + PUBLISHED_BESIDE));
+  if (given.allowFaults && work.rate > rateMost) {
+    throw usageError(
+      '--rate',
+      work.rate,
+      `at most ${rateMost}, the limit for this --size on a cluster`,
+    );
+  }
+  const onNote = (text: string): void => {
+    if (flags.quiet !== true && text.includes('LOCKSTEP_')) warn(text);
+  };
+  const messages = (work.rate * SERVER_SPAN.loadMs) / 1_000;
   const their = { ...given, bytesMost: bytesMostOf({ messages, size: work.size }) };
-  const servers = theirServers(their, work, flags.rate === undefined ? null : work.rate);
-  const playing = { driver: natsDriverOn(their), hasher };
+  const servers = theirServers(given, work, flags.rate === undefined ? null : work.rate, onNote);
+  const playing = { driver: natsDriverOn(their), hasher, onNote };
   const possible = throughFaults(work, SERVER_SPAN, playing);
   const reason = 'takes --allow-faults and --cluster-name NAME';
   const struck: ThroughFaults = their.allowFaults
     ? possible
     : { measurements: [], notMeasured: [{ name: 'step-down', on: 'nats', reason }] };
   return {
-    ...{ runs: extent.runs, work, drivers: ['nats'], notMeasured: struck.notMeasured },
+    runs: extent.runs,
+    work,
+    drivers: ['nats'],
+    notMeasured: struck.notMeasured,
     groups: grouped([ratesOnServers(work, servers, ALL_RATES), ...struck.measurements], size),
   };
 }

@@ -4,7 +4,7 @@ import { measured } from '../bench/bench.js';
 import { speedOf } from '../bench/speed.js';
 import { BenchPrinter } from '../bench/printer.js';
 import { resultOf } from '../bench/result.js';
-import { headLine } from '../bench/text.js';
+import { headLine, valueText } from '../bench/text.js';
 import type { BenchResult } from '../bench/types.js';
 import { BENCH_FILE } from '../files/layout.js';
 import { OutputFolder } from '../files/output-folder.js';
@@ -37,10 +37,14 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
   if (flags.quiet !== true) print(headLine(who, runs));
   const speed: number[] = [];
   const all = await measured(groups, {
-    ...{ runs, signal: signals.asked },
+    runs,
+    signal: signals.asked,
     onRun: async ({ name, on }, run) => {
       if (status.isTTY) line.draw([`${name} on ${on}, run ${run} of ${runs}`]);
       speed.push(await speedOf(hasher));
+    },
+    onInterim: ({ name, on, median, unit }, run) => {
+      line.keep(`${name} on ${on}, run ${run} of ${runs}: ${valueText(median, unit)}`);
     },
     onMeasured: (each) => {
       line[Symbol.dispose]();
@@ -51,8 +55,15 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
     },
   });
   const result = resultOf({
-    ...{ version: version(), drivers, work, scenario: scenario ?? null, notMeasured },
-    ...{ all, speed, earlier, isCutShort: signals.asked.aborted },
+    version: version(),
+    drivers,
+    work,
+    scenario: scenario ?? null,
+    notMeasured,
+    all,
+    speed,
+    earlier,
+    isCutShort: signals.asked.aborted,
   });
   printer.ended(result, compare);
   folder?.write(BENCH_FILE, `${JSON.stringify(result, null, 2)}\n`);

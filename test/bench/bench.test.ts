@@ -29,6 +29,17 @@ describe('bench: runs', () => {
     expect(seen.join(' ')).toBe(groups.join(' '));
   });
 
+  it('where different measurements take turns, each run is reported at once', async () => {
+    const seen: string[] = [];
+    await measured([[twice('a'), twice('b')], [twice('c')]], {
+      runs: 2,
+      signal: NEVER,
+      onInterim: ({ name, median }) => seen.push(`${name}${median}`),
+      onMeasured: ({ name }) => seen.push(name),
+    });
+    expect(seen.join(' ')).toBe('a1 b1 b2 a2 a b c');
+  });
+
   it('a run with a problem has no figure, the others have', async () => {
     const problem = { verdict: 'violated', text: 'one was lost' } as const;
     const flaky = giving('a', (run) =>
@@ -120,7 +131,9 @@ describe('bench: numbers', () => {
       { ...gap, on: 'nats', median: 830 },
       { ...gap, name: 'mirror', unit: 'msgs/s', median: 3_000_000 },
       { ...gap, name: 'mirror', unit: 'msgs/s', median: 100_000, on: 'nats' },
+      { ...gap, name: 'gap as range' },
       { ...gap, name: 'commit' },
+      { ...gap, name: 'commit', on: 'nats' },
     ] as Figure[];
     const ratios = ratiosOf(figures);
     expect(ratios.map(({ name, ratio }) => [name, ratio])).toEqual([

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { chanceOfRanks, compared, runsNeeded, type Change } from '../../src/bench/compare.js';
+import { chanceOfRanks, compared, runsNeeded } from '../../src/bench/compare.js';
 import { comparisonLines } from '../../src/bench/compare-text.js';
 import { checkSame, readEarlier } from '../../src/bench/earlier.js';
 import { median } from '../../src/bench/statistics.js';
-import type { BenchResult, Figure, Unit, Work } from '../../src/bench/types.js';
+import type { BenchResult, Change, Figure, Unit, Work } from '../../src/bench/types.js';
 
 const MACHINE = { node: 'v20', cores: 2, speed: [10, 11, 12] };
 const WORK: Work = {
@@ -80,6 +80,17 @@ describe('bench: compared with an earlier result', () => {
     expect(comparisonLines(found, 'a.json').at(-1)).toBe(
       'unclear: the machine itself was 1.91 times slower than for a.json',
     );
+  });
+
+  it('a large difference that the ranks do not confirm is unclear', () => {
+    const nine = (samples: readonly number[]): Figure[] =>
+      Array.from({ length: 9 }, (_, at) => figure(at === 0 ? samples : calm, 'ms', `f${at}`));
+    const found = compared(
+      result(...nine([10, 10, 11, 11, 31])),
+      result(...nine([30, 32, 33, 34, 35])),
+    );
+    expect(found.verdict).toBe('unclear');
+    expect(comparisonLines(found, 'a.json').at(-1)).toMatch(/^unclear: f0 may be slower/);
   });
 
   it('both figures, the ratio and the verdict', () => {

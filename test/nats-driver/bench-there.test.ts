@@ -40,13 +40,22 @@ onServers('bench: a cluster that is there', () => {
     const { code, stdout, stderr } = await lockstep(
       bench('--allow-faults', '--cluster-name', name),
     );
-    expect([code, stderr]).toEqual([0, '']);
+    expect(stderr).toMatch(/^(lockstep: makes streams LOCKSTEP_ORIGIN_.+\n){2}$/);
+    expect(code).toBe(0);
     const { figures, faults, notMeasured } = JSON.parse(stdout) as BenchResult;
     const names = figures.filter(({ median }) => median > 0).map((figure) => figure.name);
     expect(names).toEqual(expect.arrayContaining(['one by one', 'publish', 'mirror', 'read']));
     expect(faults).toMatchObject([{ name: 'step-down', lost: 0 }]);
     expect(notMeasured.map((each) => each.name)).toContain('kill');
     expect(await streams()).toEqual([]);
+  });
+
+  it('a few large messages fit, and a load beyond the limit is refused', async () => {
+    const large = bench('--messages', '10', '--size', '512KiB', '--quiet');
+    expect(await lockstep(large)).toMatchObject({ code: 0, stderr: '' });
+    const { code, stderr } = await lockstep([...large, '--allow-faults', '--cluster-name', name]);
+    expect(code).toBe(64);
+    expect(stderr).toContain('at most 199');
   });
 
   it('another name: nothing is made, exit 64', async () => {

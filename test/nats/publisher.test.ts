@@ -48,6 +48,7 @@ function filling(
   gaps: readonly { readonly after: number; readonly count: number }[] = [],
   lastOf: PublisherOptions['lastOf'] = () => Promise.resolve(0),
   bytesPerSecond: number | null = null,
+  onBegin: (atMs: number) => void = () => undefined,
 ): Filling {
   const connection = new Connection();
   const origin = { synthetic: { messages: 20, gaps } };
@@ -64,6 +65,7 @@ function filling(
     connection: connection as unknown as NatsConnection,
     ...{ content, lastOf, rate: null, prefix: '', filler: 'filler', inboxPrefix: null },
     bytesPerSecond,
+    onBegin,
     now: () => stage.nowMs,
     note: (text) => void stage.notes.push(text),
     purgeFillers: () => {
@@ -92,6 +94,19 @@ it('a publisher keeps to a rate of bytes, small messages too', async () => {
   expect(stage.connection.replies.length).toBeLessThan(16);
   stage.publisher.stop();
   stage.nowMs += 2_001;
+  await turns();
+  await run;
+});
+
+it('the rate of a publisher begins once the stream has answered', async () => {
+  const onBegin = vi.fn();
+  const stage = filling([], undefined, 10_000, onBegin);
+  const run = stage.publisher.run();
+  stage.nowMs = 30;
+  await turns();
+  expect(onBegin.mock.calls).toEqual([[30]]);
+  stage.publisher.stop();
+  stage.connection.acknowledge(0);
   await turns();
   await run;
 });

@@ -143,6 +143,10 @@ export class DrivenCluster implements RunningCluster {
     return { report, records: (range) => Promise.resolve(copy.records(range)) };
   }
 
+  get firstPublishMs(): number | null {
+    return this.#origin.firstPublishMs;
+  }
+
   serve(): Promise<void> {
     this.#origin.serve();
     return Promise.resolve();

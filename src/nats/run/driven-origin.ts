@@ -58,6 +58,7 @@ export class DrivenOrigin {
     report: () => this.#report(),
     records: (range) => Promise.resolve(this.#records(range)),
   };
+  firstPublishMs: number | null = null;
   readonly #options: DrivenOriginOptions;
   readonly #content: OriginContent;
   readonly #stream: OriginStream;
@@ -145,6 +146,7 @@ export class DrivenOrigin {
       purgeFillers: async () => {
         await admin.purge(names.origin, { filter: this.#filler });
       },
+      onBegin: (atMs) => (this.firstPublishMs ??= atMs),
       note: (text) => onEvent({ kind: 'note', atMs: now(), text }),
     });
     this.#publisher = publisher;

@@ -50,6 +50,8 @@ export interface PublisherOptions {
   readonly lastOf: () => Promise<number>;
   readonly purgeFillers: () => Promise<void>;
   readonly now: () => number;
+  /** Called once, with the time from which the rate counts. */
+  readonly onBegin?: (atMs: number) => void;
   readonly note: (text: string) => void;
 }
 
@@ -72,6 +74,7 @@ export class Publisher {
   #burst = 0;
   #waiting = 0;
   #heardMs = 0;
+  #hasBegun = false;
   #troubled = false;
   #stopped = false;
   #acknowledged: number;
@@ -155,7 +158,7 @@ export class Publisher {
   #put(from: number, { last }: Stretch): number {
     const { connection, content, prefix, now } = this.#options;
     const number = content.numberOf(from);
-    this.#pace.begin(now(), number);
+    if (!this.#hasBegun) this.#begin(number);
     const room = Math.min(BURST_MAX, WINDOW - this.#waiting, this.#pace.available(number, now()));
     const end = Math.min(last, from + room - 1);
     let seq = from;
@@ -169,6 +172,13 @@ export class Publisher {
       this.#waiting++;
     }
     return seq;
+  }
+
+  #begin(number: number): void {
+    const atMs = this.#options.now();
+    this.#hasBegun = true;
+    this.#pace.begin(atMs, number);
+    this.#options.onBegin?.(atMs);
   }
 
   #fill(from: number, { last }: Stretch): number {

@@ -12,6 +12,7 @@ import { Pace } from '../../origin/pace.js';
 import type { JetStreamAccess } from '../jetstream/access.js';
 import type { JetStreamAdmin } from '../jetstream/admin.js';
 import { checked, failureOf } from '../jetstream/answers.js';
+import { ByteBudget, PUBLISHED_BESIDE, RUN_BYTES_A_SECOND } from '../jetstream/load-limits.js';
 import { publishOnce } from '../jetstream/publish.js';
 import { batchesOf, openReader } from '../jetstream/stream-reader.js';
 import { refuseIfEnded } from '../waits.js';
@@ -40,6 +41,7 @@ export interface StreamWork {
 }
 
 const ONE_BY_ONE_MS = 1_000;
+const ONE_BY_ONE_MOST = 5_000;
 const WINDOW = 4_096;
 const LOOK_EVERY_MS = 10;
 /** If no message is added for this long, a stream counts as stalled. */
@@ -47,9 +49,9 @@ const SILENT_MS = 60_000;
 /** Bytes of a message besides its payload: subject, sequence, time and checksum, generously. */
 const AROUND_BYTES = 256;
 
-/** The size limit of a stream for this work, including the messages published one by one. */
+/** The size limit of a stream that has to hold these messages. */
 export function bytesMostOf({ messages, size }: Pick<StreamWork, 'messages' | 'size'>): number {
-  return 2 * (messages + 100_000) * (size + AROUND_BYTES);
+  return 2 * messages * (size + AROUND_BYTES);
 }
 
 /**
@@ -64,8 +66,8 @@ export async function measureStreams(
   await using _ = site;
   await using clients = await connectTo(site, signal);
   const streams = new Streams(site, work, signal, clients);
-  const oneByOne = await streams.publishOneByOne();
-  const published = await streams.publish(1_000 / oneByOne);
+  const { oneByOne, baseMs } = await streams.publishOneByOne();
+  const published = await streams.publish(baseMs);
   const mirrored = await streams.mirror();
   const read = work.isRead ? await streams.read() : null;
   return { oneByOne, published, mirrored, read };
@@ -78,6 +80,10 @@ class Streams {
   readonly #access: JetStreamAccess;
   readonly #admin: JetStreamAdmin;
   readonly #payload: Uint8Array;
+  readonly #oneByOneMost: number;
+  /** Limit on what is published and read; infinite on our own servers. */
+  readonly #bytesPerSecond: number;
+  readonly #budget: ByteBudget;
   /** Messages that the origin acknowledged. */
   #held = 0;
 
@@ -88,9 +94,13 @@ class Streams {
     this.#access = access;
     this.#admin = admin;
     this.#payload = new Uint8Array(work.size).fill(120);
+    this.#oneByOneMost = Math.min(work.messages, ONE_BY_ONE_MOST);
+    this.#bytesPerSecond = site.servers === null ? RUN_BYTES_A_SECOND : Infinity;
+    this.#budget = new ByteBudget(this.#bytesPerSecond);
   }
 
-  async publishOneByOne(): Promise<number> {
+  /** Returns the rate, and the mean time of an acknowledgement without the pauses in between. */
+  async publishOneByOne(): Promise<{ readonly oneByOne: number; readonly baseMs: number }> {
     const { names, placing } = this.#site;
     const subjects = [this.#subject];
     await this.#make({ name: names.origin, subjects, discard: 'new', ...placing.origin });
@@ -98,19 +108,24 @@ class Streams {
     const pace = new Pace(this.#work.rate);
     const beganMs = performance.now();
     pace.begin(beganMs, 0);
-    for (let count = 0; ; count++) {
+    let [count, waitedMs] = [0, 0];
+    do {
       refuseIfEnded(this.#signal);
       const nowMs = performance.now();
-      if (count > 0 && nowMs - beganMs > ONE_BY_ONE_MS) return perSecond(count, nowMs - beganMs);
-      if (pace.available(count, nowMs) < 1) await sleep(pace.dueMs(count, nowMs) - nowMs);
+      const dueMs = Math.max(pace.dueMs(count, nowMs), this.#budget.dueMs);
+      if (dueMs > nowMs) await sleep(dueMs - nowMs);
       const message = { subject: this.#subject, payload: this.#payload };
+      const sentMs = performance.now();
+      this.#budget.take(this.#work.size + PUBLISHED_BESIDE, sentMs);
       this.#held = (await publishOnce(this.#admin.connection, message, timeout)).seq;
-    }
+      waitedMs += performance.now() - sentMs;
+    } while (++count < this.#oneByOneMost && performance.now() - beganMs < ONE_BY_ONE_MS);
+    return { oneByOne: perSecond(count, performance.now() - beganMs), baseMs: waitedMs / count };
   }
 
   /** @param baseMs  time of one acknowledgement */
   async publish(baseMs: number): Promise<number> {
-    const { messages, rate } = this.#work;
+    const { messages, rate, size } = this.#work;
     const { connection } = this.#admin;
     const isOurs = this.#site.servers !== null;
     const window = new PublishWindow(isOurs ? Number.POSITIVE_INFINITY : baseMs, WINDOW);
@@ -124,7 +139,9 @@ class Streams {
     const send = (): void => {
       const nowMs = performance.now();
       const room = Math.min(window.size - (sent - acknowledged), pace.available(sent, nowMs));
-      for (const end = Math.min(messages, sent + Math.floor(room)); sent < end; sent++) {
+      const end = Math.min(messages, sent + Math.floor(room));
+      for (; sent < end && this.#budget.hasRoom(nowMs); sent++) {
+        this.#budget.take(size + PUBLISHED_BESIDE, nowMs);
         sentMs[sent] = nowMs;
         connection.publish(this.#subject, this.#payload, { reply: `${inbox}.${sent}` });
       }
@@ -171,9 +188,9 @@ class Streams {
     let first: { readonly atMs: number; readonly held: number } | null = null;
     await this.#reached(last, async () => {
       const held = await this.#mirrored();
-      const most = Math.max(...held);
-      if (most > 0) first ??= { atMs: performance.now(), held: most };
-      return Math.min(...held);
+      const least = Math.min(...held);
+      if (Math.max(...held) > 0) first ??= { atMs: performance.now(), held: least };
+      return least;
     });
     const { atMs, held } = first!;
     // The first look found all messages, so measure from the creation of the mirror.
@@ -195,7 +212,8 @@ class Streams {
 
   async read(): Promise<number> {
     const { rate, size } = this.#work;
-    const bytesPerSecond = rate === null ? null : rate * (size + AROUND_BYTES);
+    const most = Math.min(this.#bytesPerSecond, (rate ?? Infinity) * (size + AROUND_BYTES));
+    const bytesPerSecond = Number.isFinite(most) ? most : null;
     const range = { from: 1, to: this.#held, replica: null, bytesPerSecond };
     const beganMs = performance.now();
     const reader = await openReader(this.#access, { stream: this.#site.names.mirror, ...range });
@@ -209,7 +227,9 @@ class Streams {
 
   /** Creates a stream with the size limit of this work. */
   async #make(config: Json & { readonly name: string }): Promise<void> {
-    const whole = { storage: 'file', max_bytes: bytesMostOf(this.#work), ...config };
+    const { messages, size } = this.#work;
+    const bytesMost = bytesMostOf({ messages: messages + this.#oneByOneMost, size });
+    const whole = { storage: 'file', max_bytes: bytesMost, ...config };
     await createOn(this.#site, config.name, this.#signal, () => this.#admin.createStream(whole));
   }
 
