@@ -32,10 +32,9 @@ export interface Playing {
   readonly signal: AbortSignal;
   /** Default: in memory. */
   readonly journals?: KeptJournals | undefined;
-  readonly onNote?: (text: string) => void;
 }
 
-export async function played(plan: Plan, { onNote, ...options }: Playing): Promise<Played> {
+export async function played(plan: Plan, options: Playing): Promise<Played> {
   let firstDeliveryMs: number | null = null;
   const fault: { installedMs: number | null; healedMs: number | null } = {
     installedMs: null,
@@ -45,7 +44,6 @@ export async function played(plan: Plan, { onNote, ...options }: Playing): Promi
   const commits = new Map<number, number>();
   const onEvent = (event: ClusterEvent): void => {
     if (event.kind === 'firstDelivery') firstDeliveryMs ??= event.atMs;
-    if (event.kind === 'note') onNote?.(event.text);
     if (event.kind === 'fault' && event.state === 'installed') fault.installedMs = event.atMs;
     if (event.kind === 'fault' && event.state === 'healed') fault.healedMs = event.atMs;
     if (event.kind !== 'progress') return;

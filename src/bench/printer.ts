@@ -9,13 +9,16 @@ import {
   latencyLines,
   notMeasuredLine,
   ratioLines,
+  scaleLine,
 } from './text.js';
-import type { BenchResult, FaultReport } from './types.js';
+import type { BenchResult, FaultReport, Figure } from './types.js';
 
 export class BenchPrinter {
   readonly #drivers: readonly DriverName[];
   readonly #write: (line: string) => void;
   readonly #faults: FaultReport[] = [];
+  /** Details of the first driver, which wait for those of the second. */
+  readonly #waiting: Figure[] = [];
 
   /** @param drivers  what is measured on the second one stands below the same of the first */
   constructor(drivers: readonly DriverName[], write: (line: string) => void) {
@@ -25,8 +28,9 @@ export class BenchPrinter {
 
   measured(measured: Measured): void {
     const { fault, figures } = measured;
+    if (measured.on === this.#drivers[0]) this.#flush();
     if (fault === null) {
-      for (const figure of figures) this.#write(figureLine(figure, this.#labelOf(figure)));
+      for (const figure of figures) this.#figure(figure);
       return;
     }
     if (this.#faults.length === 0) {
@@ -39,12 +43,29 @@ export class BenchPrinter {
 
   /** @param earlier  the path of what it was compared with */
   ended({ notMeasured, ratios, comparison }: BenchResult, earlier: string): void {
+    this.#flush();
+    if (this.#faults.length > 0) this.#write(scaleLine(this.#faults));
     for (const each of notMeasured) this.#write(notMeasuredLine(each));
     if (this.#faults.length > 0) {
       this.#section(latencyLines(this.#faults, (fault) => this.#labelOf(fault)));
     }
-    if (ratios.length > 0) this.#section(ratioLines(ratios));
+    if (ratios.length > 0) this.#section([...ratioLines(ratios), 'above 1 x: threads are faster']);
     if (comparison !== null) this.#section(comparisonLines(comparison, earlier));
+  }
+
+  #figure(figure: Figure): void {
+    if (figure.isDetail === true && this.#drivers.length > 1) {
+      if (figure.on === this.#drivers[0]) {
+        this.#waiting.push(figure);
+        return;
+      }
+      this.#flush();
+    }
+    this.#write(figureLine(figure, this.#labelOf(figure)));
+  }
+
+  #flush(): void {
+    for (const figure of this.#waiting.splice(0)) this.#write(figureLine(figure));
   }
 
   #section(lines: readonly string[]): void {

@@ -1,5 +1,7 @@
 /** Measurements of real nats-servers at rest: servers started for a run, or a user's cluster. */
 import { LockstepError, toErrorData } from '../base/errors.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import { apiErrorOf } from '../nats/jetstream/answers.js';
 import { OwnSite } from '../nats/run/own-site.js';
 import { findServer } from '../nats/servers/server.js';
 import type { Site } from '../nats/run/site.js';
@@ -31,12 +33,7 @@ export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
  *
  * @param rate  messages a second at most; null: publishing backs off when the servers queue
  */
-export function theirServers(
-  their: TheirCluster,
-  work: Work,
-  rate: number | null,
-  onNote: (text: string) => void,
-): Servers {
+export function theirServers(their: TheirCluster, work: Work, rate: number | null): Servers {
   const { replicas, messages, size } = work;
   // Its faults are checked against the cluster's name before anything is made.
   const faults = their.allowFaults ? [{ stepDown: 'leader', at: '0ms' }] : [];
@@ -46,12 +43,7 @@ export function theirServers(
     faults,
     origin: { synthetic: { messages, size } },
   });
-  const open = async (): Promise<Site> => {
-    const site = await TheirSite.open(their, plan);
-    for (const text of site.remarks) onNote(text);
-    return site;
-  };
-  return { open, rate, isTheirs: true };
+  return { open: () => TheirSite.open(their, plan), rate, isTheirs: true };
 }
 
 const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: string]>> = {
@@ -72,7 +64,8 @@ export function ratesOnServers(
   const whole = `${grouped(messages)} messages of ${size} bytes`;
   const figures = rates.map((each): FigureSpec => {
     const [name, what] = RATES[each];
-    return { name, unit: 'msgs/s', what: what === '' ? whole : what };
+    const limit = rate === null || each === 'mirrored' ? '' : `; limited by --rate ${rate}`;
+    return { name, unit: 'msgs/s', what: `${what === '' ? whole : what}${limit}` };
   });
   return onServers('mirror', figures, isTheirs, async (signal) => {
     const found = await measureStreams(await open(signal), streams, signal);
@@ -124,6 +117,11 @@ function onServers(
 /** Errors: usage, when servers that are not ours refuse what is asked of them. */
 function problemOf(error: unknown, isTheirs: boolean): Problem {
   const { code, message: text } = toErrorData(error);
+  if (isTheirs && apiErrorOf(error) === API_ERROR.noSuitablePeers) {
+    const hint =
+      'too few servers have room for the streams; lower --replicas, --messages or --size';
+    throw new LockstepError('usage', `--cluster: ${hint} (${text})`);
+  }
   if (isTheirs && code === 'originRefused') throw new LockstepError('usage', text);
   const isOpen = code === 'timeout' || code === 'interrupted';
   return { verdict: isOpen ? 'inconclusive' : 'harness', text };

@@ -28,7 +28,9 @@ export function ratiosOf(figures: readonly Figure[]): Ratio[] {
   const servers = figures.filter(({ name, on }) => on === 'nats' && !UNLIKE.includes(name));
   return servers.flatMap(({ name, unit, median: nats }) => {
     const ours = figures.find((each) => each.on === 'threads' && each.name === name);
-    if (ours === undefined) return [];
+    // A fault is not comparable if only one side elected a leader.
+    const elections = figures.filter((each) => each.name === `${name.split(',')[0]!}, leader`);
+    if (ours === undefined || elections.length === 1) return [];
     const threads = ours.median;
     return { name, unit, threads, nats, ratio: isRate(unit) ? threads / nats : nats / threads };
   });

@@ -58,6 +58,19 @@ export function faultLine(
   return faultRow([label, ...times, lost, chartOf(fault.timeline)]);
 }
 
+/** `one bar: 214 ms (step-down), 571 ms (kill, freeze)`. */
+export function scaleLine(faults: readonly FaultReport[]): string {
+  const names = new Map<string, Set<string>>();
+  for (const { name, timeline } of faults) {
+    const step = valueText(timeline.stepMs, 'ms');
+    names.set(step, (names.get(step) ?? new Set<string>()).add(name));
+  }
+  const scales = [...names].map(([step, some]) =>
+    names.size === 1 ? step : `${step} (${[...some].join(', ')})`,
+  );
+  return `one bar: ${scales.join(', ')}`;
+}
+
 export function notMeasuredLine({ name, reason }: NotMeasured): string {
   return `${name.padEnd(FAULT_COLUMNS[0]!)}  ${reason}`;
 }

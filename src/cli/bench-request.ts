@@ -1,4 +1,6 @@
 /** Checks all flags of `lockstep bench` before anything starts. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { LockstepError, usageError } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import { parseCount } from '../base/units.js';
@@ -6,6 +8,7 @@ import { runsNeeded, type Earlier } from '../bench/compare.js';
 import { checkSame, readEarlier } from '../bench/earlier.js';
 import type { Measurement } from '../bench/types.js';
 import { counted } from '../base/text.js';
+import { BENCH_FILE } from '../files/layout.js';
 import { readInput } from '../scenario/input-file.js';
 import { shownPath } from '../scenario/source.js';
 import { measuringOf, type Measuring, type WorkFlags } from './bench-work.js';
@@ -37,6 +40,9 @@ export function benchRequest(
   if (compare === undefined) {
     return { ...measuring, runs: asked ?? measuring.runs, earlier: null };
   }
+  const inside = join(compare, BENCH_FILE);
+  if (existsSync(inside))
+    throw usageError('--compare', compare, `a file; write ${shownPath(inside)}`);
   const earlier = readEarlier(compare, readInput);
   checkSame(compare, earlier, { work: measuring.work, scenario: scenario ?? null });
   const measurements = measuring.groups.flat();

@@ -171,7 +171,7 @@ const ALL_RATES = ['oneByOne', 'published', 'mirrored', 'read'] as const;
  * load.
  */
 function ofTheirs({ flags, hasher, size }: Asked): Measuring {
-  const given = theirCluster(flags);
+  const given = { ...theirCluster(flags), onStreams: flags.quiet === true ? undefined : warn };
   if (given.allowFaults && given.name === null) {
     throw refused('--allow-faults needs the name of the cluster: --cluster-name NAME');
   }
@@ -186,13 +186,10 @@ function ofTheirs({ flags, hasher, size }: Asked): Measuring {
       `at most ${rateMost}, the limit for this --size on a cluster`,
     );
   }
-  const onNote = (text: string): void => {
-    if (flags.quiet !== true && text.includes('LOCKSTEP_')) warn(text);
-  };
   const messages = (work.rate * SERVER_SPAN.loadMs) / 1_000;
   const their = { ...given, bytesMost: bytesMostOf({ messages, size: work.size }) };
-  const servers = theirServers(given, work, flags.rate === undefined ? null : work.rate, onNote);
-  const playing = { driver: natsDriverOn(their), hasher, onNote };
+  const servers = theirServers(given, work, flags.rate === undefined ? null : work.rate);
+  const playing = { driver: natsDriverOn(their), hasher };
   const possible = throughFaults(work, SERVER_SPAN, playing);
   const reason = 'takes --allow-faults and --cluster-name NAME';
   const struck: ThroughFaults = their.allowFaults

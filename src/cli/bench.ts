@@ -1,4 +1,5 @@
 /** `lockstep bench`: measures a cluster and prints each figure as soon as it is known. */
+import { join } from 'node:path';
 import { loadHasher } from '../base/hasher.js';
 import { measured } from '../bench/bench.js';
 import { speedOf } from '../bench/speed.js';
@@ -9,7 +10,7 @@ import type { BenchResult } from '../bench/types.js';
 import { BENCH_FILE } from '../files/layout.js';
 import { OutputFolder } from '../files/output-folder.js';
 import { version } from '../kit/version.js';
-import { jsonLine, printable } from '../base/text.js';
+import { counted, jsonLine, printable } from '../base/text.js';
 import { EXIT } from '../verdict/types.js';
 import { benchRequest, type BenchFlags } from './bench-request.js';
 import { EXIT_SLOWER } from './exit-codes.js';
@@ -33,7 +34,7 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
   };
   const printer = new BenchPrinter(drivers, print);
   const where = drivers.join(' and ');
-  const who = work === null ? where : `${work.replicas} replicas on ${where}`;
+  const who = work === null ? where : `${counted(work.replicas, 'replica')} on ${where}`;
   if (flags.quiet !== true) print(headLine(who, runs));
   const speed: number[] = [];
   const all = await measured(groups, {
@@ -68,6 +69,8 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
   printer.ended(result, compare);
   folder?.write(BENCH_FILE, `${JSON.stringify(result, null, 2)}\n`);
   if (flags.json === true) process.stdout.write(jsonLine(result));
+  if (outDir !== undefined && flags.quiet !== true) print(`wrote ${join(outDir, BENCH_FILE)}`);
+  if (signals.asked.aborted) warn('interrupted: only finished runs are reported');
   return exitOf(result);
 }
 

@@ -2,6 +2,7 @@ import { decodeFromCompressedBase64 } from 'hdr-histogram-js';
 import { describe, expect, it } from 'vitest';
 import { measured } from '../../src/bench/bench.js';
 import { Latencies } from '../../src/bench/latencies.js';
+import { BenchPrinter } from '../../src/bench/printer.js';
 import { median, ratiosOf } from '../../src/bench/statistics.js';
 import { figureLine, headLine, ratioLines, short, valueText } from '../../src/bench/text.js';
 import type { Figure, Measurement, Sample, Unit } from '../../src/bench/types.js';
@@ -125,6 +126,21 @@ describe('bench: numbers', () => {
     expect(line).toMatch(/2.15 ms +0.9 to 2.88/);
   });
 
+  it('the figures of two drivers are printed in pairs', () => {
+    const labels: string[] = [];
+    const printer = new BenchPrinter(['threads', 'nats'], (line) =>
+      labels.push(line.slice(0, 12).trim()),
+    );
+    for (const on of ['threads', 'nats'] as const) {
+      const figures = [
+        { ...gap, on },
+        { ...gap, on, name: 'p99', isDetail: true },
+      ] as Figure[];
+      printer.measured({ name: 'gap', on, figures, fault: null, problems: [] });
+    }
+    expect(labels).toEqual(['gap', 'on nats', 'p99', 'on nats']);
+  });
+
   it('ratios: how many times better threads are, whatever the unit', () => {
     const figures = [
       gap,
@@ -132,6 +148,9 @@ describe('bench: numbers', () => {
       { ...gap, name: 'mirror', unit: 'msgs/s', median: 3_000_000 },
       { ...gap, name: 'mirror', unit: 'msgs/s', median: 100_000, on: 'nats' },
       { ...gap, name: 'gap as range' },
+      { ...gap, name: 'freeze' },
+      { ...gap, name: 'freeze, leader' },
+      { ...gap, name: 'freeze', on: 'nats' },
       { ...gap, name: 'commit' },
       { ...gap, name: 'commit', on: 'nats' },
     ] as Figure[];

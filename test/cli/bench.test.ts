@@ -36,6 +36,7 @@ describe('cli: bench', () => {
     ],
     [['--runs', '0'], '--runs: "0" is not a whole number from 1 to 50'],
     [['--compare', 'nowhere.json'], '--compare: nowhere.json: no such file'],
+    [['--compare', 'results'], 'is not a file; write results/bench.json'],
     [['nowhere.yaml'], 'scenario: nowhere.yaml: no such file'],
   ])('%j: one line, and nothing is started', async (flags, line) => {
     const { code, stdout, stderr } = await lockstepHere(['bench', ...flags]);

@@ -8,7 +8,7 @@ import {
   RESULT_FILE,
   type GoalsResult,
 } from '../../bench/goals.js';
-import { faultHead, faultLine } from '../../src/bench/text.js';
+import { faultHead, faultLine, scaleLine } from '../../src/bench/text.js';
 import type { Part, Table } from './tables.js';
 
 const PAGE = 'docs/performance.md';
@@ -43,6 +43,10 @@ export function figureParts(): Part[] {
   const failed = problems.map(({ measurement }) => `A run of "${measurement}" failed.`);
   return [
     { page: PAGE, name: 'machine', text: [where, ...failed].join('\n') },
-    { page: PAGE, name: 'chart', text: ['```', faultHead(faults[0]!), ...lines, '```'].join('\n') },
+    {
+      page: PAGE,
+      name: 'chart',
+      text: ['```', faultHead(faults[0]!), ...lines, scaleLine(faults), '```'].join('\n'),
+    },
   ];
 }

@@ -40,7 +40,9 @@ onServers('bench: a cluster that is there', () => {
     const { code, stdout, stderr } = await lockstep(
       bench('--allow-faults', '--cluster-name', name),
     );
-    expect(stderr).toMatch(/^(lockstep: makes streams LOCKSTEP_ORIGIN_.+\n){2}$/);
+    expect(stderr).toMatch(
+      /^(lockstep: makes streams LOCKSTEP_ORIGIN_.+\nlockstep: deleted .+\n){2}$/,
+    );
     expect(code).toBe(0);
     const { figures, faults, notMeasured } = JSON.parse(stdout) as BenchResult;
     const names = figures.filter(({ median }) => median > 0).map((figure) => figure.name);
@@ -58,6 +60,12 @@ onServers('bench: a cluster that is there', () => {
     expect(stderr).toContain('at most 199');
   });
 
+  it('more replicas than servers: the flag is named', async () => {
+    const { code, stderr } = await lockstep(bench('--replicas', '5'));
+    expect(code).toBe(64);
+    expect(stderr).toContain('lower --replicas');
+  });
+
   it('another name: nothing is made, exit 64', async () => {
     const { code, stderr } = await lockstep(bench('--allow-faults', '--cluster-name', 'other'));
     expect(code).toBe(64);
@@ -73,9 +81,10 @@ onServers('bench: a cluster that is there', () => {
       void streams().then((names) => (hasStreams ||= names.length > 0));
     }, 50);
     const flags = bench('--messages', '100000', '--rate', '100');
-    const { code } = await lockstep(flags, () => hasStreams);
+    const { code, stderr } = await lockstep(flags, () => hasStreams);
     clearInterval(looking);
     expect(code).toBe(2);
+    expect(stderr).toMatch(/deleted LOCKSTEP_.+\nlockstep: interrupted.+\n$/);
     expect(await streams()).toEqual([]);
   });
 });

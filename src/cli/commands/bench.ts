@@ -36,10 +36,13 @@ export function addBenchCommand(program: Command): void {
     .option('--cluster-name <name>', 'with --cluster: its name, which confirms --allow-faults')
     .option('--replicas <n>', '1, 3, 5 or 7; default 3')
     .option('--size <bytes>', 'of a message: 128 (default) or 64KiB')
-    .option('--messages <n>', 'mirrored as fast as possible; default 1,000,000')
+    .option('--messages <n>', 'mirrored as fast as possible; default 1,000,000, fewer on servers')
     .option('--rate <n>', 'messages a second while faults strike; default 1,000')
     .option('--skip <encoding>', 'of a gap: entries or range; default both')
-    .option('--runs <n>', 'of each measurement; default 3')
+    .option(
+      '--runs <n>',
+      'of each measurement; default 3, fewer on servers, more if --compare needs them',
+    )
     .option('--compare <file>', 'the bench.json of an earlier run: says what became slower')
     .option('--thorough', 'more messages and seven runs that take turns: some minutes')
     .option('--quick', 'next to no work: shows that everything runs, not how fast')

@@ -217,8 +217,13 @@ class Streams {
     const range = { from: 1, to: this.#held, replica: null, bytesPerSecond };
     const beganMs = performance.now();
     const reader = await openReader(this.#access, { stream: this.#site.names.mirror, ...range });
-    for await (const _ of batchesOf(reader)) refuseIfEnded(this.#signal);
-    return perSecond(reader.load.messages, performance.now() - beganMs);
+    // The end of the loop deletes the consumer, which is not part of reading.
+    let lastMs = performance.now();
+    for await (const _ of batchesOf(reader)) {
+      refuseIfEnded(this.#signal);
+      lastMs = performance.now();
+    }
+    return perSecond(reader.load.messages, lastMs - beganMs);
   }
 
   get #subject(): string {

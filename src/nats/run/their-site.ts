@@ -9,6 +9,7 @@ import type { NatsConnection } from 'nats';
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import { slotsOf, type Slot } from '../../base/member.js';
 import { plain } from '../../base/plain.js';
+import { counted, listed } from '../../base/text.js';
 import type { ConnectionGiven } from '../../scenario/connection.js';
 import type { Plan } from '../../scenario/types.js';
 import { closingOnError } from '../closing.js';
@@ -30,6 +31,8 @@ export interface TheirCluster {
   readonly name: string | null;
   /** Size limit of each stream that is created there; omitted: none. */
   readonly bytesMost?: number;
+  /** Gets a line before the streams are made, and one when they are deleted. */
+  readonly onStreams?: ((text: string) => void) | undefined;
 }
 
 /** One answer of the mirror's leader serves for looks at all members. */
@@ -53,11 +56,13 @@ export class TheirSite implements Site {
   readonly remarks: readonly string[];
   readonly #admin: JetStreamAdmin;
   readonly #slots: readonly Slot[];
+  readonly #onStreams: TheirCluster['onStreams'];
   readonly #made: string[] = [];
   #servers: readonly string[] = [];
   #look: Look | null = null;
 
-  private constructor(admin: JetStreamAdmin, settings: Settings, plan: Plan, bytesMost?: number) {
+  private constructor(admin: JetStreamAdmin, settings: Settings, plan: Plan, their: TheirCluster) {
+    const { bytesMost, onStreams } = their;
     const id = randomUUID().slice(0, 8);
     const { connection } = admin;
     this.settings = settings;
@@ -73,9 +78,13 @@ export class TheirSite implements Site {
     this.#admin = admin;
     this.#slots = slotsOf(plan.replicas);
     const { origin, mirror } = this.names;
+    const replicas = counted(plan.replicas, 'replica');
+    const makes = `makes streams ${origin} and ${mirror}, ${replicas} each, and deletes them`;
+    this.#onStreams = onStreams;
+    onStreams?.(makes);
     this.remarks = [
       `cluster ${clusterOf(connection)}, nats-server ${this.version}`,
-      `makes streams ${origin} and ${mirror}, ${plan.replicas} replicas each, and deletes them`,
+      makes,
       ...plan.faults.map(({ id: fault, action }) => `fault ${fault}: ${action.kind}`),
     ];
   }
@@ -90,7 +99,7 @@ export class TheirSite implements Site {
       if (plan.faults.length > 0 && their.name !== name) {
         throw usageError('--cluster-name', their.name, `${plain(name)}, the name of this cluster`);
       }
-      return new TheirSite(admin, settings, plan, their.bytesMost);
+      return new TheirSite(admin, settings, plan, their);
     });
   }
 
@@ -162,6 +171,7 @@ export class TheirSite implements Site {
     }
     await this.#admin[Symbol.asyncDispose]();
     if (failures.length > 0) throw failures[0];
+    if (this.#made.length > 0) this.#onStreams?.(`deleted ${listed(this.#made)}`);
   }
 
   #freshLook(): Look['info'] {
