@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        focus: [mixed, skips, elections, logs, openings]
+        focus: [mixed, skips, elections, logs, openings, members]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
