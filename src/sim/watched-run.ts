@@ -2,14 +2,14 @@
 import type { Hasher } from '../base/hasher.js';
 import { ELECTION_TICKS_MAX, ELECTION_TICKS_MIN } from '../base/limits.js';
 import { foundersOf, type Member } from '../base/member.js';
-import type { Run } from './invariants/invariant.js';
+import type { Run, Watched } from './invariants/invariant.js';
 import { DEFAULT_LIMITS } from './invariants/limits.js';
-import type { SimNode, WorldPlan } from './node.js';
+import type { WorldPlan } from './node.js';
 
 export function watchedRun(
   plan: WorldPlan,
   hasher: Hasher,
-  nodeOf: (member: Member) => SimNode,
+  nodeOf: (member: Member) => Watched,
 ): Run {
   const founders = foundersOf(plan.replicas);
   const first = founders.map(nodeOf);
@@ -18,7 +18,7 @@ export function watchedRun(
     founders,
     nodeOf,
     votersOf: (node) => {
-      const membership = (node as SimNode).replica?.log.membership;
+      const membership = node.replica?.log.membership;
       return membership === undefined || membership.version === 0
         ? first
         : membership.voters.map(nodeOf);

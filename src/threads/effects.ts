@@ -54,7 +54,7 @@ const EFFECTS: Effects = {
   },
   overrun: { inside: ({ entries }, { host }) => host.input({ type: 'overrun', entries }) },
   failPropose: {
-    inside({ dose, code }, { host, later }) {
+    inside({ dose, code }, { host, later }): void {
       if ('times' in dose) return host.input({ type: 'failPropose', count: dose.times, code });
       const { perMillion, forMs } = dose;
       host.input({ type: 'failByChance', perMillion, code });

@@ -35,7 +35,7 @@ function stage(...faults: readonly object[]): Stage {
     ...{ plan, replicas, budget: FaultBudget.ofPlan(plan), runsOut: false, keepsJournals: true },
     onEvent: (event) => events.push(event),
     conditions,
-    roster: {} as InjectorOptions['roster'],
+    roster: {} as unknown as InjectorOptions['roster'],
     origin: worker as unknown as InjectorOptions['origin'],
   });
   return { injector, replicas, conditions, events };

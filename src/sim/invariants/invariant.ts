@@ -18,6 +18,7 @@ export interface Watched {
   readonly slot: Slot;
   readonly member: Member;
   readonly isAlive: boolean;
+  readonly replica: Replica | null;
   readonly disk: Readonly<MemoryDisk>;
   /** Milliseconds of the member's own clock. */
   readonly clockMs: number;
