@@ -21,6 +21,8 @@ export class HealedOutcome {
   #committed: { readonly index: number; readonly term: number } | null = null;
   /** The sum of the core's last sequences. */
   #reached = 0;
+  #applied = 0;
+  #logged = 0;
 
   constructor(plan: HealedPlan, world: SimWorld, faults: HealedFaults) {
     this.#plan = plan;
@@ -55,11 +57,20 @@ export class HealedOutcome {
     return !diverges || this.#world.leader()?.replica!.status().mirror?.condition === 'diverged';
   }
 
-  /** Whether a store of the core grew since the last call. */
+  /**
+   * Whether a store of the core grew since the last call, or the leader worked off entries that it
+   * had logged when one last grew. Each opening begins at the store's last sequence, so over a slow
+   * log many of those are repetitions, and new messages wait for them.
+   */
   hasMoved(): boolean {
     const before = this.#reached;
     this.#reached = this.#core().reduce((sum, { replica }) => sum + replica!.store.lastSeq, 0);
-    return this.#reached > before;
+    const leader = this.#world.leader()?.replica;
+    const applied = leader?.applied ?? 0;
+    const drains = applied > this.#applied && applied <= this.#logged;
+    this.#applied = Math.max(this.#applied, applied);
+    if (this.#reached > before) this.#logged = leader?.log.lastIndex ?? 0;
+    return this.#reached > before || drains;
   }
 
   /** Whether the mirror met a message that this run lets the origin send and no store take. */
