@@ -1,6 +1,9 @@
 /** A healed scenario under `lockstep run`: the report of its core and of its faults. */
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { healedPlan, playOnSim } from './stage.js';
+import type { Scenario } from '../../src/scenario/schema.js';
+import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import { healedPlan, playOf, playOnSim } from './stage.js';
 
 it('reports the messages of its core, the time, and every fault', async () => {
   const faults = [
@@ -21,4 +24,10 @@ it('reports the messages of its core, the time, and every fault', async () => {
     'killAll installed',
     ...['originExpire installed', 'originExpire installed', 'freeze skipped'],
   ]);
+});
+
+it('a slow log full of repeated proposals is not a stall', { tags: 'slow' }, async () => {
+  const text = readFileSync('test/fixtures/repeated-proposals.json', 'utf8');
+  const plan = drawnPlan(JSON.parse(text) as Scenario);
+  expect((await playOf(plan)).failure).toBeNull();
 });
