@@ -9,7 +9,7 @@ import { Machine } from '../src/replica/machine.js';
 
 export interface RecoveryStart {
   readonly folder: string;
-  /** The store must hold so many afterwards; null: the files are only read. */
+  /** The store must then hold this many; null: the files are only read. */
   readonly messages: number | null;
 }
 

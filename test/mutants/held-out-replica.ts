@@ -88,7 +88,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
   },
   {
     id: 'U17',
-    title: 'every entry of the own term starts the mirror anew',
+    title: 'every entry of its term restarts the mirror',
     source: 'docs/mirror.md, rule 8',
     edits: [{ file: 'src/replica/replica.js', find: "entry.kind === 'noop' && ", replace: '' }],
     test: 'test/replica/cluster.test.ts',

@@ -23,7 +23,7 @@ const UNLIKE_ORIGIN = [
 export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
   {
     id: 'X1',
-    title: 'messages behind a gap are numbered anew',
+    title: 'messages after a gap are renumbered',
     source: 'docs/mirror.md: same sequences, gaps at the same places',
     edits: [
       {
