@@ -8,6 +8,7 @@ import { checked, failureOf } from '../../src/nats/jetstream/answers.js';
 import { openLiveOrigin } from '../../src/nats/live/open.js';
 import type { LiveOrigin } from '../../src/nats/live/live-origin.js';
 import { placed } from '../../src/nats/jetstream/placing.js';
+import { publishFirst } from '../../src/nats/jetstream/publish.js';
 import { findServer, NatsServer, type ServerOptions } from '../../src/nats/servers/server.js';
 import type { ConnectionGiven } from '../../src/scenario/connection.js';
 import type { SeqRange } from '../../src/stream/types.js';
@@ -72,7 +73,9 @@ export class Client implements AsyncDisposable {
     const payload = new Uint8Array(64);
     for (let seq = 1; seq <= count; seq++) {
       payload.fill(seq % 251);
-      this.connection.publish(subjectOf(seq), payload);
+      const subject = subjectOf(seq);
+      if (seq === 1) await publishFirst(this.connection, { subject, payload }, ANSWER_WITHIN_MS);
+      else this.connection.publish(subject, payload);
       if (seq % 4_096 !== 0 && seq !== count) continue;
       await this.connection.flush();
       while ((await this.lastOf(stream)) < seq) await this.connection.flush();

@@ -1,6 +1,8 @@
 /** Publishes one message, and returns where it was stored. */
 import { headers as noHeaders, type MsgHdrs, type NatsConnection } from 'nats';
-import { checked, failureOf } from './answers.js';
+import { refuseIfEnded } from '../waits.js';
+import { checked, failureOf, hasNoResponders } from './answers.js';
+import { PATIENCE_MS, patiently } from './patience.js';
 
 export interface PublishedText {
   readonly subject: string;
@@ -26,6 +28,25 @@ export async function publishOnce(
     .catch((error: unknown) => Promise.reject(failureOf(subject, error)));
   const { stream, seq } = checked(subject, answer);
   return { stream: String(stream), seq: Number(seq) };
+}
+
+/**
+ * Publishes the first message of a new stream. The answer that created the stream may overtake its
+ * subscription on the way to our server. A message that nobody received is safe to send again.
+ *
+ * Errors: those of publishOnce; interrupted.
+ */
+export function publishFirst(
+  connection: NatsConnection,
+  message: PublishedText,
+  timeout: number,
+  signal?: AbortSignal,
+): Promise<Stored> {
+  const publish = (): Promise<Stored> => {
+    refuseIfEnded(signal);
+    return publishOnce(connection, message, timeout);
+  };
+  return patiently(publish, PATIENCE_MS, hasNoResponders);
 }
 
 /** Headers in the client's own form. */

@@ -13,7 +13,7 @@ import type { JetStreamAccess } from '../jetstream/access.js';
 import type { JetStreamAdmin } from '../jetstream/admin.js';
 import { checked, failureOf } from '../jetstream/answers.js';
 import { ByteBudget, PUBLISHED_BESIDE, RUN_BYTES_A_SECOND } from '../jetstream/load-limits.js';
-import { publishOnce } from '../jetstream/publish.js';
+import { publishFirst, publishOnce } from '../jetstream/publish.js';
 import { batchesOf, openReader } from '../jetstream/stream-reader.js';
 import { refuseIfEnded } from '../waits.js';
 import { PublishWindow } from './publish-window.js';
@@ -105,6 +105,8 @@ class Streams {
     const subjects = [this.#subject];
     await this.#make({ name: names.origin, subjects, discard: 'new', ...placing.origin });
     const { timeoutMs: timeout } = this.#site.settings;
+    const message = { subject: this.#subject, payload: this.#payload };
+    await publishFirst(this.#admin.connection, message, timeout, this.#signal);
     const pace = new Pace(this.#work.rate);
     const beganMs = performance.now();
     pace.begin(beganMs, 0);
@@ -114,7 +116,6 @@ class Streams {
       const nowMs = performance.now();
       const dueMs = Math.max(pace.dueMs(count, nowMs), this.#budget.dueMs);
       if (dueMs > nowMs) await sleep(dueMs - nowMs);
-      const message = { subject: this.#subject, payload: this.#payload };
       const sentMs = performance.now();
       this.#budget.take(this.#work.size + PUBLISHED_BESIDE, sentMs);
       this.#held = (await publishOnce(this.#admin.connection, message, timeout)).seq;
@@ -233,7 +234,7 @@ class Streams {
   /** Creates a stream with the size limit of this work. */
   async #make(config: Json & { readonly name: string }): Promise<void> {
     const { messages, size } = this.#work;
-    const bytesMost = bytesMostOf({ messages: messages + this.#oneByOneMost, size });
+    const bytesMost = bytesMostOf({ messages: 1 + this.#oneByOneMost + messages, size });
     const whole = { storage: 'file', max_bytes: bytesMost, ...config };
     await createOn(this.#site, config.name, this.#signal, () => this.#admin.createStream(whole));
   }

@@ -5,8 +5,8 @@ import { LockstepError } from '../../base/errors.js';
 import { slotsOf } from '../../base/member.js';
 import { openConnection } from '../connect/connection.js';
 import { JetStreamAdmin } from '../jetstream/admin.js';
-import { checked, failureOf } from '../jetstream/answers.js';
 import { placed } from '../jetstream/placing.js';
+import { publishFirst, publishOnce } from '../jetstream/publish.js';
 import { refuseIfEnded } from '../waits.js';
 import type { Site } from './site.js';
 
@@ -52,7 +52,7 @@ export class StreamTimes implements AsyncDisposable {
     const seq = this.#work.gap + 2;
     await this.#create({ name: names.origin, subjects: [SUBJECT], ...placing.origin });
     await this.#create({ name: names.mirror, mirror: { name: names.origin }, ...placing.mirror });
-    await this.#publish();
+    await this.#publish(publishFirst);
     await this.#mirrored(1);
     // A purge beyond the end moves the next sequence, so nothing has to be published for the gap.
     await this.#admin.purge(names.origin, { seq });
@@ -66,6 +66,7 @@ export class StreamTimes implements AsyncDisposable {
   async commitsMs(rate: number, seconds: number): Promise<number[]> {
     const { names, placing } = this.#site;
     await this.#create({ name: names.origin, subjects: [SUBJECT], ...placing.mirror });
+    await this.#publish(publishFirst);
     const times: number[] = [];
     while (times.length < rate * seconds) {
       await sleep(1_000 / rate);
@@ -84,14 +85,10 @@ export class StreamTimes implements AsyncDisposable {
     return placed(() => this.#admin.createStream({ storage: 'file', ...config }), this.#signal);
   }
 
-  async #publish(): Promise<void> {
+  async #publish(publish: typeof publishFirst = publishOnce): Promise<void> {
     refuseIfEnded(this.#signal);
-    const answer = await this.#connection
-      .request(SUBJECT, new Uint8Array(this.#work.size), { timeout: this.#site.settings.timeoutMs })
-      .catch((error: unknown) => {
-        throw failureOf(SUBJECT, error);
-      });
-    checked(SUBJECT, answer.json());
+    const message = { subject: SUBJECT, payload: new Uint8Array(this.#work.size) };
+    await publish(this.#connection, message, this.#site.settings.timeoutMs, this.#signal);
   }
 
   async #mirrored(seq: number): Promise<void> {
