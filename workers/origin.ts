@@ -1,6 +1,6 @@
 /** Entry point of the origin's thread. */
 import { parentPort } from 'node:worker_threads';
-import * as Comlink from 'comlink';
+import * as Comlink from 'comlink/dist/esm/comlink.mjs';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { invariant } from '../src/base/errors.js';
 import { loadHasher } from '../src/base/hasher.js';

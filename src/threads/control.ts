@@ -3,7 +3,7 @@
  * never hangs, because the worker's exit and a deadline end it too.
  */
 import { Worker, type Transferable, type WorkerOptions } from 'node:worker_threads';
-import * as Comlink from 'comlink';
+import * as Comlink from 'comlink/dist/esm/comlink.mjs';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { LockstepError, type Reply } from '../base/errors.js';
 

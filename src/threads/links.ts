@@ -2,29 +2,14 @@
  * The two kinds of link of a replica's thread: to a peer and to the origin. Both are MessagePorts.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { Member } from '../base/member.js';
 import type { OriginCommand, OriginFrame } from '../mirror/types.js';
-import type { Entry, Message } from '../raft/types.js';
+import type { Message } from '../raft/types.js';
+import { commandRow, frameRow, messageRow, trafficOf, type Row, type Traffic } from './rows.js';
 import type { PackedBytes, SegmentCarrier, SegmentTable } from './segments.js';
 import { SegmentSender } from './segments.js';
 
-type PackedEntry = Omit<Entry, 'bytes'> & { readonly bytes: PackedBytes };
-/** A delivery as an array: a port takes longer for the names of fields than for their values. */
-type PackedFrame = readonly [Member, number, number, number, number, number, PackedBytes];
-
 /** The contents of a link: each segment once, then the messages that refer to it. */
-type Parcel =
-  | { readonly kind: 'segment'; readonly carrier: SegmentCarrier }
-  | { readonly kind: 'message'; readonly message: Message }
-  | {
-      readonly kind: 'append';
-      readonly message: Message & { type: 'append' };
-      readonly entries: readonly PackedEntry[];
-    }
-  | { readonly kind: 'frame'; readonly frame: OriginFrame }
-  | { readonly kind: 'deliver'; readonly frame: PackedFrame }
-  | { readonly kind: 'command'; readonly command: OriginCommand }
-  | OriginStrike;
+type Parcel = { readonly kind: 'segment'; readonly carrier: SegmentCarrier } | Row | Received;
 
 /** A fault of the origin, by its position in the plan. A member reached its state. */
 export interface OriginStrike {
@@ -33,11 +18,7 @@ export interface OriginStrike {
 }
 
 /** The items that a link delivers, one at a time and in the order of sending. */
-export type Received =
-  | { readonly kind: 'message'; readonly message: Message }
-  | { readonly kind: 'frame'; readonly frame: OriginFrame }
-  | { readonly kind: 'command'; readonly command: OriginCommand }
-  | OriginStrike;
+export type Received = Traffic | OriginStrike;
 
 /**
  * One end of a link. Messages are pulled, not pushed: `wake` is called when a message waits, and
@@ -55,7 +36,9 @@ export class Link {
   constructor(port: MessagePort, table: SegmentTable, wake: () => void) {
     this.#port = port;
     this.#table = table;
-    this.#sender = new SegmentSender(table);
+    this.#sender = new SegmentSender(table, (carrier) => {
+      this.#post({ kind: 'segment', carrier });
+    });
     port.on('message', (parcel: Parcel) => {
       const received = this.#open(parcel);
       if (received === undefined) return;
@@ -78,33 +61,15 @@ export class Link {
   }
 
   sendMessage(message: Message): void {
-    if (message.type !== 'append' || message.entries.length === 0) {
-      this.#post({ kind: 'message', message });
-      return;
-    }
-    const entries = message.entries.map((entry) => ({
-      ...entry,
-      bytes: this.#pack(entry.bytes),
-    }));
-    this.#post({
-      kind: 'append',
-      message: { ...message, entries: [] },
-      entries,
-    });
+    this.#post(messageRow(message, this.#pack) ?? { kind: 'message', message });
   }
 
   sendFrame(frame: OriginFrame): void {
-    if (frame.type !== 'deliver') return this.#post({ kind: 'frame', frame });
-    const { opening, deliverySeq, count, pending, bytes } = frame;
-    const { member, term, generation } = opening;
-    this.#post({
-      kind: 'deliver',
-      frame: [member, term, generation, deliverySeq, count, pending, this.#pack(bytes)],
-    });
+    this.#post(frameRow(frame, this.#pack) ?? { kind: 'frame', frame });
   }
 
   sendCommand(command: OriginCommand): void {
-    this.#post({ kind: 'command', command });
+    this.#post(commandRow(command) ?? { kind: 'command', command });
   }
 
   /** Link faults do not affect this message, because it belongs to the harness. */
@@ -117,11 +82,7 @@ export class Link {
     this.#port.close();
   }
 
-  #pack(bytes: Uint8Array): PackedBytes {
-    return this.#sender.pack(bytes, (carrier) => {
-      this.#post({ kind: 'segment', carrier });
-    });
-  }
+  readonly #pack = (bytes: Uint8Array): PackedBytes => this.#sender.pack(bytes);
 
   #post(parcel: Parcel): void {
     if (!this.#closed) this.#port.postMessage(parcel);
@@ -137,26 +98,9 @@ export class Link {
   }
 
   #open(parcel: Parcel): Received | undefined {
-    switch (parcel.kind) {
-      case 'segment':
-        this.#table.add(parcel.carrier.segment, parcel.carrier.memory);
-        return undefined;
-      case 'append': {
-        const entries = parcel.entries.map((entry) => ({
-          ...entry,
-          bytes: this.#table.unpack(entry.bytes),
-        }));
-        return { kind: 'message', message: { ...parcel.message, entries } };
-      }
-      case 'deliver': {
-        const [member, term, generation, deliverySeq, count, pending, packed] = parcel.frame;
-        const opening = { member, term, generation };
-        const bytes = this.#table.unpack(packed);
-        const frame = { type: 'deliver', opening, deliverySeq, count, pending, bytes } as const;
-        return { kind: 'frame', frame };
-      }
-      default:
-        return parcel;
-    }
+    if (Array.isArray(parcel)) return trafficOf(parcel, this.#table);
+    if (parcel.kind !== 'segment') return parcel;
+    this.#table.add(parcel.carrier.segment, parcel.carrier.memory);
+    return undefined;
   }
 }

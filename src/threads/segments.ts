@@ -2,12 +2,13 @@
  * Sends shared segments between threads. A port makes a new SharedArrayBuffer object each time one
  * is posted, so views of the same memory would look unrelated. Each segment is therefore sent once
  * per link, under an id of the run, and later messages carry [id, offset, length]. Bytes that are
- * not shared (skips, small commands) are cloned by the port.
+ * not shared (skips, small commands) are cloned by the port. Sharing skips would be faster, but
+ * shared memory starts no garbage collection, so memory would grow with the gap.
  */
 import { LockstepError } from '../base/errors.js';
 
-/** A view into a segment that the receiver knows, or bytes that are not shared. */
-export type PackedBytes = Uint8Array | readonly [segment: number, offset: number, length: number];
+/** A view into a segment that the receiver knows, or into memory that the port clones. */
+export type PackedBytes = [memory: number | ArrayBufferLike, offset: number, length: number];
 
 export interface SegmentCarrier {
   readonly segment: number;
@@ -43,10 +44,9 @@ export class SegmentTable {
     return memory;
   }
 
-  unpack(packed: PackedBytes): Uint8Array {
-    if (packed instanceof Uint8Array) return packed;
-    const [segment, offset, length] = packed;
-    return new Uint8Array(this.memory(segment), offset, length);
+  unpack(memory: PackedBytes[0], offset: number, length: number): Uint8Array {
+    const buffer = typeof memory === 'number' ? this.memory(memory) : memory;
+    return new Uint8Array(buffer, offset, length);
   }
 }
 
@@ -54,18 +54,20 @@ export class SegmentTable {
 export class SegmentSender {
   readonly #table: SegmentTable;
   readonly #given = new Set<number>();
+  readonly #onNew: (carrier: SegmentCarrier) => void;
 
-  constructor(table: SegmentTable) {
+  /** @param onNew  called with a segment that must be sent before the bytes in it */
+  constructor(table: SegmentTable, onNew: (carrier: SegmentCarrier) => void) {
     this.#table = table;
+    this.#onNew = onNew;
   }
 
-  /** @param onNew  called with a segment that must be sent before these bytes */
-  pack(bytes: Uint8Array, onNew: (carrier: SegmentCarrier) => void): PackedBytes {
+  pack(bytes: Uint8Array): PackedBytes {
     const segment = this.#table.idOf(bytes.buffer);
-    if (segment === undefined) return bytes;
+    if (segment === undefined) return [bytes.buffer, bytes.byteOffset, bytes.byteLength];
     if (!this.#given.has(segment)) {
       this.#given.add(segment);
-      onNew({ segment, memory: this.#table.memory(segment) });
+      this.#onNew({ segment, memory: this.#table.memory(segment) });
     }
     return [segment, bytes.byteOffset, bytes.byteLength];
   }
