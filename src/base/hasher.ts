@@ -16,20 +16,32 @@ export interface HashStream {
   digest(): bigint;
 }
 
+/**
+ * Bytes are copied into WebAssembly's memory. A piece of this size stays in the cache, and fits the
+ * first page: growing that memory would discard the compiled code of every typed array's user.
+ */
+const PIECE_BYTES = 63 * 1024;
+
 export async function loadHasher(): Promise<Hasher> {
   const api = await xxhash();
-  return {
-    hash64: (bytes, seed) => api.h64Raw(bytes, seed),
-    stream64: () => {
-      const stream = api.create64();
-      return {
-        update: (bytes) => {
-          stream.update(bytes);
-        },
-        digest: () => stream.digest(),
-      };
-    },
+  const stream64 = (seed?: bigint): HashStream => {
+    const stream = api.create64(seed);
+    return {
+      update: (bytes) => {
+        for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+          stream.update(bytes.subarray(at, at + PIECE_BYTES));
+        }
+      },
+      digest: () => stream.digest(),
+    };
   };
+  const hash64: Hasher['hash64'] = (bytes, seed) => {
+    if (bytes.length <= PIECE_BYTES) return api.h64Raw(bytes, seed);
+    const stream = stream64(seed);
+    stream.update(bytes);
+    return stream.digest();
+  };
+  return { hash64, stream64 };
 }
 
 /** A digest as 16 hexadecimal digits. */

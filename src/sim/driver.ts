@@ -4,8 +4,7 @@ import { cannotAlone, type Driver } from '../scenario/driver.js';
 import { checkSimGaps } from '../scenario/gaps-limit.js';
 import { madeOrigin } from '../scenario/origins.js';
 import type { SeedReport } from '../verdict/sweep.js';
-import { SimCluster, type SimOptions } from './cluster.js';
-import { playHealed } from './healed/run.js';
+import type { SimOptions } from './cluster.js';
 
 export const simDriver: Driver = simDriverWith({});
 
@@ -24,6 +23,7 @@ export function simDriverWith(options: SimDriverOptions): Driver {
       checkSimGaps(plan);
     },
     playHealed: async (plan, { onEvent, hasher }) => {
+      const { playHealed } = await import('./healed/run.js');
       const { taps, planted } = options;
       const healed = { ...plan, origin: madeOrigin('sim', plan), heal: plan.heal! };
       const played = await playHealed(healed, { hasher, onEvent, taps, planted });
@@ -32,6 +32,8 @@ export function simDriverWith(options: SimDriverOptions): Driver {
     },
     start: async (plan, onEvent, { takesMore } = {}) => {
       checkSimGaps(plan);
+      // Loaded on demand: a command that plays on another driver does not need it.
+      const { SimCluster } = await import('./cluster.js');
       const hasher = options.hasher ?? (await loadHasher());
       return new SimCluster(plan, { ...options, hasher, onEvent, takesMore });
     },

@@ -52,7 +52,8 @@ onServer('verify --sys-context', () => {
 
     // Of a work queue counts are all that its replicas show.
     await client.addStream('WORK', { num_replicas: 3, retention: 'workqueue' });
-    for (let seq = 1; seq <= 300; seq++) client.connection.publish('work.a', `order ${seq}.`);
+    await client.publish('WORK', 1, () => 'work.a');
+    for (let seq = 2; seq <= 300; seq++) client.connection.publish('work.a', `order ${seq}.`);
     await reached(client, 'WORK', 300);
     await using access = await JetStreamAccess.open(of('a'));
     const { signal } = new AbortController();
