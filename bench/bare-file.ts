@@ -1,5 +1,5 @@
 /** A file that is appended to and synced, and nothing else: the limit of any journal. */
-import { closeSync, fdatasyncSync, mkdirSync, openSync, writeSync } from 'node:fs';
+import { closeSync, fdatasync, fdatasyncSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Written ahead, as a journal does, so that the syncs of small writes record no new size. */
@@ -17,7 +17,18 @@ export class BareFile implements Disposable {
 
   append(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length;) at += writeSync(this.#fd, bytes, at);
+  }
+
+  sync(): void {
     fdatasyncSync(this.#fd);
+  }
+
+  /** In Node's thread pool, as a journal syncs: a slow disk must not stop heartbeats. */
+  syncInPool(synced: () => void): void {
+    fdatasync(this.#fd, (error) => {
+      if (error !== null) throw error;
+      synced();
+    });
   }
 
   [Symbol.dispose](): void {

@@ -14,7 +14,7 @@ export function mirrorBeside(setting: Setting): Group {
   const messages = setting.scaled(1e6);
   const ours = clusterRate('mirror', { messages, isSynced: false }, setting);
   const theirs = ratesOnServers({ ...WORK, messages }, ownServers(WORK), ['mirrored']);
-  return { runs: 3, measurements: [ours, theirs] };
+  return { runs: 5, measurements: [ours, theirs] };
 }
 
 export function faultBeside(fault: string, runs: number, { hasher, isQuick }: Setting): Group {

@@ -1,6 +1,6 @@
 /** The goals for three replicas on two idle cores, and how a result stands against them. */
 import { isRate } from '../src/bench/statistics.js';
-import { short, valueText } from '../src/bench/text.js';
+import { short, spreadText, valueText } from '../src/bench/text.js';
 import type { BenchResult, Figure } from '../src/bench/types.js';
 import type { DriverName } from '../src/scenario/types.js';
 
@@ -25,14 +25,20 @@ type Goal = readonly [
 ];
 
 const BARE = 'bare threads';
-const NO_GAP: Baseline = ['no gap', 'no gap'];
 
 const GOALS: readonly Goal[] = [
   ['mirror 1 million messages', 'mirror', { times: 30 }, ['nats-server', 'mirror', 'nats']],
   ['mirror 4 million', 'in memory', 5e6, [BARE, 'in memory, bare']],
   ['2 million in deliveries of ten', 'in tens', 1.5e6, [BARE, 'in tens, bare']],
   ['2 million with `sync: always`', 'on disk', 1.5e6, [BARE, 'on disk, bare']],
-  ['one commit in the leader, p50', 'commit', 45, [BARE, 'commit, bare']],
+  [
+    'one commit in the leader, p50',
+    'commit',
+    45,
+    [BARE, 'commit, bare'],
+    ['mimics', 'commit, mimic'],
+    ['no ports', 'commit, no ports'],
+  ],
   [
     'one commit from the main thread, p50',
     'commit, from main',
@@ -45,16 +51,29 @@ const GOALS: readonly Goal[] = [
     { times: 3.5 },
     ['one fdatasync', 'fdatasync'],
     [BARE, 'synced commit, bare'],
+    ['mimics', 'synced commit, mimic'],
   ],
   ['step-down to first message, p99 of 200', 'step-down p99', 20, ['its election', 'election p99']],
   ['gap of 1 million as entries', 'entries', 100, [BARE, 'entries, bare']],
-  ['gap of 1 million as a range', 'range', 5, NO_GAP],
-  ['gap of 1 trillion as a range', 'large range', 5, NO_GAP],
+  [
+    'gap of 1 million as a range, cold',
+    'range',
+    5,
+    ['1 trillion', 'large range'],
+    ['no gap', 'no gap'],
+  ],
+  ['the same in a cluster at work', 'warm range', 5, ['1 trillion', 'warm large range']],
   ['recover 10 million messages', 'recovery', 5_000, ['reading the files', 'recovery, bare']],
-  ['`npm start` after its build', 'main job', 3_000, ['its paced load', 'main job, load']],
+  [
+    '`npm start` after its build',
+    'main job',
+    3_000,
+    ['its paced load', 'main job, load'],
+    ['a run of one message', 'one message'],
+  ],
 ];
 
-export const GOAL_COLUMNS = ['work', 'measured', 'goal', 'reached', 'in the same run'];
+export const GOAL_COLUMNS = ['work', 'median', 'all runs', 'goal', 'reached', 'in the same run'];
 
 export function figureOf(
   figures: readonly Figure[],
@@ -72,7 +91,8 @@ export function goalRows(figures: readonly Figure[]): string[][] {
   return GOALS.map(([title, name, limit, ...baselines]) => {
     const figure = figureOf(figures, name);
     const others = baselines.map(([, ...which]) => figureOf(figures, ...which));
-    if (figure === undefined || others[0] === undefined) return [title, 'not measured', '', '', ''];
+    if (figure === undefined || others[0] === undefined)
+      return [title, 'not measured', '', '', '', ''];
     const isPlain = typeof limit === 'number';
     const value = isPlain ? figure.median : figure.median / others[0].median;
     const bound = isPlain ? limit : limit.times;
@@ -80,6 +100,7 @@ export function goalRows(figures: readonly Figure[]): string[][] {
     return [
       title,
       isPlain ? figureText(figure) : `${figureText(figure)}, ${short(value)} x`,
+      spreadText(figure),
       `${isRate(figure.unit) ? '≥' : '≤'} ${valueText(bound, isPlain ? figure.unit : 'x')}`,
       isReached ? 'yes' : 'no',
       baselines.map(([label], at) => `${label} ${figureText(others[at])}`).join(', '),

@@ -37,7 +37,7 @@ export function onDisk(setting: Setting): Group {
 export function inTens({ scaled }: Setting): Group {
   const work = { ...BARE, messages: scaled(2e6), delivery: 10 };
   const ours = trioRate('in tens', { ...work, threads: 'replica' });
-  return { runs: 3, measurements: [ours, trioRate('in tens, bare', work)] };
+  return { runs: 5, measurements: [ours, trioRate('in tens, bare', work)] };
 }
 
 export function gaps(setting: Setting): Group {
@@ -60,8 +60,22 @@ export function gaps(setting: Setting): Group {
     gap('range', 'range', 1e6),
     gap('large range', 'range', 1e12),
     gap('no gap', 'range', 0),
+    warmRange('warm range', 1e6, setting),
+    warmRange('warm large range', 1e12, setting),
   ];
-  return { runs: 5, measurements };
+  return { runs: 9, measurements };
+}
+
+/** In a cluster at work: from when the message after the gap appears until every replica has it. */
+function warmRange(name: string, count: number, setting: Setting): Measurement {
+  const [after, rate] = [setting.scaled(100), 100];
+  const synthetic = { messages: after + 1, rate, gaps: [{ after, count }] };
+  const what = `${grouped(count)} sequences after ${after} messages`;
+  return measure([{ name, unit: 'ms', what }], async (signal) => {
+    const run = await held({ mirror: { skip: 'range' }, origin: { synthetic } }, setting, signal);
+    const allMs = mirroredInMs(run, after + 1);
+    return [allMs === null ? null : allMs - (after * 1_000) / rate];
+  });
 }
 
 /** A whole run, with every message compared at its end. */

@@ -1,6 +1,9 @@
 /**
  * The least that a replica has to do: pass the position of a batch over a port, hash its bytes and
  * acknowledge it, after a write and a sync if there is a disk. No raft, no checks, no store.
+ *
+ * A mimic also posts the other messages of a commit, each as null: the credit for the origin, and a
+ * heartbeat that carries the commit, with its reply. It takes one batch at a time.
  */
 import {
   parentPort,
@@ -20,8 +23,11 @@ const bytes = new Uint8Array(start.memory);
 
 /** Joins the batches that wait at a port into one. */
 function onBatch(port: MessagePort, take: (batch: BareBatch) => void): void {
-  port.on('message', ([from, to, last]: BareBatch) => {
-    while (to - from < BATCH_BYTES_MAX) {
+  port.on('message', (batch: BareBatch | null) => {
+    if (batch === null) return port.postMessage(null);
+    const [from] = batch;
+    let [, to, last] = batch;
+    while (!start.mimics && to - from < BATCH_BYTES_MAX) {
       const next = receiveMessageOnPort(port);
       if (next === undefined) break;
       [, to, last] = next.message as BareBatch;
@@ -30,10 +36,13 @@ function onBatch(port: MessagePort, take: (batch: BareBatch) => void): void {
   });
 }
 
-function keep([from, to]: BareBatch): void {
+function keep([from, to]: BareBatch, kept: () => void): void {
   const batch = bytes.subarray(from, to);
   hasher.hash64(batch);
   file?.append(batch);
+  if (file !== null && start.mimics) return file.syncInPool(kept);
+  file?.sync();
+  kept();
 }
 
 function report(applied: Applied): void {
@@ -41,17 +50,27 @@ function report(applied: Applied): void {
 }
 
 function lead(): void {
-  let [committed, proposedMs] = [0, 0];
+  let [own, acknowledged, committed, proposedMs] = [0, 0, 0, 0];
+  const commit = (): void => {
+    if (Math.min(own, acknowledged) <= committed) return;
+    committed = Math.min(own, acknowledged);
+    report([committed, performance.now() - proposedMs]);
+  };
   onBatch(start.origin, (batch) => {
     proposedMs = performance.now();
     for (const { port } of start.peers) port.postMessage(batch);
-    keep(batch);
+    if (start.mimics) start.origin.postMessage(null);
+    keep(batch, () => {
+      own = Math.max(own, batch[2]);
+      commit();
+    });
   });
   for (const { port } of start.peers) {
-    port.on('message', (last: number) => {
-      if (last <= committed) return;
-      committed = last;
-      report([last, performance.now() - proposedMs]);
+    port.on('message', (last: number | null) => {
+      if (last === null) return;
+      acknowledged = Math.max(acknowledged, last);
+      commit();
+      if (start.mimics) port.postMessage(null);
     });
   }
 }
@@ -59,9 +78,10 @@ function lead(): void {
 function follow(leader: MessagePort): void {
   onBatch(leader, (batch) => {
     const [, , last] = batch;
-    keep(batch);
-    leader.postMessage(last);
-    if (last === start.last) report([last, 0]);
+    keep(batch, () => {
+      leader.postMessage(last);
+      if (last === start.last) report([last, 0]);
+    });
   });
 }
 

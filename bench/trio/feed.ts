@@ -1,7 +1,7 @@
 /** The origin of a trio: messages in shared memory, and their delivery to its leader. */
 import { EventEmitter, once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
-import type { Opening } from '../../src/mirror/types.js';
+import type { Opening, OriginFrame } from '../../src/mirror/types.js';
 import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
 import { Link } from '../../src/threads/links.js';
 import { SegmentTable } from '../../src/threads/segments.js';
@@ -25,6 +25,8 @@ export function recordsOf(count: number): SharedArrayBuffer {
 }
 
 export function bareFeed(port: MessagePort): Feed {
+  // Receives the credits of a mimic.
+  port.on('message', () => undefined);
   return (after, last) => {
     port.postMessage([after * RECORD_BYTES, last * RECORD_BYTES, last] satisfies BareBatch);
   };
@@ -45,12 +47,21 @@ export async function mirrorFeed(
       commands.emit(received.command.type, received.command.opening);
   });
   const [opening] = (await once(commands, 'open', { signal })) as [Opening];
+  return openedFeed(opening, memory, (frame) => link.sendFrame(frame));
+}
+
+/** Answers the request for an opening. */
+export function openedFeed(
+  opening: Opening,
+  memory: SharedArrayBuffer,
+  send: (frame: OriginFrame) => void,
+): Feed {
   const all = memory.byteLength / RECORD_BYTES;
   const identity = { name: 'ORDERS', created: 1n };
-  link.sendFrame({ type: 'opened', opening, identity, startsAfter: 0, last: all, pending: all });
+  send({ type: 'opened', opening, identity, startsAfter: 0, last: all, pending: all });
   return (after, last) => {
     const [count, deliverySeq, pending] = [last - after, after + 1, all - last];
     const bytes = new Uint8Array(memory, after * RECORD_BYTES, count * RECORD_BYTES);
-    link.sendFrame({ type: 'deliver', opening, deliverySeq, count, pending, bytes });
+    send({ type: 'deliver', opening, deliverySeq, count, pending, bytes });
   };
 }

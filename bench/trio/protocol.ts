@@ -16,6 +16,8 @@ export interface TrioStart {
   readonly last: number;
   /** Each write to this folder is synced before it is acknowledged; null: nothing is written. */
   readonly folder: string | null;
+  /** Whether bare threads post as many messages as replicas do, and sync in the thread pool. */
+  readonly mimics: boolean;
 }
 
 /** The last applied sequence, and the time since the leader's latest proposal. */

@@ -5,13 +5,13 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { loadHasher } from '../../src/base/hasher.js';
 import { TICK_MS } from '../../src/base/limits.js';
-import { createPrng } from '../../src/base/prng.js';
 import { FileJournal } from '../../src/journal/file-journal.js';
 import { MemoryJournal } from '../../src/journal/memory-journal.js';
 import type { Completed } from '../../src/journal/types.js';
 import { ReplicaHost, type Inbox } from '../../src/replica/host.js';
 import { Link } from '../../src/threads/links.js';
 import { SegmentTable } from '../../src/threads/segments.js';
+import { optionsOf } from './options.js';
 import { MEMBERS, type Applied, type TrioStart } from './protocol.js';
 
 const { member, folder, ...start } = workerData as TrioStart;
@@ -33,34 +33,20 @@ const journal =
     ? new MemoryJournal(completed)
     : new FileJournal({ folder, sync: 'always', hasher, completed });
 
-const host: ReplicaHost = new ReplicaHost(
-  {
-    member,
-    members: MEMBERS,
-    hasher,
-    prng: createPrng(1).fork(member),
-    // Only one member ever campaigns, and it stays leader on a busy machine.
-    timers: leads,
-    checkQuorum: false,
-    skip: 'entries',
-    timeScale: 1,
-    allocate: (size) => new Uint8Array(size),
+const host: ReplicaHost = new ReplicaHost(optionsOf(member, hasher), {
+  now: () => performance.now(),
+  persist: (write) => journal.write(write),
+  send: (message) => peers.get(message.to)!.sendMessage(message),
+  origin: (command) => origin.sendCommand(command),
+  recover: () => journal.recover(),
+  beforeAdvance: () => undefined,
+  report: (event) => {
+    if (event.kind === 'propose') proposedMs = performance.now();
+    if (event.kind !== 'apply' || event.stored === 0) return;
+    const applied: Applied = [event.last, performance.now() - proposedMs];
+    if (leads || event.last === start.last) parentPort!.postMessage(applied);
   },
-  {
-    now: () => performance.now(),
-    persist: (write) => journal.write(write),
-    send: (message) => peers.get(message.to)!.sendMessage(message),
-    origin: (command) => origin.sendCommand(command),
-    recover: () => journal.recover(),
-    beforeAdvance: () => undefined,
-    report: (event) => {
-      if (event.kind === 'propose') proposedMs = performance.now();
-      if (event.kind !== 'apply' || event.stored === 0) return;
-      const applied: Applied = [event.last, performance.now() - proposedMs];
-      if (leads || event.last === start.last) parentPort!.postMessage(applied);
-    },
-  },
-);
+});
 
 const inbox: Inbox = {
   order: () => undefined,

@@ -10,7 +10,7 @@ import { Scratch } from '../scratch.js';
 import { bareFeed, mirrorFeed, recordsOf, type Feed } from './feed.js';
 import { MEMBERS, type Applied, type TrioStart } from './protocol.js';
 
-const DEADLINE_MS = 120_000;
+export const DEADLINE_MS = 120_000;
 
 export interface TrioWork {
   readonly threads: 'replica' | 'bare';
@@ -20,6 +20,7 @@ export interface TrioWork {
   /** Messages that may be delivered and not applied yet. */
   readonly window: number;
   readonly isSynced: boolean;
+  readonly mimics?: boolean;
 }
 
 export interface TrioTimes {
@@ -46,6 +47,7 @@ export async function playTrio(work: TrioWork, asked: AbortSignal): Promise<Trio
         memory,
         folder,
         last: work.messages,
+        mimics: work.mimics ?? false,
       } satisfies TrioStart,
       transferList: [origin, ...peers.map(({ port }) => port)],
     });

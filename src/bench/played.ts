@@ -69,9 +69,11 @@ export function problemOf({ summary, reasons }: PlayResult): Problem | null {
   return { verdict: summary.verdict, text: reasons.map(({ text }) => text).join('; ') };
 }
 
-/** From the first message until every living replica held all; null: it did not come so far. */
-export function mirroredInMs({ result, zeroMs, marks }: Played): number | null {
-  const { messages } = result.summary.origin;
+/** From the first message until every living replica held `messages`; null: one never did. */
+export function mirroredInMs(
+  { result, zeroMs, marks }: Played,
+  messages = result.summary.origin.messages,
+): number | null {
   const whole = new Map<Slot, number>();
   for (const { slot, atMs, messages: held } of marks) {
     if (held >= messages && !whole.has(slot)) whole.set(slot, atMs);

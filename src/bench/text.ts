@@ -28,15 +28,18 @@ export function headLine(who: string, runs: number): string {
 /** `gap  83.2 ms  81.7 to 90  1,000,000 sequences, an entry for each`. */
 export function figureLine(figure: Figure, label = figure.name): string {
   const { unit, median, samples, what } = figure;
-  const { per } = shownUnit(median, unit);
-  const [least, most] = [Math.min(...samples) / per, Math.max(...samples) / per];
-  const spread = samples.length < 2 ? '' : `${short(least)} to ${short(most)}`;
   const columns = [
     label.padEnd(NAME_COLUMNS),
     valueText(median, unit).padEnd(VALUE_COLUMNS),
-    ...(samples.length < 2 ? [] : [spread.padEnd(SPREAD_COLUMNS)]),
+    ...(samples.length < 2 ? [] : [spreadText(figure).padEnd(SPREAD_COLUMNS)]),
   ];
   return [...columns, what].join('  ');
+}
+
+/** `81.7 to 90`, in the unit that the median is shown in. */
+export function spreadText({ unit, median, samples }: Figure): string {
+  const { per } = shownUnit(median, unit);
+  return `${short(Math.min(...samples) / per)} to ${short(Math.max(...samples) / per)}`;
 }
 
 /** Above the rows of faults. */

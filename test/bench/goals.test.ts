@@ -11,21 +11,24 @@ function figure(name: string, median: number, unit: Unit, on: Figure['on'] = 'th
 it('a rate must reach its goal, a time must not exceed it, and nothing unmeasured passes', () => {
   const rows = goalRows([
     ...[figure('mirror', 2.9e6, 'msgs/s'), figure('mirror', 1e5, 'msgs/s', 'nats')],
-    ...[figure('range', 5, 'ms'), figure('large range', 5.1, 'ms'), figure('no gap', 4, 'ms')],
+    ...[figure('range', 5.1, 'ms'), figure('large range', 6, 'ms')],
+    { ...figure('warm range', 5, 'ms'), samples: [5, 7, 4] },
+    figure('warm large range', 4, 'ms'),
   ]).map(([, ...cells]) => cells);
   expect(rows.filter(([, , reached]) => reached !== '')).toEqual([
-    ['2.9M msgs/s, 29 x', '≥ 30 x', 'no', 'nats-server 100k msgs/s'],
-    ['5 ms', '≤ 5 ms', 'yes', 'no gap 4 ms'],
-    ['5.1 ms', '≤ 5 ms', 'no', 'no gap 4 ms'],
+    ['2.9M msgs/s, 29 x', '2.9M to 2.9M', '≥ 30 x', 'no', 'nats-server 100k msgs/s'],
+    ['5.1 ms', '5.1 to 5.1', '≤ 5 ms', 'no', '1 trillion 6 ms, no gap not measured'],
+    ['5 ms', '4 to 7', '≤ 5 ms', 'yes', '1 trillion 4 ms'],
   ]);
 });
 
 it('the measurements with threads of their own come to an end', { tags: 'slow' }, async () => {
-  const words = ['dist/bench/main.js', '--quick', 'tens', 'recovery'];
+  const words = ['dist/bench/main.js', '--quick', 'commits', 'tens', 'recovery'];
   const { stdout } = await promisify(execFile)(process.execPath, words);
   const names = stdout
     .trim()
     .split('\n')
     .map((line) => line.split(/ {2,}/)[0]);
-  expect(names).toEqual(['in tens', 'in tens, bare', 'recovery', 'recovery, bare']);
+  expect(names).toEqual(expect.arrayContaining(['synced commit, mimic', 'commit, no ports']));
+  expect(names.slice(-4)).toEqual(['in tens', 'in tens, bare', 'recovery', 'recovery, bare']);
 });
