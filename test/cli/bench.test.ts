@@ -66,25 +66,29 @@ describe('cli: bench', () => {
     expect(names).toContain('commit threads, commit nats');
   });
 
-  it('compared with an earlier result: virtual time has not changed', async () => {
-    const [before, now] = [join(dir, 'before'), join(dir, 'now')];
-    const flags = ['bench', 'tail-gap', '--on', 'sim', '--runs', '5', '--out-dir'];
-    expect(await lockstepHere([...flags, before])).toMatchObject({ code: 0, stderr: '' });
-    const earlier = join(before, 'bench.json');
-    const { code, stdout } = await lockstepHere([...flags, now, '--compare', earlier]);
-    const result = JSON.parse(readFileSync(join(now, 'bench.json'), 'utf8')) as BenchResult;
-    expect(result.comparison!.figures).toMatchObject([{ name: 'mirror', change: 'none' }]);
-    // A machine that has other things to do than a moment ago leaves it open.
-    const isSteady = result.comparison!.verdict === 'notSlower';
-    expect(code).toBe(isSteady ? 0 : 2);
-    expect(stdout).toContain(isSteady ? `not slower than ${earlier}` : 'unclear: the machine');
-    const [{ samples }] = result.figures as [BenchResult['figures'][0]];
-    const few = { ...result, figures: [{ ...result.figures[0], samples: samples.slice(0, 1) }] };
-    writeFileSync(earlier, JSON.stringify(few));
-    const refused = await lockstepHere([...flags, now, '--compare', earlier]);
-    expect(refused.code).toBe(64);
-    expect(refused.stderr).toContain('1 run of a measurement cannot show a difference');
-  });
+  it(
+    'compared with an earlier result: virtual time has not changed',
+    { tags: 'slow' },
+    async () => {
+      const [before, now] = [join(dir, 'before'), join(dir, 'now')];
+      const flags = ['bench', 'tail-gap', '--on', 'sim', '--runs', '5', '--out-dir'];
+      expect(await lockstepHere([...flags, before])).toMatchObject({ code: 0, stderr: '' });
+      const earlier = join(before, 'bench.json');
+      const { code, stdout } = await lockstepHere([...flags, now, '--compare', earlier]);
+      const result = JSON.parse(readFileSync(join(now, 'bench.json'), 'utf8')) as BenchResult;
+      expect(result.comparison!.figures).toMatchObject([{ name: 'mirror', change: 'none' }]);
+      // A machine that has other things to do than a moment ago leaves it open.
+      const isSteady = result.comparison!.verdict === 'notSlower';
+      expect(code).toBe(isSteady ? 0 : 2);
+      expect(stdout).toContain(isSteady ? `not slower than ${earlier}` : 'unclear: the machine');
+      const [{ samples }] = result.figures as [BenchResult['figures'][0]];
+      const few = { ...result, figures: [{ ...result.figures[0], samples: samples.slice(0, 1) }] };
+      writeFileSync(earlier, JSON.stringify(few));
+      const refused = await lockstepHere([...flags, now, '--compare', earlier]);
+      expect(refused.code).toBe(64);
+      expect(refused.stderr).toContain('1 run of a measurement cannot show a difference');
+    },
+  );
 
   it('threads: every figure, on the terminal and in a file', { tags: 'slow' }, async () => {
     const flags = ['--quick', '--messages', '1000', '--out-dir', dir];

@@ -134,18 +134,22 @@ describe('command line: environment', () => {
     );
   });
 
-  it('a variable stands for a flag, and the command that is printed plays the same', async () => {
-    const env = { LOCKSTEP_SEED: '7', LOCKSTEP_ON: 'sim' };
-    const args = ['run', '--origin', 'synthetic:messages=3', '--json'];
-    const { code, stdout } = await lockstep(args, undefined, env);
-    expect([code, JSON.parse(stdout)]).toMatchObject([
-      0,
-      {
-        ...{ driver: 'sim', seed: 7 },
-        replay: `${PROGRAM} run --on sim --origin synthetic:messages=3 --seed 7`,
-      },
-    ]);
-  });
+  it(
+    'a variable stands for a flag, and the command that is printed plays the same',
+    { tags: 'slow' },
+    async () => {
+      const env = { LOCKSTEP_SEED: '7', LOCKSTEP_ON: 'sim' };
+      const args = ['run', '--origin', 'synthetic:messages=3', '--json'];
+      const { code, stdout } = await lockstep(args, undefined, env);
+      expect([code, JSON.parse(stdout)]).toMatchObject([
+        0,
+        {
+          ...{ driver: 'sim', seed: 7 },
+          replay: `${PROGRAM} run --on sim --origin synthetic:messages=3 --seed 7`,
+        },
+      ]);
+    },
+  );
 });
 
 describe('command line: run', () => {
@@ -218,7 +222,7 @@ describe('command line: run', () => {
     },
   );
 
-  it('a scenario from standard input', async () => {
+  it('a scenario from standard input', { tags: 'slow' }, async () => {
     const main = 'node dist/src/cli/main.js';
     const { stdout } = await shell(`${main} scenarios tail-gap | ${main} run - --on sim --quiet`);
     expect(stdout).toBe('held: nothing lost, no stall\n');
@@ -236,6 +240,7 @@ describe('command line: run', () => {
 
   it.runIf(existsSync('/dev/full'))(
     'output that cannot be written: one line, exit 70',
+    { tags: 'slow' },
     async () => {
       const main = 'node dist/src/cli/main.js';
       const run = `${main} run --on sim --origin synthetic:messages=100`;

@@ -21,25 +21,29 @@ async function farm(seeds: number): Promise<{ code: number | null; summary: Farm
   return { code, summary: JSON.parse(stdout) as FarmSummary };
 }
 
-it('finds its planted fault, keeps the failures, and replays them first the next time', async () => {
-  const file = join(dir, 'kept', 'kept-a-leader-that-freezes-stalled.yaml');
-  const planted = { found: 1, missed: [] };
-  const stalled = { verdict: 'stalled', property: 'stalled' };
-  const first = await farm(2);
-  expect(first).toMatchObject({ code: 3, summary: { seeds: 2, failed: [{ seed: 2 }] } });
-  expect(first.summary.farm).toMatchObject({
-    ...{ planted, failures: { stalled: 1 } },
-    kept: [{ file, seed: 2, isNew: true, failure: stalled }],
-  });
-  const next = await farm(1);
-  expect(next).toMatchObject({ code: 3, summary: { seeds: 1, failed: [] } });
-  expect(next.summary.farm.kept).toMatchObject([{ file, isNew: false, failure: stalled }]);
-  // As a later version would play it.
-  writeFileSync(file, readFileSync(file, 'utf8').replace('285ms', '10s'));
-  const mended = await farm(1);
-  expect(mended).toMatchObject({ code: 0, summary: { verdict: 'held', farm: { planted } } });
-  expect(mended.summary.farm.kept).toMatchObject([{ file, seed: 2, failure: null }]);
-});
+it(
+  'finds its planted fault, keeps the failures, and replays them first the next time',
+  { tags: 'slow' },
+  async () => {
+    const file = join(dir, 'kept', 'kept-a-leader-that-freezes-stalled.yaml');
+    const planted = { found: 1, missed: [] };
+    const stalled = { verdict: 'stalled', property: 'stalled' };
+    const first = await farm(2);
+    expect(first).toMatchObject({ code: 3, summary: { seeds: 2, failed: [{ seed: 2 }] } });
+    expect(first.summary.farm).toMatchObject({
+      ...{ planted, failures: { stalled: 1 } },
+      kept: [{ file, seed: 2, isNew: true, failure: stalled }],
+    });
+    const next = await farm(1);
+    expect(next).toMatchObject({ code: 3, summary: { seeds: 1, failed: [] } });
+    expect(next.summary.farm.kept).toMatchObject([{ file, isNew: false, failure: stalled }]);
+    // As a later version would play it.
+    writeFileSync(file, readFileSync(file, 'utf8').replace('285ms', '10s'));
+    const mended = await farm(1);
+    expect(mended).toMatchObject({ code: 0, summary: { verdict: 'held', farm: { planted } } });
+    expect(mended.summary.farm.kept).toMatchObject([{ file, seed: 2, failure: null }]);
+  },
+);
 
 it.each([
   [['--for', '8h'], '--for: give --keep DIR, the folder for failed runs'],

@@ -39,7 +39,7 @@ function commandsOf(command: Command): Command[] {
 }
 
 describe('docs/start.md', () => {
-  it('the scenario fails as the page shows it', async () => {
+  it('the scenario fails as the page shows it', { tags: 'slow' }, async () => {
     const scenario = /```yaml\n(.*?)```/s.exec(PAGE)![1]!;
     const shown = /\$ npx lockstep run strict\.yaml --on sim\n(.*?)```/s.exec(PAGE)![1]!;
     const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));

@@ -120,41 +120,51 @@ describe('command line: sweep', () => {
     expect(replaySeed(asked, 7)).toBe(`${PROGRAM} sweep --focus elections --seeds 1 --seed 7`);
   });
 
-  it('a scenario: each seed plays it, on drawn conditions, with the constants of a server', async () => {
-    const sim = ['--conditions', 'drawn', '--timing', 'nats-2.15'];
-    const args = ['sweep', HELD, '--seeds', '3', ...sim, '--check-determinism'];
-    const { code, stdout } = await lockstepHere([...args, '--json']);
-    expect(code).toBe(0);
-    const { seeds, coverage, asked } = JSON.parse(stdout) as SweepSummary;
-    expect(seeds).toBe(3);
-    expect(Object.keys(coverage).every((cell) => /^leader:\w+:stepDown$/.test(cell))).toBe(true);
-    expect(asked).toMatchObject({ scenario: HELD, conditions: 'drawn', checkDeterminism: true });
-    expect(replaySeed(asked, 2)).toContain(' --conditions drawn --timing nats-2.15 ');
-  });
+  it(
+    'a scenario: each seed plays it, on drawn conditions, with the constants of a server',
+    { tags: 'slow' },
+    async () => {
+      const sim = ['--conditions', 'drawn', '--timing', 'nats-2.15'];
+      const args = ['sweep', HELD, '--seeds', '3', ...sim, '--check-determinism'];
+      const { code, stdout } = await lockstepHere([...args, '--json']);
+      expect(code).toBe(0);
+      const { seeds, coverage, asked } = JSON.parse(stdout) as SweepSummary;
+      expect(seeds).toBe(3);
+      expect(Object.keys(coverage).every((cell) => /^leader:\w+:stepDown$/.test(cell))).toBe(true);
+      expect(asked).toMatchObject({ scenario: HELD, conditions: 'drawn', checkDeterminism: true });
+      expect(replaySeed(asked, 2)).toContain(' --conditions drawn --timing nats-2.15 ');
+    },
+  );
 
-  it('ends at the first finding, with its replay, its events and a JUnit report', async () => {
-    const out = join(dir, 'out');
-    const junit = join(dir, 'junit.xml');
-    const files = ['--junit', junit, '--out-dir', out];
-    const args = ['sweep', STALLED, '--seeds', '9', '--seed', '5', ...files, '--json'];
-    const { code, stdout } = await lockstepHere(args);
-    expect(code).toBe(3);
-    const summary = JSON.parse(stdout) as SweepSummary;
-    expect({ ...summary.failed[0], text: '' }).toEqual({
-      seed: 5,
-      verdict: 'stalled',
-      property: 'stalled',
-      text: '',
-      replay: `${PROGRAM} sweep ${STALLED} --seeds 1 --seed 5`,
-    });
-    expect([summary.seeds, summary.ended]).toEqual([1, 'failure']);
-    expect(readdirSync(out).sort()).toEqual(['seed-5.html', 'seed-5.ndjson', 'summary.json']);
-    expect(JSON.parse(readFileSync(join(out, 'summary.json'), 'utf8'))).toEqual(summary);
-    const events = readFileSync(join(out, 'seed-5.ndjson'), 'utf8').trimEnd().split('\n');
-    const kinds = events.map((line) => (JSON.parse(line) as { kind: string }).kind);
-    expect(kinds.filter((kind) => kind === 'fault')).toHaveLength(1);
-    expect(readFileSync(junit, 'utf8')).toContain('<testcase classname="lockstep" name="seed 5">');
-  });
+  it(
+    'ends at the first finding, with its replay, its events and a JUnit report',
+    { tags: 'slow' },
+    async () => {
+      const out = join(dir, 'out');
+      const junit = join(dir, 'junit.xml');
+      const files = ['--junit', junit, '--out-dir', out];
+      const args = ['sweep', STALLED, '--seeds', '9', '--seed', '5', ...files, '--json'];
+      const { code, stdout } = await lockstepHere(args);
+      expect(code).toBe(3);
+      const summary = JSON.parse(stdout) as SweepSummary;
+      expect({ ...summary.failed[0], text: '' }).toEqual({
+        seed: 5,
+        verdict: 'stalled',
+        property: 'stalled',
+        text: '',
+        replay: `${PROGRAM} sweep ${STALLED} --seeds 1 --seed 5`,
+      });
+      expect([summary.seeds, summary.ended]).toEqual([1, 'failure']);
+      expect(readdirSync(out).sort()).toEqual(['seed-5.html', 'seed-5.ndjson', 'summary.json']);
+      expect(JSON.parse(readFileSync(join(out, 'summary.json'), 'utf8'))).toEqual(summary);
+      const events = readFileSync(join(out, 'seed-5.ndjson'), 'utf8').trimEnd().split('\n');
+      const kinds = events.map((line) => (JSON.parse(line) as { kind: string }).kind);
+      expect(kinds.filter((kind) => kind === 'fault')).toHaveLength(1);
+      expect(readFileSync(junit, 'utf8')).toContain(
+        '<testcase classname="lockstep" name="seed 5">',
+      );
+    },
+  );
 
   it(
     '--shrink makes the seed of a scenario small and writes that down as a scenario',

@@ -113,14 +113,18 @@ describe('fast-check: scenarios', () => {
         faults.some((fault) => `${fault.kill ?? fault.freeze}`.startsWith('follower')),
       { replicas: 3, faults: [{ kill: 'follower', at: '0ms' }] },
     ],
-  ])('shrunk to the least of each set, whatever the seed: %s', (_, fails, expected) => {
-    const drawn = scenarioArbitrary({ replicas: [1, 3, 5, 7] });
-    for (let seed = 1; seed <= 40; seed++) {
-      const holds = fc.property(drawn, (each) => !fails(each));
-      const { counterexample } = fc.check(holds, { seed, numRuns: 200 });
-      expect(counterexample?.[0], `seed ${seed}`).toMatchObject(expected);
-    }
-  });
+  ])(
+    'shrunk to the least of each set, whatever the seed: %s',
+    { tags: 'slow' },
+    (_, fails, expected) => {
+      const drawn = scenarioArbitrary({ replicas: [1, 3, 5, 7] });
+      for (let seed = 1; seed <= 40; seed++) {
+        const holds = fc.property(drawn, (each) => !fails(each));
+        const { counterexample } = fc.check(holds, { seed, numRuns: 200 });
+        expect(counterexample?.[0], `seed ${seed}`).toMatchObject(expected);
+      }
+    },
+  );
 
   it('drawn scenarios hold', { tags: 'slow' }, async () => {
     await fc.assert(

@@ -33,8 +33,8 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
       },
       {
         file: STORE,
-        find: '!== KIND_MESSAGE || expectedOf(view, at) !== before + count',
-        replace: '!== KIND_MESSAGE || expectedOf(view, at) < before + count',
+        find: 'KIND_MESSAGE, before + count)',
+        replace: 'KIND_MESSAGE, Math.max(expectedOf(view, at), before + count))',
       },
     ],
     fires: [...UNLIKE_ORIGIN, 'frames followed'],

@@ -132,7 +132,7 @@ describe('a signal', () => {
     await vi.waitUntil(() => hanging.clients === 0);
   });
 
-  it('ends a request that is not answered', async () => {
+  it('ends a request that is not answered', { tags: 'slow' }, async () => {
     await using server = await Turnstile.open('in');
     const signal = new AbortController();
     const settings = settingsOf([server], 60_000);

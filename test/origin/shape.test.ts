@@ -68,7 +68,7 @@ describe('origin: shape', () => {
 });
 
 describe('origin: content with gaps by the hundred thousand', () => {
-  it('messages are made as they are asked for, the same as all at once', () => {
+  it('messages are made as they are asked for, the same as all at once', { tags: 'slow' }, () => {
     const gaps = Array.from({ length: 100_001 }, (_, at) => ({
       first: 2 * at + 2,
       last: 2 * at + 2,

@@ -108,25 +108,29 @@ describe('schema and program', () => {
     expect([refusalOf(raw) === null, validate(raw)]).toEqual([false, false]);
   });
 
-  it('drawn input: the program is stricter only where a schema cannot express the rule', () => {
-    const tally = { taken: 0, refused: 0, unsayable: 0 };
-    fc.assert(
-      fc.property(likely, (drawn) => {
-        const raw: unknown = JSON.parse(JSON.stringify(drawn, plainValue));
-        const refusal = refusalOf(raw);
-        const isValid = validate(raw);
-        if (refusal === null) expect([isValid, validate.errors]).toEqual([true, null]);
-        else if (isValid)
-          expect(
-            UNSAYABLE.some((why) => why.test(refusal)),
-            refusal,
-          ).toBe(true);
-        tally[refusal === null ? 'taken' : isValid ? 'unsayable' : 'refused']++;
-      }),
-      { numRuns: 1_000, seed: 1 },
-    );
-    expect(Math.min(tally.taken, tally.refused, tally.unsayable)).toBeGreaterThan(20);
-  });
+  it(
+    'drawn input: the program is stricter only where a schema cannot express the rule',
+    { tags: 'slow' },
+    () => {
+      const tally = { taken: 0, refused: 0, unsayable: 0 };
+      fc.assert(
+        fc.property(likely, (drawn) => {
+          const raw: unknown = JSON.parse(JSON.stringify(drawn, plainValue));
+          const refusal = refusalOf(raw);
+          const isValid = validate(raw);
+          if (refusal === null) expect([isValid, validate.errors]).toEqual([true, null]);
+          else if (isValid)
+            expect(
+              UNSAYABLE.some((why) => why.test(refusal)),
+              refusal,
+            ).toBe(true);
+          tally[refusal === null ? 'taken' : isValid ? 'unsayable' : 'refused']++;
+        }),
+        { numRuns: 1_000, seed: 1 },
+      );
+      expect(Math.min(tally.taken, tally.refused, tally.unsayable)).toBeGreaterThan(20);
+    },
+  );
 });
 
 function plainValue(_key: string, value: unknown): unknown {

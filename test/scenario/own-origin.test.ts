@@ -60,6 +60,7 @@ describe('scenario: an origin of the user', () => {
 
   it.each([simDriver, threadsDriver])(
     'played on $name, with faults that change its content',
+    { tags: 'slow' },
     async (driver) => {
       const plan = planOf('played', MIXED, {
         ...{ options: { first: 100, count: 2_000 }, rate: 10_000 },

@@ -61,7 +61,7 @@ describe('sim: demanded faults', () => {
       { faults: [{ id: 'f', link: 'isolate:r2', duplicate: 1e-6, at: '100ms', for: '10ms' }] },
       'link (f) was uncovered: armed, and nothing came that it could have struck',
     ],
-  ])('%s', async (_, scenario, text) => {
+  ])('%s', { tags: 'slow' }, async (_, scenario, text) => {
     const { summary, reasons } = await playOnSim(planOf({ origin: LOAD, ...scenario }));
     expect([summary.verdict, reasons.length]).toEqual(['uncovered', 1]);
     expect(reasons[0]!.text.startsWith(text)).toBe(true);

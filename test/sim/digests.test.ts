@@ -43,6 +43,7 @@ describe('sim: digests', () => {
 
   it.each([[['--write']], [['--write', ' ']], [['--wrote', 'why']], [['--write', 'why', 'not']]])(
     'refused, and nothing written: %j',
+    { tags: 'slow' },
     (args) => {
       const before = readFileSync(FILE, 'utf8');
       const { code, stderr } = digests(...args);

@@ -129,18 +129,22 @@ describe('sim: driver: clusters', () => {
     },
   );
 
-  it.each(['conductor', 'timers', 'both'])('elects by %s after a step-down', async (election) => {
-    const { summary, reasons } = await playOnSim(
-      planOf({
-        ...LOAD,
-        election,
-        faults: [{ stepDown: 'leader', to: 'none', when: { applied: 500 } }],
-        expect: { covered: ['stepDown'] },
-      }),
-    );
-    expect(reasons).toEqual([]);
-    expect(summary.leadership.elections).toBeGreaterThanOrEqual(2);
-  });
+  it.each(['conductor', 'timers', 'both'])(
+    'elects by %s after a step-down',
+    { tags: 'slow' },
+    async (election) => {
+      const { summary, reasons } = await playOnSim(
+        planOf({
+          ...LOAD,
+          election,
+          faults: [{ stepDown: 'leader', to: 'none', when: { applied: 500 } }],
+          expect: { covered: ['stepDown'] },
+        }),
+      );
+      expect(reasons).toEqual([]);
+      expect(summary.leadership.elections).toBeGreaterThanOrEqual(2);
+    },
+  );
 
   it.each(['entries', 'range'])('skips by %s', async (skip) => {
     const gaps = [{ after: 5, count: 20_001 }];

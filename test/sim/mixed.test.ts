@@ -35,7 +35,7 @@ describe('sim: mixed faults', () => {
     expect([...struck].sort()).toEqual([...DRAWN_KINDS].sort());
   });
 
-  it('the same seed gives the same summary', async () => {
+  it('the same seed gives the same summary', { tags: 'slow' }, async () => {
     const [one, other] = [await playSeed(12), await playSeed(12)];
     expect(one.summary).toEqual(other.summary);
   });

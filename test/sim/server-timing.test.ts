@@ -38,7 +38,7 @@ describe('sim: the constants of a server', () => {
     }
   });
 
-  it('a follower that was cut off catches up with the next message', async () => {
+  it('a follower that was cut off catches up with the next message', { tags: 'slow' }, async () => {
     const cut = await struckBy({ partition: 'r1+r2/r3', for: '3s' });
     const caughtUpMs = cut.map((fault) => fault.caughtUpMs!);
     expect(Math.min(...caughtUpMs)).toBeGreaterThan(3_000);

@@ -197,17 +197,21 @@ describe('sim: shrink: runs', () => {
     expect(await linesOf(stated)).toEqual(await linesOf(BLOCKED));
   });
 
-  it('a message that no mirror can store -> no event at all is needed', async () => {
-    const shrunk = await shrinkScenario(BLOCKED, OPTIONS);
-    expect(shrunk).toMatchObject({
-      failure: { verdict: 'stalled', property: 'catch-up' },
-      events: { to: 0 },
-      end: 'minimal',
-      scenario: { replicas: 1, sim: { tuning: BLOCKED.sim!.tuning } },
-    });
-    expect(shrunk!.scenario.sim).not.toHaveProperty('conditions');
-    expect(shrunk!.events.from).toBeGreaterThan(8);
-  });
+  it(
+    'a message that no mirror can store -> no event at all is needed',
+    { tags: 'slow' },
+    async () => {
+      const shrunk = await shrinkScenario(BLOCKED, OPTIONS);
+      expect(shrunk).toMatchObject({
+        failure: { verdict: 'stalled', property: 'catch-up' },
+        events: { to: 0 },
+        end: 'minimal',
+        scenario: { replicas: 1, sim: { tuning: BLOCKED.sim!.tuning } },
+      });
+      expect(shrunk!.scenario.sim).not.toHaveProperty('conditions');
+      expect(shrunk!.events.from).toBeGreaterThan(8);
+    },
+  );
 
   it(
     'a refusal after a change of leader -> one fault for each, nothing else',

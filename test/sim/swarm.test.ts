@@ -44,21 +44,25 @@ describe('sim: swarm: seeds', () => {
     expect(drawSwarm(3)).not.toEqual(drawSwarm(4));
   });
 
-  it('a focus -> its kinds of fault alone; none asked -> all of them come up', () => {
-    const seeds = Array.from({ length: 60 }, (_, at) => at + 1);
-    const strange = FOCUSES.flatMap((focus) => {
-      const { chances } = LEANINGS[focus];
-      const drawn: string[] = chances === undefined ? DRAWN_KINDS : Object.keys(chances);
-      const faults = seeds.flatMap((seed) => drawnPlan(drawSwarm(seed, { focus })).faults);
-      return faults.map(({ action }) => action.kind).filter((kind) => !drawn.includes(kind));
-    });
-    expect(strange).toEqual([]);
-    const same = (focus: SwarmFocus) => (seed: number) =>
-      isDeepStrictEqual(drawSwarm(seed, { focus }), drawSwarm(seed));
-    const counts = FOCUSES.map((focus) => seeds.filter(same(focus)).length);
-    expect(counts.filter((count) => count < 3)).toEqual([]);
-    expect(seeds.filter((seed) => !FOCUSES.some((focus) => same(focus)(seed)))).toEqual([]);
-  });
+  it(
+    'a focus -> its kinds of fault alone; none asked -> all of them come up',
+    { tags: 'slow' },
+    () => {
+      const seeds = Array.from({ length: 60 }, (_, at) => at + 1);
+      const strange = FOCUSES.flatMap((focus) => {
+        const { chances } = LEANINGS[focus];
+        const drawn: string[] = chances === undefined ? DRAWN_KINDS : Object.keys(chances);
+        const faults = seeds.flatMap((seed) => drawnPlan(drawSwarm(seed, { focus })).faults);
+        return faults.map(({ action }) => action.kind).filter((kind) => !drawn.includes(kind));
+      });
+      expect(strange).toEqual([]);
+      const same = (focus: SwarmFocus) => (seed: number) =>
+        isDeepStrictEqual(drawSwarm(seed, { focus }), drawSwarm(seed));
+      const counts = FOCUSES.map((focus) => seeds.filter(same(focus)).length);
+      expect(counts.filter((count) => count < 3)).toEqual([]);
+      expect(seeds.filter((seed) => !FOCUSES.some((focus) => same(focus)(seed)))).toEqual([]);
+    },
+  );
 
   it('one fault less -> nothing before it changes', async () => {
     const seed = 17;

@@ -33,18 +33,26 @@ describe('sim: words: members that come back', () => {
     ['failWriteOnce', 'a write failed once'],
     ['failSync', 'a sync failed'],
     ['tornTail', 'the power went'],
-  ])('%s: ended, back from its journal, and level with the others', async (kind, reason) => {
-    const run = await played({
-      faults: [{ id: 'f', [kind]: 'leader', at: '100ms', restartAfter: '150ms' }],
-      expect: { covered: [kind] },
-    });
-    expect(told(run)).toEqual({
-      reasons: [],
-      faults: [`${kind} r1: installed`].map((text) => text.replace('r1', struck(run))),
-      caughtUp: ['r1', 'r2', 'r3'],
-    });
-    expect(steps(run)).toEqual(['f installed', `${struck(run)} ended by f: ${reason}`, 'f healed']);
-  });
+  ])(
+    '%s: ended, back from its journal, and level with the others',
+    { tags: 'slow' },
+    async (kind, reason) => {
+      const run = await played({
+        faults: [{ id: 'f', [kind]: 'leader', at: '100ms', restartAfter: '150ms' }],
+        expect: { covered: [kind] },
+      });
+      expect(told(run)).toEqual({
+        reasons: [],
+        faults: [`${kind} r1: installed`].map((text) => text.replace('r1', struck(run))),
+        caughtUp: ['r1', 'r2', 'r3'],
+      });
+      expect(steps(run)).toEqual([
+        'f installed',
+        `${struck(run)} ended by f: ${reason}`,
+        'f healed',
+      ]);
+    },
+  );
 
   it.each(['leader', 'follower'])(
     'a full disk of a %s: the others continue without it',

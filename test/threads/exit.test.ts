@@ -28,7 +28,7 @@ it.each<[string, (event: ClusterEvent) => boolean]>([
     'as everything is mirrored: the run is not over before it is told',
     (event) => event.kind === 'progress' && event.slot === 'r3' && event.last === 2_001,
   ],
-])('the run is not held by the others: %s', async (_, isTime) => {
+])('the run is not held by the others: %s', { tags: 'slow' }, async (_, isTime) => {
   const { summary, reasons } = await playedWithout(isTime);
   expect([summary.verdict, reasons[0]]).toEqual([
     'harness',

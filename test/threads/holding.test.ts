@@ -55,21 +55,25 @@ describe('a member that does not answer', { tags: 'slow' }, () => {
   });
 });
 
-it('a step-down of a follower waits until it leads, even if it is demanded', async () => {
-  const { summary, events } = await playOnThreads({
-    origin: PACED,
-    faults: [{ stepDown: 'r3', when: { applied: 10 } }],
-    expect: { covered: ['stepDown'] },
-  });
-  const led = events.some(
-    (event) =>
-      event.kind === 'replica' &&
-      event.slot === 'r3' &&
-      event.event.kind === 'role' &&
-      event.event.role === 'leader',
-  );
-  expect(summary.verdict).toBe(led ? 'held' : 'uncovered');
-});
+it(
+  'a step-down of a follower waits until it leads, even if it is demanded',
+  { tags: 'slow' },
+  async () => {
+    const { summary, events } = await playOnThreads({
+      origin: PACED,
+      faults: [{ stepDown: 'r3', when: { applied: 10 } }],
+      expect: { covered: ['stepDown'] },
+    });
+    const led = events.some(
+      (event) =>
+        event.kind === 'replica' &&
+        event.slot === 'r3' &&
+        event.event.kind === 'role' &&
+        event.event.role === 'leader',
+    );
+    expect(summary.verdict).toBe(led ? 'held' : 'uncovered');
+  },
+);
 
 it(
   'a freeze explains that its member is late: a stall stays a stall',

@@ -16,7 +16,7 @@ import { purityFaults, seedFaults } from './purity.js';
 import { shapeFaults, textFaults } from './shape.js';
 import { load, type SourceFile } from './source.js';
 
-describe('tidy: the tree', () => {
+describe('tidy: the tree', { tags: 'slow' }, () => {
   const product = load('src', 'workers');
   const beside = load('test', 'examples', 'bench');
   const programs = beside.filter(({ path }) =>

@@ -91,7 +91,7 @@ describe('vitest: missing awaits', () => {
     expect(stack).toMatch(/^Error: toHaveElected: failed\n[^]*\n +at [^\n]*fixture\.test\.ts:\d/);
   });
 
-  it('each is reported in one line, with its result', async ({ task }) => {
+  it('each is reported in one line, with its result', { tags: 'slow' }, async ({ task }) => {
     await using cluster = await startCluster({ on: 'sim' });
     watch(task, cluster.waits);
     const never = { applied: 1e6 };
