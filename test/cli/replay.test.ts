@@ -38,7 +38,7 @@ function options(into: OutputFolder | null, limitMs: number): Parameters<typeof 
 }
 
 describe('cli: replay', () => {
-  it('shrinking a plan writes a file of it and gives the command', { tags: 'slow' }, async () => {
+  it('shrinking a plan writes a file of it and gives the command', async () => {
     using into = await folder();
     const written = await writeReplay(STALLS, options(into, 60_000));
     expect(written).toMatchObject({
