@@ -5,8 +5,8 @@
 
 export class Pace {
   readonly #rate: number | null;
-  /** When the first delivery was made, and the number of the message that it began with. */
   #published = Number.POSITIVE_INFINITY;
+  /** When the first delivery was made, and the number of the message that it began with. */
   #from: { readonly ms: number; readonly number: number } | null = null;
 
   /** @param rate  messages a second; null: everything exists already */
@@ -17,6 +17,11 @@ export class Pace {
   /** Messages from this number on do not exist before this is called again. */
   publishUpTo(number: number): void {
     this.#published = number;
+  }
+
+  /** The number of the first message that is held back. */
+  get published(): number {
+    return this.#published;
   }
 
   /** Not held back; the rate may still keep it. */

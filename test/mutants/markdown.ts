@@ -80,7 +80,7 @@ export function markdownOf(
 
 /** What the table comes to as a whole. */
 function summaryOf(hunted: readonly Outcome[]): string[] {
-  const swept = hunted.filter(({ killed, bases }) => killed === bases && bases > 0);
+  const swept = hunted.filter(({ killed, bases, seeds }) => killed === bases && seeds !== null);
   const shrinks = hunted.flatMap(({ shrunk }) => shrunk ?? []);
   const seconds = median(shrinks.map(({ cpuMs }) => cpuMs.median / 1_000));
   const took = `Shrinking a kill took ${seconds.toFixed(1)} CPU seconds`;
@@ -115,8 +115,8 @@ function heldOutOf({ outcomes }: Result): string[] {
   return [
     '## Held out',
     '',
-    'The bugs U were chosen without a look at the sweep, and the sweep was tuned without them.',
-    '[held-out.json](held-out.json) is their first measurement, as this command printed it:',
+    'The bugs U were chosen without a look at the sweep, and the sweep had not seen them.',
+    '[held-out.json](held-out.json) is their first measurement, at commit 8c1782d:',
     '',
     '```',
     'npm run mutants -- --only U --alone 60s --cores 1 --json',
@@ -124,9 +124,14 @@ function heldOutOf({ outcomes }: Result): string[] {
     '',
     `The sweep alone found **${seconds.length} of ${outcomes.length}** within 60 CPU seconds each:`,
     `the median after ${middle} s, the slowest after ${most} s. By chance, U19 and U26 have the`,
-    'same effects as L18 and L19, on which it was tuned. It missed:',
+    'same effects as L18 and L19, on which it was tuned. The goal was 36. It missed:',
     '',
     ...missed.map(({ id, title }) => `- ${id}: ${title}`),
+    '',
+    'No invariant looked at the effects of U27, U35 and U37. No drawn run reopened a mirror that had',
+    'caught up (U28), had more than six gaps (U34), or skipped single sequences above 2^32 (U40).',
+    'The sweep of the table below has been tuned on these, so that table is not a blind measurement.',
+    'U40 is left to its test: some runs that start at 2^32 and skip by entries do not end in minutes.',
     '',
   ];
 }

@@ -46,6 +46,8 @@ const GAP_COUNTS = [1, 2, 7, 300, 1_000, 9_999, 10_000, 10_001, 25_000];
 const RANGE_GAP_COUNTS = [...GAP_COUNTS, 0x7fff_ffc0, 0xffff_ffc0, 1e12];
 /** For small batches: there a larger gap makes more entries and shows nothing new. */
 const SMALL_GAP_COUNTS = [1, 2, 7, 14, 101];
+/** More gaps than a store has room for at first. */
+const MANY_GAPS = 40;
 const BATCH_COUNTS = [1, 2, 7, 100, 10_000];
 const SMALL_BATCH = 1_000;
 /** Bytes of a message beyond its payload: subject, headers and padding. */
@@ -116,14 +118,16 @@ function drawOrigin(
   const messages = prng.between('messages', 20, prng.pick('most', MESSAGES_MAX));
   const gaps: { after: number; count: number }[] = [];
   const { gapsMin, gapsMax, floods } = of.leaning;
-  const wanted = prng.between('gaps', gapsMin, gapsMax);
+  const hasMany = prng.fork('many gaps').chance('many', 1, 16);
+  const wanted = hasMany ? MANY_GAPS : prng.between('gaps', gapsMin, gapsMax);
+  const apart = hasMany ? Math.ceil(messages / MANY_GAPS) : Math.floor(messages / 3);
   let after = 0;
   for (let gap = 0; gap < wanted; gap++) {
     // Some gaps begin the stream, or leave a single message between them.
-    const farthest = prng.chance('near', 1, 4) ? 1 : Math.floor(messages / 3);
+    const farthest = prng.chance('near', 1, 4) ? 1 : apart;
     after += prng.between('after', gap === 0 ? 0 : 1, farthest);
     if (after > messages) break;
-    gaps.push({ after, count: prng.pick('count', of.gapCounts) });
+    gaps.push({ after, count: prng.pick('count', hasMany ? SMALL_GAP_COUNTS : of.gapCounts) });
   }
   // Most runs deliver over the whole phase, so that faults strike under load.
   const paced = Math.max(1, Math.floor((messages * 1_100) / of.safetyMs));
