@@ -5,9 +5,9 @@
 import { appendFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { LockstepError } from '../base/errors.js';
+import { workerFile, workerFlags } from '../files/workers.js';
 import { STOP_WITHIN_MS } from '../nats/servers/owned-process.js';
 import { poll, settlesWithin } from '../nats/waits.js';
-import { workerFile } from '../threads/mesh.js';
 import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
 
 const FREEZING = { withinMs: 10_000, everyMs: 1 };
@@ -26,6 +26,7 @@ export class OwnedThread {
     const write = (text: string | Uint8Array): void => appendFileSync(log, text);
     write('');
     this.#worker = new Worker(workerFile('service'), {
+      ...workerFlags(),
       workerData,
       env,
       stdout: true,

@@ -8,6 +8,7 @@ import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worke
 import { invariant, toErrorData } from '../base/errors.js';
 import { REPLICAS_MAX } from '../base/limits.js';
 import { foundersOf, type Member, type Slot } from '../base/member.js';
+import { workerFile } from '../files/workers.js';
 import { furthestSeen } from '../scenario/arms.js';
 import { FaultBudget } from '../scenario/budget.js';
 import { revealed } from '../scenario/connection.js';
@@ -23,7 +24,7 @@ import { CALL_DEADLINE_MS, ControlledWorker } from './control.js';
 import { Injector } from './injector.js';
 import { Journals } from './journals.js';
 import { Lives } from './lives.js';
-import { meshOf, workerFile, type PeerPort } from './mesh.js';
+import { meshOf, type PeerPort } from './mesh.js';
 import { posted } from './posted-plan.js';
 import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
 import { Pulse } from './pulse.js';

@@ -6,6 +6,7 @@ import { Worker, type Transferable, type WorkerOptions } from 'node:worker_threa
 import * as Comlink from 'comlink/dist/esm/comlink.mjs';
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs';
 import { LockstepError, type Reply } from '../base/errors.js';
+import { workerFlags } from '../files/workers.js';
 
 /** For a call that has no work of its own to wait for. */
 export const CALL_DEADLINE_MS = 10_000;
@@ -37,7 +38,7 @@ export class ControlledWorker<T extends object> {
 
   constructor(name: string, file: URL, options: WorkerOptions = {}) {
     this.name = name;
-    this.#worker = new Worker(file, { ...options, name });
+    this.#worker = new Worker(file, { ...workerFlags(), ...options, name });
     this.#remote = Comlink.wrap<T>(nodeEndpoint(this.#worker));
     this.#worker.on('error', (error) => {
       this.#error = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -1,8 +1,5 @@
-/** The parts of a cluster of threads: the built worker files, and a port for each pair. */
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+/** A port for each pair of members. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { LockstepError } from '../base/errors.js';
 import type { Member } from '../base/member.js';
 
 /** One end of the port to a peer. */
@@ -22,12 +19,4 @@ export function meshOf(members: readonly Member[]): PeerPort[][] {
     });
   });
   return ends;
-}
-
-/** The compiled worker, even if this file itself runs from its source (under a test runner). */
-export function workerFile(name: 'replica' | 'origin' | 'service'): URL {
-  const source = import.meta.url.endsWith('.ts');
-  const file = new URL(`${source ? '../../dist' : '../..'}/workers/${name}.js`, import.meta.url);
-  if (existsSync(fileURLToPath(file))) return file;
-  throw new LockstepError('harness', `worker ${name}.js is not built: npm run build`);
 }

@@ -2,10 +2,10 @@
 import type { WorkerOptions } from 'node:worker_threads';
 import { toErrorData } from '../base/errors.js';
 import { slotOf, type Member, type Slot } from '../base/member.js';
+import { workerFile } from '../files/workers.js';
 import { KINDS } from '../scenario/kind-rows.js';
 import { ControlledWorker } from './control.js';
 import { Lateness } from './lateness.js';
-import { workerFile } from './mesh.js';
 import type { ReplicaControl } from './protocol.js';
 
 export interface ReplicaHandle {

@@ -15,16 +15,9 @@ describe('readme', () => {
   it('the library example runs as it stands and holds', async () => {
     const example = EXAMPLE.exec(readFileSync(PAGE, 'utf8'))?.[1];
     expect(example).toBeDefined();
-    // Inside dist, so that the package's own name resolves to the build.
-    const dir = mkdtempSync(join('dist', 'readme-'));
-    try {
-      const file = join(dir, 'example.mjs');
-      writeFileSync(file, example!);
-      const { stdout } = await run(process.execPath, [file]);
-      expect(stdout).toMatch(/^held \d+(\.\d+)?\n$/);
-    } finally {
-      rmSync(dir, { recursive: true });
-    }
+    // Threads must not inherit this flag.
+    const { stdout } = await run(process.execPath, ['--input-type=module', '-e', example!]);
+    expect(stdout).toMatch(/^held \d+(\.\d+)?\n$/);
   });
 
   it('the library example compiles without our compiler settings', { tags: 'slow' }, () => {

@@ -40,10 +40,10 @@ const ARROWS: Readonly<Record<string, Arrows>> = {
   // Checks the recorded calls of a service's clients.
   history: { value: ['base', 'scenario', 'report'], type: [] },
   // The driver with worker threads.
-  threads: { value: [...DRIVEN, 'journal'], type: [] },
+  threads: { value: [...DRIVEN, 'journal', 'files'], type: [] },
   // The driver with virtual time, its invariants and sweeps.
-  sim: { value: [...DRIVEN, 'journal'], type: [] },
-  // Output folders and claims on them.
+  sim: { value: [...DRIVEN, 'journal', 'files'], type: [] },
+  // Output folders, claims on them, and the files of workers.
   files: { value: ['base'], type: [] },
   // Builds the HTML report.
   page: { value: ['base'], type: [] },

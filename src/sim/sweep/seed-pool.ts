@@ -3,10 +3,9 @@
  * that never ends), this is a fault of lockstep and never one of the cluster. It is reported with
  * the seeds that the thread played, and the other threads go on.
  */
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
-import { LockstepError, toErrorData } from '../../base/errors.js';
+import { toErrorData } from '../../base/errors.js';
+import { workerFile, workerFlags } from '../../files/workers.js';
 import type { SeedReport } from '../../verdict/sweep.js';
 import type { SweepSubject } from './seeds.js';
 import type { ShrunkScenario } from '../shrink/scenario.js';
@@ -60,7 +59,8 @@ export class SeedPool implements AsyncDisposable {
     this.#subject = subject;
     this.#shared = shared;
     this.#pool = new Piscina({
-      filename: (worker ?? workerFile()).href,
+      filename: (worker ?? workerFile('simulation')).href,
+      ...workerFlags(),
       // A pool that shares cores runs as many threads as it gets cores.
       minThreads: shared === undefined ? threads : 1,
       maxThreads: threads,
@@ -134,15 +134,4 @@ function lost(seed: number, how: string): SeedOutcome {
   const text = `its worker ended: ${how}`;
   const failure = { verdict: 'harness', property: 'worker', text } as const;
   return { report: { seed, failure, simulatedMs: 0, cells: {} }, trace: null };
-}
-
-/** The compiled worker, even if this file runs from its source (under a test runner). */
-function workerFile(): URL {
-  const source = import.meta.url.endsWith('.ts');
-  const file = new URL(
-    `${source ? '../../../dist' : '../../..'}/workers/simulation.js`,
-    import.meta.url,
-  );
-  if (existsSync(fileURLToPath(file))) return file;
-  throw new LockstepError('harness', 'worker simulation.js is not built: npm run build');
 }
