@@ -4,8 +4,7 @@
  *
  * Where a new test belongs:
  *
- * - It needs no thread, process or server: any folder of test/ that has the name of its source.
- * - It starts processes or a few threads: one of the folders in DRIVEN. Prefer the simulator.
+ * - It needs at most a process or a few threads: the folder of test/ with the name of its source.
  * - It plays clusters of threads: test/threads. One file at a time has the cores to itself.
  * - It needs real nats-servers for more than a moment: one of the folders in SERVERS.
  * - It takes more than a second of processor time: `it(title, { tags: 'slow' }, ...)`, and beside it
@@ -17,7 +16,6 @@
  */
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
-const DRIVEN = suites('cli', 'nats', 'conformance', 'vitest', 'examples');
 const THREADS = suites('threads');
 const SERVERS = suites('nats-driver', 'servers');
 
@@ -43,13 +41,9 @@ export default defineConfig({
     globalSetup: BUILD,
     maxWorkers: '100%',
     projects: [
-      project('pure', {
+      project('parallel', {
         include: ['test/**/*.test.ts'],
-        exclude: [...DRIVEN, ...THREADS, ...SERVERS],
-        sequence: { groupOrder: 0 },
-      }),
-      project('driven', {
-        include: DRIVEN,
+        exclude: [...THREADS, ...SERVERS],
         globalSetup: SKIP_NOTE,
         sequence: { groupOrder: 0 },
       }),
