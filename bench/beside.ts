@@ -14,7 +14,12 @@ export function mirrorBeside(setting: Setting): Group {
   const messages = setting.scaled(1e6);
   const ours = clusterRate('mirror', { messages, isSynced: false }, setting);
   const theirs = ratesOnServers({ ...WORK, messages }, ownServers(WORK), ['mirrored']);
-  return { runs: 5, measurements: [ours, theirs] };
+  const inMemory = ratesOnServers({ ...WORK, messages, storage: 'memory' }, ownServers(WORK), [
+    'mirrored',
+  ]);
+  const name = 'mirror in memory';
+  const figures = inMemory.figures.map((figure) => ({ ...figure, name }));
+  return { runs: 5, measurements: [ours, theirs, { ...inMemory, name, figures }] };
 }
 
 export function faultBeside(fault: string, runs: number, { hasher, isQuick }: Setting): Group {

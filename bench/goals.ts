@@ -27,10 +27,22 @@ type Goal = readonly [
 const BARE = 'bare threads';
 
 const GOALS: readonly Goal[] = [
-  ['mirror 1 million messages', 'mirror', { times: 30 }, ['nats-server', 'mirror', 'nats']],
+  [
+    'mirror 1 million messages',
+    'mirror',
+    { times: 30 },
+    ['nats-server', 'mirror', 'nats'],
+    ['with memory storage', 'mirror in memory', 'nats'],
+  ],
   ['mirror 4 million', 'in memory', 5e6, [BARE, 'in memory, bare']],
   ['2 million in deliveries of ten', 'in tens', 1.5e6, [BARE, 'in tens, bare']],
-  ['2 million with `sync: always`', 'on disk', 1.5e6, [BARE, 'on disk, bare']],
+  [
+    '2 million with `sync: always`',
+    'on disk',
+    1.5e6,
+    [BARE, 'on disk, bare'],
+    ['mimics', 'on disk, mimic'],
+  ],
   [
     'one commit in the leader, p50',
     'commit',
@@ -54,7 +66,7 @@ const GOALS: readonly Goal[] = [
     ['mimics', 'synced commit, mimic'],
   ],
   ['step-down to first message, p99 of 200', 'step-down p99', 20, ['its election', 'election p99']],
-  ['gap of 1 million as entries', 'entries', 100, [BARE, 'entries, bare']],
+  ['gap of 1 million as entries', 'entries', 100, ['bare threads that clone', 'entries, bare']],
   [
     'gap of 1 million as a range, cold',
     'range',

@@ -34,7 +34,7 @@ const GROUPS = new Map<string, (setting: Setting) => Group>([
   ['commits', commits],
   ['step-downs', stepDowns],
   ['main-job', mainJob],
-  ['step-down-beside', (setting) => faultBeside('step-down', 3, setting)],
+  ['step-down-beside', (setting) => faultBeside('step-down', 5, setting)],
   ['kill-beside', (setting) => faultBeside('kill', 1, setting)],
   ['tens', inTens],
   ['memory', inMemory],

@@ -31,7 +31,8 @@ export function inMemory(setting: Setting): Group {
 export function onDisk(setting: Setting): Group {
   const work = { messages: setting.scaled(2e6), isSynced: true };
   const bare = trioRate('on disk, bare', { ...BARE, ...work });
-  return { runs: 3, measurements: [clusterRate('on disk', work, setting), bare] };
+  const mimic = trioRate('on disk, mimic', { ...BARE, ...work, mimics: true });
+  return { runs: 3, measurements: [clusterRate('on disk', work, setting), bare, mimic] };
 }
 
 export function inTens({ scaled }: Setting): Group {
@@ -51,11 +52,11 @@ export function gaps(setting: Setting): Group {
   const count = setting.scaled(1e6);
   const asRecords = (skips: number): number => Math.ceil((skips * SKIP_BYTES) / RECORD_BYTES);
   const work = { ...BARE, messages: asRecords(count), delivery: asRecords(BATCH_COUNT_MAX) };
-  const what = 'as many bytes, in shared memory';
+  const what = 'as many bytes, cloned for each follower';
   const measurements = [
     gap('entries', 'entries', count),
     measure([{ name: 'entries, bare', unit: 'ms', what }], async (signal) => [
-      (await playTrio(work, signal)).allMs,
+      (await playTrio({ ...work, clones: true }, signal)).allMs,
     ]),
     gap('range', 'range', 1e6),
     gap('large range', 'range', 1e12),

@@ -27,7 +27,7 @@ function onBatch(port: MessagePort, take: (batch: BareBatch) => void): void {
     if (batch === null) return port.postMessage(null);
     const [from] = batch;
     let [, to, last] = batch;
-    while (!start.mimics && to - from < BATCH_BYTES_MAX) {
+    while (!start.mimics && !start.clones && to - from < BATCH_BYTES_MAX) {
       const next = receiveMessageOnPort(port);
       if (next === undefined) break;
       [, to, last] = next.message as BareBatch;
@@ -58,7 +58,8 @@ function lead(): void {
   };
   onBatch(start.origin, (batch) => {
     proposedMs = performance.now();
-    for (const { port } of start.peers) port.postMessage(batch);
+    const posted = start.clones ? [...batch, bytes.slice(batch[0], batch[1])] : batch;
+    for (const { port } of start.peers) port.postMessage(posted);
     if (start.mimics) start.origin.postMessage(null);
     keep(batch, () => {
       own = Math.max(own, batch[2]);

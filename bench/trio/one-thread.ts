@@ -13,12 +13,13 @@ import { MEMBERS } from './protocol.js';
 /** Virtual time for the election and the mirror's first request. */
 const OPENED_WITHIN_MS = 5_000;
 
-/** For each message: the time from its delivery until no replica has anything left to do. */
+/** For each message: the time from its proposal until the leader applied it. */
 function commitsMs(messages: number, hasher: Hasher): number[] {
   const queues = MEMBERS.map((): Message[] => []);
   const frames: OriginFrame[] = [];
   const commands: OriginCommand[] = [];
-  let nowMs = 0;
+  const times: number[] = [];
+  let [nowMs, proposedMs] = [0, 0];
   const nodes = MEMBERS.map((member, at) => {
     const host: ReplicaHost = new ReplicaHost(optionsOf(member, hasher), {
       now: () => nowMs,
@@ -27,7 +28,11 @@ function commitsMs(messages: number, hasher: Hasher): number[] {
       origin: (command) => command.type === 'open' && commands.push(command),
       recover: () => null,
       beforeAdvance: () => undefined,
-      report: () => undefined,
+      report: (event) => {
+        if (event.kind === 'propose') proposedMs = performance.now();
+        if (at === 0 && event.kind === 'apply' && event.stored > 0)
+          times.push(performance.now() - proposedMs);
+      },
     });
     const inbox: Inbox = {
       order: () => undefined,
@@ -47,12 +52,10 @@ function commitsMs(messages: number, hasher: Hasher): number[] {
     settle();
   }
   const feed = openedFeed(commands[0]!.opening, recordsOf(messages), (frame) => frames.push(frame));
-  const times = Array.from({ length: messages }, (_, after) => {
+  for (let after = 0; after < messages; after++) {
     feed(after, after + 1);
-    const beganMs = performance.now();
     settle();
-    return performance.now() - beganMs;
-  });
+  }
   const isWhole = nodes.every(({ host }) => host.replica.stored === messages);
   invariant(isWhole, 'every replica stored every message');
   return times;

@@ -18,6 +18,8 @@ export interface TrioStart {
   readonly folder: string | null;
   /** Whether bare threads post as many messages as replicas do, and sync in the thread pool. */
   readonly mimics: boolean;
+  /** Whether a bare leader posts a copy of the bytes, as a replica does with skips. */
+  readonly clones: boolean;
 }
 
 /** The last applied sequence, and the time since the leader's latest proposal. */

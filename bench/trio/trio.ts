@@ -21,6 +21,7 @@ export interface TrioWork {
   readonly window: number;
   readonly isSynced: boolean;
   readonly mimics?: boolean;
+  readonly clones?: boolean;
 }
 
 export interface TrioTimes {
@@ -48,6 +49,7 @@ export async function playTrio(work: TrioWork, asked: AbortSignal): Promise<Trio
         folder,
         last: work.messages,
         mimics: work.mimics ?? false,
+        clones: work.clones ?? false,
       } satisfies TrioStart,
       transferList: [origin, ...peers.map(({ port }) => port)],
     });

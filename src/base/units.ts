@@ -124,8 +124,9 @@ export function parseSize(where: string, text: unknown): number {
   const [, value = '', unit = ''] = /^(.*?)[ \u00a0\u202f]?([a-z]*)$/i.exec(written) ?? [];
   const bytes = SIZE.test(written) ? numberOf(value) * bytesOf(unit) : NaN;
   if (Number.isSafeInteger(bytes)) return bytes;
-  const isDecimal = /[0-9][ \u00a0\u202f]?[kmg]b?$/i.test(written);
-  const hint = isDecimal ? '; KB may mean 1000 or 1024 bytes' : meantNumber(text);
+  const prefix = /[0-9][ \u00a0\u202f]?([kmg])b?$/i.exec(written)?.[1]?.toUpperCase();
+  const meaning = prefix === 'K' ? '1000 or 1024 bytes' : 'a power of 1000 or of 1024';
+  const hint = prefix === undefined ? meantNumber(text) : `; ${prefix}B may mean ${meaning}`;
   throw usageError(where, text, `a size in bytes, such as 128 or 64KiB${hint}`);
 }
 

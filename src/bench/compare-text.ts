@@ -19,7 +19,7 @@ export function comparisonLines({ figures, ...found }: Comparison, path: string)
 
 function conclusion({ verdict, machineRatio, figures }: Comparison, path: string): string {
   if (verdict === 'notSlower') return `not slower than ${path}`;
-  if (!isSteady(machineRatio)) {
+  if (verdict === 'unclear' && !isSteady(machineRatio)) {
     const [times, how] = machineRatio < 1 ? [1 / machineRatio, 'slower'] : [machineRatio, 'faster'];
     return `unclear: the machine itself was ${short(times)} times ${how} than for ${path}`;
   }

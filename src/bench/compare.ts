@@ -7,7 +7,7 @@
 import { isRate, median } from './statistics.js';
 import type { BenchResult, Change, ComparedFigure, Comparison, Figure } from './types.js';
 
-/** How often a comparison of equal programs may find a difference, in any of its figures. */
+/** How often a comparison of equal programs may call any of its figures slower. */
 const CHANCE_MOST = 0.05;
 /** A smaller difference is not reported, however certain it is. */
 const RATIO_LEAST = 1.05;
@@ -39,8 +39,11 @@ export function compared(
     return { name, on, unit, ratio, change, before: was, now: is };
   });
   const machineRatio = median(before.machine.speed) / median(now.machine.speed);
+  const verdict = verdictOf(figures);
+  // A slower machine cannot explain good figures, nor a faster one bad figures.
+  const isDespite = verdict === (machineRatio < 1 ? 'notSlower' : 'slower');
   return {
-    verdict: isSteady(machineRatio) ? verdictOf(figures) : 'unclear',
+    verdict: isSteady(machineRatio) || isDespite ? verdict : 'unclear',
     machineRatio,
     figures,
   };

@@ -88,18 +88,24 @@ function frontierOf(marks: readonly Mark[]): Step[] {
   return steps;
 }
 
-/** Between two steps. A pause that began later has another reason: a busy machine. */
+/**
+ * A pause lasts while less than half of its load got through. A new leader applies the few messages
+ * that were in flight and then waits again, which a client sees as one pause. A pause that began
+ * later has another reason: a busy machine.
+ */
 function longestPause(
   steps: readonly Step[],
-  { faultMs, wentOnMs, graceMs }: Pick<LoadedRun, 'faultMs' | 'wentOnMs' | 'graceMs'>,
+  { faultMs, wentOnMs, graceMs, rate }: LoadedRun,
 ): { readonly fromMs: number; readonly toMs: number } {
   let longest = { fromMs: faultMs, toMs: faultMs };
   let fromMs = faultMs;
-  for (const { atMs } of steps) {
+  let held = steps.findLast(({ atMs }) => atMs <= faultMs)?.messages ?? 0;
+  for (const { atMs, messages } of steps) {
     if (atMs <= faultMs) continue;
     if (fromMs > wentOnMs + graceMs) break;
     if (atMs - fromMs > longest.toMs - longest.fromMs) longest = { fromMs, toMs: atMs };
-    fromMs = atMs;
+    if (messages - held < ((atMs - fromMs) * rate) / 2_000) continue;
+    [fromMs, held] = [atMs, messages];
   }
   return longest;
 }

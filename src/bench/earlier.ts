@@ -1,4 +1,5 @@
 /** An earlier result of `lockstep bench`, read for a comparison. */
+import { normalize } from 'node:path';
 import * as z from 'zod';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { parseJson } from '../scenario/json.js';
@@ -51,7 +52,8 @@ export function checkSame(
   now: { readonly work: Work | null; readonly scenario: string | null },
 ): void {
   const place = `--compare: ${shownPath(path)}`;
-  if (earlier.scenario !== now.scenario || (earlier.work === null) !== (now.work === null)) {
+  const isSameFile = normalize(earlier.scenario ?? '') === normalize(now.scenario ?? '');
+  if (!isSameFile || (earlier.work === null) !== (now.work === null)) {
     const what = earlier.scenario ?? 'the work that comes with lockstep';
     throw new LockstepError('usage', `${place}: it measured ${what}`);
   }

@@ -70,10 +70,13 @@ export function commitValues(commitsMs: readonly number[]): number[] {
 
 /** A scenario as it is: its throughput, and how soon the cluster went on after each fault. */
 export function scenarioMeasurement(plan: Plan, playing: Omit<Playing, 'signal'>): Measurement {
+  const { rate: pace } = plan.origin;
+  const limit = pace === null ? '' : `; limited by its rate of ${grouped(pace)}`;
+  const clock = playing.driver.name === 'sim' ? ', in virtual time' : '';
   const figures: FigureSpec[] = [
-    { name: 'mirror', unit: 'msgs/s', what: 'until every replica holds everything' },
+    { name: 'mirror', unit: 'msgs/s', what: `until all replicas hold all${clock}${limit}` },
     ...plan.faults.map(({ id, action }): FigureSpec => {
-      return { name: id, unit: 'ms', what: `${action.kind}, until the next message` };
+      return { name: id, unit: 'ms', what: `${action.kind}, until the next message${clock}` };
     }),
   ];
   return {

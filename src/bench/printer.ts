@@ -13,6 +13,13 @@ import {
 } from './text.js';
 import type { BenchResult, FaultReport, Figure } from './types.js';
 
+const RATIO_NOTES = [
+  'above 1 x: threads are faster; they share memory, servers use sockets and files',
+  'after an election both wait 100 to 200 ms here, as nats-server does',
+  'threads see a kill at once; servers wait 4 to 9 s for a silent leader',
+  'a fault after which only one side elected has no ratio',
+];
+
 export class BenchPrinter {
   readonly #drivers: readonly DriverName[];
   readonly #write: (line: string) => void;
@@ -49,7 +56,7 @@ export class BenchPrinter {
     if (this.#faults.length > 0) {
       this.#section(latencyLines(this.#faults, (fault) => this.#labelOf(fault)));
     }
-    if (ratios.length > 0) this.#section([...ratioLines(ratios), 'above 1 x: threads are faster']);
+    if (ratios.length > 0) this.#section([...ratioLines(ratios), ...RATIO_NOTES]);
     if (comparison !== null) this.#section(comparisonLines(comparison, earlier));
   }
 

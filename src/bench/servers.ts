@@ -5,7 +5,7 @@ import { apiErrorOf } from '../nats/jetstream/answers.js';
 import { OwnSite } from '../nats/run/own-site.js';
 import { findServer } from '../nats/servers/server.js';
 import type { Site } from '../nats/run/site.js';
-import { measureStreams, type StreamRates } from '../nats/run/stream-rates.js';
+import { measureStreams, type StreamRates, type StreamWork } from '../nats/run/stream-rates.js';
 import { StreamTimes } from '../nats/run/stream-times.js';
 import { TheirSite, type TheirCluster } from '../nats/run/their-site.js';
 import { grouped } from '../base/text.js';
@@ -55,16 +55,17 @@ const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: st
 
 /** A mirror of a stream that was filled before. @param rates  those that are reported */
 export function ratesOnServers(
-  work: Pick<Work, 'messages' | 'size' | 'replicas'>,
+  work: Omit<StreamWork, 'rate' | 'isRead'>,
   { open, rate, isTheirs }: Servers,
   rates: readonly (keyof StreamRates)[],
 ): Measurement {
-  const { messages, size, replicas } = work;
-  const streams = { messages, size, replicas, rate, isRead: rates.includes('read') };
+  const { messages, size } = work;
+  const streams = { ...work, rate, isRead: rates.includes('read') };
   const whole = `${grouped(messages)} messages of ${size} bytes`;
   const figures = rates.map((each): FigureSpec => {
     const [name, what] = RATES[each];
-    const limit = rate === null || each === 'mirrored' ? '' : `; limited by --rate ${rate}`;
+    const how = each === 'read' ? 'its bytes limited' : 'limited';
+    const limit = rate === null || each === 'mirrored' ? '' : `; ${how} by --rate ${rate}`;
     return { name, unit: 'msgs/s', what: `${what === '' ? whole : what}${limit}` };
   });
   return onServers('mirror', figures, isTheirs, async (signal) => {

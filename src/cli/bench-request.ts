@@ -7,7 +7,7 @@ import { parseCount } from '../base/units.js';
 import { runsNeeded, type Earlier } from '../bench/compare.js';
 import { checkSame, readEarlier } from '../bench/earlier.js';
 import type { Measurement } from '../bench/types.js';
-import { counted } from '../base/text.js';
+import { counted, listed } from '../base/text.js';
 import { BENCH_FILE } from '../files/layout.js';
 import { readInput } from '../scenario/input-file.js';
 import { shownPath } from '../scenario/source.js';
@@ -23,6 +23,8 @@ export interface BenchFlags extends WorkFlags {
 export interface BenchRequest extends Measuring {
   /** The result to compare with; null: there is none. */
   readonly earlier: Earlier | null;
+  /** Remarks on the comparison, for the start. */
+  readonly notes: readonly string[];
 }
 
 /** The most runs that a comparison chooses by itself. */
@@ -38,7 +40,7 @@ export function benchRequest(
   const measuring = measuringOf(scenario, flags, hasher);
   const asked = runs === undefined ? null : parseCount('--runs', runs, { min: 1, max: 50 });
   if (compare === undefined) {
-    return { ...measuring, runs: asked ?? measuring.runs, earlier: null };
+    return { ...measuring, runs: asked ?? measuring.runs, earlier: null, notes: [] };
   }
   const inside = join(compare, BENCH_FILE);
   if (existsSync(inside))
@@ -52,7 +54,22 @@ export function benchRequest(
   }
   // The measurements take turns, so a disturbance of the machine affects only a few runs of each.
   const groups = [measurements];
-  return { ...measuring, groups, earlier, runs: asked ?? Math.max(needed, measuring.runs) };
+  const lacking = measurements.filter(
+    ({ on, figures }) =>
+      !earlier.figures.some(
+        (each) => each.on === on && figures.some(({ name }) => name === each.name),
+      ),
+  );
+  const notes: string[] = [];
+  if (lacking.length > 0) {
+    notes.push(
+      `not compared, because that file lacks it: ${listed(lacking.map(({ name }) => name))}`,
+    );
+  }
+  if (asked === null && needed > measuring.runs) {
+    notes.push(`a verdict takes ${needed} runs; the more runs that file has, the fewer it takes`);
+  }
+  return { ...measuring, groups, earlier, notes, runs: asked ?? Math.max(needed, measuring.runs) };
 }
 
 /** Errors: usage, if no number of runs could show a difference. */

@@ -175,6 +175,8 @@ function ofTheirs({ flags, hasher, size }: Asked): Measuring {
   if (given.allowFaults && given.name === null) {
     throw refused('--allow-faults needs the name of the cluster: --cluster-name NAME');
   }
+  if (flags.skip !== undefined)
+    throw refused('--skip: no gap is measured on a --cluster; leave it out');
   const extent = THEIR_EXTENTS[size];
   const work = workOf(flags, extent, SERVER_MESSAGES_MAX);
   // Beyond it, the cluster would be charged for messages that lockstep itself holds back.

@@ -36,6 +36,7 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
   const where = drivers.join(' and ');
   const who = work === null ? where : `${counted(work.replicas, 'replica')} on ${where}`;
   if (flags.quiet !== true) print(headLine(who, runs));
+  for (const note of request.notes) warn(`--compare: ${note}`);
   const speed: number[] = [];
   const all = await measured(groups, {
     runs,
@@ -67,6 +68,8 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
     isCutShort: signals.asked.aborted,
   });
   printer.ended(result, compare);
+  if (flags.quick === true && flags.quiet !== true)
+    print('--quick: too little work for figures to quote');
   folder?.write(BENCH_FILE, `${JSON.stringify(result, null, 2)}\n`);
   if (flags.json === true) process.stdout.write(jsonLine(result));
   if (outDir !== undefined && flags.quiet !== true) print(`wrote ${join(outDir, BENCH_FILE)}`);

@@ -82,6 +82,17 @@ describe('bench: compared with an earlier result', () => {
     );
   });
 
+  it.each([
+    ['slower on a faster machine', slow, 5, 'slower', 'slower than a.json: gap'],
+    ['the same on a slower machine', calm, 20, 'notSlower', 'not slower than a.json'],
+    ['the same on a faster machine', calm, 5, 'unclear', 'unclear: the machine itself'],
+  ])('%s', (_, samples, speed, verdict, line) => {
+    const now = { ...result(figure(samples)), machine: { ...MACHINE, speed: [speed] } };
+    const found = compared(result(figure(calm)), now);
+    expect(found.verdict).toBe(verdict);
+    expect(comparisonLines(found, 'a.json').at(-1)).toContain(line);
+  });
+
   it('a large difference that the ranks do not confirm is unclear', () => {
     const nine = (samples: readonly number[]): Figure[] =>
       Array.from({ length: 9 }, (_, at) => figure(at === 0 ? samples : calm, 'ms', `f${at}`));
@@ -124,6 +135,11 @@ describe('bench: an earlier result', () => {
     [text.replace('"schema":1', '"schema":2'), 'not a result of lockstep bench'],
   ])('is refused: %s', (wrong, line) => {
     expect(() => readEarlier('a.json', () => wrong)).toThrow(line);
+  });
+
+  it('of the same scenario is taken, however its path is spelled', () => {
+    const of = (scenario: string) => ({ work: null, scenario });
+    expect(() => checkSame('a.json', of('b.yaml'), of('./b.yaml'))).not.toThrow();
   });
 
   it('of another workload is refused, with the differences', () => {

@@ -43,6 +43,12 @@ describe('bench: the cost of a fault', () => {
     expect(latencies.during.percentile(100)).toBeCloseTo(100, 0);
   });
 
+  it('one message that a new leader finds in its log does not end the pause', () => {
+    const found = { slot: 'r1', atMs: 10_240, messages: 22 } as const;
+    const marks = [...marksOf('r1', { fromMs: 10_205, toMs: 10_300 }), found];
+    expect(costOf(run({ marks, wentOnMs: 10_239.9 }), 10).stoppedMs).toBe(95);
+  });
+
   it('a cold start is not counted', () => {
     const { latencies, timeline } = costOf(run({ warmUpMs: 100 }), 9);
     expect(latencies.before.count).toBe(11);

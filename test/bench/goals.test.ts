@@ -16,7 +16,13 @@ it('a rate must reach its goal, a time must not exceed it, and nothing unmeasure
     figure('warm large range', 4, 'ms'),
   ]).map(([, ...cells]) => cells);
   expect(rows.filter(([, , reached]) => reached !== '')).toEqual([
-    ['2.9M msgs/s, 29 x', '2.9M to 2.9M', '≥ 30 x', 'no', 'nats-server 100k msgs/s'],
+    [
+      '2.9M msgs/s, 29 x',
+      '2.9M to 2.9M',
+      '≥ 30 x',
+      'no',
+      'nats-server 100k msgs/s, with memory storage not measured',
+    ],
     ['5.1 ms', '5.1 to 5.1', '≤ 5 ms', 'no', '1 trillion 6 ms, no gap not measured'],
     ['5 ms', '4 to 7', '≤ 5 ms', 'yes', '1 trillion 4 ms'],
   ]);

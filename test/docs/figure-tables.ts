@@ -26,7 +26,7 @@ export function figureTables(row: (...cells: readonly string[]) => string): Tabl
     {
       ...{ page: 'README.md', name: 'headline' },
       columns: [`3 replicas, ${CORES}`, 'lockstep, in memory', `nats-server ${server}, on disk`],
-      rows: [beside('mirror, 128 bytes', 'mirror'), beside('pause at a step-down', 'step-down')],
+      rows: [beside('mirror, 128 bytes', 'mirror')],
     },
   ];
 }

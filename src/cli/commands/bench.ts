@@ -37,7 +37,10 @@ export function addBenchCommand(program: Command): void {
     .option('--replicas <n>', '1, 3, 5 or 7; default 3')
     .option('--size <bytes>', 'of a message: 128 (default) or 64KiB')
     .option('--messages <n>', 'mirrored as fast as possible; default 1,000,000, fewer on servers')
-    .option('--rate <n>', 'messages a second while faults strike; default 1,000')
+    .option(
+      '--rate <n>',
+      'messages a second while faults strike (default 1,000); with --cluster also a limit',
+    )
     .option('--skip <encoding>', 'of a gap: entries or range; default both')
     .option(
       '--runs <n>',
@@ -45,7 +48,7 @@ export function addBenchCommand(program: Command): void {
     )
     .option('--compare <file>', 'the bench.json of an earlier run: says what became slower')
     .option('--thorough', 'more messages and seven runs that take turns: some minutes')
-    .option('--quick', 'next to no work: shows that everything runs, not how fast')
+    .option('--quick', 'one short run of each: shows that everything runs, not how fast')
     .option('--json', 'print the figures as JSON alone')
     .option('--out-dir <dir>', 'keep them there, in bench.json');
   withHelp(command, EXAMPLES, BENCH_CODES);

@@ -38,6 +38,8 @@ export interface StreamWork {
   readonly rate: number | null;
   /** Whether a consumer reads the mirror at the end. */
   readonly isRead: boolean;
+  /** Default: file. */
+  readonly storage?: 'file' | 'memory';
 }
 
 const ONE_BY_ONE_MS = 1_000;
@@ -233,9 +235,9 @@ class Streams {
 
   /** Creates a stream with the size limit of this work. */
   async #make(config: Json & { readonly name: string }): Promise<void> {
-    const { messages, size } = this.#work;
+    const { messages, size, storage = 'file' } = this.#work;
     const bytesMost = bytesMostOf({ messages: 1 + this.#oneByOneMost + messages, size });
-    const whole = { storage: 'file', max_bytes: bytesMost, ...config };
+    const whole = { storage, max_bytes: bytesMost, ...config };
     await createOn(this.#site, config.name, this.#signal, () => this.#admin.createStream(whole));
   }
 
