@@ -66,6 +66,11 @@ export class ReplicaHost {
     this.#completions.push({ ticket, error });
   }
 
+  /** When the next tick is due, by the clock of `HostIo`. */
+  get tickDueAt(): number {
+    return this.#tickedAt + TICK_MS;
+  }
+
   /** How late the worst tick since the last call came, in milliseconds. */
   takeLateness(): number {
     const late = this.#lateMs;

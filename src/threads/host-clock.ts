@@ -1,5 +1,4 @@
 /** The clock of one host: the machine's clock, which faults can speed up or slow down. */
-import { TICK_MS } from '../base/limits.js';
 import { monotonicMs } from './clock.js';
 import type { SharedConditions } from './conditions.js';
 
@@ -25,8 +24,9 @@ export class HostClock {
     return nowMs + this.#aheadMs;
   }
 
-  /** Machine milliseconds between two ticks. A slow clock is still read at the normal rate. */
-  get tickMs(): number {
-    return (TICK_MS * 1_000) / (1_000 + Math.max(0, this.#conditions.hurriedBy(this.#member)));
+  /** Whole machine milliseconds until this time. A slow clock is still read at the normal rate. */
+  msUntil(atMs: number): number {
+    const speed = 1 + Math.max(0, this.#conditions.hurriedBy(this.#member)) / 1_000;
+    return Math.max(1, Math.ceil((atMs - this.now()) / speed));
   }
 }

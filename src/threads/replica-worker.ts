@@ -120,7 +120,6 @@ class RunningReplica {
   readonly #start: ReplicaStart;
   readonly #clock: HostClock;
   #ticker: NodeJS.Timeout;
-  #tickMs: number;
   #again: NodeJS.Immediate | null = null;
 
   constructor(start: ReplicaStart, hasher: Hasher) {
@@ -175,8 +174,7 @@ class RunningReplica {
       },
       this.#io(),
     );
-    this.#tickMs = this.#clock.tickMs;
-    this.#ticker = this.#tickEvery(this.#tickMs);
+    this.#ticker = this.#turnAtTick();
   }
 
   /** Links this member with a peer, in place of any earlier thread in the peer's slot. */
@@ -207,7 +205,7 @@ class RunningReplica {
   }
 
   halt(): null {
-    clearInterval(this.#ticker);
+    clearTimeout(this.#ticker);
     if (this.#again !== null) clearImmediate(this.#again);
     for (const { link, edge } of [...this.#peers.values(), this.#origin]) {
       edge.close();
@@ -252,7 +250,6 @@ class RunningReplica {
     this.#journal.flush();
     this.#reporter.turnEnded(this.host);
     this.faults.turnEnded();
-    if (this.#clock.tickMs !== this.#tickMs) this.#tickAnew();
     if (more) this.#turnSoon();
   }
 
@@ -263,17 +260,12 @@ class RunningReplica {
     });
   }
 
-  /** Adapts the ticks to a new clock speed. */
-  #tickAnew(): void {
-    clearInterval(this.#ticker);
-    this.#tickMs = this.#clock.tickMs;
-    this.#ticker = this.#tickEvery(this.#tickMs);
-  }
-
-  #tickEvery(ms: number): NodeJS.Timeout {
-    return setInterval(() => {
+  /** An interval would drift against the host's ticks, and notice each up to a whole tick late. */
+  #turnAtTick(): NodeJS.Timeout {
+    return setTimeout(() => {
       this.#turn();
-    }, ms);
+      this.#ticker = this.#turnAtTick();
+    }, this.#clock.msUntil(this.host.tickDueAt));
   }
 
   #linkOf(port: MessagePort): Link {
