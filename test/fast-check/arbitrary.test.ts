@@ -28,7 +28,7 @@ function least(
 }
 
 describe('fast-check: scenarios', () => {
-  it('every one is valid, and all that is asked for is drawn', () => {
+  it('every one is valid, and all that is asked for is drawn', { tags: 'slow' }, () => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(scenarioArbitrary(), (drawn) => {

@@ -29,14 +29,18 @@ describe('sim: the constants of a server', () => {
     expect(median(leaderMs)).toBeLessThan(6_800);
   });
 
-  it('a step-down: the successor campaigns after 10 ms, its mirror asks 100 ms later', async () => {
-    for (const { newLeaderMs, firstMessageMs } of await struckBy({ stepDown: 'leader' })) {
-      expect(newLeaderMs).toBeGreaterThan(10);
-      expect(newLeaderMs).toBeLessThan(60);
-      expect(firstMessageMs! - newLeaderMs!).toBeGreaterThan(90);
-      expect(firstMessageMs! - newLeaderMs!).toBeLessThan(300);
-    }
-  });
+  it(
+    'a step-down: the successor campaigns after 10 ms, its mirror asks 100 ms later',
+    { tags: 'slow' },
+    async () => {
+      for (const { newLeaderMs, firstMessageMs } of await struckBy({ stepDown: 'leader' })) {
+        expect(newLeaderMs).toBeGreaterThan(10);
+        expect(newLeaderMs).toBeLessThan(60);
+        expect(firstMessageMs! - newLeaderMs!).toBeGreaterThan(90);
+        expect(firstMessageMs! - newLeaderMs!).toBeLessThan(300);
+      }
+    },
+  );
 
   it('a follower that was cut off catches up with the next message', { tags: 'slow' }, async () => {
     const cut = await struckBy({ partition: 'r1+r2/r3', for: '3s' });

@@ -181,21 +181,25 @@ const BLOCKED: Scenario = {
 const OPTIONS = { hasher, readFile: noFile };
 
 describe('sim: shrink: runs', () => {
-  it('a drawn run with its fates stated gives the same events, byte for byte', async () => {
-    const failureOf = async (of: Scenario, taps?: Taps): Promise<SeedFailure | null> =>
-      (await playOf(drawnPlan(of), { taps })).failure;
-    const failure = await failureOf(BLOCKED);
-    expect(failure).toMatchObject({ verdict: 'stalled' });
-    const stated = await explicitRun(BLOCKED, failure!, failureOf);
-    expect(stated.sim!.conditions).toMatchObject({
-      peers: {
-        ...ROUGH_LINK,
-        ...{ lossPerMille: 0, duplicatePerMille: 0, reorderPerMille: 0, reorderMaxUs: 0 },
-      },
-    });
-    expect(new Set(fatesIn(stated).map(({ fate }) => fate)).size).toBe(3);
-    expect(await linesOf(stated)).toEqual(await linesOf(BLOCKED));
-  });
+  it(
+    'a drawn run with its fates stated gives the same events, byte for byte',
+    { tags: 'slow' },
+    async () => {
+      const failureOf = async (of: Scenario, taps?: Taps): Promise<SeedFailure | null> =>
+        (await playOf(drawnPlan(of), { taps })).failure;
+      const failure = await failureOf(BLOCKED);
+      expect(failure).toMatchObject({ verdict: 'stalled' });
+      const stated = await explicitRun(BLOCKED, failure!, failureOf);
+      expect(stated.sim!.conditions).toMatchObject({
+        peers: {
+          ...ROUGH_LINK,
+          ...{ lossPerMille: 0, duplicatePerMille: 0, reorderPerMille: 0, reorderMaxUs: 0 },
+        },
+      });
+      expect(new Set(fatesIn(stated).map(({ fate }) => fate)).size).toBe(3);
+      expect(await linesOf(stated)).toEqual(await linesOf(BLOCKED));
+    },
+  );
 
   it(
     'a message that no mirror can store -> no event at all is needed',

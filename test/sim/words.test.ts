@@ -212,15 +212,19 @@ describe('sim: words: shapes', () => {
     ['bridge', 3],
     ['bridge:leader', 5],
     ['spurs', 5],
-  ])('%s of %i: progress continues, and all end level', async (partition, replicas) => {
-    const run = await played({
-      replicas,
-      faults: [{ id: 'f', partition, at: '50ms', for: '300ms' }],
-      expect: { stallAtMost: '1500ms', covered: ['partition'] },
-    });
-    expect(told(run)).toMatchObject({ reasons: [] });
-    expect(run.summary.replicas.every(({ last }) => last === 501)).toBe(true);
-  });
+  ])(
+    '%s of %i: progress continues, and all end level',
+    { tags: 'slow' },
+    async (partition, replicas) => {
+      const run = await played({
+        replicas,
+        faults: [{ id: 'f', partition, at: '50ms', for: '300ms' }],
+        expect: { stallAtMost: '1500ms', covered: ['partition'] },
+      });
+      expect(told(run)).toMatchObject({ reasons: [] });
+      expect(run.summary.replicas.every(({ last }) => last === 501)).toBe(true);
+    },
+  );
 });
 
 describe('sim: words: states', () => {

@@ -99,7 +99,7 @@ describe('threads: step-down in the middle of a skip', () => {
     [10_001, 2],
     [20_000, 2],
     [20_001, 3],
-  ])('a gap of %i is skipped in %i batches', async (count, batches) => {
+  ])('a gap of %i is skipped in %i batches', { tags: 'slow' }, async (count, batches) => {
     const { summary } = await playOnThreads({
       origin: { synthetic: { messages: 10, gaps: [{ after: 5, count }] } },
     });

@@ -288,12 +288,16 @@ describe('verdict: received: a ledger', () => {
   });
 });
 
-it('verdict: received: a hundred thousand with one body, by the body alone', async () => {
-  const handed = Array.from({ length: 100_000 }, (_, at) => ({ seq: at + 1, body: '' }));
-  const received = handed.map(({ body }) => ({ body }));
-  const { counts } = await judgeReceived(received, handed, hasher);
-  expect(counts).toEqual({ ...NONE, ok: 100_000 });
-});
+it(
+  'verdict: received: a hundred thousand with one body, by the body alone',
+  { tags: 'slow' },
+  async () => {
+    const handed = Array.from({ length: 100_000 }, (_, at) => ({ seq: at + 1, body: '' }));
+    const received = handed.map(({ body }) => ({ body }));
+    const { counts } = await judgeReceived(received, handed, hasher);
+    expect(counts).toEqual({ ...NONE, ok: 100_000 });
+  },
+);
 
 it('verdict: received: as few as explain the order are reordered', () =>
   fc.assert(
