@@ -69,8 +69,9 @@ const moved: KnownCase = {
     await session.mirror('E3M', 'E3', { num_replicas: 3 });
     await rest('E3M', '{1,100,100,0}');
     await session.stepDown('E3');
-    await session.fill('E3.a', 100);
-    await rest('E3M', '{1,200,200,0}', 60_000);
+    await session.fillThroughElection('E3.a', 100);
+    // A server waits 30 s for each lost request of its mirror, and then backs off.
+    await rest('E3M', '{1,200,200,0}', 120_000);
   },
 };
 

@@ -1,5 +1,6 @@
 /** A client of one cluster that makes streams and fills them, by JetStream's requests alone. */
 import { connect, headers, type MsgHdrs, type NatsConnection } from 'nats';
+import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsCluster } from '../../src/nats/servers/cluster.js';
 
@@ -74,6 +75,17 @@ export class Session implements AsyncDisposable {
     await this.publish(numbered(subject, count));
   }
 
+  /**
+   * The same while the stream changes its leader. One that steps down drops messages without an
+   * answer, so each has an id, and is sent again after a time-out.
+   */
+  async fillThroughElection(subject: string, count: number): Promise<void> {
+    for (const message of numbered(subject, count)) {
+      const named = { ...message, headers: { 'Nats-Msg-Id': randomUUID() } };
+      await patiently(PASSING, () => this.#publishOne(named, ANSWER_WITHIN_MS));
+    }
+  }
+
   async purge(stream: string, body: Json): Promise<void> {
     await this.ask(`STREAM.PURGE.${stream}`, body);
   }
@@ -116,8 +128,11 @@ export class Session implements AsyncDisposable {
   }
 
   /** Again only if nobody got it: a message that is stored twice is another stream. */
-  async #publishOne({ subject, payload = '', headers: given }: Published): Promise<Json> {
-    const options = { timeout: TRY_FOR_MS, ...(given === undefined ? {} : { headers: of(given) }) };
+  async #publishOne(
+    { subject, payload = '', headers: given }: Published,
+    timeout = TRY_FOR_MS,
+  ): Promise<Json> {
+    const options = { timeout, ...(given === undefined ? {} : { headers: of(given) }) };
     return patiently(NOBODY, async () => {
       const answer = await this.#connection.request(subject, payload, options);
       return checked(subject, answer.json<Json>());
