@@ -54,12 +54,7 @@ export function benchRequest(
   }
   // The measurements take turns, so a disturbance of the machine affects only a few runs of each.
   const groups = [measurements];
-  const lacking = measurements.filter(
-    ({ on, figures }) =>
-      !earlier.figures.some(
-        (each) => each.on === on && figures.some(({ name }) => name === each.name),
-      ),
-  );
+  const lacking = measurements.filter((each) => figuresIn(earlier, each).length === 0);
   const notes: string[] = [];
   if (lacking.length > 0) {
     notes.push(
@@ -72,14 +67,15 @@ export function benchRequest(
   return { ...measuring, groups, earlier, notes, runs: asked ?? Math.max(needed, measuring.runs) };
 }
 
+/** The earlier figures that this measurement is compared with. */
+function figuresIn(earlier: Earlier, { on, figures }: Measurement): Earlier['figures'] {
+  const names = figures.filter(({ isDetail }) => isDetail !== true).map(({ name }) => name);
+  return earlier.figures.filter((each) => each.on === on && names.includes(each.name));
+}
+
 /** Errors: usage, if no number of runs could show a difference. */
 function runsFor(earlier: Earlier, measurements: readonly Measurement[], path: string): number {
-  const figures = measurements.flatMap(({ on, figures: specs }) =>
-    specs.filter(({ isDetail }) => isDetail !== true).map(({ name }) => ({ name, on })),
-  );
-  const before = earlier.figures.filter((each) =>
-    figures.some(({ name, on }) => name === each.name && on === each.on),
-  );
+  const before = measurements.flatMap((each) => figuresIn(earlier, each));
   const place = `--compare: ${shownPath(path)}`;
   if (before.length === 0) {
     throw new LockstepError('usage', `${place}: it has none of the figures that are measured here`);

@@ -35,6 +35,16 @@ it('the measurements with threads of their own come to an end', { tags: 'slow' }
     .trim()
     .split('\n')
     .map((line) => line.split(/ {2,}/)[0]);
-  expect(names).toEqual(expect.arrayContaining(['synced commit, mimic', 'commit, no ports']));
-  expect(names.slice(-4)).toEqual(['in tens', 'in tens, bare', 'recovery', 'recovery, bare']);
+  const commits = (name: string): string[] =>
+    [name, `${name}, bare`, `${name}, mimic`].flatMap((each) => [each, `${each}, from main`]);
+  expect(names).toEqual([
+    ...commits('commit'),
+    'commit, no ports',
+    ...commits('synced commit'),
+    'fdatasync',
+    'in tens',
+    'in tens, bare',
+    'recovery',
+    'recovery, bare',
+  ]);
 });

@@ -70,8 +70,7 @@ const moved: KnownCase = {
     await rest('E3M', '{1,100,100,0}');
     await session.stepDown('E3');
     await session.fillThroughElection('E3.a', 100);
-    // A server waits 30 s for each lost request of its mirror, and then backs off.
-    await rest('E3M', '{1,200,200,0}', 120_000);
+    await rest('E3M', '{1,200,200,0}', 60_000);
   },
 };
 

@@ -1,12 +1,11 @@
 /** The replicas of a stream on real servers: alike, and with one bit flipped on one of them. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ErrorCode } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { printed } from '../../src/base/text.js';
 import { JetStreamAccess } from '../../src/nats/jetstream/access.js';
+import { publishFirst } from '../../src/nats/jetstream/publish.js';
 import { NatsCluster } from '../../src/nats/servers/cluster.js';
-import { patiently } from '../../src/nats/jetstream/patience.js';
 import { findServer, type NatsServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { replicasLines } from '../../src/report/replicas.js';
@@ -36,10 +35,6 @@ function flipBit(server: NatsServer, stream: string, text: string): void {
   throw new Error(`${server.name} keeps no message "${text}"`);
 }
 
-function isUnheard(error: unknown): boolean {
-  return (error as { readonly code?: unknown }).code === ErrorCode.NoResponders;
-}
-
 /** Of an example on the page, without its command. */
 function textOf(begin: string): string {
   return blockOf('docs/replicas.md', begin).replace(/^.*\n/, '');
@@ -65,8 +60,11 @@ onServer('replicas: three servers', () => {
     const jetStream = client.connection.jetstream();
     const publish = (seq: number): Promise<unknown> =>
       jetStream.publish(`orders.${(seq - 1) % 5}`, payloadOf(seq), { timeout: 30_000 });
-    // Its leader is there before every server knows that somebody listens.
-    await patiently(() => publish(1), undefined, isUnheard);
+    await publishFirst(
+      client.connection,
+      { subject: 'orders.0', payload: Buffer.from(payloadOf(1)) },
+      30_000,
+    );
     await Promise.all(Array.from({ length: MESSAGES - 1 }, (_, at) => publish(at + 2)));
     await client.deleteMessages('ORDERS', 7, 8, 1_500);
     await addMirror(client, 'MR', 'ORDERS', { num_replicas: 3 });
