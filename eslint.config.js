@@ -3,7 +3,7 @@ import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
 /** Folders that know no clock, no randomness, no IO and no promises. */
-const PURE = ['base', 'raft', 'stream', 'mirror', 'election', 'replica', 'origin'].map(
+const PURE = ['base', 'core/{raft,stream,mirror,election,replica}', 'drivers/origin'].map(
   (folder) => `src/${folder}/**/*.ts`,
 );
 
@@ -89,7 +89,7 @@ export default defineConfig(
     },
   },
   {
-    files: ['src/sim/**/*.ts'],
+    files: ['src/drivers/sim/**/*.ts'],
     rules: {
       'no-restricted-properties': [
         'error',

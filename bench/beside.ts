@@ -1,8 +1,8 @@
 /** The same work and the same faults on threads and on real servers. */
 import { ownServers, ratesOnServers } from '../src/bench/servers.js';
 import { throughFaults, type Span } from '../src/bench/through-faults.js';
-import { natsDriver } from '../src/nats/run/driver.js';
-import { threadsDriver } from '../src/threads/driver.js';
+import { natsDriver } from '../src/drivers/nats/driver.js';
+import { threadsDriver } from '../src/drivers/threads/driver.js';
 import type { Group, Setting } from './measure.js';
 import { clusterRate } from './throughput.js';
 import { PAYLOAD_BYTES } from './trio/feed.js';

@@ -2,9 +2,9 @@
 import { toErrorData } from '../src/base/errors.js';
 import type { Hasher } from '../src/base/hasher.js';
 import { builtIn } from '../src/bench/plan.js';
-import { played, type Played } from '../src/bench/played.js';
+import { played, type Played } from '../src/bench/measured-run.js';
 import type { FigureSpec, Measurement, Problem } from '../src/bench/types.js';
-import { threadsDriver } from '../src/threads/driver.js';
+import { threadsDriver } from '../src/drivers/threads/driver.js';
 
 export interface Setting {
   readonly hasher: Hasher;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { invariant } from '../src/base/errors.js';
 import { loadHasher } from '../src/base/hasher.js';
-import { FileJournal } from '../src/journal/file-journal.js';
-import { Machine } from '../src/replica/machine.js';
+import { FileJournal } from '../src/core/journal/file-journal.js';
+import { Machine } from '../src/core/replica/state-machine.js';
 
 export interface RecoveryStart {
   readonly folder: string;

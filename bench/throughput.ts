@@ -5,11 +5,11 @@ import {
   ORIGIN_WINDOW_MESSAGES,
 } from '../src/base/limits.js';
 import { grouped } from '../src/base/text.js';
-import { mirroredInMs } from '../src/bench/played.js';
+import { mirroredInMs } from '../src/bench/measured-run.js';
 import { perSecond } from '../src/bench/statistics.js';
 import type { FigureSpec, Measurement } from '../src/bench/types.js';
-import type { SkipEncoding } from '../src/mirror/types.js';
-import { SKIP_BYTES } from '../src/stream/layout.js';
+import type { SkipEncoding } from '../src/core/mirror/types.js';
+import { SKIP_BYTES } from '../src/core/stream/layout.js';
 import { held, measure, type Group, type Setting } from './measure.js';
 import { Scratch } from './scratch.js';
 import { PAYLOAD_BYTES, RECORD_BYTES } from './trio/feed.js';

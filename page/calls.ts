@@ -1,5 +1,5 @@
 /** The calls of clients: a bar from the call to its answer. Calls at the same time are stacked. */
-import type { Story } from '../src/page/types.js';
+import type { Story } from '../src/report/html/types.js';
 import { svg } from './dom.js';
 import type { Scale } from './view.js';
 import { number, time } from './words.js';

@@ -1,6 +1,6 @@
 /** Charts below the lanes, on the same time axis. Dragging in a chart zooms all of them. */
 import uPlot from 'uplot';
-import type { Lane, Story } from '../src/page/types.js';
+import type { Lane, Story } from '../src/report/html/types.js';
 import { el } from './dom.js';
 import { LEFT, RIGHT } from './lanes.js';
 import type { View } from './view.js';

@@ -1,5 +1,5 @@
 /** The verdict first, then the moment to look at, the reasons, and how to play the run again. */
-import type { Story } from '../src/page/types.js';
+import type { Story } from '../src/report/html/types.js';
 import { el } from './dom.js';
 import { goTo } from './lists.js';
 import { isWorst, type View } from './view.js';

@@ -2,7 +2,7 @@
  * The lanes: one for each replica, server and service with its roles and faults, others for links,
  * the origin, streams and the calls of clients.
  */
-import type { FaultBand, Lane, Mark, Story } from '../src/page/types.js';
+import type { FaultBand, Lane, Mark, Story } from '../src/report/html/types.js';
 import { axis } from './axis.js';
 import { calls } from './calls.js';
 import { el, svg } from './dom.js';

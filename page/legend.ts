@@ -1,5 +1,5 @@
 /** The legend of the lane colours that this run uses. */
-import type { Story } from '../src/page/types.js';
+import type { Story } from '../src/report/html/types.js';
 import { el, svg } from './dom.js';
 import { isWorst } from './view.js';
 import { ROLE_WORDS } from './words.js';

@@ -1,5 +1,5 @@
 /** Lists of the faults, with the cluster's recovery, and of all marked moments, with links. */
-import type { FaultBand, Mark } from '../src/page/types.js';
+import type { FaultBand, Mark } from '../src/report/html/types.js';
 import { button, el } from './dom.js';
 import { textOf } from './moment.js';
 import type { View } from './view.js';

@@ -1,6 +1,6 @@
 /** The program of the HTML report: reads the story that the page carries, and draws it. */
 import 'uplot/dist/uPlot.min.css';
-import type { Story } from '../src/page/types.js';
+import type { Story } from '../src/report/html/types.js';
 import { charts } from './charts.js';
 import { el } from './dom.js';
 import { head } from './head.js';

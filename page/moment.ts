@@ -1,5 +1,5 @@
 /** One moment of the run: a slider to choose it, and the state of each replica just then. */
-import type { Lane, Mark, Story } from '../src/page/types.js';
+import type { Lane, Mark, Story } from '../src/report/html/types.js';
 import { button, el } from './dom.js';
 import type { View } from './view.js';
 import { number, ROLE_WORDS, time } from './words.js';

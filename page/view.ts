@@ -1,5 +1,5 @@
 /** The state that all parts of the page share: the visible time range and the selected moment. */
-import type { Mark, MarkKind, Story } from '../src/page/types.js';
+import type { Mark, MarkKind, Story } from '../src/report/html/types.js';
 
 export class View {
   readonly story: Story;

@@ -1,5 +1,5 @@
 /** Numbers and names as the page writes them. */
-import type { LaneRole } from '../src/page/types.js';
+import type { LaneRole } from '../src/report/html/types.js';
 
 const NUMBER = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 const FINE = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });

@@ -5,7 +5,12 @@
 import { pathToFileURL } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { invariant } from '../src/base/errors.js';
-import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from '../src/service/thread-start.js';
+import {
+  FREEZE,
+  FROZEN,
+  type ThreadOrder,
+  type ThreadStart,
+} from '../src/kit/service/thread-start.js';
 
 invariant(parentPort !== null, 'this file runs as a worker');
 const { module, name, urls, freeze } = workerData as ThreadStart;

@@ -1,11 +1,11 @@
 /** Entry points of a sweep's thread: plays the seed of a task, or shrinks a failed one. */
 import { loadHasher } from '../src/base/hasher.js';
-import { withPlanted } from '../src/sim/sweep/planted.js';
-import { playSeed, runSeed } from '../src/sim/sweep/seeds.js';
-import type { SeedOutcome, SweepTask } from '../src/sim/sweep/seed-pool.js';
-import type { ShrunkScenario } from '../src/sim/shrink/scenario.js';
-import { shrinkTask, type ShrinkTask } from '../src/sim/shrink/shrinker.js';
-import { Trace } from '../src/sim/sweep/trace.js';
+import { withPlanted } from '../src/sweep/canary.js';
+import { playSeed, runSeed } from '../src/sweep/seeds.js';
+import type { SeedOutcome, SweepTask } from '../src/sweep/seed-pool.js';
+import type { ShrunkScenario } from '../src/sweep/shrink/scenario.js';
+import { shrinkTask, type ShrinkTask } from '../src/sweep/shrink/shrinker.js';
+import { Trace } from '../src/sweep/trace.js';
 
 const hasher = await loadHasher();
 

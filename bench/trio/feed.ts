@@ -1,10 +1,10 @@
 /** The origin of a trio: messages in shared memory, and their delivery to its leader. */
 import { EventEmitter, once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
-import type { Opening, OriginFrame } from '../../src/mirror/types.js';
-import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
-import { Link } from '../../src/threads/links.js';
-import { SegmentTable } from '../../src/threads/segments.js';
+import type { Opening, OriginFrame } from '../../src/core/mirror/types.js';
+import { messageSize, viewOf, writeMessage } from '../../src/core/stream/layout.js';
+import { Link } from '../../src/drivers/threads/links.js';
+import { SegmentTable } from '../../src/drivers/threads/segments.js';
 import type { BareBatch } from './protocol.js';
 
 export const PAYLOAD_BYTES = 128;

@@ -2,7 +2,7 @@
 import type { Hasher } from '../../src/base/hasher.js';
 import type { Member } from '../../src/base/member.js';
 import { createPrng } from '../../src/base/prng.js';
-import type { ReplicaOptions } from '../../src/replica/replica.js';
+import type { ReplicaOptions } from '../../src/core/replica/replica.js';
 import { MEMBERS } from './protocol.js';
 
 export function optionsOf(member: Member, hasher: Hasher): Omit<ReplicaOptions, 'journal'> {

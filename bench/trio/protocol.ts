@@ -1,7 +1,7 @@
 /** The messages between the main thread, which acts as the origin, and the threads of a trio. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Member } from '../../src/base/member.js';
-import type { PeerPort } from '../../src/threads/mesh.js';
+import type { PeerPort } from '../../src/drivers/threads/mesh.js';
 
 /** The first one leads. */
 export const MEMBERS: readonly Member[] = ['r1.1', 'r2.1', 'r3.1'];

@@ -5,12 +5,12 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { loadHasher } from '../../src/base/hasher.js';
 import { TICK_MS } from '../../src/base/limits.js';
-import { FileJournal } from '../../src/journal/file-journal.js';
-import { MemoryJournal } from '../../src/journal/memory-journal.js';
-import type { Completed } from '../../src/journal/types.js';
-import { ReplicaHost, type Inbox } from '../../src/replica/host.js';
-import { Link } from '../../src/threads/links.js';
-import { SegmentTable } from '../../src/threads/segments.js';
+import { FileJournal } from '../../src/core/journal/file-journal.js';
+import { MemoryJournal } from '../../src/core/journal/memory-journal.js';
+import type { Completed } from '../../src/core/journal/types.js';
+import { ReplicaHost, type Inbox } from '../../src/core/replica/host.js';
+import { Link } from '../../src/drivers/threads/links.js';
+import { SegmentTable } from '../../src/drivers/threads/segments.js';
 import { optionsOf } from './options.js';
 import { MEMBERS, type Applied, type TrioStart } from './protocol.js';
 

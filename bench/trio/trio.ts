@@ -5,7 +5,7 @@
 import { on, once } from 'node:events';
 import { join } from 'node:path';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { meshOf } from '../../src/threads/mesh.js';
+import { meshOf } from '../../src/drivers/threads/mesh.js';
 import { Scratch } from '../scratch.js';
 import { bareFeed, mirrorFeed, recordsOf, type Feed } from './feed.js';
 import { MEMBERS, type Applied, type TrioStart } from './protocol.js';

@@ -3,7 +3,7 @@
  * their codes survive comlink. The throwing side creates a LockstepError from that data again.
  */
 
-import { inOneLine, plain } from './plain.js';
+import { inOneLine, plain } from './one-line.js';
 
 /** The caller's options after an error, and whether the outcome of the call is known. */
 interface ErrorMeaning {

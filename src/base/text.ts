@@ -1,5 +1,5 @@
 /** Numbers, times and names as text in reports for people. */
-import { OBEYED } from './plain.js';
+import { OBEYED } from './one-line.js';
 
 export { duration } from './duration-text.js';
 

@@ -10,7 +10,7 @@ import {
   numberOf,
   refuseTwoReadings,
   WHOLE,
-} from './written-number.js';
+} from './parse-number.js';
 
 const DURATION_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 /** Both Unicode characters for micro are accepted. */

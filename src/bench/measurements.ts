@@ -3,7 +3,7 @@ import { grouped } from '../base/text.js';
 import type { Plan } from '../scenario/types.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';
-import { mirroredInMs, played, type Played, type Playing } from './played.js';
+import { mirroredInMs, played, type Played, type Playing } from './measured-run.js';
 import { perSecond } from './statistics.js';
 import type { FigureSpec, Measurement, Sample, Work } from './types.js';
 

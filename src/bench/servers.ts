@@ -1,13 +1,13 @@
 /** Measurements of real nats-servers at rest: servers started for a run, or a user's cluster. */
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { API_ERROR } from '../nats/assumptions.js';
-import { apiErrorOf } from '../nats/jetstream/answers.js';
-import { OwnSite } from '../nats/run/own-site.js';
+import { apiErrorOf } from '../nats/jetstream/requests.js';
+import { OwnSite } from '../drivers/nats/managed-cluster.js';
 import { findServer } from '../nats/servers/server.js';
-import type { Site } from '../nats/run/site.js';
-import { measureStreams, type StreamRates, type StreamWork } from '../nats/run/stream-rates.js';
-import { StreamTimes } from '../nats/run/stream-times.js';
-import { TheirSite, type TheirCluster } from '../nats/run/their-site.js';
+import type { Site } from '../drivers/nats/deployment.js';
+import { measureStreams, type StreamRates, type StreamWork } from '../drivers/nats/stream-rates.js';
+import { StreamTimes } from '../drivers/nats/stream-times.js';
+import { TheirSite, type TheirCluster } from '../drivers/nats/external-cluster.js';
 import { grouped } from '../base/text.js';
 import { commitFigures, COMMITS_A_SECOND, COMMITS_FOR_S, commitValues } from './measurements.js';
 import { builtIn } from './plan.js';

@@ -5,18 +5,18 @@
  */
 import { availableParallelism } from 'node:os';
 import type { Hasher } from '../base/hasher.js';
-import type { RaftLimits } from '../raft/raft.js';
+import type { RaftLimits } from '../core/raft/raft.js';
 import { grouped } from '../base/text.js';
 import { planScenario } from '../scenario/parse.js';
-import { play } from '../scenario/play.js';
-import { simDriver } from '../sim/driver.js';
-import type { HealedPlan } from '../sim/healed/plan.js';
-import { playHealed } from '../sim/healed/run.js';
-import { drawnPlan, runSeed } from '../sim/sweep/seeds.js';
-import { drawSwarm } from '../sim/swarm/swarm.js';
-import { sweep } from '../sim/sweep/sweep.js';
-import type { SeedReport } from '../verdict/sweep.js';
-import { problemOf } from './played.js';
+import { play } from '../run/play.js';
+import { simDriver } from '../drivers/sim/driver.js';
+import type { HealedPlan } from '../drivers/sim/healed/plan.js';
+import { playHealed } from '../drivers/sim/healed/run.js';
+import { drawnPlan, runSeed } from '../sweep/seeds.js';
+import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
+import { sweep } from '../sweep/sweep.js';
+import type { SeedReport } from '../sweep/summary.js';
+import { problemOf } from './measured-run.js';
 import type { FigureSpec, Measurement, Sample } from './types.js';
 
 const SUBJECT = { kind: 'drawn' } as const;

@@ -1,10 +1,10 @@
 /** Measurements under a constant load, each with one fault in the middle of it. */
 import type { Slot } from '../base/member.js';
 import { grouped } from '../base/text.js';
-import { costOf, type LoadedRun } from './cost.js';
+import { costOf, type LoadedRun } from './fault-cost.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';
-import { played, type Played, type Playing } from './played.js';
+import { played, type Played, type Playing } from './measured-run.js';
 import { median } from './statistics.js';
 import {
   PHASES,

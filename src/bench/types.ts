@@ -1,7 +1,7 @@
 /** Measurements and their results: figures with every sample, as plain data. */
-import type { SkipEncoding } from '../mirror/types.js';
+import type { SkipEncoding } from '../core/mirror/types.js';
 import type { DriverName, FaultKind } from '../scenario/types.js';
-import type { Verdict } from '../verdict/types.js';
+import type { Verdict } from '../run/types.js';
 import type { Latencies, LatencySummary } from './latencies.js';
 
 /** Of rates more is better, of times less. */

@@ -2,9 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Command, Option } from 'commander';
-import { TEST_DRIVERS } from '../kit/driver-names.js';
+import { TEST_DRIVERS } from '../drivers/driver-names.js';
 import { EXTENSIONS, packagedNames } from './packaged.js';
-import { FLAG_WORDS } from './flag-words.js';
+import { FLAG_WORDS } from './flag-choices.js';
 
 /** Values of flags that are not declared to commander as choices. */
 const VALUES: Readonly<Record<string, readonly string[]>> = {

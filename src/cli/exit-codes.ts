@@ -2,7 +2,7 @@
  * The exit codes of every command. `--help` prints this table, and a test compares it with the
  * docs.
  */
-import { EXIT, EXIT_USAGE } from '../verdict/types.js';
+import { EXIT, EXIT_USAGE } from '../run/types.js';
 
 export interface ExitCode {
   readonly code: number;

@@ -1,15 +1,15 @@
 /** The JUnit report for `--junit`. */
 import { basename, dirname, join } from 'node:path';
 import { LockstepError } from '../base/errors.js';
-import { DRIVER_FOLDERS, isOurs } from '../files/layout.js';
+import { DRIVER_FOLDERS, isOurs } from '../io/layout.js';
 import {
   cannotWrite,
   checkOutputFile,
   isSameFile,
   OutputFile,
   realPlace,
-} from '../files/output-file.js';
-import { shownPath } from '../scenario/source.js';
+} from '../io/output-file.js';
+import { shownPath } from '../io/source.js';
 import type { SummaryFlags } from './output-flags.js';
 import { warn } from './warn.js';
 

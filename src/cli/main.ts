@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** The command line: parses, calls, prints. An error becomes one line and an exit code. */
-import { EXIT } from '../verdict/types.js';
+import { EXIT } from '../run/types.js';
 import { endingOf } from './ending.js';
 import { leaveSoon } from './leave.js';
 import { overview } from './overview.js';

@@ -1,17 +1,17 @@
 /** `lockstep nats up`: starts a temporary cluster of nats-servers for experiments. */
 import { readFileSync } from 'node:fs';
 import { LockstepError, ruleError, toErrorData, usageError } from '../base/errors.js';
-import { plain } from '../base/plain.js';
+import { plain } from '../base/one-line.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
-import { settlesWithin, unlessAborted } from '../nats/waits.js';
+import { settlesWithin, unlessAborted } from '../io/waits.js';
 import { isNameable } from '../nats/servers/config.js';
 import { findServer, type NatsServer } from '../nats/servers/server.js';
 import { jsonLine, listed, printable } from '../base/text.js';
-import { encodingOf } from '../scenario/decoding.js';
-import { readInput } from '../scenario/input-file.js';
-import { readText, STANDARD_INPUT } from '../scenario/source.js';
-import { EXIT } from '../verdict/types.js';
+import { encodingOf } from '../io/decoding.js';
+import { readInput } from '../io/input-file.js';
+import { readText, STANDARD_INPUT } from '../io/source.js';
+import { EXIT } from '../run/types.js';
 import { PipedFile } from './piped-file.js';
 import { Signals } from './signals.js';
 

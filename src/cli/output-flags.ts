@@ -1,6 +1,6 @@
 /** How much a command prints, and whether it uses colours. */
 import { Option, type Command } from 'commander';
-import type { Environment } from '../nats/environment.js';
+import type { Environment } from '../io/environment.js';
 import type { StatusStream } from './status-line.js';
 
 export interface OutputFlags {

@@ -1,5 +1,5 @@
 /** A short overview, printed if the program is called without arguments. */
-import { commandLine } from '../kit/program.js';
+import { commandLine } from '../io/program.js';
 import { table } from '../base/text.js';
 
 const FIRST: readonly (readonly [words: string, what: string])[] = [

@@ -2,11 +2,11 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { attempt, LockstepError } from '../base/errors.js';
-import { plain } from '../base/plain.js';
-import { namesIn } from '../files/directory.js';
-import { packagePath } from '../kit/package.js';
-import { STANDARD_INPUT } from '../scenario/source.js';
-import { nearest } from '../scenario/words.js';
+import { plain } from '../base/one-line.js';
+import { namesIn } from '../io/directory.js';
+import { packagePath } from '../io/package.js';
+import { STANDARD_INPUT } from '../io/source.js';
+import { nearest } from '../io/usage-errors.js';
 
 /** Of scenario files. */
 export const EXTENSIONS: readonly string[] = ['.yaml', '.yml', '.json'];

@@ -1,6 +1,6 @@
 /** The commands of lockstep. */
 import { Command, Help, type Option } from 'commander';
-import { version } from '../kit/version.js';
+import { version } from '../io/version.js';
 import { addBenchCommand } from './commands/bench.js';
 import { addCompletionCommand } from './commands/completion.js';
 import { PLAIN_CODES } from './exit-codes.js';

@@ -8,14 +8,14 @@ import {
   isSameFile,
   OutputFile,
   STANDARD_OUTPUT,
-} from '../files/output-file.js';
-import { isPage, renderPage } from '../page/document.js';
+} from '../io/output-file.js';
+import { isPage, renderPage } from '../report/html/document.js';
 import { printable } from '../base/text.js';
-import { EVENTS_FILE, pageFileOf, PAGE_FILE } from '../files/layout.js';
-import { readStory } from '../page/read.js';
-import type { Story } from '../page/types.js';
-import { encodingOf } from '../scenario/decoding.js';
-import { cannotRead, shownPath, STANDARD_INPUT } from '../scenario/source.js';
+import { EVENTS_FILE, pageFileOf, PAGE_FILE } from '../io/layout.js';
+import { readStory } from '../report/html/read.js';
+import type { Story } from '../report/html/types.js';
+import { encodingOf } from '../io/decoding.js';
+import { cannotRead, shownPath, STANDARD_INPUT } from '../io/source.js';
 
 /** As many bytes show the encoding of a text. */
 const ENCODING_BYTES = 4;

@@ -2,9 +2,9 @@
 import { usageError } from '../base/errors.js';
 import { isObject } from '../base/json.js';
 import { joinLines, jsonLine, table } from '../base/text.js';
-import { readInput } from '../scenario/input-file.js';
+import { readInput } from '../io/input-file.js';
 import { scenarioSource } from '../scenario/parse.js';
-import { nearest } from '../scenario/words.js';
+import { nearest } from '../io/usage-errors.js';
 import { packagedFile, packagedNames } from './packaged.js';
 
 export interface ScenariosFlags {

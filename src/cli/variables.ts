@@ -1,7 +1,7 @@
 /** Reads flags from environment variables. A flag on the command line takes precedence. */
 import type { Command, Option } from 'commander';
 import { checkVariables, variable, variableOf } from '../kit/environment.js';
-import type { Environment } from '../nats/environment.js';
+import type { Environment } from '../io/environment.js';
 
 /**
  * Applies the variables for the flags that a command has, and ignores other known variables.

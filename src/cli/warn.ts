@@ -1,5 +1,5 @@
 /** Prints a warning of a command as one separate line on stderr. */
-import { inOneLine } from '../base/plain.js';
+import { inOneLine } from '../base/one-line.js';
 
 export function warn(text: string): void {
   const erase = process.stderr.isTTY ? '\r\u001b[K' : '';

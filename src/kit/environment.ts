@@ -4,11 +4,11 @@
  */
 import { availableParallelism } from 'node:os';
 import { LockstepError, usageError } from '../base/errors.js';
-import { plain } from '../base/plain.js';
+import { plain } from '../base/one-line.js';
 import { parseCount, parsePositiveDuration } from '../base/units.js';
-import type { Environment } from '../nats/environment.js';
-import { meant } from '../scenario/words.js';
-import { driverNameOf, type TestDriver } from './driver-names.js';
+import type { Environment } from '../io/environment.js';
+import { meant } from '../io/usage-errors.js';
+import { driverNameOf, type TestDriver } from '../drivers/driver-names.js';
 
 interface Variable<Value> {
   /** Commands with this flag use the variable if the flag is not given. */

@@ -2,7 +2,7 @@
  * A run in about ten lines: the verdict, its reasons, the faults, what the replicas hold, and where
  * to look for more.
  */
-import type { Difference, FaultSummary, RunSummary } from '../verdict/types.js';
+import type { Difference, FaultSummary, RunSummary } from '../run/types.js';
 import { verdictLines } from './run-verdict.js';
 import { messagesText, stallText, type RunExtras } from './terminal.js';
 import { duration, grouped, joinLines, listed, printable, section } from '../base/text.js';

@@ -1,7 +1,7 @@
 /** A run as a JUnit report: a case for each driver that played it. */
 import type { DriverName } from '../scenario/types.js';
-import type { RunSummary, Verdict } from '../verdict/types.js';
-import { junitCase, renderJunit, type JunitCase, type JunitProblem } from './junit-suite.js';
+import type { RunSummary, Verdict } from '../run/types.js';
+import { junitCase, renderJunit, type JunitCase, type JunitProblem } from '../io/junit-suite.js';
 
 /** Verdicts that say nothing about the cluster. */
 const UNDECIDED: ReadonlySet<Verdict> = new Set(['inconclusive', 'harness']);

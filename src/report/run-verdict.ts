@@ -1,5 +1,5 @@
 /** A verdict in words: what it means, its reasons, and how to replay the run. */
-import type { Reason, RunSummary, Verdict } from '../verdict/types.js';
+import type { Reason, RunSummary, Verdict } from '../run/types.js';
 import { counted, grouped, printable } from '../base/text.js';
 
 const COLORS: Readonly<Record<Verdict, string>> = {

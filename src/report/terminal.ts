@@ -4,8 +4,8 @@
  * if the caller, who knows the terminal, asks for it.
  */
 import { beyondLimit } from '../base/duration-text.js';
-import type { Difference, FaultSummary, Reason, RunSummary } from '../verdict/types.js';
-import type { RunTimeline } from '../verdict/timeline.js';
+import type { Difference, FaultSummary, Reason, RunSummary } from '../run/types.js';
+import type { RunTimeline } from '../run/timeline.js';
 import { verdictLines } from './run-verdict.js';
 import { counted, duration, grouped, joinLines, listed, printable, table } from '../base/text.js';
 

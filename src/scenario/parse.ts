@@ -6,8 +6,8 @@ import { LockstepError, ruleError, usageError } from '../base/errors.js';
 import { CUT_BYTES, REPLICAS_MAX, FAULTS_MAX, SCENARIO_BYTES_MAX } from '../base/limits.js';
 import { slotsOf } from '../base/member.js';
 import { parseCount, parseSize, parseDuration, parsePositiveDuration } from '../base/units.js';
-import { meantNumber, refuseTwoReadings } from '../base/written-number.js';
-import { LATER_FAULTS_MAX } from './budget.js';
+import { meantNumber, refuseTwoReadings } from '../base/parse-number.js';
+import { LATER_FAULTS_MAX } from '../run/faults/budget.js';
 import {
   checkBudget,
   checkContent,
@@ -17,12 +17,12 @@ import {
   checkTimes,
   type Written,
 } from './checks.js';
-import { planFault } from './faults.js';
-import { issueError } from './issues.js';
+import { planFault } from './faults/parse.js';
+import { issueError } from './schema-errors.js';
 import { takesWhole } from './json-schema.js';
-import { planOrigin } from './origins.js';
-import { withOwnPaths } from './own-paths.js';
-import { checkPossible, type Players } from './possible.js';
+import { planOrigin } from './origins/origins.js';
+import { withOwnPaths } from './relative-paths.js';
+import { checkPossible, type Players } from '../run/supported-faults.js';
 import { planHeal } from './sim-block.js';
 import { addedFaultSchema, scenarioSchema, type Scenario } from './schema.js';
 import {
@@ -32,11 +32,11 @@ import {
   type ReadFile,
   type ScenarioSource,
   type Where,
-} from './source.js';
-import type { StreamState } from '../stream/types.js';
+} from '../io/source.js';
+import type { StreamState } from '../core/stream/types.js';
 import type { DriverName, FaultPlan, Plan } from './types.js';
 
-export type { ReadFile, ScenarioSource, Where } from './source.js';
+export type { ReadFile, ScenarioSource, Where } from '../io/source.js';
 
 const REPLICAS = [1, 3, 5, 7];
 const HEALED_REPLICAS_MAX = 9;

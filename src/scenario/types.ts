@@ -2,18 +2,18 @@
  * A plan is a scenario after it was parsed, checked and filled with defaults: plain data, all times
  * in milliseconds, all sizes in bytes, every fault with an id. Drivers see only plans.
  */
-import type { SkipEncoding } from '../mirror/types.js';
-import type { SeqRange, StoredMessage, StreamState } from '../stream/types.js';
-import type { ConnectionGiven } from './connection.js';
-import type { Target } from './fault-parts.js';
-import type { KindFacts } from './kind-facts.js';
-import type { Kinds } from './kind-rows.js';
-import type { Moment } from './moments.js';
-import type { Parameter } from './fault-fields.js';
+import type { SkipEncoding } from '../core/mirror/types.js';
+import type { SeqRange, StoredMessage, StreamState } from '../core/stream/types.js';
+import type { ConnectionGiven } from '../nats/connect/options.js';
+import type { Target } from './faults/fault-parts.js';
+import type { KindFacts } from './faults/kind-facts.js';
+import type { Kinds } from './faults/kind-rows.js';
+import type { Moment } from './faults/failpoints.js';
+import type { Parameter } from './faults/fault-fields.js';
 import type { Found, HealPlan } from './sim-block.js';
 import type { TimingName } from './timings.js';
 
-export type * from './fault-parts.js';
+export type * from './faults/fault-parts.js';
 
 export type DriverName = 'threads' | 'sim' | 'nats';
 export type ElectionMode = 'conductor' | 'timers' | 'both';

@@ -5,9 +5,9 @@
  * pending count.
  */
 import { budgetOf } from '../nats/budgets.js';
-import { takesNoReader } from '../nats/jetstream/answers.js';
+import { takesNoReader } from '../nats/jetstream/requests.js';
 import { consumerName, type JetStreamApi } from '../nats/jetstream/api.js';
-import { patiently } from '../nats/jetstream/patience.js';
+import { patiently } from '../nats/jetstream/retry.js';
 import type { BacklogReport, BacklogStatus } from './result.js';
 import { Selection } from './selection.js';
 import type { StreamFacts } from './stream-facts.js';

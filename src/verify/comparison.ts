@@ -6,16 +6,16 @@
 import { getOrInsert } from '../base/collections.js';
 import { digestText, type Hasher } from '../base/hasher.js';
 import { subjectOf } from '../nats/jetstream/batches.js';
-import { digestParts } from '../stream/store.js';
-import type { SeqRange, StoredMessage } from '../stream/types.js';
-import { intersect, span, subtract } from '../verdict/ranges.js';
+import { digestParts } from '../core/stream/store.js';
+import type { SeqRange, StoredMessage } from '../core/stream/types.js';
+import { intersect, span, subtract } from '../core/stream/ranges.js';
 import { Findings, type DifferenceKind, type Excuse } from './findings.js';
 import { LaterOnSubject } from './later-on-subject.js';
 import type { MergeSink } from './merge.js';
 import { differingParts, storedBytes, type MessagePart } from './record-compare.js';
 import { Selection } from './selection.js';
 import { SharedSubject } from './shared-subject.js';
-import type { Facts } from './sides.js';
+import type { Facts } from './resolve-streams.js';
 import { expiryOf, isOverdue } from './ttl.js';
 
 export interface Example {

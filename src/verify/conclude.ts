@@ -1,12 +1,12 @@
 /** Turns all findings into one result and its report. */
 import { LISTED_RANGES_MAX } from '../base/limits.js';
 import { grouped } from '../base/text.js';
-import type { SeqRange } from '../stream/types.js';
+import type { SeqRange } from '../core/stream/types.js';
 import { claimOf, type Reading } from './claims.js';
 import type { MirrorComparison } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
 import { nextStep } from './next-step.js';
-import { isOlderThanOrigin, remarks } from './remarks.js';
+import { isOlderThanOrigin, remarks } from './config-notes.js';
 import type {
   BacklogReport,
   BacklogStatus,
@@ -19,7 +19,7 @@ import type {
   VerifyResultKind,
 } from './result.js';
 import { sizeOf } from './sampling.js';
-import type { Facts } from './sides.js';
+import type { Facts } from './resolve-streams.js';
 import type { StreamFacts } from './stream-facts.js';
 
 export interface Conclusion {

@@ -8,7 +8,7 @@ import { objectOf, textOf, type Json } from '../base/json.js';
 import { SEQ_MAX } from '../base/limits.js';
 import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { nanosecondsOf } from '../nats/jetstream/descriptions.js';
-import { patiently } from '../nats/jetstream/patience.js';
+import { patiently } from '../nats/jetstream/retry.js';
 import type { MirrorSource, StreamFacts } from './stream-facts.js';
 
 /** Returns the mirror with the rules of its consumer. Errors: timeout. */

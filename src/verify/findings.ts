@@ -1,8 +1,8 @@
 /** Findings by kind. Ten million consecutive sequences take one range. */
 import { getOrInsert } from '../base/collections.js';
-import { IntervalSet } from '../stream/intervals.js';
-import type { SeqRange } from '../stream/types.js';
-import { setOf } from '../verdict/ranges.js';
+import { IntervalSet } from '../core/stream/intervals.js';
+import type { SeqRange } from '../core/stream/types.js';
+import { setOf } from '../core/stream/ranges.js';
 
 /** Why a sequence may rightly be on one side only. */
 export type Excuse =

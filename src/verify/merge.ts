@@ -4,8 +4,8 @@
  * compared.
  */
 import type { ReadBatch } from '../nats/jetstream/batches.js';
-import { expectedOf, readMessage, recordSize, viewOf } from '../stream/layout.js';
-import type { StoredMessage } from '../stream/types.js';
+import { expectedOf, readMessage, recordSize, viewOf } from '../core/stream/layout.js';
+import type { StoredMessage } from '../core/stream/types.js';
 import { messageAt, sameRecord, type RecordCursor } from './record-compare.js';
 
 /** Returns messages in order of sequence; null: there are no more. */

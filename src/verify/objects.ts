@@ -7,12 +7,12 @@ import { attempt } from '../base/errors.js';
 import { objectOf } from '../base/json.js';
 import { messagesOf, subjectOf } from '../nats/jetstream/batches.js';
 import { batchesOf, openReader } from '../nats/jetstream/stream-reader.js';
-import type { StoredMessage } from '../stream/types.js';
-import { countOf } from '../verdict/ranges.js';
+import type { StoredMessage } from '../core/stream/types.js';
+import { countOf } from '../core/stream/ranges.js';
 import { pendingOnSubjects } from './backlog.js';
 import type { MirrorComparison } from './comparison.js';
 import type { ObjectFinding } from './result.js';
-import type { Reads, Side, Sides } from './sides.js';
+import type { Reads, Side, Sides } from './resolve-streams.js';
 import { headOf, messagesAt, pacedWindows } from './single-reads.js';
 
 type Kind = ObjectFinding['kind'];

@@ -2,7 +2,7 @@
 import { FLOW_SUBJECTS } from '../nats/jetstream/access.js';
 import type { Depth } from './result.js';
 import { SAMPLE_LENGTH, SAMPLE_RANGES, SPOT_READS } from './sampling.js';
-import { openSides, type SidesGiven } from './sides.js';
+import { openSides, type SidesGiven } from './resolve-streams.js';
 
 /** The subject that `--sys-context` uses, in the system account. */
 export const SYSTEM_SUBJECT = '$SYS.REQ.SERVER.PING.JSZ';

@@ -7,12 +7,12 @@ import {
   type ReadRequest,
   type StreamReader,
 } from '../nats/jetstream/stream-reader.js';
-import type { SeqRange } from '../stream/types.js';
-import { countOf, intersect, span, subtract, type Ranges } from '../verdict/ranges.js';
+import type { SeqRange } from '../core/stream/types.js';
+import { countOf, intersect, span, subtract, type Ranges } from '../core/stream/ranges.js';
 import type { MirrorComparison } from './comparison.js';
 import { merge, type MergeSink, type MessageSource } from './merge.js';
 import { rangeSample, spotSample, type Sample } from './sampling.js';
-import { readFacts, type Facts, type Reads, type Side } from './sides.js';
+import { readFacts, type Facts, type Reads, type Side } from './resolve-streams.js';
 import { headOf, readSingly } from './single-reads.js';
 import type { StreamFacts } from './stream-facts.js';
 

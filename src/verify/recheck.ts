@@ -2,12 +2,12 @@
  * Reads every difference again from the leaders of both streams before it is reported. A follower
  * may have lagged, or a message may have come or gone while the other side was read.
  */
-import type { SeqRange, StoredMessage } from '../stream/types.js';
-import { countOf, setOf } from '../verdict/ranges.js';
+import type { SeqRange, StoredMessage } from '../core/stream/types.js';
+import { countOf, setOf } from '../core/stream/ranges.js';
 import { MirrorComparison, type ComparisonOptions } from './comparison.js';
 import type { MergeSink } from './merge.js';
 import { readAll } from './reading.js';
-import type { Reads } from './sides.js';
+import type { Reads } from './resolve-streams.js';
 import { readSingly } from './single-reads.js';
 import { Superseded } from './superseded.js';
 

@@ -1,11 +1,11 @@
 /**
- * Compares two messages as records of src/stream/layout.ts. A mirror keeps sequence, time, subject,
+ * Compares two messages as records of src/core/stream/layout.ts. A mirror keeps sequence, time, subject,
  * headers and payload. It drops the headers that were conditions for publishing. Upstream:
  * stream.go, processInboundMirrorMsg.
  */
 import { contentSize, headerPairs } from '../nats/jetstream/batches.js';
-import { readMessage, recordSize } from '../stream/layout.js';
-import type { StoredMessage } from '../stream/types.js';
+import { readMessage, recordSize } from '../core/stream/layout.js';
+import type { StoredMessage } from '../core/stream/types.js';
 
 export type MessagePart = 'time' | 'subject' | 'headers' | 'payload';
 

@@ -4,7 +4,7 @@ import type { Settings } from '../nats/connect/settings.js';
 import type { Load } from '../nats/jetstream/batches.js';
 import type { Depth, VerifyReport } from './result.js';
 import type { ResumeToken } from './resume.js';
-import type { SidesGiven } from './sides.js';
+import type { SidesGiven } from './resolve-streams.js';
 
 export interface VerifyRequest extends SidesGiven {
   readonly depth: Depth;

@@ -2,7 +2,7 @@
  * The result of a verification, its report and its exit code. `schema` rises when a field changes.
  */
 import type { Load } from '../nats/jetstream/batches.js';
-import type { SeqRange } from '../stream/types.js';
+import type { SeqRange } from '../core/stream/types.js';
 import type { Example } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
 import type { MessagePart } from './record-compare.js';

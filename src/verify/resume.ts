@@ -9,11 +9,11 @@ import { z } from 'zod';
 import { LockstepError, ruleError, toErrorData } from '../base/errors.js';
 import { digestText, type Hasher } from '../base/hasher.js';
 import type { Json } from '../base/json.js';
-import { parseJson } from '../scenario/json.js';
+import { parseJson } from '../io/json.js';
 import type { Border, MirrorComparison } from './comparison.js';
 import type { DifferenceKind, Excuse, Found } from './findings.js';
 import { isMadeAgain } from './identity.js';
-import type { Facts } from './sides.js';
+import type { Facts } from './resolve-streams.js';
 
 const seq = z.int().nonnegative();
 const nanoseconds = z.string().regex(/^-?\d{1,30}$/);

@@ -3,8 +3,8 @@
  * draw comes from a seed, so a run can be repeated.
  */
 import type { Prng } from '../base/prng.js';
-import type { SeqRange } from '../stream/types.js';
-import { countOf, rangesOf, type Ranges } from '../verdict/ranges.js';
+import type { SeqRange } from '../core/stream/types.js';
+import { countOf, rangesOf, type Ranges } from '../core/stream/ranges.js';
 
 export interface Sample {
   /** In rising order, disjoint. */

@@ -1,8 +1,8 @@
 /** Determines the sequences to verify: the requested range, limited to what exists. */
 import { ruleError } from '../base/errors.js';
-import type { SeqRange } from '../stream/types.js';
+import type { SeqRange } from '../core/stream/types.js';
 import type { VerifyRequest } from './request.js';
-import type { Facts } from './sides.js';
+import type { Facts } from './resolve-streams.js';
 import type { StreamFacts } from './stream-facts.js';
 
 /** Errors: usage, if the range starts above the mirror's last sequence. */

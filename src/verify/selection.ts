@@ -4,7 +4,7 @@
  * compared, and the report says so. Upstream: subject_transform.go.
  */
 import { subjectOf } from '../nats/jetstream/batches.js';
-import type { StoredMessage } from '../stream/types.js';
+import type { StoredMessage } from '../core/stream/types.js';
 import type { MirrorSource, SubjectTransform } from './stream-facts.js';
 
 /** Whether a subject matches a pattern with wildcards. */

@@ -5,11 +5,11 @@
  */
 import { contentSize } from '../nats/jetstream/batches.js';
 import { ByteRate } from '../nats/jetstream/byte-rate.js';
-import { patiently } from '../nats/jetstream/patience.js';
-import type { SeqRange, StoredMessage } from '../stream/types.js';
-import { span, type Ranges } from '../verdict/ranges.js';
+import { patiently } from '../nats/jetstream/retry.js';
+import type { SeqRange, StoredMessage } from '../core/stream/types.js';
+import { span, type Ranges } from '../core/stream/ranges.js';
 import type { MirrorComparison } from './comparison.js';
-import type { Reads, Sides } from './sides.js';
+import type { Reads, Sides } from './resolve-streams.js';
 
 /** Sequences requested concurrently from each stream. */
 const AT_ONCE = 32;

@@ -4,10 +4,10 @@
  * StreamState.
  */
 import { listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
-import { plain } from '../base/plain.js';
+import { plain } from '../base/one-line.js';
 import { countOf, nanosecondsOf, placementOf } from '../nats/jetstream/descriptions.js';
-import type { SeqRange } from '../stream/types.js';
-import { rangesOf } from '../verdict/ranges.js';
+import type { SeqRange } from '../core/stream/types.js';
+import { rangesOf } from '../core/stream/ranges.js';
 
 export interface StateFacts {
   readonly messages: number;

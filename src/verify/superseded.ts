@@ -5,12 +5,12 @@
  * message backwards.
  */
 import { getOrInsert } from '../base/collections.js';
-import { patiently } from '../nats/jetstream/patience.js';
-import type { StoredMessage } from '../stream/types.js';
+import { patiently } from '../nats/jetstream/retry.js';
+import type { StoredMessage } from '../core/stream/types.js';
 import { pendingOnSubjects } from './backlog.js';
 import { isAskable } from './record-compare.js';
 import type { Selection } from './selection.js';
-import type { Reads, Side, Sides } from './sides.js';
+import type { Reads, Side, Sides } from './resolve-streams.js';
 
 /** About 200 MB of kept sequences. Missing messages beyond this number are not checked. */
 const SEQUENCES_MAX = 1_000_000;

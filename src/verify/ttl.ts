@@ -1,6 +1,6 @@
 /** When messages expire: by the stream's max_age, or by their own time to live. */
 import { durationMs } from '../base/units.js';
-import type { StoredMessage } from '../stream/types.js';
+import type { StoredMessage } from '../core/stream/types.js';
 import { headerOf } from './record-compare.js';
 import type { StreamFacts } from './stream-facts.js';
 

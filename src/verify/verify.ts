@@ -9,9 +9,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
 import { counted } from '../base/text.js';
-import { apiErrorOf } from '../nats/jetstream/answers.js';
-import type { SeqRange } from '../stream/types.js';
-import { intersect, setOf, span, subtract, type Ranges } from '../verdict/ranges.js';
+import { apiErrorOf } from '../nats/jetstream/requests.js';
+import type { SeqRange } from '../core/stream/types.js';
+import { intersect, setOf, span, subtract, type Ranges } from '../core/stream/ranges.js';
 import {
   backlogReport,
   isSettled,
@@ -32,13 +32,13 @@ import {
   type ReadingTools,
 } from './reading.js';
 import { recheck } from './recheck.js';
-import { isBeyondOrigin } from './remarks.js';
+import { isBeyondOrigin } from './config-notes.js';
 import type { VerifyOutcome, VerifyRequest, VerifyTools } from './request.js';
 import { loadReport, type ObjectFinding } from './result.js';
 import { checkToken, restore, resumeToken, type ResumeToken } from './resume.js';
 import type { Sample } from './sampling.js';
 import { scopeOf } from './scope.js';
-import { serversSay } from './servers-say.js';
+import { serversSay } from './server-notes.js';
 import {
   changeBetween,
   openSides,
@@ -46,7 +46,7 @@ import {
   type Facts,
   type Reads,
   type Sides,
-} from './sides.js';
+} from './resolve-streams.js';
 
 const LOOK_EVERY_MS = 1_000;
 const NS_PER_MS = 1_000_000n;

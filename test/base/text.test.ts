@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { inOneLine } from '../../src/base/plain.js';
+import { inOneLine } from '../../src/base/one-line.js';
 import { jsonLine, printable } from '../../src/base/text.js';
 
 /** What terminals and CI systems obey, the latter anywhere in a line. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
 import { chanceOfRanks, compared, runsNeeded } from '../../src/bench/compare.js';
 import { comparisonLines } from '../../src/bench/compare-text.js';
-import { checkSame, readEarlier } from '../../src/bench/earlier.js';
+import { checkSame, readEarlier } from '../../src/bench/baseline.js';
 import { median } from '../../src/bench/statistics.js';
 import type { BenchResult, Change, Figure, Unit, Work } from '../../src/bench/types.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { chartHead, chartOf } from '../../src/bench/chart.js';
-import { costOf, type LoadedRun } from '../../src/bench/cost.js';
-import type { Mark } from '../../src/bench/played.js';
+import { costOf, type LoadedRun } from '../../src/bench/fault-cost.js';
+import type { Mark } from '../../src/bench/measured-run.js';
 import { reportOf } from '../../src/bench/through-faults.js';
 import type { Strike } from '../../src/bench/types.js';
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { throughFaults } from '../../src/bench/through-faults.js';
 import type { Plan } from '../../src/scenario/types.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 
 it('beside servers, threads have their waits, and the load outlasts their elections', async () => {
   const plans: Plan[] = [];

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import type { BenchResult } from '../../src/bench/types.js';
-import { benchRequest } from '../../src/cli/bench-request.js';
+import { benchRequest } from '../../src/cli/bench/request.js';
 import { lockstepHere } from './stage.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));

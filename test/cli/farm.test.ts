@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { FarmSummary } from '../../src/verdict/farm.js';
+import type { FarmSummary } from '../../src/sweep/farm/summary.js';
 import { FROZEN_LEADER } from '../farm/frozen.js';
 import { lockstepHere } from './stage.js';
 

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import type { SweepSummary } from '../../src/verdict/sweep.js';
+import type { SweepSummary } from '../../src/sweep/summary.js';
 import { lockstep } from './stage.js';
 
 const root = mkdtempSync(join(tmpdir(), 'lockstep-output-'));

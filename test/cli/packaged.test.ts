@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MAIN_JOB, packagedFile, packagedNames, scenarioFile } from '../../src/cli/packaged.js';
-import { programWords } from '../../src/kit/program.js';
+import { programWords } from '../../src/io/program.js';
 
 /** An empty folder, which is the current one. */
 let dir = '';

@@ -1,7 +1,7 @@
 /** What `lockstep run` shows while it plays. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { RunProgress } from '../../src/cli/progress.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import { RunProgress } from '../../src/cli/run/progress.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 import { planOf } from '../scenario/stage.js';
 
 beforeEach(() => vi.useFakeTimers());

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadHasher } from '../../src/base/hasher.js';
-import { noFile, withReplays, writeReplay } from '../../src/kit/replay-files.js';
-import { scenarioFile } from '../../src/kit/scenario-file.js';
+import { noFile, withReplays, writeReplay } from '../../src/sweep/replay/replay-files.js';
+import { scenarioFile } from '../../src/sweep/replay/scenario-file.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { OutputFolder } from '../../src/files/output-folder.js';
-import type { SweepSummary } from '../../src/verdict/sweep.js';
+import { OutputFolder } from '../../src/io/output-folder.js';
+import type { SweepSummary } from '../../src/sweep/summary.js';
 import { lockstepHere, PROGRAM } from './stage.js';
 
 const hasher = await loadHasher();

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
-import { keepToken } from '../../src/cli/resume-file.js';
+import { keepToken } from '../../src/cli/verify/resume-file.js';
 import type { ResumeToken } from '../../src/verify/resume.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));

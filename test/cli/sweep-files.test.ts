@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { SweepFiles } from '../../src/cli/sweep-files.js';
-import type { SweepSummary } from '../../src/verdict/sweep.js';
+import { SweepFiles } from '../../src/cli/sweep/files.js';
+import type { SweepSummary } from '../../src/sweep/summary.js';
 
 it('the last summary stays, however long the events of failed seeds take', async () => {
   const outDir = mkdtempSync(join(tmpdir(), 'lockstep-'));

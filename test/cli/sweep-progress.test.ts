@@ -1,7 +1,7 @@
 /** What a sweep says while it goes on. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { SweepProgress } from '../../src/cli/sweep-progress.js';
-import { SweepTally } from '../../src/verdict/sweep.js';
+import { SweepProgress } from '../../src/cli/sweep/progress.js';
+import { SweepTally } from '../../src/sweep/summary.js';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());

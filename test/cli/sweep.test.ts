@@ -3,11 +3,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { replaySeed } from '../../src/cli/sweep-request.js';
-import { drawnJson } from '../../src/kit/drawn-text.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
-import { drawSwarm } from '../../src/sim/swarm/swarm.js';
-import type { SweepSummary } from '../../src/verdict/sweep.js';
+import { replaySeed } from '../../src/cli/sweep/request.js';
+import { drawnJson } from '../../src/sweep/describe-run.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
+import { drawSwarm } from '../../src/drivers/sim/swarm/swarm.js';
+import type { SweepSummary } from '../../src/sweep/summary.js';
 import { lockstep, lockstepHere, PROGRAM } from './stage.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-sweep-'));

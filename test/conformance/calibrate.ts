@@ -8,12 +8,12 @@ import { loadavg } from 'node:os';
 import { LockstepError, usageError } from '../../src/base/errors.js';
 import { loadHasher, type Hasher } from '../../src/base/hasher.js';
 import { throughFaults } from '../../src/bench/through-faults.js';
-import { version } from '../../src/kit/version.js';
-import { lacksServer, natsDriver } from '../../src/nats/run/driver.js';
+import { version } from '../../src/io/version.js';
+import { lacksServer, natsDriver } from '../../src/drivers/nats/driver.js';
 import { findServer, versionOf } from '../../src/nats/servers/server.js';
-import type { Driver } from '../../src/scenario/driver.js';
-import { simDriver } from '../../src/sim/driver.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import type { Driver } from '../../src/run/driver.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import {
   CALIBRATION,
   FAULTS,

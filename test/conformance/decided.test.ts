@@ -1,8 +1,8 @@
 /** Which runs are played again, and how often at most. */
 import { expect, it, vi } from 'vitest';
 import { playDecided } from './decided.js';
-import type { PlayResult } from '../../src/scenario/play.js';
-import type { FaultStatus, Verdict } from '../../src/verdict/types.js';
+import type { PlayResult } from '../../src/run/play.js';
+import type { FaultStatus, Verdict } from '../../src/run/types.js';
 
 function ended(verdict: Verdict, text: string, ...statuses: FaultStatus[]): PlayResult {
   const faults = statuses.map((status) => ({ kind: 'flap', status }));

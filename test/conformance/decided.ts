@@ -3,7 +3,7 @@
  * fall, which a busy machine and the winner of an election decide. Again a bounded number of times,
  * and each time is told. What was lost, broken or stalled is never played again.
  */
-import type { PlayResult } from '../../src/scenario/play.js';
+import type { PlayResult } from '../../src/run/play.js';
 
 /** Who wins an election is nobody's promise. */
 const TRIES_OF_FLAPS = 8;

@@ -4,7 +4,7 @@
  * listened to, since the fault may strike any of them.
  */
 import { connect, type NatsConnection } from 'nats';
-import type { Driver } from '../../src/scenario/driver.js';
+import type { Driver } from '../../src/run/driver.js';
 
 const ELECTED = '$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED';
 

@@ -2,11 +2,11 @@
 import { toErrorData } from '../../src/base/errors.js';
 import type { Hasher } from '../../src/base/hasher.js';
 import { faultsOn } from '../../src/scenario/checks.js';
-import type { Driver } from '../../src/scenario/driver.js';
-import { whyNotInjected, whyNotSeen } from '../../src/scenario/possible.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
+import type { Driver } from '../../src/run/driver.js';
+import { whyNotInjected, whyNotSeen } from '../../src/run/supported-faults.js';
+import { play, type PlayResult } from '../../src/run/play.js';
 import type { Plan } from '../../src/scenario/types.js';
-import type { RunSummary, Verdict } from '../../src/verdict/types.js';
+import type { RunSummary, Verdict } from '../../src/run/types.js';
 import { playDecided } from './decided.js';
 
 /** Nothing in it differs from play to play: no times, no counts of elections. */

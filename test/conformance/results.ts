@@ -4,12 +4,12 @@
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Driver } from '../../src/scenario/driver.js';
+import type { Driver } from '../../src/run/driver.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { DriverName, Plan } from '../../src/scenario/types.js';
-import { simDriver } from '../../src/sim/driver.js';
-import { natsDriver } from '../../src/nats/run/driver.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import { natsDriver } from '../../src/drivers/nats/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import type { Outcome } from './outcome.js';
 
 export const RESULTS = 'test/conformance/results.json';

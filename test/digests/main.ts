@@ -8,8 +8,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { LockstepError } from '../../src/base/errors.js';
 import { loadHasher } from '../../src/base/hasher.js';
-import { playSeed } from '../../src/sim/sweep/seeds.js';
-import { TraceDigest } from '../../src/sim/sweep/trace.js';
+import { playSeed } from '../../src/sweep/seeds.js';
+import { TraceDigest } from '../../src/sweep/trace.js';
 import { manifest } from '../package/manifest.js';
 import { parseFlags, runProgram } from '../program.js';
 

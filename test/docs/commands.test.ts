@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { newProgram } from '../../src/cli/program.js';
 import { parseScenario } from '../../src/scenario/parse.js';
-import { judgeReceived } from '../../src/verdict/received.js';
+import { judgeReceived } from '../../src/kit/received/received.js';
 import { lockstepHere } from '../cli/stage.js';
 import { blockOf, blocksOf, HELD, MANUAL, shapeOf } from './blocks.js';
 

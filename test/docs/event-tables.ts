@@ -1,5 +1,5 @@
 /** The tables of docs/events.md. The compiler asks for every kind, and every field of it. */
-import type { RunEventBody } from '../../src/verdict/events.js';
+import type { RunEventBody } from '../../src/run/events.js';
 import type { Table } from './tables.js';
 
 type Kind = RunEventBody['kind'];

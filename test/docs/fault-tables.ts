@@ -1,10 +1,10 @@
 /** The tables of docs/faults.md: every kind of fault, and which drivers can play it. */
-import { cannotOnServers, PLAYED } from '../../src/nats/run/cannot.js';
-import type { KindFacts } from '../../src/scenario/kind-facts.js';
-import { FAULT_KINDS, factsOf } from '../../src/scenario/kinds.js';
-import { MOMENTS } from '../../src/scenario/moments.js';
+import { cannotOnServers, PLAYED } from '../../src/drivers/nats/unsupported.js';
+import type { KindFacts } from '../../src/scenario/faults/kind-facts.js';
+import { FAULT_KINDS, factsOf } from '../../src/scenario/faults/kinds.js';
+import { MOMENTS } from '../../src/scenario/faults/failpoints.js';
 import type { FaultAction, FaultKind } from '../../src/scenario/types.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { planOf } from '../scenario/stage.js';
 import type { Table } from './tables.js';
 

@@ -1,7 +1,7 @@
 /** What is made from the code in the manual, tables and examples, and where each of them stands. */
 import { readFileSync } from 'node:fs';
 import { ERRORS } from '../../src/base/errors.js';
-import { PHASES } from '../../src/base/cells.js';
+import { PHASES } from '../../src/base/coverage-cells.js';
 import { assumptionRows } from './assumptions.js';
 import { calibrationTable } from './calibration-table.js';
 import { eventTables } from './event-tables.js';

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { Conductor, type ConductorOrder, type MemberView } from '../../src/election/conductor.js';
+import {
+  Conductor,
+  type ConductorOrder,
+  type MemberView,
+} from '../../src/core/election/conductor.js';
 
 const [A, B, C, D, E] = ['r1.1', 'r2.1', 'r3.1', 'r4.1', 'r5.1'] as const;
 const THREE = [A, B, C];

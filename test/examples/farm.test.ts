@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { farmFlags } from '../../src/cli/farm.js';
+import { farmFlags } from '../../src/cli/sweep/farm.js';
 import { newProgram } from '../../src/cli/program.js';
-import { sweepRequest, type SweepFlags } from '../../src/cli/sweep-request.js';
-import { refuseBesideVia } from '../../src/cli/beside-via.js';
-import { FOCUSES } from '../../src/sim/swarm/focus.js';
+import { sweepRequest, type SweepFlags } from '../../src/cli/sweep/request.js';
+import { refuseBesideVia } from '../../src/cli/sweep/beside-via.js';
+import { FOCUSES } from '../../src/drivers/sim/swarm/focus.js';
 
 const DIR = 'examples/farm';
 const UNIT = `${DIR}/lockstep-farm.service`;

@@ -10,8 +10,8 @@ import {
   rangesOf,
   seedsOfRange,
   type Job,
-} from '../../src/farm/job.js';
-import { resultAt } from '../../src/farm/results.js';
+} from '../../src/sweep/farm/job.js';
+import { resultAt } from '../../src/sweep/farm/results.js';
 
 function jobOf(first: number, seeds: number): Job {
   return {

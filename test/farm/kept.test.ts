@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { KeptReplays } from '../../src/farm/kept.js';
-import { FarmTally } from '../../src/farm/tally.js';
-import type { Replayable } from '../../src/sim/replay/replay.js';
-import { farmSummary, type FarmResult } from '../../src/verdict/farm.js';
-import type { SeedFailure, SeedReport, SweepSummary } from '../../src/verdict/sweep.js';
+import { KeptReplays } from '../../src/sweep/farm/corpus.js';
+import { FarmTally } from '../../src/sweep/farm/tally.js';
+import type { Replayable } from '../../src/sweep/replay/replay.js';
+import { farmSummary, type FarmResult } from '../../src/sweep/farm/summary.js';
+import type { SeedFailure, SeedReport, SweepSummary } from '../../src/sweep/summary.js';
 
 const STALLED: SeedFailure = { verdict: 'stalled', property: 'catch-up', text: 'late' };
 

@@ -3,11 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { pinnedScenarios, scenarioArbitrary, type DrawnKind } from '../../src/fast-check/index.js';
+import {
+  pinnedScenarios,
+  scenarioArbitrary,
+  type DrawnKind,
+} from '../../src/kit/fast-check/index.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { simDriver } from '../../src/sim/driver.js';
-import { play } from '../../src/scenario/play.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import { play } from '../../src/run/play.js';
 import { hasher } from '../sim/stage.js';
 
 const noFile = (): never => {

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Claim } from '../../src/files/claim.js';
+import { Claim } from '../../src/io/directory-lock.js';
 
 const root = mkdtempSync(join(tmpdir(), 'lockstep-claim-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -68,7 +68,7 @@ describe('files: claims', { tags: 'slow' }, () => {
 
   it('of two that start at the same moment one gets it', async () => {
     const gate = new Int32Array(new SharedArrayBuffer(4));
-    const module = new URL('../../dist/src/files/claim.js', import.meta.url).href;
+    const module = new URL('../../dist/src/io/directory-lock.js', import.meta.url).href;
     const script = new URL(`data:text/javascript,${encodeURIComponent(STARTER)}`);
     const names = ['one', 'other'];
     const dir = folder();

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { OutputFolder, type OutputOptions } from '../../src/files/output-folder.js';
+import { OutputFolder, type OutputOptions } from '../../src/io/output-folder.js';
 
 const root = mkdtempSync(join(tmpdir(), 'lockstep-output-'));
 afterAll(() => rmSync(root, { recursive: true }));

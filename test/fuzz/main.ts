@@ -12,7 +12,7 @@ import * as fc from 'fast-check';
 import { LockstepError } from '../../src/base/errors.js';
 import { parseCount } from '../../src/base/units.js';
 import { parseScenario } from '../../src/scenario/parse.js';
-import { EXIT_USAGE } from '../../src/verdict/types.js';
+import { EXIT_USAGE } from '../../src/run/types.js';
 import { runProgram } from '../program.js';
 import { brokenFiles } from './broken-files.js';
 

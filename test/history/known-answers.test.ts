@@ -1,12 +1,12 @@
 /** Histories whose verdict a person can check by hand, and what is said about the wrong ones. */
 import { describe, expect, it } from 'vitest';
-import { checkCounter } from '../../src/history/counter.js';
-import { checkUniqueIds } from '../../src/history/ids.js';
-import type { Operation } from '../../src/history/operation.js';
-import { checkQueue } from '../../src/history/queue.js';
-import { checkRegister } from '../../src/history/register.js';
-import type { HistoryReport } from '../../src/history/report.js';
-import { checkSet } from '../../src/history/set.js';
+import { checkCounter } from '../../src/kit/history/counter.js';
+import { checkUniqueIds } from '../../src/kit/history/ids.js';
+import type { Operation } from '../../src/kit/history/operation.js';
+import { checkQueue } from '../../src/kit/history/queue.js';
+import { checkRegister } from '../../src/kit/history/register.js';
+import type { HistoryReport } from '../../src/kit/history/report.js';
+import { checkSet } from '../../src/kit/history/set.js';
 import { drawHistory, history, isExplained } from './stage.js';
 
 describe('history: register', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { checkCounter } from '../../src/history/counter.js';
-import type { Operation } from '../../src/history/operation.js';
-import { checkRegister } from '../../src/history/register.js';
+import { checkCounter } from '../../src/kit/history/counter.js';
+import type { Operation } from '../../src/kit/history/operation.js';
+import { checkRegister } from '../../src/kit/history/register.js';
 import { drawHistory, isExplained } from './stage.js';
 
 const SEEDS = Array.from({ length: 400 }, (_, seed) => seed);

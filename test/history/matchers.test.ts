@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import '../../src/vitest/history-matchers.js';
-import { recordHistory } from '../../src/history/recorder.js';
+import '../../src/kit/vitest/history-matchers.js';
+import { recordHistory } from '../../src/kit/history/recorder.js';
 import { history } from './stage.js';
 
 describe('history: matchers', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { recordHistory } from '../../src/history/recorder.js';
+import { recordHistory } from '../../src/kit/history/recorder.js';
 
 const NEVER = (): void => undefined;
 

@@ -1,6 +1,6 @@
 /** Short ways to write a history, and the slow and obvious way to check one. */
 import { createPrng } from '../../src/base/prng.js';
-import type { Operation, OperationKind } from '../../src/history/operation.js';
+import type { Operation, OperationKind } from '../../src/kit/history/operation.js';
 
 /** `[invoked, returned, kind, value, answer]` of one key. */
 type Row = readonly [number, number | null, OperationKind, unknown?, unknown?];

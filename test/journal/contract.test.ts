@@ -2,12 +2,12 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
-import { FileJournal } from '../../src/journal/file-journal.js';
-import { MemoryJournal } from '../../src/journal/memory-journal.js';
-import { SYNC_MODES, type Completed, type Journal } from '../../src/journal/types.js';
-import type { Batch, Entry, Persist, RaftJournal, Stretch } from '../../src/raft/types.js';
-import { Agenda } from '../../src/sim/agenda.js';
-import { MemoryDisk } from '../../src/sim/disk.js';
+import { FileJournal } from '../../src/core/journal/file-journal.js';
+import { MemoryJournal } from '../../src/core/journal/memory-journal.js';
+import { SYNC_MODES, type Completed, type Journal } from '../../src/core/journal/types.js';
+import type { Batch, Entry, Persist, RaftJournal, Stretch } from '../../src/core/raft/types.js';
+import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { MemoryDisk } from '../../src/drivers/sim/disk.js';
 import { entry, folder, write } from './stage.js';
 
 const hasher = await loadHasher();

@@ -7,9 +7,9 @@ import { basename, join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng, type Prng } from '../../src/base/prng.js';
-import { FileJournal } from '../../src/journal/file-journal.js';
-import { Segment } from '../../src/journal/segment.js';
-import { SYNC_MODES, type SyncMode } from '../../src/journal/types.js';
+import { FileJournal } from '../../src/core/journal/file-journal.js';
+import { Segment } from '../../src/core/journal/segment.js';
+import { SYNC_MODES, type SyncMode } from '../../src/core/journal/types.js';
 import { entry, folder, loseUnsynced, write } from './stage.js';
 
 /** Of each sync mode: 51 together. */

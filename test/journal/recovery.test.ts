@@ -13,15 +13,15 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
-import { FileJournal } from '../../src/journal/file-journal.js';
+import { FileJournal } from '../../src/core/journal/file-journal.js';
 import {
   encodeSegmentHead,
   encodeWrite,
   SEGMENT_HEAD_BYTES,
   type JournalWrite,
-} from '../../src/journal/format.js';
-import { recoverWrites } from '../../src/journal/recovery.js';
-import { Store } from '../../src/stream/store.js';
+} from '../../src/core/journal/format.js';
+import { recoverWrites } from '../../src/core/journal/recovery.js';
+import { Store } from '../../src/core/stream/store.js';
 import { entry, folder, write } from './stage.js';
 
 const hasher = await loadHasher();

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { Prng } from '../../src/base/prng.js';
-import { SEGMENT_HEAD_BYTES } from '../../src/journal/format.js';
-import type { Entry, Persist } from '../../src/raft/types.js';
+import { SEGMENT_HEAD_BYTES } from '../../src/core/journal/format.js';
+import type { Entry, Persist } from '../../src/core/raft/types.js';
 
 /** A folder that goes with the test. */
 export function folder(): string {

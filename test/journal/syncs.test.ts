@@ -20,7 +20,7 @@ function fsync(fd: number, done: (error: Error | null) => void): void {
 
 vi.resetModules();
 vi.doMock('node:fs', () => ({ ...fs, fsyncSync, fsync, fdatasync: fsync }));
-const { FileJournal } = await import('../../src/journal/file-journal.js');
+const { FileJournal } = await import('../../src/core/journal/file-journal.js');
 const hasher = await loadHasher();
 
 beforeEach(() => void (disk.synced = []));

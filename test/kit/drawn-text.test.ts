@@ -1,9 +1,9 @@
 /** What a drawn run looks like to a person. */
 import { describe, expect, it } from 'vitest';
-import { describeDrawn, drawnJson } from '../../src/kit/drawn-text.js';
-import { CALM } from '../../src/sim/conditions.js';
+import { describeDrawn, drawnJson } from '../../src/sweep/describe-run.js';
+import { CALM } from '../../src/drivers/sim/conditions.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
 
 const RUN: Scenario = {
   ...{ version: 1, name: 'a drawn run', seed: 7, replicas: 5, election: 'timers', timeScale: 0.05 },

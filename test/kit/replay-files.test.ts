@@ -5,12 +5,12 @@ import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadHasher } from '../../src/base/hasher.js';
-import { OutputFolder } from '../../src/files/output-folder.js';
-import { writeReplay } from '../../src/kit/replay-files.js';
-import { scenarioFile } from '../../src/kit/scenario-file.js';
-import { readInput } from '../../src/scenario/input-file.js';
+import { OutputFolder } from '../../src/io/output-folder.js';
+import { writeReplay } from '../../src/sweep/replay/replay-files.js';
+import { scenarioFile } from '../../src/sweep/replay/scenario-file.js';
+import { readInput } from '../../src/io/input-file.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { drawSwarm } from '../../src/sim/swarm/swarm.js';
+import { drawSwarm } from '../../src/drivers/sim/swarm/swarm.js';
 
 it('names the files of its origin relative to itself', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-replay-'));

@@ -1,7 +1,7 @@
 /** Asks the built command line, as a user would, and reads its JSON. */
 import { execFile } from 'node:child_process';
 import type { NatsCluster } from '../../src/nats/servers/cluster.js';
-import { EXIT } from '../../src/verdict/types.js';
+import { EXIT } from '../../src/run/types.js';
 import type { KnownCase, Said } from './types.js';
 
 interface Finding {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Fifo } from '../../src/mirror/fifo.js';
+import { Fifo } from '../../src/core/mirror/fifo.js';
 import { range } from './stage.js';
 
 it('fifo: a thousand items, dropped one by one -> the rest in order at every point', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { mirrorTicks, Pacing } from '../../src/mirror/pacing.js';
-import type { MirrorEvent } from '../../src/mirror/types.js';
+import { mirrorTicks, Pacing } from '../../src/core/mirror/pacing.js';
+import type { MirrorEvent } from '../../src/core/mirror/types.js';
 import {
   at,
   BACKOFF,

@@ -5,8 +5,8 @@
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { ProposalRefusal } from '../../src/mirror/ports.js';
-import type { OriginFrame, SkipEncoding } from '../../src/mirror/types.js';
+import type { ProposalRefusal } from '../../src/core/mirror/ports.js';
+import type { OriginFrame, SkipEncoding } from '../../src/core/mirror/types.js';
 import { PlainOrigin, play, Stage } from './stage.js';
 
 type Fault =

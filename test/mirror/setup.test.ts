@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Arena, at, BACKOFF, closed, CREATE_WAIT, delivery, GATE, JITTER } from './stage.js';
 import { opened, openedAt, openingOf, ORDERS, plainContent, proposed, range } from './stage.js';
 import { receiving, requested, retry, SILENCE, Stage } from './stage.js';
-import type { MirrorCause, OriginFrame } from '../../src/mirror/types.js';
+import type { MirrorCause, OriginFrame } from '../../src/core/mirror/types.js';
 
 const OPENING = openingOf(1);
 const CLOSE = { type: 'close', opening: OPENING };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { SkipJob } from '../../src/mirror/skip-job.js';
-import { readSafe, SKIP_BYTES, viewOf } from '../../src/stream/layout.js';
-import type { ProposalRefusal } from '../../src/mirror/ports.js';
-import type { MirrorCause, MirrorEvent, OriginCommand } from '../../src/mirror/types.js';
+import { SkipJob } from '../../src/core/mirror/skip-job.js';
+import { readSafe, SKIP_BYTES, viewOf } from '../../src/core/stream/layout.js';
+import type { ProposalRefusal } from '../../src/core/mirror/ports.js';
+import type { MirrorCause, MirrorEvent, OriginCommand } from '../../src/core/mirror/types.js';
 import {
   at,
   BACKOFF,

@@ -15,17 +15,17 @@ import {
   readSafe,
   viewOf,
   writeMessage,
-} from '../../src/stream/layout.js';
-import type { StreamState } from '../../src/stream/types.js';
-import { Mirror, type MirrorOptions } from '../../src/mirror/mirror.js';
-import type { MirrorReady } from '../../src/mirror/outbox.js';
+} from '../../src/core/stream/layout.js';
+import type { StreamState } from '../../src/core/stream/types.js';
+import { Mirror, type MirrorOptions } from '../../src/core/mirror/mirror.js';
+import type { MirrorReady } from '../../src/core/mirror/outbox.js';
 import type {
   MirrorPorts,
   ProposalBatch,
   ProposalKind,
   ProposalRefusal,
   ProposalResult,
-} from '../../src/mirror/ports.js';
+} from '../../src/core/mirror/ports.js';
 import type {
   MirrorCause,
   MirrorCursor,
@@ -34,7 +34,7 @@ import type {
   OriginCommand,
   OriginFrame,
   OriginIdentity,
-} from '../../src/mirror/types.js';
+} from '../../src/core/mirror/types.js';
 
 export const ORDERS: OriginIdentity = { name: 'ORDERS', created: 1_700_000_000_000_000_000n };
 

@@ -1,8 +1,8 @@
 /** Public faults of mirrors that go back to how proposals, leadership and skips meet. */
 import type { SwarmMutant } from './types.js';
 
-const LEADERSHIP = 'src/raft/leadership.js';
-const MIRROR_LEADERSHIP = 'src/mirror/leadership.js';
+const LEADERSHIP = 'src/core/raft/leadership.js';
+const MIRROR_LEADERSHIP = 'src/core/mirror/leadership.js';
 const PROPOSE = 'const result = this.#ports.propose(term, { count, bytes }, what);';
 const OUT_OF_PLACE = ['applied in place', 'state machine safety', 'catch-up', 'mirror: lost'];
 
@@ -54,7 +54,7 @@ export const CASE_MUTANTS: readonly SwarmMutant[] = [
     source: 'nats-server pull request 8370',
     edits: [
       {
-        file: 'src/replica/replica.js',
+        file: 'src/core/replica/replica.js',
         find: "if (log.role === 'leader' && log.term === this.#servingTerm)",
         replace: "if (log.role !== 'follower' || log.leader === null)",
       },
@@ -118,7 +118,7 @@ export const CASE_MUTANTS: readonly SwarmMutant[] = [
           ': this.#ports.propose(term, { count, bytes }, what);',
       },
       {
-        file: 'src/stream/store.js',
+        file: 'src/core/stream/store.js',
         find:
           'if (expected > this.#last) {\n' +
           '            this.#mismatch(expected, tally);\n            return;\n        }',

@@ -1,8 +1,8 @@
 /** Bugs of compacted logs: chunks of a leader's store, and starts from a cut. */
 import type { SwarmMutant } from './types.js';
 
-const FOLLOWER = 'src/raft/follower.js';
-const MACHINE = 'src/replica/machine.js';
+const FOLLOWER = 'src/core/raft/follower.js';
+const MACHINE = 'src/core/replica/state-machine.js';
 const TESTS = 'test/raft/install.test.ts';
 
 export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
@@ -12,7 +12,7 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
     source: 'nats-server pull request 6944',
     edits: [
       {
-        file: 'src/raft/replication.js',
+        file: 'src/core/raft/replication.js',
         find: 'progress.caughtUp(index);',
         replace: 'progress.caughtUp(log.lastIndex);',
       },
@@ -32,7 +32,7 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
     source: 'RedisLabs raft issue 49; openraft issue 1892',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'this.log.restart(',
         replace:
           'if (this.log.lastIndex > index) this.log.releaseTo(index);\n' +
@@ -102,7 +102,7 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 7; nats-server pull request 5986',
     edits: [
       {
-        file: 'src/replica/replica.js',
+        file: 'src/core/replica/replica.js',
         find: 'const end = Math.min(log.commit, log.durableIndex);',
         replace: 'const end = Math.min(log.commit, log.lastIndex);',
       },

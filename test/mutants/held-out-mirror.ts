@@ -1,4 +1,4 @@
-/** The held-out mutants of src/mirror. */
+/** The held-out mutants of src/core/mirror. */
 import type { TestedMutant } from './types.js';
 
 export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
@@ -8,7 +8,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 1',
     edits: [
       {
-        file: 'src/mirror/opening.js',
+        file: 'src/core/mirror/consumer.js',
         find: 'deliverySeq === this.#cursor.deliverySeq + 1',
         replace: 'deliverySeq > this.#cursor.deliverySeq',
       },
@@ -20,7 +20,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     id: 'U22',
     title: 'a heartbeat does not repeat the credit',
     source: 'docs/mirror.md, rule 1',
-    edits: [{ file: 'src/mirror/opening.js', find: ' || this.#creditDue', replace: '' }],
+    edits: [{ file: 'src/core/mirror/consumer.js', find: ' || this.#creditDue', replace: '' }],
     test: 'test/mirror/delivery.test.ts',
     titled: 'credit once more',
   },
@@ -30,7 +30,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 1',
     edits: [
       {
-        file: 'src/mirror/opening.js',
+        file: 'src/core/mirror/consumer.js',
         find: 'lastDeliverySeq <= this.#cursor.deliverySeq',
         replace: 'lastDeliverySeq <= this.#cursor.seq',
       },
@@ -44,7 +44,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 2',
     edits: [
       {
-        file: 'src/mirror/opening.js',
+        file: 'src/core/mirror/consumer.js',
         find: 'skip.bytesNeeded > ports.room()',
         replace: 'ports.room() === 0',
       },
@@ -56,7 +56,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     id: 'U25',
     title: 'a request does not close the gate',
     source: 'docs/mirror.md, rule 5',
-    edits: [{ file: 'src/mirror/pacing.js', find: 'this.#sinceRequest = 0;', replace: '' }],
+    edits: [{ file: 'src/core/mirror/pacing.js', find: 'this.#sinceRequest = 0;', replace: '' }],
     test: 'test/mirror/leadership.test.ts',
     titled: 'a loss every time',
   },
@@ -64,7 +64,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     id: 'U26',
     title: 'frames do not end the silence',
     source: 'docs/mirror.md, rules 5 and 13',
-    edits: [{ file: 'src/mirror/opening.js', find: 'this.#silentTicks = 0;', replace: '' }],
+    edits: [{ file: 'src/core/mirror/consumer.js', find: 'this.#silentTicks = 0;', replace: '' }],
     test: 'test/mirror/setup.test.ts',
     titled: 'any frame of the opening puts it off',
   },
@@ -74,7 +74,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rules 3 and 13',
     edits: [
       {
-        file: 'src/mirror/intake.js',
+        file: 'src/core/mirror/intake.js',
         find: 'frame.pending + frame.count - index',
         replace: 'frame.pending',
       },
@@ -87,7 +87,11 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     title: 'a mirror that has caught up diverges when it reopens',
     source: 'docs/mirror.md, rule 12',
     edits: [
-      { file: 'src/mirror/answer.js', find: 'last < storeLast', replace: 'last <= storeLast' },
+      {
+        file: 'src/core/mirror/create-response.js',
+        find: 'last < storeLast',
+        replace: 'last <= storeLast',
+      },
     ],
     test: 'test/mirror/setup.test.ts',
     titled: 'messages accepted and not applied',
@@ -98,7 +102,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 2',
     edits: [
       {
-        file: 'src/mirror/skip-job.js',
+        file: 'src/core/mirror/skip-job.js',
         find: 'return this.#next - 1;',
         replace: 'return this.#next;',
       },
@@ -112,7 +116,7 @@ export const HELD_OUT_MIRROR: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 7',
     edits: [
       {
-        file: 'src/mirror/mirror.js',
+        file: 'src/core/mirror/mirror.js',
         find: 'this.#live === null && !this.#pacing.isPlanned',
         replace: '!this.#pacing.isPlanned',
       },

@@ -1,4 +1,4 @@
-/** The held-out mutants of src/raft. */
+/** The held-out mutants of src/core/raft. */
 import type { TestedMutant } from './types.js';
 
 export const HELD_OUT_RAFT: readonly TestedMutant[] = [
@@ -8,7 +8,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'raft, figure 2: the log is durable before a reply',
     edits: [
       {
-        file: 'src/raft/durability.js',
+        file: 'src/core/raft/durability.js',
         find: 'this.#unwritten = Math.min(this.#unwritten, index);',
         replace: '',
       },
@@ -20,7 +20,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     id: 'U2',
     title: 'a vote in a term that is already durable is not written',
     source: 'raft, figure 2: the vote is durable before a reply',
-    edits: [{ file: 'src/raft/durability.js', find: ' || vote !== this.#vote', replace: '' }],
+    edits: [{ file: 'src/core/raft/durability.js', find: ' || vote !== this.#vote', replace: '' }],
     test: 'test/raft/votes.test.ts',
     titled: 'in a term that is already durable',
   },
@@ -30,7 +30,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'raft, section 5.2: one vote a term',
     edits: [
       {
-        file: 'src/raft/election.js',
+        file: 'src/core/raft/election.js',
         find: 'state.vote = state.member;',
         replace: 'state.vote ??= state.member;',
       },
@@ -44,7 +44,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'progress: what commits makes room',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: 'let at = commit + 1; at <= index;',
         replace: 'let at = index; at <= index;',
       },
@@ -58,7 +58,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'raft, section 5.3: the leader retries until all hold the log',
     edits: [
       {
-        file: 'src/raft/replication.js',
+        file: 'src/core/raft/replication.js',
         find: 'progress.checkDue = progress.match <',
         replace: 'progress.checkDue = progress.next <=',
       },
@@ -70,7 +70,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     id: 'U6',
     title: 'lost appends still fill the window after a refusal',
     source: 'progress: a follower catches up after a loss',
-    edits: [{ file: 'src/raft/progress.js', find: 'this.#bytes = 0;', replace: '' }],
+    edits: [{ file: 'src/core/raft/progress.js', find: 'this.#bytes = 0;', replace: '' }],
     test: 'test/raft/propose.test.ts',
     titled: 'lost bytes leave the window',
   },
@@ -80,7 +80,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'raft, section 5.4.1: the election restriction',
     edits: [
       {
-        file: 'src/raft/log.js',
+        file: 'src/core/raft/log.js',
         find: 'this.size === 0 ? this.#baseTerm :',
         replace: 'this.size === 0 ? 0 :',
       },
@@ -94,7 +94,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'raft, section 7: compacted entries are sent as state',
     edits: [
       {
-        file: 'src/raft/replication.js',
+        file: 'src/core/raft/replication.js',
         find: 'next <= this.#state.log.baseIndex',
         replace: 'next < this.#state.log.baseIndex',
       },
@@ -106,7 +106,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     id: 'U9',
     title: 'an applied chunk still counts as under way',
     source: 'progress: a follower catches up by chunks',
-    edits: [{ file: 'src/raft/follower.js', find: 'state.installing = null;', replace: '' }],
+    edits: [{ file: 'src/core/raft/follower.js', find: 'state.installing = null;', replace: '' }],
     test: 'test/raft/install.test.ts',
     titled: 'a chunk that continues its store',
   },
@@ -116,7 +116,7 @@ export const HELD_OUT_RAFT: readonly TestedMutant[] = [
     source: 'progress: a healthy leader stays',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: 'isWriting && completedTicket === this.#completedTicket',
         replace: 'isWriting',
       },

@@ -1,4 +1,4 @@
-/** The held-out mutants of src/replica. */
+/** The held-out mutants of src/core/replica. */
 import type { TestedMutant } from './types.js';
 
 export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
@@ -8,7 +8,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'raft, figure 2: the log is durable before a reply',
     edits: [
       {
-        file: 'src/replica/host.js',
+        file: 'src/core/replica/host.js',
         find: 'ticket: this.#issued,',
         replace: 'ticket: this.#durable + 1,',
       },
@@ -22,7 +22,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'raft, figure 2: the log is durable before a reply',
     edits: [
       {
-        file: 'src/replica/host.js',
+        file: 'src/core/replica/host.js',
         find: 'this.#durable === this.#issued',
         replace: 'ready.persist === null',
       },
@@ -36,7 +36,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'progress: no two openings have the same name',
     edits: [
       {
-        file: 'src/replica/direct.js',
+        file: 'src/core/replica/direct.js',
         find: '(journal?.term ?? 0) + 1',
         replace: 'journal?.term ?? 1',
       },
@@ -50,7 +50,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 3',
     edits: [
       {
-        file: 'src/replica/direct.js',
+        file: 'src/core/replica/direct.js',
         find: 'Math.max(this.#commit, index)',
         replace: 'Math.max(this.#commit, this.lastIndex)',
       },
@@ -64,7 +64,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rules 9 and 12',
     edits: [
       {
-        file: 'src/replica/machine.js',
+        file: 'src/core/replica/state-machine.js',
         find: 'index >= this.#namedAt',
         replace: 'index > this.#namedAt',
       },
@@ -78,7 +78,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 9',
     edits: [
       {
-        file: 'src/replica/machine.js',
+        file: 'src/core/replica/state-machine.js',
         find: '{ after, last, isNamed',
         replace: '{ after, last: this.position, isNamed',
       },
@@ -90,7 +90,9 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     id: 'U17',
     title: 'every entry of its term restarts the mirror',
     source: 'docs/mirror.md, rule 8',
-    edits: [{ file: 'src/replica/replica.js', find: "entry.kind === 'noop' && ", replace: '' }],
+    edits: [
+      { file: 'src/core/replica/replica.js', find: "entry.kind === 'noop' && ", replace: '' },
+    ],
     test: 'test/replica/cluster.test.ts',
     titled: 'flap: deposed and elected again',
   },
@@ -100,7 +102,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 8',
     edits: [
       {
-        file: 'src/replica/replica.js',
+        file: 'src/core/replica/replica.js',
         find: "this.#mirror.stopLeading('notLeading');",
         replace: '',
       },
@@ -114,7 +116,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'bound: cutBytes limits a chunk',
     edits: [
       {
-        file: 'src/replica/cuts.js',
+        file: 'src/core/replica/checkpoints.js',
         find: 'this.#noted[next - 1].bytes',
         replace: 'this.#noted.at(-1).bytes',
       },
@@ -128,7 +130,7 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 9',
     edits: [
       {
-        file: 'src/replica/machine.js',
+        file: 'src/core/replica/state-machine.js',
         find: '...this.#here, last: this.store.lastSeq',
         replace: '...this.#here, last: this.#stored',
       },

@@ -1,4 +1,4 @@
-/** The held-out mutants of src/stream. */
+/** The held-out mutants of src/core/stream. */
 import type { TestedMutant } from './types.js';
 
 export const HELD_OUT_STREAM: readonly TestedMutant[] = [
@@ -8,7 +8,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 9',
     edits: [
       {
-        file: 'src/stream/commands.js',
+        file: 'src/core/stream/commands.js',
         find: 'part.last - part.first + 1',
         replace: 'part.last - part.first',
       },
@@ -20,7 +20,9 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     id: 'U32',
     title: 'a chunk counts a run of messages as one command',
     source: 'docs/mirror.md, rule 9',
-    edits: [{ file: 'src/stream/commands.js', find: 'count += part.count;', replace: 'count++;' }],
+    edits: [
+      { file: 'src/core/stream/commands.js', find: 'count += part.count;', replace: 'count++;' },
+    ],
     test: 'test/replica/catch-up.test.ts',
     titled: 'one member is away',
   },
@@ -30,7 +32,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'docs/mirror.md, rule 9',
     edits: [
       {
-        file: 'src/stream/intervals.js',
+        file: 'src/core/stream/intervals.js',
         find: 'last: Math.min(to, this.#bounds[2 * at + 1])',
         replace: 'last: this.#bounds[2 * at + 1]',
       },
@@ -42,7 +44,9 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     id: 'U34',
     title: 'the gaps are forgotten when their array grows',
     source: 'data: a replica has the gaps of the origin',
-    edits: [{ file: 'src/stream/intervals.js', find: 'grown.set(this.#bounds);', replace: '' }],
+    edits: [
+      { file: 'src/core/stream/intervals.js', find: 'grown.set(this.#bounds);', replace: '' },
+    ],
     test: 'test/stream/intervals.test.ts',
     titled: 'many consecutive ranges',
   },
@@ -52,7 +56,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'data: a replica has the messages of the origin',
     edits: [
       {
-        file: 'src/stream/store.js',
+        file: 'src/core/stream/store.js',
         find: 'begins(count, byteOffset + at)',
         replace: 'begins(count, at)',
       },
@@ -66,7 +70,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'data: a replica has the messages of the origin',
     edits: [
       {
-        file: 'src/stream/store.js',
+        file: 'src/core/stream/store.js',
         find: 'this.#passOver(expected, first - 1, tally)',
         replace: 'this.#passOver(expected, first, tally)',
       },
@@ -79,7 +83,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     title: 'a command that ends at last is not counted',
     source: 'docs/mirror.md, rule 6',
     edits: [
-      { file: 'src/stream/store.js', find: 'end <= this.#last', replace: 'end < this.#last' },
+      { file: 'src/core/stream/store.js', find: 'end <= this.#last', replace: 'end < this.#last' },
     ],
     test: 'test/stream/store.test.ts',
     titled: 'never stops in a batch',
@@ -90,7 +94,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'data: a replica has the state of the origin',
     edits: [
       {
-        file: 'src/stream/store.js',
+        file: 'src/core/stream/store.js',
         find: 'last - first + 1 - messages',
         replace: 'this.#skipped.count',
       },
@@ -104,7 +108,7 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'data: a chunk holds every message up to its cut',
     edits: [
       {
-        file: 'src/stream/records.js',
+        file: 'src/core/stream/records.js',
         find: 'this.#column(run, FIRST_SEQ) > to',
         replace: 'this.#column(run, FIRST_SEQ) >= to',
       },
@@ -117,7 +121,11 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     title: 'single skips lose the high word of their sequence',
     source: 'docs/mirror.md, rule 2',
     edits: [
-      { file: 'src/stream/layout.js', find: 'view.setUint32(at + 12, high, true);', replace: '' },
+      {
+        file: 'src/core/stream/layout.js',
+        find: 'view.setUint32(at + 12, high, true);',
+        replace: '',
+      },
     ],
     test: 'test/mirror/skip.test.ts',
     titled: 'each skip keeps its whole sequence',

@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Hasher } from '../../src/base/hasher.js';
-import { playHealed } from '../../src/sim/healed/run.js';
-import { drawnPlan, playSeed } from '../../src/sim/sweep/seeds.js';
-import type { SeedFailure } from '../../src/verdict/sweep.js';
+import { playHealed } from '../../src/drivers/sim/healed/run.js';
+import { drawnPlan, playSeed } from '../../src/sweep/seeds.js';
+import type { SeedFailure } from '../../src/sweep/summary.js';
 import { MutatedBuild } from './build.js';
 import type {
   BaseReport,

@@ -8,16 +8,22 @@
  */
 import { pathToFileURL } from 'node:url';
 import type * as HasherModule from '../../src/base/hasher.js';
-import { scenarioFile } from '../../src/kit/scenario-file.js';
+import { scenarioFile } from '../../src/sweep/replay/scenario-file.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import type * as RunModule from '../../src/sim/healed/run.js';
-import type * as SeedsModule from '../../src/sim/sweep/seeds.js';
-import { eventsOf, fatesIn, faultsIn, withFates, withFaults } from '../../src/sim/shrink/events.js';
-import type * as ShrinkModule from '../../src/sim/shrink/scenario.js';
-import type { SwarmFocus } from '../../src/sim/swarm/focus.js';
-import type * as DrawModule from '../../src/sim/swarm/swarm.js';
-import type * as TraceModule from '../../src/sim/sweep/trace.js';
-import type { SeedFailure } from '../../src/verdict/sweep.js';
+import type * as RunModule from '../../src/drivers/sim/healed/run.js';
+import type * as SeedsModule from '../../src/sweep/seeds.js';
+import {
+  eventsOf,
+  fatesIn,
+  faultsIn,
+  withFates,
+  withFaults,
+} from '../../src/sweep/shrink/events.js';
+import type * as ShrinkModule from '../../src/sweep/shrink/scenario.js';
+import type { SwarmFocus } from '../../src/drivers/sim/swarm/focus.js';
+import type * as DrawModule from '../../src/drivers/sim/swarm/swarm.js';
+import type * as TraceModule from '../../src/sweep/trace.js';
+import type { SeedFailure } from '../../src/sweep/summary.js';
 import { readScript, type KnownScript } from './scripts.js';
 
 export interface HunterRequest {
@@ -91,13 +97,13 @@ const [folder = '', requested = ''] = process.argv.slice(2);
 const request = JSON.parse(requested) as HunterRequest;
 const from = (path: string): string => new URL(path, pathToFileURL(`${folder}/`)).href;
 const { loadHasher } = (await import(from('src/base/hasher.js'))) as typeof HasherModule;
-const { drawSwarm } = (await import(from('src/sim/swarm/swarm.js'))) as typeof DrawModule;
-const { playHealed } = (await import(from('src/sim/healed/run.js'))) as typeof RunModule;
-const { drawnPlan } = (await import(from('src/sim/sweep/seeds.js'))) as typeof SeedsModule;
+const { drawSwarm } = (await import(from('src/drivers/sim/swarm/swarm.js'))) as typeof DrawModule;
+const { playHealed } = (await import(from('src/drivers/sim/healed/run.js'))) as typeof RunModule;
+const { drawnPlan } = (await import(from('src/sweep/seeds.js'))) as typeof SeedsModule;
 const { shrinkScenario } = (await import(
-  from('src/sim/shrink/scenario.js')
+  from('src/sweep/shrink/scenario.js')
 )) as typeof ShrinkModule;
-const { TraceDigest } = (await import(from('src/sim/sweep/trace.js'))) as typeof TraceModule;
+const { TraceDigest } = (await import(from('src/sweep/trace.js'))) as typeof TraceModule;
 const hasher = await loadHasher();
 await work(request);
 

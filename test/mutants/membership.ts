@@ -10,7 +10,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     source: 'scylladb issue 9551; openraft dba24036',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'term, membership ?? this.#founding)',
         replace: 'term, this.membership)',
       },
@@ -22,7 +22,9 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     id: 'M22',
     title: "a change of members before an entry of the leader's term is committed",
     source: 'raft-dev list, July 2015; maelstrom PR 101',
-    edits: [{ file: 'src/raft/leadership.js', find: 'commit < this.#noopIndex', replace: 'false' }],
+    edits: [
+      { file: 'src/core/raft/leadership.js', find: 'commit < this.#noopIndex', replace: 'false' },
+    ],
     focus: 'members',
     directed: { test, titled: 'refuses a change until an entry' },
   },
@@ -30,7 +32,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     id: 'M23',
     title: 'a truncated change of members stays in force',
     source: 'nats-server TestNRGTruncateWALRevertsAddPeer',
-    edits: [{ file: 'src/raft/log.js', find: 'this.config.index >= index', replace: 'false' }],
+    edits: [{ file: 'src/core/raft/log.js', find: 'this.config.index >= index', replace: 'false' }],
     focus: 'members',
     directed: { test, titled: 'undone by a truncation' },
   },
@@ -39,8 +41,8 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     title: 'the vote of a removed member or a learner counts',
     source: 'nats-server TestNRGRemovedPeerVoteDoesNotElectLeader',
     edits: [
-      { file: 'src/raft/election.js', find: '!state.isVoter(reply.from)', replace: 'false' },
-      { file: 'src/raft/raft.js', find: 'this.#isStray(message)', replace: 'false' },
+      { file: 'src/core/raft/election.js', find: '!state.isVoter(reply.from)', replace: 'false' },
+      { file: 'src/core/raft/raft.js', find: 'this.#isStray(message)', replace: 'false' },
     ],
     focus: 'members',
     directed: { test, titled: 'elect nobody' },
@@ -50,7 +52,11 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     title: 'a removed member deposes the leader',
     source: 'raft dissertation, section 4.2.3',
     edits: [
-      { file: 'src/raft/election.js', find: 'if (isRemoved(state, asked))', replace: 'if (false)' },
+      {
+        file: 'src/core/raft/election.js',
+        find: 'if (isRemoved(state, asked))',
+        replace: 'if (false)',
+      },
     ],
     focus: 'members',
     directed: { test, titled: 'deposes nobody' },
@@ -59,7 +65,9 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     id: 'G1',
     title: 'a learner counts for commits',
     source: 'raft dissertation, section 4.2.1',
-    edits: [{ file: 'src/raft/replication.js', find: 'state.isVoter(member)', replace: 'true' }],
+    edits: [
+      { file: 'src/core/raft/replication.js', find: 'state.isVoter(member)', replace: 'true' },
+    ],
     focus: 'members',
     directed: { test, titled: 'counts a learner neither' },
   },
@@ -69,7 +77,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft dissertation, section 4.1',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'return this.log.config.membership;',
         replace:
           'const { index, membership } = this.log.config;\n' +
@@ -86,7 +94,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft dissertation, section 5.1',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'journal?.applied?.at(-1)?.membership',
         replace: 'undefined',
       },
@@ -97,10 +105,10 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
   {
     id: 'G4',
     title: 'a learner gets entries of a term that has committed none',
-    source: 'src/raft/replication.ts',
+    source: 'src/core/raft/replication.ts',
     edits: [
       {
-        file: 'src/raft/replication.js',
+        file: 'src/core/raft/replication.js',
         find: 'log.termAt(commit) === this.#term',
         replace: 'true',
       },
@@ -113,7 +121,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     title: 'a learner campaigns',
     source: 'raft dissertation, section 4.2.1',
     edits: [
-      { file: 'src/raft/election.js', find: '!state.isVoter(state.member)', replace: 'false' },
+      { file: 'src/core/raft/election.js', find: '!state.isVoter(state.member)', replace: 'false' },
     ],
     focus: 'members',
     directed: { test, titled: 'a learner never campaigns' },

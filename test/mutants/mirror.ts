@@ -1,10 +1,10 @@
 /** Bugs of the mirror and of applying: what reaches a store, in what order, how often. */
 import type { SwarmMutant } from './types.js';
 
-const MIRROR = 'src/mirror/mirror.js';
-const OPENING = 'src/mirror/opening.js';
-const REPLICA = 'src/replica/replica.js';
-const STORE = 'src/stream/store.js';
+const MIRROR = 'src/core/mirror/mirror.js';
+const OPENING = 'src/core/mirror/consumer.js';
+const REPLICA = 'src/core/replica/replica.js';
+const STORE = 'src/core/stream/store.js';
 
 /** What a copy that is not the origin's shows as. */
 const UNLIKE_ORIGIN = [
@@ -65,7 +65,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     source: 'nats-server TestJetStreamStalledMirrorsAfterExpire',
     edits: [
       {
-        file: 'src/mirror/answer.js',
+        file: 'src/core/mirror/create-response.js',
         find: 'if (startsAfter < context.startSeq - 1) {',
         replace: 'if (startsAfter !== context.startSeq - 1) {',
       },
@@ -78,7 +78,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     source: 'nats-server pull request 7620 (log boundaries)',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'journal?.entries ?? []',
         replace: '(journal?.entries ?? []).slice(0, -1)',
       },
@@ -140,7 +140,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     source: 'docs/mirror.md, rule 3',
     edits: [
       {
-        file: 'src/mirror/lag.js',
+        file: 'src/core/mirror/lag.js',
         find: 'this.#accepted.push({ last, behind });',
         replace: 'this.#value = behind;',
       },
@@ -151,7 +151,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     id: 'X12',
     title: 'the lag does not move when messages are applied',
     source: 'nats-server stream.go, processInboundMirrorMsg (mirror lag)',
-    edits: [{ file: 'src/mirror/lag.js', find: 'this.#value = batch.behind;', replace: '' }],
+    edits: [{ file: 'src/core/mirror/lag.js', find: 'this.#value = batch.behind;', replace: '' }],
     fires: ['frames followed', 'applied lag'],
   },
   {
@@ -242,7 +242,7 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
     source: 'docs/mirror.md, rule 10; nats-server commit 61e59f526',
     edits: [
       {
-        file: 'src/mirror/answer.js',
+        file: 'src/core/mirror/create-response.js',
         find: 'if (startsAfter < context.startSeq - 1)',
         replace: 'if (false)',
       },

@@ -1,5 +1,5 @@
 /** What the hunts and tests say of each mutant: killed or not, how fast, by what first. */
-import type { SeedFailure } from '../../src/verdict/sweep.js';
+import type { SeedFailure } from '../../src/sweep/summary.js';
 import type { Hunt } from './hunt.js';
 import type { PartsPlayed } from './hunter.js';
 import type { TestedMutant } from './types.js';

@@ -1,8 +1,8 @@
 /** What nats-server pull request 8152 is about: a refused skip, and what must follow from it. */
 import type { NamedTest, SwarmMutant } from './types.js';
 
-const OPENING = 'src/mirror/opening.js';
-const MIRROR = 'src/mirror/mirror.js';
+const OPENING = 'src/core/mirror/consumer.js';
+const MIRROR = 'src/core/mirror/mirror.js';
 const SOURCE = 'nats-server pull request 8152';
 const SKIP_REFUSED =
   'if (refused !== null)\n            return this.#refused(cause, refused, proposal);';

@@ -8,7 +8,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'etcd/raft, send',
     edits: [
       {
-        file: 'src/raft/follower.js',
+        file: 'src/core/raft/follower.js',
         find: 'if (durability.holdsTerm(term))',
         replace: 'if (false)',
       },
@@ -20,7 +20,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 7',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'log.keep(applied, keptEntriesMax, keptBytesMax);',
         replace: '',
       },
@@ -31,7 +31,11 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     title: 'a leader whose disk hangs goes on leading',
     source: 'docs/journals.md',
     edits: [
-      { file: 'src/raft/raft.js', find: 'else if (hasHungJournal)', replace: 'else if (false)' },
+      {
+        file: 'src/core/raft/raft.js',
+        find: 'else if (hasHungJournal)',
+        replace: 'else if (false)',
+      },
     ],
     directed: { test: 'test/raft/campaign.test.ts', titled: 'its own journal completes nothing' },
   },
@@ -39,25 +43,25 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     id: 'L4',
     title: 'answers that waited for a failed write leave with the next one',
     source: 'raft paper, figure 2',
-    edits: [{ file: 'src/replica/host.js', find: 'this.#held.length = 0;', replace: '' }],
+    edits: [{ file: 'src/core/replica/host.js', find: 'this.#held.length = 0;', replace: '' }],
     directed: { test: 'test/replica/host.test.ts', titled: 'a write fails' },
   },
   {
     id: 'L5',
     title: 'a time-out expires while messages lie unread',
-    source: 'src/replica/host.ts',
+    source: 'src/core/replica/host.ts',
     edits: [
-      { file: 'src/replica/host.js', find: 'tick(inbox.peersWait())', replace: 'tick(false)' },
+      { file: 'src/core/replica/host.js', find: 'tick(inbox.peersWait())', replace: 'tick(false)' },
     ],
     directed: { test: 'test/replica/host.test.ts', titled: 'lies unread' },
   },
   {
     id: 'L6',
     title: 'each tick loses the time by which it was late',
-    source: 'src/replica/host.ts',
+    source: 'src/core/replica/host.ts',
     edits: [
       {
-        file: 'src/replica/host.js',
+        file: 'src/core/replica/host.js',
         find: 'this.#tickedAt += owed * TICK_MS;',
         replace: 'this.#tickedAt = now;',
       },
@@ -66,8 +70,10 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
   {
     id: 'L7',
     title: 'batches that a turn left over wait for the next input',
-    source: 'src/replica/host.ts',
-    edits: [{ file: 'src/replica/host.js', find: 'framesLeft || workLeft', replace: 'framesLeft' }],
+    source: 'src/core/replica/host.ts',
+    edits: [
+      { file: 'src/core/replica/host.js', find: 'framesLeft || workLeft', replace: 'framesLeft' },
+    ],
   },
   {
     id: 'L8',
@@ -75,7 +81,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'docs/mirror.md, rule 1',
     edits: [
       {
-        file: 'src/mirror/opening.js',
+        file: 'src/core/mirror/consumer.js',
         find: 'this.#intake.take(run);\n        this.#skip = null;',
         replace: 'this.#intake.take(run);',
       },
@@ -87,7 +93,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft dissertation, section 3.10',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: 'transfer.sinceTick < electionTicksMax',
         replace: 'transfer.sinceTick < this.#state.limits.electionTicksMin',
       },
@@ -100,7 +106,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'docs/mirror.md, rule 6',
     edits: [
       {
-        file: 'src/replica/replica.js',
+        file: 'src/core/replica/replica.js',
         find: 'return expectedOf(view, 0) === this.store.lastSeq;',
         replace: 'return true;',
       },
@@ -116,7 +122,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 5.3',
     edits: [
       {
-        file: 'src/raft/outbox.js',
+        file: 'src/core/raft/outbox.js',
         find: 'forgetAcknowledgement() {',
         replace: 'forgetAcknowledgement() { return;',
       },
@@ -128,7 +134,11 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     title: 'a silent follower counts towards the quorum of its leader',
     source: 'raft dissertation, section 6.2',
     edits: [
-      { file: 'src/raft/replication.js', find: 'answeredAt > tick', replace: 'answeredAt > 0' },
+      {
+        file: 'src/core/raft/replication.js',
+        find: 'answeredAt > tick',
+        replace: 'answeredAt > 0',
+      },
     ],
   },
   {
@@ -137,7 +147,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 7',
     edits: [
       {
-        file: 'src/raft/state.js',
+        file: 'src/core/raft/state.js',
         find: 'Math.min(this.#commit, this.#applied, durability.index)',
         replace: 'this.#commit',
       },
@@ -149,7 +159,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'docs/mirror.md, rule 12',
     edits: [
       {
-        file: 'src/stream/commands.js',
+        file: 'src/core/stream/commands.js',
         find: 'after === 0 && isNamed ? identity : null',
         replace: 'null',
       },
@@ -160,14 +170,20 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     title: 'the window of appends has no bound',
     source: 'raft dissertation, section 10.2.2',
     edits: [
-      { file: 'src/raft/progress.js', find: 'this.#flights.length < appendsMax && ', replace: '' },
+      {
+        file: 'src/core/raft/progress.js',
+        find: 'this.#flights.length < appendsMax && ',
+        replace: '',
+      },
     ],
   },
   {
     id: 'L16',
     title: 'followers learn of a commit only with the next heartbeat',
     source: 'raft paper, section 5.3',
-    edits: [{ file: 'src/raft/replication.js', find: 'toldCommit < commit', replace: 'false' }],
+    edits: [
+      { file: 'src/core/raft/replication.js', find: 'toldCommit < commit', replace: 'false' },
+    ],
   },
   {
     id: 'L17',
@@ -175,7 +191,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 5.2',
     edits: [
       {
-        file: 'src/raft/election.js',
+        file: 'src/core/raft/election.js',
         find: 'else if (ballot.lost)',
         replace: 'else if (!granted)',
       },
@@ -187,7 +203,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 7',
     edits: [
       {
-        file: 'src/replica/cuts.js',
+        file: 'src/core/replica/checkpoints.js',
         find: 'latest.bytes + this.#storeBytes <= most',
         replace: 'true',
       },
@@ -197,7 +213,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     id: 'L19',
     title: 'frames do not put off the time-out of silence',
     source: 'nats-server stream.go, sourceHealthCheckInterval',
-    edits: [{ file: 'src/mirror/opening.js', find: 'this.#silentTicks = 0;', replace: '' }],
+    edits: [{ file: 'src/core/mirror/consumer.js', find: 'this.#silentTicks = 0;', replace: '' }],
   },
   {
     id: 'L20',
@@ -205,7 +221,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     source: 'nats-server pull request 8327',
     edits: [
       {
-        file: 'src/stream/store.js',
+        file: 'src/core/stream/store.js',
         find: 'timestampOf(view, tail)',
         replace: 'timestampOf(view, start)',
       },

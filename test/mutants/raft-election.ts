@@ -1,10 +1,10 @@
 /** Classic bugs of raft, elections and terms: who may lead, who may vote. */
 import type { SwarmMutant } from './types.js';
 
-const BALLOT = 'src/raft/ballot.js';
-const ELECTION = 'src/raft/election.js';
-const RAFT = 'src/raft/raft.js';
-const STATE = 'src/raft/state.js';
+const BALLOT = 'src/core/raft/ballot.js';
+const ELECTION = 'src/core/raft/election.js';
+const RAFT = 'src/core/raft/raft.js';
+const STATE = 'src/core/raft/state.js';
 
 /** What two leaders of one term lead to, whichever comes first. */
 const TWO_LEADERS = [
@@ -97,7 +97,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     source: 'akka-raft issue 62',
     edits: [
       {
-        file: 'src/raft/durability.js',
+        file: 'src/core/raft/durability.js',
         find: 'return { ticket, term, vote, entries };',
         replace: 'return { ticket, term, vote: null, entries };',
       },
@@ -190,7 +190,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, section 5.2; etcd FollowersElectionTimeoutNonconflict',
     edits: [
       {
-        file: 'src/raft/timer.js',
+        file: 'src/core/raft/timer.js',
         find: "this.#prng.between('election', electionTicksMin, electionTicksMax)",
         replace: 'electionTicksMin',
       },
@@ -206,7 +206,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     source: 'etcd TestLeaderStepdownWhenQuorumLost',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: 'return answered * 2 > peers.length + 1;',
         replace: 'return true;',
       },
@@ -234,7 +234,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     source: 'raft paper, figure 2 (currentTerm); akka-raft issue 62',
     edits: [
       {
-        file: 'src/raft/follower.js',
+        file: 'src/core/raft/follower.js',
         find: 'if (durability.holdsTerm(term))',
         replace: 'if (true)',
       },
@@ -247,7 +247,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     source: 'hashicorp/raft TestRaft_LeadershipTransferLeaderReplicationTimeout',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: 'if (transfer === null || this.#ticks - transfer.sinceTick < electionTicksMax)',
         replace: 'if (true)',
       },
@@ -266,7 +266,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     source: 'hashicorp/raft TestRaft_LeadershipTransferToBehindServer',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: 'if (this.replication.progress(transfer.to).match !== log.lastIndex)',
         replace: 'if (false)',
       },
@@ -292,7 +292,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
     id: 'M32',
     title: 'what a leader sends does not put off the election time-out',
     source: 'raft paper, section 5.2',
-    edits: [{ file: 'src/raft/follower.js', find: 'state.timer.touch();', replace: '' }],
+    edits: [{ file: 'src/core/raft/follower.js', find: 'state.timer.touch();', replace: '' }],
     fires: ['time-out kept', 'catch-up'],
     focus: 'elections',
   },
@@ -313,7 +313,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
   {
     id: 'M34',
     title: 'an order that names another term is obeyed',
-    source: 'src/raft/raft.ts, campaign',
+    source: 'src/core/raft/raft.ts, campaign',
     edits: [
       {
         file: RAFT,
@@ -328,7 +328,7 @@ export const RAFT_ELECTION_MUTANTS: readonly SwarmMutant[] = [
   {
     id: 'M35',
     title: 'an order is obeyed by who hears another leader than the one reported dead',
-    source: 'src/raft/raft.ts, campaign',
+    source: 'src/core/raft/raft.ts, campaign',
     edits: [
       { file: RAFT, find: 'if (hears && leader !== order.deadLeader)', replace: 'if (false)' },
     ],

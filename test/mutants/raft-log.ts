@@ -1,9 +1,9 @@
 /** Classic bugs of raft, the log: what is replicated, committed, durable. */
 import type { SwarmMutant } from './types.js';
 
-const FOLLOWER = 'src/raft/follower.js';
-const LEADERSHIP = 'src/raft/leadership.js';
-const REPLICATION = 'src/raft/replication.js';
+const FOLLOWER = 'src/core/raft/follower.js';
+const LEADERSHIP = 'src/core/raft/leadership.js';
+const REPLICATION = 'src/core/raft/replication.js';
 
 /** What a log that is not the leader's leads to, whichever comes first. */
 const UNLIKE_LOGS = [
@@ -141,7 +141,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
     source: 'etcd async_storage_writes_append_aba_race',
     edits: [
       {
-        file: 'src/raft/durability.js',
+        file: 'src/core/raft/durability.js',
         find: 'write.lastIndex = Math.min(write.lastIndex, index - 1);',
         replace: 'void write;',
       },
@@ -173,7 +173,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
     source: 'nats-server issue 7564',
     edits: [
       {
-        file: 'src/raft/outbox.js',
+        file: 'src/core/raft/outbox.js',
         find: "this.#sendAfterPersist.push({\n            type: 'appendReply'",
         replace: "this.#sendNow.push({\n            type: 'appendReply'",
       },
@@ -185,7 +185,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
     title: 'a write error is swallowed',
     source: 'nats-server TestNRGDoesntRequestVoteOnWriteError',
     edits: [
-      { file: 'src/replica/host.js', find: 'if (error !== null) {', replace: 'if (false) {' },
+      { file: 'src/core/replica/host.js', find: 'if (error !== null) {', replace: 'if (false) {' },
     ],
     // Its own vote may be what the disk lacks.
     fires: ['durable answers', 'elected by a quorum', ...UNLIKE_LOGS],
@@ -201,7 +201,7 @@ export const RAFT_LOG_MUTANTS: readonly SwarmMutant[] = [
     source: 'etcd TestLogReplicationWithReorderedMessage; nats-server TestNRGQuorumAccounting',
     edits: [
       {
-        file: 'src/raft/progress.js',
+        file: 'src/core/raft/progress.js',
         find: 'this.probing = true;\n        this.paused = false;',
         replace:
           'this.match = Math.max(this.match, next - 1);\n' +

@@ -8,8 +8,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { parseReplay } from '../../src/sim/replay/first-format.js';
-import type { SeedFailure } from '../../src/verdict/sweep.js';
+import { parseReplay } from '../../src/sweep/replay/format-1.js';
+import type { SeedFailure } from '../../src/sweep/summary.js';
 
 export interface KnownScript {
   /** Of the file. */

@@ -1,7 +1,7 @@
 /** seeds.json: for each mutant a drawn seed that killed it when the page was last written. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { SwarmFocus } from '../../src/sim/swarm/focus.js';
-import { drawFocus } from '../../src/sim/swarm/swarm.js';
+import type { SwarmFocus } from '../../src/drivers/sim/swarm/focus.js';
+import { drawFocus } from '../../src/drivers/sim/swarm/swarm.js';
 import type { Outcome } from './outcome.js';
 
 /** Compiled, this file lies in dist/test/mutants. */

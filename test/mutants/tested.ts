@@ -11,7 +11,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'raft paper, section 7 (the offset of a chunk); nats-server pull request 7209',
     edits: [
       {
-        file: 'src/raft/follower.js',
+        file: 'src/core/raft/follower.js',
         find: ' || chunk.after !== machine.position',
         replace: '',
       },
@@ -25,7 +25,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'akka-raft issue 58',
     edits: [
       {
-        file: 'src/raft/replication.js',
+        file: 'src/core/raft/replication.js',
         find: 'new Progress(member, next)',
         replace: '((state.kept ??= {})[member] ??= new Progress(member, next))',
       },
@@ -39,7 +39,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'nats-server pull request 8370',
     edits: [
       {
-        file: 'src/raft/leadership.js',
+        file: 'src/core/raft/leadership.js',
         find: "if (term !== this.#state.term)\n            return 'staleTerm';",
         replace: '',
       },
@@ -53,7 +53,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'nats-server pull request 8152',
     edits: [
       {
-        file: 'src/mirror/mirror.js',
+        file: 'src/core/mirror/mirror.js',
         find: 'if (SETUP_CAUSES.has(cause))',
         replace: "if (cause === 'mismatch') return;\n        if (SETUP_CAUSES.has(cause))",
       },
@@ -65,7 +65,9 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     id: 'J1',
     title: 'a recovered tail is not synced',
     source: 'docs/journals.md',
-    edits: [{ file: 'src/journal/file-journal.js', find: 'syncSegments(folder);', replace: '' }],
+    edits: [
+      { file: 'src/core/journal/file-journal.js', find: 'syncSegments(folder);', replace: '' },
+    ],
     test: 'test/journal/syncs.test.ts',
     titled: 'a start syncs',
   },
@@ -73,7 +75,9 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     id: 'J2',
     title: 'the folder is not synced for a new segment',
     source: 'docs/journals.md',
-    edits: [{ file: 'src/journal/segment.js', find: 'if (this.isNamed)', replace: 'if (true)' }],
+    edits: [
+      { file: 'src/core/journal/segment.js', find: 'if (this.isNamed)', replace: 'if (true)' },
+    ],
     test: 'test/journal/syncs.test.ts',
     titled: 'a new segment',
   },
@@ -83,7 +87,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'docs/journals.md',
     edits: [
       {
-        file: 'src/journal/file-journal.js',
+        file: 'src/core/journal/file-journal.js',
         find: "this.#taken.length === 0 || this.#state !== 'open'",
         replace: 'this.#taken.length === 0',
       },
@@ -96,7 +100,11 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     title: 'a torn tail is left in its file',
     source: 'docs/journals.md',
     edits: [
-      { file: 'src/journal/segment.js', find: 'if (end < bytes.length)', replace: 'if (false)' },
+      {
+        file: 'src/core/journal/segment.js',
+        find: 'if (end < bytes.length)',
+        replace: 'if (false)',
+      },
     ],
     test: 'test/journal/recovery.test.ts',
     titled: 'a torn tail',
@@ -107,7 +115,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen: a nemesis that does nothing',
     edits: [
       {
-        file: 'src/sim/faults/troubles.js',
+        file: 'src/drivers/sim/faults/link-faults.js',
         find: 'link.cut = troubled.cuts > 0;',
         replace: '',
       },
@@ -121,7 +129,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen: info operations dropped from a history',
     edits: [
       {
-        file: 'src/verdict/differences.js',
+        file: 'src/run/check/differences.js',
         find: 'this.#counted.unknown.add(seq, seq);',
         replace: 'void seq;',
       },
@@ -135,7 +143,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen: an unknown outcome taken for a failure',
     edits: [
       {
-        file: 'src/verdict/judge.js',
+        file: 'src/run/check/judge.js',
         find: 'if (allowed.length === 0) {',
         replace: 'if (allowed.length < 0) {',
       },
@@ -149,7 +157,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'a liveness check that ends with the faults',
     edits: [
       {
-        file: 'src/sim/healed/run.js',
+        file: 'src/drivers/sim/healed/run.js',
         find: 'while (!outcome.isDone() && !isOver()) {',
         replace: 'while (false) {',
       },
@@ -163,7 +171,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'a scheduler with an order that no seed draws',
     edits: [
       {
-        file: 'src/sim/agenda.js',
+        file: 'src/drivers/sim/event-queue.js',
         find: 'a.order < b.order',
         replace: 'Math.random() < 0.5',
       },
@@ -177,7 +185,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen and shuttle: a smaller history with another anomaly',
     edits: [
       {
-        file: 'src/sim/shrink/explicit.js',
+        file: 'src/sweep/shrink/explicit.js',
         find: 'if (verdict !== expected.verdict || property !== expected.property)',
         replace: 'if (verdict !== expected.verdict)',
       },
@@ -191,7 +199,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen: a node that crashed is left out of the final reads',
     edits: [
       {
-        file: 'src/threads/lives.js',
+        file: 'src/drivers/threads/supervisor.js',
         find: "this.#options.onEvent({ kind: 'exit', slot,",
         replace: "if (ending) this.#options.onEvent({ kind: 'exit', slot,",
       },
@@ -204,9 +212,13 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     title: 'a replica that comes back counts as caught up by what it held before',
     source: 'a recovery check that remembers the life before',
     edits: [
-      { file: 'src/verdict/standings.js', find: 'this.#living.delete(slot);', replace: '' },
       {
-        file: 'src/verdict/standings.js',
+        file: 'src/run/liveness/replica-progress.js',
+        find: 'this.#living.delete(slot);',
+        replace: '',
+      },
+      {
+        file: 'src/run/liveness/replica-progress.js',
         find: '{ last: 0, sinceMs, longest: null }',
         replace: '{ last: this.lastOf(slot), sinceMs, longest: null }',
       },
@@ -220,7 +232,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'jepsen: final reads before the cluster is at rest',
     edits: [
       {
-        file: 'src/scenario/run.js',
+        file: 'src/run/run.js',
         find: 'await cluster.halt();',
         replace: 'void cluster.halt();',
       },
@@ -234,7 +246,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     source: 'a monitor that samples the events it has to count',
     edits: [
       {
-        file: 'src/threads/reporter.js',
+        file: 'src/drivers/threads/reporter.js',
         find: 'if (event.mismatched > 0)',
         replace: 'if (event.mismatched < 0)',
       },

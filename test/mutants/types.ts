@@ -1,9 +1,9 @@
 /** What a mutant is: one known bug as an edit of the built product, and what should see it. */
-import type { SwarmFocus } from '../../src/sim/swarm/focus.js';
+import type { SwarmFocus } from '../../src/drivers/sim/swarm/focus.js';
 
 /** An edit of one file of the build. The text must be there exactly once. */
 export interface Edit {
-  /** Below dist/: `src/raft/election.js`. */
+  /** Below dist/: `src/core/raft/election.js`. */
   readonly file: string;
   readonly find: string;
   readonly replace: string;

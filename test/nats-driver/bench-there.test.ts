@@ -4,7 +4,7 @@ import type { BenchResult } from '../../src/bench/types.js';
 import { JetStreamApi } from '../../src/nats/jetstream/api.js';
 import { NatsCluster } from '../../src/nats/servers/cluster.js';
 import { openConnection } from '../../src/nats/connect/connection.js';
-import { untilPlaceable } from '../../src/nats/jetstream/placing.js';
+import { untilPlaceable } from '../../src/nats/jetstream/placement.js';
 import { findServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { lockstep } from '../cli/stage.js';

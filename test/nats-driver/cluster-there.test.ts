@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { NatsCluster } from '../../src/nats/servers/cluster.js';
 import { openConnection } from '../../src/nats/connect/connection.js';
-import { natsDriverOn } from '../../src/nats/run/driver.js';
+import { natsDriverOn } from '../../src/drivers/nats/driver.js';
 import { JetStreamApi } from '../../src/nats/jetstream/api.js';
 import { findServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { planScenario } from '../../src/scenario/parse.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
+import { play, type PlayResult } from '../../src/run/play.js';
 import { expectState, onServers } from './stage.js';
 
 const FAULTS = [

@@ -1,6 +1,6 @@
 /** Faults on real servers: each strikes what it names, heals, and loses nothing. */
 import { expect, it } from 'vitest';
-import type { FaultSummary } from '../../src/verdict/types.js';
+import type { FaultSummary } from '../../src/run/types.js';
 import { expectState, onServers, played, type Played } from './stage.js';
 
 const PACED = { synthetic: { messages: 6_000, rate: 2_000 } };

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { natsDriver } from '../../src/nats/run/driver.js';
+import { natsDriver } from '../../src/drivers/nats/driver.js';
 import { planScenario } from '../../src/scenario/parse.js';
-import { play } from '../../src/scenario/play.js';
+import { play } from '../../src/run/play.js';
 import { serverFiles } from '../nats/stage.js';
 import { onServers } from './stage.js';
 

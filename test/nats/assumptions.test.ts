@@ -1,7 +1,7 @@
 /** What is assumed about servers: old and new ones agree with it. */
 import { headers } from 'nats';
 import { expect, it } from 'vitest';
-import { apiErrorOf } from '../../src/nats/jetstream/answers.js';
+import { apiErrorOf } from '../../src/nats/jetstream/requests.js';
 import { API_ERROR } from '../../src/nats/assumptions.js';
 import { NatsServer } from '../../src/nats/servers/server.js';
 import { isAtLeast } from '../../src/nats/version.js';

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import type { JetStreamAccess } from '../../src/nats/jetstream/access.js';
 import type { JetStreamAdmin } from '../../src/nats/jetstream/admin.js';
-import { DrivenOrigin } from '../../src/nats/run/driven-origin.js';
-import { madeOrigin } from '../../src/scenario/origins.js';
+import { DrivenOrigin } from '../../src/drivers/nats/origin.js';
+import { madeOrigin } from '../../src/scenario/origins/origins.js';
 import { planScenario } from '../../src/scenario/parse.js';
 
 const hasher = await loadHasher();

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { NatsServer } from '../../src/nats/servers/server.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { simDriver } from '../../src/sim/driver.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { play, type PlayResult } from '../../src/run/play.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { planOf } from '../threads/stage.js';
 import {
   Client,

@@ -7,8 +7,14 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Secret } from '../../src/base/secret.js';
-import { accountHome } from '../../src/nats/environment.js';
-import { contentOf, locate, pathOf, wordOf, type Bare } from '../../src/nats/connect/located.js';
+import { accountHome } from '../../src/io/environment.js';
+import {
+  contentOf,
+  locate,
+  pathOf,
+  wordOf,
+  type Bare,
+} from '../../src/nats/connect/credential-sources.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
 
 const NATSCLI = join(import.meta.dirname, '../fixtures/natscli');

@@ -1,8 +1,8 @@
 /** What looks at members come to, where servers tell no term and where one looks back late. */
 import { expect, it } from 'vitest';
-import { Observer, type MemberSight } from '../../src/nats/run/observer.js';
-import { FaultBudget } from '../../src/scenario/budget.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import { Observer, type MemberSight } from '../../src/drivers/nats/observer.js';
+import { FaultBudget } from '../../src/run/faults/budget.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 import { planOf } from '../scenario/stage.js';
 
 const LED: MemberSight = {

@@ -1,7 +1,7 @@
 /** Servers that have just met: a stream is asked for again until it finds its place. */
 import { expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import { placed, untilPlaceable } from '../../src/nats/jetstream/placing.js';
+import { placed, untilPlaceable } from '../../src/nats/jetstream/placement.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
 
 function refusal(apiError: number, status: number): LockstepError {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PublishWindow } from '../../src/nats/run/publish-window.js';
+import { PublishWindow } from '../../src/drivers/nats/publish-window.js';
 
 const BASE_MS = 2;
 

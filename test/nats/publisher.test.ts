@@ -2,9 +2,9 @@
 import type { Msg, NatsConnection, SubscriptionOptions } from 'nats';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { Publisher, type PublisherOptions } from '../../src/nats/run/publisher.js';
-import { OriginContent } from '../../src/origin/content.js';
-import { madeOrigin } from '../../src/scenario/origins.js';
+import { Publisher, type PublisherOptions } from '../../src/drivers/nats/publisher.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
+import { madeOrigin } from '../../src/scenario/origins/origins.js';
 import { planScenario } from '../../src/scenario/parse.js';
 
 const NAMED = { version: 1, name: 'a test' };

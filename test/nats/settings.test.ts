@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Secret } from '../../src/base/secret.js';
-import type { Located } from '../../src/nats/connect/located.js';
+import type { Located } from '../../src/nats/connect/credential-sources.js';
 import { resolveSettings, settingsOfContext } from '../../src/nats/connect/settings.js';
 import {
   parseServerUrl,
   revealed,
   withSecrets,
   type ConnectionGiven,
-} from '../../src/scenario/connection.js';
+} from '../../src/nats/connect/options.js';
 
 const home = mkdtempSync(join(tmpdir(), 'lockstep-'));
 afterAll(() => rmSync(home, { recursive: true }));

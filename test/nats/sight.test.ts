@@ -1,7 +1,7 @@
 /** Who leads on servers: only a member that was elected. */
 import { expect, it } from 'vitest';
 import type { SeenGroup } from '../../src/nats/servers/monitor.js';
-import { sightOf } from '../../src/nats/run/sight.js';
+import { sightOf } from '../../src/drivers/nats/replica-state.js';
 
 const STATE = { first: 1, last: 9, messages: 9, deleted: 0 };
 const LEADS: SeenGroup = { role: 'leader', term: 3 };

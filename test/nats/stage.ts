@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { connect, type ConnectionOptions, type NatsConnection } from 'nats';
 import { describe, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { checked, failureOf } from '../../src/nats/jetstream/answers.js';
-import { openLiveOrigin } from '../../src/nats/live/open.js';
-import type { LiveOrigin } from '../../src/nats/live/live-origin.js';
-import { placed } from '../../src/nats/jetstream/placing.js';
+import { checked, failureOf } from '../../src/nats/jetstream/requests.js';
+import { openLiveOrigin } from '../../src/drivers/live-origin/open.js';
+import type { LiveOrigin } from '../../src/drivers/live-origin/live-origin.js';
+import { placed } from '../../src/nats/jetstream/placement.js';
 import { publishFirst } from '../../src/nats/jetstream/publish.js';
 import { findServer, NatsServer, type ServerOptions } from '../../src/nats/servers/server.js';
-import type { ConnectionGiven } from '../../src/scenario/connection.js';
-import type { SeqRange } from '../../src/stream/types.js';
-import { Ledger } from '../../src/verdict/ledger.js';
+import type { ConnectionGiven } from '../../src/nats/connect/options.js';
+import type { SeqRange } from '../../src/core/stream/types.js';
+import { Ledger } from '../../src/run/check/ledger.js';
 
 export const hasher = await loadHasher();
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { JetStreamApi } from '../../src/nats/jetstream/api.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
-import { lastStored } from '../../src/nats/run/stored.js';
+import { lastStored } from '../../src/drivers/nats/stored.js';
 import { Client, onServer, startServer } from './stage.js';
 
 const MESSAGES = 20_000;

@@ -1,6 +1,6 @@
 /** Copies of streams on servers, as a run reports them. */
 import { expect, it } from 'vitest';
-import { StreamCopy } from '../../src/nats/run/stream-copy.js';
+import { StreamCopy } from '../../src/drivers/nats/stream-copy.js';
 import { hasher } from './stage.js';
 
 it.each([

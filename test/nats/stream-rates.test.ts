@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { OwnSite } from '../../src/nats/run/own-site.js';
+import { OwnSite } from '../../src/drivers/nats/managed-cluster.js';
 import { findServer } from '../../src/nats/servers/server.js';
-import { measureStreams } from '../../src/nats/run/stream-rates.js';
+import { measureStreams } from '../../src/drivers/nats/stream-rates.js';
 import { onServer } from './stage.js';
 
 onServer('stream rates', () => {

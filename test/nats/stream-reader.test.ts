@@ -13,9 +13,9 @@ import {
   type ReadRequest,
   type StreamReader,
 } from '../../src/nats/jetstream/stream-reader.js';
-import { readMessage, recordSize, viewOf } from '../../src/stream/layout.js';
-import type { SeqRange, StoredMessage } from '../../src/stream/types.js';
-import { rangesOf } from '../../src/verdict/ranges.js';
+import { readMessage, recordSize, viewOf } from '../../src/core/stream/layout.js';
+import type { SeqRange, StoredMessage } from '../../src/core/stream/types.js';
+import { rangesOf } from '../../src/core/stream/ranges.js';
 import { Client, onServer, ORDERS_GAPS, ORDERS_TAIL, publishOrders, startServer } from './stage.js';
 
 const encoder = new TextEncoder();

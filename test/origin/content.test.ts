@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DIGEST_BLOCK, SEGMENT_BYTES_MAX, SEQ_MAX } from '../../src/base/limits.js';
-import { OriginContent } from '../../src/origin/content.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
 import type { MadeOriginPlan, RebuiltOriginPlan } from '../../src/scenario/types.js';
-import { IntervalSet } from '../../src/stream/intervals.js';
-import { readMessage, recordSize, validateMessages, viewOf } from '../../src/stream/layout.js';
-import { Store } from '../../src/stream/store.js';
+import { IntervalSet } from '../../src/core/stream/intervals.js';
+import { readMessage, recordSize, validateMessages, viewOf } from '../../src/core/stream/layout.js';
+import { Store } from '../../src/core/stream/store.js';
 import { hasher, make, sequencesOf, synthetic } from './stage.js';
 
 function rebuilt(plan: Partial<RebuiltOriginPlan>): RebuiltOriginPlan {

@@ -1,13 +1,13 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { at, storyOf } from '../page/stage.js';
-import { canonicalText } from '../../src/verdict/events.js';
+import { canonicalText } from '../../src/run/events.js';
 import { boundsOf, packed, packedList, unpacked } from '../../src/base/packed-gaps.js';
 import { loadHasher } from '../../src/base/hasher.js';
-import { OriginContent } from '../../src/origin/content.js';
-import { OriginShape } from '../../src/origin/shape.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
+import { OriginShape } from '../../src/drivers/origin/shape.js';
 import type { RebuiltOriginPlan } from '../../src/scenario/types.js';
-import type { SeqRange } from '../../src/stream/types.js';
+import type { SeqRange } from '../../src/core/stream/types.js';
 
 const hasher = await loadHasher();
 

@@ -1,11 +1,11 @@
 /** Origins for tests: contents in plain memory, and a service whose ledger is written down. */
 import { loadHasher } from '../../src/base/hasher.js';
-import { OriginContent } from '../../src/origin/content.js';
-import { OriginService } from '../../src/origin/service.js';
-import type { AddressedFrame } from '../../src/origin/source.js';
-import type { Opening } from '../../src/mirror/types.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
+import { OriginService } from '../../src/drivers/origin/service.js';
+import type { AddressedFrame } from '../../src/drivers/origin/source.js';
+import type { Opening } from '../../src/core/mirror/types.js';
 import type { MadeOriginPlan, SyntheticOriginPlan } from '../../src/scenario/types.js';
-import { expectedOf, recordSize, viewOf } from '../../src/stream/layout.js';
+import { expectedOf, recordSize, viewOf } from '../../src/core/stream/layout.js';
 
 export const hasher = await loadHasher();
 

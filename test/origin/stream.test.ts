@@ -1,7 +1,7 @@
 /** A stream that loses messages while it is served: against a plain list of sequences. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { OriginStream } from '../../src/origin/stream.js';
+import { OriginStream } from '../../src/drivers/origin/stream.js';
 import { make, sequencesOf, synthetic } from './stage.js';
 
 const plan = synthetic({ messages: 12, gaps: [{ after: 3, count: 4 }] });

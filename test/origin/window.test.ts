@@ -4,7 +4,7 @@ import {
   ORIGIN_WINDOW_MESSAGES,
   RECORD_BYTES_MAX,
 } from '../../src/base/limits.js';
-import { DeliveryWindow } from '../../src/origin/window.js';
+import { DeliveryWindow } from '../../src/drivers/origin/window.js';
 
 const FREE_BYTES = ORIGIN_WINDOW_BYTES - RECORD_BYTES_MAX;
 

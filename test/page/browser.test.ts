@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import axe, { type AxeResults } from 'axe-core';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderPage } from '../../src/page/document.js';
+import { renderPage } from '../../src/report/html/document.js';
 import { LOST, SERVED, storyOf } from './stage.js';
 
 const executablePath = chromiumOf();

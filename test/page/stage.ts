@@ -1,6 +1,6 @@
 /** Events of runs as files have them, and the story that they tell. */
-import { StoryTeller } from '../../src/page/story.js';
-import type { Story } from '../../src/page/types.js';
+import { StoryTeller } from '../../src/report/html/report-builder.js';
+import type { Story } from '../../src/report/html/types.js';
 
 export type Event = Readonly<Record<string, unknown>>;
 

@@ -2,8 +2,8 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { renderPage } from '../../src/page/document.js';
-import { readStory } from '../../src/page/read.js';
+import { renderPage } from '../../src/report/html/document.js';
+import { readStory } from '../../src/report/html/read.js';
 import { at, LOST, SERVED, storyOf, type Event } from './stage.js';
 
 const linesOf = (events: readonly Event[]): string[] =>

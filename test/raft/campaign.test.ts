@@ -1,7 +1,7 @@
 /** Pre-vote, lease, check-quorum, orders of the conductor, flaps: beyond the paper's figure 2. */
 import { describe, expect, it } from 'vitest';
 import { ELECTION_TICKS_MAX, ELECTION_TICKS_MIN, HEARTBEAT_TICKS } from '../../src/base/limits.js';
-import type { Raft } from '../../src/raft/raft.js';
+import type { Raft } from '../../src/core/raft/raft.js';
 import { Network } from './network.js';
 import {
   A,

@@ -1,6 +1,6 @@
 /** What is promised only when it is durable, and completions that come late or never. */
 import { describe, expect, it } from 'vitest';
-import type { Raft } from '../../src/raft/raft.js';
+import type { Raft } from '../../src/core/raft/raft.js';
 import { Network } from './network.js';
 import {
   A,

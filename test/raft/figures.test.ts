@@ -1,6 +1,6 @@
 /** The situations of the paper's figures 7 and 8, played to their ends. */
 import { describe, expect, it } from 'vitest';
-import type { Message, RaftJournal } from '../../src/raft/types.js';
+import type { Message, RaftJournal } from '../../src/core/raft/types.js';
 import { Network } from './network.js';
 import { FIVE, journalOf } from './stage.js';
 

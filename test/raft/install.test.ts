@@ -1,8 +1,13 @@
 /** Chunks of a leader's store for a follower whose next entry is compacted: raft, section 7. */
 import { describe, expect, it } from 'vitest';
 import { HEARTBEAT_TICKS } from '../../src/base/limits.js';
-import type { Raft } from '../../src/raft/raft.js';
-import type { Chunk, InstallReply, InstallRequest, StateMachine } from '../../src/raft/types.js';
+import type { Raft } from '../../src/core/raft/raft.js';
+import type {
+  Chunk,
+  InstallReply,
+  InstallRequest,
+  StateMachine,
+} from '../../src/core/raft/types.js';
 import {
   A,
   accepted,

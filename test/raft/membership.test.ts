@@ -1,8 +1,8 @@
 /** Changes of membership, one voter at a time (dissertation, chapter 4). */
 import { describe, expect, it } from 'vitest';
 import { encodeMembership, founding, type Membership } from '../../src/base/membership.js';
-import type { Raft } from '../../src/raft/raft.js';
-import type { Entry } from '../../src/raft/types.js';
+import type { Raft } from '../../src/core/raft/raft.js';
+import type { Entry } from '../../src/core/raft/types.js';
 import { Network } from './network.js';
 import {
   A,

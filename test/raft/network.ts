@@ -5,7 +5,7 @@
  */
 import { invariant } from '../../src/base/errors.js';
 import { createPrng } from '../../src/base/prng.js';
-import { Raft, type RaftOptions } from '../../src/raft/raft.js';
+import { Raft, type RaftOptions } from '../../src/core/raft/raft.js';
 import type {
   Entry,
   Message,
@@ -14,7 +14,7 @@ import type {
   RaftJournal,
   RaftReady,
   StateMachine,
-} from '../../src/raft/types.js';
+} from '../../src/core/raft/types.js';
 
 const MACHINE: StateMachine = { position: 0, chunkAfter: () => null };
 

@@ -1,8 +1,8 @@
 /** One test a rule of the raft paper, its section in the title; the rules of etcd's raft_paper_test. */
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import type { RaftLimits, RaftOptions } from '../../src/raft/options.js';
-import type { Raft } from '../../src/raft/raft.js';
+import type { RaftLimits, RaftOptions } from '../../src/core/raft/options.js';
+import type { Raft } from '../../src/core/raft/raft.js';
 import {
   A,
   accepted,

@@ -1,7 +1,7 @@
 /** What a leader takes, refuses, sends ahead and lets go. */
 import { describe, expect, it } from 'vitest';
-import type { Raft, RaftLimits } from '../../src/raft/raft.js';
-import type { Message } from '../../src/raft/types.js';
+import type { Raft, RaftLimits } from '../../src/core/raft/raft.js';
+import type { Message } from '../../src/core/raft/types.js';
 import {
   A,
   accepted,

@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { createPrng, type Prng } from '../../src/base/prng.js';
-import type { Entry } from '../../src/raft/types.js';
+import type { Entry } from '../../src/core/raft/types.js';
 import { Network, type Node } from './network.js';
 
 const SEEDS = 300;

@@ -1,7 +1,7 @@
 /** Entries go once they are durable on every member, committed and applied here; not before. */
 import { describe, expect, it } from 'vitest';
 import { HEARTBEAT_TICKS } from '../../src/base/limits.js';
-import type { Raft } from '../../src/raft/raft.js';
+import type { Raft } from '../../src/core/raft/raft.js';
 import { Network } from './network.js';
 import {
   A,

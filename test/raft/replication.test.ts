@@ -1,8 +1,8 @@
 /** The leader's side of appends: window, refusals and hints, replies late or twice, bounds. */
 import { describe, expect, it } from 'vitest';
 import { ELECTION_TICKS_MAX, HEARTBEAT_TICKS } from '../../src/base/limits.js';
-import type { Raft } from '../../src/raft/raft.js';
-import type { AppendRequest } from '../../src/raft/types.js';
+import type { Raft } from '../../src/core/raft/raft.js';
+import type { AppendRequest } from '../../src/core/raft/types.js';
 import { Network } from './network.js';
 import {
   A,

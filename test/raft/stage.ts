@@ -1,6 +1,6 @@
 /** One member of a cluster of three, spoken to by hand: messages, logs and drains in few words. */
 import { createPrng } from '../../src/base/prng.js';
-import { Raft, type RaftOptions } from '../../src/raft/raft.js';
+import { Raft, type RaftOptions } from '../../src/core/raft/raft.js';
 import type {
   AppendReply,
   AppendRequest,
@@ -19,7 +19,7 @@ import type {
   TimeoutNow,
   VoteReply,
   VoteRequest,
-} from '../../src/raft/types.js';
+} from '../../src/core/raft/types.js';
 
 export const A = 'r1.1';
 export const B = 'r2.1';

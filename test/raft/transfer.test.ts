@@ -1,7 +1,7 @@
 /** Leadership transfer (dissertation, section 3.10) and plain step-down. */
 import { describe, expect, it } from 'vitest';
-import type { RaftOptions } from '../../src/raft/options.js';
-import type { Raft } from '../../src/raft/raft.js';
+import type { RaftOptions } from '../../src/core/raft/options.js';
+import type { Raft } from '../../src/core/raft/raft.js';
 import { Network } from './network.js';
 import {
   A,

@@ -1,7 +1,7 @@
 /** Votes are given once a term, durable before they are told, and counted once. */
 import { describe, expect, it } from 'vitest';
-import type { RaftOptions } from '../../src/raft/options.js';
-import type { Raft } from '../../src/raft/raft.js';
+import type { RaftOptions } from '../../src/core/raft/options.js';
+import type { Raft } from '../../src/core/raft/raft.js';
 import { Network } from './network.js';
 import {
   A,

@@ -2,10 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
-import type { Message, RaftJournal } from '../../src/raft/types.js';
-import { Replica } from '../../src/replica/replica.js';
-import { Agenda } from '../../src/sim/agenda.js';
-import { MemoryDisk } from '../../src/sim/disk.js';
+import type { Message, RaftJournal } from '../../src/core/raft/types.js';
+import { Replica } from '../../src/core/replica/replica.js';
+import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { MemoryDisk } from '../../src/drivers/sim/disk.js';
 import { Stage, synthetic, type StageMember } from './stage.js';
 
 const hasher = await loadHasher();

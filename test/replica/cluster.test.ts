@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { StreamState } from '../../src/stream/types.js';
-import type { MirrorEvent } from '../../src/mirror/types.js';
+import type { StreamState } from '../../src/core/stream/types.js';
+import type { MirrorEvent } from '../../src/core/mirror/types.js';
 import { Stage, synthetic } from './stage.js';
 
 type ProposeEvent = Extract<MirrorEvent, { kind: 'propose' }>;

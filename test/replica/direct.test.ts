@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { DirectLog } from '../../src/replica/direct.js';
+import { DirectLog } from '../../src/core/replica/direct.js';
 import { A, batchOf, journalOf } from '../raft/stage.js';
 
 it('direct log: a restart leads the next term', () => {

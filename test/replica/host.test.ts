@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { ELECTION_TICKS_MAX, TICK_MS, TURN_MESSAGES_MAX } from '../../src/base/limits.js';
 import { createPrng } from '../../src/base/prng.js';
-import type { Message } from '../../src/raft/types.js';
-import { ReplicaHost, type Inbox } from '../../src/replica/host.js';
+import type { Message } from '../../src/core/raft/types.js';
+import { ReplicaHost, type Inbox } from '../../src/core/replica/host.js';
 import { accepted, append, entryAt, heartbeat, said } from '../raft/stage.js';
 
 const hasher = await loadHasher();

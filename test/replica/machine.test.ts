@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import type { Entry } from '../../src/raft/types.js';
-import { Machine } from '../../src/replica/machine.js';
-import { identitySize, viewOf, writeIdentity } from '../../src/stream/layout.js';
+import type { Entry } from '../../src/core/raft/types.js';
+import { Machine } from '../../src/core/replica/state-machine.js';
+import { identitySize, viewOf, writeIdentity } from '../../src/core/stream/layout.js';
 
 const hasher = await loadHasher();
 

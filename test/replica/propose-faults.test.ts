@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { ProposeFaults } from '../../src/replica/propose-faults.js';
+import { ProposeFaults } from '../../src/core/replica/propose-faults.js';
 
 function taken(faults: ProposeFaults, count: number): (string | null)[] {
   return Array.from({ length: count }, () => faults.take());

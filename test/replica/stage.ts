@@ -3,15 +3,15 @@ import { loadHasher } from '../../src/base/hasher.js';
 import { TICK_MS } from '../../src/base/limits.js';
 import type { Member } from '../../src/base/member.js';
 import { createPrng } from '../../src/base/prng.js';
-import type { OriginCommand, OriginFrame } from '../../src/mirror/types.js';
-import { OriginContent } from '../../src/origin/content.js';
-import { OriginService } from '../../src/origin/service.js';
-import type { Message, Persist } from '../../src/raft/types.js';
-import { ReplicaHost, type Inbox } from '../../src/replica/host.js';
-import type { ReplicaLimits } from '../../src/replica/replica.js';
-import type { Input, ReplicaEvent } from '../../src/replica/types.js';
+import type { OriginCommand, OriginFrame } from '../../src/core/mirror/types.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
+import { OriginService } from '../../src/drivers/origin/service.js';
+import type { Message, Persist } from '../../src/core/raft/types.js';
+import { ReplicaHost, type Inbox } from '../../src/core/replica/host.js';
+import type { ReplicaLimits } from '../../src/core/replica/replica.js';
+import type { Input, ReplicaEvent } from '../../src/core/replica/types.js';
 import type { MadeOriginPlan } from '../../src/scenario/types.js';
-import { Ledger } from '../../src/verdict/ledger.js';
+import { Ledger } from '../../src/run/check/ledger.js';
 
 const hasher = await loadHasher();
 

@@ -1,7 +1,7 @@
 /** A run in about ten lines. */
 import { expect, it } from 'vitest';
 import { renderResult } from '../../src/report/result.js';
-import type { Difference, FaultSummary, Reason, RunSummary } from '../../src/verdict/types.js';
+import type { Difference, FaultSummary, Reason, RunSummary } from '../../src/run/types.js';
 import { extras, summary } from './sample.js';
 
 const shown = (run: Partial<RunSummary>, more: Partial<typeof extras> = {}): string[] =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runJunit } from '../../src/report/run-junit.js';
-import { verifyJunit } from '../../src/report/verify-junit.js';
-import type { RunSummary } from '../../src/verdict/types.js';
+import { verifyJunit } from '../../src/verify/report/junit.js';
+import type { RunSummary } from '../../src/run/types.js';
 
 function summaryOf(driver: string, verdict: string, ...texts: readonly string[]): RunSummary {
   const reasons = texts.map((text) => ({ verdict, text }));

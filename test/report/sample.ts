@@ -1,7 +1,7 @@
 /** A run that held, for what prints it. */
 import type { RunExtras } from '../../src/report/terminal.js';
-import type { RunTimeline } from '../../src/verdict/timeline.js';
-import type { RunSummary } from '../../src/verdict/types.js';
+import type { RunTimeline } from '../../src/run/timeline.js';
+import type { RunSummary } from '../../src/run/types.js';
 
 const state = { first: 1, last: 125_001, messages: 100_001, deleted: 25_000 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { junitOf } from '../../src/report/junit.js';
-import { renderSweep } from '../../src/report/sweep.js';
-import type { SweepSummary } from '../../src/verdict/sweep.js';
+import { junitOf } from '../../src/sweep/report/junit.js';
+import { renderSweep } from '../../src/sweep/report/text.js';
+import type { SweepSummary } from '../../src/sweep/summary.js';
 import { summaryOf } from '../verdict/sweeps.js';
 
 const HELD: SweepSummary = { ...summaryOf(), verdict: 'held', failed: [] };

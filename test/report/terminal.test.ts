@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { renderRun, stallText } from '../../src/report/terminal.js';
 import { duration, grouped, printable } from '../../src/base/text.js';
-import type { RunSummary } from '../../src/verdict/types.js';
+import type { RunSummary } from '../../src/run/types.js';
 import { extras, summary, timeline } from './sample.js';
 
 test('report: terminal: a value that the driver cannot see -> marked as such, not zero', () => {

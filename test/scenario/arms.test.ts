@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Role } from '../../src/raft/types.js';
-import type { ReplicaView } from '../../src/replica/types.js';
-import { Arms, armsOf, stateText } from '../../src/scenario/arms.js';
-import { FaultBudget } from '../../src/scenario/budget.js';
+import type { Role } from '../../src/core/raft/types.js';
+import type { ReplicaView } from '../../src/core/replica/types.js';
+import { Arms, armsOf, stateText } from '../../src/run/faults/state-triggers.js';
+import { FaultBudget } from '../../src/run/faults/budget.js';
 import type { FaultPlan, StateTrigger, Target } from '../../src/scenario/types.js';
 
 const LEADER: Target = { kind: 'leader' };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FaultBudget } from '../../src/scenario/budget.js';
+import { FaultBudget } from '../../src/run/faults/budget.js';
 
 function wordsFor(faults: number): Int32Array {
   return new Int32Array(new SharedArrayBuffer(4 * FaultBudget.wordsFor(faults)));

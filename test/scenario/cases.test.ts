@@ -1,9 +1,9 @@
 /** The scenario files and the table of them, scenarios/README.md, say the same. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { natsDriver } from '../../src/nats/run/driver.js';
+import { natsDriver } from '../../src/drivers/nats/driver.js';
 import { parseScenario } from '../../src/scenario/parse.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 
 const TABLE = readFileSync('scenarios/README.md', 'utf8');
 const read = (path: string): string => readFileSync(path, 'utf8');

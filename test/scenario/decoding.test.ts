@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeText } from '../../src/scenario/decoding.js';
+import { decodeText } from '../../src/io/decoding.js';
 import { refused } from './stage.js';
 
 const TEXT = 'name: größer 𝑥\nseed: 1\n';

@@ -1,10 +1,10 @@
 /** What a run has to show: which faults are demanded, and which plans are refused for them. */
 import { describe, expect, it } from 'vitest';
-import type { TestDriver } from '../../src/kit/driver-names.js';
-import { driverOf, playersOf } from '../../src/kit/drivers.js';
-import { natsDriverOn } from '../../src/nats/run/driver.js';
-import { planOn, unmetDemands, withoutDemands, type Fate } from '../../src/scenario/demands.js';
-import type { Driver } from '../../src/scenario/driver.js';
+import type { TestDriver } from '../../src/drivers/driver-names.js';
+import { driverOf, playersOf } from '../../src/drivers/drivers.js';
+import { natsDriverOn } from '../../src/drivers/nats/driver.js';
+import { planOn, unmetDemands, withoutDemands, type Fate } from '../../src/run/required-faults.js';
+import type { Driver } from '../../src/run/driver.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import { BASE, NO_FILES, planOf, refused } from './stage.js';
 

@@ -1,9 +1,9 @@
 /** Scenarios that are nearly right, drawn for property tests. */
 import * as fc from 'fast-check';
-import { FAULT_KINDS } from '../../src/scenario/kinds.js';
+import { FAULT_KINDS } from '../../src/scenario/faults/kinds.js';
 import { ALONE } from '../../src/scenario/schema.js';
 import type { FaultKind } from '../../src/scenario/types.js';
-import { ANSWER_FAULTS, DELIVERY_FAULTS } from '../../src/scenario/untruths.js';
+import { ANSWER_FAULTS, DELIVERY_FAULTS } from '../../src/scenario/faults/corruptions.js';
 
 const odd = fc.oneof(
   fc.anything({ maxDepth: 2, withBigInt: true, withDate: true, withMap: true }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Slot } from '../../src/base/member.js';
-import type { ClusterEvent, Driver } from '../../src/scenario/driver.js';
-import { FaultBook } from '../../src/scenario/fault-book.js';
+import type { ClusterEvent, Driver } from '../../src/run/driver.js';
+import { FaultBook } from '../../src/run/faults/tracker.js';
 import { planOf } from './stage.js';
 
 type FaultEvent = Extract<ClusterEvent, { kind: 'fault' }>;

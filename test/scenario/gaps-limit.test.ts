@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { unpacked } from '../../src/base/packed-gaps.js';
-import { sizeAmong } from '../../src/scenario/gaps-limit.js';
+import { sizeAmong } from '../../src/scenario/origins/gaps-limit.js';
 import type { RebuiltOriginPlan } from '../../src/scenario/types.js';
-import { simDriver } from '../../src/sim/driver.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { planOf } from './stage.js';
 
 const MOST = 1_000_000;

@@ -1,7 +1,7 @@
 /** Scenarios that are healed on the simulator: what they may state, and how other drivers play. */
 import { describe, expect, it } from 'vitest';
-import { planOn } from '../../src/scenario/demands.js';
-import { FaultBudget } from '../../src/scenario/budget.js';
+import { planOn } from '../../src/run/required-faults.js';
+import { FaultBudget } from '../../src/run/faults/budget.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import type { Plan } from '../../src/scenario/types.js';
 

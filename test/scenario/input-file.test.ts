@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { INPUT_BYTES_MAX, SCENARIO_BYTES_MAX } from '../../src/base/limits.js';
-import { readInput } from '../../src/scenario/input-file.js';
+import { readInput } from '../../src/io/input-file.js';
 import { scenarioSource } from '../../src/scenario/parse.js';
 import { FIXTURES, planOf, refused } from './stage.js';
 

@@ -4,7 +4,7 @@ import {
   selectionText,
   touchedLinks,
   type Standing,
-} from '../../src/scenario/links.js';
+} from '../../src/scenario/faults/links.js';
 import type { Between, LinkAction, LinkSelection, Target } from '../../src/scenario/types.js';
 
 const LEADER = { kind: 'leader' } as const;

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { natsDriverOn } from '../../src/nats/run/driver.js';
-import { loaded } from '../../src/scenario/own-origin.js';
+import { natsDriverOn } from '../../src/drivers/nats/driver.js';
+import { loaded } from '../../src/scenario/origins/module-origin.js';
 import { planScenario } from '../../src/scenario/parse.js';
-import { play } from '../../src/scenario/play.js';
+import { play } from '../../src/run/play.js';
 import type { Plan } from '../../src/scenario/types.js';
-import { simDriver } from '../../src/sim/driver.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-own-'));
 afterAll(() => rmSync(dir, { recursive: true }));

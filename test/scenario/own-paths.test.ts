@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
-import { readInput } from '../../src/scenario/input-file.js';
+import { readInput } from '../../src/io/input-file.js';
 import { planScenario, scenarioSource } from '../../src/scenario/parse.js';
 import { refused } from './stage.js';
 

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import type { ReplicaEvent } from '../../src/replica/types.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { copyDigest } from '../../src/verdict/copy.js';
-import { EXIT, type Verdict } from '../../src/verdict/types.js';
+import type { ReplicaEvent } from '../../src/core/replica/types.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { copyDigest } from '../../src/run/check/copy.js';
+import { EXIT, type Verdict } from '../../src/run/types.js';
 import {
   hasher,
   planOf,

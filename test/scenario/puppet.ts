@@ -5,25 +5,20 @@
 import { loadHasher } from '../../src/base/hasher.js';
 import type { Slot } from '../../src/base/member.js';
 import { slotsOf } from '../../src/base/member.js';
-import { OriginContent } from '../../src/origin/content.js';
-import type { ReplicaEvent } from '../../src/replica/types.js';
-import type {
-  ClusterEvent,
-  Driver,
-  FaultState,
-  RunningCluster,
-} from '../../src/scenario/driver.js';
-import { durationMs, isLinkAction } from '../../src/scenario/kinds.js';
-import { touchedLinks, type Parted } from '../../src/scenario/links.js';
-import { madeOrigin } from '../../src/scenario/origins.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
+import type { ReplicaEvent } from '../../src/core/replica/types.js';
+import type { ClusterEvent, Driver, FaultState, RunningCluster } from '../../src/run/driver.js';
+import { durationMs, isLinkAction } from '../../src/scenario/faults/kinds.js';
+import { touchedLinks, type Parted } from '../../src/scenario/faults/links.js';
+import { madeOrigin } from '../../src/scenario/origins/origins.js';
 import { planScenario } from '../../src/scenario/parse.js';
-import { play, type PlayOptions, type PlayResult } from '../../src/scenario/play.js';
+import { play, type PlayOptions, type PlayResult } from '../../src/run/play.js';
 import type { FaultAction, FaultPlan, LinkAction, Plan, Target } from '../../src/scenario/types.js';
-import { RANGE_BYTES, viewOf, writeSkipRange } from '../../src/stream/layout.js';
-import { Store } from '../../src/stream/store.js';
-import { copyReport } from '../../src/verdict/copy.js';
-import { Ledger } from '../../src/verdict/ledger.js';
-import type { CopyReader, LedgerReader } from '../../src/verdict/types.js';
+import { RANGE_BYTES, viewOf, writeSkipRange } from '../../src/core/stream/layout.js';
+import { Store } from '../../src/core/stream/store.js';
+import { copyReport } from '../../src/run/check/copy.js';
+import { Ledger } from '../../src/run/check/ledger.js';
+import type { CopyReader, LedgerReader } from '../../src/run/types.js';
 
 export const hasher = await loadHasher();
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { OriginContent } from '../../src/origin/content.js';
+import { OriginContent } from '../../src/drivers/origin/content.js';
 import type { ReadFile } from '../../src/scenario/parse.js';
 import type { RebuiltOriginPlan } from '../../src/scenario/types.js';
 import { filesOf, FIXTURES, NO_FILES, planOf, refusedPlan } from './stage.js';

@@ -4,13 +4,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { SweepOnBoard } from '../../src/farm/sweeps.js';
+import type { SweepOnBoard } from '../../src/sweep/farm/sweeps.js';
 import { NatsCluster } from '../../src/nats/servers/cluster.js';
 import { findServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
-import { WorkBoard } from '../../src/nats/work-board.js';
-import type { FarmSummary } from '../../src/verdict/farm.js';
-import type { SweepSummary } from '../../src/verdict/sweep.js';
+import { WorkBoard } from '../../src/sweep/farm/work-queue.js';
+import type { FarmSummary } from '../../src/sweep/farm/summary.js';
+import type { SweepSummary } from '../../src/sweep/summary.js';
 import { lockstep } from '../cli/stage.js';
 import { FROZEN_LEADER } from '../farm/frozen.js';
 import { Client, onServer } from '../nats/stage.js';

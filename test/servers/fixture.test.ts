@@ -1,6 +1,6 @@
 /** The vitest fixture on servers: it skips without them, and has the time that they need. */
 import { describe } from 'vitest';
-import { expect, test } from '../../src/vitest/index.js';
+import { expect, test } from '../../src/kit/vitest/index.js';
 
 describe('a cluster of a test on nats', () => {
   test.override('clusterOptions', {

@@ -1,7 +1,7 @@
 /** A cluster of a test on servers: a client of the test's own reaches what it mirrors. */
 import { AckPolicy, connect } from 'nats';
 import { expect, it } from 'vitest';
-import { startCluster } from '../../src/kit/cluster.js';
+import { startCluster } from '../../src/kit/cluster/cluster.js';
 import { onServers } from '../nats-driver/stage.js';
 
 onServers('a cluster of a test', () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ObjectStore } from 'nats';
 import { printed } from '../../src/base/text.js';
 import type { NatsServer } from '../../src/nats/servers/server.js';
-import { mirrorLines } from '../../src/report/verify.js';
+import { mirrorLines } from '../../src/verify/report/text.js';
 import type { VerifyReport } from '../../src/verify/result.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { addMirror, gist, verify } from './verify-stage.js';

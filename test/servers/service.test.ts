@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { connect, type NatsConnection } from 'nats';
 import { afterAll, describe } from 'vitest';
-import { expect, test, type Stage } from '../../src/vitest/index.js';
+import { expect, test, type Stage } from '../../src/kit/vitest/index.js';
 
 /** Answers `hello` on a subject of its own, and says when it listens. */
 const GREETER = [

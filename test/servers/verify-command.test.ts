@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { NatsServer } from '../../src/nats/servers/server.js';
-import { spanText } from '../../src/report/verify.js';
+import { spanText } from '../../src/verify/report/text.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { addMirror } from './verify-stage.js';
 

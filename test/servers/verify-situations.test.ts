@@ -3,7 +3,7 @@ import { headers as newHeaders } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { printed } from '../../src/base/text.js';
 import type { NatsServer } from '../../src/nats/servers/server.js';
-import { mirrorLines } from '../../src/report/verify.js';
+import { mirrorLines } from '../../src/verify/report/text.js';
 import { blockOf, shapeOf } from '../docs/blocks.js';
 import { Client, onServer, startServer } from '../nats/stage.js';
 import { addMirror, gist, reached, verify } from './verify-stage.js';

@@ -5,7 +5,7 @@ import type { NatsServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
 import { isAtLeast } from '../../src/nats/version.js';
 import type { VerifyReport } from '../../src/verify/result.js';
-import { verifySources } from '../../src/verify/sources.js';
+import { verifySources } from '../../src/verify/sources/sources.js';
 import { Client, hasher, onServer, startServer } from '../nats/stage.js';
 import { gist, reached } from './verify-stage.js';
 

@@ -2,7 +2,7 @@
 import { expect, vi } from 'vitest';
 import type { NatsServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
-import type { ConnectionGiven } from '../../src/scenario/connection.js';
+import type { ConnectionGiven } from '../../src/nats/connect/options.js';
 import type { VerifyReport } from '../../src/verify/result.js';
 import type { VerifyOutcome, VerifyRequest, VerifyTools } from '../../src/verify/request.js';
 import { verifyMirror } from '../../src/verify/verify.js';

@@ -1,9 +1,9 @@
 /** What the report of a failed test with servers gets from its faults, histories and error. */
 import { describe, expect, it } from 'vitest';
-import { checkSet } from '../../src/history/set.js';
-import { FaultLog, type TimedEvent } from '../../src/service/fault-log.js';
-import { Histories, recordHistory } from '../../src/vitest/histories.js';
-import { courseOf } from '../../src/vitest/nats.js';
+import { checkSet } from '../../src/kit/history/set.js';
+import { FaultLog, type TimedEvent } from '../../src/kit/service/fault-log.js';
+import { Histories, recordHistory } from '../../src/kit/vitest/histories.js';
+import { courseOf } from '../../src/kit/vitest/nats.js';
 
 const run = { name: 'a test', driver: 'nats', seed: 1, replay: 'npx vitest run a' };
 

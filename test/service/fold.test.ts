@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { folded, stateFaults } from '../../src/service/fold.js';
-import type { FaultMark } from '../../src/verdict/fault-marks.js';
+import { folded, stateFaults } from '../../src/kit/service/fold.js';
+import type { FaultMark } from '../../src/kit/received/fault-marks.js';
 
 interface Order {
   readonly seq: number;

@@ -1,11 +1,11 @@
 /** What the matchers for services print stays short, however much is wrong. */
 import { expect, it } from 'vitest';
-import type { Operation } from '../../src/history/operation.js';
-import type { StreamMessage } from '../../src/service/messages.js';
-import { Stream } from '../../src/service/stream.js';
-import { FOUND_MAX } from '../../src/vitest/lines.js';
-import '../../src/vitest/history-matchers.js';
-import '../../src/vitest/matchers.js';
+import type { Operation } from '../../src/kit/history/operation.js';
+import type { StreamMessage } from '../../src/kit/service/messages.js';
+import { Stream } from '../../src/kit/service/stream.js';
+import { FOUND_MAX } from '../../src/kit/vitest/lines.js';
+import '../../src/kit/vitest/history-matchers.js';
+import '../../src/kit/vitest/matchers.js';
 
 const PUBLISHED = Array.from({ length: 400 }, (_, at) => ({ seq: at + 1, body: `${at + 1}` }));
 

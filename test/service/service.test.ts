@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { FaultLog } from '../../src/service/fault-log.js';
-import { Healings } from '../../src/service/healings.js';
-import { lastWords } from '../../src/service/last-words.js';
-import { loseAtRandom } from '../../src/service/loss.js';
-import { nameOf } from '../../src/service/running.js';
-import { untilRouted } from '../../src/service/routes.js';
-import { checkService } from '../../src/service/service-options.js';
-import { until } from '../../src/service/until.js';
+import { FaultLog } from '../../src/kit/service/fault-log.js';
+import { Healings } from '../../src/kit/service/healings.js';
+import { lastWords } from '../../src/kit/service/log-tail.js';
+import { loseAtRandom } from '../../src/kit/service/packet-loss.js';
+import { nameOf } from '../../src/kit/service/launch.js';
+import { untilRouted } from '../../src/kit/service/routes.js';
+import { checkService } from '../../src/kit/service/service-options.js';
+import { until } from '../../src/kit/service/until.js';
 
 describe('service: names', () => {
   it.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Stream } from '../../src/service/stream.js';
+import { Stream } from '../../src/kit/service/stream.js';
 
 function streamThat(request: () => Promise<unknown>, subjects: string[] | null): Stream {
   return new Stream('ORDERS', { admin: { connection: { request } } } as never, subjects);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, it, vi } from 'vitest';
-import { run, type Running } from '../../src/service/running.js';
+import { run, type Running } from '../../src/kit/service/launch.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'lockstep-thread-'));
 const module = join(folder, 'ticker.mjs');

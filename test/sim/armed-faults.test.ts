@@ -1,6 +1,6 @@
 /** Armed faults of healed runs: a cell is met only once they struck something. */
 import { describe, expect, it } from 'vitest';
-import { faultCellOf } from '../../src/base/cells.js';
+import { faultCellOf } from '../../src/base/coverage-cells.js';
 import type { FaultText } from '../../src/scenario/schema.js';
 import { healedPlan, playOf } from './stage.js';
 

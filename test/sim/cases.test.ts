@@ -4,7 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { RunSummary } from '../../src/verdict/types.js';
+import type { RunSummary } from '../../src/run/types.js';
 import { planFile, playOnSim } from './stage.js';
 
 type Way = {

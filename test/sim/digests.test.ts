@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { playSeed } from '../../src/sim/sweep/seeds.js';
-import { TraceDigest } from '../../src/sim/sweep/trace.js';
+import { playSeed } from '../../src/sweep/seeds.js';
+import { TraceDigest } from '../../src/sweep/trace.js';
 import { hasher } from './stage.js';
 
 const FILE = 'test/sim/digests.json';

@@ -1,9 +1,9 @@
 /** What a disk of the simulation keeps, and what of it a crash leaves. */
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import type { Entry, Persist } from '../../src/raft/types.js';
-import { Agenda } from '../../src/sim/agenda.js';
-import { MemoryDisk } from '../../src/sim/disk.js';
+import type { Entry, Persist } from '../../src/core/raft/types.js';
+import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { MemoryDisk } from '../../src/drivers/sim/disk.js';
 
 import { hasher } from './stage.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { play } from '../../src/scenario/play.js';
+import { play } from '../../src/run/play.js';
 import type { Plan } from '../../src/scenario/types.js';
-import { simDriver } from '../../src/sim/driver.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
 import { planFile, planOf, playOnSim } from './stage.js';
 
 const LOAD = { origin: { synthetic: { messages: 2_000, size: 64, rate: 10_000 } } };

@@ -1,12 +1,12 @@
 /** The invariants of elections, on bad data. */
 import { describe, expect, it } from 'vitest';
-import type { Message, VoteReply, VoteRequest } from '../../src/raft/types.js';
-import { electedByQuorum } from '../../src/sim/invariants/elected-by-quorum.js';
-import { electionSafety } from '../../src/sim/invariants/election-safety.js';
-import { leaseKept } from '../../src/sim/invariants/lease-kept.js';
-import { newerLogVoted } from '../../src/sim/invariants/newer-log-voted.js';
-import { ordersObeyed } from '../../src/sim/invariants/orders-obeyed.js';
-import { timeoutKept } from '../../src/sim/invariants/timeout-kept.js';
+import type { Message, VoteReply, VoteRequest } from '../../src/core/raft/types.js';
+import { electedByQuorum } from '../../src/drivers/sim/invariants/elected-by-quorum.js';
+import { electionSafety } from '../../src/drivers/sim/invariants/election-safety.js';
+import { leaseKept } from '../../src/drivers/sim/invariants/lease-kept.js';
+import { newerLogVoted } from '../../src/drivers/sim/invariants/newer-log-voted.js';
+import { ordersObeyed } from '../../src/drivers/sim/invariants/orders-obeyed.js';
+import { timeoutKept } from '../../src/drivers/sim/invariants/timeout-kept.js';
 import { logOf, watched, type Finding, type MadeUp, type Some } from './watched.js';
 
 const ASKED: VoteRequest = {

@@ -1,6 +1,10 @@
 /** When a stall is excused, and by what. */
 import { describe, expect, it } from 'vitest';
-import { excuseOf, type StallStanding, type Standing } from '../../src/sim/healed/excuse.js';
+import {
+  excuseOf,
+  type StallStanding,
+  type Standing,
+} from '../../src/drivers/sim/healed/liveness-exemption.js';
 
 /** A log by its terms, from index 1 on. */
 function logOf(...terms: number[]): Standing['log'] {

@@ -1,9 +1,9 @@
 import type { LinkConditions, LinkFate } from '../../src/scenario/sim-block.js';
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { Agenda } from '../../src/sim/agenda.js';
-import { CALM } from '../../src/sim/conditions.js';
-import { SimLink } from '../../src/sim/link.js';
+import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { CALM } from '../../src/drivers/sim/conditions.js';
+import { SimLink } from '../../src/drivers/sim/link.js';
 
 interface Carried {
   readonly came: readonly string[];

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/scenario/parse.js';
-import { parseReplay } from '../../src/sim/replay/first-format.js';
-import { ofScenario, playReplay } from '../../src/sim/replay/replay.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
-import { fateId } from '../../src/sim/replay/transcript.js';
+import { parseReplay } from '../../src/sweep/replay/format-1.js';
+import { ofScenario, playReplay } from '../../src/sweep/replay/replay.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
+import { fateId } from '../../src/sweep/replay/transcript.js';
 import { hasher } from './stage.js';
 
 const DIR = 'scenarios/found';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
 import { healedPlan, playOf, playOnSim } from './stage.js';
 
 it('reports the messages of its core, the time, and every fault', async () => {

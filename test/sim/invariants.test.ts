@@ -1,30 +1,30 @@
 /** The watch, and the invariants of logs on bad data. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Message } from '../../src/raft/types.js';
-import { ofLife, type Run, type Watched } from '../../src/sim/invariants/invariant.js';
-import { INVARIANTS } from '../../src/sim/invariants/list.js';
-import { Watch, type Violation } from '../../src/sim/invariants/watch.js';
-import { acknowledgedMatches } from '../../src/sim/invariants/acknowledged-matches.js';
-import { appliedIsDurable } from '../../src/sim/invariants/applied-is-durable.js';
-import { committedImmutable } from '../../src/sim/invariants/committed-immutable.js';
-import { committedOnQuorum } from '../../src/sim/invariants/committed-on-quorum.js';
-import { durableAnswers } from '../../src/sim/invariants/durable-answers.js';
-import { laterTermFollowed } from '../../src/sim/invariants/later-term-followed.js';
-import { leaderAppendOnly } from '../../src/sim/invariants/leader-append-only.js';
-import { leaderCompleteness } from '../../src/sim/invariants/leader-completeness.js';
-import { logMatching } from '../../src/sim/invariants/log-matching.js';
-import { loggedAsAccepted } from '../../src/sim/invariants/logged-as-accepted.js';
-import { monotonic } from '../../src/sim/invariants/monotonic.js';
-import { ownTermCommits } from '../../src/sim/invariants/own-term-commits.js';
-import { stateMachineSafety } from '../../src/sim/invariants/state-machine-safety.js';
-import { termFence } from '../../src/sim/invariants/term-fence.js';
-import { transferFence } from '../../src/sim/invariants/transfer-fence.js';
+import type { Message } from '../../src/core/raft/types.js';
+import { ofLife, type Run, type Watched } from '../../src/drivers/sim/invariants/invariant.js';
+import { INVARIANTS } from '../../src/drivers/sim/invariants/list.js';
+import { Watch, type Violation } from '../../src/drivers/sim/invariants/monitor.js';
+import { acknowledgedMatches } from '../../src/drivers/sim/invariants/acknowledged-matches.js';
+import { appliedIsDurable } from '../../src/drivers/sim/invariants/applied-is-durable.js';
+import { committedImmutable } from '../../src/drivers/sim/invariants/committed-immutable.js';
+import { committedOnQuorum } from '../../src/drivers/sim/invariants/committed-on-quorum.js';
+import { durableAnswers } from '../../src/drivers/sim/invariants/durable-answers.js';
+import { laterTermFollowed } from '../../src/drivers/sim/invariants/later-term-followed.js';
+import { leaderAppendOnly } from '../../src/drivers/sim/invariants/leader-append-only.js';
+import { leaderCompleteness } from '../../src/drivers/sim/invariants/leader-completeness.js';
+import { logMatching } from '../../src/drivers/sim/invariants/log-matching.js';
+import { loggedAsAccepted } from '../../src/drivers/sim/invariants/logged-as-accepted.js';
+import { monotonic } from '../../src/drivers/sim/invariants/monotonic.js';
+import { ownTermCommits } from '../../src/drivers/sim/invariants/own-term-commits.js';
+import { stateMachineSafety } from '../../src/drivers/sim/invariants/state-machine-safety.js';
+import { termFence } from '../../src/drivers/sim/invariants/term-fence.js';
+import { transferFence } from '../../src/drivers/sim/invariants/transfer-fence.js';
 import { logOf, RUN, watched, type Finding, type MadeUp, type Some } from './watched.js';
 
 describe('sim: invariants: the watch', () => {
   it('the list has every invariant of the folder', () => {
-    const folder = 'src/sim/invariants';
+    const folder = 'src/drivers/sim/invariants';
     const written = readdirSync(folder).flatMap(
       (file) =>
         /= of(?:Life|Run)\(\s*'(.*?)'/.exec(readFileSync(`${folder}/${file}`, 'utf8'))?.[1] ?? [],

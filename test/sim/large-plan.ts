@@ -1,7 +1,7 @@
 /** A run with something of everything, and as many fates of messages as one could want. */
 import type { Conditions, LinkFate } from '../../src/scenario/sim-block.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { faultsIn, withFates } from '../../src/sim/shrink/events.js';
+import { faultsIn, withFates } from '../../src/sweep/shrink/events.js';
 
 export const ROUGH_LINK = {
   delayMinUs: 100,

@@ -1,7 +1,7 @@
 /** Faults that change the members, and members that come back to a compacted log. */
 import { describe, expect, it } from 'vitest';
-import { startCluster } from '../../src/kit/cluster.js';
-import { Liveness } from '../../src/scenario/liveness.js';
+import { startCluster } from '../../src/kit/cluster/cluster.js';
+import { Liveness } from '../../src/run/liveness/liveness.js';
 import { planOf, playOnSim, type Played } from './stage.js';
 
 const origin = { synthetic: { messages: 100, size: 8, rate: 200 } };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import { mergeShards } from '../../src/sim/sweep/merge.js';
-import type { SweepAsked, SweepSummary } from '../../src/verdict/sweep.js';
+import { mergeShards } from '../../src/sweep/merge.js';
+import type { SweepAsked, SweepSummary } from '../../src/sweep/summary.js';
 import { ASKED, summaryOf } from '../verdict/sweeps.js';
 
 const FAILED = summaryOf({ shard: '2/2' });

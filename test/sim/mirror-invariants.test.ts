@@ -1,16 +1,16 @@
 /** The invariants of mirrors, on bad data. */
 import { describe, expect, it } from 'vitest';
-import type { OriginFrame } from '../../src/mirror/types.js';
-import { appliedInPlace } from '../../src/sim/invariants/applied-in-place.js';
-import { appliedLag } from '../../src/sim/invariants/applied-lag.js';
-import { asksAgain } from '../../src/sim/invariants/asks-again.js';
-import { identityFirst } from '../../src/sim/invariants/identity-first.js';
-import { oneConsumer } from '../../src/sim/invariants/one-consumer.js';
-import { ownNoopFirst } from '../../src/sim/invariants/own-noop-first.js';
-import { ownOpening } from '../../src/sim/invariants/own-opening.js';
-import { refusalRestores } from '../../src/sim/invariants/refusal-restores.js';
-import { retryPacing } from '../../src/sim/invariants/retry-pacing.js';
-import { skipBatches } from '../../src/sim/invariants/skip-batches.js';
+import type { OriginFrame } from '../../src/core/mirror/types.js';
+import { appliedInPlace } from '../../src/drivers/sim/invariants/applied-in-place.js';
+import { appliedLag } from '../../src/drivers/sim/invariants/applied-lag.js';
+import { asksAgain } from '../../src/drivers/sim/invariants/consumer-retried.js';
+import { identityFirst } from '../../src/drivers/sim/invariants/identity-first.js';
+import { oneConsumer } from '../../src/drivers/sim/invariants/one-consumer.js';
+import { ownNoopFirst } from '../../src/drivers/sim/invariants/own-noop-first.js';
+import { ownOpening } from '../../src/drivers/sim/invariants/own-consumer.js';
+import { refusalRestores } from '../../src/drivers/sim/invariants/refusal-restores.js';
+import { retryPacing } from '../../src/drivers/sim/invariants/retry-pacing.js';
+import { skipBatches } from '../../src/drivers/sim/invariants/skip-batches.js';
 import { watched, type Finding, type MadeUp } from './watched.js';
 
 const OPENING = { member: 'r1.1', term: 3, generation: 2 };

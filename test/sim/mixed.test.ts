@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { planScenario } from '../../src/scenario/parse.js';
 import type { Plan } from '../../src/scenario/types.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
-import { simDriver } from '../../src/sim/driver.js';
+import { play, type PlayResult } from '../../src/run/play.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
 import { DRAWN_KINDS, mixedScenario } from '../scenario/mixed.js';
 
 const hasher = await loadHasher();

@@ -1,10 +1,10 @@
 /** What a fault does to links, and which directions the shapes of the network cut. */
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { cutsOfShape, SHAPE_MEMBERS_MIN, type Cut } from '../../src/scenario/shapes.js';
-import { Agenda } from '../../src/sim/agenda.js';
-import { CALM } from '../../src/sim/conditions.js';
-import { SimLink } from '../../src/sim/link.js';
+import { cutsOfShape, SHAPE_MEMBERS_MIN, type Cut } from '../../src/scenario/faults/topologies.js';
+import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { CALM } from '../../src/drivers/sim/conditions.js';
+import { SimLink } from '../../src/drivers/sim/link.js';
 
 interface Stage {
   readonly agenda: Agenda;

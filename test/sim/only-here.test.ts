@@ -1,7 +1,7 @@
 /** Faults and moments that only a simulation has, in scenarios: they strike where they say. */
 import { describe, expect, it } from 'vitest';
-import { MOMENT_NAMES } from '../../src/scenario/moments.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { MOMENT_NAMES } from '../../src/scenario/faults/failpoints.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { planOf, playOnSim, type Played } from './stage.js';
 
 const ORIGIN = {

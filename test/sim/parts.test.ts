@@ -1,12 +1,12 @@
 import type { LinkConditions } from '../../src/scenario/sim-block.js';
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import type { Entry } from '../../src/raft/types.js';
-import { Agenda } from '../../src/sim/agenda.js';
-import { CALM } from '../../src/sim/conditions.js';
-import { copyFrame, copyMessage } from '../../src/sim/copies.js';
-import { SimLink } from '../../src/sim/link.js';
-import { SimMemory } from '../../src/sim/memory.js';
+import type { Entry } from '../../src/core/raft/types.js';
+import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { CALM } from '../../src/drivers/sim/conditions.js';
+import { copyFrame, copyMessage } from '../../src/drivers/sim/copies.js';
+import { SimLink } from '../../src/drivers/sim/link.js';
+import { SimMemory } from '../../src/drivers/sim/memory.js';
 
 describe('sim: agenda', () => {
   it('events run by time, then in order of entry; the clock shows the time of each', () => {

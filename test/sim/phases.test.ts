@@ -1,12 +1,12 @@
 /** The two phases of a drawn run, the moments at which faults fall, and what they come to. */
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { FALSEHOODS } from '../../src/scenario/untruths.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { FALSEHOODS } from '../../src/scenario/faults/corruptions.js';
 import type { FaultText, Scenario } from '../../src/scenario/schema.js';
-import type { Moment } from '../../src/scenario/moments.js';
-import { drawSwarm } from '../../src/sim/swarm/swarm.js';
-import type { HealedReport } from '../../src/sim/healed/run.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
+import type { Moment } from '../../src/scenario/faults/failpoints.js';
+import { drawSwarm } from '../../src/drivers/sim/swarm/swarm.js';
+import type { HealedReport } from '../../src/drivers/sim/healed/run.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
 import { HEALED, healedPlan, playOf } from './stage.js';
 
 const ORIGIN = HEALED.origin.synthetic;

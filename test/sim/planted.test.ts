@@ -1,8 +1,8 @@
 /** A known fault that shows whether a sweep still finds anything. */
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { PLANTED_EVERY, withPlanted } from '../../src/sim/sweep/planted.js';
-import { playSeed, type SweepSubject } from '../../src/sim/sweep/seeds.js';
+import { PLANTED_EVERY, withPlanted } from '../../src/sweep/canary.js';
+import { playSeed, type SweepSubject } from '../../src/sweep/seeds.js';
 
 const hasher = await loadHasher();
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { CALM } from '../../src/sim/conditions.js';
-import { parseReplay } from '../../src/sim/replay/first-format.js';
-import { ofScenario, playReplay, type Replayable } from '../../src/sim/replay/replay.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
-import { renderLine } from '../../src/sim/replay/transcript.js';
+import { CALM } from '../../src/drivers/sim/conditions.js';
+import { parseReplay } from '../../src/sweep/replay/format-1.js';
+import { ofScenario, playReplay, type Replayable } from '../../src/sweep/replay/replay.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
+import { renderLine } from '../../src/sweep/replay/transcript.js';
 import { hasher } from './stage.js';
 
 const STALLED = { verdict: 'stalled', property: 'catch-up', text: 'not at 21' } as const;

@@ -1,11 +1,15 @@
 /** What origin and conductor are made to say or to hear that is wrong or late. */
 import { describe, expect, it } from 'vitest';
-import type { MemberView } from '../../src/election/conductor.js';
-import { answerFault } from '../../src/mirror/answer.js';
-import type { OriginFrame } from '../../src/mirror/types.js';
-import type { AnswerFault, DeliveryFault, Falsehood } from '../../src/scenario/untruths.js';
-import { ConductorFaults } from '../../src/sim/conductor-faults.js';
-import { FrameFaults } from '../../src/sim/frame-faults.js';
+import type { MemberView } from '../../src/core/election/conductor.js';
+import { answerFault } from '../../src/core/mirror/create-response.js';
+import type { OriginFrame } from '../../src/core/mirror/types.js';
+import type {
+  AnswerFault,
+  DeliveryFault,
+  Falsehood,
+} from '../../src/scenario/faults/corruptions.js';
+import { ConductorFaults } from '../../src/drivers/sim/conductor-faults.js';
+import { FrameFaults } from '../../src/drivers/sim/frame-faults.js';
 
 const opening = { member: 'r1.1', term: 1, generation: 1 };
 const identity = { name: 'ORDERS', created: 1n };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Hasher } from '../../src/base/hasher.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { playSeed, runSeed, type SweepSubject } from '../../src/sim/sweep/seeds.js';
-import { firstDifference, Trace, TraceDigest } from '../../src/sim/sweep/trace.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { playSeed, runSeed, type SweepSubject } from '../../src/sweep/seeds.js';
+import { firstDifference, Trace, TraceDigest } from '../../src/sweep/trace.js';
 import { hasher, planOf } from './stage.js';
 
 const LOAD = { origin: { synthetic: { messages: 200, size: 32, rate: 2_000 } } };

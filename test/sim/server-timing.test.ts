@@ -1,7 +1,7 @@
 /** The simulator with the constants of nats-server 2.15, which are repeated here on purpose. */
 import { describe, expect, it } from 'vitest';
 import { median } from '../../src/bench/statistics.js';
-import type { FaultSummary } from '../../src/verdict/types.js';
+import type { FaultSummary } from '../../src/run/types.js';
 import { planOf, playOnSim } from './stage.js';
 
 const SERVER = { sim: { timing: 'nats-2.15' } };

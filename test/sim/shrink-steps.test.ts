@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { CALM } from '../../src/sim/conditions.js';
-import { eventsOf, fatesIn, faultsIn, withFates } from '../../src/sim/shrink/events.js';
-import { shrink } from '../../src/sim/shrink/scenario.js';
+import { CALM } from '../../src/drivers/sim/conditions.js';
+import { eventsOf, fatesIn, faultsIn, withFates } from '../../src/sweep/shrink/events.js';
+import { shrink } from '../../src/sweep/shrink/scenario.js';
 import { FATES, idsOf, LARGE, ROUGH, ROUGH_LINK, WITH_FATES } from './large-plan.js';
 
 /** What is asked of each candidate, in the order in which they come. */

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { parseDuration } from '../../src/base/units.js';
-import { noFile } from '../../src/kit/replay-files.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import { noFile } from '../../src/sweep/replay/replay-files.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { explicitRun, failsAlike } from '../../src/sim/shrink/explicit.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
-import { eventsOf, fatesIn, faultsIn, withFates } from '../../src/sim/shrink/events.js';
-import { shrink, shrinkScenario } from '../../src/sim/shrink/scenario.js';
-import type { Taps } from '../../src/sim/taps.js';
-import { withoutReplica } from '../../src/sim/shrink/without-replica.js';
-import { bodyOf, encodeEvent } from '../../src/verdict/events.js';
-import type { SeedFailure } from '../../src/verdict/sweep.js';
+import { explicitRun, failsAlike } from '../../src/sweep/shrink/explicit.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
+import { eventsOf, fatesIn, faultsIn, withFates } from '../../src/sweep/shrink/events.js';
+import { shrink, shrinkScenario } from '../../src/sweep/shrink/scenario.js';
+import type { Taps } from '../../src/drivers/sim/observers.js';
+import { withoutReplica } from '../../src/sweep/shrink/without-replica.js';
+import { bodyOf, encodeEvent } from '../../src/run/events.js';
+import type { SeedFailure } from '../../src/sweep/summary.js';
 import { idsOf, LARGE, ROUGH_LINK, WITH_FATES } from './large-plan.js';
 import { hasher, HEALED, playOf } from './stage.js';
 

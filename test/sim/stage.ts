@@ -1,16 +1,20 @@
 /** Plans and runs for the suites on virtual time. */
 import { readFileSync } from 'node:fs';
 import { loadHasher } from '../../src/base/hasher.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 import { parseScenario, planScenario } from '../../src/scenario/parse.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
+import { play, type PlayResult } from '../../src/run/play.js';
 import type { Plan } from '../../src/scenario/types.js';
 import type { Scenario } from '../../src/scenario/schema.js';
-import { simDriver } from '../../src/sim/driver.js';
-import type { HealedPlan } from '../../src/sim/healed/plan.js';
-import { playHealed, type HealedOptions, type HealedReport } from '../../src/sim/healed/run.js';
-import { drawnPlan } from '../../src/sim/sweep/seeds.js';
-import { bodyOf, encodeEvent } from '../../src/verdict/events.js';
+import { simDriver } from '../../src/drivers/sim/driver.js';
+import type { HealedPlan } from '../../src/drivers/sim/healed/plan.js';
+import {
+  playHealed,
+  type HealedOptions,
+  type HealedReport,
+} from '../../src/drivers/sim/healed/run.js';
+import { drawnPlan } from '../../src/sweep/seeds.js';
+import { bodyOf, encodeEvent } from '../../src/run/events.js';
 
 export const hasher = await loadHasher();
 

@@ -1,14 +1,14 @@
-import { faultCellOf } from '../../src/base/cells.js';
+import { faultCellOf } from '../../src/base/coverage-cells.js';
 import { parseDuration } from '../../src/base/units.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 import type { Scenario } from '../../src/scenario/schema.js';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { drawnPlan, runSeed } from '../../src/sim/sweep/seeds.js';
-import { DRAWN_KINDS } from '../../src/sim/swarm/kinds.js';
-import { FOCUSES, LEANINGS, type SwarmFocus } from '../../src/sim/swarm/focus.js';
-import { drawSwarm } from '../../src/sim/swarm/swarm.js';
-import { encodeEvent, bodyOf } from '../../src/verdict/events.js';
+import { drawnPlan, runSeed } from '../../src/sweep/seeds.js';
+import { DRAWN_KINDS } from '../../src/drivers/sim/swarm/kinds.js';
+import { FOCUSES, LEANINGS, type SwarmFocus } from '../../src/drivers/sim/swarm/focus.js';
+import { drawSwarm } from '../../src/drivers/sim/swarm/swarm.js';
+import { encodeEvent, bodyOf } from '../../src/run/events.js';
 import { hasher, healedPlan, playOf } from './stage.js';
 
 async function linesOf(of: Scenario): Promise<string[]> {

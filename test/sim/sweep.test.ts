@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { runSeed } from '../../src/sim/sweep/seeds.js';
-import { seedsOf, sweep, type SweepOptions } from '../../src/sim/sweep/sweep.js';
-import type { SeedReport } from '../../src/verdict/sweep.js';
+import { runSeed } from '../../src/sweep/seeds.js';
+import { seedsOf, sweep, type SweepOptions } from '../../src/sweep/sweep.js';
+import type { SeedReport } from '../../src/sweep/summary.js';
 import { hasher } from './stage.js';
 
 const DRAWN = { kind: 'drawn' } as const;

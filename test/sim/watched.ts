@@ -1,12 +1,12 @@
 /** Made-up members under the watch of one invariant. A test gives only the fields that matter. */
 import { loadHasher } from '../../src/base/hasher.js';
 import { foundersOf } from '../../src/base/member.js';
-import type { Role, RoleCause } from '../../src/raft/types.js';
-import type { ReplicaEvent } from '../../src/replica/types.js';
-import type { JournalView } from '../../src/sim/disk.js';
-import type { Hooks, Invariant, Run, Watched } from '../../src/sim/invariants/invariant.js';
-import { DEFAULT_LIMITS } from '../../src/sim/invariants/limits.js';
-import { Watch } from '../../src/sim/invariants/watch.js';
+import type { Role, RoleCause } from '../../src/core/raft/types.js';
+import type { ReplicaEvent } from '../../src/core/replica/types.js';
+import type { JournalView } from '../../src/drivers/sim/disk.js';
+import type { Hooks, Invariant, Run, Watched } from '../../src/drivers/sim/invariants/invariant.js';
+import { DEFAULT_LIMITS } from '../../src/drivers/sim/invariants/limits.js';
+import { Watch } from '../../src/drivers/sim/invariants/monitor.js';
 
 export type Some<T> = T extends (...args: infer A) => infer R
   ? (...args: A) => Some<R>

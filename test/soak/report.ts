@@ -1,7 +1,7 @@
 /** A part of a soak for people: what was played, which faults fell, what was measured. */
 import { counted, duration, grouped, printable, table } from '../../src/base/text.js';
-import type { PlayResult } from '../../src/scenario/play.js';
-import type { Reason } from '../../src/verdict/types.js';
+import type { PlayResult } from '../../src/run/play.js';
+import type { Reason } from '../../src/run/types.js';
 import { isFlat, SAMPLES_MIN, type Flatness } from './flat.js';
 
 /** Faults by kind and what became of them. */

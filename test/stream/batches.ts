@@ -10,7 +10,7 @@ import {
   writeReset,
   writeSkips,
   writeSkipRange,
-} from '../../src/stream/layout.js';
+} from '../../src/core/stream/layout.js';
 
 export type Command =
   | {

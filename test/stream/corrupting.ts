@@ -8,10 +8,10 @@ import {
   recordKind,
   recordSize,
   viewOf,
-} from '../../src/stream/layout.js';
-import { FIXED_BYTES } from '../../src/stream/layout.js';
-import { Store } from '../../src/stream/store.js';
-import type { ApplyOutcome } from '../../src/stream/types.js';
+} from '../../src/core/stream/layout.js';
+import { FIXED_BYTES } from '../../src/core/stream/layout.js';
+import { Store } from '../../src/core/stream/store.js';
+import type { ApplyOutcome } from '../../src/core/stream/types.js';
 import type { Hasher } from '../../src/base/hasher.js';
 
 export class CorruptingStore extends Store {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadHasher, type Hasher } from '../../src/base/hasher.js';
 import { DIGEST_BLOCK } from '../../src/base/limits.js';
-import { Store } from '../../src/stream/store.js';
+import { Store } from '../../src/core/stream/store.js';
 import { message, messages, pack, skipMsgs, utf8, type Command } from './batches.js';
 import { CorruptingStore } from './corrupting.js';
 

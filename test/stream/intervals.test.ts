@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { IntervalSet } from '../../src/stream/intervals.js';
-import type { SeqRange } from '../../src/stream/types.js';
+import { IntervalSet } from '../../src/core/stream/intervals.js';
+import type { SeqRange } from '../../src/core/stream/types.js';
 
 const TOP = 60;
 

@@ -18,7 +18,7 @@ import {
   validateMessages,
   viewOf,
   writeMessage,
-} from '../../src/stream/layout.js';
+} from '../../src/core/stream/layout.js';
 import {
   identity,
   message,

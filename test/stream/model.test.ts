@@ -5,8 +5,8 @@
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { loadHasher, type Hasher } from '../../src/base/hasher.js';
-import { Store } from '../../src/stream/store.js';
-import type { ApplyOutcome, SeqRange, StreamState } from '../../src/stream/types.js';
+import { Store } from '../../src/core/stream/store.js';
+import type { ApplyOutcome, SeqRange, StreamState } from '../../src/core/stream/types.js';
 import { identity, message, pack, reset, skip, skipMsgs, type Command } from './batches.js';
 
 let hasher: Hasher;

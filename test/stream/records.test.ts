@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { readMessage, recordSize, viewOf } from '../../src/stream/layout.js';
-import { RecordIndex } from '../../src/stream/records.js';
+import { readMessage, recordSize, viewOf } from '../../src/core/stream/layout.js';
+import { RecordIndex } from '../../src/core/stream/records.js';
 import { message, pack, sizeOf } from './batches.js';
 
 /** Runs of rising sequences: each has memory of its own, or lies behind the one before. */

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadHasher, type Hasher } from '../../src/base/hasher.js';
-import { chainHash, Store } from '../../src/stream/store.js';
-import type { ApplyOutcome } from '../../src/stream/types.js';
+import { chainHash, Store } from '../../src/core/stream/store.js';
+import type { ApplyOutcome } from '../../src/core/stream/types.js';
 import {
   identity,
   message,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { startCluster } from '../../src/kit/cluster.js';
+import { startCluster } from '../../src/kit/cluster/cluster.js';
 
 const GAP = { synthetic: { messages: 4_000, size: 64, gaps: [{ after: 2_000, count: 25_000 }] } };
 /** How long a busy machine stands still is not what is asked here. */

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { FaultAction, Plan } from '../../src/scenario/types.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { playPlanUntilFallen } from './stage.js';
 
 const read = (path: string): string => readFileSync(path, 'utf8');

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { ThreadCluster } from '../../src/threads/cluster.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { ThreadCluster } from '../../src/drivers/threads/cluster.js';
 import { planOf, playOnThreads, type Played } from './stage.js';
 
 const SMALL = { origin: { synthetic: { messages: 2_000, size: 64 } } };

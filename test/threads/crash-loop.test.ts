@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { createPrng, type Prng } from '../../src/base/prng.js';
-import { SYNC_MODES, type SyncMode } from '../../src/journal/types.js';
+import { SYNC_MODES, type SyncMode } from '../../src/core/journal/types.js';
 import { folder, loseUnsynced } from '../journal/stage.js';
 import { runsIn } from '../runs.js';
 import type { Witnessed } from './crash-witness.js';

@@ -18,9 +18,9 @@ function report(event: Witnessed): void {
 }
 
 async function watchReplica(): Promise<void> {
-  const { FileJournal } = await import('../../src/journal/file-journal.js');
-  const { Segment } = await import('../../src/journal/segment.js');
-  const { Store } = await import('../../src/stream/store.js');
+  const { FileJournal } = await import('../../src/core/journal/file-journal.js');
+  const { Segment } = await import('../../src/core/journal/segment.js');
+  const { Store } = await import('../../src/core/stream/store.js');
   const recover = Reflect.get(FileJournal.prototype, 'recover');
   const append = Reflect.get(Segment.prototype, 'append');
   const sync = Reflect.get(Segment.prototype, 'sync');

@@ -8,8 +8,8 @@ import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
-import { FileJournal } from '../../src/journal/file-journal.js';
-import { SYNC_MODES } from '../../src/journal/types.js';
+import { FileJournal } from '../../src/core/journal/file-journal.js';
+import { SYNC_MODES } from '../../src/core/journal/types.js';
 import { entry, folder } from '../journal/stage.js';
 import { runsIn } from '../runs.js';
 
@@ -22,7 +22,7 @@ const DIST = new URL('../../dist/src/', import.meta.url).href;
 const WRITER = `
   import { writeSync } from 'node:fs';
   import { loadHasher } from '${DIST}base/hasher.js';
-  import { FileJournal } from '${DIST}journal/file-journal.js';
+  import { FileJournal } from '${DIST}core/journal/file-journal.js';
   const [folder, sync] = process.argv.slice(1);
   const indexes = [];
   let done = 0;

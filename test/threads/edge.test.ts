@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
 import type { LinkAction, LinkTrouble } from '../../src/scenario/types.js';
-import { monotonicMs } from '../../src/threads/clock.js';
-import { SharedConditions } from '../../src/threads/conditions.js';
-import { Edge } from '../../src/threads/edge.js';
+import { monotonicMs } from '../../src/drivers/threads/clock.js';
+import { SharedConditions } from '../../src/drivers/threads/conditions.js';
+import { Edge } from '../../src/drivers/threads/link-faults.js';
 
 const LINK = { from: 0, to: 2 };
 const CALM: LinkTrouble = {

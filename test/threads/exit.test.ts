@@ -1,10 +1,10 @@
 /** A replica's thread that ends, and no fault did it. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
-import { ControlledWorker } from '../../src/threads/control.js';
-import { threadsDriver } from '../../src/threads/driver.js';
-import { endingOf } from '../../src/threads/replica-handle.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { play, type PlayResult } from '../../src/run/play.js';
+import { ControlledWorker } from '../../src/drivers/threads/control.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
+import { endingOf } from '../../src/drivers/threads/replica-handle.js';
 import { loadHasher } from '../../src/base/hasher.js';
 import { planOf } from './stage.js';
 

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { SharedConditions } from '../../src/threads/conditions.js';
-import { HostClock } from '../../src/threads/host-clock.js';
+import { SharedConditions } from '../../src/drivers/threads/conditions.js';
+import { HostClock } from '../../src/drivers/threads/host-clock.js';
 
 it.each([
   ['never before the tick', 0, 106.2, 7],

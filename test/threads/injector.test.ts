@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { FaultBudget } from '../../src/scenario/budget.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { SharedConditions } from '../../src/threads/conditions.js';
-import { Injector, type InjectorOptions } from '../../src/threads/injector.js';
-import type { ReplicaHandle } from '../../src/threads/replica-handle.js';
+import { FaultBudget } from '../../src/run/faults/budget.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { SharedConditions } from '../../src/drivers/threads/conditions.js';
+import { Injector, type InjectorOptions } from '../../src/drivers/threads/injector.js';
+import type { ReplicaHandle } from '../../src/drivers/threads/replica-handle.js';
 import { planOf } from './stage.js';
 
 interface Stage {

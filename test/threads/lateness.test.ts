@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Lateness } from '../../src/threads/lateness.js';
+import { Lateness } from '../../src/drivers/threads/lateness.js';
 
 /** Late by this much at each of these times: by how much it counted as late. */
 function told(reports: readonly (readonly [byMs: number, atMs: number])[]): number[] {

@@ -1,10 +1,10 @@
 /** A link delivers what was sent. Every field has a value of its own, so that a swap shows. */
 import { MessageChannel } from 'node:worker_threads';
 import { expect, it, onTestFinished } from 'vitest';
-import type { OriginCommand, OriginFrame } from '../../src/mirror/types.js';
-import type { Entry, Message } from '../../src/raft/types.js';
-import { Link } from '../../src/threads/links.js';
-import { SegmentTable } from '../../src/threads/segments.js';
+import type { OriginCommand, OriginFrame } from '../../src/core/mirror/types.js';
+import type { Entry, Message } from '../../src/core/raft/types.js';
+import { Link } from '../../src/drivers/threads/links.js';
+import { SegmentTable } from '../../src/drivers/threads/segments.js';
 
 const segment = new Uint8Array(new SharedArrayBuffer(8));
 segment.set([1, 2, 3, 4, 5, 6, 7, 8]);

@@ -1,7 +1,7 @@
 /** What the journal of a thread takes, refuses and keeps waiting. */
 import { afterEach, beforeEach, describe, expect, it, vi, type Mock } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { MemberJournal } from '../../src/threads/member-journal.js';
+import { MemberJournal } from '../../src/drivers/threads/member-journal.js';
 import { entry, write } from '../journal/stage.js';
 
 const hasher = await loadHasher();

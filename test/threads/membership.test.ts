@@ -3,9 +3,9 @@ import { cpSync, rmSync, readdirSync, readFileSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { startCluster } from '../../src/kit/cluster.js';
-import { play, type PlayOptions, type PlayResult } from '../../src/scenario/play.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { startCluster } from '../../src/kit/cluster/cluster.js';
+import { play, type PlayOptions, type PlayResult } from '../../src/run/play.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { folder } from '../journal/stage.js';
 import { planOf } from './stage.js';
 

@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 import { DRAWN_KINDS, drawFault, mixedScenario } from '../scenario/mixed.js';
 import { runsIn } from '../runs.js';
 import { planOf, playOnThreads } from './stage.js';

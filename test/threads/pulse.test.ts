@@ -1,12 +1,12 @@
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
-import { ThreadCluster } from '../../src/threads/cluster.js';
-import { SharedConditions } from '../../src/threads/conditions.js';
-import { OriginWorker } from '../../src/threads/origin-worker.js';
-import type { LiveSource, OriginReport, OriginStart } from '../../src/threads/protocol.js';
-import { Pulse, type Late } from '../../src/threads/pulse.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
+import { ThreadCluster } from '../../src/drivers/threads/cluster.js';
+import { SharedConditions } from '../../src/drivers/threads/conditions.js';
+import { OriginWorker } from '../../src/drivers/threads/origin-worker.js';
+import type { LiveSource, OriginReport, OriginStart } from '../../src/drivers/threads/protocol.js';
+import { Pulse, type Late } from '../../src/drivers/threads/event-loop-lag.js';
 import { planOf } from './stage.js';
 
 /** Far beyond what a thread loses between two lines on a machine that is short of cores. */

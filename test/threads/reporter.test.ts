@@ -1,9 +1,9 @@
 import type { MessagePort } from 'node:worker_threads';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { ReplicaHost } from '../../src/replica/host.js';
-import type { ReplicaEvent } from '../../src/replica/types.js';
-import type { ReplicaReport } from '../../src/threads/protocol.js';
-import { Reporter } from '../../src/threads/reporter.js';
+import type { ReplicaHost } from '../../src/core/replica/host.js';
+import type { ReplicaEvent } from '../../src/core/replica/types.js';
+import type { ReplicaReport } from '../../src/drivers/threads/protocol.js';
+import { Reporter } from '../../src/drivers/threads/reporter.js';
 
 type Turn = Extract<ReplicaReport, { kind: 'turn' }>;
 

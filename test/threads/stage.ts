@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { playDecided, unknownIn } from '../conformance/decided.js';
 import { loadHasher } from '../../src/base/hasher.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 import { planScenario } from '../../src/scenario/parse.js';
-import { play, type PlayResult } from '../../src/scenario/play.js';
+import { play, type PlayResult } from '../../src/run/play.js';
 import type { Plan } from '../../src/scenario/types.js';
-import { threadsDriver } from '../../src/threads/driver.js';
+import { threadsDriver } from '../../src/drivers/threads/driver.js';
 
 const hasher = await loadHasher();
 

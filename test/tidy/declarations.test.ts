@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 
-const ENTRIES = ['index', 'vitest/index', 'fast-check/index'];
+const ENTRIES = ['index', 'kit/vitest/index', 'kit/fast-check/index'];
 /** Their own types stand alone, and a user has them. */
 const ALLOWED = ['vitest', 'fast-check', 'zod'];
 

@@ -96,13 +96,13 @@ function isTypeOnly(node: ts.Node): boolean {
   );
 }
 
-/** `src/raft/log.ts` -> `raft`; `src/index.ts` -> `index.ts`; `workers/replica.ts` -> `workers`. */
+/** `src/core/raft/log.ts` -> `raft`; `src/index.ts` -> `index.ts`; `workers/replica.ts` -> `workers`. */
 export function folderOf(path: string): string {
   const [root = '', below = ''] = path.split('/');
   return root === 'src' ? below : root;
 }
 
-/** The source file that a relative specifier means: `./log.js` in src/raft -> `src/raft/log.ts`. */
+/** The source file that a relative specifier means: `./log.js` in src/raft -> `src/core/raft/log.ts`. */
 export function resolve(path: string, from: string): string {
   const parts = path.split('/').slice(0, -1);
   for (const part of from.split('/')) {

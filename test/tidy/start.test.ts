@@ -24,6 +24,6 @@ it('the command line loads the parts of a command when that command runs', () =>
   expect(others).toEqual([]);
   // Of the simulator only the names of a flag's values.
   expect([...loaded].filter((path) => folderOf(path) === 'sim')).toEqual([
-    'src/sim/swarm/focus.ts',
+    'src/drivers/sim/swarm/focus.ts',
   ]);
 });

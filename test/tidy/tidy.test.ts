@@ -118,7 +118,7 @@ describe('tidy: each rule can fail', () => {
     ['src/threads/a.ts', "import '../../workers/b.js';"],
     ['workers/a.ts', "import './b.js';"],
     ['src/threads/a.ts', "import '../index.js';"],
-    ['src/threads/a.ts', "import '../../test/threads/stage.js';"],
+    ['src/threads/a.ts', "import '../threads/stage.js';"],
     ['src/cli/a.ts', "import '../vitest/b.js';"],
     ['src/undrawn/a.ts', "import '../base/b.js';"],
     ['src/cli/a.ts', "import { connect } from 'nats';"],
@@ -158,12 +158,12 @@ describe('tidy: each rule can fail', () => {
   it('arrows: entries are the sources of the files that package.json names', () => {
     const exports = {
       '.': { types: './dist/src/index.d.ts', default: './dist/src/index.js' },
-      './vitest': { default: './dist/src/vitest/index.js' },
+      './vitest': { default: './dist/src/kit/vitest/index.js' },
     };
     expect(entriesOf({ bin: { lockstep: 'dist/src/cli/main.js' }, exports })).toEqual([
       'src/cli/main.ts',
       'src/index.ts',
-      'src/vitest/index.ts',
+      'src/kit/vitest/index.ts',
     ]);
   });
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 
-const ENTRIES = ['index', 'vitest/index', 'fast-check/index'];
+const ENTRIES = ['index', 'kit/vitest/index', 'kit/fast-check/index'];
 
 /** The built declarations that an entry imports, also through others. */
 function declarationsOf(entry: string): string[] {

@@ -25,11 +25,11 @@ import type { Conditions, LinkConditions } from '../../src/scenario/sim-block.js
 import { loadHasher } from '../../src/base/hasher.js';
 import { ORIGIN_WINDOW_BYTES, RECORD_BYTES_MAX } from '../../src/base/limits.js';
 import { memberOf, type Slot } from '../../src/base/member.js';
-import type { Input } from '../../src/replica/types.js';
-import type { SimNode, WorldPlan } from '../../src/sim/node.js';
-import type { Taps } from '../../src/sim/taps.js';
-import { renderLine, Transcript } from '../../src/sim/replay/transcript.js';
-import { SimWorld } from '../../src/sim/world.js';
+import type { Input } from '../../src/core/replica/types.js';
+import type { SimNode, WorldPlan } from '../../src/drivers/sim/node.js';
+import type { Taps } from '../../src/drivers/sim/observers.js';
+import { renderLine, Transcript } from '../../src/sweep/replay/transcript.js';
+import { SimWorld } from '../../src/drivers/sim/world.js';
 import type { Command } from './command.js';
 import { clusterLog, clusterState } from './cluster-state.js';
 import type { Language } from './story.js';

@@ -1,7 +1,7 @@
 /** How the members of a cluster stand, a line each; the mirror's under the one that serves. */
-import type { MirrorStatus } from '../../src/mirror/types.js';
-import type { SimNode } from '../../src/sim/node.js';
-import type { SimWorld } from '../../src/sim/world.js';
+import type { MirrorStatus } from '../../src/core/mirror/types.js';
+import type { SimNode } from '../../src/drivers/sim/node.js';
+import type { SimWorld } from '../../src/drivers/sim/world.js';
 
 export function clusterState({ nodes }: SimWorld): string[] {
   return nodes.flatMap(({ slot, replica }) => {

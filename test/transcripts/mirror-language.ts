@@ -22,11 +22,11 @@
  * What the origin says is of the newest opening; `of=1.1` (term and generation) makes it of another.
  */
 import { TICK_MS } from '../../src/base/limits.js';
-import type { ProposalRefusal } from '../../src/mirror/ports.js';
-import type { Opening, OriginFrame } from '../../src/mirror/types.js';
-import type { ReplicaEvent } from '../../src/replica/types.js';
-import { eventWords, wordsOf } from '../../src/sim/replay/speech.js';
-import { renderLine } from '../../src/sim/replay/transcript.js';
+import type { ProposalRefusal } from '../../src/core/mirror/ports.js';
+import type { Opening, OriginFrame } from '../../src/core/mirror/types.js';
+import type { ReplicaEvent } from '../../src/core/replica/types.js';
+import { eventWords, wordsOf } from '../../src/sweep/replay/format-message.js';
+import { renderLine } from '../../src/sweep/replay/transcript.js';
 import {
   delivery,
   opened,

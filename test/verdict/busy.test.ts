@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Busy } from '../../src/verdict/busy.js';
+import { Busy } from '../../src/run/liveness/busy.js';
 
 const TEXT = 'no progress';
 const EXCUSED = 'inconclusive: machine too busy: main late by 0.4 s';

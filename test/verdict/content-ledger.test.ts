@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../src/base/hasher.js';
-import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
-import { Store } from '../../src/stream/store.js';
-import { ContentLedger } from '../../src/verdict/content-ledger.js';
-import { copyReport } from '../../src/verdict/copy.js';
+import { messageSize, viewOf, writeMessage } from '../../src/core/stream/layout.js';
+import { Store } from '../../src/core/stream/store.js';
+import { ContentLedger } from '../../src/run/check/content-ledger.js';
+import { copyReport } from '../../src/run/check/copy.js';
 
 const hasher = await loadHasher();
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { faultCellOf, isInstant, PHASES } from '../../src/base/cells.js';
-import { missedText } from '../../src/report/coverage.js';
-import { judgeGates, type Gate } from '../../src/verdict/coverage.js';
+import { faultCellOf, isInstant, PHASES } from '../../src/base/coverage-cells.js';
+import { missedText } from '../../src/sweep/report/coverage.js';
+import { judgeGates, type Gate } from '../../src/sweep/coverage.js';
 
 const CELLS = {
   'excused: votes forgotten': 9,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { decide } from '../../src/verdict/decide.js';
-import { EXIT, EXIT_USAGE, type Reason } from '../../src/verdict/types.js';
+import { decide } from '../../src/run/decide.js';
+import { EXIT, EXIT_USAGE, type Reason } from '../../src/run/types.js';
 
 const ORDER = ['violated', 'harness', 'stalled', 'inconclusive', 'uncovered'] as const;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { RunSummary } from '../../src/verdict/types.js';
-import { bodyOf, encodeEvent, type RunEventBody } from '../../src/verdict/events.js';
+import type { RunSummary } from '../../src/run/types.js';
+import { bodyOf, encodeEvent, type RunEventBody } from '../../src/run/events.js';
 
 const SUMMARY: RunSummary = {
   schema: 1,

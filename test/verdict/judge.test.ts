@@ -1,9 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { packedList } from '../../src/base/packed-gaps.js';
-import type { SeqRange } from '../../src/stream/types.js';
-import { copyDigest } from '../../src/verdict/copy.js';
-import { judge, type JudgedCopy, type Judgement, type JudgeTask } from '../../src/verdict/judge.js';
-import type { CopyReader, LedgerReader, MessageCounts } from '../../src/verdict/types.js';
+import type { SeqRange } from '../../src/core/stream/types.js';
+import { copyDigest } from '../../src/run/check/copy.js';
+import {
+  judge,
+  type JudgedCopy,
+  type Judgement,
+  type JudgeTask,
+} from '../../src/run/check/judge.js';
+import type { CopyReader, LedgerReader, MessageCounts } from '../../src/run/types.js';
 import { GAP, hasher, LAST, ledgerOf, message, originMessages, readerOf } from './stage.js';
 import { storeOf, type Messages } from './stage.js';
 

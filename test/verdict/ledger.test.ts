@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { SeqRange } from '../../src/stream/types.js';
-import { Ledger } from '../../src/verdict/ledger.js';
+import type { SeqRange } from '../../src/core/stream/types.js';
+import { Ledger } from '../../src/run/check/ledger.js';
 import {
   countOf,
   intersect,
   rangesOf,
   rangesOfBlocks,
   rangeText,
-} from '../../src/verdict/ranges.js';
-import { span, subtract } from '../../src/verdict/ranges.js';
+} from '../../src/core/stream/ranges.js';
+import { span, subtract } from '../../src/core/stream/ranges.js';
 
 test('ledger: two openings -> each sequence once, a gap of one beside a delivery of another', () => {
   const ledger = new Ledger();

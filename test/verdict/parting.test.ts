@@ -1,8 +1,8 @@
 /** Where runs of one scenario part, and what all of them come to. */
 import { describe, expect, it } from 'vitest';
-import { partings, verdictOfAll } from '../../src/verdict/parting.js';
-import type { RunSummary } from '../../src/verdict/types.js';
-import { renderPartings } from '../../src/report/parting.js';
+import { partings, verdictOfAll } from '../../src/run/driver-diff.js';
+import type { RunSummary } from '../../src/run/types.js';
+import { renderPartings } from '../../src/report/driver-diff.js';
 
 const STATE = { first: 1, last: 21, messages: 11, deleted: 10 };
 

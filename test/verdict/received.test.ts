@@ -6,9 +6,9 @@ import {
   judgeReceived,
   type ReceivedMessage,
   type ReceivedOptions,
-} from '../../src/verdict/received.js';
-import { testLedger, type TestLedger } from '../../src/verdict/test-ledger.js';
-import type { LedgerReader } from '../../src/verdict/types.js';
+} from '../../src/kit/received/received.js';
+import { testLedger, type TestLedger } from '../../src/kit/received/test-ledger.js';
+import type { LedgerReader } from '../../src/run/types.js';
 
 const hasher = await loadHasher();
 const digest = (text: string): bigint => hasher.hash64(new TextEncoder().encode(text));

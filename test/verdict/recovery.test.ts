@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RecoveryWatch, type Recovery } from '../../src/verdict/recovery.js';
+import { RecoveryWatch, type Recovery } from '../../src/run/liveness/recovery.js';
 
 describe('verdict: recovery', () => {
   it('of a leader: the next one, its first progress, the last replica to pass', () => {

@@ -1,12 +1,12 @@
 /** An origin of 2,600 sequences, copies of it as real stores, and readers of both. */
 import { loadHasher } from '../../src/base/hasher.js';
-import { messageSize, viewOf, writeMessage, writeSkipRange } from '../../src/stream/layout.js';
-import { RANGE_BYTES, type MessageFields } from '../../src/stream/layout.js';
-import { Store } from '../../src/stream/store.js';
-import type { SeqRange } from '../../src/stream/types.js';
-import { copyReport } from '../../src/verdict/copy.js';
-import { rangesOf, setOf } from '../../src/verdict/ranges.js';
-import type { CopyReader, LedgerReader, LedgerReport } from '../../src/verdict/types.js';
+import { messageSize, viewOf, writeMessage, writeSkipRange } from '../../src/core/stream/layout.js';
+import { RANGE_BYTES, type MessageFields } from '../../src/core/stream/layout.js';
+import { Store } from '../../src/core/stream/store.js';
+import type { SeqRange } from '../../src/core/stream/types.js';
+import { copyReport } from '../../src/run/check/copy.js';
+import { rangesOf, setOf } from '../../src/core/stream/ranges.js';
+import type { CopyReader, LedgerReader, LedgerReport } from '../../src/run/types.js';
 
 export const hasher = await loadHasher();
 

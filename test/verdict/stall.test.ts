@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { coveredMs } from '../../src/verdict/spans.js';
-import { StallClock } from '../../src/verdict/stall.js';
+import { coveredMs } from '../../src/run/liveness/spans.js';
+import { StallClock } from '../../src/run/liveness/stall.js';
 
 function clockOf(...marks: [string, number, number][]): StallClock {
   const clock = new StallClock();

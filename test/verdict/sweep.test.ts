@@ -5,7 +5,7 @@ import {
   type SeedFailure,
   type SweepAsked,
   type SweepEnd,
-} from '../../src/verdict/sweep.js';
+} from '../../src/sweep/summary.js';
 import { ASKED, summaryOf } from './sweeps.js';
 
 function tally(failures: readonly (SeedFailure['verdict'] | null)[]): SweepTally {

@@ -1,5 +1,5 @@
 /** What sweeps are asked and come to, for the suites that count, merge and print them. */
-import { SweepTally, type SweepAsked, type SweepSummary } from '../../src/verdict/sweep.js';
+import { SweepTally, type SweepAsked, type SweepSummary } from '../../src/sweep/summary.js';
 
 export const ASKED: SweepAsked = {
   version: '1.2.3',

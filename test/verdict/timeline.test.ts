@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ReplicaEvent } from '../../src/replica/types.js';
-import { Timeline } from '../../src/verdict/timeline.js';
+import type { ReplicaEvent } from '../../src/core/replica/types.js';
+import { Timeline } from '../../src/run/timeline.js';
 
 function role(state: 'leader' | 'follower', term: number): ReplicaEvent {
   const cause = state === 'leader' ? 'won' : 'stepDown';

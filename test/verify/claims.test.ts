@@ -1,7 +1,7 @@
 /** What is claimed of what was read, in the claim and in every format's first words. */
 import { describe, expect, it } from 'vitest';
-import { formatVerify, unknown } from '../../src/report/verify-formats.js';
-import type { StoredMessage } from '../../src/stream/types.js';
+import { formatVerify, unknown } from '../../src/verify/report/formats.js';
+import type { StoredMessage } from '../../src/core/stream/types.js';
 import { claimOf, type Reading } from '../../src/verify/claims.js';
 import { reportOf } from '../../src/verify/conclude.js';
 import { nextStep } from '../../src/verify/next-step.js';

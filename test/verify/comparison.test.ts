@@ -1,6 +1,6 @@
 /** What is judged of two streams, situation by situation, without a server. */
 import { describe, expect, it } from 'vitest';
-import type { StoredMessage } from '../../src/stream/types.js';
+import type { StoredMessage } from '../../src/core/stream/types.js';
 import { merge, type MergeSink } from '../../src/verify/merge.js';
 import { compare, counts, message, messages, source } from './stage.js';
 

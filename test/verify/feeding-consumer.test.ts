@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
 import type { JetStreamApi } from '../../src/nats/jetstream/api.js';
 import { withConsumerRules } from '../../src/verify/feeding-consumer.js';
-import { remarks } from '../../src/verify/remarks.js';
+import { remarks } from '../../src/verify/config-notes.js';
 import { compareFacts, counts, facts, message, STORED } from './stage.js';
-import type { StoredMessage } from '../../src/stream/types.js';
+import type { StoredMessage } from '../../src/core/stream/types.js';
 
 const MIRROR = { mirror: { name: 'S', consumer: { name: 'FEED', deliver_subject: 'to.M' } } };
 /** 1 to 6, on a and b in turn, a second apart. */

@@ -11,11 +11,11 @@ import {
 } from '../../src/verify/backlog.js';
 import { isMadeAgain } from '../../src/verify/identity.js';
 import { isReadElsewhere, suspectsOf, untold } from '../../src/verify/reading.js';
-import { isBeyondOrigin, isOlderThanOrigin, remarks } from '../../src/verify/remarks.js';
+import { isBeyondOrigin, isOlderThanOrigin, remarks } from '../../src/verify/config-notes.js';
 import { checkToken, parseToken, restore, resumeToken } from '../../src/verify/resume.js';
 import { rangeSample, seenPart, sizeOf, spotSample } from '../../src/verify/sampling.js';
 import { matches, Selection } from '../../src/verify/selection.js';
-import { changeBetween } from '../../src/verify/sides.js';
+import { changeBetween } from '../../src/verify/resolve-streams.js';
 import type { MirrorSource, StreamFacts } from '../../src/verify/stream-facts.js';
 import { ttlMs } from '../../src/verify/ttl.js';
 import { compare, facts, hasher, message, messages } from './stage.js';

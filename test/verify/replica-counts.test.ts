@@ -1,6 +1,6 @@
 /** Replicas by what their servers count: each count comes at its own moment. */
 import { expect, it } from 'vitest';
-import { formatVerify } from '../../src/report/verify-formats.js';
+import { formatVerify } from '../../src/verify/report/formats.js';
 import { concludeCounts, isCounted, type CountLook } from '../../src/verify/replicas/counts.js';
 import type { ReplicatedStream } from '../../src/verify/replicas/facts.js';
 import { stateFacts } from '../../src/verify/stream-facts.js';

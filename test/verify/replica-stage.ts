@@ -1,7 +1,7 @@
 /** Replicas in memory, for comparisons that ask no server: what each holds, and when it fails. */
 import type { ReadBatch } from '../../src/nats/jetstream/batches.js';
-import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
-import type { SeqRange, StoredMessage } from '../../src/stream/types.js';
+import { messageSize, viewOf, writeMessage } from '../../src/core/stream/layout.js';
+import type { SeqRange, StoredMessage } from '../../src/core/stream/types.js';
 import type { ReplicaAccess, ReplicaReader } from '../../src/verify/replicas/access.js';
 import { replicatedStream, type ReplicatedStream } from '../../src/verify/replicas/facts.js';
 

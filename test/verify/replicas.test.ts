@@ -1,9 +1,9 @@
 /** Replicas of one stream against each other: what is said of every way in which they differ. */
 import { describe, expect, it } from 'vitest';
 import { printed } from '../../src/base/text.js';
-import { replicasLines } from '../../src/report/replicas.js';
-import { formatVerify, type VerifyFormat } from '../../src/report/verify-formats.js';
-import type { StoredMessage } from '../../src/stream/types.js';
+import { replicasLines } from '../../src/verify/report/replicas.js';
+import { formatVerify, type VerifyFormat } from '../../src/verify/report/formats.js';
+import type { StoredMessage } from '../../src/core/stream/types.js';
 import type { ReplicasReport } from '../../src/verify/replicas/report.js';
 import { compareReplicas, type ReplicasRequest } from '../../src/verify/replicas/replicas.js';
 import type { VerifyProgress } from '../../src/verify/request.js';

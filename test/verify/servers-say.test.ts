@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ServerAnswer, SystemAccount } from '../../src/nats/system-account.js';
 import { ServerCopies } from '../../src/verify/server-copies.js';
-import { saidOf } from '../../src/verify/servers-say.js';
+import { saidOf } from '../../src/verify/server-notes.js';
 import { facts, messages } from './stage.js';
 
 const CREATED = '2026-01-01T00:00:00Z';

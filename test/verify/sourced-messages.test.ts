@@ -1,6 +1,6 @@
 /** Which source a message came from, by its header, and what is left of it without that. */
 import { expect, it } from 'vitest';
-import { asCopy, SourceLives, sourcedOf } from '../../src/verify/sourced-messages.js';
+import { asCopy, SourceLives, sourcedOf } from '../../src/verify/sources/sourced-messages.js';
 import { message, source } from './stage.js';
 
 const from = (text: string): string => `NATS/1.0\r\nNats-Stream-Source: ${text}\r\n\r\n`;

@@ -1,11 +1,11 @@
 /** Streams and messages made by hand, and what a comparison says of them. */
 import { loadHasher } from '../../src/base/hasher.js';
 import type { ReadBatch } from '../../src/nats/jetstream/batches.js';
-import { messageSize, viewOf, writeMessage } from '../../src/stream/layout.js';
-import type { StoredMessage } from '../../src/stream/types.js';
+import { messageSize, viewOf, writeMessage } from '../../src/core/stream/layout.js';
+import type { StoredMessage } from '../../src/core/stream/types.js';
 import { MirrorComparison } from '../../src/verify/comparison.js';
 import { merge, type MessageSource } from '../../src/verify/merge.js';
-import type { Facts } from '../../src/verify/sides.js';
+import type { Facts } from '../../src/verify/resolve-streams.js';
 import { streamFacts, type StreamFacts } from '../../src/verify/stream-facts.js';
 
 export const hasher = await loadHasher();

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
-import { SharedCores, type CoresOptions } from '../../src/vitest/cores.js';
+import { SharedCores, type CoresOptions } from '../../src/kit/vitest/cores.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-cores-'));
 afterAll(() => rmSync(dir, { recursive: true }));

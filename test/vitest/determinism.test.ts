@@ -5,7 +5,7 @@ import { KeptErrors } from './kept-errors.js';
 // The module reads its environment once, when it is loaded.
 vi.stubEnv('LOCKSTEP_CHECK_DETERMINISM', '1');
 vi.resetModules();
-const { test } = await import('../../src/vitest/index.js');
+const { test } = await import('../../src/kit/vitest/index.js');
 vi.unstubAllEnvs();
 vi.resetModules();
 

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../src/base/errors.js';
-import { askedOf } from '../../src/vitest/environment.js';
+import { askedOf } from '../../src/kit/vitest/environment.js';
 
 const KNOWN =
   'LOCKSTEP_SEED, LOCKSTEP_SEEDS, LOCKSTEP_CORES, LOCKSTEP_ON, LOCKSTEP_TIME_LIMIT, ' +

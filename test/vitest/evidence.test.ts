@@ -12,9 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
-import { startCluster } from '../../src/kit/cluster.js';
-import { Evidence, eventLines } from '../../src/vitest/evidence.js';
-import { addLines, nextErrorOf } from '../../src/vitest/test-error.js';
+import { startCluster } from '../../src/kit/cluster/cluster.js';
+import { Evidence, eventLines } from '../../src/kit/vitest/evidence.js';
+import { addLines, nextErrorOf } from '../../src/kit/vitest/test-error.js';
 
 interface Report {
   readonly testResults: readonly {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { startCluster } from '../../src/kit/cluster.js';
-import type { PlayResult } from '../../src/scenario/run.js';
-import '../../src/vitest/matchers.js';
+import { startCluster } from '../../src/kit/cluster/cluster.js';
+import type { PlayResult } from '../../src/run/run.js';
+import '../../src/kit/vitest/matchers.js';
 
 const GOOD = await played();
 

@@ -1,7 +1,7 @@
 import { describe, it, vi } from 'vitest';
-import { expect, test } from '../../src/vitest/index.js';
-import { startCluster, type Cluster } from '../../src/kit/cluster.js';
-import { forgottenIn, watch } from '../../src/vitest/forgotten.js';
+import { expect, test } from '../../src/kit/vitest/index.js';
+import { startCluster, type Cluster } from '../../src/kit/cluster/cluster.js';
+import { forgottenIn, watch } from '../../src/kit/vitest/unawaited.js';
 import { KeptErrors } from './kept-errors.js';
 
 const GAP = { synthetic: { messages: 2_000, size: 64, gaps: [{ after: 1_000, count: 25_000 }] } };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { askedOf, type Asked } from '../../src/vitest/environment.js';
-import { compared, groupOf, seeded, whyNot, type SeedTurn } from '../../src/vitest/seeds.js';
-import type { ClusterEvent } from '../../src/scenario/driver.js';
+import { askedOf, type Asked } from '../../src/kit/vitest/environment.js';
+import { compared, groupOf, seeded, whyNot, type SeedTurn } from '../../src/kit/vitest/seeds.js';
+import type { ClusterEvent } from '../../src/run/driver.js';
 
 const body = (): void => undefined;
 

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { scenario } from '../../src/scenario/builder.js';
-import { SharedCores } from '../../src/vitest/cores.js';
-import { askedOf } from '../../src/vitest/environment.js';
-import { test } from '../../src/vitest/index.js';
-import { planSweep, sweepTest, type SweepOptions } from '../../src/vitest/sweep.js';
+import { SharedCores } from '../../src/kit/vitest/cores.js';
+import { askedOf } from '../../src/kit/vitest/environment.js';
+import { test } from '../../src/kit/vitest/index.js';
+import { planSweep, sweepTest, type SweepOptions } from '../../src/kit/vitest/sweep.js';
 
 const SMALL = scenario('a leader steps down', {
   origin: { synthetic: { messages: 200, size: 8 } },

@@ -1,6 +1,6 @@
 /** `lockstep bench`: measures a cluster and prints each figure as soon as it is known. */
 import { Option, type Command } from 'commander';
-import type { BenchFlags } from '../bench-request.js';
+import type { BenchFlags } from '../bench/request.js';
 import { addConnectionFlags } from '../connection-flags.js';
 import { BENCH_CODES } from '../exit-codes.js';
 import { withHelp, type Example } from './help.js';
@@ -54,7 +54,7 @@ export function addBenchCommand(program: Command): void {
   withHelp(command, EXAMPLES, BENCH_CODES);
   addOutputFlags(command);
   addConnectionFlags(command).action(async (scenario: string | undefined, flags: BenchFlags) => {
-    const { bench } = await import('../bench.js');
+    const { bench } = await import('../bench/bench.js');
     process.exitCode = await bench(scenario, flags);
   });
 }

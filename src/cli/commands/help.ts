@@ -1,6 +1,6 @@
 /** Adds examples and exit codes to the `--help` of a command. */
 import type { Command } from 'commander';
-import { commandLine } from '../../kit/program.js';
+import { commandLine } from '../../io/program.js';
 import { table } from '../../base/text.js';
 import type { ExitCode } from '../exit-codes.js';
 

@@ -5,10 +5,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
-import { makeDirectory } from '../../files/directory.js';
-import { cannotWrite } from '../../files/output-file.js';
-import { packagePath } from '../../kit/package.js';
-import { commandLine } from '../../kit/program.js';
+import { makeDirectory } from '../../io/directory.js';
+import { cannotWrite } from '../../io/output-file.js';
+import { packagePath } from '../../io/package.js';
+import { commandLine } from '../../io/program.js';
 import { table } from '../../base/text.js';
 import { PLAIN_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';

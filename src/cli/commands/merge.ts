@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { VERDICT_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import type { MergeFlags } from '../merge.js';
+import type { MergeFlags } from '../sweep/merge.js';
 
 export function addMergeCommand(program: Command): void {
   const command = program
@@ -17,7 +17,7 @@ export function addMergeCommand(program: Command): void {
     .option('--junit <file>', 'write a JUnit report there')
     .option('--out-dir <dir>', 'keep the summary there')
     .action(async (paths: string[], flags: MergeFlags) => {
-      const { merge } = await import('../merge.js');
+      const { merge } = await import('../sweep/merge.js');
       process.exitCode = await merge(paths, flags);
     });
   const example = ['one verdict of all shards', 'merge shard-*/summary.json'] as const;

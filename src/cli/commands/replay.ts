@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { VERDICT_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import type { ReplayFlags } from '../replay.js';
+import type { ReplayFlags } from '../sweep/replay.js';
 
 export function addReplayCommand(program: Command): void {
   const command = program
@@ -15,7 +15,7 @@ export function addReplayCommand(program: Command): void {
     .option('--json', 'print the summary alone')
     .option('--out-dir <dir>', 'keep events.ndjson, transcript.txt and summary.json there')
     .action(async (path: string, flags: ReplayFlags) => {
-      const { replay } = await import('../replay.js');
+      const { replay } = await import('../sweep/replay.js');
       process.exitCode = await replay(path, flags);
     });
   const examples = [

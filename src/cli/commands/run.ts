@@ -5,7 +5,7 @@ import { VERDICT_CODES } from '../exit-codes.js';
 import { collect } from '../flag-rules.js';
 import { withHelp, type Example } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import type { RunFlags } from '../run-plan.js';
+import type { RunFlags } from '../run/plan.js';
 
 const EXAMPLES: readonly Example[] = [
   ['play the main job: a step-down in the middle of a skip, a freeze, a kill', 'run'],
@@ -56,7 +56,7 @@ export function addRunCommand(program: Command): void {
   withHelp(command, EXAMPLES, VERDICT_CODES);
   addOutputFlags(command);
   addConnectionFlags(command).action(async (scenario: string | undefined, flags: RunFlags) => {
-    const { run } = await import('../run.js');
+    const { run } = await import('../run/run.js');
     process.exitCode = await run(scenario, flags);
   });
 }

@@ -1,13 +1,13 @@
 /** `lockstep sweep`: plays many seeds in virtual time on several cores. */
 import { Option, type Command } from 'commander';
 import { TIMING_NAMES } from '../../scenario/timings.js';
-import { FOCUSES } from '../../sim/swarm/focus.js';
+import { FOCUSES } from '../../drivers/sim/swarm/focus.js';
 import { addConnectionFlags, VIA } from '../connection-flags.js';
 import { VERDICT_CODES } from '../exit-codes.js';
 import { collect } from '../flag-rules.js';
 import { withHelp, type Example } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import type { SweepFlags } from '../sweep-request.js';
+import type { SweepFlags } from '../sweep/request.js';
 
 const EXAMPLES: readonly Example[] = [
   ['a thousand drawn clusters and faults', 'sweep --seeds 1000'],
@@ -65,7 +65,7 @@ export function addSweepCommand(program: Command): void {
     .option('--junit <file>', 'write a JUnit report there')
     .option('--out-dir <dir>', 'keep summary, events and replay files of failed seeds there')
     .action(async (scenario: string | undefined, flags: SweepFlags) => {
-      const { sweep } = await import('../sweep.js');
+      const { sweep } = await import('../sweep/sweep.js');
       process.exitCode = await sweep(scenario, flags, command);
     });
   withHelp(addOutputFlags(addConnectionFlags(command, VIA)), EXAMPLES, VERDICT_CODES);

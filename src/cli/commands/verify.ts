@@ -1,10 +1,10 @@
 /** `lockstep verify`: compares a mirror with its origin. */
 import { CommanderError, Option, type Command } from 'commander';
-import { unknown, VERIFY_FORMATS } from '../../report/verify-formats.js';
+import { unknown, VERIFY_FORMATS } from '../../verify/report/formats.js';
 import { ALREADY_PRINTED, NAGIOS_UNKNOWN, VERIFY_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import type { VerifyFlags } from '../verify.js';
+import type { VerifyFlags } from '../verify/verify.js';
 import { addConnectionFlags } from '../connection-flags.js';
 
 const NAGIOS_CODES = '  With --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.';
@@ -61,7 +61,7 @@ export function addVerifyCommand(program: Command): void {
     })
     .action(async (stream: string, given: Omit<VerifyFlags, 'hasDepth'>) => {
       const flags = { ...given, hasDepth: command.getOptionValueSource('depth') === 'cli' };
-      const { verify } = await import('../verify.js');
+      const { verify } = await import('../verify/verify.js');
       process.exitCode = await verify(stream, flags);
     });
 }

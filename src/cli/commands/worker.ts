@@ -4,7 +4,7 @@ import { addConnectionFlags, VIA } from '../connection-flags.js';
 import { WORKER_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
-import type { WorkerFlags } from '../worker.js';
+import type { WorkerFlags } from '../sweep/worker.js';
 
 export function addWorkerCommand(program: Command): void {
   const command = program
@@ -15,7 +15,7 @@ export function addWorkerCommand(program: Command): void {
     .option('--list', 'print the progress of each sweep, and play nothing')
     .option('--json', 'print the list as JSON')
     .action(async (flags: WorkerFlags) => {
-      const { worker } = await import('../worker.js');
+      const { worker } = await import('../sweep/worker.js');
       await worker(flags);
     });
   const examples = [

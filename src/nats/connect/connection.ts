@@ -6,12 +6,12 @@
 import { isIP } from 'node:net';
 import { connect, type ConnectionOptions, type NatsConnection, type TlsOptions } from 'nats';
 import type { LockstepError } from '../../base/errors.js';
-import { interrupted, unlessAborted } from '../waits.js';
-import { ClientInsides } from './client-insides.js';
+import { interrupted, unlessAborted } from '../../io/waits.js';
+import { ClientInsides } from './client-internals.js';
 import { authenticatorsOf, tlsOf } from './credentials.js';
-import { Dials } from './dials.js';
-import { Lifeline } from './lifeline.js';
-import { refusalOf, revocationOf } from './refusals.js';
+import { Dials } from './sockets.js';
+import { Lifeline } from './reconnect.js';
+import { refusalOf, revocationOf } from './connect-errors.js';
 import type { Settings } from './settings.js';
 
 /**

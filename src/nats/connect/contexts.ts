@@ -8,11 +8,11 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt, LockstepError } from '../../base/errors.js';
 import { isObject, textOf } from '../../base/json.js';
-import { plain } from '../../base/plain.js';
-import { namesIn } from '../../files/directory.js';
-import { readInput } from '../../scenario/input-file.js';
-import { readText } from '../../scenario/source.js';
-import { accountHome, variable, type Environment } from '../environment.js';
+import { plain } from '../../base/one-line.js';
+import { namesIn } from '../../io/directory.js';
+import { readInput } from '../../io/input-file.js';
+import { readText } from '../../io/source.js';
+import { accountHome, variable, type Environment } from '../../io/environment.js';
 
 /** The connection fields of a context file. natscli writes "" for a field that is not set. */
 export interface NatsContext {

@@ -11,7 +11,7 @@ import {
   type TlsOptions,
 } from 'nats';
 import { LockstepError } from '../../base/errors.js';
-import { contentOf, shownOf, wordOf, type Located } from './located.js';
+import { contentOf, shownOf, wordOf, type Located } from './credential-sources.js';
 import type { Login } from './login.js';
 import type { Settings } from './settings.js';
 

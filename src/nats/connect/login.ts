@@ -6,10 +6,10 @@
  */
 import { ruleError } from '../../base/errors.js';
 import { Secret } from '../../base/secret.js';
-import type { ConnectionGiven, Credential, Credentials } from '../../scenario/connection.js';
-import { variable, type Environment } from '../environment.js';
+import type { ConnectionGiven, Credential, Credentials } from './options.js';
+import { variable, type Environment } from '../../io/environment.js';
 import type { NatsContext } from './contexts.js';
-import { locate, type Located, type Written } from './located.js';
+import { locate, type Located, type Written } from './credential-sources.js';
 
 /** How a client proves who it is. */
 export type Login =

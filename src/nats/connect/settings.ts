@@ -6,11 +6,11 @@
 import { LockstepError } from '../../base/errors.js';
 import { Secret } from '../../base/secret.js';
 import { parsePositiveDuration } from '../../base/units.js';
-import { parseServerUrl, type ConnectionGiven } from '../../scenario/connection.js';
-import { subjectsOf, type SubjectsGiven } from '../../scenario/subjects.js';
-import { variable, type Environment } from '../environment.js';
+import { parseServerUrl, type ConnectionGiven } from './options.js';
+import { subjectsOf, type SubjectsGiven } from './subjects.js';
+import { variable, type Environment } from '../../io/environment.js';
 import { readContext, selectedContext, type NatsContext } from './contexts.js';
-import { pathOf } from './located.js';
+import { pathOf } from './credential-sources.js';
 import { resolveLogin, type Who } from './login.js';
 
 export interface Settings extends Who {

@@ -8,9 +8,9 @@ import { openConnection } from '../connect/connection.js';
 import type { Settings } from '../connect/settings.js';
 import { JetStreamApi, PAYLOAD_MAX_DEFAULT } from './api.js';
 import type { RawMessage } from './deliveries.js';
-import { forbidden } from './forbidden.js';
+import { forbidden } from './permission-errors.js';
 import { LargeMessages } from './large-messages.js';
-import { listenOn, type Listening } from './listening.js';
+import { listenOn, type Listening } from './raw-subscription.js';
 
 /** Subjects on which the server expects flow-control replies. */
 export const FLOW_SUBJECTS = '$JS.FC.>';

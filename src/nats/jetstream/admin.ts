@@ -8,7 +8,7 @@ import { JetStreamApi } from './api.js';
 import type { NatsConnection } from 'nats';
 import { openConnection } from '../connect/connection.js';
 import type { Settings } from '../connect/settings.js';
-import { unlessApiError } from './answers.js';
+import { unlessApiError } from './requests.js';
 import { placementOf, type Placement } from './descriptions.js';
 
 export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {

@@ -7,10 +7,10 @@ import { listOf, objectOf, type Json } from '../../base/json.js';
 import { API_ERROR } from '../assumptions.js';
 import type { NatsConnection } from 'nats';
 import { SEQ_MAX } from '../../base/limits.js';
-import type { SeqRange, StoredMessage } from '../../stream/types.js';
+import type { SeqRange, StoredMessage } from '../../core/stream/types.js';
 import type { Settings } from '../connect/settings.js';
-import { refuseIfEnded, unlessAborted } from '../waits.js';
-import { apiErrorOf, isTransient, requestJson, unlessApiError } from './answers.js';
+import { refuseIfEnded, unlessAborted } from '../../io/waits.js';
+import { apiErrorOf, isTransient, requestJson, unlessApiError } from './requests.js';
 import {
   countOf,
   describe,

@@ -1,8 +1,14 @@
 /** Messages as readers return them: in batches of records, with their headers as raw bytes. */
 import { sumOf } from '../../base/collections.js';
-import { messageSize, readMessage, recordSize, viewOf, writeMessage } from '../../stream/layout.js';
-import type { RecordSlice } from '../../stream/records.js';
-import type { StoredMessage } from '../../stream/types.js';
+import {
+  messageSize,
+  readMessage,
+  recordSize,
+  viewOf,
+  writeMessage,
+} from '../../core/stream/layout.js';
+import type { RecordSlice } from '../../core/stream/records.js';
+import type { StoredMessage } from '../../core/stream/types.js';
 
 /** The amount read. Bytes are those of subjects, headers and payloads. */
 export interface Load {
@@ -10,7 +16,7 @@ export interface Load {
   bytes: number;
 }
 
-/** Messages of a stream as records of src/stream/layout.ts, in rising order of sequence. */
+/** Messages of a stream as records of src/core/stream/layout.ts, in rising order of sequence. */
 export interface ReadBatch extends RecordSlice {
   readonly last: number;
   /** Bytes of subjects, headers and payloads. */

@@ -3,7 +3,7 @@
  * much at once as the largest message may have, 1 MiB by default (upstream: consumer.go,
  * setRateLimit).
  */
-import { passes } from '../waits.js';
+import { passes } from '../../io/waits.js';
 
 export class ByteRate {
   readonly #bytesPerSecond: number | null;

@@ -1,6 +1,6 @@
 /** The messages of a push consumer, and the memory for its deliveries. Upstream: consumer.go. */
 import { ORIGIN_FRAME_MESSAGES_MAX } from '../../base/limits.js';
-import { viewOf } from '../../stream/layout.js';
+import { viewOf } from '../../core/stream/layout.js';
 
 const SEGMENT_BYTES = 8 * 1024 * 1024;
 /** Of records that are handed on together. */

@@ -1,9 +1,9 @@
 /** Reads the descriptions of streams and messages in a server's answers. */
 import { LockstepError } from '../../base/errors.js';
 import { listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
-import { plain } from '../../base/plain.js';
+import { plain } from '../../base/one-line.js';
 import { isSeq } from '../../base/seq.js';
-import type { StoredMessage, StreamState } from '../../stream/types.js';
+import type { StoredMessage, StreamState } from '../../core/stream/types.js';
 
 export interface StreamDescription extends StreamState {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Finds a stream that a user named. If that fails, the error explains why in the user's terms. */
 import { LockstepError } from '../../base/errors.js';
-import { nearest } from '../../scenario/words.js';
+import { nearest } from '../../io/usage-errors.js';
 import { API_ERROR } from '../assumptions.js';
-import { apiErrorOf, isNotEnabled } from './answers.js';
+import { apiErrorOf, isNotEnabled } from './requests.js';
 import type { JetStreamApi } from './api.js';
 
 /**

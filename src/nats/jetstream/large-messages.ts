@@ -8,13 +8,13 @@
 import { LockstepError } from '../../base/errors.js';
 import { objectOf } from '../../base/json.js';
 import { SEQ_MAX } from '../../base/limits.js';
-import { plain } from '../../base/plain.js';
-import { readMessage } from '../../stream/layout.js';
-import type { SeqRange, StoredMessage } from '../../stream/types.js';
+import { plain } from '../../base/one-line.js';
+import { readMessage } from '../../core/stream/layout.js';
+import type { SeqRange, StoredMessage } from '../../core/stream/types.js';
 import type { JetStreamAccess } from './access.js';
-import { takesNoReader } from './answers.js';
+import { takesNoReader } from './requests.js';
 import { messagesOf } from './batches.js';
-import { askOnce } from './patience.js';
+import { askOnce } from './retry.js';
 import { batchesOf, leaderOf, openConsumerReader, type ReadRequest } from './stream-reader.js';
 
 /** The sizes of a stream's messages, as far as its description reveals them. */

@@ -1,8 +1,8 @@
 /** Publishes one message, and returns where it was stored. */
 import { headers as noHeaders, type MsgHdrs, type NatsConnection } from 'nats';
-import { refuseIfEnded } from '../waits.js';
-import { checked, failureOf, hasNoResponders } from './answers.js';
-import { PATIENCE_MS, patiently } from './patience.js';
+import { refuseIfEnded } from '../../io/waits.js';
+import { checked, failureOf, hasNoResponders } from './requests.js';
+import { PATIENCE_MS, patiently } from './retry.js';
 
 export interface PublishedText {
   readonly subject: string;

@@ -4,7 +4,7 @@
  * only after the deliveries before it were taken. A reader that takes nothing therefore holds the
  * server back, at 32 MiB at most (upstream: consumer.go). The intake does not know the connection.
  */
-import { messageSize, writeMessage } from '../../stream/layout.js';
+import { messageSize, writeMessage } from '../../core/stream/layout.js';
 import type { ReadBatch } from './batches.js';
 import {
   controlOf,

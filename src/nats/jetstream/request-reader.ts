@@ -3,12 +3,12 @@
  * ours. Several sequences are requested at the same time. If none of them exists, one request jumps
  * to the next message. Upstream: jetstream_api.go, jsMsgGetRequest.
  */
-import type { StoredMessage } from '../../stream/types.js';
+import type { StoredMessage } from '../../core/stream/types.js';
 import type { JetStreamAccess } from './access.js';
 import type { JetStreamApi } from './api.js';
 import { batchOf, type Load, type ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
-import { patiently } from './patience.js';
+import { patiently } from './retry.js';
 import type { ReadRequest, StreamReader } from './stream-reader.js';
 
 /** Requests at the same time. */

@@ -8,16 +8,16 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError } from '../../base/errors.js';
-import { Pauses } from '../../scenario/pauses.js';
-import { refuseIfEnded, settlesWithin } from '../waits.js';
+import { Pauses } from '../../io/pauses.js';
+import { refuseIfEnded, settlesWithin } from '../../io/waits.js';
 import type { JetStreamAccess } from './access.js';
-import { givenUp, isTransient, takesNoReader } from './answers.js';
+import { givenUp, isTransient, takesNoReader } from './requests.js';
 import { consumerName, type ConsumerRequest } from './api.js';
 import type { Load, ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
 import { placementOf } from './descriptions.js';
-import type { Listening } from './listening.js';
-import { CLOSE_MS, PATIENCE_TIMEOUTS, RETRY_MS } from './patience.js';
+import type { Listening } from './raw-subscription.js';
+import { CLOSE_MS, PATIENCE_TIMEOUTS, RETRY_MS } from './retry.js';
 import { ReaderIntake } from './reader-intake.js';
 import { RequestReader } from './request-reader.js';
 

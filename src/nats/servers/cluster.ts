@@ -5,10 +5,10 @@
  */
 import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../../base/errors.js';
-import { disposeAll } from '../closing.js';
+import { disposeAll } from '../../io/closing.js';
 import { settingsFor } from '../connect/settings.js';
-import { untilPlaceable } from '../jetstream/placing.js';
-import { poll, refuseIfEnded } from '../waits.js';
+import { untilPlaceable } from '../jetstream/placement.js';
+import { poll, refuseIfEnded } from '../../io/waits.js';
 import { RouteProxy } from './route-proxy.js';
 import { NatsServer, versionOf } from './server.js';
 

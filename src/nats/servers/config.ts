@@ -3,7 +3,7 @@
  * follow, because later lines win.
  */
 import { relative, resolve } from 'node:path';
-import { isOneLine } from '../../scenario/words.js';
+import { isOneLine } from '../../io/usage-errors.js';
 
 /** A server's place in a cluster. */
 export interface Membership {

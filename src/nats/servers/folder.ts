@@ -7,9 +7,9 @@ import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt, LockstepError } from '../../base/errors.js';
-import { plain } from '../../base/plain.js';
-import { namesIn } from '../../files/directory.js';
-import { isRunning, spaceOf, thisProcess, type Owner } from '../../files/owner.js';
+import { plain } from '../../base/one-line.js';
+import { namesIn } from '../../io/directory.js';
+import { isRunning, spaceOf, thisProcess, type Owner } from '../../io/owner.js';
 
 const PREFIX = 'lockstep-nats-';
 const OWNER = 'owner.json';

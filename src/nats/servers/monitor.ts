@@ -4,7 +4,7 @@
  * Raftz came with 2.11.
  */
 import { isObject, listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
-import type { StreamState } from '../../stream/types.js';
+import type { StreamState } from '../../core/stream/types.js';
 import type { NatsServer } from './server.js';
 
 /** One server's own copy of a stream. */

@@ -6,7 +6,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { attempt } from '../../base/errors.js';
-import { settlesWithin } from '../waits.js';
+import { settlesWithin } from '../../io/waits.js';
 
 export const STOP_WITHIN_MS = 5_000;
 /** Reads until the pipe closes, then kills the process. */

@@ -8,10 +8,10 @@ import { delimiter, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { attempt, LockstepError, toErrorData } from '../../base/errors.js';
-import { plain } from '../../base/plain.js';
-import { textIn } from '../../files/directory.js';
-import type { Environment } from '../environment.js';
-import { poll, refuseIfEnded } from '../waits.js';
+import { plain } from '../../base/one-line.js';
+import { textIn } from '../../io/directory.js';
+import type { Environment } from '../../io/environment.js';
+import { poll, refuseIfEnded } from '../../io/waits.js';
 import {
   includeLine,
   JETSTREAM_ON,

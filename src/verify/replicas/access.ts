@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../base/collections.js';
 import type { Load } from '../../nats/jetstream/batches.js';
-import { patiently } from '../../nats/jetstream/patience.js';
-import type { SeqRange } from '../../stream/types.js';
+import { patiently } from '../../nats/jetstream/retry.js';
+import type { SeqRange } from '../../core/stream/types.js';
 import type { MessageSource } from '../merge.js';
 import { replicatedStream, type ReplicatedStream } from './facts.js';
 import { openReplicas, type ReplicaReading } from './readers.js';

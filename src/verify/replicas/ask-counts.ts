@@ -1,7 +1,7 @@
 /** Asks every server for its own count of a stream until the answers allow a conclusion. */
 import type { Settings } from '../../nats/connect/settings.js';
 import type { JetStreamAccess } from '../../nats/jetstream/access.js';
-import { interrupted, passes } from '../../nats/waits.js';
+import { interrupted, passes } from '../../io/waits.js';
 import { ServerCopies } from '../server-copies.js';
 import { ServerReplicas } from './access.js';
 import { concludeCounts, isCounted, type CountLook, type CountsReport } from './counts.js';

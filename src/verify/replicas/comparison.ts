@@ -3,7 +3,7 @@
  * there. No replica counts as the correct one. A merge reports the messages, with the first replica
  * as its reference. This class reads nothing itself and keeps only ranges.
  */
-import type { StoredMessage } from '../../stream/types.js';
+import type { StoredMessage } from '../../core/stream/types.js';
 import { Findings } from '../findings.js';
 import type { MergeSink } from '../merge.js';
 import type { MessagePart } from '../record-compare.js';

@@ -3,8 +3,8 @@
  * prove.
  */
 import { grouped, listed } from '../../base/text.js';
-import type { SeqRange } from '../../stream/types.js';
-import { countOf, type Ranges } from '../../verdict/ranges.js';
+import type { SeqRange } from '../../core/stream/types.js';
+import { countOf, type Ranges } from '../../core/stream/ranges.js';
 import { isMadeAgain } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';

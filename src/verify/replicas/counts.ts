@@ -6,7 +6,7 @@
  */
 import { duration, listed } from '../../base/text.js';
 import { outlierStep } from '../next-step.js';
-import { countsOf } from '../servers-say.js';
+import { countsOf } from '../server-notes.js';
 import type { StateFacts } from '../stream-facts.js';
 import { unnamed, type ReplicatedStream } from './facts.js';
 

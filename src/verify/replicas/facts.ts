@@ -4,7 +4,7 @@
  */
 import { objectOf, type Json } from '../../base/json.js';
 import { placementOf, type Follower } from '../../nats/jetstream/descriptions.js';
-import type { StoredMessage } from '../../stream/types.js';
+import type { StoredMessage } from '../../core/stream/types.js';
 import { storedBytes } from '../record-compare.js';
 import { streamFacts, type StreamFacts } from '../stream-facts.js';
 import { expiryOf } from '../ttl.js';

@@ -4,7 +4,7 @@
  */
 import { toErrorData } from '../../base/errors.js';
 import type { JetStreamAccess } from '../../nats/jetstream/access.js';
-import { isTransient } from '../../nats/jetstream/answers.js';
+import { isTransient } from '../../nats/jetstream/requests.js';
 import type { ReadBatch } from '../../nats/jetstream/batches.js';
 import {
   closeAll,
@@ -12,7 +12,7 @@ import {
   type ReadRequest,
   type StreamReader,
 } from '../../nats/jetstream/stream-reader.js';
-import type { SeqRange } from '../../stream/types.js';
+import type { SeqRange } from '../../core/stream/types.js';
 import type { MessageSource } from '../merge.js';
 
 export interface ReplicaReading {

@@ -6,10 +6,17 @@
  */
 import { batchOf } from '../../nats/jetstream/batches.js';
 import { closeAll } from '../../nats/jetstream/stream-reader.js';
-import { IntervalSet } from '../../stream/intervals.js';
-import { readMessage } from '../../stream/layout.js';
-import type { SeqRange, StoredMessage } from '../../stream/types.js';
-import { countOf, intersect, setOf, span, subtract, type Ranges } from '../../verdict/ranges.js';
+import { IntervalSet } from '../../core/stream/intervals.js';
+import { readMessage } from '../../core/stream/layout.js';
+import type { SeqRange, StoredMessage } from '../../core/stream/types.js';
+import {
+  countOf,
+  intersect,
+  setOf,
+  span,
+  subtract,
+  type Ranges,
+} from '../../core/stream/ranges.js';
 import { Findings } from '../findings.js';
 import { merge } from '../merge.js';
 import type { MessagePart } from '../record-compare.js';

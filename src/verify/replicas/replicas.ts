@@ -7,8 +7,8 @@
 import { LockstepError } from '../../base/errors.js';
 import { SEQ_MAX } from '../../base/limits.js';
 import { closeAll } from '../../nats/jetstream/stream-reader.js';
-import type { SeqRange, StoredMessage } from '../../stream/types.js';
-import { setOf, type Ranges } from '../../verdict/ranges.js';
+import type { SeqRange, StoredMessage } from '../../core/stream/types.js';
+import { setOf, type Ranges } from '../../core/stream/ranges.js';
 import { merge } from '../merge.js';
 import type { VerifyProgress } from '../request.js';
 import { checkFrom } from '../scope.js';

@@ -1,5 +1,5 @@
 /** The report on the replicas of one stream. `schema` rises when a field changes. */
-import type { SeqRange } from '../../stream/types.js';
+import type { SeqRange } from '../../core/stream/types.js';
 import type { Findings, Found } from '../findings.js';
 import type { MessagePart } from '../record-compare.js';
 import type { LoadReport } from '../result.js';

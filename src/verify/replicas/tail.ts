@@ -5,8 +5,8 @@
  * asked again before anything is reported.
  */
 import { closeAll } from '../../nats/jetstream/stream-reader.js';
-import type { SeqRange } from '../../stream/types.js';
-import { span, type Ranges } from '../../verdict/ranges.js';
+import type { SeqRange } from '../../core/stream/types.js';
+import { span, type Ranges } from '../../core/stream/ranges.js';
 import type { ReplicaAccess, ReplicaReader } from './access.js';
 
 const LOOKS = 3;

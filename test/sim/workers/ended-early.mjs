@@ -2,7 +2,7 @@
  * Sweeps that have seen enough while the answer of another thread is on its way: run as a process,
  * which an error that nobody takes ends.
  */
-import { seedsOf, sweep } from '../../../dist/src/sim/sweep/sweep.js';
+import { seedsOf, sweep } from '../../../dist/src/sweep/sweep.js';
 
 const ROUNDS = 40;
 

@@ -1,6 +1,6 @@
 /** Each fails in another way; the same titles are in the other file. */
 import { describe } from 'vitest';
-import { expect, test } from '../../../src/vitest/index.js';
+import { expect, test } from '../../../src/kit/vitest/index.js';
 
 const SMALL = { synthetic: { messages: 50, size: 8 } };
 

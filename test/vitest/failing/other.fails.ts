@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { expect, test } from '../../../src/vitest/index.js';
+import { expect, test } from '../../../src/kit/vitest/index.js';
 
 describe('a cluster', () => {
   test.override('clusterOptions', { on: 'sim', origin: { synthetic: { messages: 50, size: 8 } } });

@@ -1,9 +1,9 @@
 /** One of two files that sweep at the same time, and begin once both are there. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { expect, inject, it, vi } from 'vitest';
-import type { SweepSubject } from '../../../src/sim/sweep/seeds.js';
-import { seedsOf, sweep } from '../../../src/sim/sweep/sweep.js';
-import { SharedCores } from '../../../src/vitest/cores.js';
+import type { SweepSubject } from '../../../src/sweep/seeds.js';
+import { seedsOf, sweep } from '../../../src/sweep/sweep.js';
+import { SharedCores } from '../../../src/kit/vitest/cores.js';
 
 declare module 'vitest' {
   interface ProvidedContext {

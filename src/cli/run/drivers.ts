@@ -1,0 +1,51 @@
+/** Selects the drivers for `lockstep run` from --on, --cluster and related flags. */
+import { LockstepError, usageError } from '../../base/errors.js';
+import { driverOf } from '../../drivers/drivers.js';
+import { natsDriverOn } from '../../drivers/nats/driver.js';
+import type { TheirCluster } from '../../drivers/nats/external-cluster.js';
+import type { Driver } from '../../run/driver.js';
+import { parseServerUrl, withLogin, type ConnectionGiven } from '../../nats/connect/options.js';
+import type { ConnectionFlags } from '../connection-flags.js';
+import { connectionOf } from '../connection-options.js';
+
+export interface DriverFlags extends ConnectionFlags {
+  /** Names of drivers, separated by commas. */
+  readonly on: string;
+  /** An existing cluster: its URL, or true to use the connection flags. */
+  readonly cluster?: string | true;
+  readonly allowFaults?: boolean;
+  readonly clusterName?: string;
+}
+
+/** Returns the drivers in the given order. Errors: usage. */
+export function driversOf(flags: DriverFlags): Driver[] {
+  const names = flags.on.split(',').map((name) => name.trim());
+  const drivers = names.map((name) => driverOf('--on', name));
+  const twice = names.find((name, at) => names.indexOf(name) !== at);
+  if (twice !== undefined) throw usageError('--on', flags.on, 'a list of different drivers');
+  if (flags.cluster === undefined) {
+    const stray = flags.allowFaults === true ? '--allow-faults' : '--cluster-name';
+    if (flags.allowFaults !== true && flags.clusterName === undefined) return drivers;
+    throw new LockstepError('usage', `${stray} belongs to --cluster`);
+  }
+  if (!names.includes('nats')) throw new LockstepError('usage', '--cluster belongs to --on nats');
+  return drivers.map((driver) =>
+    driver.name === 'nats' ? natsDriverOn(theirCluster(flags)) : driver,
+  );
+}
+
+/** Reads --cluster and its related flags. Errors: usage. */
+export function theirCluster(flags: DriverFlags): TheirCluster {
+  const given = connectionOf(flags, process.env);
+  return {
+    connection: typeof flags.cluster === 'string' ? served(flags.cluster, given) : given,
+    allowFaults: flags.allowFaults === true,
+    name: flags.clusterName ?? null,
+  };
+}
+
+function served(url: string, given: ConnectionGiven): ConnectionGiven {
+  const { path, servers, ...login } = parseServerUrl('--cluster', url);
+  if (path === null) return { ...withLogin(given, login), servers };
+  throw usageError('--cluster', `/${path}`, 'left out: a run makes its own streams');
+}

@@ -1,0 +1,157 @@
+/**
+ * `--dir`: the folder in which the replicas of a run keep their journals. Its file run.json
+ * describes the run, and `--resume` accepts only the same run.
+ */
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { attempt, LockstepError } from '../../base/errors.js';
+import { jsonFile } from '../../base/text.js';
+import type { Claim } from '../../io/directory-lock.js';
+import { claimFolder } from '../../io/output-folder.js';
+import { checkName, replaceFile } from '../../io/output-file.js';
+import type { SyncMode } from '../../core/journal/types.js';
+import type { Driver, KeptJournals } from '../../run/driver.js';
+import { factsOf } from '../../scenario/faults/kinds.js';
+import type { Plan } from '../../scenario/types.js';
+import { wordOf } from '../flag-choices.js';
+
+export interface JournalFlags {
+  readonly dir?: string;
+  readonly resume?: boolean;
+  readonly sync?: string;
+}
+
+const RUN_FILE = 'run.json';
+const FORMAT = 1;
+/** The folders of the replicas' journals: `r1.1`. */
+const JOURNAL = /^r\d+\./;
+
+/** The content of run.json. */
+interface KeptRun {
+  readonly format: number;
+  readonly replicas: number;
+  readonly seed: number;
+  /** The plan of the origin, without its rate. */
+  readonly origin: Readonly<Record<string, unknown>>;
+  /** Shown to a user who may have forgotten it. */
+  readonly command: string;
+}
+
+export class JournalFolder implements Disposable {
+  readonly kept: KeptJournals;
+  readonly #claim: Claim;
+
+  private constructor(kept: KeptJournals, claim: Claim) {
+    this.kept = kept;
+    this.#claim = claim;
+  }
+
+  /**
+   * Null: the journals are not kept after the run. Errors: usage.
+   *
+   * @param command  plays the run again
+   */
+  static async open(
+    flags: JournalFlags,
+    plan: Plan,
+    drivers: readonly Driver[],
+    command: string,
+  ): Promise<JournalFolder | null> {
+    const { dir, resume = false } = flags;
+    if (dir === undefined) {
+      if (!resume && flags.sync === undefined) return null;
+      throw new LockstepError('usage', `${resume ? '--resume' : '--sync'} belongs to --dir`);
+    }
+    const kept = { dir, resume, sync: wordOf('--sync', flags.sync ?? 'always') as SyncMode };
+    checkKeepable(plan, drivers);
+    checkName('--dir', dir, 'folder');
+    const claim = await claimFolder('--dir', dir);
+    try {
+      begin(kept, { ...runOf(plan), command });
+      return new JournalFolder(kept, claim);
+    } catch (error) {
+      claim[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  /** If no replica began a journal, the run did not start, and its description is removed. */
+  [Symbol.dispose](): void {
+    const { dir } = this.kept;
+    const isBegun = readdirSync(dir).some((name) => JOURNAL.test(name));
+    if (!isBegun) rmSync(join(dir, RUN_FILE), { force: true });
+    this.#claim[Symbol.dispose]();
+  }
+}
+
+/**
+ * Removes the demand that every fault strikes. Faults are injected again after a resume, and the
+ * state they need may already have passed.
+ */
+export function resumed(plan: Plan): Plan {
+  const faults = plan.faults.map((fault) => ({ ...fault, optional: true as const }));
+  return { ...plan, faults, expect: { ...plan.expect, covered: [] } };
+}
+
+/** A resumed run creates its origin again, so the origin must be reproducible. */
+function checkKeepable({ origin, faults }: Plan, drivers: readonly Driver[]): void {
+  if (drivers.some(({ name }) => name !== 'threads')) {
+    throw new LockstepError('usage', '--dir belongs to --on threads: others keep no journals');
+  }
+  if (origin.kind === 'nats') {
+    const text = '--dir: a run of a live origin cannot be resumed; use a synthetic or rebuilt one';
+    throw new LockstepError('usage', text);
+  }
+  const change = faults.find(({ action }) => factsOf(action.kind).changesContent === true);
+  if (change === undefined) return;
+  const text = `${change.action.kind} changes the origin, so the run cannot be resumed`;
+  throw new LockstepError('usage', `--dir: ${text}; leave the fault or --dir out`);
+}
+
+function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
+  const file = join(dir, RUN_FILE);
+  if (!existsSync(file)) {
+    if (resume) throw new LockstepError('usage', `--resume: ${dir} holds no run; leave it out`);
+    replaceFile(file, jsonFile(run), true);
+    return;
+  }
+  const before = keptRun(file);
+  if (!resume) {
+    const text = 'holds the journals of an earlier run; add --resume, or name another folder';
+    throw new LockstepError('usage', `--dir: ${dir} ${text}`);
+  }
+  if (isSame(before, run)) return;
+  throw new LockstepError('usage', `--resume: ${dir} is of another run: ${before.command}`);
+}
+
+function keptRun(file: string): KeptRun {
+  const kept = attempt(() => JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptRun> | null);
+  const { format = 0, replicas, seed, origin, command } = kept ?? {};
+  if (format > FORMAT) {
+    const text = `a later lockstep wrote it (format ${format}; this one reads ${FORMAT})`;
+    throw new LockstepError('usage', `${file}: ${text}`);
+  }
+  if (replicas === undefined || seed === undefined || !origin || command === undefined) {
+    throw new LockstepError('usage', `${file}: does not describe a run of lockstep`);
+  }
+  return { format, replicas, seed, origin, command };
+}
+
+function runOf({ replicas, seed, origin }: Plan): Omit<KeptRun, 'command'> {
+  const { rate: _rate, ...content } = origin;
+  const text = JSON.stringify(content, (_key, value: unknown) =>
+    typeof value === 'bigint' ? String(value) : value,
+  );
+  const plain = JSON.parse(text) as Record<string, unknown>;
+  return { format: FORMAT, replicas, seed, origin: plain };
+}
+
+/** Compares only the fields in the earlier file, so that later versions can add fields to plans. */
+function isSame(before: KeptRun, run: KeptRun): boolean {
+  const { replicas, seed, origin } = before;
+  const isOrigin = Object.keys(origin).every((key) =>
+    isDeepStrictEqual(origin[key], run.origin[key]),
+  );
+  return isOrigin && replicas === run.replicas && seed === run.seed;
+}

@@ -1,0 +1,31 @@
+/** The command that plays a run again, without credentials. */
+import { variable } from '../../kit/environment.js';
+import { commandLine } from '../../io/program.js';
+import { withoutCredentials } from '../../nats/connect/options.js';
+import { shownConnection } from '../connection-options.js';
+import { wordsOf } from '../flag-rules.js';
+import type { RunFlags } from './plan.js';
+
+export function replayCommand(scenario: string | undefined, flags: RunFlags, seed: number): string {
+  const { on, origin, cluster } = flags;
+  // If LOCKSTEP_ON is set, the command needs --on even for the default driver.
+  const isDefault = on === 'threads' && variable(process.env, 'ON') === undefined;
+  const words = wordsOf({
+    '--on': !isDefault && on,
+    '--origin': origin !== undefined && withoutCredentials(origin),
+    '--cluster': typeof cluster === 'string' ? withoutCredentials(cluster) : cluster,
+    ...shownConnection(flags),
+    '--allow-faults': flags.allowFaults,
+    '--cluster-name': flags.clusterName,
+    '--replicas': flags.replicas,
+    '--skip': flags.skip,
+    '--fault': flags.fault,
+    '--election': flags.election,
+    '--time-scale': flags.timeScale,
+    '--timing': on.includes('sim') && flags.timing,
+    '--time-limit': flags.timeLimit,
+    '--beyond-quorum': flags.beyondQuorum,
+    '--seed': String(seed),
+  });
+  return commandLine(['run', ...(scenario === undefined ? [] : [scenario]), ...words]);
+}

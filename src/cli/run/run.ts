@@ -1,0 +1,63 @@
+/** `lockstep run`: applies flags to a scenario, plays it and prints a report or a summary. */
+import { loadHasher } from '../../base/hasher.js';
+import type { ClusterEvent } from '../../run/driver.js';
+import { listing } from '../../io/input-file.js';
+import { play, type PlayResult } from '../../run/play.js';
+import { verdictOfAll } from '../../run/driver-diff.js';
+import { EXIT } from '../../run/types.js';
+import { junitFile } from '../junit-file.js';
+import { statusStream } from '../output-flags.js';
+import { noteText, RunProgress } from './progress.js';
+import { replayCommand } from './replay-command.js';
+import { driversOf } from './drivers.js';
+import { RunFolders } from './files.js';
+import { JournalFolder, resumed } from './journals.js';
+import { planOf, playedFile, type RunFlags } from './plan.js';
+import { printPartings, printRun } from './report.js';
+import { Signals } from '../signals.js';
+
+export async function run(scenario: string | undefined, flags: RunFlags): Promise<number> {
+  const file = playedFile(scenario, flags);
+  const drivers = driversOf(flags);
+  const reads: string[] = [];
+  const asked = planOf(file?.path, flags, drivers, listing(reads));
+  const plan = flags.resume === true ? resumed(asked) : asked;
+  // Every driver checks the plan before any of them plays.
+  for (const driver of drivers) driver.check?.(plan);
+  const status = statusStream(flags);
+  if (typeof file?.note === 'string') status.write(`${noteText(file.note)}\n`);
+  using signals = new Signals();
+  // --time-limit counts real time, whatever the driver's clock is.
+  const realLimitMs = flags.timeLimit === undefined ? undefined : plan.timeLimitMs;
+  const names = drivers.map(({ name }) => name);
+  const { outDir } = flags;
+  const command = replayCommand(scenario, flags, plan.seed);
+  using journals = await JournalFolder.open(flags, plan, drivers, command);
+  using folders = outDir === undefined ? null : await RunFolders.open(outDir, plan, names, reads);
+  using junit = junitFile(flags, { reads, outDir });
+  const hasher = await loadHasher();
+  const shared = { hasher, signal: signals.asked, realLimitMs, journals: journals?.kept };
+  const results: PlayResult[] = [];
+  for (const driver of drivers) {
+    if (results.length > 0 && signals.asked.aborted) break;
+    const replay = replayCommand(scenario, { ...flags, on: driver.name }, plan.seed);
+    const files = folders?.of(driver.name);
+    using progress = new RunProgress(status, plan);
+    const onEvent = (event: ClusterEvent): void => {
+      progress.event(event);
+      files?.event(event);
+    };
+    const result = await play(plan, { ...shared, driver, replay, onEvent });
+    files?.finish(result);
+    results.push(result);
+  }
+  const summaries = results.map(({ summary }) => summary);
+  const notPlayed = names.slice(results.length);
+  if (junit !== null) {
+    const { runJunit } = await import('../../report/run-junit.js');
+    junit.write(runJunit(plan.name, summaries, notPlayed));
+  }
+  if (drivers.length === 1) printRun(plan, flags, results[0]!);
+  else printPartings(plan, flags, results, notPlayed);
+  return EXIT[verdictOfAll(summaries, notPlayed.length)];
+}

@@ -1,0 +1,103 @@
+/**
+ * A leader's view of one follower: how far its log matches, what to send next, what is under
+ * way. Until the match is known the leader probes with one append at a time; then it replicates
+ * with a window. A follower whose next entry is no longer in the log gets one chunk at a time.
+ */
+import type { Member } from '../../base/member.js';
+
+/** The last entry that a follower applied, and the position of its state machine. */
+export interface Applied {
+  readonly index: number;
+  readonly position: number;
+}
+
+interface Flight {
+  readonly lastIndex: number;
+  readonly bytes: number;
+}
+
+export class Progress {
+  readonly member: Member;
+  match = 0;
+  next: number;
+  probing = true;
+  /** An append that probes, or a chunk, is unanswered since the last heartbeat reply. */
+  paused = false;
+  /** Where the next chunk begins. Null: the follower has to be asked. */
+  applied: Applied | null = null;
+  /** Chunks sent since the follower last was within the log. */
+  chunks = 0;
+  /** A follower that is behind answered a heartbeat: ask where it stands. */
+  checkDue = false;
+  /** The highest commit index that was sent to this follower and that it can act on. */
+  toldCommit = 0;
+  /** The tick of this leadership at which it last answered in this term. */
+  answeredAt = 0;
+  #flights: Flight[] = [];
+  #bytes = 0;
+
+  constructor(member: Member, next: number) {
+    this.member = member;
+    this.next = next;
+  }
+
+  /** The bound in bytes may be passed by the append that reaches it. */
+  hasRoom(appendsMax: number, bytesMax: number): boolean {
+    return this.#flights.length < appendsMax && this.#bytes < bytesMax;
+  }
+
+  /** An append that ends at `lastIndex` went out. */
+  sent(lastIndex: number, bytes: number): void {
+    this.next = lastIndex + 1;
+    this.#flights.push({ lastIndex, bytes });
+    this.#bytes += bytes;
+  }
+
+  /** The follower holds everything up to `index`. A late reply changes nothing. */
+  accepted(index: number): void {
+    if (index < this.match) return;
+    this.match = index;
+    this.chunks = 0;
+    this.paused = false;
+    if (this.probing) {
+      this.#replicateFrom(index + 1);
+      return;
+    }
+    if (this.next <= index) this.next = index + 1;
+    while (this.#flights.length > 0 && this.#flights[0]!.lastIndex <= index) {
+      this.#bytes -= this.#flights.shift()!.bytes;
+    }
+  }
+
+  /**
+   * The follower's log does not match at `refused`; it may match just before `next`. A refusal of
+   * anything but the probe under way, or of what is known to match, is a late one.
+   */
+  rejected(refused: number, next: number): void {
+    const late = this.probing ? refused !== this.next - 1 : refused <= this.match;
+    if (late) return;
+    this.probing = true;
+    this.paused = false;
+    this.#restartFrom(Math.max(this.match + 1, next));
+  }
+
+  /** The follower applied everything up to `index`, and our log holds what follows. */
+  caughtUp(index: number): void {
+    this.match = Math.max(this.match, index);
+    this.paused = false;
+    this.applied = null;
+    this.chunks = 0;
+    this.#replicateFrom(this.match + 1);
+  }
+
+  #replicateFrom(next: number): void {
+    this.#restartFrom(next);
+    this.probing = false;
+  }
+
+  #restartFrom(next: number): void {
+    this.next = next;
+    this.#flights = [];
+    this.#bytes = 0;
+  }
+}

@@ -1,0 +1,289 @@
+/**
+ * A run on real servers. It fills an origin as the plan says, lets the servers mirror it, looks at
+ * every member regularly, and finally reads each copy. From outside, only the results of the
+ * mirror's work are visible.
+ */
+import { LockstepError, toErrorData } from '../../base/errors.js';
+import type { Hasher } from '../../base/hasher.js';
+import { slotsOf, type Slot } from '../../base/member.js';
+import { waitsForState } from '../../run/faults/state-triggers.js';
+import { FaultBudget } from '../../run/faults/budget.js';
+import type { ClusterEvent, RunningCluster, ServerPlace } from '../../run/driver.js';
+import { madeOrigin } from '../../scenario/origins/origins.js';
+import { Pauses } from '../../io/pauses.js';
+import type { FaultPlan, Plan } from '../../scenario/types.js';
+import type { CopyReader, CopyReport, LedgerReader } from '../../run/types.js';
+import { budgetOf } from '../../nats/budgets.js';
+import { refuseIfEnded, unlessAborted } from '../../io/waits.js';
+import { DrivenOrigin } from './origin.js';
+import { ServerInjector } from './injector.js';
+import { Observer } from './observer.js';
+import { connectTo, createOn, type Site, type SiteClients } from './deployment.js';
+import { StreamCopy } from './stream-copy.js';
+
+const LOOK_EVERY_MS = 25;
+/** Time for the mirror to get a leader and a consumer at its origin. */
+const READY_WITHIN_MS = 60_000;
+
+export interface DrivenClusterOptions {
+  readonly plan: Plan;
+  readonly site: Site;
+  readonly hasher: Hasher;
+  readonly onEvent: (event: ClusterEvent) => void;
+  /** Ends the start with the error `interrupted`. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export class DrivenCluster implements RunningCluster {
+  readonly #site: Site;
+  readonly #hasher: Hasher;
+  readonly #onEvent: (event: ClusterEvent) => void;
+  readonly #slots: readonly Slot[];
+  readonly #clients: SiteClients;
+  readonly #budget: FaultBudget;
+  readonly #origin: DrivenOrigin;
+  readonly #observer: Observer;
+  readonly #injector: ServerInjector;
+  readonly #pauses = new Pauses();
+  readonly #looking: Promise<void>[] = [];
+  /** Names of servers that ended by themselves. */
+  readonly #dead = new Set<string>();
+  #isLooking = true;
+
+  private constructor(options: DrivenClusterOptions, clients: SiteClients) {
+    const { plan, site, hasher } = options;
+    this.#site = site;
+    this.#hasher = hasher;
+    this.#onEvent = (event): void => {
+      options.onEvent(event);
+      if (event.kind === 'harness' || (event.kind === 'exit' && !event.fault)) site.servers?.keep();
+      this.#pauses.wake();
+    };
+    this.#slots = slotsOf(plan.replicas);
+    this.#clients = clients;
+    this.#budget = FaultBudget.ofPlan(plan);
+    const shared = { ...clients, now: this.now, onEvent: this.#onEvent };
+    const members = { ...shared, slots: this.#slots, budget: this.#budget };
+    this.#origin = new DrivenOrigin({
+      ...shared,
+      hasher,
+      seed: plan.seed,
+      plan: madeOrigin('nats', plan),
+      names: site.names,
+      placing: site.placing.origin,
+      isShared: site.servers === null,
+    });
+    this.#observer = new Observer({ ...members, faults: plan.faults });
+    const targets = { site, origin: this.#origin, observer: this.#observer };
+    this.#injector = new ServerInjector({ ...members, ...targets, plan });
+  }
+
+  /**
+   * Creates both streams and waits until the mirror reads. Closing the cluster closes the site.
+   *
+   * Errors: usage; harness, if our own servers do not get this far; interrupted.
+   */
+  static async start(options: DrivenClusterOptions): Promise<DrivenCluster> {
+    const { site } = options;
+    let clients: SiteClients | null = null;
+    let cluster: DrivenCluster | null = null;
+    try {
+      clients = await connectTo(site);
+      cluster = new DrivenCluster(options, clients);
+      const { signal } = options;
+      const starting = cluster.#start(signal);
+      // Our own servers end with the run, and so do pending requests. On a user's servers every
+      // request is awaited, because any stream that it created has to be deleted.
+      await (site.servers === null ? starting : unlessAborted(starting, signal));
+      return cluster;
+    } catch (error) {
+      const { code, message } = toErrorData(error);
+      if (code !== 'usage' && code !== 'interrupted') site.servers?.keep();
+      if (cluster !== null) await cluster.#stopLooking();
+      const left = await close(site, clients).catch((failure: unknown) => failure);
+      if (code !== 'originRefused' && code !== 'timeout') throw error;
+      // If our own servers do not answer, that is an error of the harness.
+      if (site.servers !== null) throw new LockstepError('harness', message);
+      const more = left === undefined ? '' : `; not deleted: ${toErrorData(left).message}`;
+      // The user can fix what a user's cluster refuses: no JetStream, no room, no permission.
+      throw new LockstepError(code === 'timeout' ? code : 'usage', `${message}${more}`);
+    }
+  }
+
+  readonly now = (): number => performance.now();
+
+  get origin(): { readonly last: number; readonly messages: number } {
+    return this.#origin.facts;
+  }
+
+  get ledger(): LedgerReader {
+    return this.#origin.ledger;
+  }
+
+  get place(): ServerPlace {
+    const { names, servers, settings } = this.#site;
+    const url = servers?.urls[0] ?? settings.servers[0]!;
+    return { url, mirror: { name: names.mirror, subject: `${names.prefix}orders.*` } };
+  }
+
+  /** Asks the member's own server what it holds, and reads the copy there. */
+  copy(slot: Slot): CopyReader {
+    const copy = new StreamCopy(this.#hasher);
+    const report = async (): Promise<CopyReport> => {
+      const sight = await this.#site.look(slot);
+      const replica = this.#site.serverOf(slot);
+      if (sight === null)
+        throw new LockstepError('timeout', `${replica} does not report its state`);
+      const { access } = this.#clients;
+      const stream = this.#site.names.mirror;
+      const range = { first: Math.max(1, sight.state.first), last: sight.state.last };
+      await copy.read(access, { stream, replica, range });
+      return copy.report(sight.state);
+    };
+    return { report, records: (range) => Promise.resolve(copy.records(range)) };
+  }
+
+  get firstPublishMs(): number | null {
+    return this.#origin.firstPublishMs;
+  }
+
+  serve(): Promise<void> {
+    this.#origin.serve();
+    return Promise.resolve();
+  }
+
+  pause(ms: number): Promise<void> {
+    return this.#pauses.pause(ms);
+  }
+
+  add(fault: FaultPlan): Promise<void> {
+    const at = this.#injector.add(fault);
+    if (waitsForState(fault)) this.#observer.arm({ at, fault });
+    return Promise.resolve();
+  }
+
+  inject(at: number): Promise<boolean> {
+    return this.#injector.inject(at);
+  }
+
+  release(): void {
+    this.#injector.release();
+  }
+
+  async halt(): Promise<void> {
+    await this.#origin.stop();
+    await this.#stopLooking();
+    await this.#lookForDead();
+  }
+
+  living(): Slot[] {
+    return this.#slots.filter((slot) => !this.#injector.ended.has(slot));
+  }
+
+  /** The longest time until a member leads again. */
+  get targetWaitMs(): number {
+    return budgetOf(this.#site.version).firstMessageMs;
+  }
+
+  leader(): Slot | null {
+    return this.#observer.leader();
+  }
+
+  disarm(at: number): boolean {
+    return this.#budget.claim(at);
+  }
+
+  lastSeen(): Promise<ReadonlyMap<string, number>> {
+    return Promise.resolve(this.#observer.lastSeen());
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#injector.release();
+    await this.#origin.stop();
+    await this.#stopLooking();
+    await close(this.#site, this.#clients);
+  }
+
+  async #start(signal: AbortSignal | undefined): Promise<void> {
+    const { names, placing, remarks } = this.#site;
+    for (const text of remarks) this.#onEvent({ kind: 'note', atMs: this.now(), text });
+    await createOn(this.#site, names.origin, signal, () => this.#origin.create());
+    const { filter } = this.#origin;
+    await createOn(this.#site, names.mirror, signal, () =>
+      this.#clients.admin.createStream({
+        name: names.mirror,
+        storage: 'file',
+        ...placing.mirror,
+        mirror: { name: names.origin, ...(filter === null ? {} : { filter_subject: filter }) },
+      }),
+    );
+    await this.#site.placed?.();
+    for (const slot of this.#slots) this.#watch(() => this.#look(slot));
+    this.#watch(() => this.#lookAtOrigin());
+    this.#watch(() => this.#lookForDead());
+    const until = this.now() + READY_WITHIN_MS;
+    while (this.leader() === null || this.#isUnopened) {
+      refuseIfEnded(signal);
+      if (this.now() > until) throw this.#notReady();
+      await this.pause(LOOK_EVERY_MS);
+    }
+  }
+
+  get #isUnopened(): boolean {
+    return this.#site.tellsOpenings && !this.#observer.hasOpened;
+  }
+
+  #watch(look: () => Promise<void>): void {
+    const watch = async (): Promise<void> => {
+      while (this.#isLooking) {
+        await look();
+        await this.pause(LOOK_EVERY_MS);
+      }
+    };
+    this.#looking.push(watch());
+  }
+
+  async #look(slot: Slot): Promise<void> {
+    if (this.#injector.ended.has(slot)) return;
+    const sight = await this.#site.look(slot);
+    if (sight !== null && !this.#injector.ended.has(slot)) this.#observer.take(slot, sight);
+  }
+
+  async #lookAtOrigin(): Promise<void> {
+    const openings = (await this.#site.openings?.()) ?? null;
+    if (openings !== null) this.#observer.openings(this.leader(), openings);
+  }
+
+  /**
+   * Reports servers that ended without a fault of the run, because such runs are meant to find
+   * crashes.
+   */
+  #lookForDead(): Promise<void> {
+    for (const { name, died, hasCrashed } of this.#site.servers?.servers ?? []) {
+      if (died === null || this.#dead.has(name)) continue;
+      this.#dead.add(name);
+      const slot = this.#slots.find((each) => this.#site.serverOf(each) === name) ?? 'origin';
+      if (slot !== 'origin') this.#injector.lost(slot);
+      const blame = hasCrashed ? 'cluster' : 'machine';
+      const reason = `nats-server ${name} ${died}`;
+      this.#onEvent({ kind: 'exit', slot, atMs: this.now(), fault: false, blame, reason });
+    }
+    return Promise.resolve();
+  }
+
+  #notReady(): LockstepError {
+    const seen = this.leader() === null ? 'no leader' : 'no consumer at its origin';
+    return new LockstepError('harness', `the mirror has ${seen} after ${READY_WITHIN_MS} ms`);
+  }
+
+  async #stopLooking(): Promise<void> {
+    this.#isLooking = false;
+    this.#pauses.wake();
+    await Promise.all(this.#looking);
+  }
+}
+
+async function close(site: Site, clients: SiteClients | null): Promise<void> {
+  await clients?.[Symbol.asyncDispose]();
+  await site[Symbol.asyncDispose]();
+}

@@ -1,0 +1,77 @@
+/** The place of a run on servers: which server holds which slot, and how to look at it. */
+import { toErrorData } from '../../base/errors.js';
+import type { Json } from '../../base/json.js';
+import type { Slot } from '../../base/member.js';
+import { closingOnError, disposeAll } from '../../io/closing.js';
+import type { Settings } from '../../nats/connect/settings.js';
+import { JetStreamAccess } from '../../nats/jetstream/access.js';
+import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
+import { placed } from '../../nats/jetstream/placement.js';
+import type { NatsCluster } from '../../nats/servers/cluster.js';
+import type { RunNames } from './origin.js';
+import type { MemberSight } from './observer.js';
+
+export interface Site extends AsyncDisposable {
+  /** Version of the servers: `2.15.2`. */
+  readonly version: string;
+  readonly names: RunNames;
+  /** For code that publishes, reads, or asks for changes of streams. */
+  readonly settings: Settings;
+  /** Part of the configurations of both streams: how many replicas, and where. */
+  readonly placing: { readonly origin: Json; readonly mirror: Json };
+  /** The processes; null: lockstep did not start them. */
+  readonly servers: NatsCluster | null;
+  /** Name of the server that holds the origin; null: its cluster placed it. */
+  readonly originServer: string | null;
+  /** Whether `openings` returns anything. */
+  readonly tellsOpenings: boolean;
+  /** Lines that the user should read before anything happens. */
+  readonly remarks: readonly string[];
+  /** Records that a stream of the run was created here, unless streams end with their servers. */
+  made?(stream: string): void;
+  /** Called when both streams exist. From then on it is known which servers hold them. */
+  placed?(): Promise<void>;
+  /** Returns why no fault may strike at this moment; null: one may. */
+  refuses?(): Promise<string | null>;
+  /** Makes JetStream's meta leader step down. Errors: timeout, originRefused. */
+  stepDownMeta?(): Promise<void>;
+  /** Name of the server that holds a slot's copy. */
+  serverOf(slot: Slot): string;
+  /** Looks at one member; null: it does not answer. */
+  look(slot: Slot): Promise<MemberSight | null>;
+  /** Names of the mirror's consumers at its origin; null: they are unknown. */
+  openings?(): Promise<readonly string[] | null>;
+}
+
+/** Two connections to a site, so that reading never delays publishing. */
+export interface SiteClients extends AsyncDisposable {
+  readonly access: JetStreamAccess;
+  readonly admin: JetStreamAdmin;
+}
+
+/** Errors: those of openConnection. */
+export async function connectTo({ settings }: Site, signal?: AbortSignal): Promise<SiteClients> {
+  const access = await JetStreamAccess.open(settings, signal);
+  const admin = await closingOnError(access, () => JetStreamAdmin.open(settings, signal));
+  return { access, admin, [Symbol.asyncDispose]: () => disposeAll([admin, access]) };
+}
+
+/**
+ * Creates a stream of a run. If the request is not answered, the stream may exist. It is then
+ * deleted like the others.
+ */
+export async function createOn(
+  site: Site,
+  name: string,
+  signal: AbortSignal | undefined,
+  create: () => Promise<void>,
+): Promise<void> {
+  try {
+    // Our own servers have just met, so retry. A refusal by a user's servers is final.
+    await (site.servers === null ? create() : placed(create, signal));
+  } catch (error) {
+    if (toErrorData(error).code === 'timeout') site.made?.(name);
+    throw error;
+  }
+  site.made?.(name);
+}

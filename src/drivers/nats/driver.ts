@@ -1,0 +1,77 @@
+/**
+ * The nats driver: real servers with their own raft and their own mirror, in real time. The modules
+ * that talk to servers are loaded when a run starts.
+ */
+import { LockstepError, usageError } from '../../base/errors.js';
+import { loadHasher } from '../../base/hasher.js';
+import type { Driver } from '../../run/driver.js';
+import { refuseLive } from '../../scenario/origins/origins.js';
+import type { Plan } from '../../scenario/types.js';
+import type { Environment } from '../../io/environment.js';
+import { findServer } from '../../nats/servers/server.js';
+import { cannotOnServers, unseenOnServers } from './unsupported.js';
+import type { TheirCluster } from './external-cluster.js';
+
+/** Numbers of replicas that a server's stream can have. */
+const REPLICAS = [1, 3, 5];
+/**
+ * Counts that servers do not report about their mirror. A user's cluster does not report openings
+ * either.
+ */
+const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;
+
+/** Returns why no run on our own servers is possible here; null: one is. */
+export function lacksServer(env: Environment): string | null {
+  if (findServer(env) !== null) return null;
+  const named = env['LOCKSTEP_NATS_SERVER'] ?? '';
+  if (named !== '') return `LOCKSTEP_NATS_SERVER: ${named} is not a program`;
+  return 'there is no nats-server: put it on the PATH, or its path into LOCKSTEP_NATS_SERVER';
+}
+
+/** Runs on servers that lockstep starts, and that end with the run. */
+export const natsDriver: Driver = {
+  name: 'nats',
+  unseen: UNSEEN,
+  cannot: (action, plan) => cannotOnServers(action, plan, 'ours'),
+  cannotSee: unseenOnServers,
+  check: (plan) => {
+    checkPlan(plan);
+    const lack = lacksServer(process.env);
+    if (lack !== null) throw new LockstepError('usage', lack);
+  },
+  start: async (plan, onEvent, { signal, streams } = {}) => {
+    natsDriver.check?.(plan);
+    const { DrivenCluster } = await import('./cluster.js');
+    const { OwnSite } = await import('./managed-cluster.js');
+    const hasher = await loadHasher();
+    const binary = findServer(process.env)!;
+    const site = await OwnSite.start({ binary, replicas: plan.replicas, signal, streams });
+    return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
+  },
+};
+
+/** Runs on a cluster that already exists, and uses only its API. */
+export function natsDriverOn(their: TheirCluster): Driver {
+  return {
+    name: 'nats',
+    unseen: [...UNSEEN, 'openings'],
+    cannot: (action, plan) => cannotOnServers(action, plan, 'theirs'),
+    cannotSee: unseenOnServers,
+    check: checkPlan,
+    start: async (plan, onEvent, { signal } = {}) => {
+      checkPlan(plan);
+      const { DrivenCluster } = await import('./cluster.js');
+      const { TheirSite } = await import('./external-cluster.js');
+      const hasher = await loadHasher();
+      const site = await TheirSite.open(their, plan);
+      return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
+    },
+  };
+}
+
+/** Errors: usage, if the plan cannot run on servers. */
+function checkPlan(plan: Plan): void {
+  refuseLive('nats', plan);
+  if (REPLICAS.includes(plan.replicas)) return;
+  throw usageError('replicas', plan.replicas, `one of ${REPLICAS.join(', ')} on nats`);
+}

@@ -1,0 +1,199 @@
+/**
+ * Plays a run that is healed. In the first phase anything may break. Then the core is healed and
+ * has to catch up with the origin within a stated virtual time. Invariants are checked throughout.
+ * At the end every copy is compared with what the origin handed out, those outside the core as far
+ * as they go. The result is data.
+ */
+import type { Conditions } from '../../../scenario/sim-block.js';
+import type { Hasher } from '../../../base/hasher.js';
+import { createPrng } from '../../../base/prng.js';
+import type { ClusterEvent, Healed } from '../../../run/driver.js';
+import { copyReport } from '../../../run/check/copy.js';
+import { judge, type JudgedCopy, type Judgement } from '../../../run/check/judge.js';
+import type { SeedFailure, SeedReport } from '../../../sweep/summary.js';
+import { CALM } from '../conditions.js';
+import type { Excuse } from './liveness-exemption.js';
+import { HealedFaults } from './faults.js';
+import type { HealedPlan } from './plan.js';
+import { HealedOutcome } from './outcome.js';
+import type { SimNode } from '../node.js';
+import { drawConditions } from '../swarm/swarm.js';
+import type { Taps } from '../observers.js';
+import { failureOf } from '../exceptions.js';
+import { SimWorld } from '../world.js';
+
+export interface HealedReport extends SeedReport {
+  /** Faults that struck, by kind. */
+  readonly installed: Readonly<Record<string, number>>;
+}
+
+export interface HealedOptions {
+  readonly hasher: Hasher;
+  /** Receives every event as it happens. */
+  readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
+  readonly taps?: Taps | undefined;
+  /** As in the plan of a world. */
+  readonly planted?: boolean | undefined;
+  /** Virtual time at which the run ends early; a failure after it is not found. */
+  readonly endMs?: number;
+}
+
+const STEP_MS = 10;
+/**
+ * For elections, and for the mirror's longest waits: an unanswered request and the backoff after
+ * it, twice.
+ */
+const CATCH_UP_MS = 3_000;
+const CATCH_UP_UPSTREAM_MS = 320_000;
+
+/** Milliseconds that a healed core may take until it holds everything. */
+export function catchUpLimitMs({ timeScale, origin, heal }: HealedPlan): number {
+  const left = origin.rate === null ? 0 : (origin.messages / origin.rate) * 1_000;
+  return CATCH_UP_MS + CATCH_UP_UPSTREAM_MS * timeScale + heal.afterMs + heal.restMs + left;
+}
+
+/** The report of the seed, and what a scenario's run is judged by. */
+export async function playHealed(
+  plan: HealedPlan,
+  { hasher, onEvent, taps, planted, endMs = Number.POSITIVE_INFINITY }: HealedOptions,
+): Promise<{ readonly report: HealedReport; readonly healed: Healed }> {
+  let failure: SeedFailure | null = null;
+  let excuse: Excuse | null = null;
+  let judgement: Judgement | null = null;
+  const told = (event: ClusterEvent): void => {
+    onEvent?.(event);
+    outcome.event(event);
+    if (event.kind !== 'violation') return;
+    failure ??= { verdict: 'violated', property: event.property, text: event.text };
+  };
+  const { fates } = plan.heal;
+  const conditions = conditionsOf(plan, taps);
+  const world = new SimWorld({
+    plan: { ...plan, ...plan.heal, planted },
+    conditions,
+    hasher,
+    onEvent: told,
+    reported: (node, event) => faults.reported(node, event),
+    fates,
+    taps,
+  });
+  const faults: HealedFaults = new HealedFaults(world, plan, told);
+  const outcome = new HealedOutcome(plan, world, faults);
+  const failed = (): SeedFailure | null => failure;
+  try {
+    const stall = playPhases({ plan, world, faults, outcome, failed, endMs });
+    excuse = stall === null ? null : outcome.excuse();
+    failure = failed() ?? (excuse === null ? stall : null);
+    if (failure === null && world.nowMs < endMs) {
+      if (!plan.beyondQuorum && stall === null) failure = outcome.lagLeft();
+      const owes = !plan.beyondQuorum && excuse === null;
+      judgement = await judgeCopies(plan, world, { outcome, hasher, owes });
+      failure ??= differenceIn(judgement);
+    }
+  } catch (error) {
+    failure = failed() ?? failureOf(error);
+  }
+  faults.settle();
+  count(world, faults, excuse);
+  const report = {
+    seed: plan.seed,
+    failure,
+    simulatedMs: world.nowMs,
+    cells: faults.coverage.cells,
+    installed: Object.fromEntries(faults.installed),
+  };
+  const cluster = {
+    now: () => world.nowMs,
+    leader: () => world.leader()?.slot ?? null,
+    origin: world.origin.content,
+  };
+  return { report, healed: { cluster, ledger: world.origin.ledger, judgement, failure } };
+}
+
+/** Conditions that the scenario states, or those that its seed draws, or calm ones. */
+function conditionsOf({ seed, conditions, heal }: HealedPlan, taps: Taps | undefined): Conditions {
+  if (conditions === undefined) return { ...CALM, ...heal.conditions };
+  return drawConditions(createPrng(seed, taps?.onDraw).fork('conditions'));
+}
+
+/** Adds the cells that no fault reports: writes torn by a crash, and the excuse of a stall. */
+function count({ nodes }: SimWorld, { coverage }: HealedFaults, excuse: Excuse | null): void {
+  if (nodes.some(({ disk }) => disk.torn > 0)) coverage.met('torn write dropped');
+  if (excuse !== null) coverage.met(`excused: ${excuse}`);
+}
+
+interface Played {
+  readonly plan: HealedPlan;
+  readonly world: SimWorld;
+  readonly faults: HealedFaults;
+  readonly outcome: HealedOutcome;
+  readonly failed: () => SeedFailure | null;
+  readonly endMs: number;
+}
+
+/** Returns a stall, excused or not, if the core does not catch up in time. */
+function playPhases({ plan, world, faults, outcome, ...of }: Played): SeedFailure | null {
+  const isOver = (): boolean => of.failed() !== null || world.nowMs >= of.endMs;
+  world.origin.serve();
+  faults.schedule();
+  while (world.nowMs < plan.heal.afterMs && !isOver()) world.run(STEP_MS);
+  if (world.nowMs >= of.endMs) return null;
+  if (plan.beyondQuorum) {
+    faults.end();
+    return null;
+  }
+  faults.heal();
+  world.agenda.after(plan.heal.restMs * 1_000, () => {
+    world.origin.publishAll();
+  });
+  const limitMs = catchUpLimitMs(plan);
+  let untilMs = world.nowMs + limitMs;
+  while (!outcome.isDone() && !isOver()) {
+    // Poor links and disks promise no speed: there the limit counts from the last progress.
+    if (plan.heal.healedTo !== undefined && outcome.hasMoved()) untilMs = world.nowMs + limitMs;
+    if (world.nowMs >= untilMs || outcome.isBlocked()) return outcome.stalled(limitMs);
+    world.run(STEP_MS);
+  }
+  return null;
+}
+
+/**
+ * Judges the core up to the sequence that it owes, then all living members as far as they are.
+ * Returns the first judgement that found a difference, or that of the core.
+ */
+async function judgeCopies(
+  { heal: { core } }: HealedPlan,
+  { nodes, origin }: SimWorld,
+  of: { readonly outcome: HealedOutcome; readonly hasher: Hasher; readonly owes: boolean },
+): Promise<Judgement> {
+  const { hasher, outcome, owes } = of;
+  const { ledger } = origin;
+  const living = nodes.filter(({ isAlive }) => isAlive);
+  const inCore = living.filter((node) => node.isSeated && core.includes(nodes.indexOf(node)));
+  let owed: Judgement | null = null;
+  if (owes) {
+    const copies = inCore.map((node) => copyOf(node, outcome.owedSeq));
+    owed = await judge({ ledger, hasher, copies });
+    if (owed.differences.length > 0 || inCore.length === living.length) return owed;
+  }
+  const all = await judge({ ledger, hasher, copies: living.map((node) => copyOf(node, 0)) });
+  return all.differences.length > 0 ? all : (owed ?? all);
+}
+
+function differenceIn({ differences: [first] }: Judgement): SeedFailure | null {
+  if (first === undefined) return null;
+  const text = `${first.replica} at ${first.seq}: ${first.text}`;
+  return { verdict: 'violated', property: `mirror: ${first.kind}`, text };
+}
+
+function copyOf({ slot, replica }: SimNode, upTo: number): JudgedCopy {
+  const { store } = replica!;
+  return {
+    slot,
+    upTo,
+    reader: {
+      report: () => Promise.resolve(copyReport(store)),
+      records: (range) => Promise.resolve(store.partDigests(range)),
+    },
+  };
+}

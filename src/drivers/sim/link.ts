@@ -1,0 +1,177 @@
+/**
+ * One direction between two ends. Every arrival is a copy of the payload, bytes included, so the
+ * two ends never share memory. Messages arrive in order unless one is overtaken. A scripted fate
+ * has the same effect as a drawn one.
+ */
+import type { LinkConditions, LinkFate } from '../../scenario/sim-block.js';
+import type { Prng } from '../../base/prng.js';
+import type { Agenda } from './event-queue.js';
+import { GivenFates, type FateKind } from './message-faults.js';
+
+export interface LinkEnds<T> {
+  readonly copy: (payload: T) => T;
+  readonly deliver: (payload: T) => void;
+  /** Called when a message, or one of its two arrivals, does not get through. */
+  readonly dropped?: ((payload: T, why: 'lost' | 'cut') => void) | undefined;
+}
+
+/** The scripted fates of single messages, and an observer of all fates. */
+export interface LinkFates {
+  readonly name: string;
+  readonly given: readonly LinkFate[];
+  /** Called for scripted and drawn fates. */
+  readonly onFate?: ((fate: LinkFate, atMs: number) => void) | undefined;
+}
+
+/** The part of a link that faults change. */
+export interface Touched {
+  /** Messages that were handed to it, and fates that struck one, since the start of the run. */
+  readonly sent: number;
+  readonly struck: number;
+  cut: boolean;
+  conditions: LinkConditions;
+}
+
+export class SimLink<T> implements Touched {
+  conditions: LinkConditions;
+  /** Nothing gets through, not even messages under way. */
+  cut = false;
+  readonly given: GivenFates;
+  readonly #agenda: Agenda;
+  readonly #prng: Prng;
+  readonly #ends: LinkEnds<T>;
+  readonly #fates: LinkFates;
+  #sent = 0;
+  #struck = 0;
+  #lastArrivalUs = 0;
+  /** Messages that would arrive earlier wait until then. */
+  #cloggedUntilUs = 0;
+  #echoes = 0;
+  #echoByUs = 0;
+  readonly #arrive = (payload: T): void => {
+    if (this.cut) this.#ends.dropped?.(payload, 'cut');
+    else if (this.#agenda.nowUs >= this.#cloggedUntilUs) this.#ends.deliver(payload);
+    else this.#agenda.at(this.#cloggedUntilUs, this.#arrive, payload);
+  };
+
+  constructor(
+    agenda: Agenda,
+    prng: Prng,
+    conditions: LinkConditions,
+    ends: LinkEnds<T>,
+    fates: LinkFates = { name: '', given: [] },
+  ) {
+    this.#agenda = agenda;
+    this.#prng = prng;
+    this.conditions = conditions;
+    this.#ends = ends;
+    this.#fates = fates;
+    this.given = new GivenFates(fates.name, fates.given);
+  }
+
+  get sent(): number {
+    return this.#sent;
+  }
+
+  get struck(): number {
+    return this.#struck;
+  }
+
+  /**
+   * Holds all messages until then, including those under way. They then arrive at once and in
+   * order.
+   */
+  clog(untilUs: number): void {
+    this.#cloggedUntilUs = Math.max(this.#cloggedUntilUs, untilUs);
+  }
+
+  /** Delivers the next `count` messages that get through once more, `byUs` later. */
+  echo(count: number, byUs: number): void {
+    this.#echoes = count;
+    this.#echoByUs = byUs;
+  }
+
+  /** Sets these conditions and ends all faults and scripted fates of this link. */
+  mend(conditions: LinkConditions): void {
+    this.conditions = conditions;
+    this.cut = false;
+    this.given.clear();
+    this.#echoes = 0;
+    this.#cloggedUntilUs = 0;
+  }
+
+  /** @param fromUs  when the message leaves: now, or later if its sender was held up */
+  send(payload: T, fromUs: number): void {
+    this.#sent++;
+    if (this.cut) {
+      this.#ends.dropped?.(payload, 'cut');
+      return;
+    }
+    if (this.#isLost()) {
+      this.#ends.dropped?.(payload, 'lost');
+      return;
+    }
+    this.#carry(payload, fromUs, this.#overtakenByUs());
+    const doubledByUs = this.#doubledByUs();
+    if (doubledByUs !== null) this.#carry(payload, fromUs, doubledByUs);
+    if (this.#echoes > 0) {
+      this.#echoes--;
+      this.#carry(payload, fromUs, this.#echoByUs);
+    }
+  }
+
+  /** @param byUs  extra delay of an overtaken message; null or 0 keeps the order */
+  #carry(payload: T, fromUs: number, byUs: number | null): void {
+    const arriving = this.#ends.copy(payload);
+    this.#agenda.at(this.#arrivalUs(fromUs, byUs ?? 0), this.#arrive, arriving);
+  }
+
+  #arrivalUs(fromUs: number, byUs: number): number {
+    const { delayMinUs, delayMaxUs } = this.conditions;
+    const atUs = fromUs + this.#prng.between('delay', delayMinUs, delayMaxUs);
+    if (byUs > 0) return atUs + byUs;
+    this.#lastArrivalUs = Math.max(this.#lastArrivalUs, atUs);
+    return this.#lastArrivalUs;
+  }
+
+  #isLost(): boolean {
+    const strikes =
+      this.given.of(this.#sent, 'lost') !== null ||
+      this.#chance('loss', this.conditions.lossPerMille);
+    if (strikes) this.#tell('lost', 0);
+    return strikes;
+  }
+
+  /** Returns the extra delay, or null if the message keeps its order. */
+  #overtakenByUs(): number | null {
+    const byUs = this.given.of(this.#sent, 'overtaken')?.byUs ?? this.#drawnByUs();
+    if (byUs !== null) this.#tell('overtaken', byUs);
+    return byUs;
+  }
+
+  /** Returns the extra delay of the second copy, or null if the message is not doubled. */
+  #doubledByUs(): number | null {
+    let byUs = this.given.of(this.#sent, 'doubled')?.byUs ?? null;
+    if (byUs === null && this.#chance('duplicate', this.conditions.duplicatePerMille)) {
+      byUs = this.#drawnByUs() ?? 0;
+    }
+    if (byUs !== null) this.#tell('doubled', byUs);
+    return byUs;
+  }
+
+  #drawnByUs(): number | null {
+    const { reorderPerMille, reorderMaxUs } = this.conditions;
+    if (!this.#chance('reorder', reorderPerMille)) return null;
+    return this.#prng.between('overtaken', 1, Math.max(1, reorderMaxUs));
+  }
+
+  #chance(label: string, perMille: number): boolean {
+    return perMille > 0 && this.#prng.chance(label, Math.round(perMille * 1_000), 1_000_000);
+  }
+
+  #tell(fate: FateKind, byUs: number): void {
+    this.#struck++;
+    const { name, onFate } = this.#fates;
+    onFate?.({ link: name, nth: this.#sent, fate, byUs }, this.#agenda.nowMs);
+  }
+}

@@ -1,0 +1,362 @@
+/**
+ * A running cluster of worker threads: one worker for each replica, one for the origin, and a port
+ * for each pair. The main thread watches reports, helps elections and injects the faults that are
+ * due by time. No data passes through it.
+ */
+
+import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worker_threads';
+import { invariant, toErrorData } from '../../base/errors.js';
+import { REPLICAS_MAX } from '../../base/limits.js';
+import { foundersOf, type Member, type Slot } from '../../base/member.js';
+import { workerFile } from '../../io/workers.js';
+import { furthestSeen } from '../../run/faults/state-triggers.js';
+import { FaultBudget } from '../../run/faults/budget.js';
+import { revealed } from '../../nats/connect/options.js';
+import type { ClusterEvent, RunningCluster, StartOptions } from '../../run/driver.js';
+import { Pauses } from '../../io/pauses.js';
+import { foundingState, Roster, type RosterState } from '../../run/faults/roster.js';
+import type { FaultPlan, Plan } from '../../scenario/types.js';
+import type { CopyReader, LedgerReader } from '../../run/types.js';
+import { monotonicMs } from './clock.js';
+import { SharedConditions } from './conditions.js';
+import { Conducting } from './election-orders.js';
+import { CALL_DEADLINE_MS, ControlledWorker } from './control.js';
+import { Injector } from './injector.js';
+import { Journals } from './journals.js';
+import { Lives } from './supervisor.js';
+import { meshOf, type PeerPort } from './mesh.js';
+import { posted } from './posted-plan.js';
+import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
+import { Pulse } from './event-loop-lag.js';
+import { prepareFolder, readRoster, writeRoster } from './roster-file.js';
+import { Starter } from './starter.js';
+import {
+  haltReplica,
+  isLatenessExplained,
+  lastSeenBy,
+  leaderOf,
+  startHandle,
+  type ReplicaHandle,
+} from './replica-handle.js';
+
+/** Long, because the judge asks for digests of everything a replica holds. */
+const REPORT_DEADLINE_MS = 120_000;
+/** Heap limits: in a scenario with `outOfMemory`, and in a test that may add that fault later. */
+const HEAP_MB = 128;
+const HEAP_MAYBE_MB = 512;
+
+export class ThreadCluster implements RunningCluster {
+  readonly #plan: Plan;
+  readonly #onEvent: (event: ClusterEvent) => void;
+  readonly #replicas: ReplicaHandle[];
+  readonly #originWorker: ControlledWorker<OriginControl>;
+  readonly #budget: FaultBudget;
+  readonly #roster: Roster;
+  readonly #conditions = new SharedConditions(REPLICAS_MAX);
+  readonly #conducting: Conducting;
+  readonly #injector: Injector;
+  readonly #originReports = new MessageChannel();
+  readonly #journals: Journals | null;
+  readonly #resumes: boolean;
+  readonly #starter: Starter;
+  readonly #lives: Lives;
+
+  readonly #pauses = new Pauses();
+
+  readonly #pulse = new Pulse((late) => {
+    this.#onEvent({ kind: 'late', who: 'main', ...late });
+  });
+  #facts: OriginFacts | null = null;
+  #closing = false;
+
+  private constructor(
+    plan: Plan,
+    onEvent: (event: ClusterEvent) => void,
+    { takesMore = false, journals: kept }: StartOptions,
+  ) {
+    this.#resumes = kept?.resume ?? false;
+    const saved = kept?.resume === true ? readRoster(kept.dir) : null;
+    const state = saved ?? foundingState(plan.replicas);
+    const grows = plan.slots !== undefined || saved !== null;
+    const journals = Journals.of(plan, { takesMore, journals: kept });
+    if (kept !== undefined) prepareFolder(kept.dir, state);
+    const words = new SharedArrayBuffer(
+      FaultBudget.wordsFor(plan.faults.length) * Int32Array.BYTES_PER_ELEMENT,
+    );
+    const budget = new FaultBudget(new Int32Array(words), plan.beyondQuorum);
+    const threads = threadsOf(plan, takesMore);
+    const replicas = state.seated.toSorted().map((member) => startHandle(member, threads));
+    const origin = new ControlledWorker<OriginControl>('origin', workerFile('origin'));
+    const roster = new Roster(state, budget, {
+      now: monotonicMs,
+      onEvent,
+      start: (member, started) => this.#lives.join(member, started),
+      retire: (slot, why, retired) => this.#lives.retire(slot, why, retired),
+      save: (next) => kept !== undefined && this.#save(kept.dir, next),
+    });
+    const parts = { plan, replicas, origin, budget, roster, journals };
+    this.#plan = plan;
+    this.#onEvent = onEvent;
+
+    this.#journals = journals;
+    this.#budget = budget;
+    this.#replicas = replicas;
+    this.#originWorker = origin;
+    this.#roster = roster;
+    this.#injector = new Injector({
+      ...parts,
+      onEvent,
+      conditions: this.#conditions,
+      runsOut: threads.resourceLimits !== undefined,
+      keepsJournals: journals !== null,
+    });
+    this.#starter = new Starter({
+      ...parts,
+      shared: { budget: words, grows, conditions: this.#conditions.memory },
+      arms: () => this.#injector.arms(),
+      onReport: (replica, report) => this.#reported(replica, report),
+    });
+    this.#conducting = new Conducting({
+      ...parts,
+      elects: plan.election !== 'timers' && (plan.replicas > 1 || grows),
+      onFailure: (reason) => this.#harness(reason),
+    });
+    this.#lives = new Lives({
+      ...parts,
+      threads,
+      starter: this.#starter,
+      conducting: this.#conducting,
+      onEvent: (event) => {
+        onEvent(event);
+        this.#pauses.wake();
+      },
+    });
+  }
+
+  static async start(
+    plan: Plan,
+    onEvent: (event: ClusterEvent) => void,
+    options: StartOptions = {},
+  ): Promise<ThreadCluster> {
+    const cluster = new ThreadCluster(plan, onEvent, options);
+    try {
+      await cluster.#start();
+      return cluster;
+    } catch (error) {
+      await cluster[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** Thread ids and files of the replicas' workers. */
+  readonly workers: { readonly slot: Slot; readonly threadId: number; readonly file: string }[] =
+    [];
+
+  get origin(): { readonly last: number; readonly messages: number } {
+    invariant(this.#facts !== null, 'the origin was started');
+    return this.#facts;
+  }
+
+  readonly ledger: LedgerReader = {
+    report: () => this.#originWorker.call('report', [], { deadlineMs: REPORT_DEADLINE_MS }),
+    records: (range) =>
+      this.#originWorker.call('records', [range], { deadlineMs: REPORT_DEADLINE_MS }),
+  };
+
+  copy(slot: Slot): CopyReader {
+    const { worker } = this.#replica(slot);
+    return {
+      report: () => worker.call('report', [], { deadlineMs: REPORT_DEADLINE_MS }),
+      records: (range) => worker.call('records', [range], { deadlineMs: REPORT_DEADLINE_MS }),
+    };
+  }
+
+  now(): number {
+    return monotonicMs();
+  }
+
+  async serve(): Promise<void> {
+    await this.#originWorker.call('serve', [], { deadlineMs: CALL_DEADLINE_MS });
+  }
+
+  async halt(): Promise<void> {
+    this.#conducting.stop();
+    this.#pulse.stop();
+    this.#lives.end();
+    await this.#originWorker.call('halt', [], { deadlineMs: CALL_DEADLINE_MS });
+    const living = this.#replicas.filter(({ alive }) => alive);
+    await Promise.all(living.map(haltReplica));
+    await this.#lives.reported();
+  }
+
+  pause(ms: number): Promise<void> {
+    return this.#pauses.pause(ms);
+  }
+
+  get hasUnreportedExit(): boolean {
+    return this.#lives.hasUnreportedExit;
+  }
+
+  living(): Slot[] {
+    return this.#replicas.filter(({ alive }) => alive).map(({ slot }) => slot);
+  }
+
+  leader(): Slot | null {
+    return leaderOf(this.#replicas)?.slot ?? null;
+  }
+
+  disarm(at: number): boolean {
+    return this.#budget.claim(at);
+  }
+
+  async lastSeen(): Promise<ReadonlyMap<string, number>> {
+    return furthestSeen(await Promise.all(this.#replicas.map(lastSeenBy)));
+  }
+
+  touched(fault: string): boolean | null {
+    return this.#injector.touched(fault);
+  }
+
+  release(): void {
+    this.#conditions.release();
+  }
+
+  add(fault: FaultPlan): Promise<void> {
+    return this.#injector.add(fault);
+  }
+
+  inject(at: number): Promise<boolean> {
+    return this.#injector.inject(at);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#closing = true;
+    this.#conducting.stop();
+    this.#pulse.stop();
+    this.#injector.close();
+    this.#pauses.wake();
+    await Promise.all([this.#lives.close(), this.#originWorker.terminate()]);
+    this.#starter[Symbol.dispose]();
+    this.#originReports.port1.close();
+    this.#journals?.[Symbol.dispose]();
+  }
+
+  // Starting.
+
+  get #members(): Member[] {
+    return this.#replicas.map(({ member }) => member);
+  }
+
+  async #start(): Promise<void> {
+    for (const replica of this.#replicas) this.#lives.begin(replica);
+    this.#roster.reportChangesSince(foundersOf(this.#plan.replicas));
+    void this.#originWorker.exited.then(({ code, error }) => {
+      this.#harness(`the origin's thread ended: ${error ?? `code ${code}`}`);
+    });
+    const originPorts = this.#replicas.map(() => new MessageChannel());
+    const pairs = meshOf(this.#members);
+    const origin = this.#startOrigin(originPorts.map(({ port1 }) => port1));
+    // A live origin may prove unusable. Find out before starting any replica.
+    if (this.#plan.origin.kind === 'nats') await origin;
+    await Promise.all([
+      origin,
+      ...this.#replicas.map((replica, at) =>
+        this.#startReplica(replica, pairs[at]!, originPorts[at]!.port2),
+      ),
+    ]);
+
+    this.#pulse.start();
+    this.#conducting.start();
+  }
+
+  async #startOrigin(ports: readonly MessagePort[]): Promise<void> {
+    const { port1, port2 } = this.#originReports;
+    port1.on('message', (report: OriginReport) => {
+      if (report.kind === 'fault') this.#injector.originReported(report);
+      else if (report.kind === 'late') this.#onEvent({ who: 'origin', ...report });
+      else this.#onEvent(report);
+      this.#pauses.wake();
+    });
+    const { origin: plan, seed, timeScale, faults } = this.#plan;
+    const conditions = this.#conditions.memory;
+    const links = ports.map((port, at) => ({ member: this.#members[at]!, port }));
+    const secrets = plan.kind === 'nats' ? revealed(plan.connection) : {};
+    const run = { seed, timeScale, faults, conditions, secrets, links, resumes: this.#resumes };
+    this.#facts = await this.#originWorker.call(
+      'start',
+      [{ ...run, plan: posted(plan), reports: port2 }],
+      { deadlineMs: REPORT_DEADLINE_MS, transfer: [port2, ...ports] },
+    );
+  }
+
+  async #startReplica(
+    replica: ReplicaHandle,
+    peers: readonly PeerPort[],
+    origin: MessagePort,
+  ): Promise<void> {
+    const { threadId, file } = await this.#starter.start(replica, peers, origin);
+    this.workers.push({ slot: replica.slot, threadId, file });
+  }
+
+  // Watching.
+
+  #reported(replica: ReplicaHandle, report: ReplicaReport): void {
+    if (report.kind === 'fault') {
+      this.#injector.replicaReported(replica, report);
+      this.#pauses.wake();
+      return;
+    }
+    const { slot } = replica;
+    if (report.view !== null) {
+      this.#conducting.view(report.view);
+      if (report.serving !== replica.serving) this.#pauses.wake();
+      replica.serving = report.serving;
+      replica.term = report.view.term;
+    }
+    for (const { atMs, event } of report.events) {
+      this.#onEvent({ kind: 'replica', slot, atMs, event });
+      if (event.kind === 'membership') this.#roster.applied(event);
+    }
+    for (const mark of report.marks) {
+      replica.last = Math.max(replica.last, mark.last);
+      this.#onEvent({ kind: 'progress', slot, ...mark });
+    }
+    const atMs = monotonicMs();
+    if (isLatenessExplained(replica, atMs, report.lateMs)) return;
+    const byMs = replica.lateness.add(report.lateMs, atMs);
+    if (byMs > 0) this.#onEvent({ kind: 'late', who: slot, atMs, byMs });
+  }
+
+  /** A change that cannot be saved must not go on: a resumed run would not know of it. */
+  #save(folder: string, state: RosterState): void {
+    try {
+      writeRoster(folder, state);
+    } catch (error) {
+      this.#lives.end();
+      this.#conducting.stop();
+      this.#harness(`the members could not be saved: ${toErrorData(error).message}`);
+    }
+  }
+
+  #harness(reason: string): void {
+    if (this.#closing) return;
+    this.#onEvent({ kind: 'harness', atMs: this.now(), reason });
+    this.#pauses.wake();
+  }
+
+  #replica(slot: Slot): ReplicaHandle {
+    const replica = this.#replicas.find((candidate) => candidate.slot === slot);
+    invariant(replica !== undefined, `slot ${slot} exists`);
+    return replica;
+  }
+}
+
+/**
+ * Heaps are limited only for `outOfMemory`: in a scenario that has it, and in every cluster of a
+ * test, which may add the fault later.
+ */
+function threadsOf({ faults }: Plan, takesMore: boolean): WorkerOptions {
+  const runsOut = faults.some(({ action }) => action.kind === 'outOfMemory');
+  if (!runsOut && !takesMore) return {};
+  return { resourceLimits: { maxOldGenerationSizeMb: runsOut ? HEAP_MB : HEAP_MAYBE_MB } };
+}

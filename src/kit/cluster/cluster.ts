@@ -1,0 +1,392 @@
+/**
+ * A cluster controlled by a test. The test injects faults and waits for states; the run is judged
+ * like a scenario. Its faults are those of scenarios, with the same hosts and syntax.
+ */
+import { LockstepError } from '../../base/errors.js';
+import { loadHasher, type Hasher } from '../../base/hasher.js';
+import { slotsOf, type Slot } from '../../base/member.js';
+import { grouped } from '../../base/text.js';
+import { formatDuration, parsePositiveDuration } from '../../base/units.js';
+import {
+  eachKind,
+  type FaultParameters,
+  type StateText,
+  type TargetText,
+} from '../../scenario/builder.js';
+import { planOn } from '../../run/required-faults.js';
+import type { ClusterEvent, MirrorPlace, RunningCluster } from '../../run/driver.js';
+import { readInput } from '../../io/input-file.js';
+import { loaded } from '../../scenario/origins/module-origin.js';
+import { planAdded, planScenario } from '../../scenario/parse.js';
+import { RunRecord } from '../../run/record.js';
+import { resultOf, Run, type Outcome, type PlayResult } from '../../run/run.js';
+import type { AddedFaultText } from '../../scenario/schema.js';
+import type { FaultKind, Plan } from '../../scenario/types.js';
+import type { FaultKinds } from '../../run/events.js';
+import { testLedger, type TestLedger } from '../received/test-ledger.js';
+import type { FaultSummary } from '../../run/types.js';
+import type { ClusterOptions, WholeScenario } from './cluster-options.js';
+import type { TestDriver } from '../../drivers/driver-names.js';
+import { driverOf } from '../../drivers/drivers.js';
+import { fallsWithinMs, notInstalled } from './injected.js';
+import { MemberStates, type MemberState } from './members.js';
+import { unjudged, type ClusterObserver } from './observer.js';
+import { checkStreams } from './stream-names.js';
+import { StruckFaults } from './struck-faults.js';
+import { Waits, withinOf, type WaitOptions } from './pending-calls.js';
+import { FAULT_KINDS } from '../../scenario/faults/kinds.js';
+
+/** `stepDown('leader')`: resolves once the fault is installed. */
+export type Strikes = {
+  readonly [K in FaultKind]: (
+    target: TargetText<K>,
+    parameters?: FaultParameters<K>,
+  ) => Promise<FaultSummary>;
+};
+
+const ORIGIN_DEFAULT = { synthetic: { messages: 10_000 } };
+const WITHIN_DEFAULT = '30s';
+
+/**
+ * Starts a cluster and waits for its first leader. The first wait opens the origin, so a fault that
+ * the test injects before it is armed before any message is delivered.
+ *
+ * Errors: usage; timeout, if no leader was elected.
+ */
+export function startCluster(options: ClusterOptions | WholeScenario = {}): Promise<Cluster> {
+  return startObserved(options, null);
+}
+
+/** Same as startCluster, with an observer. */
+export async function startObserved(
+  options: ClusterOptions | WholeScenario,
+  observer: ClusterObserver | null,
+): Promise<Cluster> {
+  const { on = 'threads', name = 'a test', replay = '', streams, ...fields } = options;
+  const driver = driverOf('on', on);
+  if (streams !== undefined) checkStreams(streams);
+  const text = { version: 1, name, origin: ORIGIN_DEFAULT, ...fields };
+  const plan = planOn(await loaded(planScenario(text, 'startCluster', readInput)), driver.name);
+  const record = new RunRecord(plan, driver);
+  const members = new MemberStates(slotsOf(plan.replicas));
+  const struck = new StruckFaults(record, members);
+  const events: ClusterEvent[] = [];
+  const hasher = await loadHasher();
+  const faults: FaultKinds = { get: (id) => record.faults.planOf(id).action.kind };
+  observer?.begins(plan, on, faults);
+  const listen = (event: ClusterEvent): void => {
+    events.push(event);
+    members.add(event);
+    record.add(event);
+    struck.add(event);
+    observer?.event(event);
+  };
+  const running = await driver.start(plan, listen, { takesMore: true, streams });
+  const run = new Run(plan, running, record, []);
+  const parts = { plan, driver: on, running, run, record, members, events, struck, hasher, replay };
+  let isLed = false;
+  try {
+    isLed = await run.elect();
+    if (!isLed) observer?.ended(unjudged(parts));
+  } finally {
+    if (!isLed) await running[Symbol.asyncDispose]();
+  }
+  if (isLed) return new Cluster({ ...parts, faults, observer });
+  const [{ verdict, text: why } = { verdict: 'stalled', text: 'no leader' }] = record.reasons(null);
+  throw new LockstepError(verdict === 'harness' ? 'harness' : 'timeout', why);
+}
+
+interface ClusterParts {
+  readonly plan: Plan;
+  readonly driver: TestDriver;
+  readonly running: RunningCluster;
+  readonly run: Run;
+  readonly record: RunRecord;
+  readonly members: MemberStates;
+  readonly events: readonly ClusterEvent[];
+  readonly struck: StruckFaults;
+  readonly hasher: Hasher;
+  readonly replay: string;
+  readonly faults: FaultKinds;
+  readonly observer: ClusterObserver | null;
+}
+
+/**
+ * Time passes only while the test waits. On sim, virtual time advances then. On threads, the main
+ * thread then does its part of the test's faults.
+ */
+export class Cluster implements AsyncDisposable {
+  readonly plan: Plan;
+  readonly driver: TestDriver;
+  /** Every event so far. */
+  readonly events: readonly ClusterEvent[];
+  /** The calls that the test made, and whether it awaited them. */
+  readonly waits = new Waits();
+  readonly #parts: ClusterParts;
+  readonly #adding = new Set<Promise<void>>();
+  #verified: Promise<PlayResult> | null = null;
+  /** The result, once the cluster is judged or closed. */
+  #result: PlayResult | null = null;
+  #closed: Promise<void> | null = null;
+
+  constructor(parts: ClusterParts) {
+    this.#parts = parts;
+    this.plan = parts.plan;
+    this.driver = parts.driver;
+    this.events = parts.events;
+  }
+
+  /** The current leader; null: there is none. */
+  leader(): Slot | null {
+    return this.#parts.running.leader();
+  }
+
+  /** The last known state of every member, by slot. */
+  states(): readonly MemberState[] {
+    const { members, running } = this.#parts;
+    return members.list(running.living());
+  }
+
+  /**
+   * The URL for a client of the test on nats: the first server, without credentials. Null on
+   * threads and sim: their members are threads and objects, and no client can connect to them.
+   */
+  get url(): string | null {
+    return this.#parts.running.place?.url ?? null;
+  }
+
+  /** The mirror's stream on nats. Null on threads and sim, which have no named streams. */
+  get mirror(): MirrorPlace | null {
+    return this.#parts.running.place?.mirror ?? null;
+  }
+
+  /** The origin's deliveries and gaps so far. */
+  get ledger(): TestLedger {
+    return testLedger(this.#parts.running.ledger, () => this.#parts.struck.marks());
+  }
+
+  /** The origin's deliveries at the end of the run. */
+  get origin(): { readonly last: number; readonly messages: number } {
+    const { last, messages } = this.#parts.running.origin;
+    return { last, messages };
+  }
+
+  /** Injects faults that strike in the same turn in which the state is reached. */
+  when(state: StateText, options: WaitOptions = {}): Strikes {
+    const within = withinOf('when', options);
+    const inject = (text: AddedFaultText): Promise<FaultSummary> =>
+      this.inject({ ...text, when: state, ...(within === undefined ? {} : { within }) });
+    return eachKind(inject) as Strikes;
+  }
+
+  /**
+   * Injects a fault, immediately unless it has a trigger, and resolves when the fault is installed.
+   * The result of `verify` shows its effect.
+   *
+   * Errors: usage; timeout: its time, state or target did not come (the message contains the last
+   * state seen); overBudget: it would break more than the cluster tolerates; unsupported: the
+   * driver does not support it.
+   */
+  inject(text: AddedFaultText): Promise<FaultSummary> {
+    const kind = FAULT_KINDS.find((known) => Object.hasOwn(text, known));
+    return this.waits.add(kind ?? 'inject', this.#inject(text));
+  }
+
+  async #inject(text: AddedFaultText): Promise<FaultSummary> {
+    this.#checkRunning();
+    const { record, running } = this.#parts;
+    const fault = planAdded(text, this.plan, record.faults.plans);
+    const at = record.faults.plans.length;
+    const adding = this.#parts.run.add(fault);
+    this.#adding.add(adding);
+    await adding;
+    const what = `${fault.action.kind} (${fault.id})`;
+    try {
+      await this.#until(what, fallsWithinMs(fault), {
+        isMet: () => record.faults.isDecided(fault.id),
+        seen: () => 'neither its time nor its target',
+      });
+    } catch (error) {
+      running.disarm(at);
+      throw error;
+    }
+    const summary = record.fault(fault.id);
+    if (summary.status === 'installed') return summary;
+    throw notInstalled(what, summary);
+  }
+
+  /** Waits until every living member holds all messages of the origin. Errors: timeout. */
+  caughtUp(options: WaitOptions = {}): Promise<void> {
+    return this.waits.add('caughtUp', this.#caughtUp(options));
+  }
+
+  async #caughtUp(options: WaitOptions): Promise<void> {
+    const within = withinOf('caughtUp', options) ?? WITHIN_DEFAULT;
+    const { record, running } = this.#parts;
+    const { last } = running.origin;
+    await this.#until('all to catch up', parsePositiveDuration('within', within), {
+      isMet: () => record.isCaughtUp(running.living(), last) && !record.isChangingMembers,
+      seen: () => `${this.#living((each) => grouped(each.last))} of ${grouped(last)}`,
+    });
+  }
+
+  /** Waits for a leader and does not open the origin. Errors: timeout. */
+  elected(options: WaitOptions = {}): Promise<Slot> {
+    return this.waits.add('elected', this.#elected(options));
+  }
+
+  async #elected(options: WaitOptions): Promise<Slot> {
+    const within = withinOf('elected', options) ?? WITHIN_DEFAULT;
+    const withinMs = parsePositiveDuration('within', within);
+    await this.#until('a leader', withinMs, {
+      isOpen: false,
+      isMet: () => this.leader() !== null,
+      seen: () => this.#living(({ role, term }) => `${role} in term ${term}`),
+    });
+    return this.leader()!;
+  }
+
+  /**
+   * Lets at least this much time pass on the driver's clock. Time passes only while a test waits.
+   * With a background loop, a simulated run would depend on all that the test awaits.
+   */
+  pass(duration: string): Promise<void> {
+    return this.waits.add('pass', this.#pass(duration));
+  }
+
+  async #pass(duration: string): Promise<void> {
+    const ms = parsePositiveDuration('duration', duration);
+    const { running } = this.#parts;
+    let untilMs: number | null = null;
+    await this.#until(`${duration} to pass`, Number.POSITIVE_INFINITY, {
+      isMet: () => running.now() >= (untilMs ??= running.now() + ms),
+      seen: () => 'less',
+    });
+  }
+
+  /**
+   * Plays the run to its end like a scenario (all caught up, or no more progress), stops the
+   * cluster and judges every copy. The cluster cannot be used afterwards.
+   */
+  verify(): Promise<PlayResult> {
+    this.#verified ??= this.#conclude();
+    return this.waits.add('verify', this.#verified);
+  }
+
+  /** Whether the cluster was judged or is being judged. */
+  get isJudged(): boolean {
+    return this.#verified !== null;
+  }
+
+  /** Whether the cluster was judged or closed. */
+  get isOver(): boolean {
+    return this.#verified !== null || this.#closed !== null;
+  }
+
+  /** Stops everything that was started. Repeated calls have no effect. */
+  close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  /** Replays all events so far to a new observer. */
+  retell(observer: ClusterObserver): void {
+    const { plan, driver, faults } = this.#parts;
+    observer.begins(plan, driver, faults);
+    this.events.forEach(observer.event);
+    if (this.#result !== null) observer.ended(this.#result);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #close(): Promise<void> {
+    const { record, running } = this.#parts;
+    try {
+      if (this.#result !== null) return;
+      record.cutShort('the cluster was closed before it was judged');
+      this.#ended(unjudged(this.#parts));
+    } finally {
+      await running[Symbol.asyncDispose]();
+    }
+  }
+
+  #ended(result: PlayResult): PlayResult {
+    this.#result = result;
+    this.#parts.observer?.ended(result);
+    return result;
+  }
+
+  async #conclude(): Promise<PlayResult> {
+    const { record, hasher, replay } = this.#parts;
+    let outcome: Outcome | null = null;
+    try {
+      await this.#open();
+      await this.#parts.run.toItsEnd();
+      outcome = await this.#parts.run.judged(hasher);
+    } catch (error) {
+      if (this.#closed !== null) {
+        const text = 'the cluster was closed while it was judged: await expect(cluster)';
+        throw new LockstepError('usage', `${text}, or verify()`);
+      }
+      record.failed(error);
+    }
+    return this.#ended(resultOf(record, outcome, replay));
+  }
+
+  /** Waits until pending faults are armed, then opens the origin for delivery. */
+  async #open(): Promise<void> {
+    await Promise.all(this.#adding);
+    await this.#parts.run.open();
+  }
+
+  async #until(what: string, withinMs: number, wait: Wait): Promise<void> {
+    try {
+      if (wait.isOpen !== false) await this.#open();
+      await this.#steps(what, withinMs, wait);
+    } catch (error) {
+      // If the cluster was closed or judged during the wait, that explains more than this error.
+      this.#checkRunning();
+      throw error;
+    }
+  }
+
+  async #steps(what: string, withinMs: number, { isMet, seen }: Wait): Promise<void> {
+    const { running, run } = this.#parts;
+    const sinceMs = running.now();
+    while (!isMet()) {
+      this.#checkRunning();
+      if (running.now() - sinceMs > withinMs) {
+        const text = `waited ${formatDuration(withinMs)} for ${what}; last seen ${seen()}`;
+        throw new LockstepError('timeout', text);
+      }
+      await run.step();
+    }
+  }
+
+  #checkRunning(): void {
+    const { record } = this.#parts;
+    if (record.harnessFailed) {
+      const failure = record.reasons(null).find(({ verdict }) => verdict === 'harness');
+      throw new LockstepError('harness', failure!.text);
+    }
+    const over = this.#closed !== null ? 'closed' : this.#verified !== null ? 'judged' : null;
+    if (over !== null) throw new LockstepError('usage', `the cluster was ${over} already`);
+  }
+
+  #living(text: (state: MemberState) => string): string {
+    const texts = this.states()
+      .filter(({ alive }) => alive)
+      .map((state) => `${state.slot} ${text(state)}`);
+    return texts.length === 0 ? 'no living member' : texts.join(', ');
+  }
+}
+
+interface Wait {
+  /** False: does not open the origin. */
+  readonly isOpen?: false;
+  readonly isMet: () => boolean;
+  /** The state seen instead, for the timeout error. */
+  readonly seen: () => string;
+}

@@ -1,0 +1,117 @@
+/**
+ * Tracks the calls that a test started, and finds those that it did not await. A forgotten promise
+ * continues beside the test, and nobody sees its failure. So the code that ends the cluster can
+ * list the forgotten calls here.
+ */
+import { fileURLToPath } from 'node:url';
+import { toErrorData } from '../../base/errors.js';
+import { plain } from '../../base/one-line.js';
+import { checkKeys } from '../../io/usage-errors.js';
+
+export interface WaitOptions {
+  /** A duration of the driver's clock; default 30s. */
+  readonly within?: string;
+}
+
+/** Errors: usage, if there is any other option. */
+export function withinOf(where: string, options: WaitOptions): string | undefined {
+  checkKeys(where, options, ['within']);
+  return options.within;
+}
+
+/** A promise that records whether its outcome was requested: `await` calls `then`. */
+class Wait<T> extends Promise<T> {
+  isAwaited = false;
+
+  /** Promises derived from it are ordinary ones. */
+  static override get [Symbol.species](): PromiseConstructor {
+    return Promise;
+  }
+
+  override then<V = T, E = never>(
+    onValue?: ((value: T) => V | PromiseLike<V>) | null,
+    onError?: ((error: unknown) => E | PromiseLike<E>) | null,
+  ): Promise<V | E> {
+    this.isAwaited = true;
+    return super.then(onValue, onError);
+  }
+
+  /** Prevents an unhandled rejection. The failure is reported elsewhere. */
+  quiet(): void {
+    void super.then(undefined, () => undefined);
+  }
+}
+
+interface Begun {
+  readonly what: string;
+  readonly wait: Wait<unknown>;
+  state: string;
+}
+
+/** The folder of lockstep's own code. */
+const OWN = fileURLToPath(new URL('../..', import.meta.url));
+
+/** The frames of the call that the test made, without those of lockstep. */
+function callFrames(what: string): string {
+  const frames = framesOf(new Error(what)).split('\n');
+  return frames.filter((frame) => !frame.includes(OWN)).join('\n');
+}
+
+export function framesOf({ stack = '' }: { readonly stack?: string }): string {
+  const from = stack.search(/^ +at /m);
+  return from < 0 ? '' : stack.slice(from);
+}
+
+/** Returns the same error with the stack of the call in front of its own. */
+function askedFrom(call: string, error: unknown): unknown {
+  if (!(error instanceof Error) || error.stack?.includes(call) === true) return error;
+  error.stack = `${error.name}: ${error.message}\n${call}\n${framesOf(error)}`;
+  return error;
+}
+
+const WAITING = 'was still waiting when the test ended';
+
+export class Waits {
+  readonly #begun: Begun[] = [];
+  #isReported = false;
+
+  /**
+   * From now on the caller reports forgotten calls, so their failures are not unhandled rejections.
+   */
+  tell(): void {
+    this.#isReported = true;
+  }
+
+  /**
+   * Tracks a call. A failure occurs in a later turn, without the test on the stack. So the error
+   * gets the stack of this call, and a test runner shows the line that made it.
+   *
+   * @param what  the name that the test uses: `caughtUp`
+   */
+  add<T>(what: string, outcome: Promise<T>): Promise<T> {
+    const call = callFrames(what);
+    const wait = new Wait<T>((resolve, reject) => {
+      outcome.then(resolve, (error: unknown) => reject(askedFrom(call, error) as Error));
+    });
+    const begun: Begun = { what, wait, state: WAITING };
+    outcome.then(
+      () => (begun.state = 'was over in time, but nobody waited for it'),
+      (error: unknown) => (begun.state = `failed (${plain(toErrorData(error).message)})`),
+    );
+    if (this.#isReported) wait.quiet();
+    this.#begun.push(begun);
+    return wait;
+  }
+
+  /** Returns one line for each call that was not awaited, in the order of the calls. */
+  forgotten(): string[] {
+    const left = this.#begun.filter(({ wait }) => !wait.isAwaited);
+    return left.map(({ what, state }) => `${what} ${state}: await it`);
+  }
+
+  /** Returns one line for each awaited call that was still pending when the test's time was up. */
+  unfinished(): string[] {
+    const left = this.#begun.filter(({ wait, state }) => wait.isAwaited && state === WAITING);
+    return left.map(({ what }) => `${what} ${WAITING}`);
+  }
+}

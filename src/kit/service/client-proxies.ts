@@ -1,0 +1,90 @@
+/**
+ * The connection of one client to the servers. Each server has a listener, which admits the client
+ * to the account of its test. The client's connections can be counted, cut and reset here.
+ */
+import { disposeAll } from '../../io/closing.js';
+import type { NatsCluster } from '../../nats/servers/cluster.js';
+import { RouteProxy, type Way } from '../../nats/servers/route-proxy.js';
+import { Admission, type User } from './admission.js';
+
+interface Delay {
+  readonly ms: number;
+}
+
+export class Gates implements AsyncDisposable {
+  /** By the name of the server. */
+  readonly #proxies: ReadonlyMap<string, RouteProxy>;
+  /** Functions that end the active cuts. */
+  readonly #holds = new Set<() => void>();
+
+  readonly #delays: Set<Delay>;
+
+  private constructor(proxies: ReadonlyMap<string, RouteProxy>, delays: Set<Delay>) {
+    this.#proxies = proxies;
+    this.#delays = delays;
+  }
+
+  /** @param user  the user for clients without credentials; null: they are not admitted */
+  static async open({ servers }: NatsCluster, user: User | null): Promise<Gates> {
+    const delays = new Set<Delay>();
+    const delayMs = (): number => Math.max(0, ...[...delays].map(({ ms }) => ms));
+    const change = (): Admission => new Admission(user, delayMs);
+    const proxies = new Map<string, RouteProxy>();
+    for (const server of servers) {
+      const portOf = (): number | null => (server.pid === null ? null : server.port);
+      proxies.set(server.name, await RouteProxy.open(portOf, change));
+    }
+    return new Gates(proxies, delays);
+  }
+
+  get urls(): string[] {
+    return [...this.#proxies.values()].map(({ url }) => url);
+  }
+
+  /** The servers to which the client is connected. */
+  get connected(): string[] {
+    return [...this.#proxies].flatMap(([name, { connected }]) => (connected > 0 ? name : []));
+  }
+
+  /**
+   * Holds all data back without closing the connections. Returns a function that ends this.
+   *
+   * @param ways  `there` is what the client sends
+   */
+  hold(ways: readonly Way[]): () => void {
+    const heal = this.#each((proxy) => proxy.hold(ways));
+    this.#holds.add(heal);
+    return () => {
+      this.#holds.delete(heal);
+      heal();
+    };
+  }
+
+  /** Delays what the client sends; the longest delay counts. Returns a function that ends this. */
+  delay(ms: number): () => void {
+    const delay = { ms };
+    this.#delays.add(delay);
+    return () => void this.#delays.delete(delay);
+  }
+
+  /** Drops the data held back for a client that was killed, so that it never arrives. */
+  dropHeld(): void {
+    if (this.#holds.size > 0) this.reject()();
+  }
+
+  /** Resets existing and new connections. Returns a function that ends this. */
+  reject(): () => void {
+    return this.#each((proxy) => proxy.reject());
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await disposeAll(this.#proxies.values());
+  }
+
+  #each(change: (proxy: RouteProxy) => () => void): () => void {
+    const ends = [...this.#proxies.values()].map(change);
+    return () => {
+      for (const end of ends) end();
+    };
+  }
+}

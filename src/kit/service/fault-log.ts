@@ -1,0 +1,112 @@
+/**
+ * Records what happened to the servers and services of a test, and when: faults, starts and ends.
+ * An error then names the nearest fault, and the report of a failed test shows all of it.
+ */
+import { duration } from '../../base/duration-text.js';
+import type { RunEventBody } from '../../run/events.js';
+import type { FaultMark } from '../received/fault-marks.js';
+
+/** For each stream, the last sequence that a consumer had acknowledged. */
+export type Floors = ReadonlyMap<string, number>;
+
+export interface Strike {
+  readonly fault: string;
+  /** The name of a server, service or stream. */
+  readonly on: string;
+  /** Follows the name in errors: ` by 50ms`. */
+  readonly detail?: string;
+}
+
+interface Struck extends Strike {
+  readonly atMs: number;
+  readonly floors: Floors;
+  healedMs: number | null;
+}
+
+/** An event with its time, in milliseconds since the test began. */
+export interface TimedEvent {
+  readonly atMs: number;
+  readonly body: RunEventBody;
+}
+
+type ProcessEvent = Extract<RunEventBody, { readonly kind: 'process' }>;
+
+/** A message, and when the stream received it. */
+interface Stored {
+  readonly seq: number;
+  readonly atMs: number;
+}
+
+const NO_FLOORS: Floors = new Map();
+/** Faults that last until they are healed, at the latest when the test ends. */
+const LASTING: ReadonlySet<string> = new Set(['freeze', 'cut', 'delay', 'loss']);
+
+export class FaultLog {
+  /** When the test began, in milliseconds since 1970. */
+  readonly zeroMs = Date.now();
+  readonly #struck: Struck[] = [];
+  readonly #processes: TimedEvent[] = [];
+
+  /**
+   * @param floors  for a fault of a service: it is located by what the service had processed, not
+   * by what was published
+   */
+  add(strike: Strike, floors: Floors = NO_FLOORS, atMs = Date.now()): void {
+    this.#struck.push({ ...strike, atMs, floors, healedMs: null });
+  }
+
+  /** Ends the faults of this kind. */
+  healed(fault: string, on: string): void {
+    for (const struck of this.#struck) {
+      if (struck.fault === fault && struck.on === on) struck.healedMs ??= Date.now();
+    }
+  }
+
+  /** Records that a server or service started, got ready or ended. */
+  process(event: Omit<ProcessEvent, 'kind'>): void {
+    const atMs = Date.now() - this.zeroMs;
+    this.#processes.push({ atMs, body: { kind: 'process', ...event } });
+  }
+
+  /** One line for each fault, in order. */
+  lines(): string[] {
+    return this.#struck.map((struck) => this.#textOf(struck));
+  }
+
+  /** @param messages  those of the stream, in rising order */
+  marks(stream: string, messages: readonly Stored[]): FaultMark[] {
+    return this.#struck.map((struck) => {
+      const { atMs, floors } = struck;
+      const before = messages.findLast((message) => message.atMs <= atMs);
+      return { text: this.#textOf(struck), seq: floors.get(stream) ?? before?.seq ?? 0 };
+    });
+  }
+
+  /** The last fault that this text names, in milliseconds since the test began; null: none. */
+  timeOfFaultIn(text: string): number | null {
+    const named = this.#struck.findLast((struck) => text.includes(this.#textOf(struck)));
+    return named === undefined ? null : named.atMs - this.zeroMs;
+  }
+
+  /** The first fault between two times since the test began; null: none. */
+  firstBetween(fromMs: number, toMs: number): number | null {
+    const times = this.#struck.map(({ atMs }) => atMs - this.zeroMs);
+    return times.find((ms) => ms >= fromMs && ms <= toMs) ?? null;
+  }
+
+  /** Everything so far, in order. Lasting faults end now if nothing healed them. */
+  events(): TimedEvent[] {
+    const faults = this.#struck.flatMap(({ fault, on, atMs, healedMs }, at): TimedEvent[] => {
+      const common = { kind: 'fault', id: `${at + 1}`, fault, slot: on } as const;
+      const struck = { atMs: atMs - this.zeroMs, body: { ...common, state: 'installed' } } as const;
+      if (!LASTING.has(fault)) return [struck];
+      const endMs = (healedMs ?? Date.now()) - this.zeroMs;
+      return [struck, { atMs: endMs, body: { ...common, state: 'healed' } }];
+    });
+    return [...this.#processes, ...faults].sort((one, other) => one.atMs - other.atMs);
+  }
+
+  #textOf({ fault, on, detail = '', atMs }: Struck): string {
+    return `the ${fault} of ${on}${detail} at ${duration(atMs - this.zeroMs)}`;
+  }
+}

@@ -1,0 +1,55 @@
+/** Ends faults after their time or at the end of the test, whichever comes first. */
+import { toErrorData } from '../../base/errors.js';
+import { parsePositiveDuration } from '../../base/units.js';
+import { checkKeys } from '../../io/usage-errors.js';
+
+export interface Lasting {
+  /** The fault ends after this time. Default: it lasts until the test heals it or ends. */
+  readonly for?: string;
+}
+
+export type Heal = () => void | Promise<void>;
+
+export class Healings {
+  readonly #open = new Map<Heal, NodeJS.Timeout | null>();
+  readonly #going = new Set<Promise<void>>();
+  readonly #problems: string[] = [];
+
+  /** Ends a fault. A second call has no effect. */
+  readonly heal = async (heal: Heal): Promise<void> => {
+    const timer = this.#open.get(heal);
+    if (timer === undefined) return;
+    this.#open.delete(heal);
+    if (timer !== null) clearTimeout(timer);
+    await heal();
+  };
+
+  /**
+   * Called before the fault begins, so that wrong options leave no fault.
+   *
+   * @param heal  a fault that is added again with the same function lasts for its new time
+   * Errors: usage.
+   */
+  add(where: string, options: Lasting, heal: Heal): void {
+    checkKeys(where, options, ['for']);
+    const forMs = options.for === undefined ? null : parsePositiveDuration('for', options.for);
+    clearTimeout(this.#open.get(heal) ?? undefined);
+    const timer = forMs === null ? null : setTimeout(() => this.#start(heal), forMs);
+    this.#open.set(heal, timer);
+  }
+
+  /** Ends all remaining faults and returns the problems that occurred. */
+  async all(): Promise<readonly string[]> {
+    for (const heal of this.#open.keys()) this.#start(heal);
+    await Promise.all(this.#going);
+    return this.#problems;
+  }
+
+  #start(heal: Heal): void {
+    const going = this.heal(heal).catch((error: unknown) => {
+      this.#problems.push(toErrorData(error).message);
+    });
+    this.#going.add(going);
+    void going.then(() => this.#going.delete(going));
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * A function of the user's that runs in a thread, with the controls of a process: it is killed,
+ * stopped and frozen, and its output goes to a log.
+ */
+import { appendFileSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
+import { LockstepError } from '../../base/errors.js';
+import { workerFile, workerFlags } from '../../io/workers.js';
+import { STOP_WITHIN_MS } from '../../nats/servers/owned-process.js';
+import { poll, settlesWithin } from '../../io/waits.js';
+import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
+
+const FREEZING = { withinMs: 10_000, everyMs: 1 };
+
+export class OwnedThread {
+  readonly #worker: Worker;
+  readonly #freeze = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  /** Resolves when the thread has ended. */
+  readonly gone: Promise<void>;
+  #reason: string | null = null;
+  #isEndedByUs = false;
+
+  /** @param log  file to which the output is appended, including the error that ends the thread */
+  constructor(start: Omit<ThreadStart, 'freeze'>, log: string, env: NodeJS.ProcessEnv) {
+    const workerData: ThreadStart = { ...start, freeze: this.#freeze };
+    const write = (text: string | Uint8Array): void => appendFileSync(log, text);
+    write('');
+    this.#worker = new Worker(workerFile('service'), {
+      ...workerFlags(),
+      workerData,
+      env,
+      stdout: true,
+      stderr: true,
+    });
+    for (const output of [this.#worker.stdout, this.#worker.stderr]) output.on('data', write);
+    this.#worker.on('error', (error: unknown) => {
+      write(`${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
+      // The exit follows later, and until then the error could be taken for a text of the service.
+      this.#reason ??= 'ended with code 1';
+    });
+    this.gone = new Promise((resolve) => {
+      this.#worker.once('exit', (code) => {
+        this.#reason ??= `ended with code ${code}`;
+        resolve();
+      });
+    });
+  }
+
+  /** Why the thread ended; null: it runs. */
+  get ended(): string | null {
+    return this.#reason;
+  }
+
+  /** Whether `end` was called while it ran. */
+  get isEndedByUs(): boolean {
+    return this.#isEndedByUs;
+  }
+
+  /**
+   * Stops the thread at its next turn. Its connections stay open. Errors: timeout, if its function
+   * does not return to the event loop.
+   */
+  async freeze(): Promise<void> {
+    Atomics.store(this.#freeze, FREEZE, 1);
+    this.#order('freeze');
+    const isStill = (): boolean => Atomics.load(this.#freeze, FROZEN) !== 0 || this.ended !== null;
+    if (await poll(FREEZING, isStill)) return;
+    this.thaw();
+    const text = 'a thread freezes between two turns of its event loop, and this one is in one';
+    throw new LockstepError('timeout', text);
+  }
+
+  thaw(): void {
+    Atomics.store(this.#freeze, FREEZE, 0);
+    Atomics.notify(this.#freeze, FREEZE);
+  }
+
+  /** Resolves when the thread has ended. If it does not end in time, it is killed. */
+  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    this.#isEndedByUs ||= this.#reason === null;
+    if (signal === 'SIGTERM') {
+      this.thaw();
+      this.#order('stop');
+      await settlesWithin(STOP_WITHIN_MS, this.gone);
+    }
+    await this.#worker.terminate();
+    await this.gone;
+  }
+
+  #order(order: ThreadOrder): void {
+    this.#worker.postMessage(order);
+  }
+}

@@ -1,0 +1,43 @@
+/** The options of a service, and what is wrong with them. */
+import { existsSync } from 'node:fs';
+import { checkKeys, refusal } from '../../io/usage-errors.js';
+import type { Within } from './until.js';
+
+type Variables = Readonly<Record<string, string>>;
+
+export interface ServiceOptions extends Within {
+  /**
+   * Used in errors and for the log's file name. Default: the name of the file that the command
+   * runs.
+   */
+  readonly name?: string;
+  /**
+   * Environment variables in addition to those of the test. NATS_URL contains the URLs of all
+   * servers, separated by commas, unless it is set here.
+   */
+  readonly env?: Variables | ((urls: readonly string[]) => Variables);
+  readonly cwd?: string;
+  /**
+   * When the service is ready: its log contains this text, or the function returns true. Default:
+   * once it is connected to a server.
+   */
+  readonly ready?: string | RegExp | (() => boolean | Promise<boolean>);
+}
+
+/** The name is that of a file, too. */
+const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,99}$/u;
+
+/** Errors: usage. */
+export function checkService(options: ServiceOptions): void {
+  checkKeys('service', options, ['name', 'env', 'cwd', 'ready', 'within']);
+  const { name, cwd, ready } = options;
+  if (name !== undefined && !NAME.test(name)) {
+    throw refusal('service: name', name, 'a name of letters, digits, spaces, dots and dashes');
+  }
+  if (cwd !== undefined && !existsSync(cwd)) {
+    throw refusal('service: cwd', cwd, 'an existing folder');
+  }
+  const isReady =
+    ready instanceof RegExp || ['undefined', 'string', 'function'].includes(typeof ready);
+  if (!isReady) throw refusal('service: ready', ready, 'a text of the log, or a function');
+}

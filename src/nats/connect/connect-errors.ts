@@ -1,0 +1,97 @@
+/**
+ * Explains in one line of our own why there is no connection. The client's own message could repeat
+ * a secret.
+ */
+import { ErrorCode } from 'nats';
+import { LockstepError } from '../../base/errors.js';
+import { plain } from '../../base/one-line.js';
+import { formatDuration } from '../../base/units.js';
+import { tlsOf } from './credentials.js';
+import type { Login } from './login.js';
+import type { Settings } from './settings.js';
+
+/** Usage: the same attempt would fail again. Timeout: the server may be reachable later. */
+type Refusal = readonly [code: 'usage' | 'timeout', text: string];
+
+/** System errors that mean an unreachable network or host. */
+const UNREACHED = ['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'ECONNRESET', 'EPIPE'];
+const LOGINS: Readonly<Record<Exclude<Login['kind'], 'none'>, string>> = {
+  creds: 'a credentials file',
+  nkey: 'an nkey',
+  password: 'a user and a password',
+  jwt: 'a user JWT',
+};
+
+/**
+ * For a first connection.
+ *
+ * @param error  as the client reported it
+ */
+export function refusalOf(error: unknown, settings: Settings): LockstepError {
+  if (error instanceof LockstepError) return error;
+  const [code, text] = refusal(error, settings);
+  return new LockstepError(code, `${settings.servers.join(', ')}: ${text}`);
+}
+
+/** For a login that was accepted before. The error repeats nothing that the user gave. */
+export function revocationOf(code: string, settings: Settings): LockstepError {
+  return new LockstepError('originRefused', refusal({ code }, settings)[1]);
+}
+
+function refusal(error: unknown, settings: Settings): Refusal {
+  const { code } = (error ?? {}) as { readonly code?: unknown };
+  switch (code) {
+    case ErrorCode.AuthorizationViolation:
+    case ErrorCode.BadAuthentication:
+      return ['usage', refusalOfLogin(settings)];
+    case ErrorCode.AuthenticationExpired:
+    case ErrorCode.AccountExpired:
+      return ['usage', 'the credentials have expired'];
+    case ErrorCode.BadCreds:
+      return ['usage', 'the credentials file holds no user and seed'];
+    case ErrorCode.ServerOptionNotAvailable:
+      return ['usage', 'the server does not offer TLS'];
+    case ErrorCode.ConnectionRefused:
+      return ['timeout', 'cannot be reached: connection refused'];
+    case ErrorCode.Timeout:
+    case ErrorCode.ConnectionTimeout:
+      return [
+        'timeout',
+        `no server answered within ${formatDuration(settings.timeoutMs)}${hintOf(settings)}`,
+      ];
+    case 'ENOTFOUND':
+    case 'EAI_AGAIN':
+      return ['timeout', 'cannot be reached: no such host'];
+    default:
+      return refusalByText(error, UNREACHED.includes(String(code)));
+  }
+}
+
+function refusalByText(error: unknown, isUnreached: boolean): Refusal {
+  const why = error instanceof Error ? error.message : 'the connection was closed';
+  if (/\bSSL\b|:ssl3?_/.test(why)) return ['usage', 'the server does not answer in TLS'];
+  if (/self-signed certificate|unable to (verify|get)/.test(why)) {
+    const advice = '--tlsca names an authority to trust';
+    return ['usage', `its certificate is not trusted (${plain(why)}): ${advice}`];
+  }
+  const isClosed = isUnreached || !(error instanceof Error);
+  return [isClosed ? 'timeout' : 'usage', `cannot be reached (${plain(why)})`];
+}
+
+function refusalOfLogin({ login, token }: Settings): string {
+  const sent = [
+    ...(login.kind === 'none' ? [] : [LOGINS[login.kind]]),
+    ...(token === null ? [] : ['a token']),
+  ];
+  return sent.length === 0
+    ? 'the server wants credentials: --creds, --nkey, --user and --password, or a context'
+    : `the server refuses these credentials (${sent.join(' and ')})`;
+}
+
+/**
+ * With TLS 1.3, a server that wants a client certificate disconnects after a successful handshake.
+ */
+function hintOf(settings: Settings): string {
+  const isBare = tlsOf(settings) !== null && settings.tlsCert === null;
+  return isBare ? '; if it wants a certificate of its clients: --tlscert and --tlskey' : '';
+}

@@ -1,0 +1,57 @@
+/**
+ * Places streams on servers that have just met. At first their cluster places none: the leader has
+ * to hear from each server how much room it has, and no monitor page shows whether it did.
+ * Upstream: server.go, nodeInfo.selectable; events.go, sendStatsz, at first every 250 ms and in the
+ * end every 10 s.
+ */
+import { API_ERROR } from '../assumptions.js';
+import { randomUUID } from 'node:crypto';
+import { LockstepError, toErrorData } from '../../base/errors.js';
+import type { Settings } from '../connect/settings.js';
+import { refuseIfEnded } from '../../io/waits.js';
+import { JetStreamAdmin } from './admin.js';
+import { apiErrorOf, isTransient } from './requests.js';
+import { patiently } from './retry.js';
+
+const PLACED_WITHIN_MS = 20_000;
+
+/**
+ * Creates a stream on servers that have just met. A repeated request creates it only once.
+ *
+ * Errors: those of the last request; interrupted.
+ */
+export function placed(make: () => Promise<void>, signal?: AbortSignal): Promise<void> {
+  const ask = (): Promise<void> => {
+    refuseIfEnded(signal);
+    return make();
+  };
+  return patiently(ask, PLACED_WITHIN_MS, mayBePlacedYet);
+}
+
+/**
+ * Waits until a stream with this many replicas can be placed, by creating one and deleting it.
+ *
+ * Errors: harness, with the last answer; interrupted.
+ */
+export async function untilPlaceable(
+  settings: Settings,
+  replicas: number,
+  signal?: AbortSignal,
+): Promise<void> {
+  const name = `LOCKSTEP_${randomUUID()}`;
+  const config = { name, subjects: [name], storage: 'memory', num_replicas: replicas };
+  try {
+    await using admin = await JetStreamAdmin.open(settings);
+    await placed(() => admin.createStream(config), signal);
+    await patiently(() => admin.deleteStream(name));
+  } catch (error) {
+    const { code, message } = toErrorData(error);
+    if (code === 'interrupted') throw error;
+    const text = `no stream of ${replicas} replicas can be created: ${message}`;
+    throw new LockstepError('harness', text);
+  }
+}
+
+function mayBePlacedYet(error: unknown): boolean {
+  return apiErrorOf(error) === API_ERROR.noSuitablePeers || isTransient(error);
+}

@@ -1,0 +1,89 @@
+/**
+ * Whether a fault that waits for traffic struck any. Faults of one kind are used up in order. So a
+ * later fault has struck only if more strikes were counted than the earlier ones take.
+ */
+import type { OriginStrikes } from '../types.js';
+import { factsOf } from '../../scenario/faults/kinds.js';
+import type { FaultAction, FaultPlan } from '../../scenario/types.js';
+
+/** An installed fault, and how often it is known to have struck. */
+export interface Armed {
+  readonly fault: FaultPlan;
+  readonly atMs: number | null;
+  struck: number;
+}
+
+/** How often a fault strikes at most. A fault that strikes by chance has no limit. */
+function timesOf(action: FaultAction): number {
+  if ('times' in action) return action.times;
+  return 'dose' in action && 'times' in action.dose ? action.dose.times : Infinity;
+}
+
+/**
+ * Counts a refused proposal for the first fault with strikes left. Faults by chance that were armed
+ * before it count it, too, since any of them may be the cause.
+ */
+export function refusedBy(armed: readonly Armed[], atMs: number): void {
+  for (const one of inOrder(armed)) {
+    const times = timesOf(one.fault.action);
+    if (one.atMs! > atMs || one.struck >= times) continue;
+    one.struck++;
+    if (times !== Infinity) return;
+  }
+}
+
+/** Counts from elsewhere. A fault that nobody counts is taken to have struck. */
+export interface Counted {
+  readonly strikes?: OriginStrikes | undefined;
+  /** Whether a fault with a duration touched anything; null: not known. */
+  readonly touched?: ((fault: string) => boolean | null) | undefined;
+}
+
+/**
+ * Whether a fault struck. A fault of a kind without `countedBy` strikes as it is installed.
+ *
+ * @param all  every fault of the run
+ */
+export function hasMet(one: Armed, all: readonly Armed[], { strikes, touched }: Counted): boolean {
+  const { id, action } = one.fault;
+  const { countedBy, silences } = factsOf(action.kind);
+  switch (countedBy) {
+    case undefined:
+      return true;
+    case 'member':
+      return one.struck > 0;
+    case 'links':
+      return touched?.(id) ?? true;
+    case 'progress': {
+      if (one.struck === 0) return false;
+      const held = silences ? strikes?.stalls?.[rankOf(one, all)] : null;
+      return held ?? touched?.(id) ?? true;
+    }
+    default:
+      return strikes === undefined || (strikes[countedBy] ?? 0) > takenBefore(one, all);
+  }
+}
+
+/** How many faults of its kind were installed before it. */
+function rankOf(one: Armed, all: readonly Armed[]): number {
+  const { kind } = one.fault.action;
+  return inOrder(all)
+    .filter(({ fault }) => fault.action.kind === kind)
+    .indexOf(one);
+}
+
+/** How many strikes the faults of its kind that were armed before it take first. */
+function takenBefore(one: Armed, all: readonly Armed[]): number {
+  let taken = 0;
+  for (const other of inOrder(all)) {
+    if (other === one) return taken;
+    const { action } = other.fault;
+    const times = timesOf(action);
+    if (action.kind === one.fault.action.kind && times !== Infinity) taken += times;
+  }
+  return taken;
+}
+
+function inOrder(armed: readonly Armed[]): Armed[] {
+  return armed.filter(({ atMs }) => atMs !== null).sort((a, b) => a.atMs! - b.atMs!);
+}

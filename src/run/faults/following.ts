@@ -1,0 +1,36 @@
+/** The due time of a fault that follows another one, given the outcome of the other one. */
+import type { FaultStatus } from '../types.js';
+import type { FaultPlan, Trigger } from '../../scenario/types.js';
+import { holdsMs } from '../../scenario/faults/kinds.js';
+
+/** The known outcome of a fault that another one follows. */
+export interface Followed {
+  readonly fault: FaultPlan;
+  readonly status: FaultStatus | 'waiting';
+  readonly atMs: number | null;
+  readonly overMs: number | null;
+  readonly decidedMs: number | null;
+}
+
+type AfterTrigger = Extract<Trigger, { kind: 'after' }>;
+
+/** The time from which the delay counts; null: there is none, or not yet. */
+export function startedAt({ atMs, decidedMs }: Followed, { settled }: AfterTrigger): number | null {
+  return settled ? decidedMs : atMs;
+}
+
+/**
+ * When a fault that follows another one is due; null: the other one is not installed, or not over.
+ * A delay that reaches beyond the end of the other fault counts on from its real end, since a fault
+ * may end late.
+ */
+export function dueAfter(followed: Followed, trigger: AfterTrigger): number | null {
+  const sinceMs = startedAt(followed, trigger);
+  if (sinceMs === null) return null;
+  const { fault, status, overMs } = followed;
+  const { delayMs, settled } = trigger;
+  const heldMs = holdsMs(fault.action);
+  const isBehind = !settled && heldMs > 0 && delayMs >= heldMs && status === 'installed';
+  if (!isBehind) return sinceMs + delayMs;
+  return overMs === null ? null : Math.max(sinceMs + delayMs, overMs + delayMs - heldMs);
+}

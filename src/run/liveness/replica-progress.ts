@@ -1,0 +1,100 @@
+/**
+ * Tracks how far each replica has come, and what it owes. A replica that holds less than another
+ * one has to catch up. Its time starts when it falls behind or comes back, and again whenever it
+ * stores something. It owes nothing while something keeps it from its work.
+ */
+import type { Slot } from '../../base/member.js';
+import { coveredMs, type Span } from './spans.js';
+
+/** How long a replica was behind and stored nothing. */
+export interface Debt extends Span {
+  readonly slot: Slot;
+  /** Without the time in which the replica was kept from its work. */
+  readonly ms: number;
+  /** The last sequence that the replica held. */
+  readonly last: number;
+  /** The replica has stored nothing since. */
+  readonly isOpen: boolean;
+}
+
+interface Standing {
+  last: number;
+  /** Since when the replica has owed progress; null: it owes none. */
+  sinceMs: number | null;
+  longest: Debt | null;
+}
+
+export class Standings {
+  readonly #living = new Map<Slot, Standing>();
+  readonly #ended: Debt[] = [];
+  readonly #heldTimes: (slot: Slot) => readonly Span[];
+  #highest = 0;
+
+  /** @param heldTimes  when a replica was kept from its work */
+  constructor(slots: readonly Slot[], heldTimes: (slot: Slot) => readonly Span[]) {
+    this.#heldTimes = heldTimes;
+    for (const slot of slots) this.#living.set(slot, { last: 0, sinceMs: null, longest: null });
+  }
+
+  /** The highest sequence that the replica has reached since it last started. */
+  lastOf(slot: Slot): number {
+    return this.#living.get(slot)?.last ?? 0;
+  }
+
+  isReached(last: number): boolean {
+    return [...this.#living.values()].some((standing) => standing.last >= last);
+  }
+
+  progress(slot: Slot, atMs: number, last: number): void {
+    const standing = this.#living.get(slot);
+    if (standing === undefined || last <= standing.last) return;
+    this.#settle(slot, standing, atMs);
+    standing.last = last;
+    standing.sinceMs = last < this.#highest ? atMs : null;
+    if (last <= this.#highest) return;
+    this.#highest = last;
+    for (const other of this.#living.values()) if (other.last < last) other.sinceMs ??= atMs;
+  }
+
+  ended(slot: Slot, atMs: number): void {
+    const standing = this.#living.get(slot);
+    if (standing === undefined) return;
+    this.#settle(slot, standing, atMs);
+    if (standing.longest !== null) this.#ended.push(standing.longest);
+    this.#living.delete(slot);
+  }
+
+  /** The replica starts again with the content of its journal. */
+  returned(slot: Slot, atMs: number): void {
+    const sinceMs = this.#highest > 0 ? atMs : null;
+    this.#living.set(slot, { last: 0, sinceMs, longest: null });
+  }
+
+  /** The progress that living replicas owe now. */
+  open(nowMs: number): Debt[] {
+    return [...this.#living].flatMap(([slot, standing]) => {
+      const debt = this.#debt(slot, standing, nowMs);
+      return debt === null ? [] : { ...debt, isOpen: true };
+    });
+  }
+
+  /** The longest debt of each life of each replica, and the debts that are still open. */
+  longest(nowMs: number): Debt[] {
+    const settled = [...this.#living.values()].flatMap(({ longest }) => longest ?? []);
+    return [...this.#ended, ...settled, ...this.open(nowMs)];
+  }
+
+  #settle(slot: Slot, standing: Standing, atMs: number): void {
+    const mostMs = standing.longest?.ms ?? 0;
+    if (standing.sinceMs === null || atMs - standing.sinceMs <= mostMs) return;
+    const debt = this.#debt(slot, standing, atMs);
+    if (debt !== null && debt.ms > mostMs) standing.longest = debt;
+  }
+
+  #debt(slot: Slot, { last, sinceMs }: Standing, toMs: number): Debt | null {
+    if (sinceMs === null) return null;
+    const time = { fromMs: sinceMs, toMs };
+    const ms = toMs - sinceMs - coveredMs(time, this.#heldTimes(slot));
+    return { slot, last, ms, isOpen: false, ...time };
+  }
+}

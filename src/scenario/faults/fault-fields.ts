@@ -1,0 +1,49 @@
+/**
+ * The schemas of a fault's value and parameters. They stand apart from the rows of the kinds, which
+ * every replica's thread loads: zod would double the time of its start.
+ */
+import * as z from 'zod';
+import { chance, count, duration, durations, line, text } from '../fields.js';
+import { ANSWER_FAULTS, DELIVERY_FAULTS, FALSEHOODS } from './corruptions.js';
+
+/** Values after a kind that name neither a member nor links. */
+export const VALUES = {
+  answerFault: z.enum(ANSWER_FAULTS),
+  deliveryFault: z.enum(DELIVERY_FAULTS),
+  sequences: z.union([z.number(), text], 'sequences such as 200..300, or next:50'),
+  sequence: z.union([z.number(), line], 'a sequence, or next:N'),
+  count,
+} as const;
+
+/**
+ * Each parameter with its meaning. The rows of the kinds list who takes it, and its default there.
+ */
+export const PARAMETERS = {
+  to: text.describe('who leads next'),
+  for: duration.describe('how long it lasts'),
+  by: duration.describe('by how much'),
+  factor: z.union([z.number(), line], 'a factor').describe('how many times as fast'),
+  restartAfter: duration.describe(
+    'back from its journal this long after its end; default: it stays down',
+  ),
+  entries: count.describe('how many may be proposed and not applied'),
+  times: count.describe('how many proposals, requests or deliveries; or else: rate'),
+  rate: chance.describe('by this chance for a while, instead of times'),
+  code: z.enum(['overrun', 'writeFailed']).describe('the error'),
+  between: z
+    .enum(['peers', 'origin', 'all'])
+    .describe('links to other members, to the origin, or both'),
+  way: z.enum(['both', 'in', 'out']).describe('what it sends, what it is sent, or both'),
+  says: z.enum(FALSEHOODS).describe('the false claim about it'),
+  latency: durations.describe('how much later, or from 1ms..20ms'),
+  loss: chance.describe('chance of a message to get lost'),
+  duplicate: chance.describe('chance to come twice'),
+  reorder: chance.describe('chance to be overtaken'),
+} as const satisfies Readonly<Record<string, z.ZodType>>;
+
+export type Parameter = keyof typeof PARAMETERS;
+
+/** The parameters of one fault as written. */
+export type ParameterTexts = {
+  readonly [P in Parameter]?: z.infer<(typeof PARAMETERS)[P]> | undefined;
+};

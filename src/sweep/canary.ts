@@ -1,0 +1,50 @@
+/**
+ * Plays seeds again with a known fault, to show whether a sweep still finds anything: one bit of
+ * the origin's last message is changed on its way. Every replica stores it, no invariant is broken,
+ * and only the comparison with the origin at the end can notice.
+ */
+import type { Hasher } from '../base/hasher.js';
+import { withoutDemands } from '../run/required-faults.js';
+import { play } from '../run/play.js';
+import type { SeedReport } from './summary.js';
+import { simDriverWith } from '../drivers/sim/driver.js';
+import { playHealed } from '../drivers/sim/healed/run.js';
+import { drawnPlan, playSeed, type SweepSubject } from './seeds.js';
+import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
+
+/** One seed in this many, from the first one on. */
+export const PLANTED_EVERY = 100;
+
+/** Returns the report, and whether the fault was found if the seed is one of those. */
+export async function withPlanted(
+  subject: SweepSubject,
+  report: SeedReport,
+  hasher: Hasher,
+): Promise<SeedReport> {
+  const { seed } = report;
+  if (subject.plantedFrom === undefined) return report;
+  if ((seed - subject.plantedFrom) % PLANTED_EVERY !== 0) return report;
+  // Beyond quorum, no replica owes the last message.
+  const owing = subject.kind === 'drawn' ? { ...subject, beyondQuorum: false } : subject;
+  const isSame = subject.kind === 'scenario' || subject.beyondQuorum !== true;
+  if (!owesLast(isSame ? report : await playSeed(owing, seed, hasher))) return report;
+  return { ...report, planted: (await isFound(owing, seed, hasher)) ? 'found' : 'missed' };
+}
+
+/** Whether the run ended with every message of the origin in the replicas that are judged. */
+function owesLast({ failure, cells }: SeedReport): boolean {
+  const endsElsewhere = (cell: string): boolean =>
+    cell.startsWith('excused: ') || /recreate$/i.test(cell);
+  return failure === null && !Object.keys(cells).some(endsElsewhere);
+}
+
+async function isFound(subject: SweepSubject, seed: number, hasher: Hasher): Promise<boolean> {
+  if (subject.kind === 'drawn') {
+    const plan = drawnPlan(drawSwarm(seed, subject));
+    const { failure } = (await playHealed(plan, { hasher, planted: true })).report;
+    return failure?.property.startsWith('mirror: ') === true;
+  }
+  const driver = simDriverWith({ hasher, planted: true });
+  const plan = withoutDemands({ ...subject.plan, seed });
+  return (await play(plan, { driver, hasher, replay: '' })).differences.length > 0;
+}

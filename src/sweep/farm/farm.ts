@@ -1,0 +1,57 @@
+/** Plays new seeds until the time is up, here or on the workers of a board. */
+import { playSweep, type SweepEnding, type SweepRequest } from '../run.js';
+import type { WorkBoard } from './work-queue.js';
+import type { SweepEnd, SweepSummary } from '../summary.js';
+import { FarmedSweep } from './sweep.js';
+import type { FarmTally } from './tally.js';
+
+/** Seeds of the first round. A later one takes about as long as this, in milliseconds. */
+const FIRST_ROUND = 200;
+const ROUND_MS = 60_000;
+/** Seeds of the largest round. */
+const ROUND_MAX = 1_000_000;
+
+/** @param board  null: the seeds are played here */
+export function playFarm(
+  request: SweepRequest,
+  tally: FarmTally,
+  board: WorkBoard | null,
+  ending: SweepEnding,
+): Promise<SweepSummary> {
+  const until = { ...ending, keepGoing: true };
+  if (board === null) return playSweep(request, tally, until);
+  return playRounds(request, tally, board, until);
+}
+
+/** A round is a sweep of its own on the board, and leaves nothing there. */
+async function playRounds(
+  { asked, subject }: SweepRequest,
+  tally: FarmTally,
+  board: WorkBoard,
+  ending: SweepEnding,
+): Promise<SweepSummary> {
+  const startedAt = performance.now();
+  const timeUp = AbortSignal.timeout(asked.timeLimitMs!);
+  const signal = AbortSignal.any([timeUp, ...(ending.signal === undefined ? [] : [ending.signal])]);
+  let left = asked.seeds ?? Infinity;
+  let next = asked.first;
+  let seeds = Math.min(left, FIRST_ROUND);
+  while (seeds > 0 && !signal.aborted) {
+    const beganAt = performance.now();
+    const job = { subject, asked: { ...asked, first: next, seeds, timeLimitMs: null } };
+    const round = new FarmedSweep(job, board, signal);
+    await round.play(tally, ending);
+    try {
+      await round.remove();
+    } catch (error) {
+      // After a signal there is little time to remove the round. The server does it in 30 days.
+      if (ending.signal?.aborted !== true) throw error;
+    }
+    left -= seeds;
+    next += seeds;
+    const perMs = seeds / (performance.now() - beganAt);
+    seeds = Math.min(left, ROUND_MAX, Math.max(FIRST_ROUND, Math.round(perMs * ROUND_MS)));
+  }
+  const ended: SweepEnd = !signal.aborted ? 'seeds' : timeUp.aborted ? 'timeLimit' : 'signal';
+  return tally.summary(performance.now() - startedAt, ended, asked);
+}

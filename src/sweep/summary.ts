@@ -1,0 +1,208 @@
+/**
+ * The results of many seeds: the report of one seed, and the summary of all. Plain data, so that it
+ * crosses threads and files. A summary states what was asked for, so that shards can be merged and
+ * a reader sees what the verdict rests on.
+ */
+import { tenths } from '../base/duration-text.js';
+import { judgeGates, type Cells, type Gate } from './coverage.js';
+import { decide } from '../run/decide.js';
+import { SweptFaults, unmetFaults, type SeedFault, type SweptFault } from './swept-faults.js';
+import type { Reason, Verdict } from '../run/types.js';
+
+/** Why a seed failed. `property` is an invariant's name, `mirror: …`, `catch-up`, … */
+export interface SeedFailure {
+  readonly verdict: Exclude<Verdict, 'held'>;
+  readonly property: string;
+  readonly text: string;
+}
+
+export interface SeedReport {
+  readonly seed: number;
+  /** Null: held. */
+  readonly failure: SeedFailure | null;
+  readonly simulatedMs: number;
+  /** How often each coverage cell was hit, by name. */
+  readonly cells: Cells;
+  /** The faults that the sweep demands; not given: none. */
+  readonly faults?: readonly SeedFault[];
+  /** Whether a known fault was found. Not given: none was planted. */
+  readonly planted?: 'found' | 'missed';
+}
+
+/** The settings of a sweep. Shards of one sweep agree in everything but `shard`. */
+export interface SweepAsked {
+  readonly version: string;
+  /** The file as it was given; null: drawn runs. */
+  readonly scenario: string | null;
+  readonly conditions: 'calm' | 'drawn';
+  /** The server whose constants a scenario is played with; not given: lockstep's own. */
+  readonly timing?: string;
+  readonly beyondQuorum: boolean;
+  /** The focus of drawn runs; null: each run draws its own. */
+  readonly focus: string | null;
+  readonly checkDeterminism: boolean;
+  readonly first: number;
+  /** Null: no limit, something else ends the sweep. */
+  readonly seeds: number | null;
+  /** The sweep ends after this many seeds without a new coverage cell. */
+  readonly untilPlateau: number | null;
+  readonly timeLimitMs: number | null;
+  /** Coverage cells that the sweep has to hit. */
+  readonly mustHit: readonly string[];
+  /** `3/16`: positions 3, 19, 35, … of the seeds; null: all of them. */
+  readonly shard: string | null;
+}
+
+/** Why a sweep ended. */
+export type SweepEnd = 'seeds' | 'plateau' | 'timeLimit' | 'failure' | 'signal';
+
+export interface FailedSeed extends SeedFailure {
+  readonly seed: number;
+  readonly replay: string;
+}
+
+export interface SweepSummary {
+  readonly schema: 1;
+  readonly verdict: Verdict;
+  /** How many seeds were played to their end. */
+  readonly seeds: number;
+  readonly failed: readonly FailedSeed[];
+  readonly seedsPerSecond: number;
+  readonly simulatedSeconds: number;
+  readonly wallSeconds: number;
+  readonly timesRealTime: number;
+  readonly coverage: Cells;
+  /** The results of `asked.mustHit`, in the same order. */
+  readonly gates: readonly Gate[];
+  /** The faults of a scenario without `expect.covered`; not given: there are none. */
+  readonly faults?: readonly SweptFault[];
+  readonly ended: SweepEnd;
+  readonly asked: SweepAsked;
+  /** The shards of a merged summary, in order. */
+  readonly shards?: readonly ShardSummary[];
+  /** Measured on request: the same seeds on one core, then on all. */
+  readonly scaling?: readonly { readonly cores: number; readonly seedsPerSecond: number }[];
+}
+
+export type ShardSummary = Pick<SweepSummary, 'verdict' | 'seeds' | 'ended' | 'wallSeconds'> & {
+  readonly shard: string;
+};
+
+/** Only a finding ends a sweep that stops early; a seed that showed nothing does not. */
+export function isFinding({ verdict }: SeedFailure): boolean {
+  return verdict === 'violated' || verdict === 'stalled' || verdict === 'harness';
+}
+
+type SweepDemands = Pick<SweepSummary, 'ended' | 'asked' | 'gates' | 'faults'>;
+
+/** Adds up the reports of a sweep. */
+export class SweepTally {
+  readonly #replayOf: (seed: number) => string;
+  readonly #failed: FailedSeed[] = [];
+  readonly #cells = new Map<string, number>();
+  readonly #faults = new SweptFaults();
+  #seeds = 0;
+  #simulatedMs = 0;
+  #withoutNewCell = 0;
+
+  /** @param replayOf  the command that replays a seed */
+  constructor(replayOf: (seed: number) => string) {
+    this.#replayOf = replayOf;
+  }
+
+  get seeds(): number {
+    return this.#seeds;
+  }
+
+  get failed(): readonly FailedSeed[] {
+    return this.#failed;
+  }
+
+  get cells(): number {
+    return this.#cells.size;
+  }
+
+  get simulatedMs(): number {
+    return this.#simulatedMs;
+  }
+
+  /** How many seeds have passed since the last new coverage cell. */
+  get withoutNewCell(): number {
+    return this.#withoutNewCell;
+  }
+
+  add({ seed, failure, simulatedMs, cells, faults = [] }: SeedReport): void {
+    this.#seeds++;
+    this.#simulatedMs += simulatedMs;
+    if (failure !== null) this.#failed.push({ seed, ...failure, replay: this.#replayOf(seed) });
+    this.#faults.add(faults);
+    const known = this.#cells.size;
+    addCells(this.#cells, cells);
+    this.#withoutNewCell = this.#cells.size > known ? 0 : this.#withoutNewCell + 1;
+  }
+
+  summary(wallMs: number, ended: SweepEnd, asked: SweepAsked): SweepSummary {
+    const coverage = sortedCells(this.#cells);
+    const gates = judgeGates(asked.mustHit, coverage);
+    const faults = this.#faults.list();
+    return {
+      schema: 1,
+      verdict: verdictOf(this.#failed, this.#seeds, { ended, asked, gates, faults }),
+      seeds: this.#seeds,
+      failed: this.#failed,
+      ...ratesOf(this.#seeds, this.#simulatedMs, wallMs),
+      coverage,
+      gates,
+      ...(faults.length === 0 ? {} : { faults }),
+      ended,
+      asked,
+    };
+  }
+}
+
+/**
+ * A time limit ends a sweep as planned only if nothing else was asked for: then the seeds that fit
+ * are enough. Otherwise a finding may be in a seed that was not played. A shard is not judged by
+ * gates and faults: another shard may have hit what this one missed.
+ */
+function verdictOf(
+  failed: readonly SeedFailure[],
+  seeds: number,
+  { ended, asked, gates, faults }: Required<SweepDemands>,
+): Verdict {
+  const limitWasAim = asked.seeds === null && asked.untilPlateau === null;
+  const early = ended === 'signal' || (ended === 'timeLimit' && !limitWasAim);
+  const isEnough = !early && seeds > 0;
+  return decide([
+    ...failed,
+    ...(isEnough ? [] : [{ verdict: 'inconclusive', text: 'ended early' } as const]),
+    ...(asked.shard === null ? [...missedGates(gates), ...unmetFaults(faults)] : []),
+  ]);
+}
+
+export function missedGates(gates: readonly Gate[]): Reason[] {
+  const missed = gates.filter(({ times }) => times === 0);
+  return missed.map(({ mustHit }) => ({ verdict: 'uncovered', text: mustHit }));
+}
+
+/** Adds the cells of one seed or shard to the sum. */
+export function addCells(sum: Map<string, number>, cells: Cells): void {
+  for (const [cell, count] of Object.entries(cells)) sum.set(cell, (sum.get(cell) ?? 0) + count);
+}
+
+export function sortedCells(cells: ReadonlyMap<string, number>): Record<string, number> {
+  return Object.fromEntries([...cells].sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+export function ratesOf(
+  seeds: number,
+  simulatedMs: number,
+  wallMs: number,
+): Pick<SweepSummary, 'seedsPerSecond' | 'simulatedSeconds' | 'wallSeconds' | 'timesRealTime'> {
+  return {
+    seedsPerSecond: tenths((seeds * 1_000) / wallMs),
+    simulatedSeconds: tenths(simulatedMs / 1_000),
+    wallSeconds: tenths(wallMs / 1_000),
+    timesRealTime: tenths(simulatedMs / wallMs),
+  };
+}
