@@ -2,12 +2,12 @@
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
-import { OwnSite } from '../drivers/nats/managed-cluster.js';
+import { ManagedCluster } from '../drivers/nats/managed-cluster.js';
 import { findServer } from '../nats/servers/server.js';
 import type { Site } from '../drivers/nats/deployment.js';
 import { measureStreams, type StreamRates, type StreamWork } from '../drivers/nats/stream-rates.js';
 import { StreamTimes } from '../drivers/nats/stream-times.js';
-import { TheirSite, type TheirCluster } from '../drivers/nats/external-cluster.js';
+import { ExternalCluster, type TheirCluster } from '../drivers/nats/external-cluster.js';
 import { grouped } from '../base/text.js';
 import { commitFigures, COMMITS_A_SECOND, COMMITS_FOR_S, commitValues } from './measurements.js';
 import { builtIn } from './plan.js';
@@ -22,7 +22,7 @@ export interface Servers {
 
 export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
   return {
-    open: (signal) => OwnSite.start({ binary: findServer(process.env)!, replicas, signal }),
+    open: (signal) => ManagedCluster.start({ binary: findServer(process.env)!, replicas, signal }),
     rate: null,
     isTheirs: false,
   };
@@ -43,7 +43,7 @@ export function theirServers(their: TheirCluster, work: Work, rate: number | nul
     faults,
     origin: { synthetic: { messages, size } },
   });
-  return { open: () => TheirSite.open(their, plan), rate, isTheirs: true };
+  return { open: () => ExternalCluster.open(their, plan), rate, isTheirs: true };
 }
 
 const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: string]>> = {

@@ -5,7 +5,7 @@
 import { EVENTS_FILE, pageFileOf } from '../io/layout.js';
 import type { OutputFolder } from '../io/output-folder.js';
 import { renderPage } from './html/document.js';
-import { StoryTeller } from './html/report-builder.js';
+import { ReportBuilder } from './html/report-builder.js';
 import type { ClusterEvent } from '../run/driver.js';
 import type { PlayResult } from '../run/play.js';
 import type { DriverName, Plan } from '../scenario/types.js';
@@ -58,7 +58,7 @@ export function drawnEnd(
 
 export class EventLog {
   readonly folder: OutputFolder;
-  readonly #teller = new StoryTeller();
+  readonly #teller = new ReportBuilder();
   readonly #name: string;
   readonly #run: LoggedRun;
   #isBegun = false;

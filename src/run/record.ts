@@ -10,7 +10,7 @@ import { Tally } from './tally.js';
 import { Timeline, type RunTimeline } from './timeline.js';
 import type { FaultSummary, LedgerReport, Reason, RunSummary, Verdict } from './types.js';
 import type { ClusterEvent, Driver, FaultEvent, Healed, RunningCluster } from './driver.js';
-import { FaultBook } from './faults/tracker.js';
+import { FaultTracker } from './faults/tracker.js';
 import { Liveness } from './liveness/liveness.js';
 import type { FaultPlan, Plan } from '../scenario/types.js';
 
@@ -28,7 +28,7 @@ interface Condition {
 
 export class RunRecord {
   ledger: LedgerReport | null = null;
-  readonly faults: FaultBook;
+  readonly faults: FaultTracker;
   readonly liveness: Liveness;
   readonly #plan: Plan;
   readonly #driver: Driver;
@@ -55,7 +55,7 @@ export class RunRecord {
     this.#plan = plan;
     this.#driver = driver;
     this.#tally = new Tally(driver.unseen);
-    this.faults = new FaultBook(plan, driver);
+    this.faults = new FaultTracker(plan, driver);
     this.liveness = new Liveness(plan, this.stallAtMostMs, () => this.faults.silences());
   }
 

@@ -7,7 +7,7 @@
 import { budgetOf } from '../nats/budgets.js';
 import { takesNoReader } from '../nats/jetstream/requests.js';
 import { consumerName, type JetStreamApi } from '../nats/jetstream/api.js';
-import { patiently } from '../nats/jetstream/retry.js';
+import { withRetries } from '../nats/jetstream/retry.js';
 import type { BacklogReport, BacklogStatus } from './result.js';
 import { Selection } from './selection.js';
 import type { StreamFacts } from './stream-facts.js';
@@ -86,7 +86,7 @@ export async function pendingOnSubjects(
   // Nobody subscribes to this subject, so nothing is delivered.
   const deliverSubject = `_lockstep.${name}`;
   const request = { name, deliverSubject, startSeq: seq, subjects };
-  const { pending } = await patiently(() =>
+  const { pending } = await withRetries(() =>
     api.createConsumer(stream, { ...request, heartbeatMs: 1_000, inactiveMs: 5_000 }),
   );
   await api.deleteConsumer(stream, name).catch(() => undefined);
@@ -100,7 +100,7 @@ async function pendingByRequest(
   subjects: readonly string[],
 ): Promise<number | null> {
   for (const subject of subjects.length === 0 ? ['>'] : subjects) {
-    if ((await patiently(() => api.messageFrom(stream, seq, subject))) !== null) return null;
+    if ((await withRetries(() => api.messageFrom(stream, seq, subject))) !== null) return null;
   }
   return 0;
 }

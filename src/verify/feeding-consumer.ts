@@ -8,7 +8,7 @@ import { objectOf, textOf, type Json } from '../base/json.js';
 import { SEQ_MAX } from '../base/limits.js';
 import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { nanosecondsOf } from '../nats/jetstream/descriptions.js';
-import { patiently } from '../nats/jetstream/retry.js';
+import { withRetries } from '../nats/jetstream/retry.js';
 import type { MirrorSource, StreamFacts } from './stream-facts.js';
 
 /** Returns the mirror with the rules of its consumer. Errors: timeout. */
@@ -20,7 +20,7 @@ export async function withConsumerRules(
   const name = source?.consumer?.name;
   if (source === null || name === undefined) return mirror;
   try {
-    const info = await patiently(() => origin.consumerInfo(source.name, name));
+    const info = await withRetries(() => origin.consumerInfo(source.name, name));
     return { ...mirror, mirror: { ...source, ...rulesOf(info) } };
   } catch (error) {
     const { code, message } = toErrorData(error);

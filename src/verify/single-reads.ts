@@ -5,7 +5,7 @@
  */
 import { contentSize } from '../nats/jetstream/batches.js';
 import { ByteRate } from '../nats/jetstream/byte-rate.js';
-import { patiently } from '../nats/jetstream/retry.js';
+import { withRetries } from '../nats/jetstream/retry.js';
 import type { SeqRange, StoredMessage } from '../core/stream/types.js';
 import { span, type Ranges } from '../core/stream/ranges.js';
 import type { MirrorComparison } from './comparison.js';
@@ -46,7 +46,7 @@ export function messagesAt(
 ): Promise<(StoredMessage | null)[]> {
   const { access, stream } = sides[side];
   const asked = seqs.map(async (seq) => {
-    const message = await patiently(() => access.api.messageAt(stream, seq));
+    const message = await withRetries(() => access.api.messageAt(stream, seq));
     if (message === null) return null;
     load.messages++;
     load.bytes += contentSize(message);

@@ -5,7 +5,7 @@
  * message backwards.
  */
 import { getOrInsert } from '../base/collections.js';
-import { patiently } from '../nats/jetstream/retry.js';
+import { withRetries } from '../nats/jetstream/retry.js';
 import type { StoredMessage } from '../core/stream/types.js';
 import { pendingOnSubjects } from './backlog.js';
 import { isAskable } from './record-compare.js';
@@ -79,7 +79,7 @@ async function isSuperseded(
   let last = seq;
   for (let later = 0; later < limit; later++) {
     const next = last + 1;
-    const found = await patiently(() => api.messageFrom(stream, next, subject));
+    const found = await withRetries(() => api.messageFrom(stream, next, subject));
     if (found === null) return false;
     last = found.seq;
   }

@@ -6,7 +6,7 @@ import { FileJournal } from '../../src/core/journal/file-journal.js';
 import { MemoryJournal } from '../../src/core/journal/memory-journal.js';
 import { SYNC_MODES, type Completed, type Journal } from '../../src/core/journal/types.js';
 import type { Batch, Entry, Persist, RaftJournal, Stretch } from '../../src/core/raft/types.js';
-import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { EventQueue } from '../../src/drivers/sim/event-queue.js';
 import { MemoryDisk } from '../../src/drivers/sim/disk.js';
 import { entry, folder, write } from './stage.js';
 
@@ -34,7 +34,7 @@ function inMemory(): Kept {
 }
 
 function simulated(): Kept {
-  const agenda = new Agenda();
+  const agenda = new EventQueue();
   const disk = new MemoryDisk(agenda, createPrng(1), { writeMinUs: 10, writeMaxUs: 500 }, hasher);
   return {
     start: (completed) => {

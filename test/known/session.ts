@@ -34,7 +34,7 @@ export class Session implements AsyncDisposable {
 
   /** A request that may come while a leader is missing; asked again until one answers. */
   async ask(subject: string, body: Json = {}): Promise<Json> {
-    return patiently(PASSING, () => this.#askOnce(subject, body));
+    return withRetries(PASSING, () => this.#askOnce(subject, body));
   }
 
   /** A file stream of one replica that takes `name.>`, unless the configuration says otherwise. */
@@ -82,7 +82,7 @@ export class Session implements AsyncDisposable {
   async fillThroughElection(subject: string, count: number): Promise<void> {
     for (const message of numbered(subject, count)) {
       const named = { ...message, headers: { 'Nats-Msg-Id': randomUUID() } };
-      await patiently(PASSING, () => this.#publishOne(named, ANSWER_WITHIN_MS));
+      await withRetries(PASSING, () => this.#publishOne(named, ANSWER_WITHIN_MS));
     }
   }
 
@@ -133,14 +133,14 @@ export class Session implements AsyncDisposable {
     timeout = TRY_FOR_MS,
   ): Promise<Json> {
     const options = { timeout, ...(given === undefined ? {} : { headers: of(given) }) };
-    return patiently(NOBODY, async () => {
+    return withRetries(NOBODY, async () => {
       const answer = await this.#connection.request(subject, payload, options);
       return checked(subject, answer.json<Json>());
     });
   }
 }
 
-async function patiently<T>(passing: RegExp, once: () => Promise<T>): Promise<T> {
+async function withRetries<T>(passing: RegExp, once: () => Promise<T>): Promise<T> {
   const lastTry = performance.now() + TRY_FOR_MS;
   for (;;) {
     try {

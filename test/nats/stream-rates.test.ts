@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { OwnSite } from '../../src/drivers/nats/managed-cluster.js';
+import { ManagedCluster } from '../../src/drivers/nats/managed-cluster.js';
 import { findServer } from '../../src/nats/servers/server.js';
 import { measureStreams } from '../../src/drivers/nats/stream-rates.js';
 import { onServer } from './stage.js';
 
 onServer('stream rates', () => {
   it('everything is published, mirrored and read, and no server is left', async () => {
-    const site = await OwnSite.start({ binary: findServer(process.env)!, replicas: 1 });
+    const site = await ManagedCluster.start({ binary: findServer(process.env)!, replicas: 1 });
     const { signal } = new AbortController();
     const work = { messages: 2_000, size: 16, replicas: 1, rate: null, isRead: true };
     const rates = await measureStreams(site, work, signal);
@@ -15,7 +15,7 @@ onServer('stream rates', () => {
   });
 
   it('a signal ends it, and no server is left', async () => {
-    const site = await OwnSite.start({ binary: findServer(process.env)!, replicas: 1 });
+    const site = await ManagedCluster.start({ binary: findServer(process.env)!, replicas: 1 });
     const signals = new AbortController();
     const work = { messages: 100_000, size: 16, replicas: 1, rate: 100, isRead: false };
     const measuring = measureStreams(site, work, signals.signal);

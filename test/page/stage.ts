@@ -1,5 +1,5 @@
 /** Events of runs as files have them, and the story that they tell. */
-import { StoryTeller } from '../../src/report/html/report-builder.js';
+import { ReportBuilder } from '../../src/report/html/report-builder.js';
 import type { Story } from '../../src/report/html/types.js';
 
 export type Event = Readonly<Record<string, unknown>>;
@@ -9,7 +9,7 @@ export const at = (ms: number, kind: string, fields: Event = {}): Event => {
 };
 
 export function storyOf(events: readonly Event[]): Story {
-  const teller = new StoryTeller();
+  const teller = new ReportBuilder();
   for (const event of events) teller.take(event);
   return teller.story();
 }

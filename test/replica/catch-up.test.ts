@@ -4,7 +4,7 @@ import { loadHasher } from '../../src/base/hasher.js';
 import { createPrng } from '../../src/base/prng.js';
 import type { Message, RaftJournal } from '../../src/core/raft/types.js';
 import { Replica } from '../../src/core/replica/replica.js';
-import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { EventQueue } from '../../src/drivers/sim/event-queue.js';
 import { MemoryDisk } from '../../src/drivers/sim/disk.js';
 import { Stage, synthetic, type StageMember } from './stage.js';
 
@@ -117,7 +117,7 @@ describe('replica: catch-up', () => {
 describe('replica: start from a cut', () => {
   /** The journal that a member's writes leave. */
   function journalOf({ writes }: StageMember): RaftJournal {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     const disk = new MemoryDisk(agenda, createPrng(1), { writeMinUs: 1, writeMaxUs: 1 }, hasher);
     for (const write of writes) disk.write(write, agenda.nowUs, () => undefined);
     agenda.runUntil(1e9);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Role } from '../../src/core/raft/types.js';
 import type { ReplicaView } from '../../src/core/replica/types.js';
-import { Arms, armsOf, stateText } from '../../src/run/faults/state-triggers.js';
+import { StateTriggers, armsOf, stateText } from '../../src/run/faults/state-triggers.js';
 import { FaultBudget } from '../../src/run/faults/budget.js';
 import type { FaultPlan, StateTrigger, Target } from '../../src/scenario/types.js';
 
@@ -23,8 +23,12 @@ function budgetOf(faults: readonly FaultPlan[]): FaultBudget {
   return new FaultBudget(new Int32Array(FaultBudget.wordsFor(faults.length)), false);
 }
 
-function armed(faults: readonly FaultPlan[], who: string, budget = budgetOf(faults)): Arms {
-  return new Arms(armsOf(faults), who, budget);
+function armed(
+  faults: readonly FaultPlan[],
+  who: string,
+  budget = budgetOf(faults),
+): StateTriggers {
+  return new StateTriggers(armsOf(faults), who, budget);
 }
 
 interface Seen {
@@ -53,7 +57,7 @@ function serving(seen: Seen): ReplicaView {
 }
 
 /** Ids of what is due one after the other until nothing is. */
-function dueAt(arms: Arms, seen: ReplicaView): string[] {
+function dueAt(arms: StateTriggers, seen: ReplicaView): string[] {
   const ids: string[] = [];
   for (let arm = arms.due(seen); arm !== undefined; arm = arms.due(seen)) ids.push(arm.fault.id);
   return ids;

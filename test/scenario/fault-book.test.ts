@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Slot } from '../../src/base/member.js';
 import type { ClusterEvent, Driver } from '../../src/run/driver.js';
-import { FaultBook } from '../../src/run/faults/tracker.js';
+import { FaultTracker } from '../../src/run/faults/tracker.js';
 import { planOf } from './stage.js';
 
 type FaultEvent = Extract<ClusterEvent, { kind: 'fault' }>;
@@ -9,9 +9,12 @@ type FaultEvent = Extract<ClusterEvent, { kind: 'fault' }>;
 const DRIVER = { name: 'threads', cannot: () => null } as unknown as Driver;
 const UNPACED = { origin: { synthetic: { messages: 10 } } };
 
-function book(...faults: readonly object[]): { book: FaultBook; due: (nowMs: number) => string[] } {
+function book(...faults: readonly object[]): {
+  book: FaultTracker;
+  due: (nowMs: number) => string[];
+} {
   const plan = planOf({ ...UNPACED, faults });
-  const made = new FaultBook(plan, DRIVER);
+  const made = new FaultTracker(plan, DRIVER);
   const due = (nowMs: number): string[] =>
     plan.faults.filter((fault) => made.isDue(fault, 0, nowMs)).map(({ id }) => id);
   return { book: made, due };
@@ -21,18 +24,23 @@ function fell(id: string, atMs: number, state: FaultEvent['state'] = 'installed'
   return { kind: 'fault', id, slot: 'r1', state, atMs };
 }
 
-function elected(of: FaultBook, slot: Slot, atMs: number): void {
+function elected(of: FaultTracker, slot: Slot, atMs: number): void {
   const leader = `${slot}.1` as const;
   of.replica(slot, atMs, { kind: 'role', role: 'leader', term: 2, leader, cause: 'won' });
 }
 
-function refused(of: FaultBook, slot: Slot, atMs: number, code: 'overrun' | 'writeFailed'): void {
+function refused(
+  of: FaultTracker,
+  slot: Slot,
+  atMs: number,
+  code: 'overrun' | 'writeFailed',
+): void {
   const proposed = { what: 'messages', term: 1, first: 1, last: 1, count: 1 } as const;
   of.replica(slot, atMs, { kind: 'propose', ...proposed, refused: { code, message: code } });
 }
 
 /** Statuses with their reasons. */
-function statuses(of: FaultBook): string[] {
+function statuses(of: FaultTracker): string[] {
   return of.summaries(0).map(({ status, reason }) => `${status}: ${reason ?? ''}`);
 }
 
@@ -63,14 +71,14 @@ describe('fault book: flap', () => {
 
 describe('fault book: a step-down', () => {
   const down = { id: 'd', stepDown: 'leader', at: '1ms' };
-  const abandons = (of: FaultBook, atMs: number): void => {
+  const abandons = (of: FaultTracker, atMs: number): void => {
     of.replica('r1', atMs, { kind: 'transfer', state: 'abandoned', to: 'r2.1' });
   };
-  const follows = (of: FaultBook, atMs: number): void => {
+  const follows = (of: FaultTracker, atMs: number): void => {
     const role = { role: 'follower', term: 1, leader: null, cause: 'stepDown' } as const;
     of.replica('r1', atMs, { kind: 'role', ...role });
   };
-  const fallen = (...more: readonly object[]): FaultBook => {
+  const fallen = (...more: readonly object[]): FaultTracker => {
     const made = book(down, ...more).book;
     elected(made, 'r1', 1);
     made.event(fell('d', 5));
@@ -118,9 +126,13 @@ describe('fault book: a step-down', () => {
   });
 
   it.each([
-    ['its leader ends first', (of: FaultBook) => of.gone('r1'), 'ended before it had stepped down'],
+    [
+      'its leader ends first',
+      (of: FaultTracker) => of.gone('r1'),
+      'ended before it had stepped down',
+    ],
     ['its leader goes on', () => undefined, 'went on to lead'],
-    ['what was reported of before', (of: FaultBook) => follows(of, 4), 'went on to lead'],
+    ['what was reported of before', (of: FaultTracker) => follows(of, 4), 'went on to lead'],
   ])('%s: it did not happen', (_, happens, why) => {
     const made = fallen();
     happens(made);
@@ -253,7 +265,7 @@ describe('fault book: armed', () => {
     { id: 'r', repeatDeliveries: true, at: '1ms' },
     { id: 'k', kill: 'leader', at: '1ms' },
   ];
-  const installed = (): FaultBook => {
+  const installed = (): FaultTracker => {
     const { book: made } = book(...faults);
     for (const { id } of faults) made.event(fell(id, 5));
     return made;

@@ -8,7 +8,7 @@ import type { SweepOnBoard } from '../../src/sweep/farm/sweeps.js';
 import { NatsCluster } from '../../src/nats/servers/cluster.js';
 import { findServer } from '../../src/nats/servers/server.js';
 import { resolveSettings } from '../../src/nats/connect/settings.js';
-import { WorkBoard } from '../../src/sweep/farm/work-queue.js';
+import { WorkQueue } from '../../src/sweep/farm/work-queue.js';
 import type { FarmSummary } from '../../src/sweep/farm/summary.js';
 import type { SweepSummary } from '../../src/sweep/summary.js';
 import { lockstep } from '../cli/stage.js';
@@ -70,7 +70,7 @@ onServer('farm: a sweep over JetStream', () => {
     expect(summary.seeds).toBe(120);
     expect(summary.failed.length).toBeGreaterThan(0);
     expect(await onBoard()).toEqual([]);
-    await using objects = await WorkBoard.open(
+    await using objects = await WorkQueue.open(
       resolveSettings({ servers: cluster.urls }, {}),
       new AbortController().signal,
     );

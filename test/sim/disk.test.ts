@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
 import type { Entry, Persist } from '../../src/core/raft/types.js';
-import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { EventQueue } from '../../src/drivers/sim/event-queue.js';
 import { MemoryDisk } from '../../src/drivers/sim/disk.js';
 
 import { hasher } from './stage.js';
@@ -17,12 +17,12 @@ describe('sim: disk', () => {
   }
 
   function stage(seed = 1): {
-    agenda: Agenda;
+    agenda: EventQueue;
     disk: MemoryDisk;
     ended: string[];
     write: (write: Persist) => void;
   } {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     const speed = { writeMinUs: 10, writeMaxUs: 100 };
     const disk = new MemoryDisk(agenda, createPrng(seed), speed, hasher);
     const ended: string[] = [];

@@ -1,7 +1,7 @@
 import type { LinkConditions, LinkFate } from '../../src/scenario/sim-block.js';
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
-import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { EventQueue } from '../../src/drivers/sim/event-queue.js';
 import { CALM } from '../../src/drivers/sim/conditions.js';
 import { SimLink } from '../../src/drivers/sim/link.js';
 
@@ -12,7 +12,7 @@ interface Carried {
 
 /** Twenty messages, one each 10 us; when which of them arrived, and what did not. */
 function carry(conditions: Partial<LinkConditions>, given: readonly LinkFate[] = []): Carried {
-  const agenda = new Agenda();
+  const agenda = new EventQueue();
   const came: string[] = [];
   const fates: LinkFate[] = [];
   const link = new SimLink<number>(

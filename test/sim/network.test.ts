@@ -2,19 +2,19 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
 import { cutsOfShape, SHAPE_MEMBERS_MIN, type Cut } from '../../src/scenario/faults/topologies.js';
-import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { EventQueue } from '../../src/drivers/sim/event-queue.js';
 import { CALM } from '../../src/drivers/sim/conditions.js';
 import { SimLink } from '../../src/drivers/sim/link.js';
 
 interface Stage {
-  readonly agenda: Agenda;
+  readonly agenda: EventQueue;
   readonly link: SimLink<string>;
   /** What arrived, with its moment in microseconds. */
   readonly came: string[];
 }
 
 function stage(): Stage {
-  const agenda = new Agenda();
+  const agenda = new EventQueue();
   const came: string[] = [];
   const link = new SimLink<string>(agenda, createPrng(1), CALM.peers, {
     copy: (text) => text,

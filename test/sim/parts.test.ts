@@ -2,7 +2,7 @@ import type { LinkConditions } from '../../src/scenario/sim-block.js';
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../src/base/prng.js';
 import type { Entry } from '../../src/core/raft/types.js';
-import { Agenda } from '../../src/drivers/sim/event-queue.js';
+import { EventQueue } from '../../src/drivers/sim/event-queue.js';
 import { CALM } from '../../src/drivers/sim/conditions.js';
 import { copyFrame, copyMessage } from '../../src/drivers/sim/copies.js';
 import { SimLink } from '../../src/drivers/sim/link.js';
@@ -10,7 +10,7 @@ import { SimMemory } from '../../src/drivers/sim/memory.js';
 
 describe('sim: agenda', () => {
   it('events run by time, then in order of entry; the clock shows the time of each', () => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     const happened: string[] = [];
     const note = (name: string) => () => happened.push(`${name} ${agenda.nowUs}`);
     for (const [name, atUs] of [
@@ -32,7 +32,7 @@ describe('sim: agenda', () => {
   });
 
   it('a thousand moments in any order come out sorted', () => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     const prng = createPrng(3);
     const came: number[] = [];
     for (let count = 0; count < 1_000; count++) {
@@ -47,7 +47,7 @@ describe('sim: agenda', () => {
 
 describe('sim: link', () => {
   function carried(change: Partial<LinkConditions>): number[] {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     const came: number[] = [];
     const ends = {
       copy: (value: number) => value,
@@ -77,7 +77,7 @@ describe('sim: link', () => {
   });
 
   it('a cut also loses messages in flight; mended, the link carries again', () => {
-    const agenda = new Agenda();
+    const agenda = new EventQueue();
     const came: string[] = [];
     const ends = { copy: (text: string) => text, deliver: (text: string) => void came.push(text) };
     const link = new SimLink(agenda, createPrng(1), CALM.peers, ends);

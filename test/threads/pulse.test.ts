@@ -6,7 +6,7 @@ import { ThreadCluster } from '../../src/drivers/threads/cluster.js';
 import { SharedConditions } from '../../src/drivers/threads/conditions.js';
 import { OriginWorker } from '../../src/drivers/threads/origin-worker.js';
 import type { LiveSource, OriginReport, OriginStart } from '../../src/drivers/threads/protocol.js';
-import { Pulse, type Late } from '../../src/drivers/threads/event-loop-lag.js';
+import { EventLoopLag, type Late } from '../../src/drivers/threads/event-loop-lag.js';
 import { planOf } from './stage.js';
 
 /** Far beyond what a thread loses between two lines on a machine that is short of cores. */
@@ -27,10 +27,13 @@ describe('threads: pulse', { tags: 'slow' }, () => {
 
   let nowMs = 1_000;
   /** Beats that come so long after one another: what is told of them. */
-  function told(gaps: readonly number[], meanwhile: (pulse: Pulse) => void = () => undefined) {
+  function told(
+    gaps: readonly number[],
+    meanwhile: (pulse: EventLoopLag) => void = () => undefined,
+  ) {
     const late: Late[] = [];
     nowMs = 1_000;
-    const pulse = new Pulse(
+    const pulse = new EventLoopLag(
       (each) => late.push(each),
       () => nowMs,
     );

@@ -2,15 +2,15 @@
 import { refuseLocal, type Job } from '../../sweep/farm/job.js';
 import { FarmedSweep } from '../../sweep/farm/sweep.js';
 import { resolveSettings } from '../../nats/connect/settings.js';
-import { WorkBoard } from '../../sweep/farm/work-queue.js';
+import { WorkQueue } from '../../sweep/farm/work-queue.js';
 import type { ConnectionFlags } from '../connection-flags.js';
 import { connectionOf } from '../connection-options.js';
 import { statusStream } from '../output-flags.js';
 import type { SweepCommand, SweepFlags } from './request.js';
 
-export function openBoard(flags: ConnectionFlags, signal: AbortSignal): Promise<WorkBoard> {
+export function openBoard(flags: ConnectionFlags, signal: AbortSignal): Promise<WorkQueue> {
   const settings = resolveSettings(connectionOf(flags, process.env), process.env);
-  return WorkBoard.open(settings, signal);
+  return WorkQueue.open(settings, signal);
 }
 
 /** Runs a sweep with workers. It stays on the server until its results are written. */

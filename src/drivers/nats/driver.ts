@@ -42,10 +42,10 @@ export const natsDriver: Driver = {
   start: async (plan, onEvent, { signal, streams } = {}) => {
     natsDriver.check?.(plan);
     const { DrivenCluster } = await import('./cluster.js');
-    const { OwnSite } = await import('./managed-cluster.js');
+    const { ManagedCluster } = await import('./managed-cluster.js');
     const hasher = await loadHasher();
     const binary = findServer(process.env)!;
-    const site = await OwnSite.start({ binary, replicas: plan.replicas, signal, streams });
+    const site = await ManagedCluster.start({ binary, replicas: plan.replicas, signal, streams });
     return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
   },
 };
@@ -61,9 +61,9 @@ export function natsDriverOn(their: TheirCluster): Driver {
     start: async (plan, onEvent, { signal } = {}) => {
       checkPlan(plan);
       const { DrivenCluster } = await import('./cluster.js');
-      const { TheirSite } = await import('./external-cluster.js');
+      const { ExternalCluster } = await import('./external-cluster.js');
       const hasher = await loadHasher();
-      const site = await TheirSite.open(their, plan);
+      const site = await ExternalCluster.open(their, plan);
       return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
     },
   };

@@ -16,7 +16,7 @@ import { closingOnError } from '../../io/closing.js';
 import { resolveSettings, type Settings } from '../../nats/connect/settings.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placementOf, type Placement } from '../../nats/jetstream/descriptions.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { seenOf } from '../../nats/servers/monitor.js';
 import { poll } from '../../io/waits.js';
 import type { RunNames } from './origin.js';
@@ -45,7 +45,7 @@ interface Look {
   readonly info: Promise<Readonly<Record<string, unknown>> | null>;
 }
 
-export class TheirSite implements Site {
+export class ExternalCluster implements Site {
   readonly version: string;
   readonly names: RunNames;
   readonly settings: Settings;
@@ -90,7 +90,7 @@ export class TheirSite implements Site {
   }
 
   /** Errors: usage, if the cluster cannot be reached, or faults are not allowed on it. */
-  static async open(their: TheirCluster, plan: Plan): Promise<TheirSite> {
+  static async open(their: TheirCluster, plan: Plan): Promise<ExternalCluster> {
     checkAllowed(their, plan);
     const settings = resolveSettings(their.connection, process.env);
     const admin = await JetStreamAdmin.open(settings);
@@ -99,7 +99,7 @@ export class TheirSite implements Site {
       if (plan.faults.length > 0 && their.name !== name) {
         throw usageError('--cluster-name', their.name, `${plain(name)}, the name of this cluster`);
       }
-      return new TheirSite(admin, settings, plan, their);
+      return new ExternalCluster(admin, settings, plan, their);
     });
   }
 
@@ -165,7 +165,7 @@ export class TheirSite implements Site {
     // The mirror first, or it would look for its origin. If one deletion fails, still try the
     // other.
     for (const name of [...this.#made].reverse()) {
-      await patiently(() => this.#admin.deleteStream(name)).catch((error: unknown) => {
+      await withRetries(() => this.#admin.deleteStream(name)).catch((error: unknown) => {
         failures.push(error);
       });
     }

@@ -30,7 +30,7 @@ export interface OwnSiteOptions {
   readonly streams?: StreamNames | undefined;
 }
 
-export class OwnSite implements Site {
+export class ManagedCluster implements Site {
   readonly names: RunNames;
   readonly servers: NatsCluster;
   readonly originServer: string;
@@ -71,7 +71,7 @@ export class OwnSite implements Site {
   }
 
   /** Errors: harness, interrupted. */
-  static async start(options: OwnSiteOptions): Promise<OwnSite> {
+  static async start(options: OwnSiteOptions): Promise<ManagedCluster> {
     const { binary, replicas, signal } = options;
     const password = randomUUID();
     const originServer = `n${replicas + 1}`;
@@ -81,7 +81,7 @@ export class OwnSite implements Site {
       servers: replicas + 1,
       config: (name) => configOf(name === originServer ? 'origin' : 'mirror', password),
     });
-    return new OwnSite(servers, options, password);
+    return new ManagedCluster(servers, options, password);
   }
 
   get version(): string {

@@ -5,7 +5,7 @@
  * state that comes and goes between two looks is missed.
  */
 import { memberOf, type Slot } from '../../base/member.js';
-import { Arms, armsOf, furthestSeen, type Arm } from '../../run/faults/state-triggers.js';
+import { StateTriggers, armsOf, furthestSeen, type Arm } from '../../run/faults/state-triggers.js';
 import type { FaultBudget } from '../../run/faults/budget.js';
 import type { ClusterEvent } from '../../run/driver.js';
 import type { FaultPlan } from '../../scenario/types.js';
@@ -28,7 +28,7 @@ export interface ObserverOptions {
 
 interface Observed {
   readonly slot: Slot;
-  readonly arms: Arms;
+  readonly arms: StateTriggers;
   role: MemberSight['role'];
   term: number;
   state: StreamState;
@@ -51,7 +51,7 @@ export class Observer {
     this.#options = options;
     this.#members = slots.map((slot) => ({
       slot,
-      arms: new Arms(arms, slot, budget),
+      arms: new StateTriggers(arms, slot, budget),
       isSeen: false,
       role: 'follower',
       term: 0,

@@ -17,7 +17,7 @@ import { SINCE } from '../../nats/assumptions.js';
 import type { JetStreamAccess } from '../../nats/jetstream/access.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { RUN_BYTES_A_SECOND } from '../../nats/jetstream/load-limits.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { isAtLeast } from '../../nats/version.js';
 import { Publisher } from './publisher.js';
 import { lastStored } from './stored.js';
@@ -114,7 +114,7 @@ export class DrivenOrigin {
     // An older server ignores `first_seq`. An empty stream that is purged up to a sequence begins
     // there.
     const isIgnored = first > 1 && !isAtLeast(access.serverVersion, SINCE.firstSeq);
-    if (isIgnored) await patiently(() => admin.purge(names.origin, { seq: first }));
+    if (isIgnored) await withRetries(() => admin.purge(names.origin, { seq: first }));
   }
 
   /** Starts to publish. Events report the outcome. */
@@ -204,7 +204,7 @@ export class DrivenOrigin {
     await this.#pause();
     try {
       // Messages in flight have to be stored and read before the stream is deleted.
-      const last = await patiently(() => this.#lastStored());
+      const last = await withRetries(() => this.#lastStored());
       await this.#read(this.#taken, { first: 1, last });
     } catch (error) {
       // The stream is unchanged, and the mirror still needs the rest of its messages.
@@ -223,10 +223,10 @@ export class DrivenOrigin {
     const { names, admin, plan } = this.#options;
     const reborn = { first: 1, last: messages, messages, rate: null, gaps: [] };
     try {
-      await patiently(() => admin.deleteStream(names.origin));
+      await withRetries(() => admin.deleteStream(names.origin));
       this.#present = this.#make({ ...plan, ...reborn }, this.#lives++);
       if (this.#isOver) return;
-      await patiently(() => this.create());
+      await withRetries(() => this.create());
     } catch (error) {
       const text = `the origin could not be made again: ${toErrorData(error).message}`;
       throw new LockstepError('harness', text);

@@ -8,7 +8,7 @@ import type { Hasher } from '../../base/hasher.js';
 import type { Member } from '../../base/member.js';
 import type { Prng } from '../../base/prng.js';
 import type { Cut, CutWrite, Persist, RaftJournal, Stretch } from '../../core/raft/types.js';
-import type { Agenda } from './event-queue.js';
+import type { EventQueue } from './event-queue.js';
 import { copyBatch, copyEntries } from './copies.js';
 
 import { KeptLog } from './disk-log.js';
@@ -59,7 +59,7 @@ export class MemoryDisk implements JournalView {
   readonly #counts = { slowed: 0, waited: 0, failed: 0, cutOff: 0 };
   /** Ends of writes that wait for room, in order. */
   #waiting: (() => void)[] = [];
-  readonly #agenda: Agenda;
+  readonly #agenda: EventQueue;
   readonly #prng: Prng;
   readonly #hasher: Hasher;
   #term = 0;
@@ -93,7 +93,7 @@ export class MemoryDisk implements JournalView {
 
   /** @param termOf  the term of an applied entry that this disk may never have held */
   constructor(
-    agenda: Agenda,
+    agenda: EventQueue,
     prng: Prng,
     speed: DiskSpeed,
     hasher: Hasher,

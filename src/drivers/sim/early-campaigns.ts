@@ -7,11 +7,11 @@
 import type { Slot } from '../../base/member.js';
 import type { Prng } from '../../base/prng.js';
 import type { Message } from '../../core/raft/types.js';
-import type { Agenda } from './event-queue.js';
+import type { EventQueue } from './event-queue.js';
 import type { EarlyCampaigns, SimNode } from './node.js';
 
 export class Campaigning {
-  readonly #agenda: Agenda;
+  readonly #agenda: EventQueue;
   readonly #prng: Prng;
   readonly #after: EarlyCampaigns;
   /** The latest term in which each member refused its vote. */
@@ -20,7 +20,7 @@ export class Campaigning {
   /** When the latest turn of each member ended, and whether it led then. */
   readonly #turned = new Map<Slot, { readonly atUs: number; readonly led: boolean }>();
 
-  constructor(agenda: Agenda, prng: Prng, after: EarlyCampaigns) {
+  constructor(agenda: EventQueue, prng: Prng, after: EarlyCampaigns) {
     this.#agenda = agenda;
     this.#prng = prng;
     this.#after = after;

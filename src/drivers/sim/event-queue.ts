@@ -10,7 +10,7 @@ interface Item {
   readonly subject: unknown;
 }
 
-export class Agenda {
+export class EventQueue {
   /** A binary heap, earliest first. */
   readonly #items: Item[] = [];
   #order = 0;

@@ -5,7 +5,7 @@
  */
 import type { LinkConditions, LinkFate } from '../../scenario/sim-block.js';
 import type { Prng } from '../../base/prng.js';
-import type { Agenda } from './event-queue.js';
+import type { EventQueue } from './event-queue.js';
 import { GivenFates, type FateKind } from './message-faults.js';
 
 export interface LinkEnds<T> {
@@ -37,7 +37,7 @@ export class SimLink<T> implements Touched {
   /** Nothing gets through, not even messages under way. */
   cut = false;
   readonly given: GivenFates;
-  readonly #agenda: Agenda;
+  readonly #agenda: EventQueue;
   readonly #prng: Prng;
   readonly #ends: LinkEnds<T>;
   readonly #fates: LinkFates;
@@ -55,7 +55,7 @@ export class SimLink<T> implements Touched {
   };
 
   constructor(
-    agenda: Agenda,
+    agenda: EventQueue,
     prng: Prng,
     conditions: LinkConditions,
     ends: LinkEnds<T>,

@@ -8,14 +8,14 @@ import type { Prng } from '../../base/prng.js';
 import type { ConductorOrder, MemberView } from '../../core/election/conductor.js';
 import type { OriginCommand, OriginFrame } from '../../core/mirror/types.js';
 import type { Message } from '../../core/raft/types.js';
-import type { Agenda } from './event-queue.js';
+import type { EventQueue } from './event-queue.js';
 import { copyCommand, copyFrame, copyMessage, copyOrder, copyView } from './copies.js';
 import { SimLink, type LinkEnds } from './link.js';
 import type { SimNode } from './node.js';
 import type { Became, Crossed, Taps } from './observers.js';
 
 /** The links of one member. */
-export interface Ties {
+export interface NodeLinks {
   readonly peers: Map<Member, SimLink<Message>>;
   readonly toOrigin: SimLink<OriginCommand>;
   readonly fromOrigin: SimLink<OriginFrame>;
@@ -23,8 +23,8 @@ export interface Ties {
   readonly orders: SimLink<ConductorOrder>;
 }
 
-export interface TieOptions {
-  readonly agenda: Agenda;
+export interface WiringOptions {
+  readonly agenda: EventQueue;
   /** Draws for the links only. */
   readonly draws: Prng;
   readonly conditions: Conditions;
@@ -45,7 +45,7 @@ type MakeLink = <T>(
   ends: LinkEnds<T>,
 ) => SimLink<T>;
 
-export function tieAll(options: TieOptions): ReadonlyMap<Slot, Ties> {
+export function connectAll(options: WiringOptions): ReadonlyMap<Slot, NodeLinks> {
   const { agenda, conditions, nodes, fates, taps, draws } = options;
   const link: MakeLink = (from, to, kind, ends) => {
     const name = `${from} to ${to}`;
@@ -56,14 +56,14 @@ export function tieAll(options: TieOptions): ReadonlyMap<Slot, Ties> {
 }
 
 /** The links to a slot lead to its new member. */
-export function retie({ peers }: Ties, old: Member, member: Member): void {
+export function relink({ peers }: NodeLinks, old: Member, member: Member): void {
   const link = peers.get(old);
   peers.delete(old);
   if (link !== undefined) peers.set(member, link);
 }
 
 /** Gives all links these conditions, mends all cuts and drops the scripted fates. */
-export function mendTies(ties: Ties, { peers, origin, control }: Conditions): void {
+export function resetLinks(ties: NodeLinks, { peers, origin, control }: Conditions): void {
   for (const link of ties.peers.values()) link.mend(peers);
   ties.toOrigin.mend(origin);
   ties.fromOrigin.mend(origin);
@@ -71,7 +71,7 @@ export function mendTies(ties: Ties, { peers, origin, control }: Conditions): vo
   ties.orders.mend(control);
 }
 
-function tie(node: SimNode, options: TieOptions, link: MakeLink): Ties {
+function tie(node: SimNode, options: WiringOptions, link: MakeLink): NodeLinks {
   const { slot } = node;
   const present = (first: SimNode): (() => SimNode) => {
     const at = positionOf(first.slot);
@@ -118,7 +118,7 @@ function tie(node: SimNode, options: TieOptions, link: MakeLink): Ties {
 
 /** Returns the ends of a link. If an observer is set, it receives the outcome of each message. */
 function heard<T>(
-  { agenda, taps: { onCrossing } }: TieOptions,
+  { agenda, taps: { onCrossing } }: WiringOptions,
   from: string,
   to: string,
   ends: Omit<LinkEnds<T>, 'dropped'> & { readonly crossed: (payload: T) => Crossed },

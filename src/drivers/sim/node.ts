@@ -17,7 +17,7 @@ import type { Replica } from '../../core/replica/replica.js';
 import type { HostIo, Input, ReplicaEvent, ReplicaView } from '../../core/replica/types.js';
 import type { MadeOriginPlan, Plan } from '../../scenario/types.js';
 import type { LoadShape, Tuning } from '../../scenario/sim-block.js';
-import type { Agenda } from './event-queue.js';
+import type { EventQueue } from './event-queue.js';
 import { MemoryDisk } from './disk.js';
 import { SimMemory } from './memory.js';
 import { Queues, type Reader } from './queues.js';
@@ -66,7 +66,7 @@ export interface NodeOutputs extends Reader<SimNode> {
 }
 
 export interface NodeOptions {
-  readonly agenda: Agenda;
+  readonly agenda: EventQueue;
   readonly slot: Slot;
   readonly member: Member;
   readonly members: readonly Member[];
@@ -101,7 +101,7 @@ export class SimNode implements Watched {
   slowUs = 0;
   readMs = 0;
   readonly #options: NodeOptions;
-  readonly #agenda: Agenda;
+  readonly #agenda: EventQueue;
   readonly #prng: Prng;
   readonly #inbox: Queues<SimNode>;
   /** Speed of the member's clock, per 1,000. `#hurriedBy` is what faults add to it. */

@@ -13,7 +13,7 @@ import { strikeOrigin } from '../origin/apply-fault.js';
 import { Ledger } from '../../run/check/ledger.js';
 import type { LedgerReader, LedgerReport } from '../../run/types.js';
 import type { MadeOriginPlan, OriginAction } from '../../scenario/types.js';
-import type { Agenda } from './event-queue.js';
+import type { EventQueue } from './event-queue.js';
 import { FrameFaults } from './frame-faults.js';
 import type { WorldPlan } from './node.js';
 
@@ -33,7 +33,7 @@ export class SimOrigin {
   readonly #ledger = new Ledger();
   readonly #plan: WorldPlan;
   readonly #hasher: Hasher;
-  readonly #agenda: Agenda;
+  readonly #agenda: EventQueue;
   readonly #outputs: OriginOutputs;
   /** Commands that arrived before the origin began to serve. */
   #waiting: { readonly from: Member; readonly command: OriginCommand }[] = [];
@@ -47,7 +47,7 @@ export class SimOrigin {
   #saidFirst = false;
   #saidHandedOut = false;
 
-  constructor(agenda: Agenda, plan: WorldPlan, hasher: Hasher, outputs: OriginOutputs) {
+  constructor(agenda: EventQueue, plan: WorldPlan, hasher: Hasher, outputs: OriginOutputs) {
     this.#agenda = agenda;
     this.#plan = plan;
     this.#hasher = hasher;

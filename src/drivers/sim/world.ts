@@ -22,14 +22,14 @@ import type { Replica } from '../../core/replica/replica.js';
 import type { ReplicaEvent, ReplicaView } from '../../core/replica/types.js';
 import type { ClusterEvent } from '../../run/driver.js';
 import type { DirectedLink } from '../../scenario/faults/links.js';
-import { Agenda } from './event-queue.js';
+import { EventQueue } from './event-queue.js';
 import { ConductorFaults } from './conductor-faults.js';
 import { Campaigning } from './early-campaigns.js';
 import { Moments, type Reached } from './failpoints.js';
 import { SimNode, type NodeOutputs, type WorldPlan } from './node.js';
 import { SimOrigin } from './origin.js';
 import type { Taps } from './observers.js';
-import { mendTies, retie, tieAll, type Ties } from './network.js';
+import { resetLinks, relink, connectAll, type NodeLinks } from './network.js';
 import type { Touched } from './link.js';
 import { watchedRun } from './watched-run.js';
 import { Watch } from './invariants/monitor.js';
@@ -66,7 +66,7 @@ const VIEW_EVERY_US = 50_000;
 const WATCH_US = 30_000;
 
 export class SimWorld {
-  readonly agenda = new Agenda();
+  readonly agenda = new EventQueue();
   /** By slot: its member, or one that is not seated if it has none. */
   readonly nodes: SimNode[];
   /** Every member that there ever was. */
@@ -84,7 +84,7 @@ export class SimWorld {
   readonly #watch: Watch;
   readonly #conductor: Conductor | null;
   readonly #campaigning: Campaigning | undefined;
-  readonly #ties: ReadonlyMap<Slot, Ties>;
+  readonly #ties: ReadonlyMap<Slot, NodeLinks>;
   readonly #seen = new Map<Slot, Seen>();
   readonly #conduct = (conductor: Conductor): void => {
     for (const order of conductor.tick(this.agenda.nowMs)) {
@@ -130,7 +130,7 @@ export class SimWorld {
     );
     const conducts = plan.election !== 'timers' && run.hasRaft;
     this.#conductor = conducts ? new Conductor({ members, ...CONDUCTOR_TIMES }) : null;
-    this.#ties = tieAll({
+    this.#ties = connectAll({
       agenda,
       conditions,
       fates,
@@ -189,7 +189,7 @@ export class SimWorld {
     const node = this.#create(member);
     node.isSeated = true;
     this.nodes[positionOf(node.slot)] = node;
-    for (const ties of this.#ties.values()) retie(ties, old.member, member);
+    for (const ties of this.#ties.values()) relink(ties, old.member, member);
     this.restart(node);
   }
 
@@ -233,13 +233,13 @@ export class SimWorld {
 
   /** Gives every link these conditions, mends all cuts and ends the faults of views and frames. */
   mend(conditions: Conditions): void {
-    for (const ties of this.#ties.values()) mendTies(ties, conditions);
+    for (const ties of this.#ties.values()) resetLinks(ties, conditions);
     this.conductorFaults.clear();
     this.origin.frames.clear();
   }
 
   /** The links of a member, for faults that strike single links. */
-  tiesOf({ slot }: SimNode): Ties {
+  tiesOf({ slot }: SimNode): NodeLinks {
     return this.#ties.get(slot)!;
   }
 

@@ -27,7 +27,7 @@ import { Lives } from './supervisor.js';
 import { meshOf, type PeerPort } from './mesh.js';
 import { posted } from './posted-plan.js';
 import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
-import { Pulse } from './event-loop-lag.js';
+import { EventLoopLag } from './event-loop-lag.js';
 import { prepareFolder, readRoster, writeRoster } from './roster-file.js';
 import { Starter } from './starter.js';
 import {
@@ -63,7 +63,7 @@ export class ThreadCluster implements RunningCluster {
 
   readonly #pauses = new Pauses();
 
-  readonly #pulse = new Pulse((late) => {
+  readonly #pulse = new EventLoopLag((late) => {
     this.#onEvent({ kind: 'late', who: 'main', ...late });
   });
   #facts: OriginFacts | null = null;

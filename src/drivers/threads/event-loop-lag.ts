@@ -12,7 +12,7 @@ export interface Late {
   readonly byMs: number;
 }
 
-export class Pulse {
+export class EventLoopLag {
   readonly #tell: (late: Late) => void;
   readonly #now: () => number;
   readonly #lateness = new Lateness();

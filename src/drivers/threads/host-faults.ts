@@ -9,7 +9,7 @@ import { positionOf, slotOf, slotsOf, type Member } from '../../base/member.js';
 import { everyoneIn } from '../../base/membership.js';
 import type { ReplicaHost } from '../../core/replica/host.js';
 import type { ReplicaView } from '../../core/replica/types.js';
-import { Arms, type Due } from '../../run/faults/state-triggers.js';
+import { StateTriggers, type Due } from '../../run/faults/state-triggers.js';
 import { FaultBudget, OVER_BUDGET, refusedStrike } from '../../run/faults/budget.js';
 import { touchedLinks } from '../../scenario/faults/links.js';
 import { transferTarget } from '../../run/faults/target.js';
@@ -38,7 +38,7 @@ export interface HostFaultsOptions {
 }
 
 export class HostFaults {
-  readonly arms: Arms;
+  readonly arms: StateTriggers;
   readonly #options: HostFaultsOptions;
   readonly #budget: FaultBudget;
   readonly #position: number;
@@ -48,7 +48,7 @@ export class HostFaults {
     this.#options = options;
     const { start } = options;
     this.#budget = new FaultBudget(new Int32Array(start.budget), start.beyondQuorum);
-    this.arms = new Arms(start.arms, start.slot, this.#budget);
+    this.arms = new StateTriggers(start.arms, start.slot, this.#budget);
     this.#position = positionOf(start.slot);
   }
 

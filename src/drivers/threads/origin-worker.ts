@@ -31,7 +31,7 @@ import type {
   OriginStart,
 } from './protocol.js';
 import { received } from './posted-plan.js';
-import { Pulse } from './event-loop-lag.js';
+import { EventLoopLag } from './event-loop-lag.js';
 import { answer, answerLater } from './reply.js';
 import { SegmentTable } from './segments.js';
 
@@ -116,7 +116,7 @@ class RunningOrigin {
   readonly #edges = new Map<Member, Edge>();
   readonly #edgeTo: (member: Member) => Edge;
   readonly #table = new SegmentTable();
-  readonly #pulse = new Pulse((late) => {
+  readonly #pulse = new EventLoopLag((late) => {
     this.#post({ kind: 'late', ...late });
   });
   /** The last sequence that replicas have to mirror. */

@@ -11,7 +11,7 @@ interface Delay {
   readonly ms: number;
 }
 
-export class Gates implements AsyncDisposable {
+export class ClientProxies implements AsyncDisposable {
   /** By the name of the server. */
   readonly #proxies: ReadonlyMap<string, RouteProxy>;
   /** Functions that end the active cuts. */
@@ -25,7 +25,7 @@ export class Gates implements AsyncDisposable {
   }
 
   /** @param user  the user for clients without credentials; null: they are not admitted */
-  static async open({ servers }: NatsCluster, user: User | null): Promise<Gates> {
+  static async open({ servers }: NatsCluster, user: User | null): Promise<ClientProxies> {
     const delays = new Set<Delay>();
     const delayMs = (): number => Math.max(0, ...[...delays].map(({ ms }) => ms));
     const change = (): Admission => new Admission(user, delayMs);
@@ -34,7 +34,7 @@ export class Gates implements AsyncDisposable {
       const portOf = (): number | null => (server.pid === null ? null : server.port);
       proxies.set(server.name, await RouteProxy.open(portOf, change));
     }
-    return new Gates(proxies, delays);
+    return new ClientProxies(proxies, delays);
   }
 
   get urls(): string[] {

@@ -8,7 +8,7 @@ import { LockstepError } from '../../base/errors.js';
 import { closingOnError, disposeAll } from '../../io/closing.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { makeFolder } from '../../nats/servers/folder.js';
@@ -19,7 +19,7 @@ import type { User } from './admission.js';
 import { keysOf, objectsOf } from './buckets.js';
 import { stateOf } from './consumer.js';
 import { FaultLog, type Floors } from './fault-log.js';
-import { Gates } from './client-proxies.js';
+import { ClientProxies } from './client-proxies.js';
 import { Healings, type Heal, type Lasting } from './healings.js';
 import type { Command, ServiceFunction } from './program.js';
 import { untilRouted } from './routes.js';
@@ -60,7 +60,7 @@ interface StageParts extends StreamParts {
   readonly cluster: NatsCluster;
   readonly user: User | null;
   /** For clients in the test's own process. */
-  readonly gates: Gates;
+  readonly gates: ClientProxies;
   readonly onClosed: () => void;
 }
 
@@ -96,7 +96,7 @@ export class Stage implements AsyncDisposable {
    * @internal
    */
   static async open({ cluster, user, settings }: Place, onClosed: () => void): Promise<Stage> {
-    const gates = await Gates.open(cluster, user);
+    const gates = await ClientProxies.open(cluster, user);
     const admin = await closingOnError(gates, () => JetStreamAdmin.open(settings));
     const faults = new FaultLog();
     return new Stage({ cluster, user, gates, admin, faults, onClosed });
@@ -157,7 +157,7 @@ export class Stage implements AsyncDisposable {
     this.#refuseOver();
     const { cluster, user, faults } = this.#parts;
     const wanted = options.name ?? nameOf(program);
-    const gates = await Gates.open(cluster, user);
+    const gates = await ClientProxies.open(cluster, user);
     // From here to the list of services without a pause: a name belongs to one service.
     const namesakes = this.#services.filter(({ name }) => name.replace(/-\d+$/, '') === wanted);
     const name = namesakes.length === 0 ? wanted : `${wanted}-${namesakes.length + 1}`;
@@ -286,8 +286,8 @@ export class Stage implements AsyncDisposable {
 
   async #deleteStreams(): Promise<void> {
     const { admin } = this.#parts;
-    const names = await patiently(() => admin.streamNames());
-    await Promise.all(names.map((name) => patiently(() => admin.deleteStream(name))));
+    const names = await withRetries(() => admin.streamNames());
+    await Promise.all(names.map((name) => withRetries(() => admin.deleteStream(name))));
   }
 
   async #start(server: NatsServer): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import { createPrng } from '../../base/prng.js';
 import { passes } from '../../io/waits.js';
-import type { Gates } from './client-proxies.js';
+import type { ClientProxies } from './client-proxies.js';
 
 export interface LossPlan {
   /** The mean time between two breaks. */
@@ -19,7 +19,7 @@ export interface LossPlan {
  * @param onBreak  called after each break, with its number
  */
 export function loseAtRandom(
-  gates: Pick<Gates, 'hold' | 'reject'>,
+  gates: Pick<ClientProxies, 'hold' | 'reject'>,
   { everyMs, seed }: LossPlan,
   onBreak: (nth: number) => void,
 ): () => void {

@@ -9,7 +9,7 @@ import { textIn } from '../../io/directory.js';
 import type { Way } from '../../nats/servers/route-proxy.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import type { FaultLog, Strike } from './fault-log.js';
-import type { Gates } from './client-proxies.js';
+import type { ClientProxies } from './client-proxies.js';
 import type { Healings, Lasting } from './healings.js';
 import { lastWords } from './log-tail.js';
 import { loseAtRandom } from './packet-loss.js';
@@ -33,7 +33,7 @@ export interface ServiceLoss extends Lasting {
 /** @internal */
 export interface ServicePlace {
   readonly name: string;
-  readonly gates: Gates;
+  readonly gates: ClientProxies;
   /** The path of its log. */
   readonly log: string;
   readonly healings: Healings;

@@ -8,7 +8,7 @@ import { LockstepError } from '../../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../../base/units.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { hasNoResponders, isTransient } from '../../nats/jetstream/requests.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { publishOnce } from '../../nats/jetstream/publish.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { FaultMark } from '../received/fault-marks.js';
@@ -125,11 +125,11 @@ export class Stream {
   async messages(): Promise<StreamMessage[]> {
     const { admin } = this.#parts;
     const found = new Map(this.#published);
-    const { first, last } = await patiently(() => admin.stream(this.name));
+    const { first, last } = await withRetries(() => admin.stream(this.name));
     for (let from = Math.max(1, first); from <= last; from += READS_AT_A_TIME) {
       const length = Math.min(READS_AT_A_TIME, last - from + 1);
       const seqs = Array.from({ length }, (_, at) => from + at);
-      const read = seqs.map((seq) => patiently(() => admin.messageAt(this.name, seq)));
+      const read = seqs.map((seq) => withRetries(() => admin.messageAt(this.name, seq)));
       for (const stored of await Promise.all(read)) {
         if (stored !== null) found.set(stored.seq, StreamMessage.of(stored));
       }

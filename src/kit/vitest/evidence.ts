@@ -12,7 +12,7 @@ import type { TestDriver } from '../../drivers/driver-names.js';
 import { EventLog } from '../../report/event-log.js';
 import { settlesWithin } from '../../io/waits.js';
 import { renderPage } from '../../report/html/document.js';
-import { StoryTeller } from '../../report/html/report-builder.js';
+import { ReportBuilder } from '../../report/html/report-builder.js';
 import type { TimedEvent } from '../service/fault-log.js';
 import { encodeEvent } from '../../run/events.js';
 import type { ClusterObserver } from '../cluster/observer.js';
@@ -98,7 +98,7 @@ export class Evidence implements ClusterObserver {
   /** Returns their HTML report. */
   #write(events: readonly TimedEvent[]): string {
     const file = this.#folder.output?.file(EVENTS_FILE);
-    const teller = new StoryTeller();
+    const teller = new ReportBuilder();
     for (const { atMs, body } of events) {
       file?.write(`${encodeEvent(atMs, body)}\n`);
       teller.take({ ...body, at: atMs });

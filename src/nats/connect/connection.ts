@@ -10,7 +10,7 @@ import { interrupted, unlessAborted } from '../../io/waits.js';
 import { ClientInsides } from './client-internals.js';
 import { authenticatorsOf, tlsOf } from './credentials.js';
 import { Dials } from './sockets.js';
-import { Lifeline } from './reconnect.js';
+import { Reconnector } from './reconnect.js';
 import { refusalOf, revocationOf } from './connect-errors.js';
 import type { Settings } from './settings.js';
 
@@ -26,7 +26,7 @@ export async function openConnection(
   signal?: AbortSignal,
 ): Promise<NatsConnection> {
   const dials = new Dials();
-  const lifeline = new Lifeline();
+  const lifeline = new Reconnector();
   const options = optionsOf(settings, dials, lifeline);
   try {
     const opening = dials.run(() => firstToAnswer(settings, options, signal));
@@ -69,7 +69,7 @@ async function firstToAnswer(
   throw worst ?? interrupted();
 }
 
-function optionsOf(settings: Settings, dials: Dials, lifeline: Lifeline): ConnectionOptions {
+function optionsOf(settings: Settings, dials: Dials, lifeline: Reconnector): ConnectionOptions {
   const { timeoutMs, inboxPrefix } = settings;
   const authenticator = authenticatorsOf(settings);
   const tls = tlsOf(settings);

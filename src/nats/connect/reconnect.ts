@@ -31,7 +31,7 @@ export function whyGivenUp(connection: NatsConnection): LockstepError | undefine
   return reasons.get(connection);
 }
 
-export class Lifeline {
+export class Reconnector {
   #servers = 1;
   /** Attempts to reconnect since the connection was lost. */
   #attempts = 0;

@@ -11,7 +11,7 @@ import type { Settings } from '../connect/settings.js';
 import { refuseIfEnded } from '../../io/waits.js';
 import { JetStreamAdmin } from './admin.js';
 import { apiErrorOf, isTransient } from './requests.js';
-import { patiently } from './retry.js';
+import { withRetries } from './retry.js';
 
 const PLACED_WITHIN_MS = 20_000;
 
@@ -25,7 +25,7 @@ export function placed(make: () => Promise<void>, signal?: AbortSignal): Promise
     refuseIfEnded(signal);
     return make();
   };
-  return patiently(ask, PLACED_WITHIN_MS, mayBePlacedYet);
+  return withRetries(ask, PLACED_WITHIN_MS, mayBePlacedYet);
 }
 
 /**
@@ -43,7 +43,7 @@ export async function untilPlaceable(
   try {
     await using admin = await JetStreamAdmin.open(settings);
     await placed(() => admin.createStream(config), signal);
-    await patiently(() => admin.deleteStream(name));
+    await withRetries(() => admin.deleteStream(name));
   } catch (error) {
     const { code, message } = toErrorData(error);
     if (code === 'interrupted') throw error;

@@ -2,7 +2,7 @@
 import { headers as noHeaders, type MsgHdrs, type NatsConnection } from 'nats';
 import { refuseIfEnded } from '../../io/waits.js';
 import { checked, failureOf, hasNoResponders } from './requests.js';
-import { PATIENCE_MS, patiently } from './retry.js';
+import { PATIENCE_MS, withRetries } from './retry.js';
 
 export interface PublishedText {
   readonly subject: string;
@@ -46,7 +46,7 @@ export function publishFirst(
     refuseIfEnded(signal);
     return publishOnce(connection, message, timeout);
   };
-  return patiently(publish, PATIENCE_MS, hasNoResponders);
+  return withRetries(publish, PATIENCE_MS, hasNoResponders);
 }
 
 /** Headers in the client's own form. */

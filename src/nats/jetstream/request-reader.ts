@@ -8,7 +8,7 @@ import type { JetStreamAccess } from './access.js';
 import type { JetStreamApi } from './api.js';
 import { batchOf, type Load, type ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
-import { patiently } from './retry.js';
+import { withRetries } from './retry.js';
 import type { ReadRequest, StreamReader } from './stream-reader.js';
 
 /** Requests at the same time. */
@@ -54,7 +54,7 @@ export class RequestReader implements StreamReader {
 
   async #messages(first: number, last: number): Promise<StoredMessage[]> {
     const asked = Array.from({ length: last - first + 1 }, (_, at) =>
-      this.#patiently(() => this.#api.messageAt(this.#request.stream, first + at)),
+      this.#withRetries(() => this.#api.messageAt(this.#request.stream, first + at)),
     );
     const messages = await Promise.all(asked);
     return messages.filter((message) => message !== null);
@@ -64,11 +64,11 @@ export class RequestReader implements StreamReader {
   async #jump(): Promise<void> {
     const { stream, to } = this.#request;
     if (this.#next > to) return;
-    const found = await this.#patiently(() => this.#api.messageFrom(stream, this.#next));
+    const found = await this.#withRetries(() => this.#api.messageFrom(stream, this.#next));
     this.#next = found?.seq ?? to + 1;
   }
 
-  #patiently<T>(ask: () => Promise<T>): Promise<T> {
-    return patiently(ask, this.#request.patienceMs);
+  #withRetries<T>(ask: () => Promise<T>): Promise<T> {
+    return withRetries(ask, this.#request.patienceMs);
   }
 }

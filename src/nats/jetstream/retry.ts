@@ -14,7 +14,7 @@ export const RETRY_MS = 250;
  *
  * @param mayPass  whether to retry after an error
  */
-export async function patiently<T>(
+export async function withRetries<T>(
   ask: () => Promise<T>,
   patienceMs = PATIENCE_MS,
   mayPass = isTransient,

@@ -1,7 +1,7 @@
 /** Reads events line by line, however many there are, into the story of their run. */
 import { attempt, LockstepError, usageError } from '../../base/errors.js';
 import { objectOf, type Json } from '../../base/json.js';
-import { StoryTeller } from './report-builder.js';
+import { ReportBuilder } from './report-builder.js';
 import type { Story } from './types.js';
 
 /**
@@ -10,7 +10,7 @@ import type { Story } from './types.js';
  * @param name  of the input, for errors
  */
 export async function readStory(input: AsyncIterable<string>, name: string): Promise<Story> {
-  const teller = new StoryTeller();
+  const teller = new ReportBuilder();
   let number = 0;
   let events = 0;
   let broken: string | null = null;

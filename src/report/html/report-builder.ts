@@ -21,7 +21,7 @@ const GAPS_MAX = 1_000;
 /** The lanes from top to bottom. */
 const ORDER: readonly Lane['what'][] = ['service', 'server', 'replica'];
 
-export class StoryTeller {
+export class ReportBuilder {
   readonly #axis = new TimeAxis(BUCKETS_MAX);
   readonly #lanes = new Map<string, LaneBuilder>();
   readonly #bands = new Bands();

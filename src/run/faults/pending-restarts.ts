@@ -4,7 +4,7 @@ import type { MemberChange } from '../driver.js';
 import { changesMembers, isMembershipAction, restartMsOf } from '../../scenario/faults/kinds.js';
 import type { FaultPlan } from '../../scenario/types.js';
 
-export class Absences {
+export class PendingRestarts {
   #awaited: { readonly fault: FaultPlan; readonly slot: Slot }[] = [];
   /** Slots whose member has to leave: it gets no successor if it is wiped. */
   readonly #emptying = new Set<Slot>();

@@ -21,7 +21,7 @@ import { resolveTarget, type LivingMembers } from './target.js';
 import type { MembershipAction } from '../../scenario/types.js';
 
 /** The driver's part of a change. */
-export interface Seating {
+export interface MemberHost {
   now(): number;
   onEvent(event: ClusterEvent): void;
   /** Starts a new member with an empty journal in its slot. */
@@ -70,13 +70,13 @@ export function foundingState(replicas: number): RosterState {
 }
 
 export class Roster {
-  readonly #seating: Seating;
+  readonly #seating: MemberHost;
   readonly #budget: FaultBudget;
   readonly #seats = new Map<Slot, Seat>();
   readonly #named: Member[];
   #membership: Membership;
 
-  constructor(state: RosterState, budget: FaultBudget, seating: Seating) {
+  constructor(state: RosterState, budget: FaultBudget, seating: MemberHost) {
     this.#seating = seating;
     this.#budget = budget;
     this.#named = [...state.named];

@@ -37,7 +37,7 @@ export function waitsForState({ trigger }: FaultPlan): boolean {
 
 const STATES_OF_LEADER: readonly StateTrigger['kind'][] = ['skipped', 'appended', 'phase'];
 
-export class Arms {
+export class StateTriggers {
   readonly #slot: Slot;
   readonly #budget: FaultBudget;
   #waiting: Arm[];

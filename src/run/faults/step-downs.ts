@@ -17,7 +17,7 @@ export interface Deposing {
 /** A leader steps down or abandons its transfer within its election time-out. */
 const STEP_DOWN_WITHIN_MS = 10_000;
 
-export class Depositions {
+export class StepDowns {
   #open: Deposing[] = [];
   /** Members that led according to their last report. */
   readonly #leading = new Set<Slot>();

@@ -6,10 +6,10 @@ import type { ReplicaEvent } from '../../core/replica/types.js';
 import type { Span } from '../liveness/spans.js';
 import { RecoveryWatch, type Recovery } from '../liveness/recovery.js';
 import type { FaultStatus, FaultSummary, Reason } from '../types.js';
-import { Absences } from './pending-restarts.js';
+import { PendingRestarts } from './pending-restarts.js';
 import { stateText } from './state-triggers.js';
 import { unmetDemands } from '../required-faults.js';
-import { Depositions } from './step-downs.js';
+import { StepDowns } from './step-downs.js';
 import type { Driver, FaultEvent, MemberChange } from '../driver.js';
 import { dueAfter, startedAt } from './following.js';
 import { selectionText, targetWord } from '../../scenario/faults/links.js';
@@ -45,14 +45,14 @@ interface FaultRecord {
 
 const TOO_LATE = 'the run was over before its time';
 
-export class FaultBook {
-  readonly absences = new Absences();
+export class FaultTracker {
+  readonly absences = new PendingRestarts();
   readonly #plan: Plan;
   readonly #driver: Driver;
   readonly #recovery: RecoveryWatch;
   readonly #faults: FaultRecord[] = [];
   readonly #byId = new Map<string, FaultRecord>();
-  readonly #depositions = new Depositions();
+  readonly #depositions = new StepDowns();
   /**
    * Installed faults after which nothing new was stored. `last`: the last sequence stored by then.
    */

@@ -10,7 +10,7 @@ import { Busy, type Delay } from './busy.js';
 import { Openings } from './consumer-outages.js';
 import { coveredMs, Spans, type Span } from './spans.js';
 import { StallClock, type Stall } from './stall.js';
-import { Standings, type Debt } from './replica-progress.js';
+import { ReplicaProgress, type Debt } from './replica-progress.js';
 import type { Reason } from '../types.js';
 import type { FaultEvent, MemberChange } from '../driver.js';
 import { keepsFromWork } from './hindrance.js';
@@ -35,7 +35,7 @@ export class Liveness {
   readonly #overdue: Delay[] = [];
   readonly #clock = new StallClock();
   readonly #availability: Availability;
-  readonly #standings: Standings;
+  readonly #standings: ReplicaProgress;
   /** Members that lead according to their own reports. */
   readonly #leading = new Set<Slot>();
   readonly #leaderless = new Spans();
@@ -59,7 +59,7 @@ export class Liveness {
     this.#limitMs = limitMs;
     this.#silences = silences;
     this.#availability = new Availability(slots);
-    this.#standings = new Standings(slots, (slot) => [
+    this.#standings = new ReplicaProgress(slots, (slot) => [
       ...this.#availability.heldTimes(slot),
       ...this.#availability.withoutMajority,
     ]);

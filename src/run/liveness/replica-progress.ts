@@ -24,7 +24,7 @@ interface Standing {
   longest: Debt | null;
 }
 
-export class Standings {
+export class ReplicaProgress {
   readonly #living = new Map<Slot, Standing>();
   readonly #ended: Debt[] = [];
   readonly #heldTimes: (slot: Slot) => readonly Span[];

@@ -1,6 +1,6 @@
 /** Plays new seeds until the time is up, here or on the workers of a board. */
 import { playSweep, type SweepEnding, type SweepRequest } from '../run.js';
-import type { WorkBoard } from './work-queue.js';
+import type { WorkQueue } from './work-queue.js';
 import type { SweepEnd, SweepSummary } from '../summary.js';
 import { FarmedSweep } from './sweep.js';
 import type { FarmTally } from './tally.js';
@@ -15,7 +15,7 @@ const ROUND_MAX = 1_000_000;
 export function playFarm(
   request: SweepRequest,
   tally: FarmTally,
-  board: WorkBoard | null,
+  board: WorkQueue | null,
   ending: SweepEnding,
 ): Promise<SweepSummary> {
   const until = { ...ending, keepGoing: true };
@@ -27,7 +27,7 @@ export function playFarm(
 async function playRounds(
   { asked, subject }: SweepRequest,
   tally: FarmTally,
-  board: WorkBoard,
+  board: WorkQueue,
   ending: SweepEnding,
 ): Promise<SweepSummary> {
   const startedAt = performance.now();

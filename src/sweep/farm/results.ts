@@ -1,6 +1,6 @@
 /** Waits for results of workers. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { WorkBoard } from './work-queue.js';
+import type { WorkQueue } from './work-queue.js';
 
 const LOOK_EVERY_MS = 200;
 const ASK_EVERY_MS = 10_000;
@@ -16,7 +16,7 @@ export interface Asking {
 
 /** The result that a worker posts under this topic. Errors: those of the board; an aborted wait. */
 export async function resultAt(
-  board: Pick<WorkBoard, 'read'>,
+  board: Pick<WorkQueue, 'read'>,
   topic: string,
   { ask, askEveryMs = ASK_EVERY_MS }: Asking,
   signal: AbortSignal | undefined,

@@ -3,14 +3,14 @@
  * run may be larger than a message. Messages say that they are there.
  */
 import { deserialize, serialize } from 'node:v8';
-import type { WorkBoard } from './work-queue.js';
+import type { WorkQueue } from './work-queue.js';
 import type { ShrunkScenario } from '../shrink/scenario.js';
 import type { ShrinkTask } from '../shrink/shrinker.js';
 import { digestOf } from './job.js';
 import { resultAt } from './results.js';
 
 export interface ShrinkPlace {
-  readonly board: WorkBoard;
+  readonly board: WorkQueue;
   readonly group: string;
   readonly sweep: string;
   /** Stores what the workers of the sweep need, unless it is there. */
@@ -44,7 +44,7 @@ export async function shrunkByWorker(
 
 /** The worker's part. `shrink` returns null as above. */
 export async function answerShrink(
-  board: WorkBoard,
+  board: WorkQueue,
   topic: string,
   shrink: (task: ShrinkTask) => Promise<ShrunkScenario | null>,
 ): Promise<void> {

@@ -3,7 +3,7 @@
  * their seeds, each range once, so the result is that of a local sweep of the same seeds.
  */
 import type { SweepEnding } from '../run.js';
-import type { WorkBoard } from './work-queue.js';
+import type { WorkQueue } from './work-queue.js';
 import type { Shrinker } from '../shrink/shrinker.js';
 import { isFinding, type SweepEnd, type SweepSummary, type SweepTally } from '../summary.js';
 import { decodeReports, encodeJob, groupOf, idOf, rangesOf, type Job } from './job.js';
@@ -15,12 +15,12 @@ const POSTED_AT_ONCE = 64;
 
 export class FarmedSweep {
   readonly #job: Job;
-  readonly #board: WorkBoard;
+  readonly #board: WorkQueue;
   readonly #signal: AbortSignal | undefined;
   readonly #id: string;
   readonly #group: string;
 
-  constructor(job: Job, board: WorkBoard, signal?: AbortSignal) {
+  constructor(job: Job, board: WorkQueue, signal?: AbortSignal) {
     this.#job = job;
     this.#board = board;
     this.#signal = signal;

@@ -1,5 +1,5 @@
 /** How far the sweeps on a board are, over all workers. */
-import type { WorkBoard } from './work-queue.js';
+import type { WorkQueue } from './work-queue.js';
 
 export interface SweepOnBoard {
   readonly id: string;
@@ -13,7 +13,7 @@ export interface SweepOnBoard {
   readonly judged: number;
 }
 
-export async function sweepsOn(board: WorkBoard): Promise<SweepOnBoard[]> {
+export async function sweepsOn(board: WorkQueue): Promise<SweepOnBoard[]> {
   const sweeps: SweepOnBoard[] = [];
   for (const { name: id, description = '' } of await board.list()) {
     // A failed seed that a worker shrinks.

@@ -19,7 +19,7 @@ import {
   unlessApiError,
 } from '../../nats/jetstream/requests.js';
 import { storedFrom } from '../../nats/jetstream/descriptions.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import { publishOnce } from '../../nats/jetstream/publish.js';
 import { refuseIfEnded, unlessAborted } from '../../io/waits.js';
@@ -65,7 +65,7 @@ export interface Taken {
   giveBack(): void;
 }
 
-export class WorkBoard implements AsyncDisposable {
+export class WorkQueue implements AsyncDisposable {
   readonly #connection: NatsConnection;
   readonly #settings: Settings;
   readonly #signal: AbortSignal;
@@ -78,9 +78,9 @@ export class WorkBoard implements AsyncDisposable {
   }
 
   /** Errors: those of openConnection; originRefused, if the streams cannot be created. */
-  static async open(settings: Settings, signal: AbortSignal): Promise<WorkBoard> {
+  static async open(settings: Settings, signal: AbortSignal): Promise<WorkQueue> {
     const connection = await openConnection(settings, signal);
-    const board = new WorkBoard(connection, settings, signal);
+    const board = new WorkQueue(connection, settings, signal);
     await closingOnError(board, () => unlessAborted(board.#prepare(), signal));
     return board;
   }
@@ -239,7 +239,7 @@ export class WorkBoard implements AsyncDisposable {
       refuseIfEnded(this.#signal);
       return ask();
     };
-    return unlessAborted(patiently(again, OUTAGE_MS, isTransient), this.#signal);
+    return unlessAborted(withRetries(again, OUTAGE_MS, isTransient), this.#signal);
   }
 }
 

@@ -5,13 +5,13 @@
 import { getOrInsert } from '../../base/collections.js';
 import { LockstepError } from '../../base/errors.js';
 import { unlessAborted } from '../../io/waits.js';
-import type { Taken, WorkBoard } from './work-queue.js';
+import type { Taken, WorkQueue } from './work-queue.js';
 import { SeedPool } from '../seed-pool.js';
 import { decodeJob, encodeReports, groupOf, seedsOfRange, type Job } from './job.js';
 import { answerShrink } from './shrink.js';
 
 export interface WorkerOptions {
-  readonly board: WorkBoard;
+  readonly board: WorkQueue;
   /** Of lockstep: work of another version is left alone. */
   readonly version: string;
   /** Threads that play seeds. */
@@ -67,7 +67,7 @@ export async function work(options: WorkerOptions): Promise<void> {
 }
 
 /** A sweep of another version waits for workers of its own. */
-async function refuseOthers(board: WorkBoard, group: string, version: string): Promise<void> {
+async function refuseOthers(board: WorkQueue, group: string, version: string): Promise<void> {
   const groups = new Set((await board.topics('work', '>')).map((topic) => topic.split('.')[0]!));
   if (groups.size === 0 || groups.has(group)) return;
   const others = [...groups].map((other) => other.replaceAll('_', '.')).join(', ');
@@ -118,12 +118,12 @@ type Player = Opened & Disposable;
 
 /** Threads for each sweep, with what it plays. */
 class Players implements AsyncDisposable {
-  readonly #board: WorkBoard;
+  readonly #board: WorkQueue;
   readonly #cores: number;
   readonly #opened = new Map<string, Promise<Opened | null>>();
   readonly #users = new Map<string, number>();
 
-  constructor(board: WorkBoard, cores: number) {
+  constructor(board: WorkQueue, cores: number) {
     this.#board = board;
     this.#cores = cores;
   }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../base/collections.js';
 import type { Load } from '../../nats/jetstream/batches.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import type { MessageSource } from '../merge.js';
 import { replicatedStream, type ReplicatedStream } from './facts.js';
@@ -63,7 +63,7 @@ export class ServerReplicas implements ReplicaAccess {
 
   async stream(): Promise<ReplicatedStream> {
     const { access, stream, patienceMs } = this.#options;
-    const answer = await patiently(() => access.api.streamInfo(stream), patienceMs);
+    const answer = await withRetries(() => access.api.streamInfo(stream), patienceMs);
     const replicated = replicatedStream(answer, access.serverName);
     const { now } = replicated.facts;
     if (now !== null) this.#aheadNs = now - ourNow();

@@ -6,7 +6,7 @@
  */
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
-import { patiently } from '../../nats/jetstream/retry.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
 import { nextStep } from '../next-step.js';
 import { dryRun, SYSTEM_SUBJECT } from '../plan.js';
 import { differingParts } from '../record-compare.js';
@@ -119,7 +119,7 @@ function originMessages({ access, stream }: Side, { mirror }: Facts): OriginMess
   const selection = new Selection(mirror.mirror);
   return {
     at: async (seq) => {
-      const message = await patiently(() => access.api.messageAt(stream, seq));
+      const message = await withRetries(() => access.api.messageAt(stream, seq));
       return selection.selected(message);
     },
     isAlike: (ofOrigin, ofMirror) => {

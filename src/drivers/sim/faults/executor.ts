@@ -22,7 +22,7 @@ import type { DiskFailure } from '../disk.js';
 import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
 import { EFFECTS, usOf, type Effect, type Stage } from './effects.js';
-import { SimSeating, type SeatingRules } from './membership.js';
+import { SimMemberHost, type SeatingRules } from './membership.js';
 import { LinkTroubles } from './link-faults.js';
 
 /** A fault and what it strikes. */
@@ -51,14 +51,14 @@ export interface Rules extends SeatingRules {
 /** Gives a member its input at its next turn. */
 export const AT_NEXT_TURN: Give = (node, input) => node.order(input);
 
-export class Striker {
+export class FaultExecutor {
   readonly touches = new Touches();
   readonly #world: SimWorld;
   readonly #onEvent: (event: ClusterEvent) => void;
   readonly #rules: Rules;
   readonly #draws: Prng;
   readonly #troubles: LinkTroubles;
-  readonly #seating: SimSeating;
+  readonly #seating: SimMemberHost;
   readonly #dosed = new Map<FaultKind, number>();
   /** Events that faults wait for in order to count. */
   readonly #expected = new Set<(node: SimNode, event: ReplicaEvent) => boolean>();
@@ -72,7 +72,7 @@ export class Striker {
     this.#rules = rules;
     this.#draws = createPrng(seed).fork('targets');
     this.#troubles = new LinkTroubles(world);
-    this.#seating = new SimSeating(world, onEvent, rules);
+    this.#seating = new SimMemberHost(world, onEvent, rules);
   }
 
   get roster(): Roster {

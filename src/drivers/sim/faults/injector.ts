@@ -5,7 +5,7 @@
 import { positionOf, type Slot } from '../../../base/member.js';
 import type { ReplicaEvent, ReplicaView } from '../../../core/replica/types.js';
 import {
-  Arms,
+  StateTriggers,
   armsOf,
   furthestSeen,
   waitsForState,
@@ -27,7 +27,13 @@ import { faultCells } from '../coverage.js';
 import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
 import { Awaited } from './failpoint-triggers.js';
-import { AT_NEXT_TURN, Striker, type MemberStrike, type Rules, type Strike } from './executor.js';
+import {
+  AT_NEXT_TURN,
+  FaultExecutor,
+  type MemberStrike,
+  type Rules,
+  type Strike,
+} from './executor.js';
 
 export interface SimInjectorOptions {
   readonly plan: Plan;
@@ -41,8 +47,8 @@ export class SimInjector {
   readonly #options: SimInjectorOptions;
   readonly #faults: FaultPlan[];
   readonly #budget: FaultBudget;
-  readonly #arms: ReadonlyMap<Slot, Arms>;
-  readonly #striker: Striker;
+  readonly #arms: ReadonlyMap<Slot, StateTriggers>;
+  readonly #striker: FaultExecutor;
   /** Slots whose member was ended by a fault and is not back yet. */
   readonly ended = new Set<Slot>();
   /** Faults that make disks refuse writes. The first refusal ends the member. */
@@ -60,8 +66,10 @@ export class SimInjector {
     this.#budget = FaultBudget.ofPlan(plan);
     const arms = armsOf(plan.faults);
     for (const arm of arms) this.#await(arm);
-    this.#arms = new Map(world.nodes.map(({ slot }) => [slot, new Arms(arms, slot, this.#budget)]));
-    this.#striker = new Striker(world, plan.seed, options.onEvent, this.#rules());
+    this.#arms = new Map(
+      world.nodes.map(({ slot }) => [slot, new StateTriggers(arms, slot, this.#budget)]),
+    );
+    this.#striker = new FaultExecutor(world, plan.seed, options.onEvent, this.#rules());
   }
 
   /** Whether a fault that lasted touched anything; null: nobody counts that. */

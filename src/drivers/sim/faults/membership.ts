@@ -8,7 +8,7 @@ import {
   foundingState,
   Roster,
   type Retirement,
-  type Seating,
+  type MemberHost,
 } from '../../../run/faults/roster.js';
 import type { SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
@@ -21,7 +21,7 @@ export interface SeatingRules {
   retired(node: SimNode): void;
 }
 
-export class SimSeating implements Seating {
+export class SimMemberHost implements MemberHost {
   readonly roster: Roster;
   readonly onEvent: (event: ClusterEvent) => void;
   readonly #world: SimWorld;

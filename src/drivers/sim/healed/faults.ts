@@ -27,7 +27,7 @@ import type {
 import { HEALED } from '../conditions.js';
 import { Coverage, faultCells } from '../coverage.js';
 import { Awaited } from '../faults/failpoint-triggers.js';
-import { AT_NEXT_TURN, Striker, type Rules } from '../faults/executor.js';
+import { AT_NEXT_TURN, FaultExecutor, type Rules } from '../faults/executor.js';
 import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
 import type { HealedPlan } from './plan.js';
@@ -37,7 +37,7 @@ const NOTHING = 'nothing to strike at this moment';
 export class HealedFaults {
   readonly #world: SimWorld;
   readonly #plan: HealedPlan;
-  readonly #striker: Striker;
+  readonly #striker: FaultExecutor;
   /** Counts only the members that lost their disk: all others come back when the run is healed. */
   readonly #lost: FaultBudget;
   /** Faults that struck, by kind. A fault that found no target is not counted. */
@@ -56,7 +56,7 @@ export class HealedFaults {
     this.#world = world;
     this.#plan = plan;
     this.#lost = FaultBudget.ofPlan(plan);
-    this.#striker = new Striker(world, plan.seed, onEvent, this.#rules());
+    this.#striker = new FaultExecutor(world, plan.seed, onEvent, this.#rules());
   }
 
   get roster(): Roster {
