@@ -24,18 +24,25 @@ export class Healings {
     await heal();
   };
 
-  /**
-   * Called before the fault begins, so that wrong options leave no fault.
-   *
-   * @param heal  a fault that is added again with the same function lasts for its new time
-   * Errors: usage.
-   */
+  /** Called before the fault begins, so that wrong options leave no fault. Errors: usage. */
   add(where: string, options: Lasting, heal: Heal): void {
     checkKeys(where, options, ['for']);
     const forMs = options.for === undefined ? null : parsePositiveDuration('for', options.for);
-    clearTimeout(this.#open.get(heal) ?? undefined);
     const timer = forMs === null ? null : setTimeout(() => this.#start(heal), forMs);
     this.#open.set(heal, timer);
+  }
+
+  /**
+   * Applies a fault that may overlap with others. Returns a function that ends it. Errors: usage.
+   *
+   * @param apply  starts the fault, and returns a function that undoes this fault alone
+   */
+  begin(where: string, options: Lasting, apply: () => Heal): () => Promise<void> {
+    let undo: Heal | null = null;
+    const heal: Heal = () => undo?.();
+    this.add(where, options, heal);
+    undo = apply();
+    return () => this.heal(heal);
   }
 
   /** Ends all remaining faults and returns the problems that occurred. */

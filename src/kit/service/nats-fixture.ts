@@ -70,8 +70,8 @@ export class Stage implements AsyncDisposable {
   readonly #services: Service[] = [];
   readonly #streams = new Map<string, Stream>();
   readonly #serverLogs: readonly Log[];
-  /** Functions that start a killed server and thaw a frozen one. */
-  readonly #heals: ReadonlyMap<NatsServer, Readonly<Record<'kill' | 'freeze', Heal>>>;
+  /** Functions that start a killed server. */
+  readonly #restarts: ReadonlyMap<NatsServer, Heal>;
   /** The folder for the services' logs; null: not created yet. */
   #folder: string | null = null;
   #isOver = false;
@@ -81,11 +81,8 @@ export class Stage implements AsyncDisposable {
     this.#serverLogs = parts.cluster.servers.map(({ name, logFile: path }) => {
       return { name, path, from: statSync(path).size };
     });
-    this.#heals = new Map(
-      parts.cluster.servers.map((server) => [
-        server,
-        { kill: () => this.#start(server), freeze: () => this.#thaw(server) },
-      ]),
+    this.#restarts = new Map(
+      parts.cluster.servers.map((server) => [server, () => this.#start(server)]),
     );
     for (const server of parts.cluster.servers) this.#record(server, 'ready');
   }
@@ -180,53 +177,67 @@ export class Stage implements AsyncDisposable {
     return service;
   }
 
-  /** Kills a server, like a power failure. With `for` it starts again after that time. */
+  /** Crashes a server with SIGKILL. With `for` it starts again after that time. */
   async kill(name: ServerName, options: Lasting = {}): Promise<void> {
     const server = await this.#server(name);
     refuseDead(server);
-    this.#healings.add('kill', options, this.#heals.get(server)!.kill);
+    this.#healings.add('kill', options, this.#restarts.get(server)!);
     await server.kill();
+    this.#parts.faults.healed('freeze', server.name);
     this.#parts.faults.add({ fault: 'kill', on: server.name });
     this.#record(server, 'ended');
   }
 
   /** Starts a server that was killed. */
   async start(name: ServerName): Promise<void> {
-    await this.#healings.heal(this.#heals.get(await this.#server(name))!.kill);
+    await this.#healings.heal(this.#restarts.get(await this.#server(name))!);
   }
 
   /** Freezes a server. It does not respond, but its connections stay open. */
   async freeze(name: ServerName, options: Lasting = {}): Promise<void> {
     const server = await this.#server(name);
     refuseDead(server);
-    this.#healings.add('freeze', options, this.#heals.get(server)!.freeze);
-    server.freeze();
+    this.#healings.begin('freeze', options, () => {
+      const release = server.freeze();
+      return () => {
+        release();
+        if (!server.isFrozen) this.#parts.faults.healed('freeze', server.name);
+      };
+    });
     this.#parts.faults.add({ fault: 'freeze', on: server.name });
   }
 
+  /** Ends all freezes of a server. Otherwise it continues when the last of them is over. */
   async thaw(name: ServerName): Promise<void> {
-    await this.#healings.heal(this.#heals.get(await this.#server(name))!.freeze);
+    const server = await this.#server(name);
+    server.thaw();
+    this.#parts.faults.healed('freeze', server.name);
   }
 
   /**
    * Cuts a server off from all others. Clients still reach it. Returns a function that ends this.
    */
-  async cut(name: ServerName, options: Lasting = {}): Promise<() => Promise<void>> {
+  async partition(name: ServerName, options: Lasting = {}): Promise<() => Promise<void>> {
     const { cluster, faults } = this.#parts;
     const server = await this.#server(name);
     const others = cluster.servers.filter((other) => other !== server);
     if (others.length === 0) {
       throw new LockstepError('usage', `cut: ${server.name} has no other server; cut the service`);
     }
-    let heals: readonly (() => void)[] = [];
-    const heal = (): void => {
-      for (const each of heals) each();
-      faults.healed('cut', server.name);
-    };
-    this.#healings.add('cut', options, heal);
-    heals = others.map((other) => cluster.cut(server.name, other.name));
+    const heal = this.#healings.begin('cut', options, () => {
+      const joins = others.map((other) => cluster.cut(server.name, other.name));
+      return () => {
+        for (const join of joins) join();
+        faults.healed('cut', server.name);
+      };
+    });
     faults.add({ fault: 'cut', on: server.name });
-    return () => this.#healings.heal(heal);
+    return heal;
+  }
+
+  /** Another name for `partition`. */
+  cut(name: ServerName, options: Lasting = {}): Promise<() => Promise<void>> {
+    return this.partition(name, options);
   }
 
   /** Makes the leader of a stream hand over to another server. */
@@ -291,15 +302,10 @@ export class Stage implements AsyncDisposable {
   }
 
   async #start(server: NatsServer): Promise<void> {
-    if (server.pid !== null) return;
+    if (server.pid !== null && !server.isInTransition) return;
     this.#record(server, 'starting');
     await server.restart();
     this.#record(server, 'ready');
-  }
-
-  #thaw(server: NatsServer): void {
-    server.thaw();
-    this.#parts.faults.healed('freeze', server.name);
   }
 
   #record({ name }: NatsServer, state: 'starting' | 'ready' | 'ended'): void {

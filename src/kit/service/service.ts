@@ -6,6 +6,7 @@ import { LockstepError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { textIn } from '../../io/directory.js';
+import { Holds } from '../../nats/servers/holds.js';
 import type { Way } from '../../nats/servers/route-proxy.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import type { FaultLog, Strike } from './fault-log.js';
@@ -47,6 +48,10 @@ export class Service implements AsyncDisposable {
   readonly #program: Command | ServiceFunction;
   readonly #options: ServiceOptions;
   readonly #place: ServicePlace;
+  readonly #freezes = new Holds(() => {
+    this.#current?.thaw();
+    this.#place.faults.healed('freeze', this.name);
+  });
   #current: Running | null = null;
   /** The size of the log written by earlier runs of this service, in characters. */
   #logFrom = 0;
@@ -125,22 +130,28 @@ export class Service implements AsyncDisposable {
   /** Freezes the service. It does not respond, but its connections stay open. */
   async freeze(options: Lasting = {}): Promise<void> {
     const running = this.#running;
-    this.#place.healings.add('freeze', options, this.#thaw);
+    this.#place.healings.begin('freeze', options, () => this.#freezes.acquire());
     await running.freeze();
     await this.#struck('freeze');
   }
 
+  /** Ends all freezes. Otherwise the service continues when the last of them is over. */
   thaw(): void {
-    void this.#place.healings.heal(this.#thaw);
+    this.#freezes.releaseAll();
   }
 
   /**
    * Holds back everything between the service and all servers without closing the connections.
    * Returns a function that ends this.
    */
-  async cut({ oneWay = false, ...options }: ServiceCut = {}): Promise<() => Promise<void>> {
+  async partition({ oneWay = false, ...options }: ServiceCut = {}): Promise<() => Promise<void>> {
     const ways: readonly Way[] = oneWay ? ['there'] : ['there', 'back'];
     return this.#lasting('cut', options, () => this.#place.gates.hold(ways));
+  }
+
+  /** Another name for `partition`. */
+  cut(options: ServiceCut = {}): Promise<() => Promise<void>> {
+    return this.partition(options);
   }
 
   /**
@@ -221,21 +232,16 @@ export class Service implements AsyncDisposable {
     detail = '',
   ): Promise<() => Promise<void>> {
     const { healings, faults } = this.#place;
-    let end = (): void => undefined;
-    const heal = (): void => {
-      end();
-      faults.healed(fault, this.name);
-    };
-    healings.add(fault, options, heal);
-    end = begin();
+    const heal = healings.begin(fault, options, () => {
+      const end = begin();
+      return () => {
+        end();
+        faults.healed(fault, this.name);
+      };
+    });
     await this.#struck(fault, detail);
-    return () => healings.heal(heal);
+    return heal;
   }
-
-  readonly #thaw = (): void => {
-    this.#current?.thaw();
-    this.#place.faults.healed('freeze', this.name);
-  };
 
   #record(state: 'starting' | 'ready' | 'ended', reason?: string): void {
     const event = { slot: this.name, what: 'service', state } as const;
@@ -244,7 +250,7 @@ export class Service implements AsyncDisposable {
 
   async #recordEnd(running: Running): Promise<void> {
     await running.gone;
-    this.#place.faults.healed('freeze', this.name);
+    this.#freezes.releaseAll();
     this.#record('ended', running.isEndedByUs ? undefined : (running.ended ?? undefined));
   }
 

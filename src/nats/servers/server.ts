@@ -22,6 +22,7 @@ import {
   type Ports,
 } from './config.js';
 import { keepFolder, makeFolder } from './folder.js';
+import { Holds } from './holds.js';
 import { OwnedProcess } from './owned-process.js';
 
 export interface ServerOptions {
@@ -76,8 +77,9 @@ export class NatsServer implements AsyncDisposable {
   readonly #options: ServerOptions;
   #ports: Ports | null = null;
   #process: OwnedProcess | null = null;
-  /** Resolves when the last process that lockstep stopped has ended. */
-  #stopped: Promise<void> = Promise.resolve();
+  /** Resolves when the last queued stop or restart is over; null: none is in progress. */
+  #transition: Promise<void> | null = null;
+  readonly #freezes = new Holds(() => this.#process?.thaw());
   /** The caller's lines. Ours follow, and later lines win. */
   #config: string;
   #ours: readonly string[] = [];
@@ -135,6 +137,15 @@ export class NatsServer implements AsyncDisposable {
     return this.#process?.pid ?? null;
   }
 
+  /** Whether the server is being stopped or restarted. */
+  get isInTransition(): boolean {
+    return this.#transition !== null;
+  }
+
+  get isFrozen(): boolean {
+    return this.#process?.isFrozen === true;
+  }
+
   /** Whether the server runs and is not frozen. */
   get isUp(): boolean {
     return this.#process?.ended === null && !this.#process.isFrozen;
@@ -168,32 +179,41 @@ export class NatsServer implements AsyncDisposable {
     keepFolder(this.dir);
   }
 
-  /** Like a power failure that spares the disk. Resolves when the process has ended. */
-  async kill(): Promise<void> {
-    await this.#end('SIGKILL');
+  /** Crashes the server with SIGKILL. Written data survives. Resolves when the process has ended. */
+  kill(): Promise<void> {
+    return this.#enqueue(() => this.#end('SIGKILL'));
   }
 
   /** Like an operator's stop: the server saves its state. Resolves when the process has ended. */
-  async stop(): Promise<void> {
-    await this.#end('SIGTERM');
+  stop(): Promise<void> {
+    return this.#enqueue(() => this.#end('SIGTERM'));
   }
 
   /**
    * Kills the server, and starts it with the same ports, store and configuration. Errors: harness,
    * also if the server was closed.
    */
-  async restart(): Promise<void> {
-    await this.#end('SIGKILL');
-    await this.#start();
+  restart(): Promise<void> {
+    return this.#enqueue(async () => {
+      await this.#end('SIGKILL');
+      await this.#start();
+    });
   }
 
-  /** Like a machine that hangs: connections stay open, and nothing is answered. */
-  freeze(): void {
-    this.#process?.freeze();
+  /**
+   * Like a machine that hangs: connections stay open, and nothing is answered. Returns a function
+   * that ends this freeze. If freezes overlap, the server continues when the last one ends. They
+   * all end with the process.
+   */
+  freeze(): () => void {
+    if (this.#process === null) return () => undefined;
+    this.#process.freeze();
+    return this.#freezes.acquire();
   }
 
+  /** Ends all freezes. */
   thaw(): void {
-    this.#process?.thaw();
+    this.#freezes.releaseAll();
   }
 
   /**
@@ -234,7 +254,7 @@ export class NatsServer implements AsyncDisposable {
   /** Closes the server permanently: a later restart fails. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
-    await this.#end('SIGTERM');
+    await this.stop();
     if (!this.#isKept) rmSync(this.dir, { recursive: true, force: true });
   }
 
@@ -249,6 +269,17 @@ export class NatsServer implements AsyncDisposable {
   get #started(): Ports {
     if (this.#ports !== null) return this.#ports;
     throw new LockstepError('harness', 'the server was not started');
+  }
+
+  /** Stops and restarts run one after the other, so that two processes never share the store. */
+  #enqueue(change: () => Promise<void>): Promise<void> {
+    const changed = this.#transition?.then(change) ?? change();
+    const finish = (): void => {
+      if (this.#transition === transition) this.#transition = null;
+    };
+    const transition = changed.then(finish, finish);
+    this.#transition = transition;
+    return changed;
   }
 
   async #start(signal?: AbortSignal): Promise<void> {
@@ -320,8 +351,8 @@ export class NatsServer implements AsyncDisposable {
     const server = this.#process;
     this.#process = null;
     if (this.#ports !== null) this.#ports = { ...this.#ports, route: null };
-    if (server !== null) this.#stopped = server.end(signal);
-    await this.#stopped;
+    this.#freezes.releaseAll();
+    await server?.end(signal);
   }
 }
 
