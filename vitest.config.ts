@@ -1,79 +1,74 @@
 /**
- * Tests, and how long they may take. `npm test` plays the fast tests, which together
- * take a minute on two cores. `npm run test:all` plays every test, and CI does.
+ * The folder of a test decides when it runs. `npm test` runs the first two, in about a minute on
+ * two cores. `npm run test:all` and CI run them all.
  *
- * Where a new test belongs:
+ *     test/unit                 mirrors src; needs no server and about a second a file
+ *     test/integration/smoke    the main job and its step-down, on real threads
+ *     test/integration/threads  clusters of worker threads, one file at a time
+ *     test/integration/nats     real nats-servers
+ *     test/integration/*        anything else that takes seconds: many seeds, pools, processes
+ *     test/e2e                  the built command, the manual and the examples, as users run them
  *
- * - It needs at most a process or a few threads: the folder of test/ with the name of its source.
- * - It plays clusters of threads: test/threads. One file at a time has the cores to itself.
- * - It needs real nats-servers for more than a moment: one of the folders in SERVERS.
- * - It takes more than a second of processor time: `it(title, { tags: 'slow' }, ...)`, and beside it
- *   a smaller one that shows the same fault, without the tag.
+ * Shared code is in test/support, data in test/fixtures, and programs are in test/tools.
  *
- * A test waits for a state, never for a time, and asserts no speed: it passes on a machine that is
- * four times slower and busy with something else. Test files share one process and its modules, so
- * a test must restore any variable, working folder or clock that it changes.
+ * Test files share one process and its modules, so a test must restore any variable, working folder
+ * or clock that it changes.
  */
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
-const THREADS = suites('threads');
-const SERVERS = suites('nats-driver', 'servers');
-
 /** Builds first, so that tests start current commands and workers. */
-const BUILD = 'test/build.ts';
+const BUILD = 'test/support/build.ts';
 /** Prints why suites of real servers are skipped, if they are. */
-const SKIP_NOTE = 'test/nats/setup.ts';
+const SKIP_NOTE = 'test/support/nats/skip-note.ts';
 
-/** Far more than any test needs, even on a slow machine. It only ends a test that hangs. */
-const LIMIT_MS = 120_000;
-const TAGS = [
-  { name: 'slow', description: 'left out by `npm test`', timeout: 5 * LIMIT_MS, priority: 1 },
-];
+/** Far more than any test needs, even on a slow machine. They only end a test that hangs. */
+const SHORT_LIMIT_MS = 120_000;
+const LONG_LIMIT_MS = 600_000;
 /** `expect.poll` ends before its test does, to report the last value. */
-const POLLS = { poll: { timeout: (5 * LIMIT_MS) / 6 } };
-const EACH = {
-  ...{ isolate: false, tags: TAGS },
-  ...{ testTimeout: LIMIT_MS, hookTimeout: LIMIT_MS, expect: POLLS },
-};
+const POLL_LIMIT_MS = 100_000;
 
 export default defineConfig({
   test: {
     globalSetup: BUILD,
     maxWorkers: '100%',
     projects: [
-      project('parallel', {
-        include: ['test/**/*.test.ts'],
-        exclude: [...THREADS, ...SERVERS],
-        globalSetup: SKIP_NOTE,
-        sequence: { groupOrder: 0 },
+      project('unit', 0, { include: testsIn('unit'), testTimeout: SHORT_LIMIT_MS }),
+      project('smoke', 1, { include: testsIn('integration/smoke'), fileParallelism: false }),
+      project('integration', 2, {
+        include: testsIn('integration'),
+        exclude: testsIn('integration/{smoke,threads,nats}'),
       }),
-      project('threads', {
-        include: THREADS,
-        fileParallelism: false,
-        sequence: { groupOrder: 1 },
-      }),
-      project('examples', {
-        include: ['examples/*.test.ts'],
-        sequence: { groupOrder: 2 },
-      }),
-      project('servers', {
-        include: SERVERS,
+      project('e2e', 2, { include: testsIn('e2e'), globalSetup: SKIP_NOTE }),
+      project('threads', 3, { include: testsIn('integration/threads'), fileParallelism: false }),
+      project('examples', 4, { include: ['examples/*.test.ts'], testTimeout: SHORT_LIMIT_MS }),
+      project('nats', 5, {
+        include: testsIn('integration/nats'),
         globalSetup: SKIP_NOTE,
         fileParallelism: false,
-        testTimeout: 5 * LIMIT_MS,
-        sequence: { groupOrder: 3 },
       }),
     ],
   },
 });
 
-function suites(...folders: string[]): string[] {
-  return folders.map((folder) => `test/${folder}/**/*.test.ts`);
+function testsIn(folder: string): string[] {
+  return [`test/${folder}/**/*.test.ts`];
 }
 
+/** Projects with the same `groupOrder` run at the same time. */
 function project(
   name: string,
-  test: TestProjectInlineConfiguration['test'],
+  groupOrder: number,
+  options: TestProjectInlineConfiguration['test'],
 ): TestProjectInlineConfiguration {
-  return { test: { ...EACH, name, ...test } };
+  return {
+    test: {
+      name,
+      sequence: { groupOrder },
+      isolate: false,
+      testTimeout: LONG_LIMIT_MS,
+      hookTimeout: SHORT_LIMIT_MS,
+      expect: { poll: { timeout: POLL_LIMIT_MS } },
+      ...options,
+    },
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * Numbers of nats-server that lockstep relies on. test/docs/assumptions.ts has their sources, and
- * test/nats/assumptions.test.ts checks them on real servers.
+ * Numbers of nats-server that lockstep relies on. test/support/docs/assumptions.ts has their sources, and
+ * test/integration/nats/client/assumptions.test.ts checks them on real servers.
  */
 
 /** Error numbers of the server. */

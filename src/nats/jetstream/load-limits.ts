@@ -1,6 +1,6 @@
 /**
  * The most load that lockstep puts on servers which others use too. docs/servers.md names these
- * limits, and test/nats/load-limits.test.ts counts what arrives at a server.
+ * limits, and test/integration/nats/client/load-limits.test.ts counts what arrives at a server.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 

@@ -1,0 +1,227 @@
+/** Services of a test on real servers, which all tests of this file share. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { connect, type NatsConnection } from 'nats';
+import { afterAll, describe } from 'vitest';
+import { expect, test, type Stage } from '../../../../src/kit/vitest/index.js';
+
+/** Answers `hello` on a subject of its own, and says when it listens. */
+const GREETER = [
+  "import { connect } from 'nats';",
+  "const client = await connect({ servers: process.env.NATS_URL.split(',') });",
+  "client.subscribe('greet', { callback: (_, request) => request.respond('hello') });",
+  'await client.flush();',
+  "console.log('listening');",
+  'await client.closed();',
+].join('\n');
+const COMMAND = ['node', '--input-type=module', '-e', GREETER];
+
+async function withClient<T>(
+  urls: readonly string[],
+  use: (client: NatsConnection) => Promise<T>,
+): Promise<T> {
+  const client = await connect({ servers: [...urls] });
+  try {
+    return await use(client);
+  } finally {
+    await client.close();
+  }
+}
+
+describe('nats: a test of its own', () => {
+  const names = { name: 'ORDERS', subjects: ['orders.*'] };
+
+  for (const nth of ['first', 'second']) {
+    test(`the ${nth} to have a stream of this name finds it empty`, async ({ nats }) => {
+      expect(nats.servers).toEqual(['n1', 'n2', 'n3']);
+      const orders = await nats.stream({ ...names, max_msgs: 1_000 });
+      expect(await orders.messages()).toEqual([]);
+      await orders.publish([{ subject: 'orders.a', body: { total: 5 } }, { subject: 'orders.b' }]);
+      const [one, other] = await orders.messages();
+      expect(one).toMatchObject({ seq: 1, subject: 'orders.a', id: 'ORDERS-1' });
+      expect([one!.json(), other!.text]).toEqual([{ total: 5 }, '']);
+      await expect([one!]).not.toMatchLedger(orders);
+      await expect([other!, one!]).toMatchLedger(orders, { order: 'subject' });
+      // A client of the test itself needs no credentials, and gets the same account.
+      await withClient(nats.urls, async (client) => {
+        const manager = await client.jetstreamManager();
+        const { config } = await manager.streams.info('ORDERS');
+        expect([config.num_replicas, config.max_msgs]).toEqual([3, 1_000]);
+      });
+    });
+  }
+
+  test('a work queue: removed messages still count as published', async ({ nats }) => {
+    const jobs = await nats.stream({ name: 'JOBS', subjects: ['jobs'], retention: 'workqueue' });
+    await jobs.publish(['a', 'b', 'c'].map((body) => ({ subject: 'jobs', body })));
+    const worker = jobs.consumer('worker');
+    const never = worker.drained({ within: '50ms' });
+    await expect(never).rejects.toThrow('last seen: there is no such consumer');
+    await withClient(nats.urls, async (client) => {
+      const manager = await client.jetstreamManager();
+      await manager.consumers.add('JOBS', {
+        durable_name: 'worker',
+        ack_policy: 'explicit' as never,
+      });
+      await expect(worker.drained({ within: '50ms' })).rejects.toThrow(
+        /JOBS to be drained; last seen: 0 acknowledged, 0 in hand, 3 not delivered, leader n\d$/,
+      );
+      const consumer = await client.jetstream().consumers.get('JOBS', 'worker');
+      for (let at = 0; at < 3; at++) (await consumer.next())!.ack();
+    });
+    await worker.acked(3);
+    await worker.drained();
+    expect((await jobs.messages()).map(({ text }) => text)).toEqual(['a', 'b', 'c']);
+    const same = await nats.stream('JOBS');
+    await same.publish({ subject: 'jobs', body: 'd' });
+    expect((await same.messages()).map(({ text }) => text)).toEqual(['a', 'b', 'c', 'd']);
+  });
+});
+
+describe('nats: a service', () => {
+  test('answers, is killed, and answers again', async ({ nats }) => {
+    const greeter = await nats.service(COMMAND, { name: 'greeter', ready: 'listening' });
+    const greet = (): Promise<string> =>
+      withClient(nats.urls, async (client) => (await client.request('greet')).string());
+    expect(await greet()).toBe('hello');
+    expect(nats.servers).toContain(greeter.server());
+    await greeter.kill();
+    await expect(greet()).rejects.toThrow('503');
+    await expect(greeter.kill()).rejects.toThrow('greeter is not running');
+    await greeter.start();
+    expect(await greet()).toBe('hello');
+    await expect(greeter.start()).rejects.toThrow('greeter is running: kill it or stop it first');
+    expect(nats.faults).toEqual([expect.stringMatching(/^the kill of greeter on n\d at .* m?s$/)]);
+  });
+
+  test('its connection breaks again and again, and it comes back', async ({ nats }) => {
+    const greeter = await nats.service(COMMAND, { name: 'greeter', ready: 'listening' });
+    const heal = await greeter.lose({ every: '100ms', seed: 3 });
+    await expect.poll(() => nats.faults.length, { timeout: 100_000 }).toBeGreaterThan(2);
+    await heal();
+    await greeter.ready();
+    await expect.poll(() => greeter.server(), { timeout: 100_000 }).not.toBeNull();
+    expect(nats.faults[1]).toMatch(/^the break of greeter \(number 1, seed 3\) at /);
+    await expect(greeter.lose({ evry: '1s' } as object)).rejects.toThrow('did you mean every?');
+  });
+
+  test('a service that exits or does not get ready fails with the reason', async ({ nats }) => {
+    await expect(nats.service('echo no room; exit 3')).rejects.toMatchObject({
+      code: 'workerExited',
+      message: 'echo ended with code 3; its log ends with: no room',
+    });
+    const twin = { name: 'twin', ready: 'up' };
+    const twins = [1, 2].map(() => nats.service('echo up; sleep 60', twin));
+    expect((await Promise.all(twins)).map(({ name }) => name)).toEqual(['twin', 'twin-2']);
+    const late = nats.service('echo soon; sleep 60', { ready: 'now', within: '300ms' });
+    await expect(late).rejects.toThrow(
+      'waited 300ms for echo-2 to be ready; last seen: not connected to a server, its log ends with: soon',
+    );
+  });
+
+  test.fails('a matcher that nobody awaits fails the test', async ({ nats }) => {
+    const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
+    await orders.publish({ subject: 'orders' });
+    void expect(1).toMatchFold(orders, (count: number) => count + 1, 0);
+  });
+
+  let died: string | null = null;
+  let late: Stage | undefined;
+  test.fails('a service that exits fails the test', async ({ nats }) => {
+    const end = join(tmpdir(), `lockstep-end-${process.pid}`);
+    const command = 'echo ready; until rm "$END" 2> /dev/null; do sleep 0.01; done';
+    const brief = await nats.service(command, { ready: 'ready', env: { END: end } });
+    writeFileSync(end, '');
+    await expect.poll(() => brief.died, { timeout: 100_000 }).not.toBeNull();
+    died = brief.died;
+    late = nats;
+  });
+
+  test('a test that is over strikes no server, and starts nothing', async () => {
+    expect(died).toMatch(/ended with code 0/);
+    await expect(late!.kill('n1')).rejects.toThrow('the test is over');
+    await expect(late!.service('sleep 60')).rejects.toThrow('the test is over');
+  });
+});
+
+describe('nats: the buckets of a service', () => {
+  test('keys and objects that are there, and none that were removed', async ({ nats }) => {
+    const large = new Uint8Array(300_000).map((_, at) => at % 251);
+    await withClient(nats.urls, async (client) => {
+      const { views } = client.jetstream();
+      const prices = await views.kv('prices', { history: 3 });
+      await prices.put('tea', '3');
+      await prices.put('tea', '4');
+      await prices.put('milk', '1');
+      await prices.delete('milk');
+      const files = await views.os('files');
+      await files.putBlob({ name: 'large' }, large);
+      await files.putBlob({ name: 'gone' }, large);
+      await files.delete('gone');
+    });
+    expect(await nats.bucket('prices')).toEqual({ tea: '4' });
+    const files = await nats.objects('files');
+    expect(Object.keys(files)).toEqual(['large']);
+    expect(Buffer.compare(files['large']!, large)).toBe(0);
+  });
+});
+
+describe('nats: servers with a configuration of the user', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-config-'));
+  const config = join(folder, 'nats.conf');
+  const account = '{ jetstream: enabled, users: [{ user: shop, password: "of the shop" }] }';
+  const [cert, key] = ['cert', 'key'].map((name) => resolve(`test/fixtures/tls/${name}.pem`));
+  // The certificate is its own authority, and that of the clients.
+  const tls = `{ cert_file: "${cert}", key_file: "${key}", ca_file: "${cert}", verify: true }`;
+  writeFileSync(config, `accounts { SHOP: ${account} }\nmax_payload: 2048\ntls ${tls}\n`);
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const files = { tlsCa: cert!, tlsCert: cert!, tlsKey: key! };
+  const login = { user: 'shop', password: 'of the shop', ...files };
+  test.override('natsOptions', { servers: 1, config, login });
+
+  test('its accounts, its limits and TLS hold', async ({ nats }) => {
+    const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
+    await orders.publish({ subject: 'orders', body: 'a' });
+    const tls = { caFile: cert!, certFile: cert!, keyFile: key! };
+    const servers = [...nats.urls];
+    await expect(connect({ servers, tls })).rejects.toThrow('Authorization Violation');
+    await expect(connect({ servers, ...login })).rejects.toThrow('self-signed certificate');
+    const client = await connect({ servers, tls, user: 'shop', pass: 'of the shop' });
+    expect(client.info!.max_payload).toBe(2_048);
+    expect((await (await client.jetstreamManager()).streams.info('ORDERS')).state.messages).toBe(1);
+    await client.close();
+  });
+});
+
+describe('nats: servers', () => {
+  let fault = '';
+  test('the leader of a stream is killed: nothing is lost, each is stored once', async ({
+    nats,
+  }) => {
+    const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
+    const publishing = orders.publish(
+      Array.from({ length: 300 }, (_, at) => ({ subject: 'orders', body: at })),
+    );
+    const before = await orders.leader();
+    await nats.kill(before);
+    expect(await orders.leader()).not.toBe(before);
+    await publishing;
+    const bodies = (await orders.messages()).map((message) => message.json());
+    expect(bodies).toEqual(Array.from({ length: 300 }, (_, at) => at));
+    fault = nats.faults[0]!;
+    await expect(nats.kill(before)).rejects.toThrow(`${before} is not running`);
+    const unwritable = { subject: 'orders.*' };
+    await expect(orders.publish(unwritable)).rejects.toThrow('"orders.*" is not a subject');
+    await expect(nats.kill('n9')).rejects.toThrow('"n9" is not one of n1, n2, n3');
+    await expect(nats.kill(null)).rejects.toThrow('is not one of n1, n2, n3');
+  });
+
+  test('the next test has all servers again', async ({ nats }) => {
+    expect(fault).toMatch(/^the kill of n\d at/);
+    expect(nats.faults).toEqual([]);
+    const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
+    await nats.stepDown(orders);
+    await orders.publish({ subject: 'orders' });
+  });
+});

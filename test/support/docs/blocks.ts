@@ -1,0 +1,101 @@
+/**
+ * The code blocks of the manual, and the test that runs each of them. A block that no test can run
+ * has its reason here; commands.test.ts still parses its flags.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+
+export interface Block {
+  readonly page: string;
+  readonly text: string;
+}
+
+export const MANUAL = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)];
+
+export function blocksOf(page: string): Block[] {
+  const found = readFileSync(page, 'utf8').matchAll(/^```\w*\n(.*?)^```/gms);
+  return Array.from(found, ([, text]) => ({ page, text: text! }));
+}
+
+/** The text of the block that begins so. */
+export function blockOf(page: string, begin: string): string {
+  const block = blocksOf(page).find(({ text }) => text.startsWith(begin));
+  if (block === undefined) throw new Error(`${page}: no block begins with ${begin}`);
+  return block.text;
+}
+
+/** Numbers differ from run to run: the shape of the lines does not. */
+export function shapeOf(text: string): string[] {
+  return text.split('\n').map((line) => {
+    return line
+      .replace(/[0-9a-f]{16}/g, 'DIGEST')
+      .replace(/\d{4}-\d\d-\d\dT[\d:]+Z/g, 'DATE')
+      .replace(/-?\d[\d,.]*/g, 'N')
+      .replace(/ +/g, ' ')
+      .replace(/N (?:bytes|[KMG]iB)/g, 'N bytes');
+  });
+}
+
+/** Of each page: how a block begins, and the test that runs it or why none does. */
+export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'README.md': {
+    'npm ci && npm start': 'CI runs both; test/e2e/docs/readme.test.ts compares the names',
+    'toMatchFold: failed': 'test/e2e/examples/services.test.ts',
+    'held: nothing lost': 'test/e2e/docs/commands.test.ts',
+    'npm i -D vitest git+': "test/tools/package/installed.ts; the address is the reader's",
+    "import { expect, test } from 'lockstep/vitest'": 'test/e2e/examples/examples.test.ts',
+    '$ nats server check stream': 'test/integration/nats/verify/situations.test.ts',
+  },
+  'docs/background.md': { '  main thread ': 'a picture' },
+  'docs/faults.md': {
+    '--fault partition=': 'test/e2e/docs/commands.test.ts',
+    '$ lockstep run --fault reload': 'test/e2e/docs/commands.test.ts',
+  },
+  'docs/history.md': {
+    "import { expect, recordHistory, test } from 'lockstep/vitest'":
+      'test/e2e/examples/examples.test.ts',
+    'toBeLinearizable: failed': 'test/unit/kit/history/matchers.test.ts',
+  },
+  'docs/journals.md': { '$ lockstep run --origin': 'test/e2e/docs/commands.test.ts' },
+  'docs/performance.md': {
+    '             stopped': 'test/unit/docs/tables.test.ts: it is made from results/bench.json',
+    '$ lockstep bench --runs 5': 'takes minutes: test/e2e/cli/bench.test.ts compares short ones',
+    '$ lockstep bench --on nats --cluster': "needs the reader's cluster",
+  },
+  'docs/replicas.md': {
+    '$ lockstep verify ORDERS --replicas\n': 'test/integration/nats/verify/replicas.test.ts',
+  },
+  'docs/scenarios.md': {
+    'version: 1': 'test/unit/scenario/docs.test.ts',
+    'sim:': 'test/e2e/docs/commands.test.ts',
+    'lockstep run --origin': 'test/e2e/docs/commands.test.ts',
+  },
+  'docs/servers.md': {
+    'lockstep run main-job --on sim,threads,nats': 'CI plays the main job on each driver',
+    'lockstep run drill.yaml': "needs the reader's cluster",
+    'lockstep run --origin nats://host': "needs the reader's server",
+  },
+  'docs/service.md': {
+    'import { ': 'test/unit/docs/tables.test.ts: it is examples/projector.test.ts',
+    'toMatchFold: failed': 'test/e2e/examples/services.test.ts',
+  },
+  'docs/start.md': {
+    'npm install --save-dev': "test/tools/package/installed.ts; the addresses are the reader's",
+    'version: 1': 'test/e2e/docs/start-page.test.ts',
+    '$ npx lockstep run strict.yaml': 'test/e2e/docs/start-page.test.ts',
+    'npx lockstep sweep strict.yaml': 'test/e2e/docs/commands.test.ts',
+  },
+  'docs/sweeps.md': {
+    'lockstep sweep --seeds 5000':
+      'test/e2e/docs/commands.test.ts; test/unit/cli/sweep/replay.test.ts',
+    'lockstep worker --via':
+      "needs the reader's server: test/integration/nats/sweep/farm.test.ts has its own",
+    '   485.624  r2 -> r1  vote request': 'test/fixtures/transcripts',
+  },
+  'docs/testing.md': {
+    "import { fault, scenario } from 'lockstep'": 'test/e2e/examples/examples.test.ts',
+    'await expect(received).toMatchLedger': 'test/e2e/docs/commands.test.ts',
+    'toMatchLedger: failed': 'test/e2e/docs/commands.test.ts',
+    'import { fault, loadHasher': 'test/e2e/docs/readme.test.ts',
+    'interface OwnOrigin': 'a type: examples/own-origin.test.ts plays one',
+  },
+};

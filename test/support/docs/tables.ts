@@ -1,0 +1,84 @@
+/** What is made from the code in the manual, tables and examples, and where each of them stands. */
+import { readFileSync } from 'node:fs';
+import { ERRORS } from '../../../src/base/errors.js';
+import { PHASES } from '../../../src/base/coverage-cells.js';
+import { assumptionRows } from './assumptions.js';
+import { calibrationTable } from './calibration-table.js';
+import { eventTables } from './event-tables.js';
+import { faultTables } from './fault-tables.js';
+import { figureParts, figureTables } from './figure-tables.js';
+
+export interface Part {
+  readonly page: string;
+  /** It stands between `<!-- name -->` and `<!-- /name -->`. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface Table extends Omit<Part, 'text'> {
+  readonly columns: readonly string[];
+  readonly rows: readonly string[];
+}
+
+const RETRY = { never: 'no', later: 'later', elsewhere: 'at another member' } as const;
+
+const TABLES: readonly Table[] = [
+  {
+    page: 'docs/errors.md',
+    name: 'errors',
+    columns: ['code', 'meaning', 'does a retry help?', 'is the outcome known?'],
+    rows: Object.entries(ERRORS).map(([code, { meaning, retry, outcomeKnown }]) =>
+      row(`\`${code}\``, meaning, RETRY[retry], outcomeKnown ? 'yes' : 'no'),
+    ),
+  },
+  {
+    page: 'docs/sweeps.md',
+    name: 'phases',
+    columns: ['role', 'phases; the first one that applies counts'],
+    rows: Object.entries(PHASES).map(([role, phases]) =>
+      row(`\`${role}\``, phases.map((phase) => `\`${phase}\``).join(', ')),
+    ),
+  },
+  {
+    page: 'docs/assumptions.md',
+    name: 'assumptions',
+    columns: ['about', 'assumed', 'source'],
+    rows: assumptionRows().map((cells) => row(...cells)),
+  },
+  ...faultTables(row),
+  ...eventTables(row),
+  ...figureTables(row),
+  calibrationTable(row),
+];
+
+/** Test files that a page shows as they are. */
+const EXAMPLES = [
+  ['README.md', 'mid-skip'],
+  ['docs/testing.md', 'refused-skips'],
+  ['docs/service.md', 'projector'],
+] as const;
+
+export const PARTS: readonly Part[] = [
+  ...TABLES.map(({ page, name, columns, rows }) => {
+    const lines = [row(...columns), row(...columns.map(() => '---')), ...rows];
+    return { page, name, text: lines.join('\n') };
+  }),
+  ...figureParts(),
+  ...EXAMPLES.map(([page, name]) => {
+    const code = readFileSync(`examples/${name}.test.ts`, 'utf8');
+    return { page, name, text: `\`\`\`ts\n${code}\`\`\`` };
+  }),
+];
+
+/** The page with the part in its place. */
+export function withPart(page: string, { name, text, ...part }: Part): string {
+  const [begin, end] = [`<!-- ${name} -->\n`, `<!-- /${name} -->`];
+  const from = page.indexOf(begin);
+  const to = page.indexOf(end);
+  if (from < 0 || to < from) throw new Error(`${part.page}: no place for ${name}`);
+  return `${page.slice(0, from + begin.length)}\n${text}\n\n${page.slice(to)}`;
+}
+
+function row(...cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`;
+}

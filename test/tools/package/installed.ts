@@ -1,0 +1,51 @@
+/**
+ * Installs lockstep as a user does, from a git URL, a folder or a tarball, beside the given test
+ * packages. The command must run, and the examples must compile and pass.
+ *
+ *   npm run installed -- git
+ *   npm run installed -- tarball vitest@5 fast-check@5
+ */
+import { cpSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { LockstepError } from '../../../src/base/errors.js';
+import { runProgram } from '../../support/program.js';
+import { withVersion } from './manifest.js';
+import { UserProject } from './user-project.js';
+
+/** Each returns the argument for `npm install`. */
+const SOURCES = new Map<string, (project: UserProject) => string>([
+  ['git', (project) => project.clone()],
+  ['folder', () => process.cwd()],
+  ['tarball', (project) => project.pack()],
+]);
+/** The types match the running Node, because vitest 5 refuses the types of Node 20. */
+const FOR_SERVICES = [
+  ...['nats', 'libsql'].map(withVersion),
+  `@types/node@${Number.parseInt(process.versions.node)}`,
+];
+
+function main([from = '', ...given]: readonly string[]): number {
+  const source = SOURCES.get(from);
+  if (source === undefined) {
+    const sources = [...SOURCES.keys()].join('|');
+    throw new LockstepError('usage', `usage: installed ${sources} [PACKAGE@VERSION]...`);
+  }
+  const peers = given.length > 0 ? given : ['vitest', 'fast-check'].map(withVersion);
+  using project = new UserProject();
+  project.install([source(project), ...peers, ...FOR_SERVICES]);
+  const version = project.run(['npx', 'lockstep', '--version']).trim();
+  project.run(['npx', 'lockstep', 'run', 'tail-gap', '--on', 'sim']);
+
+  cpSync('examples', join(project.dir, 'examples'), { recursive: true });
+  const examples = readdirSync('examples')
+    .filter((name) => name.endsWith('.test.ts'))
+    .map((name) => `examples/${name}`);
+  // npm links a folder. The types of that folder's fast-check clash with the user's.
+  const typed = examples.filter((name) => from !== 'folder' || !name.includes('drawn'));
+  project.checkTypes(['--skipLibCheck', '--types', 'node', '--module', 'nodenext', ...typed]);
+  project.run(['npx', 'vitest', 'run', ...examples]);
+  console.log(`lockstep ${version} from ${from} beside ${peers.join(' and ')}: examples pass`);
+  return 0;
+}
+
+await runProgram('installed', main);

@@ -1,0 +1,195 @@
+/** What a disk of the simulation keeps, and what of it a crash leaves. */
+import { describe, expect, it } from 'vitest';
+import { createPrng } from '../../../../src/base/prng.js';
+import type { Entry, Persist } from '../../../../src/core/raft/types.js';
+import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
+import { MemoryDisk } from '../../../../src/drivers/sim/disk.js';
+
+import { hasher } from '../../../support/sim/runs.js';
+
+describe('sim: disk', () => {
+  function entryOf(index: number, term: number): Entry {
+    return { term, index, kind: 'batch', count: 1, bytes: Uint8Array.of(index) };
+  }
+
+  function writeOf(ticket: number, term: number, ...entries: Entry[]): Persist {
+    return { ticket, term, vote: 'r1.1', entries };
+  }
+
+  function stage(seed = 1): {
+    agenda: EventQueue;
+    disk: MemoryDisk;
+    ended: string[];
+    write: (write: Persist) => void;
+  } {
+    const agenda = new EventQueue();
+    const speed = { writeMinUs: 10, writeMaxUs: 100 };
+    const disk = new MemoryDisk(agenda, createPrng(seed), speed, hasher);
+    const ended: string[] = [];
+    const write = (persist: Persist): void => {
+      disk.write(persist, agenda.nowUs, (ticket, error) => {
+        ended.push(`${ticket} ${error?.code ?? 'durable'}`);
+      });
+    };
+    return { agenda, disk, ended, write };
+  }
+
+  it('writes take time and complete in order; the written log is ahead of the durable one', () => {
+    const { agenda, disk, ended, write } = stage();
+    expect(disk.recover()).toBeNull();
+    write(writeOf(1, 1, entryOf(1, 1), entryOf(2, 1)));
+    write(writeOf(2, 2, entryOf(2, 2)));
+    expect([ended, disk.lastIndex, disk.written.lastIndex]).toEqual([[], 0, 2]);
+    expect([disk.written.termAt(1), disk.written.termAt(2)]).toEqual([1, 2]);
+    agenda.runUntil(1_000);
+    expect(ended).toEqual(['1 durable', '2 durable']);
+    expect(disk.recover()).toEqual({
+      term: 2,
+      vote: 'r1.1',
+      baseIndex: 0,
+      baseTerm: 0,
+      entries: [entryOf(1, 1), entryOf(2, 2)],
+    });
+  });
+
+  it('slowed down twice: the end of one leaves the other', () => {
+    const { agenda, disk, ended, write } = stage();
+    const first = disk.slowDown({ writeMinUs: 5_000, writeMaxUs: 5_000 });
+    const second = disk.slowDown({ writeMinUs: 9_000, writeMaxUs: 9_000 });
+    first();
+    write(writeOf(1, 1, entryOf(1, 1)));
+    agenda.runUntil(8_999);
+    expect(ended).toEqual([]);
+    agenda.runUntil(9_000);
+    second();
+    write(writeOf(2, 1, entryOf(2, 1)));
+    agenda.runUntil(9_100);
+    expect(ended).toEqual(['1 durable', '2 durable']);
+  });
+
+  it('full: writes wait for room, in order, also after a restart', () => {
+    const { agenda, disk, ended, write } = stage();
+    disk.fill();
+    write(writeOf(1, 1, entryOf(1, 1)));
+    agenda.runUntil(1_000);
+    disk.crash();
+    expect([ended, disk.recover()]).toEqual([[], null]);
+    write(writeOf(2, 2, entryOf(1, 2)));
+    write(writeOf(3, 2, entryOf(2, 2)));
+    agenda.runUntil(2_000);
+    expect(ended).toEqual([]);
+    disk.makeRoom();
+    expect([ended, disk.lastIndex]).toEqual([['2 durable', '3 durable'], 2]);
+  });
+
+  it('one write fails: later writes succeed and leave a hole', () => {
+    const { agenda, disk, ended, write } = stage();
+    write(writeOf(1, 1, entryOf(1, 1)));
+    agenda.runUntil(1_000);
+    disk.failure = 'once';
+    write(writeOf(2, 1, entryOf(2, 1)));
+    write(writeOf(3, 1, entryOf(3, 1)));
+    agenda.runUntil(2_000);
+    expect(ended).toEqual(['1 durable', '2 writeFailed', '3 durable']);
+    disk.crash();
+    expect(disk.lastIndex).toBe(1);
+  });
+
+  it('torn: struck in the middle of the next write of entries, which is found torn', () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const { agenda, disk, ended, write } = stage(seed);
+      let strikes = 0;
+      disk.tearNext(() => {
+        strikes++;
+        disk.crash();
+      });
+      write(writeOf(1, 1));
+      agenda.runUntil(200);
+      expect([strikes, ended]).toEqual([0, ['1 durable']]);
+      write(writeOf(2, 1, entryOf(1, 1), entryOf(2, 1)));
+      agenda.runUntil(1_000);
+      expect([strikes, ended, disk.torn]).toEqual([1, ['1 durable'], 1]);
+      expect(disk.recover()!.entries).toEqual([]);
+    }
+  });
+
+  it('torn: called off, even in the middle of the write, nothing strikes', () => {
+    const { agenda, disk, ended, write } = stage();
+    disk.tearNext(() => disk.crash());
+    write(writeOf(1, 1, entryOf(1, 1)));
+    disk.tearNext(null);
+    agenda.runUntil(1_000);
+    expect([ended, disk.torn, disk.lastIndex]).toEqual([['1 durable'], 0, 1]);
+  });
+
+  it('a crash keeps completed writes, may lose pending ones, and completes nothing', () => {
+    const kept = new Set<number>();
+    for (let seed = 1; seed <= 20; seed++) {
+      const { agenda, disk, ended, write } = stage(seed);
+      write(writeOf(1, 1, entryOf(1, 1)));
+      agenda.runUntil(200);
+      write(writeOf(2, 1, entryOf(2, 1)));
+      write(writeOf(3, 1, entryOf(3, 1)));
+      disk.crash();
+      agenda.runUntil(1_000);
+      expect(ended).toEqual(['1 durable']);
+      expect(disk.written.lastIndex).toBe(disk.lastIndex);
+      kept.add(disk.lastIndex);
+    }
+    expect([...kept].sort()).toEqual([1, 2, 3]);
+  });
+
+  it('a disk that refuses writes fails each until its member restarts, and holds none of them', () => {
+    const { agenda, disk, ended, write } = stage();
+    disk.failure = 'write';
+    write(writeOf(1, 1, entryOf(1, 1)));
+    write(writeOf(2, 1, entryOf(2, 1)));
+    agenda.runUntil(1_000);
+    expect(ended).toEqual(['1 writeFailed', '2 writeFailed']);
+    expect(disk.recover()).toBeNull();
+    disk.crash();
+    expect(disk.recover()).toBeNull();
+    write(writeOf(1, 1, entryOf(1, 1)));
+    agenda.runUntil(2_000);
+    expect(ended.at(-1)).toBe('1 durable');
+  });
+
+  it('a failed sync: its data may or may not survive a restart', () => {
+    const kept = new Set<number>();
+    for (let seed = 1; seed <= 30; seed++) {
+      const { agenda, disk, ended, write } = stage(seed);
+      write(writeOf(1, 1, entryOf(1, 1)));
+      agenda.runUntil(1_000);
+      disk.failure = 'sync';
+      write(writeOf(2, 1, entryOf(2, 1)));
+      write(writeOf(3, 1, entryOf(3, 1)));
+      agenda.runUntil(2_000);
+      expect(ended).toEqual(['1 durable', '2 writeFailed', '3 writeFailed']);
+      expect(disk.lastIndex).toBe(1);
+      disk.crash();
+      kept.add(disk.lastIndex);
+    }
+    expect([...kept].sort()).toEqual([1, 2, 3]);
+  });
+
+  it('recovery drops a torn write whole, and later writes that reached the disk before it', () => {
+    const kept = new Set<string>();
+    for (let seed = 1; seed <= 60; seed++) {
+      const { agenda, disk, write } = stage(seed);
+      write(writeOf(1, 1, entryOf(1, 1), entryOf(2, 1), entryOf(3, 1)));
+      agenda.runUntil(1_000);
+      write({ ...writeOf(2, 2, entryOf(2, 2), entryOf(3, 2)), vote: 'r2.1' });
+      write({ ...writeOf(3, 2, entryOf(4, 2)), vote: 'r2.1' });
+      disk.crash();
+      const { term, vote, entries } = disk.recover()!;
+      kept.add(`${term} ${vote}: ${entries.map((entry) => entry.term).join(' ')} ${disk.torn}`);
+    }
+    expect([...kept].sort()).toEqual([
+      '1 r1.1: 1 1 1 0',
+      '1 r1.1: 1 1 1 1',
+      '2 r2.1: 1 2 2 0',
+      '2 r2.1: 1 2 2 1',
+      '2 r2.1: 1 2 2 2 0',
+    ]);
+  });
+});

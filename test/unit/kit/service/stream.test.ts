@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { Stream } from '../../../../src/kit/service/stream.js';
+
+function streamThat(request: () => Promise<unknown>, subjects: string[] | null): Stream {
+  return new Stream('ORDERS', { admin: { connection: { request } } } as never, subjects);
+}
+const nobody = (): Promise<never> => Promise.reject(Object.assign(new Error(), { code: '503' }));
+const message = { subject: 'order.ann' };
+
+it('stream: a subject that it does not have is refused at once', async () => {
+  await expect(streamThat(nobody, ['orders.*']).publish(message)).rejects.toMatchObject({
+    code: 'usage',
+    message: 'publish: subject: "order.ann" is not a subject of ORDERS: its subjects are orders.*',
+  });
+});
+
+it('stream: a subject of another stream is refused', async () => {
+  const answer = { json: () => ({ stream: 'OLD', seq: 7 }) };
+  const stream = streamThat(() => Promise.resolve(answer), null);
+  await expect(stream.publish(message)).rejects.toThrow('of ORDERS: OLD stores it');
+});
+
+it('stream: its own subject is sent again until a leader answers', async () => {
+  let tries = 0;
+  const answer = { json: () => ({ stream: 'ORDERS', seq: 1 }) };
+  const request = (): Promise<unknown> => (++tries < 3 ? nobody() : Promise.resolve(answer));
+  await streamThat(request, ['x', 'order.>']).publish(message);
+  expect(tries).toBe(3);
+});

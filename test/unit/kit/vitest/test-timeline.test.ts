@@ -1,0 +1,59 @@
+/** What the report of a failed test with servers gets from its faults, histories and error. */
+import { describe, expect, it } from 'vitest';
+import { checkSet } from '../../../../src/kit/history/set.js';
+import { FaultLog, type TimedEvent } from '../../../../src/kit/service/fault-log.js';
+import { Histories, recordHistory } from '../../../../src/kit/vitest/histories.js';
+import { courseOf } from '../../../../src/kit/vitest/nats.js';
+
+const run = { name: 'a test', driver: 'nats', seed: 1, replay: 'npx vitest run a' };
+
+function violations(events: readonly TimedEvent[]): unknown[] {
+  return events.flatMap(({ atMs, body }) =>
+    body.kind === 'violation' ? [[Math.round(atMs), body.property, body.text]] : [],
+  );
+}
+
+describe('vitest: the course of a test', () => {
+  it('a wrong state is placed at the fault that its error names', () => {
+    const log = new FaultLog();
+    using histories = new Histories(log.zeroMs);
+    log.add({ fault: 'kill', on: 'n1' }, undefined, log.zeroMs + 1_000);
+    log.add({ fault: 'kill', on: 'shop', detail: ' on n2' }, undefined, log.zeroMs + 2_000);
+    const line = 'as if seq 7 was lost, after the kill of shop on n2 at 2 s';
+    const events = courseOf(run, log, histories)(`toMatchFold: failed\n  ${line}\n  a: 1`);
+    expect(violations(events)).toEqual([[2_000, 'state', line]]);
+    expect(events.at(-1)!.body).toMatchObject({ kind: 'failure', replay: run.replay });
+  });
+
+  it('a wrong answer is placed at the first fault that can explain it', async () => {
+    const log = new FaultLog();
+    using histories = new Histories(log.zeroMs);
+    const history = recordHistory();
+    log.add({ fault: 'kill', on: 'n1' }, undefined, log.zeroMs - 1_000);
+    await history.call('add', 'orders', 1, () => undefined);
+    await history.call('add', 'orders', 2, () => Promise.reject(new Error('late')));
+    const before = Date.now() + 2;
+    while (Date.now() < before);
+    log.add({ fault: 'kill', on: 'shop' });
+    while (Date.now() < before + 2);
+    await history.call('read', 'orders', () => []);
+    Histories.checked(history, checkSet(history));
+    const events = courseOf(run, log, histories)('failed');
+    const kill = events.findLast(({ body }) => body.kind === 'fault')!;
+    const text = 'key "orders": 1 is not in this read, but was in the set';
+    expect(violations(events)).toEqual([[kill.atMs, 'answer', text]]);
+    const calls = events.flatMap(({ body }) => (body.kind === 'operation' ? [body] : []));
+    expect(calls.map((call) => [call.text, call.tookMs === null, call.isWrong])).toEqual([
+      ['add 1', false, false],
+      ['add 2: no answer (late)', true, false],
+      ['read -> []', false, true],
+    ]);
+  });
+
+  it('tests that run at the same time: no history is shown in the wrong one', async () => {
+    using one = new Histories(0);
+    using other = new Histories(0);
+    await recordHistory().call('read', 'a', () => 1);
+    expect([one.events(), other.events()]).toEqual([[], []]);
+  });
+});

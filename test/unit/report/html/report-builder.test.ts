@@ -1,0 +1,208 @@
+/** What the HTML report shows of a run, in a bounded amount of data. */
+import { createReadStream } from 'node:fs';
+import { Readable } from 'node:stream';
+import { describe, expect, it } from 'vitest';
+import { renderPage } from '../../../../src/report/html/document.js';
+import { readStory } from '../../../../src/report/html/read.js';
+import { at, LOST, SERVED, storyOf, type Event } from '../../../support/html-report.js';
+
+const linesOf = (events: readonly Event[]): string[] =>
+  events.map((event) => JSON.stringify(event));
+
+describe('page: story', () => {
+  it('times count from the first delivery; lanes, faults and findings are those of the events', () => {
+    const story = storyOf(LOST);
+    const { faults, lanes, marks, skips, gaps } = story;
+    expect(story).toMatchObject({ verdict: 'violated', driver: 'threads', seed: 7, fromMs: -100 });
+    expect(story.toMs).toBe(2_900);
+    expect(lanes.map(({ slot, spans }) => [slot, spans.map(({ role }) => role)])).toEqual([
+      ['r1', ['follower', 'leader', 'ended']],
+      ['r2', ['follower', 'leader']],
+    ]);
+    expect(faults.map(({ id, slot, fromMs, state }) => [id, slot, fromMs, state])).toEqual([
+      ['k', 'r1', 2_000, 'installed'],
+      ['c', '', 0, 'uncovered'],
+    ]);
+    expect(faults[0]).toMatchObject({ newLeaderMs: 200, firstMessageMs: null });
+    expect(marks.filter(({ kind }) => kind === 'violation')).toEqual([
+      { atMs: 2_900, kind: 'violation', slot: 'r2', text: 'lost: r2 lacks 5', count: 1 },
+    ]);
+    expect(skips).toEqual([
+      { atMs: 20, slot: 'r1', first: 4, last: 13, batches: 1, sequences: 10, refused: 0 },
+    ]);
+    expect(gaps).toEqual({
+      ranges: [
+        { first: 4, last: 13 },
+        { first: 17, last: 18 },
+      ],
+      count: 2,
+      sequences: 12,
+    });
+  });
+
+  it('a lost message: when its store passed it, not when the stores were compared', () => {
+    const progress = (ms: number, last: number): Event =>
+      at(ms, 'progress', { slot: 'r1', last, messages: last });
+    const lost = (seq: number): Event =>
+      at(900, 'violation', { property: 'lost', slot: 'r1', seq, text: 'a gap' });
+    const events = [at(0, 'firstDelivery'), progress(10, 5), progress(500, 9), lost(7), lost(12)];
+    expect(storyOf(events).marks.map(({ atMs }) => atMs)).toEqual([501, 900]);
+  });
+
+  it('an end state that differs: where a sequence beyond the planned gaps was skipped', () => {
+    const origin = { kind: 'synthetic', messages: 9, gaps: [{ after: 3, count: 2 }] };
+    const skipped = (ms: number, first: number, last: number): Event =>
+      at(ms, 'propose', { slot: 'r2', what: 'skips', first, last, refused: null });
+    const events = (verdict: string): Event[] => [
+      at(0, 'config', { plan: { origin } }),
+      ...[at(0, 'firstDelivery'), skipped(100, 4, 5), skipped(300, 8, 8)],
+      at(900, 'summary', { summary: { verdict }, reasons: [] }),
+    ];
+    const { marks } = storyOf(events('violated'));
+    expect(marks).toMatchObject([{ atMs: 300, kind: 'violation', slot: 'r2' }]);
+    expect(marks[0]!.text).toBe('skips 8, beyond the planned gaps of the origin');
+    expect(storyOf(events('held')).marks).toEqual([]);
+  });
+
+  it('the longest pause: from the last progress of any store to the next', () => {
+    const progress = (ms: number, slot: string, last: number): Event =>
+      at(ms, 'progress', { slot, last, messages: last });
+    const early = [progress(0, 'r1', 1), progress(50, 'r2', 2), progress(60, 'r1', 2)];
+    const { pause } = storyOf([...early, progress(300, 'r1', 3), progress(310, 'r2', 4)]);
+    expect(pause).toEqual({ fromMs: 51, toMs: 300 });
+  });
+
+  it('a fault that was in force when the run ended lasts until then', () => {
+    const fault = (id: string, forMs: number) => ({ id, action: { kind: 'freeze', forMs } });
+    const installed = (id: string): Event => at(100, 'fault', { id, state: 'installed' });
+    const { faults } = storyOf([
+      at(0, 'config', { plan: { faults: [fault('a', 5_000), fault('b', 50), fault('c', 0)] } }),
+      ...[at(0, 'firstDelivery'), installed('a'), installed('b'), installed('c')],
+      at(900, 'progress', { slot: 'r1', last: 1, messages: 1 }),
+    ]);
+    expect(faults.map(({ toMs }) => toMs)).toEqual([900, 150, null]);
+  });
+
+  it('a test of a service: its processes, faults and calls, and its error', () => {
+    const { lanes, faults, marks, operations, ...story } = storyOf(SERVED);
+    expect(story).toMatchObject({
+      verdict: 'failed',
+      reasons: ['toBehaveAsSet: failed', '  not 1'],
+      replay: 'npx vitest run a',
+    });
+    expect(lanes.map(({ slot, spans }) => [slot, spans.map(({ role }) => role)])).toEqual([
+      ['shop', ['starting', 'ready', 'ended', 'starting', 'ready']],
+      ['n1', ['ready']],
+    ]);
+    expect(faults.map(({ kind, slot, toMs }) => [kind, slot, toMs])).toEqual([
+      ['freeze', 'n1', 600],
+      ['kill', 'shop', null],
+    ]);
+    expect(operations.map(({ state, toMs }) => [state, toMs])).toEqual([
+      ['answered', 305],
+      ['unanswered', null],
+      ['wrong', 920],
+    ]);
+    expect(marks.map(({ atMs, kind }) => [atMs, kind])).toEqual([[500, 'violation']]);
+  });
+
+  it('an error that names no moment: the end of the test', () => {
+    const events = [at(0, 'run', { name: 'a' }), at(5, 'process'), at(9, 'failure', { text: 'x' })];
+    expect(storyOf(events).marks).toMatchObject([{ atMs: 4, kind: 'failure' }]);
+  });
+
+  it('a long run: everything is counted, and the data stays small', () => {
+    const events: Event[] = [at(0, 'firstDelivery')];
+    for (let ms = 0; ms < 40_000; ms++) {
+      events.push(at(ms, 'progress', { slot: 'r1', last: ms, messages: ms }));
+      events.push(at(ms, 'role', { slot: 'r1', role: ms % 2 ? 'leader' : 'follower', term: ms }));
+      events.push(
+        at(ms, 'propose', {
+          slot: 'r1',
+          what: 'skips',
+          first: ms,
+          last: ms,
+          refused: { code: 'overrun' },
+        }),
+        at(ms, 'operation', { key: 'a', text: `write ${ms}`, tookMs: ms % 3 || null }),
+      );
+    }
+    const story = storyOf(events);
+    const [lane] = story.lanes;
+    expect(lane!.messages.reduce((sum, count) => sum + count)).toBe(39_999);
+    expect(lane!.spans.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
+    expect(story.marks.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
+    expect(story.skips.reduce((sum, { refused }) => sum + refused, 0)).toBe(40_000);
+    expect(story.operations.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
+    expect(JSON.stringify(story).length).toBeLessThan(1_000_000);
+  });
+
+  it('no text of a run can close its HTML element', () => {
+    const name = '</script><script>alert(1)</script>';
+    const page = renderPage(storyOf([at(0, 'run', { name }), at(5, 'note', { text: name })]));
+    expect(page.match(/<\/script>/g)).toHaveLength(2);
+    expect(page).toContain('&lt;/script>');
+  });
+});
+
+describe('page: reading a file of events', () => {
+  const read = (lines: readonly string[]): ReturnType<typeof readStory> =>
+    readStory(Readable.from(lines.join('\n').match(/.{1,100}/gs) ?? []), 'e.ndjson');
+
+  it('events of the first release', async () => {
+    const story = await readStory(
+      createReadStream('test/fixtures/events-first-release.ndjson', 'utf8'),
+      'e',
+    );
+    expect(story).toMatchObject({ verdict: 'held', driver: 'threads', name: 'a killed leader' });
+    expect(story.lanes.map(({ slot, last }) => [slot, last.at(-1)])).toEqual([
+      ['r1', 351],
+      ['r2', 249],
+      ['r3', 351],
+    ]);
+    expect(story.faults.map(({ kind, slot }) => [kind, slot])).toEqual([
+      ['stepDown', 'r1'],
+      ['kill', 'r2'],
+    ]);
+    expect(story.skips.reduce((sum, { sequences }) => sum + sequences, 0)).toBe(50);
+  });
+
+  it('a killed run may leave half of a last line', async () => {
+    const story = await read([...linesOf(LOST.slice(0, -1)), '{"schema":1,"at":']);
+    expect(story).toMatchObject({ verdict: null, reasons: [] });
+    expect(story.lanes).toHaveLength(2);
+  });
+
+  it('characters that end a line elsewhere are part of a text', async () => {
+    const text = 'a\u2028b\u2029c\u0085d';
+    const { marks } = await read(linesOf([...LOST, at(1e6 + 9, 'note', { text })]));
+    expect(marks.map((mark) => mark.text)).toContain(text);
+  });
+
+  it('a byte order mark and kinds that are not known are passed over', async () => {
+    const [first = '', ...rest] = linesOf([...LOST, at(1e6, 'later', {})]);
+    expect(await read([`\u{feff}${first}`, ...rest])).toMatchObject({ seed: 7 });
+  });
+
+  it.each([
+    [
+      'a line in the middle that is no event',
+      [...linesOf(LOST.slice(0, 2)), 'x', ...linesOf(LOST.slice(2))],
+      'e.ndjson:3: "x" is not an event of lockstep',
+    ],
+    [
+      'an event without a time',
+      ['{"kind":"a"}'],
+      'e.ndjson: "{"kind":"a"}" is not a file of events',
+    ],
+    ['no event at all', ['{"a":1}'], 'e.ndjson: "{"a":1}" is not a file of events'],
+    [
+      'a kind that is not known',
+      ['{"kind":"a","at":0}'],
+      'e.ndjson: has no event that this release knows',
+    ],
+    ['nothing', [], 'e.ndjson: is empty'],
+  ])('%s -> one line', async (_, lines, message) => {
+    await expect(read(lines)).rejects.toMatchObject({ code: 'usage', message });
+  });
+});
