@@ -1,11 +1,11 @@
 /** Finds the fault nearest to a message: the last one before it, or the next one after it. */
 import type { SeqRange } from '../../core/stream/types.js';
 
-/** A fault that struck. */
+/** An injected fault. */
 export interface FaultMark {
   /** `the kill of n2 at 1.2 s`. */
   readonly text: string;
-  /** The last message that had arrived when the fault struck. */
+  /** The last message that had arrived when the fault was injected. */
   readonly seq: number;
 }
 

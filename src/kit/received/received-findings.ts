@@ -1,6 +1,7 @@
 /**
  * Findings against a service that received messages: all are counted, the first few put in words.
  */
+import { inOneLine } from '../../base/one-line.js';
 import { faultNear, type FaultMark } from './fault-marks.js';
 
 export type ReceivedKind = 'lost' | 'duplicated' | 'reordered' | 'corrupt' | 'phantom';
@@ -11,30 +12,32 @@ export interface ReceivedReport {
   readonly named: readonly string[];
   /** The first few messages that could not be compared, since one side has no body. */
   readonly unknown: readonly string[];
+  /** How many received messages could not be compared. */
+  readonly uncompared: number;
 }
 
 const NAMED_OF_A_KIND = 5;
 
-/** One message that was handed out. */
-export interface Handed {
+/** One message that was published. */
+export interface Expected {
   readonly name: string;
   readonly order: number;
   /** Null: the message has only an id. */
   readonly seq: number | null;
-  /** The same value for all messages of one subject; null: unknown. */
-  subject: string | bigint | null;
+  /** Digests of the subjects that the message may have; empty: unknown. */
+  readonly subjects: bigint[];
   /** Bodies that the message may have; empty: nobody kept any. */
   readonly bodies: bigint[];
-  /** The message may also be missing: some opening passed over it, or it is a sentinel. */
-  readonly mayLack: boolean;
+  /** The message may also be missing: a mirror consumer skipped it, or it is a sentinel. */
+  readonly isOptional: boolean;
   seen: boolean;
 }
 
 /** Neighbouring messages that were all lost, or all received again one after the other. */
 interface FoundRun {
   readonly kind: 'lost' | 'duplicated';
-  readonly first: Handed;
-  last: Handed;
+  readonly first: Expected;
+  last: Expected;
   count: number;
   /** Position of the first one in the received messages; null: it was never received. */
   readonly at: number | null;
@@ -47,22 +50,23 @@ export class Findings {
   readonly #unknown: string[] = [];
   readonly #runs = { lost: 0, duplicated: 0 };
   #run: FoundRun | null = null;
+  #uncompared = 0;
 
   constructor(faults: readonly FaultMark[]) {
     this.#faults = faults;
   }
 
   unknown(text: string): void {
-    if (this.#unknown.length < NAMED_OF_A_KIND) this.#unknown.push(text);
+    if (++this.#uncompared <= NAMED_OF_A_KIND) this.#unknown.push(inOneLine(text));
   }
 
   add(kind: ReceivedKind, text: string): void {
     this.#counts[kind]++;
-    if (this.#counts[kind] <= NAMED_OF_A_KIND) this.#named.push(`${kind}: ${text}`);
+    if (this.#counts[kind] <= NAMED_OF_A_KIND) this.#named.push(inOneLine(`${kind}: ${text}`));
   }
 
   /** Extends the last run if the message is the next one in it. */
-  addRun(kind: FoundRun['kind'], entry: Handed, at: number | null): void {
+  addRun(kind: FoundRun['kind'], entry: Expected, at: number | null): void {
     this.#counts[kind]++;
     const run = this.#run;
     if (run?.kind === kind && run.last.order + 1 === entry.order) {
@@ -76,15 +80,20 @@ export class Findings {
 
   report(ok: number): ReceivedReport {
     const named = this.#named.map((found) =>
-      typeof found === 'string' ? found : this.#runText(found),
+      typeof found === 'string' ? found : inOneLine(this.#runText(found)),
     );
-    return { counts: { ok, ...this.#counts }, named, unknown: this.#unknown };
+    return {
+      counts: { ok, ...this.#counts },
+      named,
+      unknown: this.#unknown,
+      uncompared: this.#uncompared,
+    };
   }
 
   #runText({ kind, first, last, count, at }: FoundRun): string {
     const isOne = first === last;
     const names = isOne ? first.name : `${first.name} to ${last.name.replace(/^(seq|id) /, '')}`;
-    const what = kind === 'lost' ? `${names} never came` : `received[${at}]: ${names} came before`;
+    const what = kind === 'lost' ? `${names} never came` : `received[${at}]: ${names} came again`;
     const many = isOne ? '' : ` (${count} messages)`;
     const { seq } = first;
     const near = seq === null ? null : faultNear(this.#faults, { first: seq, last: last.seq! });

@@ -1,8 +1,9 @@
 /**
  * Compares what another program received, such as a service that reads the mirror, with what was
- * handed out: each message once, in order, unchanged. How the messages arrived does not matter.
+ * published: each message once, in order, unchanged. How the messages arrived does not matter.
  * Sequences, your own ids or the bodies alone identify a message.
  */
+import { getOrInsert } from '../../base/collections.js';
 import { LockstepError, ruleError, usageError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import type { Hasher } from '../../base/hasher.js';
@@ -10,7 +11,7 @@ import { DIGEST_BLOCK } from '../../base/limits.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import type { FaultMark } from './fault-marks.js';
-import { Findings, type Handed, type ReceivedReport } from './received-findings.js';
+import { Findings, type Expected, type ReceivedReport } from './received-findings.js';
 import type { TestLedger } from './test-ledger.js';
 
 export type { ReceivedReport };
@@ -21,10 +22,11 @@ export interface ReceivedMessage {
   readonly id?: string | undefined;
   /** Text is UTF-8. */
   readonly body?: string | Uint8Array | null | undefined;
-  /** Only for published messages: needed to check the order of each subject. */
+  /** Compared if both sides have it. Published messages need it for `order: 'subject'`. */
   readonly subject?: string | undefined;
 }
 
+/** The guarantee that a service gives for the messages that it receives. */
 export interface ReceivedOptions {
   /**
    * `allowed`: at-least-once delivery is enough. By default a message received twice is a finding.
@@ -34,6 +36,8 @@ export interface ReceivedOptions {
    * `ignored`: sequences or ids are enough. By default a body on one side needs one on the other.
    */
   readonly bodies?: 'ignored' | undefined;
+  /** `ignored`: a message may arrive with another subject, as when a service forwards it. */
+  readonly subjects?: 'ignored' | undefined;
   /**
    * The promised order: of the whole stream, of each subject, or none. Default: `total`. Only the
    * first arrival of a message counts.
@@ -55,15 +59,17 @@ const KEYS: readonly string[] = [
 ] satisfies (keyof ReceivedMessage)[];
 
 /** Messages with the same body. */
-interface OfOneBody {
-  readonly entries: Handed[];
+interface SameContent {
+  readonly entries: Expected[];
   /** All entries before this position have arrived. */
   unseen: number;
+  /** The same messages by the digests of their subjects, created when it is first needed. */
+  bySubject?: ReadonlyMap<bigint, SameContent>;
 }
 
 /** The first arrival of a message, and its position in the received messages. */
 interface Arrival {
-  readonly entry: Handed;
+  readonly entry: Expected;
   readonly at: number;
 }
 
@@ -71,31 +77,36 @@ interface Arrival {
  * Compares messages in the order in which they were received. A message that arrived too late or
  * too early is reordered; the fewest messages that explain the order are reported.
  *
- * @param handed  a cluster's ledger, or the published messages in order
- * @param faults  the faults that struck; a ledger has its own
+ * @param ledger  a cluster's ledger, or the published messages in order
+ * @param faults  the faults that were injected; a ledger has its own
  * Errors: usage, when a message cannot be identified.
  */
-export async function judgeReceived(
+export async function compareReceived(
   received: readonly ReceivedMessage[],
-  handed: TestLedger | readonly ReceivedMessage[],
+  ledger: TestLedger | readonly ReceivedMessage[],
   hasher: Hasher,
-  { duplicates, bodies, order = 'total' }: ReceivedOptions = {},
+  { duplicates, bodies, subjects, order = 'total' }: ReceivedOptions = {},
   faults: readonly FaultMark[] = [],
 ): Promise<ReceivedReport> {
-  const book = new HandedBook(hasher);
-  if ('report' in handed) await book.read(handed);
-  else book.published(handed, order);
-  const findings = new Findings('report' in handed ? (handed.faults?.() ?? faults) : faults);
+  const expected = new ExpectedMessages(hasher);
+  if ('report' in ledger) await expected.read(ledger);
+  else expected.addPublished(ledger, order);
+  const findings = new Findings('report' in ledger ? (ledger.faults?.() ?? faults) : faults);
   const arrived: Arrival[] = [];
   for (const [at, message] of received.entries()) {
     const where = `received[${at}]`;
     checkMessage(message, where);
-    const entry = book.find(message, where);
+    const subject = subjects === 'ignored' ? null : expected.subjectDigest(message, where);
+    const entry = expected.find(message, subject, where);
     if (entry === undefined) {
-      findings.add('phantom', `${where}: ${nameOf(message)} was never handed out`);
+      findings.add('phantom', `${where}: ${nameOf(message)} was never published`);
       continue;
     }
-    const compared = bodies === 'ignored' ? ALIKE : book.compare(message, entry, where);
+    const compared = hasSubject(entry, subject)
+      ? bodies === 'ignored'
+        ? EQUAL
+        : expected.compareBody(message, entry, where)
+      : { corrupt: `the wrong subject "${plain(message.subject!)}"` };
     if (compared.unknown !== undefined) {
       findings.unknown(`${where}: ${entry.name} ${compared.unknown}`);
     }
@@ -113,8 +124,8 @@ export async function judgeReceived(
   for (const { entry, at, text } of misplaced) {
     findings.add('reordered', `received[${at}]: ${entry.name} ${text}`);
   }
-  for (const entry of book.all) {
-    if (!entry.seen && !entry.mayLack) findings.addRun('lost', entry, null);
+  for (const entry of expected.all) {
+    if (!entry.seen && !entry.isOptional) findings.addRun('lost', entry, null);
   }
   return findings.report(arrived.length - misplaced.length);
 }
@@ -128,7 +139,7 @@ function misplacedIn(
   const groups = order === 'total' ? [arrived] : bySubject(arrived);
   const misplaced: (Arrival & { readonly text: string })[] = [];
   for (const group of groups) {
-    const inOrder = longestRising(group.map(({ entry }) => entry.order));
+    const inOrder = longestIncreasing(group.map(({ entry }) => entry.order));
     const kept = group.filter((_, position) => inOrder.has(position));
     // How many arrivals in order came before this one.
     let before = 0;
@@ -147,12 +158,9 @@ function misplacedIn(
 }
 
 function bySubject(arrived: readonly Arrival[]): Iterable<readonly Arrival[]> {
-  const groups = new Map<Handed['subject'], Arrival[]>();
+  const groups = new Map<bigint | undefined, Arrival[]>();
   for (const arrival of arrived) {
-    const { subject } = arrival.entry;
-    const group = groups.get(subject);
-    if (group === undefined) groups.set(subject, [arrival]);
-    else group.push(arrival);
+    getOrInsert(groups, arrival.entry.subjects.at(-1), () => []).push(arrival);
   }
   return groups.values();
 }
@@ -165,29 +173,36 @@ interface Compared {
   readonly unknown?: string;
 }
 
-const ALIKE: Compared = {};
+const EQUAL: Compared = {};
 
-/** The usual reason is a mistyped key, so the text names it. */
-function lackingBody(message: ReceivedMessage): string {
-  const [other] = Object.keys(message).filter((key) => !KEYS.includes(key));
-  return `has no body to compare${other === undefined ? '' : `; it has ${other}`}`;
+/** True also if one side has no subject. */
+function hasSubject({ subjects }: Expected, subject: bigint | null): boolean {
+  return subject === null || subjects.length === 0 || subjects.includes(subject);
 }
 
-/** The messages that were handed out, found by sequence, id or body. */
-class HandedBook {
-  readonly all: Handed[] = [];
+/** A key that is not compared. In a message without a body it usually holds the content. */
+function strayKeyOf(message: ReceivedMessage): string | undefined {
+  return Object.keys(message).find((key) => !KEYS.includes(key));
+}
+
+/** The messages that were published, found by sequence, id or body. */
+class ExpectedMessages {
+  readonly all: Expected[] = [];
   readonly #hasher: Hasher;
-  readonly #named = new Map<string, Handed>();
-  readonly #byBody = new Map<bigint, OfOneBody>();
+  readonly #named = new Map<string, Expected>();
+  readonly #byBody = new Map<bigint, SameContent>();
   /** Ids of messages that have a sequence, too. */
-  readonly #ids = new Map<Handed, string>();
+  readonly #ids = new Map<Expected, string>();
+  readonly #subjectDigests = new Map<string, bigint>();
+  /** The stray keys of messages that were published without a body. */
+  readonly #strayKeys = new Map<Expected, string>();
   #hasIds = false;
 
   constructor(hasher: Hasher) {
     this.#hasher = hasher;
   }
 
-  /** Reads the messages of a ledger that some opening delivered. */
+  /** Reads the messages of a ledger that a mirror consumer delivered. */
   async read(ledger: TestLedger): Promise<void> {
     const { delivered, passedOver, sentinel } = await ledger.report();
     const over = new IntervalSet();
@@ -198,15 +213,15 @@ class HandedBook {
       for (let seq = range.first; seq <= range.last; seq++) {
         const entry = this.#add({ seq }, seq === sentinel || over.has(seq));
         for (; records[at]?.seq === seq; at++) {
-          entry.subject = records[at]!.subject;
-          this.#body(entry, records[at]!.payload);
+          entry.subjects.push(records[at]!.subject);
+          this.#addBody(entry, records[at]!.payload);
         }
       }
     }
   }
 
   /** Errors: usage. */
-  published(messages: readonly ReceivedMessage[], order: Order): void {
+  addPublished(messages: readonly ReceivedMessage[], order: Order): void {
     for (const [at, message] of messages.entries()) {
       const where = `published[${at}]`;
       checkMessage(message, where);
@@ -224,14 +239,18 @@ class HandedBook {
         this.#ids.set(entry, message.id);
       }
       const digest = this.#digest(message, where);
-      if (digest !== null) this.#body(entry, digest);
+      if (digest !== null) this.#addBody(entry, digest);
+      const strayKey = digest === null ? strayKeyOf(message) : undefined;
+      if (strayKey !== undefined) this.#strayKeys.set(entry, strayKey);
+      const subject = this.subjectDigest(message, where);
+      if (subject !== null) entry.subjects.push(subject);
     }
   }
 
   /**
    * Finds a message by its own name; otherwise by its body: the first one that has not arrived yet.
    */
-  find(message: ReceivedMessage, where: string): Handed | undefined {
+  find(message: ReceivedMessage, subject: bigint | null, where: string): Expected | undefined {
     if (message.seq !== undefined || this.#hasIds) {
       const name = nameOf(message);
       if (name === NAMELESS) throw unnamed(where, 'neither seq nor id');
@@ -242,16 +261,34 @@ class HandedBook {
     const known = this.#named.get(nameOf(message));
     if (known !== undefined) return known;
     const digest = this.#digest(message, where);
+    if (digest === null && message.id !== undefined && this.#ids.size > 0) return undefined;
     if (digest === null) throw unnamed(where, 'neither seq nor id nor body');
-    const alike = this.#byBody.get(digest);
+    const alike = this.#withContent(digest, subject);
     if (alike === undefined) return undefined;
     const { entries } = alike;
     while (entries[alike.unseen]?.seen === true) alike.unseen++;
     return entries[alike.unseen] ?? entries.at(-1);
   }
 
+  /** The messages with this body; if some of them have this subject, only those. */
+  #withContent(body: bigint, subject: bigint | null): SameContent | undefined {
+    const all = this.#byBody.get(body);
+    if (all === undefined || subject === null) return all;
+    all.bySubject ??= groupBySubject(all.entries);
+    return all.bySubject.get(subject) ?? all;
+  }
+
+  /** Errors: usage. */
+  subjectDigest({ subject }: ReceivedMessage, where: string): bigint | null {
+    if (subject === undefined || subject === null) return null;
+    if (typeof subject !== 'string') throw usageError(`${where}.subject`, typeof subject, 'text');
+    return getOrInsert(this.#subjectDigests, subject, () =>
+      this.#hasher.hash64(ENCODER.encode(subject)),
+    );
+  }
+
   /** Messages of another stream have sequences of their own, which match by chance. */
-  #checkId({ seq, id }: ReceivedMessage, entry: Handed, where: string): void {
+  #checkId({ seq, id }: ReceivedMessage, entry: Expected, where: string): void {
     const published = this.#ids.get(entry);
     if (seq === undefined || id === undefined || published === undefined || id === published)
       return;
@@ -259,28 +296,36 @@ class HandedBook {
     throw new LockstepError('usage', `${where}: ${text}: give only seq or only id`);
   }
 
-  compare(message: ReceivedMessage, { bodies }: Handed, where: string): Compared {
+  compareBody(message: ReceivedMessage, entry: Expected, where: string): Compared {
+    const { bodies } = entry;
     const digest = this.#digest(message, where);
-    if (digest === null) return bodies.length === 0 ? ALIKE : { unknown: lackingBody(message) };
-    if (bodies.length === 0) return { unknown: 'was handed out without a body to compare with' };
-    if (bodies.includes(digest)) return ALIKE;
+    if (digest === null) {
+      if (bodies.length === 0 && !this.#strayKeys.has(entry)) return EQUAL;
+      const key = strayKeyOf(message) ?? this.#strayKeys.get(entry);
+      return {
+        unknown: `has no body to compare${key === undefined ? '' : `; it has ${plain(key)}`}`,
+      };
+    }
+    if (bodies.length === 0) return { unknown: 'was published without a body to compare with' };
+    if (bodies.includes(digest)) return EQUAL;
     const other = this.#byBody.get(digest)?.entries[0];
     return {
-      corrupt: other === undefined ? 'a body that nothing has' : `the body of ${other.name}`,
+      corrupt:
+        other === undefined ? 'a body that was never published' : `the body of ${other.name}`,
     };
   }
 
-  #add(message: ReceivedMessage, mayLack: boolean): Handed {
-    const { seq = null, subject = null } = message;
+  #add(message: ReceivedMessage, isOptional: boolean): Expected {
+    const { seq = null } = message;
     const name = nameOf(message);
     const order = this.all.length;
-    const entry = { name, order, seq, subject, bodies: [], mayLack, seen: false };
+    const entry = { name, order, seq, subjects: [], bodies: [], isOptional, seen: false };
     this.all.push(entry);
     this.#named.set(name, entry);
     return entry;
   }
 
-  #body(entry: Handed, digest: bigint): void {
+  #addBody(entry: Expected, digest: bigint): void {
     entry.bodies.push(digest);
     const alike = this.#byBody.get(digest);
     if (alike === undefined) this.#byBody.set(digest, { entries: [entry], unseen: 0 });
@@ -293,6 +338,16 @@ class HandedBook {
     if (body instanceof Uint8Array) return this.#hasher.hash64(body);
     throw usageError(`${where}.body`, typeof body, 'text or bytes');
   }
+}
+
+function groupBySubject(entries: readonly Expected[]): Map<bigint, SameContent> {
+  const groups = new Map<bigint, SameContent>();
+  for (const entry of entries) {
+    for (const subject of entry.subjects) {
+      getOrInsert(groups, subject, () => ({ entries: [], unseen: 0 })).entries.push(entry);
+    }
+  }
+  return groups;
 }
 
 function checkMessage(message: unknown, where: string): void {
@@ -320,7 +375,7 @@ function inReads({ first, last }: SeqRange): SeqRange[] {
 }
 
 /** Positions of a longest ascending subsequence, in O(n log n). */
-function longestRising(values: readonly number[]): ReadonlySet<number> {
+function longestIncreasing(values: readonly number[]): ReadonlySet<number> {
   /** For each length: where the subsequence with the lowest last value ends. */
   const ends: number[] = [];
   const before: number[] = [];

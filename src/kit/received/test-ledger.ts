@@ -11,7 +11,7 @@ export interface TestLedger extends Omit<LedgerReader, 'report'> {
       readonly passedOver: readonly SeqRange[];
     }
   >;
-  /** Faults that struck so far; not given: none are known. */
+  /** The faults injected so far; not given: none are known. */
   faults?(): readonly FaultMark[];
 }
 
