@@ -15,6 +15,10 @@ export {
 export { checkRegister, type RegisterOptions } from './kit/history/register.js';
 export type { HistoryReport } from './kit/history/report.js';
 export { checkSet } from './kit/history/set.js';
+export type { CheckReport } from './kit/check-report.js';
+export { checkFold, type Fold, type FoldOptions } from './kit/received/fold.js';
+export { checkLedger, type Ledger } from './kit/received/ledger.js';
+export type { ReceivedMessage, ReceivedOptions } from './kit/received/received.js';
 export { startCluster, type Cluster, type Strikes } from './kit/cluster/cluster.js';
 export type { ClusterOptions } from './kit/cluster/cluster-options.js';
 export type { TestDriver } from './drivers/driver-names.js';

@@ -11,7 +11,7 @@ import { atMost, indented } from './lines.js';
 import { toMatchFold, toMatchLedger, type Ledger } from './ledger-matchers.js';
 import { printable } from '../../base/text.js';
 import type { PlayResult } from '../../run/run.js';
-import type { Fold } from '../service/fold.js';
+import type { Fold } from '../received/fold.js';
 import type { StreamMessage } from '../service/messages.js';
 import type { Stream } from '../service/stream.js';
 import type { ReceivedOptions } from '../received/received.js';

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { loadHasher } from '../../../src/base/hasher.js';
 import { newProgram } from '../../../src/cli/program.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { judgeReceived } from '../../../src/kit/received/received.js';
+import { compareReceived } from '../../../src/kit/received/received.js';
 import { lockstepHere } from '../../support/cli.js';
 import { blockOf, blocksOf, HELD, MANUAL, shapeOf } from '../../support/docs/blocks.js';
 
@@ -101,7 +101,7 @@ describe('docs: commands', () => {
     const sent = Array.from({ length: 1_000 }, (_, at) => ({ seq: at + 1, body: `${at}` }));
     const received = sent.filter(({ seq }) => seq < 812 || seq > 815);
     const faults = [{ text: 'the kill of r2 at 1.2 s', seq: 811 }];
-    const { named } = await judgeReceived(received, sent, await loadHasher(), {}, faults);
+    const { named } = await compareReceived(received, sent, await loadHasher(), {}, faults);
     const [, shown] = blockOf('docs/testing.md', 'toMatchLedger: failed').split('\n');
     expect(named).toEqual([shown!.trim()]);
   });

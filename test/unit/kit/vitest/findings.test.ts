@@ -252,7 +252,7 @@ describe('vitest: matchers', () => {
     await using cluster = await startCluster({ on: 'sim' });
     const nothing = { ...(await cluster.ledger.report()), delivered: [] };
     const ledger = { ...cluster.ledger, report: () => Promise.resolve(nothing) };
-    const text = 'toMatchLedger: cannot decide\n  nothing was handed out';
+    const text = 'toMatchLedger: cannot decide\n  nothing was published';
     await expect(expect([]).toMatchLedger(ledger)).rejects.toThrow(text);
     await expect(expect([]).not.toMatchLedger(ledger)).rejects.toThrow(text);
     await expect(expect([]).toMatchLedger([])).rejects.toThrow(text);

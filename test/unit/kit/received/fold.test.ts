@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { folded, stateFaults } from '../../../../src/kit/service/fold.js';
+import { checkFold, compareWithFold, type Fold } from '../../../../src/kit/received/fold.js';
+import { publishedList } from '../../../../src/kit/received/published.js';
 import type { FaultMark } from '../../../../src/kit/received/fault-marks.js';
 
 interface Order {
@@ -20,20 +21,56 @@ const add = (totals: Totals, { who, total }: Order): Totals => {
   totals[who] = (totals[who] ?? 0) + total;
   return totals;
 };
-const of = (messages: readonly Order[]): Totals => folded({ messages, fold: add, from: {} });
+const of = (messages: readonly Order[]): Totals => messages.reduce(add, {});
 const KILL: FaultMark = { text: 'the kill of x at 1 s', seq: 10 };
 
-function faultsIn(state: unknown, faults: readonly FaultMark[] = [KILL]): string[] {
-  const request = { messages: ORDERS, fold: add, from: {} };
-  return stateFaults(state, request, { faults, equals: isDeepStrictEqual });
+/** The lines after the summary. */
+function detailsOf<State>(
+  state: unknown,
+  folding: { messages: Order[]; fold: Fold<State, Order>; from: State },
+  faults: readonly FaultMark[] = [],
+): string[] {
+  const equals = isDeepStrictEqual;
+  return compareWithFold(state, { ...publishedList([]), ...folding, faults, equals }).lines.slice(
+    1,
+  );
 }
 
-describe('service: fold', () => {
-  it('folds each message once, without changing the initial state', () => {
+function faultsIn(state: unknown, faults: readonly FaultMark[] = [KILL]): string[] {
+  return detailsOf(state, { messages: ORDERS, fold: add, from: {} }, faults);
+}
+
+describe('a fold', () => {
+  it('applies each message once, without changing the initial state', async () => {
     const from = { ann: 5 };
-    expect(folded({ messages: ORDERS.slice(0, 2), fold: add, from })).toEqual({ ann: 6, bob: 2 });
-    expect(from).toEqual({ ann: 5 });
-    expect(faultsIn(of(ORDERS))).toEqual([]);
+    const { verdict } = await checkFold({ ann: 6, bob: 2 }, ORDERS.slice(0, 2), add, from);
+    expect([verdict, from]).toEqual(['ok', { ann: 5 }]);
+  });
+
+  it('refuses an async function, and a state with private fields', async () => {
+    class Hidden {
+      #count = 0;
+      add(): this {
+        this.#count++;
+        return this;
+      }
+      get count(): number {
+        return this.#count;
+      }
+    }
+    const usage = { code: 'usage' };
+    await expect(
+      checkFold<unknown, Order>(1, ORDERS, () => Promise.resolve(1), 0),
+    ).rejects.toMatchObject(usage);
+    await expect(
+      checkFold(new Hidden(), ORDERS, (state) => state.add(), new Hidden()),
+    ).rejects.toMatchObject(usage);
+  });
+
+  it('shows the part of a long value that differs', () => {
+    const text = (status: string): string => `${'x'.repeat(500)} ${status}`;
+    const lines = detailsOf(text('new'), { messages: ORDERS, fold: () => text('sent'), from: '' });
+    expect(lines).toEqual([expect.stringMatching(/…x+ new".*…x+ sent"/)]);
   });
 
   it('a lost message, and a message counted twice', () => {
@@ -55,10 +92,8 @@ describe('service: fold', () => {
   });
 
   it('a number, a list and a map are states, too', () => {
-    const equals = isDeepStrictEqual;
-    const none = { faults: [], equals };
     const count = { messages: ORDERS, fold: (many: number) => many + 1, from: 0 };
-    expect(stateFaults(31, count, none)).toEqual([
+    expect(detailsOf(31, count)).toEqual([
       'as if seq 1 was counted twice',
       'the state: 31, expected 30',
     ]);
@@ -68,7 +103,7 @@ describe('service: fold', () => {
       from: new Map<number, string>(),
     };
     const lacking = new Map(ORDERS.slice(0, 28).map(({ seq, who }) => [seq, who]));
-    expect(stateFaults(lacking, seen, none)).toEqual([
+    expect(detailsOf(lacking, seen)).toEqual([
       '29: nothing, expected "ann"',
       '30: nothing, expected "bob"',
     ]);
@@ -76,8 +111,7 @@ describe('service: fold', () => {
 
   it('an empty state lacks the values, not the whole', () => {
     const states = { messages: ORDERS.slice(0, 1), fold: () => ({ a: { b: 1 } }), from: { a: {} } };
-    const suspects = { faults: [], equals: isDeepStrictEqual };
-    expect(stateFaults({ a: {} }, states, suspects).slice(1)).toEqual(['a.b: nothing, expected 1']);
+    expect(detailsOf({ a: {} }, states).slice(1)).toEqual(['a.b: nothing, expected 1']);
   });
 
   it('any run near the fault that is lost or repeated is found', () =>
