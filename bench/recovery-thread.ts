@@ -5,6 +5,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { invariant } from '../src/base/errors.js';
 import { loadHasher } from '../src/base/hasher.js';
 import { FileJournal } from '../src/core/journal/file-journal.js';
+import { FolderDisk } from '../src/drivers/threads/folder-disk.js';
 import { Machine } from '../src/core/replica/state-machine.js';
 
 export interface RecoveryStart {
@@ -18,7 +19,12 @@ const hasher = await loadHasher();
 
 /** Returns the number of messages in the store. */
 function recover(): number {
-  const files = new FileJournal({ folder, sync: 'always', hasher, completed: () => undefined });
+  const files = new FileJournal({
+    disk: new FolderDisk(folder),
+    sync: 'always',
+    hasher,
+    completed: () => undefined,
+  });
   const journal = files.recover();
   const allocate = (size: number): Uint8Array => new Uint8Array(size);
   const machine = new Machine({ hasher, limits: {}, journal, allocate });

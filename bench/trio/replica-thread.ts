@@ -6,6 +6,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { loadHasher } from '../../src/base/hasher.js';
 import { TICK_MS } from '../../src/base/limits.js';
 import { FileJournal } from '../../src/core/journal/file-journal.js';
+import { FolderDisk } from '../../src/drivers/threads/folder-disk.js';
 import { MemoryJournal } from '../../src/core/journal/memory-journal.js';
 import type { Completed } from '../../src/core/journal/types.js';
 import { ReplicaHost, type Inbox } from '../../src/core/replica/host.js';
@@ -31,7 +32,7 @@ const completed: Completed = (ticket, error) => {
 const journal =
   folder === null
     ? new MemoryJournal(completed)
-    : new FileJournal({ folder, sync: 'always', hasher, completed });
+    : new FileJournal({ disk: new FolderDisk(folder), sync: 'always', hasher, completed });
 
 const host: ReplicaHost = new ReplicaHost(optionsOf(member, hasher), {
   now: () => performance.now(),

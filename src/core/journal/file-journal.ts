@@ -2,14 +2,14 @@
  * A journal on disk. At the end of a turn, one writev writes everything that the turn handed over.
  * At most one sync runs at a time; the next one covers everything written since.
  */
-import { mkdirSync } from 'node:fs';
 import type { Hasher } from '../../base/hasher.js';
 import { SEGMENT_BYTES_MAX } from '../../base/limits.js';
 import type { Member } from '../../base/member.js';
 import type { CutWrite, Persist, RaftJournal } from '../raft/types.js';
+import type { JournalDisk } from './disk.js';
 import { encodeWrite, WRITE_HEAD_BYTES } from './format.js';
 import { recoverWrites } from './recovery.js';
-import { readSegments, Segment, settleSegments, syncSegments } from './segment.js';
+import { readSegments, Segment, trimSegments } from './segment.js';
 import type { Completed, Journal, SyncMode } from './types.js';
 
 /** Half of a write's head: too short to be read as a write. */
@@ -20,8 +20,8 @@ const SYNC_AFTER_MS = 50;
 const CUT_DELAY_SEGMENTS = 3;
 
 export interface FileJournalOptions {
-  /** Belongs to this member alone. Created if it does not exist. */
-  readonly folder: string;
+  /** Belongs to this member alone. */
+  readonly disk: JournalDisk;
   /** Null: never sync, because the folder does not outlive this process. */
   readonly sync: SyncMode | null;
   readonly hasher: Hasher;
@@ -62,7 +62,7 @@ export class FileJournal implements Journal {
   /** A sync became due while another one ran. */
   #isSyncDue = false;
   #hasWritten = false;
-  #timer: NodeJS.Timeout | null = null;
+  #cancelTimer: (() => void) | null = null;
   #state: 'open' | 'failed' | 'closed' = 'open';
 
   constructor(options: FileJournalOptions) {
@@ -71,20 +71,20 @@ export class FileJournal implements Journal {
   }
 
   recover(): RaftJournal | null {
-    const { folder, hasher, sync } = this.#options;
-    mkdirSync(folder, { recursive: true });
-    const segments = readSegments(folder);
+    const { disk, hasher, sync } = this.#options;
+    const segments = readSegments(disk);
     const { journal, lastWrite, lastSegment, ends } = recoverWrites(segments, hasher);
-    settleSegments(segments, ends);
+    trimSegments(disk, segments, ends);
     this.#nextSegment = lastSegment + 1;
     this.#number = lastWrite;
     this.#synced = { number: lastWrite, segment: 0, end: 0 };
     this.#term = journal?.term ?? 0;
     this.#vote = journal?.vote ?? null;
     if (sync === null) return journal;
-    // Sync the new file now, so that the first vote waits only for a sync of its own bytes.
+    // After a kill the last writes may be in the page cache only, and new answers depend on them.
+    // The new file is synced too, so that the first vote waits only for its own bytes.
     const { number, end } = this.#segment();
-    syncSegments(folder);
+    disk.syncAll();
     this.#segments[0]!.isNamed = true;
     this.#synced = { number: lastWrite, segment: number, end };
     return journal;
@@ -107,7 +107,7 @@ export class FileJournal implements Journal {
       return;
     }
     this.#complete();
-    if (this.#incomplete.length > 0) void this.#sync();
+    if (this.#incomplete.length > 0) this.#sync();
     else if (this.#options.sync === '50ms') this.#syncSoon();
   }
 
@@ -120,7 +120,7 @@ export class FileJournal implements Journal {
     if (this.#state === 'closed') return;
     if (this.#state === 'open') this.#stateSynced();
     this.#state = 'closed';
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     if (!this.#isSyncing) this.#closeFiles();
   }
 
@@ -134,7 +134,7 @@ export class FileJournal implements Journal {
    */
   #cutsDue(cuts: readonly CutWrite[]): CutWrite[] {
     const now = this.#nextSegment;
-    this.#delayed.push(...cuts.map((cut) => ({ cut, segment: now + CUT_DELAY_SEGMENTS })));
+    for (const cut of cuts) this.#delayed.push({ cut, segment: now + CUT_DELAY_SEGMENTS });
     const last = this.#delayed.findLastIndex(
       ({ cut, segment }) => segment <= now || cut.commands !== null,
     );
@@ -159,24 +159,24 @@ export class FileJournal implements Journal {
       const encoded = encodeWrite({ ...write, number, synced: this.#synced.number }, place, hasher);
       for (const part of encoded) at += part.length;
       if (isTorn && write === writes.at(-1)) parts.push(encoded[0]!.subarray(0, TORN_BYTES));
-      else parts.push(...encoded);
+      else for (const part of encoded) parts.push(part);
       written.push({ ticket, number, waits });
     }
     segment.append(parts);
     this.#hasWritten = true;
-    this.#incomplete.push(...written);
+    for (const each of written) this.#incomplete.push(each);
   }
 
   #segment(): Segment {
     const last = this.#segments.at(-1);
     if (last !== undefined && last.end < this.#segmentBytesMax) return last;
-    const { folder, hasher, sync } = this.#options;
-    const next = new Segment(folder, this.#nextSegment++, hasher);
+    const { disk, hasher, sync } = this.#options;
+    const next = new Segment(disk, this.#nextSegment++, hasher);
     this.#segments.push(next);
     if (last === undefined) return next;
     // Every sync mode syncs a full segment, so that its file can be closed.
     if (sync === null) this.#segments.shift()!.close();
-    else void this.#sync();
+    else this.#sync();
     return next;
   }
 
@@ -193,37 +193,39 @@ export class FileJournal implements Journal {
   }
 
   #syncSoon(): void {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = null;
-      void this.#sync();
-    }, SYNC_AFTER_MS);
+    this.#cancelTimer ??= this.#options.disk.after(SYNC_AFTER_MS, () => {
+      this.#cancelTimer = null;
+      this.#sync();
+    });
   }
 
-  async #sync(): Promise<void> {
+  #sync(): void {
     this.#isSyncDue = this.#isSyncing;
     if (this.#isSyncing || this.#state !== 'open') return;
     this.#isSyncing = true;
     const segments = [...this.#segments];
     const last = segments.at(-1)!;
     const synced = { number: this.#number, segment: last.number, end: last.end };
-    let failure: { readonly error: unknown } | null = null;
-    try {
-      await Promise.all(segments.map((segment) => segment.sync()));
-    } catch (error) {
-      failure = { error };
+    let running = segments.length;
+    let failure: Error | null = null;
+    for (const segment of segments) {
+      segment.sync((error) => {
+        failure ??= error;
+        if (--running > 0) return;
+        this.#isSyncing = false;
+        this.#syncEnded(synced, failure);
+      });
     }
-    this.#isSyncing = false;
-    this.#syncEnded(synced, failure);
   }
 
-  #syncEnded(synced: Synced, failure: { readonly error: unknown } | null): void {
+  #syncEnded(synced: Synced, failure: Error | null): void {
     if (this.#state === 'closed') return this.#closeFiles();
-    if (failure !== null) return this.#fail(this.#incomplete[0]?.ticket ?? 0, failure.error, true);
+    if (failure !== null) return this.#fail(this.#incomplete[0]?.ticket ?? 0, failure, true);
     if (this.#state === 'failed') return;
     this.#synced = synced;
     while (this.#segments[0]!.number < synced.segment) this.#segments.shift()!.close();
     this.#complete();
-    if (this.#isSyncDue) void this.#sync();
+    if (this.#isSyncDue) this.#sync();
   }
 
   /**
@@ -235,7 +237,7 @@ export class FileJournal implements Journal {
   #fail(ticket: number, error: unknown, isUnsynced: boolean): void {
     if (this.#state !== 'open') return;
     this.#state = 'failed';
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     try {
       if (isUnsynced) this.#removeUnsynced();
       else this.#segments.at(-1)?.cut();

@@ -9,6 +9,7 @@ import { MemoryJournal } from '../../core/journal/memory-journal.js';
 import type { Completed, Journal } from '../../core/journal/types.js';
 import type { Persist, RaftJournal } from '../../core/raft/types.js';
 import { monotonicMs } from './clock.js';
+import { FolderDisk } from './folder-disk.js';
 import type { JournalPlace } from './journals.js';
 
 const WRITE_FAILED: ErrorData = { code: 'writeFailed', message: 'the journal refused a write' };
@@ -55,7 +56,8 @@ export class MemberJournal implements Omit<Journal, 'tear'> {
       place === null
         ? new MemoryJournal(completed)
         : new FileJournal({
-            ...place,
+            disk: new FolderDisk(place.folder),
+            sync: place.sync,
             hasher,
             completed: (ticket, error) => {
               completed(ticket, error);

@@ -13,8 +13,8 @@ import * as z from 'zod';
 import { LockstepError } from '../../base/errors.js';
 import { REPLICAS_MAX } from '../../base/limits.js';
 import { everyoneIn } from '../../base/membership.js';
-import { syncSegments } from '../../core/journal/segment.js';
 import type { RosterState } from '../../run/faults/roster.js';
+import { syncNames } from './folder-disk.js';
 
 const FILE = 'members.json';
 
@@ -59,7 +59,7 @@ export function prepareFolder(folder: string, { membership, named, seated }: Ros
     if (seated.includes(member)) mkdirSync(join(folder, member), { recursive: true });
     else rmSync(join(folder, member), { recursive: true, force: true });
   }
-  syncSegments(folder);
+  syncNames(folder);
 }
 
 /** The file is durable when this returns: a name that a power loss forgot could be used twice. */
@@ -68,5 +68,5 @@ export function writeRoster(folder: string, state: RosterState): void {
   const text = `${JSON.stringify({ format: 1, ...state }, null, 2)}\n`;
   writeFileSync(`${file}.part`, text, { flush: true });
   renameSync(`${file}.part`, file);
-  syncSegments(folder);
+  syncNames(folder);
 }
