@@ -149,14 +149,15 @@ export class FileJournal implements Journal {
     const written: Written[] = [];
     let at = segment.end;
     for (const write of writes) {
-      const { ticket, term, vote } = write;
+      const { ticket, term, vote, cuts = [], entries } = write;
       const number = ++this.#number;
       const isPromise = term !== this.#term || vote !== this.#vote || holdsMembership(write);
       const waits = sync === 'always' || (sync !== null && isPromise);
       this.#term = term;
       this.#vote = vote;
       const place = { salt: segment.salt, at };
-      const encoded = encodeWrite({ ...write, number, synced: this.#synced.number }, place, hasher);
+      const synced = this.#synced.number;
+      const encoded = encodeWrite({ term, vote, cuts, entries, number, synced }, place, hasher);
       for (const part of encoded) at += part.length;
       if (isTorn && write === writes.at(-1)) parts.push(encoded[0]!.subarray(0, TORN_BYTES));
       else for (const part of encoded) parts.push(part);

@@ -49,6 +49,8 @@ const ENTRY_KINDS = ['noop', 'batch', 'config'] as const;
 const KIND_CUT = 3;
 const KIND_COMMANDS = 4;
 const CUT_HEAD_BYTES = 16;
+const WORD = 2 ** 32;
+const ENCODER = new TextEncoder();
 
 export interface SegmentHead {
   readonly number: number;
@@ -66,7 +68,7 @@ export type JournalWrite = Omit<Persist, 'ticket'> & Omit<WriteHead, 'size'>;
 export function encodeSegmentHead({ number, salt }: SegmentHead, hasher: Hasher): Uint8Array {
   const bytes = new Uint8Array(SEGMENT_HEAD_BYTES);
   const view = new DataView(bytes.buffer);
-  new TextEncoder().encodeInto(MAGIC, bytes);
+  ENCODER.encodeInto(MAGIC, bytes);
   view.setUint32(8, FORMAT_VERSION, true);
   writeNumber(view, 16, number);
   view.setBigUint64(24, salt, true);
@@ -108,8 +110,9 @@ export function encodeWrite(
   { salt, at }: { readonly salt: bigint; readonly at: number },
   hasher: Hasher,
 ): Uint8Array[] {
-  const items = [...(write.cuts ?? []).map(cutItem), ...write.entries.map(entryItem)];
-  const vote = new TextEncoder().encode(write.vote ?? '');
+  const items = write.cuts?.map(cutItem) ?? [];
+  for (const entry of write.entries) items.push(entryItem(entry));
+  const vote = encodeVote(write.vote);
   const heads = WRITE_HEAD_BYTES + padded(vote.length) + items.length * ENTRY_HEAD_BYTES;
   const bytes = new Uint8Array(heads);
   const view = new DataView(bytes.buffer);
@@ -126,12 +129,21 @@ export function encodeWrite(
   view.setUint32(40, size, true);
   view.setUint32(44, items.length, true);
   view.setUint32(48, vote.length, true);
-  const contents = items.flatMap(({ parts }) => parts).filter(({ length }) => length > 0);
-  const body = [bytes.subarray(WRITE_HEAD_BYTES), ...contents];
-  view.setBigUint64(8, chained(body, BigInt(write.number), hasher), true);
+  const encoded: Uint8Array[] = [bytes.subarray(WRITE_HEAD_BYTES)];
+  for (const { parts } of items) for (const part of parts) if (part.length > 0) encoded.push(part);
+  view.setBigUint64(8, chained(encoded, BigInt(write.number), hasher), true);
   view.setBigUint64(0, headSum(bytes, salt, at, hasher), true);
-  const padding = size === end ? [] : [new Uint8Array(size - end)];
-  return [bytes, ...contents, ...padding];
+  encoded[0] = bytes;
+  if (size > end) encoded.push(new Uint8Array(size - end));
+  return encoded;
+}
+
+/** Every write repeats its vote, and there are only as many votes as names of members. */
+const encodedVotes = new Map<Persist['vote'], Uint8Array>();
+
+function encodeVote(vote: Persist['vote']): Uint8Array {
+  if (!encodedVotes.has(vote)) encodedVotes.set(vote, ENCODER.encode(vote ?? ''));
+  return encodedVotes.get(vote)!;
 }
 
 /** Reads only the head of a write. Returns null if there is no head at this offset. */
@@ -275,7 +287,8 @@ function padded(size: number): number {
 }
 
 function writeNumber(view: DataView, at: number, value: number): void {
-  view.setBigUint64(at, BigInt(value), true);
+  view.setUint32(at, value % WORD, true);
+  view.setUint32(at + 4, Math.floor(value / WORD), true);
 }
 
 function readNumber(view: DataView, at: number): number {

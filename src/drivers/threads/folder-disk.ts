@@ -15,17 +15,20 @@ import {
   renameSync,
   truncateSync,
   unlinkSync,
-  writevSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import type { DiskFile, JournalDisk, SyncEnded } from '../../core/journal/disk.js';
+import { BulkWriter, RouteChooser, writeAll } from './bulk-writer.js';
 
 /** Zeros written ahead of small writes, so that their syncs have no new file size to record. */
 const AHEAD = new Uint8Array(1024 * 1024);
 const SMALL_BYTES = 64 * 1024;
+/** Smaller writes always go through the page cache: a disk's latency would outweigh any gain. */
+const BULK_BYTES = 256 * 1024;
 
 export class FolderDisk implements JournalDisk {
   readonly #folder: string;
+  readonly #routes = new RouteChooser();
 
   /** Creates the folder if it does not exist. */
   constructor(folder: string) {
@@ -60,7 +63,7 @@ export class FolderDisk implements JournalDisk {
   }
 
   create(name: string): DiskFile {
-    return new OpenFile(openSync(this.pathOf(name), 'wx'));
+    return new OpenFile(this.pathOf(name), this.#routes);
   }
 
   truncate(name: string, size: number): void {
@@ -117,10 +120,12 @@ function syncPath(path: string): void {
 
 class OpenFile implements DiskFile {
   readonly #fd: number;
+  readonly #bulk: BulkWriter;
   #size = 0;
 
-  constructor(fd: number) {
-    this.#fd = fd;
+  constructor(path: string, routes: RouteChooser) {
+    this.#fd = openSync(path, 'wx');
+    this.#bulk = new BulkWriter(path, this.#fd, routes);
   }
 
   write(parts: readonly Uint8Array[], at: number): void {
@@ -129,7 +134,8 @@ class OpenFile implements DiskFile {
       writeAll(this.#fd, [AHEAD], this.#size);
       this.#size += AHEAD.length;
     }
-    writeAll(this.#fd, parts, at);
+    if (bytes < BULK_BYTES) writeAll(this.#fd, parts, at);
+    else this.#bulk.write(parts, at);
     this.#size = Math.max(this.#size, at + bytes);
   }
 
@@ -143,18 +149,7 @@ class OpenFile implements DiskFile {
   }
 
   close(): void {
+    this.#bulk.close();
     closeSync(this.#fd);
-  }
-}
-
-/** A full disk may accept only part of the bytes. Writing the rest then throws the reason. */
-function writeAll(fd: number, parts: readonly Uint8Array[], position: number): void {
-  let left = [...parts];
-  let at = position;
-  while (left.length > 0) {
-    let written = writevSync(fd, left, at);
-    at += written;
-    while (left.length > 0 && written >= left[0]!.length) written -= left.shift()!.length;
-    if (left.length > 0) left = [left[0]!.subarray(written), ...left.slice(1)];
   }
 }

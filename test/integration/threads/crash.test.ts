@@ -10,6 +10,7 @@ import { loadHasher } from '../../../src/base/hasher.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { FileJournal } from '../../../src/core/journal/file-journal.js';
 import { SYNC_MODES } from '../../../src/core/journal/types.js';
+import { FolderDisk } from '../../../src/drivers/threads/folder-disk.js';
 import { entry, folder } from '../../support/core/journals.js';
 import { runsIn } from '../../support/runs.js';
 
@@ -23,6 +24,7 @@ const WRITER = `
   import { writeSync } from 'node:fs';
   import { loadHasher } from '${DIST}base/hasher.js';
   import { FileJournal } from '${DIST}core/journal/file-journal.js';
+  import { FolderDisk } from '${DIST}drivers/threads/folder-disk.js';
   const [folder, sync] = process.argv.slice(1);
   const indexes = [];
   let done = 0;
@@ -30,7 +32,7 @@ const WRITER = `
     done = ticket;
     writeSync(1, indexes[ticket] + '\\n');
   };
-  const options = { folder, sync, completed, hasher: await loadHasher() };
+  const options = { disk: new FolderDisk(folder), sync, completed, hasher: await loadHasher() };
   const journal = new FileJournal({ ...options, segmentBytesMax: 20_000 });
   let index = journal.recover()?.entries.length ?? 0;
   for (let ticket = 1; ; ticket++) {
@@ -67,7 +69,12 @@ describe('crash: kill -9', () => {
     for (let kill = 1; kill <= KILLS; kill++) {
       const last = await killWriter(own, sync, prng.between('acknowledged', 1, 25));
       const completed = (): void => undefined;
-      const found = new FileJournal({ folder: own, sync, hasher, completed }).recover();
+      const found = new FileJournal({
+        disk: new FolderDisk(own),
+        sync,
+        hasher,
+        completed,
+      }).recover();
       const entries = found?.entries ?? [];
       expect(entries.length, `kill ${kill}`).toBeGreaterThanOrEqual(last);
       const wrong = entries.filter(

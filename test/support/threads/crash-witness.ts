@@ -34,10 +34,12 @@ async function watchReplica(): Promise<void> {
     if (this.end === 0) report({ kind: 'created', file: this.file });
     append.call(this, parts);
   };
-  Segment.prototype.sync = async function () {
+  Segment.prototype.sync = function (ended) {
     const covered = { file: this.file, end: this.end, last };
-    await sync.call(this);
-    report({ kind: 'synced', ...covered });
+    sync.call(this, (error) => {
+      if (error === null) report({ kind: 'synced', ...covered });
+      ended(error);
+    });
   };
   Store.prototype.apply = function (bytes, count) {
     const outcome = apply.call(this, bytes, count);

@@ -65,9 +65,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     id: 'J1',
     title: 'a recovered tail is not synced',
     source: 'docs/journals.md',
-    edits: [
-      { file: 'src/core/journal/file-journal.js', find: 'syncSegments(folder);', replace: '' },
-    ],
+    edits: [{ file: 'src/core/journal/file-journal.js', find: 'disk.syncAll();', replace: '' }],
     test: 'test/unit/core/journal/syncs.test.ts',
     titled: 'a start syncs',
   },
@@ -75,9 +73,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     id: 'J2',
     title: 'the folder is not synced for a new segment',
     source: 'docs/journals.md',
-    edits: [
-      { file: 'src/core/journal/segment.js', find: 'if (this.isNamed)', replace: 'if (true)' },
-    ],
+    edits: [{ file: 'src/core/journal/segment.js', find: '|| this.isNamed)', replace: '|| true)' }],
     test: 'test/unit/core/journal/syncs.test.ts',
     titled: 'a new segment',
   },

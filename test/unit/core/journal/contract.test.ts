@@ -14,6 +14,7 @@ import type {
 } from '../../../../src/core/raft/types.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
 import { MemoryDisk } from '../../../../src/drivers/sim/disk.js';
+import { FolderDisk } from '../../../../src/drivers/threads/folder-disk.js';
 import { entry, folder, write } from '../../../support/core/journals.js';
 
 const hasher = await loadHasher();
@@ -73,7 +74,7 @@ function onDisk(sync: (typeof SYNC_MODES)[number]): Kept {
     start: (completed) => {
       // Small segments: a journal of a few writes has many.
       const journal = new FileJournal({
-        folder: own,
+        disk: new FolderDisk(own),
         sync,
         hasher,
         completed,

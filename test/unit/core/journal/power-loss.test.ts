@@ -10,6 +10,7 @@ import { createPrng, type Prng } from '../../../../src/base/prng.js';
 import { FileJournal } from '../../../../src/core/journal/file-journal.js';
 import { Segment } from '../../../../src/core/journal/segment.js';
 import { SYNC_MODES, type SyncMode } from '../../../../src/core/journal/types.js';
+import { FolderDisk } from '../../../../src/drivers/threads/folder-disk.js';
 import { entry, folder, loseUnsynced, write } from '../../../support/core/journals.js';
 
 /** Of each sync mode: 51 together. */
@@ -25,10 +26,12 @@ afterEach(() => {
 function watchSyncs(): Map<string, number> {
   const synced = new Map<string, number>();
   const sync = Reflect.get<typeof Segment.prototype, 'sync'>(Segment.prototype, 'sync');
-  vi.spyOn(Segment.prototype, 'sync').mockImplementation(async function (this: Segment) {
+  vi.spyOn(Segment.prototype, 'sync').mockImplementation(function (this: Segment, ended) {
     const { end, file } = this;
-    await sync.call(this);
-    synced.set(basename(file), end);
+    sync.call(this, (error) => {
+      synced.set(basename(file), end);
+      ended(error);
+    });
   });
   return synced;
 }
@@ -44,7 +47,7 @@ async function writeUntilPowerGoes(own: string, sync: SyncMode, prng: Prng): Pro
   const ends: { readonly ticket: number; readonly index: number; readonly term: number }[] = [];
   let completed = 0;
   const journal = new FileJournal({
-    folder: own,
+    disk: new FolderDisk(own),
     sync,
     hasher,
     segmentBytesMax: 2_000,
@@ -85,7 +88,12 @@ it.each(SYNC_MODES)(
       promised.journal.close();
       vi.restoreAllMocks();
       const completed = (): void => undefined;
-      const found = new FileJournal({ folder: copy, sync: null, hasher, completed }).recover();
+      const found = new FileJournal({
+        disk: new FolderDisk(copy),
+        sync: null,
+        hasher,
+        completed,
+      }).recover();
       const entries = found?.entries ?? [];
       expect(found?.term ?? 0, `round ${round}`).toBeGreaterThanOrEqual(promised.term);
       if (sync === 'always') expect(entries.length).toBeGreaterThanOrEqual(promised.entries);
@@ -103,10 +111,16 @@ it.each([
   vi.useFakeTimers();
   const running: (() => void)[] = [];
   vi.spyOn(Segment.prototype, 'sync').mockImplementation(
-    () => new Promise((resolve) => running.push(resolve)),
+    (ended) => void running.push(() => ended(null)),
   );
   const completed = (): void => undefined;
-  const journal = new FileJournal({ folder: folder(), sync, hasher, completed, segmentBytesMax });
+  const journal = new FileJournal({
+    disk: new FolderDisk(folder()),
+    sync,
+    hasher,
+    completed,
+    segmentBytesMax,
+  });
   const endSyncs = async (): Promise<void> => {
     for (const end of running.splice(0)) end();
     await vi.advanceTimersByTimeAsync(0);
@@ -135,7 +149,7 @@ it.each([
   ['never', 5, 1],
 ] as const)('sync: %s, a cut at 1 of %i segments: the log starts after %i', (sync, count, base) => {
   const completed = (): void => undefined;
-  const options = { folder: folder(), hasher, completed, segmentBytesMax: 100 };
+  const options = { disk: new FolderDisk(folder()), hasher, completed, segmentBytesMax: 100 };
   const journal = new FileJournal({ ...options, sync });
   const cut = { index: 1, term: 1, hash: 7n, from: 1, commands: null };
   journal.recover();

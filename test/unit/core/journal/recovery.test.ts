@@ -22,6 +22,7 @@ import {
 } from '../../../../src/core/journal/format.js';
 import { recoverWrites } from '../../../../src/core/journal/recovery.js';
 import { Store } from '../../../../src/core/stream/store.js';
+import { FolderDisk } from '../../../../src/drivers/threads/folder-disk.js';
 import { entry, folder, write } from '../../../support/core/journals.js';
 
 const hasher = await loadHasher();
@@ -136,7 +137,13 @@ async function writtenIn(own: string): Promise<string[]> {
   const completed = (): void => {
     synced();
   };
-  const options = { folder: own, sync: 'always', hasher, completed, segmentBytesMax: 300 } as const;
+  const options = {
+    disk: new FolderDisk(own),
+    sync: 'always',
+    hasher,
+    completed,
+    segmentBytesMax: 300,
+  } as const;
   const journal = new FileJournal(options);
   journal.recover();
   for (let nth = 1; nth <= 20; nth++) {
@@ -153,7 +160,7 @@ async function writtenIn(own: string): Promise<string[]> {
 
 function foundIn(own: string): number {
   const completed = (): void => undefined;
-  const journal = new FileJournal({ folder: own, sync: null, hasher, completed });
+  const journal = new FileJournal({ disk: new FolderDisk(own), sync: null, hasher, completed });
   return journal.recover()?.entries.length ?? 0;
 }
 
@@ -162,7 +169,7 @@ describe('recovery: folder', () => {
     const own = folder();
     cpSync('test/fixtures/journal-1/r1.1', own, { recursive: true });
     const completed = vi.fn();
-    const first = new FileJournal({ folder: own, sync: 'always', hasher, completed });
+    const first = new FileJournal({ disk: new FolderDisk(own), sync: 'always', hasher, completed });
     const old = first.recover()!;
     expect(old).toMatchObject({ baseIndex: 0, baseTerm: 0, term: old.entries.at(-1)!.term });
     const store = new Store({ hasher });
@@ -174,7 +181,12 @@ describe('recovery: folder', () => {
     first.flush();
     await vi.waitFor(() => expect(completed).toHaveBeenCalledWith(1, null), { timeout: 60_000 });
     first.close();
-    const second = new FileJournal({ folder: own, sync: 'always', hasher, completed });
+    const second = new FileJournal({
+      disk: new FolderDisk(own),
+      sync: 'always',
+      hasher,
+      completed,
+    });
     const found = second.recover()!;
     second.close();
     expect([found.baseIndex, found.entries]).toEqual([index, [entry(index + 1, term)]]);
@@ -186,7 +198,12 @@ describe('recovery: folder', () => {
   it('a journal of format 2 -> its cuts have the membership of the founders', () => {
     const own = folder();
     cpSync('test/fixtures/journal-2', own, { recursive: true });
-    const journal = new FileJournal({ folder: own, sync: 'always', hasher, completed: vi.fn() });
+    const journal = new FileJournal({
+      disk: new FolderDisk(own),
+      sync: 'always',
+      hasher,
+      completed: vi.fn(),
+    });
     const { applied, entries } = journal.recover()!;
     journal.close();
     expect(applied).toEqual([

@@ -21,6 +21,7 @@ function fsync(fd: number, done: (error: Error | null) => void): void {
 vi.resetModules();
 vi.doMock('node:fs', () => ({ ...fs, fsyncSync, fsync, fdatasync: fsync }));
 const { FileJournal } = await import('../../../../src/core/journal/file-journal.js');
+const { FolderDisk } = await import('../../../../src/drivers/threads/folder-disk.js');
 const hasher = await loadHasher();
 
 beforeEach(() => void (disk.synced = []));
@@ -33,7 +34,7 @@ function started(own: string, segmentBytesMax = 1_000_000) {
   let ended: (error: ErrorData | null) => void;
   const completed = (_: number, error: ErrorData | null): void => ended(error);
   const journal = new FileJournal({
-    folder: own,
+    disk: new FolderDisk(own),
     sync: 'always',
     hasher,
     completed,
@@ -83,7 +84,7 @@ it.each(['50ms', 'never'] as const)(
   'sync %s: a change of members completes after a sync',
   async (sync) => {
     const completed = vi.fn();
-    const journal = new FileJournal({ folder: folder(), sync, hasher, completed });
+    const journal = new FileJournal({ disk: new FolderDisk(folder()), sync, hasher, completed });
     onTestFinished(() => journal.close());
     journal.recover();
     const entries = [entry(1), { ...entry(2), kind: 'config' } as const];
