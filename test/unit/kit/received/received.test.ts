@@ -64,6 +64,7 @@ describe('received messages: published messages', () => {
       counts: { ok: 5, ...NONE },
       named: [],
       unknown: [],
+      uncompared: 0,
     });
   });
 
