@@ -11,7 +11,7 @@ import type { Blamed } from './blame.js';
 import type { Judgement } from './check/judge.js';
 import type { SeedFailure } from '../sweep/summary.js';
 import type { CopyReader, LedgerReader, Unseen } from './types.js';
-import { changesMembers, factsOf } from '../scenario/faults/kinds.js';
+import { changesMembers, factsOf } from '../scenario/faults/catalog.js';
 import type { Parted } from '../scenario/faults/links.js';
 import type { DriverName, FaultAction, FaultPlan, Plan, StateTrigger } from '../scenario/types.js';
 

@@ -8,7 +8,7 @@ import { stateText } from './faults/state-triggers.js';
 import { byId, chainOf, type Written } from '../scenario/checks.js';
 import { planOn } from './required-faults.js';
 import type { Driver } from './driver.js';
-import { factsOf } from '../scenario/faults/kinds.js';
+import { factsOf } from '../scenario/faults/catalog.js';
 import type { FaultPlan, OriginPlan, Plan, Trigger } from '../scenario/types.js';
 
 /** The drivers that are to play a plan. */

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import type { Json } from '../base/json.js';
 import { RECORD_BYTES_MAX, SEQ_MAX } from '../base/limits.js';
 import { WRITTEN } from '../base/units.js';
-import { FAULT_KINDS, factsOf } from './faults/kinds.js';
+import { FAULT_KINDS, factsOf } from './faults/catalog.js';
 import { PARAMETERS } from './faults/fault-fields.js';
 import { scenarioSchema } from './schema.js';
 import type { FaultKind } from './types.js';

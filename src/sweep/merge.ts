@@ -7,7 +7,7 @@ import { FAULT_CELL } from '../base/coverage-cells.js';
 import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import { issueError } from '../scenario/schema-errors.js';
 import { parseJson } from '../io/json.js';
-import { FAULT_KINDS } from '../scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../scenario/faults/catalog.js';
 import { readText, type ReadFile } from '../io/source.js';
 import { TIMING_NAMES } from '../scenario/timings.js';
 import { judgeGates } from './coverage.js';

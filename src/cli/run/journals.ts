@@ -12,7 +12,7 @@ import { claimFolder } from '../../io/output-folder.js';
 import { checkName, replaceFile } from '../../io/output-file.js';
 import type { SyncMode } from '../../core/journal/types.js';
 import type { Driver, KeptJournals } from '../../run/driver.js';
-import { factsOf } from '../../scenario/faults/kinds.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 import type { Plan } from '../../scenario/types.js';
 import { wordOf } from '../flag-choices.js';
 

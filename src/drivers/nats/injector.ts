@@ -9,7 +9,7 @@ import type { Slot } from '../../base/member.js';
 import { createPrng, type Prng } from '../../base/prng.js';
 import { OVER_BUDGET, refusedStrike, type FaultBudget } from '../../run/faults/budget.js';
 import type { ClusterEvent, FaultMore, FaultState } from '../../run/driver.js';
-import { endsMember, restartMsOf } from '../../scenario/faults/kinds.js';
+import { endsMember, restartMsOf } from '../../scenario/faults/catalog.js';
 import { touchedLinks, type TouchedLinks } from '../../scenario/faults/links.js';
 import { resolveStruck, resolveTarget, type LivingMembers } from '../../run/faults/target.js';
 import type { FaultPlan, LinkAction, MemberAction, Plan, Target } from '../../scenario/types.js';

@@ -1,6 +1,6 @@
 /** Faults that cannot be injected into real servers, and why. Reported before a run starts. */
 import { ONLY_SIMULATED } from '../../run/driver.js';
-import { factsOf } from '../../scenario/faults/kinds.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultKind, Plan, StateTrigger } from '../../scenario/types.js';
 
 /** The owner of a run's servers: lockstep or the user. */

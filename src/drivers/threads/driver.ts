@@ -1,7 +1,7 @@
 /** The threads driver: real worker threads on this machine, real time. */
 import { cannotAlone, ONLY_SIMULATED, type Driver } from '../../run/driver.js';
 import type { FaultAction, Plan } from '../../scenario/types.js';
-import { factsOf } from '../../scenario/faults/kinds.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 
 function cannot(action: FaultAction, plan: Plan): string | null {
   return factsOf(action.kind).only === 'sim' ? ONLY_SIMULATED : cannotAlone(action, plan);

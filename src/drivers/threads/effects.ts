@@ -1,10 +1,10 @@
 /**
- * The effect of each kind of member fault on threads. A row of scenario/kind-rows.ts without an
+ * The effect of each kind of member fault on threads. A row of scenario/faults/catalog.ts without an
  * entry here does not compile.
  */
 import type { Member } from '../../base/member.js';
 import type { ReplicaHost } from '../../core/replica/host.js';
-import type { Kinds } from '../../scenario/faults/kind-rows.js';
+import type { Kinds } from '../../scenario/faults/catalog.js';
 import { flapInputs } from '../../run/faults/target.js';
 import type { ActionOf, MemberAction } from '../../scenario/types.js';
 import type { SharedConditions } from './conditions.js';

@@ -24,7 +24,7 @@ import {
   isLinkAction,
   isMemberAction,
   isOfLeaders,
-} from '../../scenario/faults/kinds.js';
+} from '../../scenario/faults/catalog.js';
 import { Timers } from '../../io/timers.js';
 
 export interface HostFaultsOptions {

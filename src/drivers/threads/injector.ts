@@ -36,7 +36,7 @@ import {
   isMembershipAction,
   isOriginAction,
   restartMsOf,
-} from '../../scenario/faults/kinds.js';
+} from '../../scenario/faults/catalog.js';
 import { Timers } from '../../io/timers.js';
 
 type ReplicaFaultReport = Extract<ReplicaReport, { kind: 'fault' }>;

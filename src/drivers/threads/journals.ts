@@ -6,7 +6,7 @@ import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { Member } from '../../base/member.js';
 import type { SyncMode } from '../../core/journal/types.js';
 import type { StartOptions } from '../../run/driver.js';
-import { restartMsOf } from '../../scenario/faults/kinds.js';
+import { restartMsOf } from '../../scenario/faults/catalog.js';
 import type { Plan } from '../../scenario/types.js';
 
 /** Where one member keeps its journal, as its thread receives it. */

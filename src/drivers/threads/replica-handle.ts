@@ -3,7 +3,7 @@ import type { WorkerOptions } from 'node:worker_threads';
 import { toErrorData } from '../../base/errors.js';
 import { slotOf, type Member, type Slot } from '../../base/member.js';
 import { workerFile } from '../../io/workers.js';
-import { KINDS } from '../../scenario/faults/kind-rows.js';
+import { KINDS } from '../../scenario/faults/catalog.js';
 import { ControlledWorker } from './control.js';
 import { Lateness } from './lateness.js';
 import type { ReplicaControl } from './protocol.js';

@@ -34,7 +34,7 @@ import { unjudged, type ClusterObserver } from './observer.js';
 import { checkStreams } from './stream-names.js';
 import { StruckFaults } from './struck-faults.js';
 import { Waits, withinOf, type WaitOptions } from './pending-calls.js';
-import { FAULT_KINDS } from '../../scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
 
 /** `stepDown('leader')`: resolves once the fault is installed. */
 export type Strikes = {

@@ -15,7 +15,7 @@ import { type FaultText, type Scenario } from '../../scenario/schema.js';
 import { checkKeys, nearest, refusal } from '../../io/usage-errors.js';
 import { DRAWN_KINDS, faultOf, type DrawnKind, type FaultDraw } from './faults.js';
 import { inOrder } from './in-order.js';
-import { FAULT_KINDS } from '../../scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
 
 export type { DrawnKind } from './faults.js';
 

@@ -7,7 +7,7 @@
  */
 import { invariant } from '../../base/errors.js';
 import type { Slot } from '../../base/member.js';
-import { breaksMember } from '../../scenario/faults/kinds.js';
+import { breaksMember } from '../../scenario/faults/catalog.js';
 import type { MemberAction, Plan } from '../../scenario/types.js';
 
 /** Why a fault was not injected. */

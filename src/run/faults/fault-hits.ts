@@ -3,7 +3,7 @@
  * later fault has struck only if more strikes were counted than the earlier ones take.
  */
 import type { OriginStrikes } from '../types.js';
-import { factsOf } from '../../scenario/faults/kinds.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultPlan } from '../../scenario/types.js';
 
 /** An installed fault, and how often it is known to have struck. */

@@ -1,7 +1,7 @@
 /** The due time of a fault that follows another one, given the outcome of the other one. */
 import type { FaultStatus } from '../types.js';
 import type { FaultPlan, Trigger } from '../../scenario/types.js';
-import { holdsMs } from '../../scenario/faults/kinds.js';
+import { holdsMs } from '../../scenario/faults/catalog.js';
 
 /** The known outcome of a fault that another one follows. */
 export interface Followed {

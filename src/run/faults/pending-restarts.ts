@@ -1,7 +1,7 @@
 /** The members that faults have yet to bring back or to start. A run waits for them. */
 import type { Slot } from '../../base/member.js';
 import type { MemberChange } from '../driver.js';
-import { changesMembers, isMembershipAction, restartMsOf } from '../../scenario/faults/kinds.js';
+import { changesMembers, isMembershipAction, restartMsOf } from '../../scenario/faults/catalog.js';
 import type { FaultPlan } from '../../scenario/types.js';
 
 export class PendingRestarts {

@@ -7,7 +7,7 @@ import type { Slot } from '../../base/member.js';
 import type { Role } from '../../core/raft/types.js';
 import type { ReplicaView } from '../../core/replica/types.js';
 import type { FaultBudget } from './budget.js';
-import { isMembershipAction } from '../../scenario/faults/kinds.js';
+import { isMembershipAction } from '../../scenario/faults/catalog.js';
 import { isKnownToLeader } from '../../scenario/faults/links.js';
 import type { FaultPlan, StateTrigger } from '../../scenario/types.js';
 

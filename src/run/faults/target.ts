@@ -1,7 +1,7 @@
 /** Finds the member that a fault means when it fires, in the same way on every driver. */
 import type { Member, Slot } from '../../base/member.js';
 import type { Input } from '../../core/replica/types.js';
-import { isOfLeaders } from '../../scenario/faults/kinds.js';
+import { isOfLeaders } from '../../scenario/faults/catalog.js';
 import type { FaultAction, MemberAction, Target } from '../../scenario/types.js';
 
 /** The members that are alive now, as a driver knows them, by slot. */

@@ -16,7 +16,7 @@ import { selectionText, targetWord } from '../../scenario/faults/links.js';
 import { hasMet, refusedBy, type Counted } from './fault-hits.js';
 import { whyNotInjected, whyNotSeen } from '../supported-faults.js';
 import type { FaultPlan, Plan, Trigger } from '../../scenario/types.js';
-import { durationMs, factsOf, isMembershipAction } from '../../scenario/faults/kinds.js';
+import { durationMs, factsOf, isMembershipAction } from '../../scenario/faults/catalog.js';
 
 interface FaultRecord {
   readonly fault: FaultPlan;

@@ -2,7 +2,7 @@
  * Which faults keep a member from its work while they last. A fault that only slows a member down
  * excuses nothing: the stall limit covers it.
  */
-import { durationMs, factsOf } from '../../scenario/faults/kinds.js';
+import { durationMs, factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultAction } from '../../scenario/types.js';
 
 /** How many turns, writes and messages one step of a replica may take, each of them delayed. */

@@ -14,7 +14,7 @@ import { ReplicaProgress, type Debt } from './replica-progress.js';
 import type { Reason } from '../types.js';
 import type { FaultEvent, MemberChange } from '../driver.js';
 import { keepsFromWork } from './hindrance.js';
-import { endsMember, factsOf, isLinkAction } from '../../scenario/faults/kinds.js';
+import { endsMember, factsOf, isLinkAction } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultPlan, Plan } from '../../scenario/types.js';
 
 /** Time beyond the limit before a run stops waiting for what is owed. */

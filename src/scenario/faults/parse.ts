@@ -5,7 +5,7 @@ import type { FaultText } from '../schema.js';
 import { leadingTarget, memberTarget } from './selections.js';
 import { planTriggers, type FaultSource } from './triggers.js';
 import type { FaultAction, FaultKind, FaultPlan, Target } from '../types.js';
-import { FAULT_KINDS, factsOf, isMemberKind, isOfLeaders } from './kinds.js';
+import { FAULT_KINDS, factsOf, isMemberKind, isOfLeaders } from './catalog.js';
 import { PARAMETERS, type Parameter } from './fault-fields.js';
 
 /**

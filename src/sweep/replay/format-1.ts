@@ -7,7 +7,7 @@ import { slotsOf } from '../../base/member.js';
 import { formatDuration } from '../../base/units.js';
 import { issueError } from '../../scenario/schema-errors.js';
 import { parseJson } from '../../io/json.js';
-import { factsOf, isMemberKind } from '../../scenario/faults/kinds.js';
+import { factsOf, isMemberKind } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { cutsOfShape, shapeShift } from '../../scenario/faults/topologies.js';
 import { checkFates } from '../../scenario/sim-block.js';

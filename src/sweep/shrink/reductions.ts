@@ -11,7 +11,7 @@ import {
   parseDurations,
   parseSize,
 } from '../../base/units.js';
-import { FAULT_KINDS, factsOf } from '../../scenario/faults/kinds.js';
+import { FAULT_KINDS, factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { CALM } from '../../drivers/sim/conditions.js';
 import { fatesIn, faultsIn, isHealed, withFates, withFaults } from './events.js';

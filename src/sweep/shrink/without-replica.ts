@@ -1,6 +1,6 @@
 /** A healed run without one of its members: targets, sides, the core and links follow. */
 import { positionOf, slotsOf } from '../../base/member.js';
-import { FAULT_KINDS, factsOf } from '../../scenario/faults/kinds.js';
+import { FAULT_KINDS, factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { fatesIn, faultsIn, withFates, withFaults } from './events.js';
 

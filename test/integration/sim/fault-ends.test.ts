@@ -16,7 +16,7 @@ import {
   FAULT_KINDS,
   isMembershipAction,
   restartMsOf,
-} from '../../../src/scenario/faults/kinds.js';
+} from '../../../src/scenario/faults/catalog.js';
 
 const REPLICAS = 5;
 

@@ -1,7 +1,6 @@
 /** The tables of docs/faults.md: every kind of fault, and which drivers can play it. */
 import { cannotOnServers, PLAYED } from '../../../src/drivers/nats/unsupported.js';
-import type { KindFacts } from '../../../src/scenario/faults/kind-facts.js';
-import { FAULT_KINDS, factsOf } from '../../../src/scenario/faults/kinds.js';
+import { type KindFacts, FAULT_KINDS, factsOf } from '../../../src/scenario/faults/catalog.js';
 import { MOMENTS } from '../../../src/scenario/faults/failpoints.js';
 import type { FaultAction, FaultKind } from '../../../src/scenario/types.js';
 import { threadsDriver } from '../../../src/drivers/threads/driver.js';

@@ -8,7 +8,7 @@ import { slotsOf } from '../../../src/base/member.js';
 import { OriginContent } from '../../../src/drivers/origin/content.js';
 import type { ReplicaEvent } from '../../../src/core/replica/types.js';
 import type { ClusterEvent, Driver, FaultState, RunningCluster } from '../../../src/run/driver.js';
-import { durationMs, isLinkAction } from '../../../src/scenario/faults/kinds.js';
+import { durationMs, isLinkAction } from '../../../src/scenario/faults/catalog.js';
 import { touchedLinks, type Parted } from '../../../src/scenario/faults/links.js';
 import { madeOrigin } from '../../../src/scenario/origins/origins.js';
 import { planScenario } from '../../../src/scenario/parse.js';

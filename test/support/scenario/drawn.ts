@@ -1,6 +1,6 @@
 /** Scenarios that are nearly right, drawn for property tests. */
 import * as fc from 'fast-check';
-import { FAULT_KINDS } from '../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../../src/scenario/faults/catalog.js';
 import { ALONE } from '../../../src/scenario/schema.js';
 import type { FaultKind } from '../../../src/scenario/types.js';
 import { ANSWER_FAULTS, DELIVERY_FAULTS } from '../../../src/scenario/faults/corruptions.js';

@@ -2,7 +2,7 @@
 import { ORIGIN_WINDOW_BYTES, UNCOMMITTED_BYTES_MAX } from '../../../src/base/limits.js';
 import { createPrng, type Prng } from '../../../src/base/prng.js';
 import type { FaultKind } from '../../../src/scenario/types.js';
-import { FAULT_KINDS, endsMember, factsOf } from '../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS, endsMember, factsOf } from '../../../src/scenario/faults/catalog.js';
 import { ANSWER_FAULTS, DELIVERY_FAULTS } from '../../../src/scenario/faults/corruptions.js';
 
 /**

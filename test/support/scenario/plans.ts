@@ -1,7 +1,7 @@
 /** Scenarios for tests: texts over a base that is right, files in memory, refusals as text. */
 import { readFileSync } from 'node:fs';
 import { LockstepError } from '../../../src/base/errors.js';
-import { FAULT_KINDS, factsOf } from '../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS, factsOf } from '../../../src/scenario/faults/catalog.js';
 import { parseScenario, planScenario, type ReadFile } from '../../../src/scenario/parse.js';
 import type { Plan } from '../../../src/scenario/types.js';
 

@@ -8,7 +8,7 @@ import type { FaultKind } from '../../../src/scenario/types.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { drawFault } from '../../support/scenario/mixed.js';
 import { NO_FILES, planOf } from '../../support/scenario/plans.js';
-import { FAULT_KINDS } from '../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../../src/scenario/faults/catalog.js';
 
 const WHEN = { when: { applied: 5 } } as const;
 

@@ -3,7 +3,7 @@ import { faultLine, originLine } from '../../../src/scenario/lines.js';
 import { FAULT_KEYS } from '../../../src/scenario/schema.js';
 import { NO_FILES, planOf, refused, refusedPlan } from '../../support/scenario/plans.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { FAULT_KINDS } from '../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../../src/scenario/faults/catalog.js';
 
 const PARAMETERS = [...new Set([...FAULT_KINDS, ...FAULT_KEYS])].join(', ');
 

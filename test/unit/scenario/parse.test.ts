@@ -10,7 +10,7 @@ import {
   refusedPlan,
   refusedText,
 } from '../../support/scenario/plans.js';
-import { FAULT_KINDS } from '../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../../src/scenario/faults/catalog.js';
 
 const HEAD = 'version: 1\nname: a test\norigin: { synthetic: { messages: 2000, rate: 1000 } }\n';
 

@@ -1,12 +1,12 @@
 /**
  * Applies each kind of fault to a simulated world, and undoes it: one function a kind,
- * for scenarios and healed runs alike. A row of scenario/kind-rows.ts without a function here does
+ * for scenarios and healed runs alike. A row of scenario/faults/catalog.ts without a function here does
  * not compile. Two faults of a kind on one member add up.
  */
 import { invariant } from '../../../base/errors.js';
 import type { Message } from '../../../core/raft/types.js';
 import type { ReplicaEvent } from '../../../core/replica/types.js';
-import { KINDS } from '../../../scenario/faults/kind-rows.js';
+import { KINDS } from '../../../scenario/faults/catalog.js';
 import type { TouchedLinks } from '../../../scenario/faults/links.js';
 import { flapInputs, transferTarget } from '../../../run/faults/target.js';
 import type {

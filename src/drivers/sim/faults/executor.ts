@@ -12,7 +12,7 @@ import {
   isMemberAction,
   isMembershipAction,
   restartMsOf,
-} from '../../../scenario/faults/kinds.js';
+} from '../../../scenario/faults/catalog.js';
 import { touchedLinks, type TouchedLinks } from '../../../scenario/faults/links.js';
 import type { Roster } from '../../../run/faults/roster.js';
 import type { LivingMembers } from '../../../run/faults/target.js';

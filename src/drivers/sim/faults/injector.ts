@@ -20,7 +20,7 @@ import {
   isLinkAction,
   isMemberAction,
   isMembershipAction,
-} from '../../../scenario/faults/kinds.js';
+} from '../../../scenario/faults/catalog.js';
 import { resolveStruck, resolveTarget } from '../../../run/faults/target.js';
 import type { FaultPlan, Plan, Target } from '../../../scenario/types.js';
 import { faultCells } from '../coverage.js';

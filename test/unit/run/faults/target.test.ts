@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { resolveStruck, resolveTarget, transferTarget } from '../../../../src/run/faults/target.js';
 import type { FaultAction, MemberAction, Target } from '../../../../src/scenario/types.js';
-import { breaksMember } from '../../../../src/scenario/faults/kinds.js';
+import { breaksMember } from '../../../../src/scenario/faults/catalog.js';
 
 const [r1, r2, r3] = ['r1', 'r2', 'r3'].map((slot) => ({ slot }));
 const LIVING = [r1!, r2!, r3!];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planOf, refusedPlan, takersOf } from '../../../support/scenario/plans.js';
-import { FAULT_KINDS } from '../../../../src/scenario/faults/kinds.js';
+import { FAULT_KINDS } from '../../../../src/scenario/faults/catalog.js';
 
 const AT = { at: '1s' };
 const KINDS = FAULT_KINDS.join(', ');
