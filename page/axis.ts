@@ -1,8 +1,11 @@
 /** The times below the lanes, with lines through them. */
 import { svg } from './dom.js';
 import type { Scale, View } from './view.js';
-import { time } from './words.js';
+import { LETTER, tickTime } from './words.js';
 
+/** The margins of the timeline and the charts, in pixels. style.css gives the slider the same. */
+export const LEFT = 80;
+export const RIGHT = 32;
 /** Pixels between two times, at least. */
 const APART = 90;
 
@@ -13,13 +16,10 @@ export function axis({ fromMs, toMs }: View, x: Scale, height: number): SVGEleme
   for (let ms = Math.ceil(fromMs / step) * step; ms <= toMs; ms += step) {
     const at = x(ms);
     ticks.push(svg('line', { class: 'rule', x1: at, x2: at, y1: 0, y2: height }));
-    ticks.push(
-      svg(
-        'text',
-        { class: 'tick', x: at, y: height + axis.height - 4 },
-        time(Math.round(ms / step) * step + 0),
-      ),
-    );
+    const text = tickTime(ms, step);
+    // The last label moves left if it would be cut off.
+    const middle = Math.min(at, x(toMs) + RIGHT - (text.length * LETTER) / 2);
+    ticks.push(svg('text', { class: 'tick', x: middle, y: height + axis.height - 4 }, text));
   }
   return ticks;
 }

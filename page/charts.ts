@@ -1,10 +1,10 @@
 /** Charts below the lanes, on the same time axis. Dragging in a chart zooms all of them. */
 import uPlot from 'uplot';
-import type { Lane, Story } from '../src/report/html/types.js';
+import type { Lane, ReportData } from '../src/report/html/types.js';
 import { el } from './dom.js';
-import { LEFT, RIGHT } from './lanes.js';
+import { LEFT, RIGHT } from './axis.js';
 import type { View } from './view.js';
-import { number, short, time } from './words.js';
+import { number, short, tickTime, time } from './words.js';
 
 const HEIGHT = 170;
 const COLORS = 7;
@@ -27,12 +27,12 @@ interface Line {
 
 export function charts(view: View): HTMLElement {
   const box = el('section', { class: 'charts' });
-  for (const chart of chartsOf(view.story)) box.append(drawn(view, chart));
+  for (const chart of chartsOf(view.report)) box.append(drawChart(view, chart));
   return box;
 }
 
-function chartsOf(story: Story): Chart[] {
-  const { lanes, timesMs } = story;
+function chartsOf(report: ReportData): Chart[] {
+  const { lanes, timesMs } = report;
   const widthMs = timesMs.length > 1 ? timesMs[1]! - timesMs[0]! : 1;
   const rate = ({ messages }: Lane): Values => ratesOf(messages, widthMs);
   const of = (values: (lane: Lane) => Values): Chart['series'] => {
@@ -41,11 +41,11 @@ function chartsOf(story: Story): Chart[] {
   const committed = of(({ committed: values }) => values);
   const applied = of(({ applied: values }) => values);
   const all: Chart[] = [
-    { title: 'Last sequence in each store', series: of(({ last }) => last) },
-    { title: 'Messages stored a second', series: of(rate) },
-    { title: 'Longest time to an answer, in ms', series: [answersOf(story)] },
+    { title: 'Last sequence of each replica', series: of(({ last }) => last) },
+    { title: 'Messages stored per second', series: of(rate) },
+    { title: 'Longest response time, in ms', series: [responseTimesOf(report)] },
     {
-      title: 'Index of the log: committed, and applied (dashed)',
+      title: 'Raft log: commit index and applied index (dashed)',
       series: [
         ...committed,
         ...applied.map((line) => ({ ...line, name: `${line.name} applied`, dash: [4, 4] })),
@@ -58,8 +58,8 @@ function chartsOf(story: Story): Chart[] {
   });
 }
 
-/** The slowest answer to the calls that began in each bucket. */
-function answersOf({ operations, timesMs }: Story): Line {
+/** The slowest response to the calls that began in each bucket. */
+function responseTimesOf({ operations, timesMs }: ReportData): Line {
   const values = timesMs.map((): number | null => null);
   let bucket = 0;
   for (const { fromMs, toMs } of [...operations].sort((a, b) => a.fromMs - b.fromMs)) {
@@ -67,7 +67,7 @@ function answersOf({ operations, timesMs }: Story): Line {
     while (bucket < timesMs.length - 1 && timesMs[bucket]! <= fromMs) bucket++;
     values[bucket] = Math.max(values[bucket] ?? 0, toMs - fromMs);
   }
-  return { name: 'answer', values, isSparse: true };
+  return { name: 'response time', values, isSparse: true };
 }
 
 /** Over several buckets at a time: stores take messages in batches. */
@@ -79,7 +79,7 @@ function ratesOf(messages: readonly number[], widthMs: number): number[] {
   });
 }
 
-function drawn(view: View, { title, series }: Chart): HTMLElement {
+function drawChart(view: View, { title, series }: Chart): HTMLElement {
   const figure = el('figure', {}, el('figcaption', {}, title));
   const place = el('div', { role: 'img', 'aria-label': `${title}, ${series.length} lines` });
   figure.append(place);
@@ -93,7 +93,11 @@ function drawn(view: View, { title, series }: Chart): HTMLElement {
       cursor: { sync: { key: 'run' }, drag: { x: true, y: false, setScale: false } },
       scales: { x: { time: false, range: () => [view.fromMs, view.toMs] } },
       axes: [
-        { ...axis, values: (_, ticks) => ticks.map(time) },
+        {
+          ...axis,
+          space: 90,
+          values: (_, ticks, _axis, _space, stepMs) => ticks.map((ms) => tickTime(ms, stepMs)),
+        },
         { ...axis, size: LEFT, values: (_, ticks) => ticks.map(short) },
       ],
       series: [
@@ -102,7 +106,7 @@ function drawn(view: View, { title, series }: Chart): HTMLElement {
           label: name,
           dash,
           ...(isSparse ? { paths: () => null, points: { show: true, size: 4 } } : {}),
-          stroke: color(at % view.story.lanes.length),
+          stroke: color(at % view.report.lanes.length),
           width: 1.5,
           value: (_: uPlot, value: number | null) => (value === null ? '–' : number(value)),
         })),
@@ -110,25 +114,25 @@ function drawn(view: View, { title, series }: Chart): HTMLElement {
       hooks: {
         setSelect: [
           (chart) => {
-            selected(view, chart);
+            zoomToSelection(view, chart);
           },
         ],
         draw: [
           (chart) => {
-            drawMoment(view, chart);
+            drawCursor(view, chart);
           },
         ],
       },
     },
-    [view.story.timesMs as number[], ...series.map(({ values }) => values as (number | null)[])],
+    [view.report.timesMs as number[], ...series.map(({ values }) => values as (number | null)[])],
     place,
   );
-  /** The legend has the values of the moment, or those under the pointer. */
-  const showMoment = (): void => {
+  /** The legend has the values at the cursor, or those under the pointer. */
+  const showCursor = (): void => {
     plot.setLegend({ idx: view.bucket });
   };
   plot.over.addEventListener('dblclick', () => {
-    view.show(view.story.fromMs, view.story.toMs);
+    view.show(view.report.fromMs, view.report.toMs);
   });
   new ResizeObserver(() => {
     plot.setSize({ width: Math.max(320, figure.clientWidth), height: HEIGHT });
@@ -137,28 +141,28 @@ function drawn(view: View, { title, series }: Chart): HTMLElement {
     plot.setScale('x', { min: view.fromMs, max: view.toMs });
     plot.redraw(false);
     // uPlot draws later, and empties the legend then.
-    requestAnimationFrame(showMoment);
+    requestAnimationFrame(showCursor);
   });
-  plot.over.addEventListener('mouseleave', showMoment);
+  plot.over.addEventListener('mouseleave', showCursor);
   return figure;
 }
 
-function selected(view: View, chart: uPlot): void {
+function zoomToSelection(view: View, chart: uPlot): void {
   const { left, width } = chart.select;
   if (width < 3) {
-    view.look(chart.posToVal(left, 'x'));
+    view.moveCursor(chart.posToVal(left, 'x'));
     return;
   }
   view.show(chart.posToVal(left, 'x'), chart.posToVal(left + width, 'x'));
   chart.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
 }
 
-function drawMoment(view: View, chart: uPlot): void {
+function drawCursor(view: View, chart: uPlot): void {
   const { ctx, bbox } = chart;
   const x = chart.valToPos(view.atMs, 'x', true);
   if (x < bbox.left || x > bbox.left + bbox.width) return;
   ctx.save();
-  ctx.strokeStyle = styleOf('--moment');
+  ctx.strokeStyle = styleOf('--cursor');
   ctx.beginPath();
   ctx.moveTo(x, bbox.top);
   ctx.lineTo(x, bbox.top + bbox.height);

@@ -1,63 +1,97 @@
-/** The verdict first, then the moment to look at, the reasons, and how to play the run again. */
-import type { Story } from '../src/report/html/types.js';
+/** The top of the page: the verdict, the time to look at, the reasons and the replay command. */
+import type { FaultBand, ReportData } from '../src/report/html/types.js';
 import { el } from './dom.js';
 import { goTo } from './lists.js';
-import { isWorst, type View } from './view.js';
-import { time } from './words.js';
+import type { View } from './view.js';
+import { counted, faultName, list, number, time } from './words.js';
+
+const OTHER_FAULTS_MAX = 3;
+
+const MEANINGS: Readonly<Record<string, string>> = {
+  held: 'The run passed.',
+  violated: 'A safety property was violated.',
+  stalled: 'An election, a delivery or a catch-up took longer than its limit.',
+  inconclusive: 'The run neither passed nor failed.',
+  uncovered: 'A required fault was not triggered.',
+  harness: 'lockstep itself failed, which says nothing about the cluster.',
+  unfinished: 'The events end before the run did, so it has no verdict.',
+};
 
 export function head(view: View): HTMLElement {
-  const { story } = view;
-  const { verdict, reasons, replay } = story;
+  const { report } = view;
+  const { verdict, reasons, replay } = report;
+  const kind = verdict ?? 'unfinished';
+  const badge = el('span', { class: `verdict ${kind}` }, verdict ?? 'not finished');
   const parts: HTMLElement[] = [
-    el('p', { class: `verdict ${verdict ?? 'unfinished'}` }, verdict ?? 'not finished'),
-    el('h1', {}, story.name || 'A run of lockstep'),
-    el('p', { class: 'about' }, aboutOf(story)),
-    ...suspect(view),
+    el('p', { class: 'result' }, badge, ` ${MEANINGS[kind] ?? ''} ${comparedText(report)}`),
+    el('h1', {}, report.name || 'A run of lockstep'),
+    el('p', { class: 'about' }, aboutOf(report)),
+    ...headline(view),
   ];
   if (verdict === 'failed') parts.push(el('pre', { tabindex: 0 }, reasons.join('\n')));
   else if (reasons.length > 0) {
     parts.push(el('ul', { class: 'reasons' }, ...reasons.map((text) => el('li', {}, text))));
   }
-  if (verdict === null) {
-    parts.push(el('p', {}, 'The events end before the run did: it has no verdict.'));
-  }
   if (replay !== '')
-    parts.push(el('p', { class: 'replay' }, 'Play it again: ', el('code', {}, replay)));
+    parts.push(el('p', { class: 'replay' }, 'Run it again: ', el('code', {}, replay)));
   return el('header', {}, ...parts);
 }
 
-/** The first finding or the pause of a stalled run, and the last fault before it. */
-function suspect(view: View): HTMLElement[] {
-  const { marks, faults, verdict, pause } = view.story;
-  const stalled = verdict === 'stalled' ? pause : null;
-  const atMs = marks.find(isWorst)?.atMs ?? stalled?.fromMs;
-  if (atMs === undefined) return [];
-  const [fault] = faults
-    .filter(({ state, fromMs }) => state === 'installed' && fromMs <= atMs)
-    .sort((one, other) => other.fromMs - one.fromMs);
-  const parts = ['Look first at ', goTo(view, atMs, time(atMs))];
-  if (fault === undefined) parts.push(': no fault had struck by then');
-  else {
-    const { kind, slot, links, fromMs } = fault;
-    const afterMs = atMs - fromMs;
-    const after = afterMs < 0.01 ? 'the ' : `${time(afterMs)} after the `;
-    parts.push(`: ${after}`, el('strong', {}, `${kind} of ${slot || links || 'the origin'}`));
-  }
-  const isPause = stalled?.fromMs === atMs;
-  const still = isPause ? `. No store made progress for ${time(stalled.toMs - atMs)}.` : '.';
-  return [el('p', { class: 'suspect' }, ...parts, still)];
+function comparedText({ compared }: ReportData): string {
+  if (compared === null) return '';
+  const { equal, replicas } = compared;
+  if (replicas.length === 0) return 'No replica was compared with the origin.';
+  return `The comparison with the origin found ${counted(equal, 'correct message')} on ${list(replicas)}.`;
 }
 
-function aboutOf({ verdict, driver, seed, version, toMs, gaps }: Story): string {
+/** The first finding or the stall, and the faults that can explain it. */
+function headline(view: View): HTMLElement[] {
+  const { focus, stall } = view.report;
+  if (focus === null) return [];
+  const { on, atMs, faults } = focus;
+  const [nearest, ...others] = faults;
+  const start = on === 'stall' ? `A stall of ${time(stall!.ms)} began at ` : 'Look first at ';
+  const none = on === 'stall' ? 'before it ended' : 'before that';
+  const cause =
+    nearest === undefined
+      ? [`. No fault was injected ${none}.`]
+      : [`, ${relationOf(atMs - nearest.fromMs)} the `, el('strong', {}, faultName(nearest)), '.'];
+  return [
+    el(
+      'p',
+      { class: 'suspect' },
+      start,
+      goTo(view, atMs, time(atMs)),
+      ...cause,
+      othersText(others),
+    ),
+  ];
+}
+
+function relationOf(afterMs: number): string {
+  if (afterMs < -0.05) return `with the last progress ${time(-afterMs)} before`;
+  return afterMs < 0.05 ? 'the time of' : `${time(afterMs)} after`;
+}
+
+function othersText(faults: readonly FaultBand[]): string {
+  if (faults.length === 0) return '';
+  const names = faults.slice(0, OTHER_FAULTS_MAX).map((fault) => `the ${faultName(fault)}`);
+  if (faults.length > names.length)
+    names.push(counted(faults.length - names.length, 'other fault'));
+  return ` It also coincides with ${list(names)}.`;
+}
+
+function aboutOf({ verdict, driver, seed, version, toMs, gaps }: ReportData): string {
   const parts = [
-    `on ${driver}`,
+    `${driver} driver`,
     `seed ${seed ?? 'unknown'}`,
     verdict === 'failed' ? time(toMs) : `${time(toMs)} from the first delivery`,
   ];
-  if (gaps.count > 0) {
-    const [gap] = gaps.ranges;
-    const where = gaps.count === 1 ? `${gap!.first} to ${gap!.last}` : `${gaps.count} gaps`;
-    parts.push(`the origin lacks ${gaps.sequences} sequences (${where})`);
+  const [gap] = gaps.ranges;
+  if (gap !== undefined) {
+    const where =
+      gaps.count === 1 ? `${number(gap.first)} to ${number(gap.last)}` : counted(gaps.count, 'gap');
+    parts.push(`${counted(gaps.sequences, 'deleted sequence')} in the origin (${where})`);
   }
   if (version !== '') parts.push(`lockstep ${version}`);
   return parts.join(' · ');

@@ -1,9 +1,9 @@
-/** Lists of the faults, with the cluster's recovery, and of all marked moments, with links. */
+/** Lists of the faults, with the cluster's recovery, and of all marked events, with links. */
 import type { FaultBand, Mark } from '../src/report/html/types.js';
 import { button, el } from './dom.js';
-import { textOf } from './moment.js';
+import { textOf } from './cursor.js';
 import type { View } from './view.js';
-import { time } from './words.js';
+import { counted, targetOf, time } from './words.js';
 
 interface Column {
   readonly head: string;
@@ -12,34 +12,39 @@ interface Column {
   readonly has?: (fault: FaultBand) => boolean;
 }
 
+const STATES: Readonly<Record<string, string>> = {
+  installed: 'injected',
+  uncovered: 'not triggered',
+};
+
 const COLUMNS: readonly Column[] = [
   { head: 'fault', text: ({ kind }) => kind },
-  { head: 'on', text: ({ slot, links }) => slot || links || 'the origin' },
+  { head: 'target', text: targetOf },
   { head: 'at', text: ({ state, fromMs }) => (state === 'installed' ? time(fromMs) : '–') },
   {
     head: 'state',
-    text: ({ state, reason }) => (reason === '' ? state : `${state}: ${reason}`),
+    text: ({ state, reason }) => `${STATES[state] ?? state}${reason === '' ? '' : `: ${reason}`}`,
     has: ({ state }) => state !== 'installed',
   },
   {
-    head: 'new leader',
+    head: 'new leader after',
     text: ({ newLeaderMs }) => time(newLeaderMs),
     has: ({ newLeaderMs }) => newLeaderMs !== null,
   },
   {
-    head: 'first message',
+    head: 'next message after',
     text: ({ firstMessageMs }) => time(firstMessageMs),
     has: ({ firstMessageMs }) => firstMessageMs !== null,
   },
   {
-    head: 'all caught up',
+    head: 'caught up after',
     text: ({ caughtUpMs }) => time(caughtUpMs),
     has: ({ caughtUpMs }) => caughtUpMs !== null,
   },
 ];
 
 export function faultList(view: View): HTMLElement {
-  const { faults } = view.story;
+  const { faults } = view.report;
   if (faults.length === 0) return el('p', {}, 'The run had no faults.');
   const columns = COLUMNS.filter(({ has }) => has === undefined || faults.some(has));
   const head = el('tr', {}, ...columns.map((column) => el('th', { scope: 'col' }, column.head)));
@@ -54,7 +59,7 @@ export function faultList(view: View): HTMLElement {
 }
 
 export function markList(view: View): HTMLElement | string {
-  const { marks } = view.story;
+  const { marks } = view.report;
   if (marks.length === 0) return '';
   const items = marks.map((mark: Mark) => {
     return el(
@@ -64,12 +69,12 @@ export function markList(view: View): HTMLElement | string {
       ` ${textOf(mark)}`,
     );
   });
-  const title = el('summary', {}, marks.length === 1 ? '1 moment' : `${marks.length} moments`);
+  const title = el('summary', {}, counted(marks.length, 'event'));
   return el('details', {}, title, el('ol', { class: 'marks' }, ...items));
 }
 
 export function goTo(view: View, atMs: number, text: string): HTMLElement {
   return button(text, () => {
-    view.look(atMs);
+    view.moveCursor(atMs);
   });
 }

@@ -1,20 +1,25 @@
-/** The state that all parts of the page share: the visible time range and the selected moment. */
-import type { Mark, MarkKind, Story } from '../src/report/html/types.js';
+/** The state that all parts of the page share: the visible time range and the cursor. */
+import type { ReportData } from '../src/report/html/types.js';
+
+const RANGE_MIN_MS = 0.01;
 
 export class View {
-  readonly story: Story;
+  readonly report: ReportData;
   readonly #listeners: (() => void)[] = [];
   #fromMs: number;
   #toMs: number;
   #atMs: number;
 
-  constructor(story: Story) {
-    this.story = story;
-    this.#fromMs = story.fromMs;
-    this.#toMs = story.toMs;
-    const pause = story.verdict === 'stalled' ? story.pause : null;
+  constructor(report: ReportData) {
+    this.report = report;
+    this.#fromMs = report.fromMs;
+    this.#toMs = report.toMs;
+    const { focus, faults, fromMs } = report;
+    // The fault that caused a stall may be injected after its start. The cursor shows its effect.
     this.#atMs =
-      story.marks.find(isWorst)?.atMs ?? pause?.fromMs ?? story.faults[0]?.fromMs ?? story.fromMs;
+      focus === null
+        ? (faults[0]?.fromMs ?? fromMs)
+        : Math.max(focus.atMs, focus.faults[0]?.fromMs ?? fromMs);
   }
 
   get fromMs(): number {
@@ -29,32 +34,42 @@ export class View {
     return this.#atMs;
   }
 
-  /** The bucket of the story that the moment lies in. */
+  /** The bucket of the report that the cursor lies in. */
   get bucket(): number {
-    const { timesMs } = this.story;
+    const { timesMs } = this.report;
     const at = timesMs.findIndex((endMs) => endMs > this.#atMs);
     return at < 0 ? timesMs.length - 1 : at;
   }
 
-  /** Calls back at once, and whenever the range or the moment changes. */
+  /** Whether any part of this interval is in the visible range. */
+  shows(fromMs: number, toMs = fromMs): boolean {
+    return fromMs <= this.#toMs && toMs >= this.#fromMs;
+  }
+
+  /** Calls back at once, and whenever the range or the cursor changes. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
     listener();
   }
 
-  look(atMs: number): void {
-    const at = Math.min(this.story.toMs, Math.max(this.story.fromMs, atMs));
+  moveCursor(atMs: number): void {
+    const at = Math.min(this.report.toMs, Math.max(this.report.fromMs, atMs));
     if (at === this.#atMs) return;
     this.#atMs = at;
+    if (!this.shows(at)) {
+      const half = (this.#toMs - this.#fromMs) / 2;
+      this.show(at - half, at + half);
+    }
     this.#changed();
   }
 
   show(fromMs: number, toMs: number): void {
-    const from = Math.max(this.story.fromMs, fromMs);
-    const to = Math.min(this.story.toMs, toMs);
-    if (from === this.#fromMs && to === this.#toMs) return;
+    const from = Math.max(this.report.fromMs, fromMs);
+    const to = Math.min(this.report.toMs, toMs);
+    if (to - from < RANGE_MIN_MS || (from === this.#fromMs && to === this.#toMs)) return;
     this.#fromMs = from;
     this.#toMs = to;
+    this.#atMs = Math.min(to, Math.max(from, this.#atMs));
     this.#changed();
   }
 
@@ -65,10 +80,3 @@ export class View {
 
 /** The place of a time on the lanes. */
 export type Scale = (ms: number) => number;
-
-/** The marks that fail a run. */
-const WORST: ReadonlySet<MarkKind> = new Set(['violation', 'harness', 'failure']);
-
-export function isWorst({ kind }: Mark): boolean {
-  return WORST.has(kind);
-}

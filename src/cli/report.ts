@@ -1,7 +1,7 @@
 /** `lockstep report`: writes the HTML report for a file of events, even from an earlier release. */
-import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { LockstepError } from '../base/errors.js';
+import { attempt, LockstepError, ruleError } from '../base/errors.js';
 import {
   cannotWrite,
   checkOutputFile,
@@ -11,14 +11,17 @@ import {
 } from '../io/output-file.js';
 import { isPage, renderPage } from '../report/html/document.js';
 import { printable } from '../base/text.js';
-import { EVENTS_FILE, pageFileOf, PAGE_FILE } from '../io/layout.js';
-import { readStory } from '../report/html/read.js';
-import type { Story } from '../report/html/types.js';
+import { BENCH_FILE, EVENTS_FILE, pageFileOf, PAGE_FILE, SUMMARY_FILE } from '../io/layout.js';
+import { readReport } from '../report/html/read.js';
+import type { ReportData } from '../report/html/types.js';
 import { encodingOf } from '../io/decoding.js';
 import { cannotRead, shownPath, STANDARD_INPUT } from '../io/source.js';
 
 /** As many bytes show the encoding of a text. */
 const ENCODING_BYTES = 4;
+/** An error suggests this many files of events, and searches this many folders for them. */
+const SUGGESTIONS_MAX = 3;
+const FOLDERS_MAX = 200;
 
 /**
  * @param given  a file of events, or the folder of a run
@@ -33,7 +36,7 @@ export async function report(given: string, out: string | undefined): Promise<vo
   }
   if (out === undefined) refuseForeign(target);
   else if (out !== STANDARD_OUTPUT) checkOutputFile('--out', out);
-  const page = renderPage(await storyOf(path));
+  const page = renderPage(await reportOf(path));
   if (target === STANDARD_OUTPUT) {
     process.stdout.write(page);
     return;
@@ -45,10 +48,38 @@ export async function report(given: string, out: string | undefined): Promise<vo
   process.stdout.write(`report: ${printable(target)}\n`);
 }
 
+/** Errors: usage, for results without events and for a folder that is not that of one run. */
 function eventsIn(path: string): string {
-  const events = join(path, EVENTS_FILE);
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  return isFolder && existsSync(events) ? events : path;
+  const stats = attempt(() => statSync(path));
+  if (stats?.isDirectory() === true) {
+    const events = join(path, EVENTS_FILE);
+    if (existsSync(events)) return events;
+    throw ruleError('report', `${shownPath(path)} has no ${EVENTS_FILE}; ${suggestEvents(path)}`);
+  }
+  if (stats?.isFile() === true && [SUMMARY_FILE, BENCH_FILE].includes(basename(path))) {
+    throw ruleError(
+      'report',
+      `${shownPath(path)} has results, not events; ${suggestEvents(dirname(path))}`,
+    );
+  }
+  return path;
+}
+
+/** Names the files of events in a folder and below it, the nearest ones first. */
+function suggestEvents(root: string): string {
+  const folders = [root];
+  const files: string[] = [];
+  for (const folder of folders) {
+    for (const entry of attempt(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory() && folders.length < FOLDERS_MAX) folders.push(path);
+      else if (entry.name.endsWith('.ndjson')) files.push(path);
+    }
+  }
+  if (files.length === 0)
+    return 'only runs, replays, failed tests and the failed seeds of a sweep have events';
+  const shown = files.slice(0, SUGGESTIONS_MAX).map((file) => shownPath(file));
+  return `name a file of events, such as ${shown.join(' or ')}`;
 }
 
 /** The user did not name this file. Errors: usage, if it exists and is not a report. */
@@ -84,9 +115,9 @@ async function* textOf(path: string): AsyncGenerator<string> {
     : decoder.decode();
 }
 
-async function storyOf(path: string): Promise<Story> {
+async function reportOf(path: string): Promise<ReportData> {
   try {
-    return await readStory(textOf(path), shownPath(path));
+    return await readReport(textOf(path), shownPath(path));
   } catch (error) {
     const isNamed = error instanceof LockstepError && error.message.startsWith(shownPath(path));
     throw isNamed ? error : cannotRead('report', path, error);

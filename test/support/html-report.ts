@@ -1,6 +1,6 @@
-/** Events of runs as files have them, and the story that they tell. */
+/** Events of runs as files have them, and the report that they tell. */
 import { ReportBuilder } from '../../src/report/html/report-builder.js';
-import type { Story } from '../../src/report/html/types.js';
+import type { ReportData } from '../../src/report/html/types.js';
 
 export type Event = Readonly<Record<string, unknown>>;
 
@@ -8,10 +8,10 @@ export const at = (ms: number, kind: string, fields: Event = {}): Event => {
   return { schema: 1, at: ms, kind, ...fields };
 };
 
-export function storyOf(events: readonly Event[]): Story {
-  const teller = new ReportBuilder();
-  for (const event of events) teller.take(event);
-  return teller.story();
+export function reportOf(events: readonly Event[]): ReportData {
+  const builder = new ReportBuilder();
+  for (const event of events) builder.take(event);
+  return builder.story();
 }
 
 /** r1 leads, is killed at 2 s, r2 leads after it and lost message 5. Times begin at 1,000,000. */
@@ -57,7 +57,7 @@ export const LOST: readonly Event[] = [
 ];
 
 /** A service that is killed, restarted and answers wrongly, on a server that is frozen. */
-export const SERVED: readonly Event[] = [
+export const SERVICE_TEST: readonly Event[] = [
   at(0, 'run', { name: 'a shop', driver: 'nats', seed: 1, version: '0.1.0' }),
   at(0, 'process', { slot: 'n1', what: 'server', state: 'ready' }),
   at(10, 'process', { slot: 'shop', what: 'service', state: 'starting' }),

@@ -1,20 +1,21 @@
 /**
- * The HTML report as one text: style, program and the story of the run, nothing from elsewhere. The
+ * The HTML report as one text: style, program and the data of the run, nothing from elsewhere. The
  * page may run this one program only, so that no text of a run can become one.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { LockstepError } from '../../base/errors.js';
-import type { Story } from './types.js';
+import type { ReportData } from './types.js';
 
-const STORY = '<script id="story"';
+/** Reports of every release have this element, so it identifies them. */
+const DATA_ELEMENT = '<script id="story"';
 
 /** Whether the text is a report of any release. */
 export function isPage(text: string): boolean {
-  return text.includes(STORY);
+  return text.includes(DATA_ELEMENT);
 }
 
-export function renderPage(story: Story): string {
+export function renderPage(report: ReportData): string {
   const program = part('page.js');
   const allowed = `'sha256-${createHash('sha256').update(program).digest('base64')}'`;
   const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src ${allowed}`;
@@ -24,19 +25,19 @@ export function renderPage(story: Story): string {
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escaped(titleOf(story))}</title>
+<title>${escaped(titleOf(report))}</title>
 <style>${part('page.css')}</style>
 </head>
 <body>
-<noscript>This report draws itself with a program: allow scripts for this file.</noscript>
-${STORY} type="application/json">${jsonInPage(story)}</script>
+<noscript>This report needs JavaScript. Allow scripts for this file.</noscript>
+${DATA_ELEMENT} type="application/json">${jsonInPage(report)}</script>
 <script>${program}</script>
 </body>
 </html>
 `;
 }
 
-function titleOf({ name, verdict }: Story): string {
+function titleOf({ name, verdict }: ReportData): string {
   return `${verdict ?? 'not finished'}: ${name || 'lockstep'}`;
 }
 

@@ -2,15 +2,19 @@
 import { textOf, type Json } from '../../base/json.js';
 import type { BucketSeries, TimeAxis } from './buckets.js';
 import { numberOf } from './fields.js';
-import type { Lane, LaneRole, Span } from './types.js';
+import type { Interval, Lane, LaneRole, Span } from './types.js';
 
 /** Roles of one lane that are drawn each by itself; beyond it short ones are drawn as one. */
 const SPANS_MAX = 500;
 
-interface Turn {
+/** A change of one aspect of a lane's state. */
+interface Change {
   readonly atMs: number;
-  readonly role: LaneRole;
-  readonly term: number;
+  readonly role?: LaneRole;
+  readonly term?: number;
+  readonly membership?: 'learner' | 'voter' | 'absent';
+  readonly frozenBy?: Interval;
+  readonly thawedFrom?: Interval;
 }
 
 const later = <T>(_earlier: T, value: T): T => value;
@@ -19,13 +23,15 @@ const sum = (a: number, b: number): number => a + b;
 export class LaneBuilder {
   readonly slot: string;
   readonly #axis: TimeAxis;
-  readonly #turns: Turn[] = [];
+  readonly #changes: Change[] = [];
   readonly #last: BucketSeries<number>;
   readonly #messages: BucketSeries<number>;
   readonly #committed: BucketSeries<number>;
   readonly #applied: BucketSeries<number>;
   /** Messages that the present life of the store was seen to hold. */
   #held = 0;
+  /** The member that joined last. It may replace an earlier one with the same name. */
+  #joined: string | null = null;
   #what: Lane['what'] = 'replica';
 
   constructor(slot: string, axis: TimeAxis) {
@@ -37,22 +43,33 @@ export class LaneBuilder {
     this.#applied = axis.series(later);
   }
 
-  role(atMs: number, event: Json): void {
+  addRole(atMs: number, event: Json): void {
     const role = textOf(event['role']) as LaneRole;
-    this.#turn({ atMs, role, term: numberOf(event, 'term') });
+    this.#changes.push({ atMs, role, term: numberOf(event, 'term') });
   }
 
-  process(atMs: number, event: Json): void {
+  addProcessState(atMs: number, event: Json): void {
     this.#what = textOf(event['what']) === 'service' ? 'service' : 'server';
-    this.#turn({ atMs, role: textOf(event['state']) as LaneRole, term: 0 });
+    this.#changes.push({ atMs, role: textOf(event['state']) as LaneRole, term: 0 });
   }
 
-  ended(atMs: number): void {
-    this.#turn({ atMs, role: 'ended', term: this.#turns.at(-1)?.term ?? 0 });
+  addMemberChange(atMs: number, event: Json): void {
+    const [member, state] = [textOf(event['member']), textOf(event['state'])];
+    if (state === 'joined') {
+      if (this.#changes.length === 0) this.#changes.push({ atMs: 0, membership: 'absent' });
+      this.#joined = member;
+      this.#changes.push({ atMs, membership: 'learner' });
+    } else if ((state === 'voter' || state === 'removed') && member === (this.#joined ?? member)) {
+      this.#changes.push({ atMs, membership: state === 'voter' ? 'voter' : 'absent' });
+    }
+  }
+
+  addExit(atMs: number): void {
+    this.#changes.push({ atMs, role: 'ended' });
     this.#held = 0;
   }
 
-  progress(atMs: number, event: Json): void {
+  addProgress(atMs: number, event: Json): void {
     const bucket = this.#axis.at(atMs);
     const messages = numberOf(event, 'messages');
     this.#last.add(bucket, numberOf(event, 'last'));
@@ -73,50 +90,77 @@ export class LaneBuilder {
     return passed;
   }
 
-  committed(atMs: number, event: Json): void {
+  addCommit(atMs: number, event: Json): void {
     this.#committed.add(this.#axis.at(atMs), numberOf(event, 'index'));
   }
 
-  applied(atMs: number, event: Json): void {
+  addApply(atMs: number, event: Json): void {
     this.#applied.add(this.#axis.at(atMs), numberOf(event, 'index'));
   }
 
-  lane(toMs: number, originMs: number): Lane {
+  /** @param freezes  in milliseconds since `originMs`, like the times of the lane */
+  build(toMs: number, originMs: number, freezes: readonly Interval[]): Lane {
     const { used } = this.#axis;
     const buckets = this.#what === 'replica' ? used : 0;
     const messages = Array.from({ length: buckets }, (_, at) => this.#messages.get(at) ?? 0);
     return {
       slot: this.slot,
       what: this.#what,
-      spans: this.#spans(toMs).map((span) => ({
-        ...span,
-        fromMs: span.fromMs - originMs,
-        toMs: span.toMs - originMs,
-      })),
-      last: held(this.#last, used),
+      spans: this.#spans(toMs, originMs, freezes),
+      last: carriedForward(this.#last, used),
       messages,
-      committed: held(this.#committed, used),
-      applied: held(this.#applied, used),
+      committed: carriedForward(this.#committed, used),
+      applied: carriedForward(this.#applied, used),
     };
   }
 
-  /** Reports of several threads may come out of order by a little. */
-  #turn(turn: Turn): void {
-    let at = this.#turns.length;
-    while (at > 0 && this.#turns[at - 1]!.atMs > turn.atMs) at--;
-    this.#turns.splice(at, 0, turn);
-  }
-
-  #spans(toMs: number): Span[] {
-    const turns = this.#turns;
-    const spans = turns.map(({ atMs, role, term }, at) => {
-      return { fromMs: atMs, toMs: turns[at + 1]?.atMs ?? toMs, role, term, count: 1 };
-    });
+  #spans(toMs: number, originMs: number, freezes: readonly Interval[]): Span[] {
+    const changes: Change[] = this.#changes.map((change) => ({
+      ...change,
+      atMs: change.atMs - originMs,
+    }));
+    for (const freeze of freezes) {
+      changes.push(
+        { atMs: freeze.fromMs, frozenBy: freeze },
+        { atMs: freeze.toMs, thawedFrom: freeze },
+      );
+    }
+    // Events of several threads may be slightly out of order.
+    const spans = spansOf(
+      changes.sort((one, other) => one.atMs - other.atMs),
+      toMs - originMs,
+    );
     for (let widthMs = this.#axis.widthMs; spans.length > SPANS_MAX; widthMs *= 2) {
       mergeShort(spans, widthMs);
     }
     return spans;
   }
+}
+
+function spansOf(changes: readonly Change[], endMs: number): Span[] {
+  const freezes = new Set<Interval>();
+  let state: Required<Pick<Change, 'role' | 'term' | 'membership'>> = {
+    role: 'unknown',
+    term: 0,
+    membership: 'voter',
+  };
+  return changes.map(({ atMs, frozenBy, thawedFrom, ...change }, at) => {
+    state = { ...state, ...change };
+    if (frozenBy !== undefined) freezes.add(frozenBy);
+    if (thawedFrom !== undefined) freezes.delete(thawedFrom);
+    if (state.role === 'ended') freezes.clear();
+    const { term, membership } = state;
+    const isLearner = membership === 'learner' && ['follower', 'unknown'].includes(state.role);
+    const role = isLearner || membership === 'absent' ? (membership as LaneRole) : state.role;
+    return {
+      fromMs: atMs,
+      toMs: changes[at + 1]?.atMs ?? endMs,
+      role,
+      term,
+      isFrozen: freezes.size > 0,
+      count: 1,
+    };
+  });
 }
 
 /** Neighbours that together are shorter than `widthMs` become one span. */
@@ -135,7 +179,7 @@ function mergeShort(spans: Span[], widthMs: number): void {
 }
 
 /** A value holds until the next one; empty when there is none at all. */
-function held(series: BucketSeries<number>, used: number): (number | null)[] {
+function carriedForward(series: BucketSeries<number>, used: number): (number | null)[] {
   let value: number | null = null;
   const values = Array.from({ length: used }, (_, at) => (value = series.get(at) ?? value));
   return value === null ? [] : values;

@@ -1,16 +1,20 @@
-/** Single moments of a run. Violations stand alone; others of one kind in one bucket become one. */
+/** Single events of a run. Violations stand alone; others of one kind in one bucket become one. */
 import type { TimeAxis } from './buckets.js';
 import type { Mark, MarkKind } from './types.js';
 
-const ALONE: ReadonlySet<MarkKind> = new Set(['violation', 'harness', 'failure']);
 /** Violations that are listed; more of them are counted in the last one. */
-const ALONE_MAX = 1_000;
+const FINDINGS_MAX = 1_000;
 /** Buckets of the axis in which marks of one kind become one. */
 const BUCKETS = 4;
 
+/** Whether this mark fails a run. */
+export function isFinding({ kind }: Mark): boolean {
+  return kind === 'violation' || kind === 'harness' || kind === 'failure';
+}
+
 export class Marks {
   readonly #axis: TimeAxis;
-  readonly #alone: Mark[] = [];
+  readonly #findings: Mark[] = [];
   readonly #merged = new Map<string, Mark>();
   #widthMs = 0;
 
@@ -20,27 +24,27 @@ export class Marks {
 
   add(atMs: number, kind: MarkKind, slot: string, text: string): void {
     const mark = { atMs, kind, slot, text, count: 1 };
-    if (ALONE.has(kind)) this.#addAlone(mark);
+    if (isFinding(mark)) this.#addFinding(mark);
     else this.#merge(mark);
   }
 
-  /** Whether anything was marked that the run is blamed for. */
-  get isBlamed(): boolean {
-    return this.#alone.length > 0;
+  /** Whether a mark explains why the run failed. */
+  get hasFinding(): boolean {
+    return this.#findings.length > 0;
   }
 
   all(): Mark[] {
     this.#widen();
-    return [...this.#alone, ...this.#merged.values()].sort((a, b) => a.atMs - b.atMs);
+    return [...this.#findings, ...this.#merged.values()].sort((a, b) => a.atMs - b.atMs);
   }
 
-  #addAlone(mark: Mark): void {
-    if (this.#alone.length < ALONE_MAX) {
-      this.#alone.push(mark);
+  #addFinding(mark: Mark): void {
+    if (this.#findings.length < FINDINGS_MAX) {
+      this.#findings.push(mark);
       return;
     }
-    const last = this.#alone.at(-1)!;
-    this.#alone[ALONE_MAX - 1] = { ...last, count: last.count + 1 };
+    const last = this.#findings.at(-1)!;
+    this.#findings[FINDINGS_MAX - 1] = { ...last, count: last.count + 1 };
   }
 
   #merge(mark: Mark): void {

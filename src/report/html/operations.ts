@@ -6,9 +6,12 @@ import type { Operations } from './types.js';
 
 /** Drawn one by one. */
 const ALONE_MAX = 4_000;
+/** This many wrong responses, and calls that contradict them, are never merged. */
+const MARKED_MAX = 100;
 
-export class Calls {
+export class OperationBars {
   readonly #axis: TimeAxis;
+  readonly #marked: Operations[] = [];
   #all: Operations[] = [];
 
   constructor(axis: TimeAxis) {
@@ -18,16 +21,18 @@ export class Calls {
   add(fromMs: number, event: Json): void {
     const tookMs = numberOrNull(event, 'tookMs');
     const answered = tookMs === null ? 'unanswered' : 'answered';
-    const state = event['isWrong'] === true ? 'wrong' : answered;
+    const excluding = event['excludesWrong'] === true ? 'excluding' : answered;
+    const state = event['isWrong'] === true ? 'wrong' : excluding;
     const toMs = tookMs === null ? null : fromMs + numberOf(event, 'tookMs');
     const text = `${textOf(event['key'])}: ${textOf(event['text'])}`;
-    this.#all.push({ fromMs, toMs, state, text, count: 1 });
+    const isKept = state !== answered && this.#marked.length < MARKED_MAX;
+    (isKept ? this.#marked : this.#all).push({ fromMs, toMs, state, text, count: 1 });
     if (this.#all.length > 2 * ALONE_MAX) this.#merge();
   }
 
   all(originMs: number): Operations[] {
     if (this.#all.length > ALONE_MAX) this.#merge();
-    return this.#all.map((one) => ({
+    return [...this.#all, ...this.#marked].map((one) => ({
       ...one,
       fromMs: one.fromMs - originMs,
       toMs: one.toMs === null ? null : one.toMs - originMs,

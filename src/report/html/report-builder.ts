@@ -1,18 +1,28 @@
 /**
- * Takes in the events of a run one by one, in the order of their file, and tells its story in a
- * bounded amount of data. Files of every release are read; unknown kinds of events are passed over.
+ * Builds the data of a run's report from its events, in the order of their file. The size of the
+ * data is bounded. It reads files of every release and skips unknown kinds of events.
  */
 import { getOrInsert } from '../../base/collections.js';
 import { listOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { listOf as gapsIn, packed, type Gapped } from '../../base/packed-gaps.js';
 import { type BucketSeries, TimeAxis } from './buckets.js';
-import { Bands } from './bands.js';
+import { FaultBands } from './faults.js';
 import { numberOf, numberOrNull } from './fields.js';
 import { LaneBuilder } from './lanes.js';
-import { Marks } from './marks.js';
-import { Calls } from './operations.js';
-import { longestPause } from './pause.js';
-import type { Gaps, Lane, Mark, Skips, Story } from './types.js';
+import { isFinding, Marks } from './marks.js';
+import { OperationBars } from './operations.js';
+import { focusOn, locateStall, Pauses } from './stall.js';
+import type {
+  FaultBand,
+  Focus,
+  Gaps,
+  Interval,
+  Lane,
+  Mark,
+  ReportData,
+  Skips,
+  Stall,
+} from './types.js';
 import { firstUnplanned } from './unplanned.js';
 
 const BUCKETS_MAX = 1_024;
@@ -24,10 +34,11 @@ const ORDER: readonly Lane['what'][] = ['service', 'server', 'replica'];
 export class ReportBuilder {
   readonly #axis = new TimeAxis(BUCKETS_MAX);
   readonly #lanes = new Map<string, LaneBuilder>();
-  readonly #bands = new Bands();
+  readonly #bands = new FaultBands();
   readonly #marks = new Marks(this.#axis);
-  readonly #calls = new Calls(this.#axis);
+  readonly #calls = new OperationBars(this.#axis);
   readonly #skips: BucketSeries<Skips> = this.#axis.series(joinedSkips);
+  readonly #pauses = new Pauses();
   #run: Json = {};
   #plan: Json = {};
   #end: Json = {};
@@ -42,26 +53,29 @@ export class ReportBuilder {
   take(event: Json): boolean {
     const kind = textOf(event['kind']);
     if (kind === 'run') this.#run = event;
-    else if (kind === 'config') this.#configured(objectOf(event['plan']));
+    else if (kind === 'config') this.#addPlan(objectOf(event['plan']));
     else if (kind === 'summary') this.#end = event;
-    else return this.#happened(kind, this.#since(numberOf(event, 'at')), event);
+    else return this.#addEvent(kind, this.#since(numberOf(event, 'at')), event);
     return true;
   }
 
-  story(): Story {
+  story(): ReportData {
     const originMs = this.#firstDeliveryMs ?? 0;
     const summary = objectOf(this.#end['summary']);
     const { widthMs, used } = this.#axis;
     const shifted = <T extends { readonly atMs: number }>(one: T): T => {
       return { ...one, atMs: one.atMs - originMs };
     };
+    const faults = this.#bands.all(listOf(summary['faults']), originMs, this.#lastMs);
     const lanes = [...this.#lanes.values()]
-      .map((lane) => lane.lane(this.#lastMs, originMs))
+      .map((lane) => lane.build(this.#lastMs, originMs, freezesOf(lane.slot, faults)))
       .sort((a, b) => placeOf(a) - placeOf(b) || a.slot.localeCompare(b.slot, 'en'));
     const timesMs = Array.from({ length: used }, (_, at) => (at + 1) * widthMs - originMs);
     const failed = this.#failure;
     const skips = Array.from({ length: used }, (_, at) => this.#skips.get(at) ?? []).flat();
     const gaps = gapsOf(objectOf(this.#plan['origin']));
+    const marks = this.#marksWith(skips, gaps).map(shifted);
+    const stall = summary['verdict'] === 'stalled' ? this.#stall(summary, lanes, originMs) : null;
     return {
       name: textOf(this.#run['name']),
       driver: textOf(this.#run['driver']) || textOf(summary['driver']),
@@ -77,29 +91,41 @@ export class ReportBuilder {
       toMs: this.#lastMs - originMs,
       timesMs,
       lanes,
-      pause: longestPause(lanes, timesMs),
-      faults: this.#bands.all(listOf(summary['faults']), originMs, this.#lastMs),
-      marks: this.#marksWith(skips, gaps).map(shifted),
+      stall,
+      focus: focusOf(marks, stall, faults),
+      compared: comparedIn(summary),
+      faults,
+      marks,
       operations: this.#calls.all(originMs),
       skips: skips.map(shifted),
       gaps,
     };
   }
 
+  #stall(summary: Json, lanes: readonly Lane[], originMs: number): Stall | null {
+    const measured = {
+      ms: numberOrNull(summary, 'stallMs'),
+      fromMs: numberOrNull(this.#end, 'stallFromMs'),
+      limitMs: numberOrNull(objectOf(this.#plan['expect']), 'stallAtMostMs'),
+    };
+    const target = numberOrNull(objectOf(summary['origin']), 'last') ?? Infinity;
+    return locateStall(measured, this.#pauses.all(originMs, this.#lastMs, target), lanes);
+  }
+
   #marksWith(skips: readonly Skips[], gaps: Gaps): Mark[] {
     const marks = this.#marks.all();
     const isViolated = textOf(objectOf(this.#end['summary'])['verdict']) === 'violated';
     const isPlanned = textOf(objectOf(this.#plan['origin'])['kind']) === 'synthetic';
-    if (!isViolated || !isPlanned || this.#marks.isBlamed) return marks;
+    if (!isViolated || !isPlanned || this.#marks.hasFinding) return marks;
     const unplanned = firstUnplanned(skips, gaps);
     return unplanned === null
       ? marks
       : [...marks, unplanned].sort((one, other) => one.atMs - other.atMs);
   }
 
-  #configured(plan: Json): void {
+  #addPlan(plan: Json): void {
     this.#plan = plan;
-    this.#bands.planned(plan, textOf(this.#run['driver']));
+    this.#bands.addPlan(plan, textOf(this.#run['driver']));
   }
 
   #since(at: number): number {
@@ -110,26 +136,28 @@ export class ReportBuilder {
     return ms;
   }
 
-  #happened(kind: string, atMs: number, event: Json): boolean {
+  #addEvent(kind: string, atMs: number, event: Json): boolean {
     const slot = textOf(event['slot']);
     switch (kind) {
       case 'role':
-        this.#laneOf(slot).role(atMs, event);
+        this.#laneOf(slot).addRole(atMs, event);
         return true;
       case 'progress':
-        this.#laneOf(slot).progress(atMs, event);
+        this.#laneOf(slot).addProgress(atMs, event);
+        this.#pauses.addProgress(atMs, numberOf(event, 'last'));
         return true;
       case 'commit':
-        this.#laneOf(slot).committed(atMs, event);
+        this.#laneOf(slot).addCommit(atMs, event);
         return true;
       case 'apply':
-        this.#laneOf(slot).applied(atMs, event);
+        this.#laneOf(slot).addApply(atMs, event);
         return true;
       case 'exit':
-        this.#laneOf(slot).ended(atMs);
-        this.#marks.add(atMs, 'ended', slot, `ended: ${textOf(event['reason'])}`);
+        this.#laneOf(slot).addExit(atMs);
+        this.#marks.add(atMs, 'ended', slot, `exited: ${textOf(event['reason'])}`);
         return true;
       case 'member':
+        this.#laneOf(slot).addMemberChange(atMs, event);
         this.#marks.add(
           atMs,
           'member',
@@ -138,10 +166,10 @@ export class ReportBuilder {
         );
         return true;
       case 'catchUp':
-        this.#marks.add(atMs, 'catchUp', slot, "takes chunks of the leader's store");
+        this.#marks.add(atMs, 'catchUp', slot, 'receives a snapshot from the leader');
         return true;
       case 'process':
-        this.#laneOf(slot).process(atMs, event);
+        this.#laneOf(slot).addProcessState(atMs, event);
         if (textOf(event['reason']) === '') return true;
         this.#marks.add(atMs, 'violation', slot, textOf(event['reason']));
         return true;
@@ -150,23 +178,24 @@ export class ReportBuilder {
         return true;
       case 'failure':
         this.#failure = event;
-        if (!this.#marks.isBlamed) this.#marks.add(atMs, 'failure', '', 'the test failed');
+        if (!this.#marks.hasFinding) this.#marks.add(atMs, 'failure', '', 'the test failed');
         return true;
       case 'fault':
-        this.#bands.fault(atMs, event);
+        this.#bands.addEvent(atMs, event);
         return true;
       case 'firstDelivery':
         this.#firstDeliveryMs ??= atMs;
+        this.#pauses.start(atMs);
         return true;
       case 'propose':
-        this.#proposed(atMs, slot, event);
+        this.#addProposal(atMs, slot, event);
         return true;
       default:
-        return this.#marked(kind, atMs, slot, event);
+        return this.#addMark(kind, atMs, slot, event);
     }
   }
 
-  #marked(kind: string, atMs: number, slot: string, event: Json): boolean {
+  #addMark(kind: string, atMs: number, slot: string, event: Json): boolean {
     const marks = this.#marks;
     if (kind === 'violation') {
       const text = `${textOf(event['property'])}: ${textOf(event['text'])}`;
@@ -177,7 +206,7 @@ export class ReportBuilder {
       const text = `${textOf(event['who'])} was ${numberOf(event, 'byMs')} ms late`;
       marks.add(atMs, 'late', '', text);
     } else if (kind === 'transfer') {
-      const text = `transfer to ${textOf(event['to'])} ${textOf(event['state'])}`;
+      const text = `leadership transfer to ${textOf(event['to'])} ${textOf(event['state'])}`;
       marks.add(atMs, 'transfer', slot, text);
     } else if (kind === 'condition') {
       const text = `mirror ${textOf(event['condition'])}: ${textOf(event['reason'])}`;
@@ -193,7 +222,7 @@ export class ReportBuilder {
     return Math.min(atMs, passedMs ?? atMs);
   }
 
-  #proposed(atMs: number, slot: string, event: Json): void {
+  #addProposal(atMs: number, slot: string, event: Json): void {
     const [first, last] = [numberOf(event, 'first'), numberOf(event, 'last')];
     const error = objectOf(event['refused']);
     const isRefused = error['code'] !== undefined;
@@ -212,6 +241,30 @@ export class ReportBuilder {
   #laneOf(slot: string): LaneBuilder {
     return getOrInsert(this.#lanes, slot, () => new LaneBuilder(slot, this.#axis));
   }
+}
+
+function freezesOf(name: string, faults: readonly FaultBand[]): Interval[] {
+  return faults.flatMap(({ kind, slot, state, fromMs, toMs }) =>
+    kind === 'freeze' && slot === name && state === 'installed' && toMs !== null
+      ? { fromMs, toMs }
+      : [],
+  );
+}
+
+function focusOf(
+  marks: readonly Mark[],
+  stall: Stall | null,
+  faults: readonly FaultBand[],
+): Focus | null {
+  const atMs = marks.find(isFinding)?.atMs;
+  if (atMs !== undefined) return focusOn('finding', { fromMs: atMs, toMs: atMs }, faults);
+  return stall === null ? null : focusOn('stall', stall, faults);
+}
+
+function comparedIn(summary: Json): ReportData['compared'] {
+  const equal = numberOrNull(objectOf(summary['messages']), 'ok');
+  const replicas = listOf(summary['replicas']).map((replica) => textOf(replica['id']));
+  return equal === null ? null : { equal, replicas };
 }
 
 function placeOf({ what }: Lane): number {

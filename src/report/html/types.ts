@@ -3,12 +3,14 @@
  * bound, whatever the length of the run. Times are milliseconds since the first delivery.
  */
 
-/** `changes`: several roles, each too short to be drawn. */
+/** `changes`: several roles, each too short to be drawn. `absent`: not a member of the cluster. */
 export type LaneRole =
   | 'follower'
   | 'preCandidate'
   | 'candidate'
   | 'leader'
+  | 'learner'
+  | 'absent'
   | 'ended'
   | 'unknown'
   | 'changes'
@@ -16,11 +18,16 @@ export type LaneRole =
   | 'starting'
   | 'ready';
 
-export interface Span {
+export interface Interval {
   readonly fromMs: number;
   readonly toMs: number;
+}
+
+export interface Span extends Interval {
   readonly role: LaneRole;
   readonly term: number;
+  /** A frozen process keeps its role, but does nothing. */
+  readonly isFrozen: boolean;
   /** How many roles it stands for. */
   readonly count: number;
 }
@@ -30,7 +37,7 @@ export interface Lane {
   readonly slot: string;
   readonly what: 'replica' | 'server' | 'service';
   readonly spans: readonly Span[];
-  /** By the buckets of `Story.timesMs`: the last sequence of its store; null: not known yet. */
+  /** By the buckets of `ReportData.timesMs`: the last sequence of its store; null: not known yet. */
   readonly last: readonly (number | null)[];
   /** Messages that its store took in each bucket. */
   readonly messages: readonly number[];
@@ -46,11 +53,11 @@ export interface FaultBand {
   readonly slot: string;
   readonly links: string;
   readonly fromMs: number;
-  /** Its heal, or the end of the run; null: it struck once. */
+  /** When it was healed, or the end of the run; null: it has no duration. */
   readonly toMs: number | null;
   readonly state: string;
   readonly reason: string;
-  /** From its installation on; null: not measured. */
+  /** Since its injection; null: not measured. */
   readonly newLeaderMs: number | null;
   readonly firstMessageMs: number | null;
   readonly caughtUpMs: number | null;
@@ -75,7 +82,7 @@ export interface Mark {
   readonly kind: MarkKind;
   readonly slot: string;
   readonly text: string;
-  /** How many of its kind it stands for, on this replica in this moment. */
+  /** How many of its kind it stands for, on this replica at this time. */
   readonly count: number;
 }
 
@@ -84,7 +91,8 @@ export interface Operations {
   readonly fromMs: number;
   /** Null: no answer came. */
   readonly toMs: number | null;
-  readonly state: 'answered' | 'unanswered' | 'wrong';
+  /** `excluding`: one of the calls that prove a response wrong. */
+  readonly state: 'answered' | 'unanswered' | 'wrong' | 'excluding';
   /** The first of them, with its answer. */
   readonly text: string;
   readonly count: number;
@@ -101,9 +109,17 @@ export interface Skips {
   readonly refused: number;
 }
 
-export interface Pause {
-  readonly fromMs: number;
-  readonly toMs: number;
+export interface Stall extends Interval {
+  /** The part of the interval that counts toward the limit. */
+  readonly ms: number;
+}
+
+/** The time of a failed run to look at first. */
+export interface Focus {
+  readonly on: 'finding' | 'stall';
+  readonly atMs: number;
+  /** The faults that can explain it, the nearest one first. */
+  readonly faults: readonly FaultBand[];
 }
 
 /** Sequences that the origin lacks. */
@@ -113,7 +129,7 @@ export interface Gaps {
   readonly sequences: number;
 }
 
-export interface Story {
+export interface ReportData {
   readonly name: string;
   readonly driver: string;
   readonly seed: number | null;
@@ -130,8 +146,11 @@ export interface Story {
   readonly faults: readonly FaultBand[];
   readonly marks: readonly Mark[];
   readonly operations: readonly Operations[];
-  /** The longest one without a new sequence in any store. */
-  readonly pause: Pause | null;
+  /** Null unless the verdict is `stalled`. */
+  readonly stall: Stall | null;
+  readonly focus: Focus | null;
+  /** How many messages equal the origin's, and on which replicas; null: the events do not say. */
+  readonly compared: { readonly equal: number; readonly replicas: readonly string[] } | null;
   readonly skips: readonly Skips[];
   readonly gaps: Gaps;
 }

@@ -8,7 +8,7 @@ import axe, { type AxeResults } from 'axe-core';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderPage } from '../../../src/report/html/document.js';
-import { LOST, SERVED, storyOf } from '../../support/html-report.js';
+import { LOST, SERVICE_TEST, reportOf } from '../../support/html-report.js';
 
 const executablePath = chromiumOf();
 const QUIET = ['--disable-quic', '--no-first-run', '--disable-background-networking'];
@@ -29,7 +29,7 @@ describe.skipIf(executablePath === null)('page: in a browser', () => {
   let page: Page;
 
   beforeAll(async () => {
-    writeFileSync(file, renderPage(storyOf(LOST)));
+    writeFileSync(file, renderPage(reportOf(LOST)));
     browser = await chromium.launch({ executablePath: executablePath!, args: QUIET });
     page = await browser.newPage();
     page.on('console', (message) => said.push(message.text()));
@@ -81,7 +81,7 @@ describe.skipIf(executablePath === null)('page: in a browser', () => {
   });
 
   it('a test of a service: its lanes, faults and calls, and the fault to look at first', async () => {
-    writeFileSync(file, renderPage(storyOf(SERVED)));
+    writeFileSync(file, renderPage(reportOf(SERVICE_TEST)));
     await page.reload();
     for (const lane of ['shop', 'n1', 'calls']) {
       expect(await count(`[data-lane="${lane}"]`)).toBe(1);

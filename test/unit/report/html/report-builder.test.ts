@@ -3,18 +3,18 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { renderPage } from '../../../../src/report/html/document.js';
-import { readStory } from '../../../../src/report/html/read.js';
-import { at, LOST, SERVED, storyOf, type Event } from '../../../support/html-report.js';
+import { readReport } from '../../../../src/report/html/read.js';
+import { at, LOST, SERVICE_TEST, reportOf, type Event } from '../../../support/html-report.js';
 
 const linesOf = (events: readonly Event[]): string[] =>
   events.map((event) => JSON.stringify(event));
 
-describe('page: story', () => {
+describe('page: report', () => {
   it('times count from the first delivery; lanes, faults and findings are those of the events', () => {
-    const story = storyOf(LOST);
-    const { faults, lanes, marks, skips, gaps } = story;
-    expect(story).toMatchObject({ verdict: 'violated', driver: 'threads', seed: 7, fromMs: -100 });
-    expect(story.toMs).toBe(2_900);
+    const report = reportOf(LOST);
+    const { faults, lanes, marks, skips, gaps } = report;
+    expect(report).toMatchObject({ verdict: 'violated', driver: 'threads', seed: 7, fromMs: -100 });
+    expect(report.toMs).toBe(2_900);
     expect(lanes.map(({ slot, spans }) => [slot, spans.map(({ role }) => role)])).toEqual([
       ['r1', ['follower', 'leader', 'ended']],
       ['r2', ['follower', 'leader']],
@@ -46,7 +46,7 @@ describe('page: story', () => {
     const lost = (seq: number): Event =>
       at(900, 'violation', { property: 'lost', slot: 'r1', seq, text: 'a gap' });
     const events = [at(0, 'firstDelivery'), progress(10, 5), progress(500, 9), lost(7), lost(12)];
-    expect(storyOf(events).marks.map(({ atMs }) => atMs)).toEqual([501, 900]);
+    expect(reportOf(events).marks.map(({ atMs }) => atMs)).toEqual([501, 900]);
   });
 
   it('an end state that differs: where a sequence beyond the planned gaps was skipped', () => {
@@ -58,24 +58,24 @@ describe('page: story', () => {
       ...[at(0, 'firstDelivery'), skipped(100, 4, 5), skipped(300, 8, 8)],
       at(900, 'summary', { summary: { verdict }, reasons: [] }),
     ];
-    const { marks } = storyOf(events('violated'));
+    const { marks } = reportOf(events('violated'));
     expect(marks).toMatchObject([{ atMs: 300, kind: 'violation', slot: 'r2' }]);
     expect(marks[0]!.text).toBe('skips 8, beyond the planned gaps of the origin');
-    expect(storyOf(events('held')).marks).toEqual([]);
+    expect(reportOf(events('held')).marks).toEqual([]);
   });
 
   it('the longest pause: from the last progress of any store to the next', () => {
     const progress = (ms: number, slot: string, last: number): Event =>
       at(ms, 'progress', { slot, last, messages: last });
     const early = [progress(0, 'r1', 1), progress(50, 'r2', 2), progress(60, 'r1', 2)];
-    const { pause } = storyOf([...early, progress(300, 'r1', 3), progress(310, 'r2', 4)]);
+    const { pause } = reportOf([...early, progress(300, 'r1', 3), progress(310, 'r2', 4)]);
     expect(pause).toEqual({ fromMs: 51, toMs: 300 });
   });
 
   it('a fault that was in force when the run ended lasts until then', () => {
     const fault = (id: string, forMs: number) => ({ id, action: { kind: 'freeze', forMs } });
     const installed = (id: string): Event => at(100, 'fault', { id, state: 'installed' });
-    const { faults } = storyOf([
+    const { faults } = reportOf([
       at(0, 'config', { plan: { faults: [fault('a', 5_000), fault('b', 50), fault('c', 0)] } }),
       ...[at(0, 'firstDelivery'), installed('a'), installed('b'), installed('c')],
       at(900, 'progress', { slot: 'r1', last: 1, messages: 1 }),
@@ -84,8 +84,8 @@ describe('page: story', () => {
   });
 
   it('a test of a service: its processes, faults and calls, and its error', () => {
-    const { lanes, faults, marks, operations, ...story } = storyOf(SERVED);
-    expect(story).toMatchObject({
+    const { lanes, faults, marks, operations, ...report } = reportOf(SERVICE_TEST);
+    expect(report).toMatchObject({
       verdict: 'failed',
       reasons: ['toBehaveAsSet: failed', '  not 1'],
       replay: 'npx vitest run a',
@@ -108,7 +108,7 @@ describe('page: story', () => {
 
   it('an error that names no moment: the end of the test', () => {
     const events = [at(0, 'run', { name: 'a' }), at(5, 'process'), at(9, 'failure', { text: 'x' })];
-    expect(storyOf(events).marks).toMatchObject([{ atMs: 4, kind: 'failure' }]);
+    expect(reportOf(events).marks).toMatchObject([{ atMs: 4, kind: 'failure' }]);
   });
 
   it('a long run: everything is counted, and the data stays small', () => {
@@ -127,50 +127,50 @@ describe('page: story', () => {
         at(ms, 'operation', { key: 'a', text: `write ${ms}`, tookMs: ms % 3 || null }),
       );
     }
-    const story = storyOf(events);
-    const [lane] = story.lanes;
+    const report = reportOf(events);
+    const [lane] = report.lanes;
     expect(lane!.messages.reduce((sum, count) => sum + count)).toBe(39_999);
     expect(lane!.spans.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
-    expect(story.marks.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
-    expect(story.skips.reduce((sum, { refused }) => sum + refused, 0)).toBe(40_000);
-    expect(story.operations.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
-    expect(JSON.stringify(story).length).toBeLessThan(1_000_000);
+    expect(report.marks.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
+    expect(report.skips.reduce((sum, { refused }) => sum + refused, 0)).toBe(40_000);
+    expect(report.operations.reduce((sum, { count }) => sum + count, 0)).toBe(40_000);
+    expect(JSON.stringify(report).length).toBeLessThan(1_000_000);
   });
 
   it('no text of a run can close its HTML element', () => {
     const name = '</script><script>alert(1)</script>';
-    const page = renderPage(storyOf([at(0, 'run', { name }), at(5, 'note', { text: name })]));
+    const page = renderPage(reportOf([at(0, 'run', { name }), at(5, 'note', { text: name })]));
     expect(page.match(/<\/script>/g)).toHaveLength(2);
     expect(page).toContain('&lt;/script>');
   });
 });
 
 describe('page: reading a file of events', () => {
-  const read = (lines: readonly string[]): ReturnType<typeof readStory> =>
-    readStory(Readable.from(lines.join('\n').match(/.{1,100}/gs) ?? []), 'e.ndjson');
+  const read = (lines: readonly string[]): ReturnType<typeof readReport> =>
+    readReport(Readable.from(lines.join('\n').match(/.{1,100}/gs) ?? []), 'e.ndjson');
 
   it('events of the first release', async () => {
-    const story = await readStory(
+    const report = await readReport(
       createReadStream('test/fixtures/events-first-release.ndjson', 'utf8'),
       'e',
     );
-    expect(story).toMatchObject({ verdict: 'held', driver: 'threads', name: 'a killed leader' });
-    expect(story.lanes.map(({ slot, last }) => [slot, last.at(-1)])).toEqual([
+    expect(report).toMatchObject({ verdict: 'held', driver: 'threads', name: 'a killed leader' });
+    expect(report.lanes.map(({ slot, last }) => [slot, last.at(-1)])).toEqual([
       ['r1', 351],
       ['r2', 249],
       ['r3', 351],
     ]);
-    expect(story.faults.map(({ kind, slot }) => [kind, slot])).toEqual([
+    expect(report.faults.map(({ kind, slot }) => [kind, slot])).toEqual([
       ['stepDown', 'r1'],
       ['kill', 'r2'],
     ]);
-    expect(story.skips.reduce((sum, { sequences }) => sum + sequences, 0)).toBe(50);
+    expect(report.skips.reduce((sum, { sequences }) => sum + sequences, 0)).toBe(50);
   });
 
   it('a killed run may leave half of a last line', async () => {
-    const story = await read([...linesOf(LOST.slice(0, -1)), '{"schema":1,"at":']);
-    expect(story).toMatchObject({ verdict: null, reasons: [] });
-    expect(story.lanes).toHaveLength(2);
+    const report = await read([...linesOf(LOST.slice(0, -1)), '{"schema":1,"at":']);
+    expect(report).toMatchObject({ verdict: null, reasons: [] });
+    expect(report.lanes).toHaveLength(2);
   });
 
   it('characters that end a line elsewhere are part of a text', async () => {
