@@ -83,6 +83,7 @@ export type RunEventBody =
       readonly text: string;
       readonly tookMs: number | null;
       readonly isWrong: boolean;
+      readonly excludesWrong: boolean;
     }
   /** The last event of a test of a service. */
   | { readonly kind: 'failure'; readonly text: string; readonly replay: string }
@@ -91,6 +92,7 @@ export type RunEventBody =
       readonly kind: 'summary';
       readonly summary: RunSummary | DrawnSummary;
       readonly reasons: readonly Reason[];
+      readonly stallFromMs?: number;
     };
 
 /** The summary of a drawn run: the fields that it shares with every run. */

@@ -1,4 +1,4 @@
-/** Events of runs as files have them, and the report that they tell. */
+/** Events of runs as files have them, and the data of their reports. */
 import { ReportBuilder } from '../../src/report/html/report-builder.js';
 import type { ReportData } from '../../src/report/html/types.js';
 
@@ -62,7 +62,7 @@ export const SERVICE_TEST: readonly Event[] = [
   at(0, 'process', { slot: 'n1', what: 'server', state: 'ready' }),
   at(10, 'process', { slot: 'shop', what: 'service', state: 'starting' }),
   at(200, 'process', { slot: 'shop', what: 'service', state: 'ready' }),
-  at(300, 'operation', { key: 'a', text: 'add 1', tookMs: 5, isWrong: false }),
+  at(300, 'operation', { key: 'a', text: 'add 1', tookMs: 5, isWrong: false, excludesWrong: true }),
   at(400, 'fault', { id: '1', fault: 'freeze', slot: 'n1', state: 'installed' }),
   at(500, 'fault', { id: '2', fault: 'kill', slot: 'shop', state: 'installed' }),
   at(500, 'violation', { property: 'answer', slot: null, seq: null, text: 'not 1' }),
@@ -73,4 +73,39 @@ export const SERVICE_TEST: readonly Event[] = [
   at(800, 'process', { slot: 'shop', what: 'service', state: 'ready' }),
   at(900, 'operation', { key: 'a', text: 'read -> []', tookMs: 20, isWrong: true }),
   at(1_000, 'failure', { text: 'toBehaveAsSet: failed\n  not 1', replay: 'npx vitest run a' }),
+];
+
+function progress(ms: number, slot: string, last: number): Event {
+  return at(ms, 'progress', { slot, last, messages: last });
+}
+
+export function stalledEnd(stallMs: number, fields: Event = {}): Event {
+  const summary = {
+    verdict: 'stalled',
+    driver: 'sim',
+    stallMs,
+    origin: { last: 3 },
+    messages: { ok: 3 },
+    replicas: [{ id: 'r1' }],
+  };
+  return at(2_000, 'summary', { summary, ...fields });
+}
+
+/** The leader r1 is frozen 5 ms after the last progress. Later r3 joins. It has no summary. */
+export const FROZEN: readonly Event[] = [
+  at(0, 'config', { plan: { expect: { stallAtMostMs: { sim: 100 } } } }),
+  at(0, 'firstDelivery'),
+  at(0, 'role', { slot: 'r1', role: 'leader', term: 1 }),
+  at(10, 'fault', { id: 'early', fault: 'kill', slot: 'r4', state: 'installed' }),
+  progress(50, 'r1', 1),
+  at(55, 'fault', { id: 'cause', fault: 'freeze', slot: 'r1', state: 'installed' }),
+  at(300, 'role', { slot: 'r2', role: 'leader', term: 2 }),
+  progress(320, 'r2', 2),
+  progress(330, 'r2', 3),
+  at(555, 'fault', { id: 'cause', fault: 'freeze', slot: 'r1', state: 'healed' }),
+  at(556, 'role', { slot: 'r1', role: 'follower', term: 2 }),
+  at(600, 'member', { slot: 'r3', member: 'r3.1', state: 'joined' }),
+  at(600, 'role', { slot: 'r3', role: 'follower', term: 0 }),
+  at(800, 'member', { slot: 'r3', member: 'r3.1', state: 'voter' }),
+  at(900, 'member', { slot: 'r3', member: 'r3.1', state: 'removed' }),
 ];

@@ -50,15 +50,18 @@ export function recordHistory(options: RecorderOptions = {}): RecordedHistory {
 
 type Entry = { -readonly [K in keyof Operation]: Operation[K] };
 
-class Recorder implements RecordedHistory {
+/** @internal */
+export class Recorder implements RecordedHistory {
   readonly #didNotHappen: (error: unknown) => boolean;
   readonly #operationsMax: number;
   readonly #entries = new Set<Entry>();
-  readonly #startMs = performance.now();
+  readonly #startMs: number;
   #lastMs = 0;
   #textSize = 0;
 
-  constructor(options: RecorderOptions) {
+  /** @param elapsedMs  the time that the recorder's clock shows at its start */
+  constructor(options: RecorderOptions, elapsedMs = 0) {
+    this.#startMs = performance.now() - elapsedMs;
     checkKeys('recordHistory', options, ['didNotHappen', 'operationsMax']);
     const { didNotHappen = () => false, operationsMax = OPERATIONS_MAX } = options;
     this.#didNotHappen = didNotHappen;

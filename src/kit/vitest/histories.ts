@@ -1,14 +1,11 @@
 /** The histories that tests record, so that the report of a failed test shows their operations. */
-import { recordHistory as record, type RecorderOptions } from '../history/recorder.js';
-import type { RecordedHistory } from '../history/recorder.js';
+import { Recorder, type RecordedHistory, type RecorderOptions } from '../history/recorder.js';
 import { isAnswered, type Operation } from '../history/operation.js';
 import { textOfCall, type HistoryReport } from '../history/report.js';
 import type { TimedEvent } from '../service/fault-log.js';
 
 interface Recorded {
   readonly history: RecordedHistory;
-  /** The zero of its clock, in milliseconds since 1970. */
-  readonly zeroMs: number;
   /** The violations that matchers found. */
   readonly wrong: HistoryReport[];
 }
@@ -32,10 +29,16 @@ export class Histories implements Disposable {
     Histories.#open.add(this);
   }
 
-  /** Tests that run at the same time cannot be told apart here: none of them gets the history. */
-  static add(recorded: Recorded): void {
+  /**
+   * Starts a history on the clock of the running test, which its faults use too. Tests that run at
+   * the same time cannot be told apart here, so none of them gets the history.
+   */
+  static record(options: RecorderOptions): RecordedHistory {
     const [test, ...others] = Histories.#open;
-    if (test !== undefined && others.length === 0) test.#recorded.push(recorded);
+    if (test === undefined || others.length > 0) return new Recorder(options);
+    const history = new Recorder(options, Date.now() - test.#zeroMs);
+    test.#recorded.push({ history, wrong: [] });
+    return history;
   }
 
   static checked(history: unknown, report: HistoryReport): void {
@@ -46,22 +49,25 @@ export class Histories implements Disposable {
   }
 
   events(): TimedEvent[] {
-    return this.#recorded.flatMap(({ history, zeroMs, wrong }) => {
+    return this.#recorded.flatMap(({ history, wrong }) => {
+      // No two calls of a recorder have the same time.
       const wrongAt = new Set(wrong.map((report) => report.wrong?.invoked));
+      const excluding = wrong.flatMap(({ excludedBy = [] }) => excludedBy);
+      const excludingAt = new Set(excluding.map(({ invoked }) => invoked));
       return history.operations.map((operation) =>
-        eventOf(operation, zeroMs - this.#zeroMs, wrongAt.has(operation.invoked)),
+        eventOf(operation, wrongAt.has(operation.invoked), excludingAt.has(operation.invoked)),
       );
     });
   }
 
   wrongAnswers(): WrongAnswer[] {
-    return this.#recorded.flatMap(({ zeroMs, wrong: reports }) =>
+    return this.#recorded.flatMap(({ wrong: reports }) =>
       reports.map(({ wrong, excludedBy = [], lines }) => {
-        const shiftMs = zeroMs - this.#zeroMs;
         const toMs = wrong!.returned ?? wrong!.invoked;
-        const before = excludedBy.map(({ invoked, returned }) => returned ?? invoked);
-        const fromMs = Math.max(0, ...before.filter((ms) => ms <= toMs));
-        return { fromMs: fromMs + shiftMs, toMs: toMs + shiftMs, text: lines[0]! };
+        const fromMs = excludedBy
+          .map(({ invoked, returned }) => returned ?? invoked)
+          .reduce((last, ms) => (ms <= toMs ? Math.max(last, ms) : last), 0);
+        return { fromMs, toMs, text: lines[0]! };
       }),
     );
   }
@@ -71,17 +77,15 @@ export class Histories implements Disposable {
   }
 }
 
-function eventOf(operation: Operation, shiftMs: number, isWrong: boolean): TimedEvent {
+function eventOf(operation: Operation, isWrong: boolean, excludesWrong: boolean): TimedEvent {
   const { key, invoked, returned } = operation;
   const call = { at: 0, operation, invoked, returned: returned ?? Infinity };
   const tookMs = isAnswered(call) ? call.returned - invoked : null;
-  const about = { key, text: textOfCall(call), tookMs, isWrong };
-  return { atMs: invoked + shiftMs, body: { kind: 'operation', ...about } };
+  const about = { key, text: textOfCall(call), tookMs, isWrong, excludesWrong };
+  return { atMs: invoked, body: { kind: 'operation', ...about } };
 }
 
-/** Records the clients of one process, by its clock. */
+/** Records the calls of clients in this process. In a test with `nats`, times count from its start. */
 export function recordHistory(options: RecorderOptions = {}): RecordedHistory {
-  const history = record(options);
-  Histories.add({ history, zeroMs: Date.now(), wrong: [] });
-  return history;
+  return Histories.record(options);
 }

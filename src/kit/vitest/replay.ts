@@ -9,12 +9,14 @@ export function replayOf(task: Task, on: string, seed: number | string): string 
   for (let each: Task | Task['suite'] = task; each !== undefined; each = each.suite) {
     if (each !== task.file) names.unshift(each === task ? ownName(task) : each.name);
   }
-  const pattern = `^${names.join(' ').replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`;
+  const escaped = names.map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  // vitest 4 joins the names of suite and test with a space, and vitest 5 with ` > `.
+  const pattern = `^${escaped.join('( >)? ')}$`;
   const words = ['npx', 'vitest', 'run', task.file.name, '-t', pattern];
   return [`LOCKSTEP_SEED=${seed}`, `LOCKSTEP_ON=${on}`, ...words.map(quoted)].join(' ');
 }
 
-/** Removes what the name of a test got because it is played with many seeds. */
+/** Removes what the name of a test got because it is run with many seeds. */
 function ownName({ name, meta }: Task): string {
   return meta.lockstep === undefined
     ? name

@@ -103,10 +103,11 @@ export class ReportBuilder {
   }
 
   #stall(summary: Json, lanes: readonly Lane[], originMs: number): Stall | null {
+    const limits = objectOf(objectOf(this.#plan['expect'])['stallAtMostMs']);
     const measured = {
       ms: numberOrNull(summary, 'stallMs'),
       fromMs: numberOrNull(this.#end, 'stallFromMs'),
-      limitMs: numberOrNull(objectOf(this.#plan['expect']), 'stallAtMostMs'),
+      limitMs: numberOrNull(limits, textOf(summary['driver'])),
     };
     const target = numberOrNull(objectOf(summary['origin']), 'last') ?? Infinity;
     return locateStall(measured, this.#pauses.all(originMs, this.#lastMs, target), lanes);

@@ -1,39 +1,28 @@
 /** The HTML report in a real Chromium, from a file on disk and without a network. */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import axe, { type AxeResults } from 'axe-core';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderPage } from '../../../src/report/html/document.js';
-import { LOST, SERVICE_TEST, reportOf } from '../../support/html-report.js';
+import { findChromium, launchChromium } from '../../support/browser.js';
+import { FROZEN, LOST, stalledEnd, SERVICE_TEST, reportOf } from '../../support/html-report.js';
 
-const executablePath = chromiumOf();
-const QUIET = ['--disable-quic', '--no-first-run', '--disable-background-networking'];
-
-function chromiumOf(): string | null {
-  try {
-    return execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
-  } catch {
-    return null;
-  }
-}
-
-describe.skipIf(executablePath === null)('page: in a browser', () => {
+describe.skipIf(findChromium() === null)('page: in a browser', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-page-'));
   const file = join(folder, 'report.html');
-  const said: string[] = [];
+  const logged: string[] = [];
   let browser: Browser;
   let page: Page;
 
   beforeAll(async () => {
     writeFileSync(file, renderPage(reportOf(LOST)));
-    browser = await chromium.launch({ executablePath: executablePath!, args: QUIET });
+    browser = await launchChromium();
     page = await browser.newPage();
-    page.on('console', (message) => said.push(message.text()));
-    page.on('pageerror', (error) => said.push(error.message));
+    page.on('console', (message) => logged.push(message.text()));
+    page.on('pageerror', (error) => logged.push(error.message));
     await page.goto(pathToFileURL(file).href);
   });
   afterAll(async () => {
@@ -50,7 +39,7 @@ describe.skipIf(executablePath === null)('page: in a browser', () => {
     expect(await count('[data-finding]')).toBe(1);
     expect(await page.locator('.verdict').textContent()).toBe('violated');
     expect(await page.locator('h1').textContent()).toBe('a <b>lost</b> message');
-    expect(said).toEqual([]);
+    expect(logged).toEqual([]);
   });
 
   it('opens at the finding; the keyboard and a click on a fault lead elsewhere', async () => {
@@ -80,6 +69,15 @@ describe.skipIf(executablePath === null)('page: in a browser', () => {
     expect(await narrow.jsonValue()).toBe(true);
   });
 
+  it('a stalled run: the stall, its cause, the frozen leader and a learner', async () => {
+    writeFileSync(file, renderPage(reportOf([...FROZEN, stalledEnd(260)])));
+    await page.reload();
+    expect(await page.locator('.suspect strong').textContent()).toBe('freeze of r1');
+    expect(await page.locator('.result').textContent()).toContain('3 correct messages');
+    for (const drawn of ['stall', 'frozen', 'learner'])
+      expect(await count(`.lanes .${drawn}`)).toBe(1);
+  });
+
   it('a test of a service: its lanes, faults and calls, and the fault to look at first', async () => {
     writeFileSync(file, renderPage(reportOf(SERVICE_TEST)));
     await page.reload();
@@ -89,12 +87,12 @@ describe.skipIf(executablePath === null)('page: in a browser', () => {
     expect(await count('[data-fault]')).toBe(2);
     expect(await count('[data-finding]')).toBe(1);
     expect(await count('.lanes .call')).toBe(3);
-    expect(await page.locator('.suspect').textContent()).toBe(
-      'Look first at 500 ms: the kill of shop.',
-    );
+    expect(await page.locator('.suspect strong').textContent()).toBe('kill of shop');
+    expect(await page.locator('.label.wrong').textContent()).toBe('a: read -> []');
+    expect(await page.locator('.label.excluding').textContent()).toBe('a: add 1');
     await page.evaluate(axe.source);
     const { violations } = await page.evaluate<AxeResults>('axe.run()');
     expect(violations.map(({ id }) => id)).toEqual([]);
-    expect(said).toEqual([]);
+    expect(logged).toEqual([]);
   });
 });

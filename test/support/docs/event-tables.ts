@@ -62,6 +62,8 @@ const OF_THE_RUN = {
         'run only `schema`, `verdict`, `driver`, `seed`, `elapsedMs`, `reasons` and ' +
         '`replay`)',
       reasons: 'a list of `verdict` and `text`',
+      stallFromMs:
+        'in a stalled run, when the longest pause began, counted from the first delivery',
     },
   },
 } satisfies Part;
@@ -206,6 +208,7 @@ const OF_TESTS = {
       text: 'the call and its answer',
       tookMs: 'until the answer, or null if no answer came',
       isWrong: 'whether a matcher found the answer wrong',
+      excludesWrong: 'whether this call is one of those that prove an answer wrong',
     },
   },
   failure: {

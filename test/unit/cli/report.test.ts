@@ -1,6 +1,6 @@
 /** `lockstep report`: a page from any file of events, and nothing lost when that is not possible. */
 import { exec } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -27,6 +27,18 @@ describe('cli: report', () => {
   it('takes the folder of a run', async () => {
     expect((await lockstepHere(['report', dir])).stdout).toContain(join(dir, 'report.html'));
   });
+
+  it.each(['all', 'all/sweep', 'all/sweep/summary.json'])(
+    'names the events near %s',
+    async (path) => {
+      const seed = join(dir, 'all/sweep/seed-3.ndjson');
+      mkdirSync(join(dir, 'all/sweep'), { recursive: true });
+      writeFileSync(seed, text);
+      writeFileSync(join(dir, 'all/sweep/summary.json'), '{}');
+      const { code, stderr } = await lockstepHere(['report', join(dir, path)]);
+      expect([code, stderr]).toEqual([64, expect.stringContaining(seed)]);
+    },
+  );
 
   it('replaces no page of others that has the same name', async () => {
     const [theirs, page] = [join(dir, 'orders.ndjson'), join(dir, 'orders.html')];

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { at, storyOf } from '../../../support/html-report.js';
+import { at, reportOf } from '../../../support/html-report.js';
 import { canonicalText } from '../../../../src/run/events.js';
 import { boundsOf, packed, packedList, unpacked } from '../../../../src/base/packed-gaps.js';
 import { loadHasher } from '../../../../src/base/hasher.js';
@@ -61,7 +61,7 @@ describe('origin: shape', () => {
     const { gaps: _many, ...shape } = planOf(many, 1, 20_004);
     const large = unpacked<RebuiltOriginPlan>({ rest: shape, bounds: packedList(many) });
     expect(canonicalText(large)).toBe(canonicalText({ ...large }));
-    const shown = (origin: object) => storyOf([at(0, 'config', { plan: { origin } })]).gaps;
+    const shown = (origin: object) => reportOf([at(0, 'config', { plan: { origin } })]).gaps;
     expect(shown(large)).toEqual(shown({ ...large }));
     expect([packed({ gaps }), boundsOf({ gaps })]).toEqual([null, Float64Array.of(2, 3)]);
   });

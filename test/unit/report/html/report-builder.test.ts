@@ -4,7 +4,15 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { renderPage } from '../../../../src/report/html/document.js';
 import { readReport } from '../../../../src/report/html/read.js';
-import { at, LOST, SERVICE_TEST, reportOf, type Event } from '../../../support/html-report.js';
+import {
+  at,
+  FROZEN,
+  LOST,
+  stalledEnd,
+  SERVICE_TEST,
+  reportOf,
+  type Event,
+} from '../../../support/html-report.js';
 
 const linesOf = (events: readonly Event[]): string[] =>
   events.map((event) => JSON.stringify(event));
@@ -64,12 +72,26 @@ describe('page: report', () => {
     expect(reportOf(events('held')).marks).toEqual([]);
   });
 
-  it('the longest pause: from the last progress of any store to the next', () => {
-    const progress = (ms: number, slot: string, last: number): Event =>
-      at(ms, 'progress', { slot, last, messages: last });
-    const early = [progress(0, 'r1', 1), progress(50, 'r2', 2), progress(60, 'r1', 2)];
-    const { pause } = reportOf([...early, progress(300, 'r1', 3), progress(310, 'r2', 4)]);
-    expect(pause).toEqual({ fromMs: 51, toMs: 300 });
+  it.each([
+    ['without progress', stalledEnd(260, { stallFromMs: 50 }), { fromMs: 50, toMs: 320, ms: 260 }],
+    ['in events of an earlier release', stalledEnd(260), { fromMs: 50, toMs: 320, ms: 260 }],
+    ['of one replica', stalledEnd(400, { stallFromMs: 60 }), { fromMs: 60, toMs: 460, ms: 400 }],
+    ['without a leader', stalledEnd(5, { stallFromMs: 320 }), { fromMs: 55, toMs: 300, ms: 245 }],
+  ])('a stall %s has the length that the run measured, and names its cause', (_, end, stall) => {
+    expect(reportOf([...FROZEN, end])).toMatchObject({
+      stall,
+      focus: { faults: [{ id: 'cause' }] },
+    });
+  });
+
+  it('lanes show frozen replicas, learners and replicas that are not members', () => {
+    const [r1, , r3] = reportOf([...FROZEN, at(1_000, 'note')]).lanes.map(({ spans }) =>
+      spans
+        .filter(({ fromMs, toMs }) => toMs > fromMs)
+        .map(({ fromMs, role, isFrozen }) => `${fromMs} ${role}${isFrozen ? ' frozen' : ''}`),
+    );
+    expect(r1).toEqual(['0 leader', '55 leader frozen', '555 leader', '556 follower']);
+    expect(r3).toEqual(['0 absent', '600 learner', '800 follower', '900 absent']);
   });
 
   it('a fault that was in force when the run ended lasts until then', () => {
@@ -92,15 +114,15 @@ describe('page: report', () => {
     });
     expect(lanes.map(({ slot, spans }) => [slot, spans.map(({ role }) => role)])).toEqual([
       ['shop', ['starting', 'ready', 'ended', 'starting', 'ready']],
-      ['n1', ['ready']],
+      ['n1', ['ready', 'ready', 'ready']],
     ]);
     expect(faults.map(({ kind, slot, toMs }) => [kind, slot, toMs])).toEqual([
       ['freeze', 'n1', 600],
       ['kill', 'shop', null],
     ]);
     expect(operations.map(({ state, toMs }) => [state, toMs])).toEqual([
-      ['answered', 305],
       ['unanswered', null],
+      ['excluding', 305],
       ['wrong', 920],
     ]);
     expect(marks.map(({ atMs, kind }) => [atMs, kind])).toEqual([[500, 'violation']]);
@@ -165,6 +187,27 @@ describe('page: reading a file of events', () => {
       ['kill', 'r2'],
     ]);
     expect(report.skips.reduce((sum, { sequences }) => sum + sequences, 0)).toBe(50);
+  });
+
+  it('blank lines are skipped', async () => {
+    expect(await read(['', ...linesOf(LOST), '', ' \r', ''])).toEqual(reportOf(LOST));
+  });
+
+  it.each([
+    ['a second run', linesOf([...LOST, ...LOST]), `e.ndjson:${LOST.length + 1}`],
+    ['a later schema', linesOf([{ ...LOST[0], schema: 2 }]), 'e.ndjson:1'],
+    ['a JSON document', ['{', '"schema": 1', '}'], 'e.ndjson'],
+  ])('%s is refused with its place', async (_, lines, where) => {
+    await expect(read(lines)).rejects.toMatchObject({ code: 'usage', detail: { where } });
+  });
+
+  it('an endless line is refused', async () => {
+    const mebibyte = 'x'.repeat(1 << 20);
+    const input = Readable.from(Array.from({ length: 2_048 }, () => mebibyte));
+    await expect(readReport(input, 'e')).rejects.toMatchObject({
+      code: 'usage',
+      detail: { where: 'e:1' },
+    });
   });
 
   it('a killed run may leave half of a last line', async () => {
