@@ -2,30 +2,56 @@
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
+const filesOf = (folders) => folders.map((folder) => `src/${folder}/**/*.ts`);
+
 /** Folders that know no clock, no randomness, no IO and no promises. */
-const PURE = ['base', 'core/{raft,stream,mirror,election,replica}', 'drivers/origin'].map(
-  (folder) => `src/${folder}/**/*.ts`,
-);
+const PURE = filesOf(['base', 'core/{raft,stream,mirror,election,replica}', 'drivers/origin']);
+/** Other folders whose results a seed must repeat on every engine. */
+const SEEDED = filesOf(['drivers/sim', 'run/faults', 'sweep']);
+
+const IMPURE_GLOBALS = [
+  'Date',
+  'performance',
+  'process',
+  'console',
+  'Promise',
+  'queueMicrotask',
+  'setTimeout',
+  'setInterval',
+  'setImmediate',
+  'crypto',
+  'fetch',
+  'globalThis',
+];
 
 const ASYNC = [
-  { selector: 'AwaitExpression', message: 'Completions come back as inputs.' },
-  { selector: ':function[async=true]', message: 'Completions come back as inputs.' },
-  { selector: 'ForOfStatement[await=true]', message: 'Completions come back as inputs.' },
-];
+  'AwaitExpression',
+  ':function[async=true]',
+  'ForOfStatement[await=true]',
+  'ImportExpression',
+  'TSTypeReference[typeName.name="Promise"]',
+].map((selector) => ({ selector, message: 'Completions come back as inputs.' }));
 
 /** ECMA-262 leaves the last digits of these to the engine. */
-const APPROXIMATE = ['log', 'log2', 'log10', 'log1p', 'exp', 'expm1', 'pow', 'sin', 'cos', 'tan'];
-const DRIFT = [
+const APPROXIMATE = /^(a?(sin|cos|tan)h?|atan2|exp|expm1|log|log1p|log10|log2|pow|cbrt|hypot)$/;
+const UNREPEATABLE = [
+  {
+    selector: 'MemberExpression[object.name="Math"][property.name="random"]',
+    message: 'Use a seeded Prng.',
+  },
+  {
+    selector: `MemberExpression[object.name="Math"][property.name=${APPROXIMATE}]`,
+    message: 'Its last digits depend on the engine.',
+  },
   {
     selector: ':matches(BinaryExpression[operator="**"], AssignmentExpression[operator="**="])',
-    message: 'Engines differ in it; multiply or shift.',
+    message: 'Its last digits depend on the engine; multiply or shift.',
+  },
+  {
+    selector: ':not(MemberExpression[computed=false]) > Identifier[name="Math"]',
+    message: 'Write Math.name, so that the function can be checked.',
   },
 ];
-const DRIFTING_MATH = APPROXIMATE.map((property) => ({
-  object: 'Math',
-  property,
-  message: 'Engines differ in it.',
-}));
 
 export default defineConfig(
   globalIgnores(['dist/', 'coverage/', 'out/', '.lockstep/']),
@@ -64,39 +90,24 @@ export default defineConfig(
       // External input may not match its type, and constant limits are checked too.
       '@typescript-eslint/no-unnecessary-condition': 'off',
       '@typescript-eslint/no-confusing-non-null-assertion': 'off',
+      // `import { type A }` still loads its module, which the rules for imports would not see.
+      '@typescript-eslint/no-import-type-side-effects': 'error',
+      'no-warning-comments': 'error',
       eqeqeq: 'error',
     },
   },
+  { files: [...PURE, ...SEEDED], rules: { 'no-restricted-syntax': ['error', ...UNREPEATABLE] } },
   {
     files: PURE,
+    // Loading WebAssembly is asynchronous.
     ignores: ['src/base/hasher.ts'],
     rules: {
-      'no-restricted-globals': [
-        'error',
-        ...['Date', 'performance', 'process', 'console', 'Promise', 'queueMicrotask'],
-        ...['setTimeout', 'setInterval', 'setImmediate', 'crypto', 'fetch', 'globalThis'],
-      ],
-      'no-restricted-properties': [
-        'error',
-        { object: 'Math', property: 'random' },
-        ...DRIFTING_MATH,
-      ],
+      'no-restricted-globals': ['error', ...IMPURE_GLOBALS],
       'no-restricted-imports': [
         'error',
         { patterns: [{ regex: '^[^.]', message: 'Pure folders import no package and no IO.' }] },
       ],
-      'no-restricted-syntax': ['error', ...ASYNC, ...DRIFT],
-    },
-  },
-  {
-    files: ['src/drivers/sim/**/*.ts'],
-    rules: {
-      'no-restricted-properties': [
-        'error',
-        { object: 'Math', property: 'random' },
-        ...DRIFTING_MATH,
-      ],
-      'no-restricted-syntax': ['error', ...DRIFT],
+      'no-restricted-syntax': ['error', ...ASYNC, ...UNREPEATABLE],
     },
   },
   {
