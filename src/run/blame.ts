@@ -13,8 +13,9 @@ export const VERDICTS: Readonly<Record<Blamed, Reason['verdict']>> = {
   lockstep: 'harness',
 };
 
-/** After a timeout the outcome is unknown, so the run is inconclusive. */
+/** After a timeout or a failure of the real disk the outcome is unknown: the run is inconclusive. */
 export function reasonOf(error: unknown): Reason {
   const { code, message } = toErrorData(error);
-  return { verdict: VERDICTS[code === 'timeout' ? 'machine' : 'lockstep'], text: message };
+  const isOfMachine = code === 'timeout' || code === 'writeFailed';
+  return { verdict: VERDICTS[isOfMachine ? 'machine' : 'lockstep'], text: message };
 }

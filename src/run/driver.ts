@@ -159,6 +159,8 @@ export interface KeptJournals {
   readonly sync: SyncMode;
   /** Members start with the journals that an earlier run left there. */
   readonly resume: boolean;
+  /** Slots in which a resumed run starts a new member, because the old one's journal is lost. */
+  readonly replace?: readonly string[] | undefined;
 }
 
 export interface StartOptions {

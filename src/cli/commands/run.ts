@@ -49,6 +49,7 @@ export function addRunCommand(program: Command): void {
     .option('--details', 'print who led, what happened, and what each replica holds')
     .option('--dir <dir>', 'on threads: keep the journals of the replicas there')
     .option('--resume', 'with --dir: continue from the journals of an earlier run')
+    .option('--replace <slots>', 'with --resume: give up these journals, as in r2')
     .option('--sync <mode>', 'with --dir: always (default), 50ms or never')
     .option('--json', 'print the summary alone')
     .option('--junit <file>', 'write a JUnit report there')

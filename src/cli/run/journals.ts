@@ -5,27 +5,32 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { attempt, LockstepError } from '../../base/errors.js';
+import { attempt, LockstepError, ruleError } from '../../base/errors.js';
 import { jsonFile } from '../../base/text.js';
 import type { Claim } from '../../io/directory-lock.js';
 import { claimFolder } from '../../io/output-folder.js';
-import { checkName, replaceFile } from '../../io/output-file.js';
+import { cannotWrite, checkName, replaceFile } from '../../io/output-file.js';
 import type { SyncMode } from '../../core/journal/types.js';
 import type { Driver, KeptJournals } from '../../run/driver.js';
 import { factsOf } from '../../scenario/faults/catalog.js';
 import type { Plan } from '../../scenario/types.js';
+import {
+  ACKNOWLEDGED_FILE,
+  createAcknowledgedFile,
+} from '../../drivers/threads/acknowledged-file.js';
+import { checkMemory } from '../../drivers/threads/memory-guard.js';
+import { ADVICE, MEMBER_NAME, ROSTER_FILE } from '../../drivers/threads/roster-file.js';
 import { wordOf } from '../flag-choices.js';
 
 export interface JournalFlags {
   readonly dir?: string;
   readonly resume?: boolean;
+  readonly replace?: string;
   readonly sync?: string;
 }
 
 const RUN_FILE = 'run.json';
 const FORMAT = 1;
-/** The folders of the replicas' journals: `r1.1`. */
-const JOURNAL = /^r\d+\./;
 
 /** The content of run.json. */
 interface KeptRun {
@@ -34,6 +39,8 @@ interface KeptRun {
   readonly seed: number;
   /** The plan of the origin, without its rate. */
   readonly origin: Readonly<Record<string, unknown>>;
+  /** The folder has an acknowledged.json. Earlier releases wrote none. */
+  readonly acknowledged?: boolean | undefined;
   /** Shown to a user who may have forgotten it. */
   readonly command: string;
 }
@@ -59,28 +66,42 @@ export class JournalFolder implements Disposable {
     command: string,
   ): Promise<JournalFolder | null> {
     const { dir, resume = false } = flags;
+    if (dir?.startsWith('--') === true) {
+      throw ruleError('--dir', `the folder is missing before ${dir}; write --dir DIR ${dir}`);
+    }
+    const replace = flags.replace?.split(',').map((slot) => slot.trim());
+    if (replace !== undefined && !resume)
+      throw new LockstepError('usage', '--replace belongs to --resume');
     if (dir === undefined) {
       if (!resume && flags.sync === undefined) return null;
       throw new LockstepError('usage', `${resume ? '--resume' : '--sync'} belongs to --dir`);
     }
-    const kept = { dir, resume, sync: wordOf('--sync', flags.sync ?? 'always') as SyncMode };
+    const kept = {
+      dir,
+      resume,
+      replace,
+      sync: wordOf('--sync', flags.sync ?? 'always') as SyncMode,
+    };
     checkKeepable(plan, drivers);
     checkName('--dir', dir, 'folder');
+    checkMemory(plan, true);
+    if (resume && !existsSync(dir)) throw noRunIn(dir);
     const claim = await claimFolder('--dir', dir);
     try {
       begin(kept, { ...runOf(plan), command });
       return new JournalFolder(kept, claim);
     } catch (error) {
       claim[Symbol.dispose]();
-      throw error;
+      throw cannotWrite('--dir', dir, error);
     }
   }
 
   /** If no replica began a journal, the run did not start, and its description is removed. */
   [Symbol.dispose](): void {
-    const { dir } = this.kept;
-    const isBegun = readdirSync(dir).some((name) => JOURNAL.test(name));
-    if (!isBegun) rmSync(join(dir, RUN_FILE), { force: true });
+    const { dir, resume } = this.kept;
+    if (!resume && !holdsJournals(dir)) {
+      for (const name of [RUN_FILE, ACKNOWLEDGED_FILE]) rmSync(join(dir, name), { force: true });
+    }
     this.#claim[Symbol.dispose]();
   }
 }
@@ -112,8 +133,15 @@ function checkKeepable({ origin, faults }: Plan, drivers: readonly Driver[]): vo
 function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
   const file = join(dir, RUN_FILE);
   if (!existsSync(file)) {
-    if (resume) throw new LockstepError('usage', `--resume: ${dir} holds no run; leave it out`);
-    replaceFile(file, jsonFile(run), true);
+    if (holdsJournals(dir)) {
+      throw new LockstepError(
+        'usage',
+        `--dir: ${dir} holds journals, but no ${RUN_FILE}; ${ADVICE}`,
+      );
+    }
+    if (resume) throw noRunIn(dir);
+    createAcknowledgedFile(dir);
+    replaceFile(file, jsonFile({ ...run, acknowledged: true }), true);
     return;
   }
   const before = keptRun(file);
@@ -121,13 +149,29 @@ function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
     const text = 'holds the journals of an earlier run; add --resume, or name another folder';
     throw new LockstepError('usage', `--dir: ${dir} ${text}`);
   }
-  if (isSame(before, run)) return;
-  throw new LockstepError('usage', `--resume: ${dir} is of another run: ${before.command}`);
+  if (!isSame(before, run)) {
+    throw new LockstepError('usage', `--resume: ${dir} is of another run: ${before.command}`);
+  }
+  const bounds = join(dir, ACKNOWLEDGED_FILE);
+  if (before.acknowledged === true && !existsSync(bounds)) {
+    throw new LockstepError('usage', `${bounds}: is missing; ${ADVICE}`);
+  }
+}
+
+function holdsJournals(dir: string): boolean {
+  return readdirSync(dir).some((name) => MEMBER_NAME.test(name) || name === ROSTER_FILE);
+}
+
+function noRunIn(dir: string): LockstepError {
+  return new LockstepError(
+    'usage',
+    `--resume: ${dir} holds no run; check the name, or leave --resume out`,
+  );
 }
 
 function keptRun(file: string): KeptRun {
   const kept = attempt(() => JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptRun> | null);
-  const { format = 0, replicas, seed, origin, command } = kept ?? {};
+  const { format = 0, replicas, seed, origin, command, acknowledged } = kept ?? {};
   if (format > FORMAT) {
     const text = `a later lockstep wrote it (format ${format}; this one reads ${FORMAT})`;
     throw new LockstepError('usage', `${file}: ${text}`);
@@ -135,7 +179,7 @@ function keptRun(file: string): KeptRun {
   if (replicas === undefined || seed === undefined || !origin || command === undefined) {
     throw new LockstepError('usage', `${file}: does not describe a run of lockstep`);
   }
-  return { format, replicas, seed, origin, command };
+  return { format, replicas, seed, origin, command, acknowledged };
 }
 
 function runOf({ replicas, seed, origin }: Plan): Omit<KeptRun, 'command'> {

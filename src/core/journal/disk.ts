@@ -11,7 +11,7 @@
 export type SyncEnded = (error: Error | null) => void;
 
 export interface JournalDisk {
-  /** How messages name a file of the folder. */
+  /** How messages name a file of the folder. The empty name is the folder itself. */
   pathOf(name: string): string;
   /** The names in the folder, in any order. */
   list(): string[];

@@ -2,15 +2,15 @@
  * A journal on disk. At the end of a turn, one writev writes everything that the turn handed over.
  * At most one sync runs at a time; the next one covers everything written since.
  */
-import type { Hasher } from '../../base/hasher.js';
+import { digestText, type Hasher } from '../../base/hasher.js';
 import { SEGMENT_BYTES_MAX } from '../../base/limits.js';
 import type { Member } from '../../base/member.js';
 import type { CutWrite, Persist, RaftJournal } from '../raft/types.js';
 import type { JournalDisk } from './disk.js';
 import { encodeWrite, WRITE_HEAD_BYTES } from './format.js';
-import { recoverWrites } from './recovery.js';
+import { checkExpected, recoverWrites } from './recovery.js';
 import { readSegments, Segment, trimSegments } from './segment.js';
-import type { Completed, Journal, SyncMode } from './types.js';
+import type { Completed, ExpectedJournal, Journal, JournalPosition, SyncMode } from './types.js';
 
 /** Half of a write's head: too short to be read as a write. */
 const TORN_BYTES = WRITE_HEAD_BYTES / 2;
@@ -26,6 +26,8 @@ export interface FileJournalOptions {
   readonly sync: SyncMode | null;
   readonly hasher: Hasher;
   readonly completed: Completed;
+  /** Recovery refuses any other journal, before it changes a file. */
+  readonly expected?: ExpectedJournal | undefined;
   /** Default: 64 MiB. */
   readonly segmentBytesMax?: number;
 }
@@ -54,6 +56,7 @@ export class FileJournal implements Journal {
   /** Cuts that are not written yet, and the segment from which on each may be. */
   readonly #delayed: { readonly cut: CutWrite; readonly segment: number }[] = [];
   readonly #incomplete: Written[] = [];
+  #firstSalt: bigint | null = null;
   #number = 0;
   #synced: Synced = { number: 0, segment: 0, end: 0 };
   #term = 0;
@@ -70,12 +73,21 @@ export class FileJournal implements Journal {
     this.#segmentBytesMax = options.segmentBytesMax ?? SEGMENT_BYTES_MAX;
   }
 
+  /** Null: nothing was written yet, or the journal has failed or is closed. */
+  get position(): JournalPosition | null {
+    if (this.#firstSalt === null || this.#state !== 'open') return null;
+    return { id: digestText(this.#firstSalt), written: this.#number, synced: this.#synced.number };
+  }
+
   recover(): RaftJournal | null {
-    const { disk, hasher, sync } = this.#options;
+    const { disk, hasher, sync, expected } = this.#options;
     const segments = readSegments(disk);
-    const { journal, lastWrite, lastSegment, ends } = recoverWrites(segments, hasher);
+    const recovered = recoverWrites(segments, hasher);
+    if (expected !== undefined) checkExpected(recovered, expected, disk.pathOf(''));
+    const { journal, firstSalt, lastWrite, lastSegment, ends } = recovered;
     trimSegments(disk, segments, ends);
     this.#nextSegment = lastSegment + 1;
+    this.#firstSalt = firstSalt;
     this.#number = lastWrite;
     this.#synced = { number: lastWrite, segment: 0, end: 0 };
     this.#term = journal?.term ?? 0;
@@ -164,6 +176,7 @@ export class FileJournal implements Journal {
       written.push({ ticket, number, waits });
     }
     segment.append(parts);
+    this.#firstSalt ??= segment.salt;
     this.#hasWritten = true;
     for (const each of written) this.#incomplete.push(each);
   }

@@ -8,7 +8,7 @@
  *   have voted or acknowledged because of it, so the journal is refused.
  */
 import { LockstepError } from '../../base/errors.js';
-import type { Hasher } from '../../base/hasher.js';
+import { digestText, type Hasher } from '../../base/hasher.js';
 import type { Member } from '../../base/member.js';
 import type { Batch, CutWrite, Entry, RaftJournal, Stretch } from '../raft/types.js';
 import {
@@ -18,6 +18,7 @@ import {
   SEGMENT_HEAD_BYTES,
   type JournalWrite,
 } from './format.js';
+import type { ExpectedJournal } from './types.js';
 
 /** A segment's file. */
 export interface SegmentBytes {
@@ -28,6 +29,8 @@ export interface SegmentBytes {
 export interface Recovered {
   /** Null: nothing was ever written. */
   readonly journal: RaftJournal | null;
+  /** The salt of the segment with the first write; null: there is no write. */
+  readonly firstSalt: bigint | null;
   /** Number of the last write. */
   readonly lastWrite: number;
   /** Number of the last segment that holds a write; 0: no segment does. */
@@ -45,6 +48,7 @@ export interface Recovered {
 export function recoverWrites(segments: readonly SegmentBytes[], hasher: Hasher): Recovered {
   const log = new WrittenLog();
   let lastSegment = 0;
+  let firstSalt: bigint | null = null;
   let stopped = { file: '', at: 0 };
   const ends = segments.map(({ file, bytes }) => {
     const head = readSegmentHead(bytes, file, hasher);
@@ -54,10 +58,25 @@ export function recoverWrites(segments: readonly SegmentBytes[], hasher: Hasher)
     const isRead = end > SEGMENT_HEAD_BYTES;
     if (isRead || stopped.at === 0) stopped = { file, at: end };
     if (syncedLater(bytes, end, salt, hasher) > log.lastWrite) throw damaged(stopped);
-    if (isRead) lastSegment = number;
-    return isRead ? end : 0;
+    if (!isRead) return 0;
+    firstSalt ??= salt;
+    lastSegment = number;
+    return end;
   });
-  return { journal: log.journal(), lastWrite: log.lastWrite, lastSegment, ends };
+  return { journal: log.journal(), firstSalt, lastWrite: log.lastWrite, lastSegment, ends };
+}
+
+/** Errors: usage, if this is another journal than the expected one, or it has lost its end. */
+export function checkExpected(
+  { firstSalt, lastWrite }: Recovered,
+  { id, writes }: ExpectedJournal,
+  folder: string,
+): void {
+  if (firstSalt !== null && digestText(firstSalt) !== id) {
+    throw new LockstepError('usage', `${folder}: is the journal of another run or replica`);
+  }
+  if (lastWrite >= writes) return;
+  throw new LockstepError('usage', `${folder}: only ${lastWrite} of its ${writes} writes are left`);
 }
 
 /** The whole writes of a segment that follow write number `after`, up to the first hole. */
@@ -139,6 +158,5 @@ function syncedLater(bytes: Uint8Array, from: number, salt: bigint, hasher: Hash
 
 function damaged({ file, at }: { readonly file: string; readonly at: number }): LockstepError {
   const what = `what followed byte ${at} is damaged or missing, and later writes are there`;
-  const text = `${file}: ${what}; restore the file, or begin again in an empty folder`;
-  return new LockstepError('usage', text);
+  return new LockstepError('usage', `${file}: ${what}`);
 }

@@ -20,15 +20,15 @@ export class Segment {
   constructor(disk: JournalDisk, number: number, hasher: Hasher) {
     this.number = number;
     this.salt = disk.salt();
-    this.file = disk.pathOf(nameOf(number));
+    this.file = disk.pathOf(segmentName(number));
     this.#disk = disk;
-    this.#open = disk.create(nameOf(number));
+    this.#open = disk.create(segmentName(number));
     try {
       this.append([encodeSegmentHead({ number, salt: this.salt }, hasher)]);
     } catch (error) {
       // Half a head would read as damage.
       this.#open.close();
-      disk.remove(nameOf(number));
+      disk.remove(segmentName(number));
       throw error;
     }
   }
@@ -62,7 +62,7 @@ export class Segment {
 
   remove(): void {
     this.cut(0);
-    this.#disk.remove(nameOf(this.number));
+    this.#disk.remove(segmentName(this.number));
   }
 
   close(): void {
@@ -75,7 +75,7 @@ export interface StoredSegment extends SegmentBytes {
 }
 
 /** The names of the segments, in the order of their numbers. */
-export function segmentNames(disk: JournalDisk): string[] {
+function listSegments(disk: JournalDisk): string[] {
   return disk
     .list()
     .filter((name) => NAME.test(name))
@@ -83,7 +83,7 @@ export function segmentNames(disk: JournalDisk): string[] {
 }
 
 export function readSegments(disk: JournalDisk): StoredSegment[] {
-  return segmentNames(disk).map((name) => ({
+  return listSegments(disk).map((name) => ({
     name,
     file: disk.pathOf(name),
     bytes: disk.read(name),
@@ -117,6 +117,6 @@ function setAside(disk: JournalDisk, name: string): void {
   disk.rename(name, `${name}.torn-${nth}`);
 }
 
-function nameOf(number: number): string {
+export function segmentName(number: number): string {
   return `${String(number).padStart(8, '0')}.log`;
 }

@@ -24,6 +24,23 @@ export const SYNC_MODES: readonly SyncMode[] = ['always', '50ms', 'never'];
 /** Reports that this write and all before it completed, or that it failed. */
 export type Completed = (ticket: number, error: ErrorData | null) => void;
 
+/** Which journal this is, and how far it reaches. Writes are numbered from 1. */
+export interface JournalPosition {
+  /** The random salt of the first segment, in hexadecimal. */
+  readonly id: string;
+  /** The last write that outlives a killed process. */
+  readonly written: number;
+  /** The last write that outlives a power loss. */
+  readonly synced: number;
+}
+
+/** What a record outside a journal knows of it. */
+export interface ExpectedJournal {
+  readonly id: string;
+  /** It holds at least this many writes. */
+  readonly writes: number;
+}
+
 export interface Journal {
   /**
    * Returns the durable state that earlier runs of the member left; null: none. Called once, before

@@ -29,6 +29,7 @@ export interface Part {
 
 /**
  * The commands that take a store from `after` to `last`. An empty store also gets the identity.
+ * Messages that lie side by side are not copied, so both stores can share their memory.
  *
  * @param allocate  returns zeroed bytes
  */
@@ -40,11 +41,14 @@ export function commandsBetween(
   const parts: (RecordSlice | SeqRange)[] = [];
   let next = after + 1;
   for (const gap of skipped.ranges(next, last)) {
-    parts.push(...records.slices(next, gap.first - 1), gap);
+    for (const slice of records.slices(next, gap.first - 1)) parts.push(slice);
+    parts.push(gap);
     next = gap.last + 1;
   }
-  parts.push(...records.slices(next, last));
+  for (const slice of records.slices(next, last)) parts.push(slice);
   const named = after === 0 && isNamed ? identity : null;
+  const [only] = parts;
+  if (named === null && parts.length === 1 && 'bytes' in only!) return only;
   const name = new TextEncoder().encode(named?.name);
   const sizes = parts.map((part) => ('bytes' in part ? part.bytes.length : RANGE_BYTES));
   const bytes = allocate(sizes.reduce((sum, size) => sum + size, named ? identitySize(name) : 0));

@@ -5,7 +5,7 @@
  */
 
 import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worker_threads';
-import { invariant, toErrorData } from '../../base/errors.js';
+import { invariant, LockstepError, toErrorData } from '../../base/errors.js';
 import { REPLICAS_MAX } from '../../base/limits.js';
 import { foundersOf, type Member, type Slot } from '../../base/member.js';
 import { workerFile } from '../../io/workers.js';
@@ -17,6 +17,8 @@ import { Pauses } from '../../io/pauses.js';
 import { foundingState, Roster, type RosterState } from '../../run/faults/roster.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
 import type { CopyReader, LedgerReader } from '../../run/types.js';
+import { cannotWrite } from '../../io/output-file.js';
+import { ACKNOWLEDGED_FILE, AcknowledgedFile } from './acknowledged-file.js';
 import { monotonicMs } from './clock.js';
 import { SharedConditions } from './conditions.js';
 import { Conducting } from './election-orders.js';
@@ -24,11 +26,13 @@ import { CALL_DEADLINE_MS, ControlledWorker } from './control.js';
 import { Injector } from './injector.js';
 import { Journals } from './journals.js';
 import { Lives } from './supervisor.js';
+import { damageError, prepareFolder, type Damage } from './kept-folder.js';
+import { checkMemory } from './memory-guard.js';
 import { meshOf, type PeerPort } from './mesh.js';
 import { posted } from './posted-plan.js';
 import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
 import { EventLoopLag } from './event-loop-lag.js';
-import { prepareFolder, readRoster, writeRoster } from './roster-file.js';
+import { readRoster, writeRoster } from './roster-file.js';
 import { Starter } from './starter.js';
 import {
   haltReplica,
@@ -57,6 +61,9 @@ export class ThreadCluster implements RunningCluster {
   readonly #injector: Injector;
   readonly #originReports = new MessageChannel();
   readonly #journals: Journals | null;
+  /** Undefined: no journal outlives the run. */
+  readonly #acknowledged: AcknowledgedFile | undefined;
+  readonly #stateAtStart: RosterState;
   readonly #resumes: boolean;
   readonly #starter: Starter;
   readonly #lives: Lives;
@@ -67,6 +74,7 @@ export class ThreadCluster implements RunningCluster {
     this.#onEvent({ kind: 'late', who: 'main', ...late });
   });
   #facts: OriginFacts | null = null;
+  #diskFailure: LockstepError | null = null;
   #closing = false;
 
   private constructor(
@@ -76,10 +84,21 @@ export class ThreadCluster implements RunningCluster {
   ) {
     this.#resumes = kept?.resume ?? false;
     const saved = kept?.resume === true ? readRoster(kept.dir) : null;
-    const state = saved ?? foundingState(plan.replicas);
+    checkMemory(plan, kept !== undefined);
+    let state = saved ?? foundingState(plan.replicas);
+    if (kept !== undefined) {
+      this.#acknowledged = new AcknowledgedFile(kept, (error) =>
+        this.#diskFailed(toErrorData(error).message),
+      );
+      try {
+        state = prepareFolder(kept, state, this.#acknowledged);
+      } catch (error) {
+        throw cannotWrite('--dir', kept.dir, error);
+      }
+    }
+    this.#stateAtStart = state;
     const grows = plan.slots !== undefined || saved !== null;
-    const journals = Journals.of(plan, { takesMore, journals: kept });
-    if (kept !== undefined) prepareFolder(kept.dir, state);
+    const journals = Journals.of(plan, { takesMore, journals: kept }, this.#acknowledged);
     const words = new SharedArrayBuffer(
       FaultBudget.wordsFor(plan.faults.length) * Int32Array.BYTES_PER_ELEMENT,
     );
@@ -126,6 +145,7 @@ export class ThreadCluster implements RunningCluster {
       threads,
       starter: this.#starter,
       conducting: this.#conducting,
+      onDiskFailure: (cause) => this.#diskFailed(cause),
       onEvent: (event) => {
         onEvent(event);
         this.#pauses.wake();
@@ -189,8 +209,10 @@ export class ThreadCluster implements RunningCluster {
     await this.#lives.reported();
   }
 
-  pause(ms: number): Promise<void> {
-    return this.#pauses.pause(ms);
+  /** Errors: writeFailed, if the real disk has failed. That ends the run. */
+  async pause(ms: number): Promise<void> {
+    await this.#pauses.pause(ms);
+    if (this.#diskFailure !== null) throw this.#diskFailure;
   }
 
   get hasUnreportedExit(): boolean {
@@ -239,6 +261,7 @@ export class ThreadCluster implements RunningCluster {
     this.#starter[Symbol.dispose]();
     this.#originReports.port1.close();
     this.#journals?.[Symbol.dispose]();
+    await this.#acknowledged?.[Symbol.asyncDispose]();
   }
 
   // Starting.
@@ -258,13 +281,15 @@ export class ThreadCluster implements RunningCluster {
     const origin = this.#startOrigin(originPorts.map(({ port1 }) => port1));
     // A live origin may prove unusable. Find out before starting any replica.
     if (this.#plan.origin.kind === 'nats') await origin;
-    await Promise.all([
+    const [, ...damages] = await Promise.all([
       origin,
       ...this.#replicas.map((replica, at) =>
         this.#startReplica(replica, pairs[at]!, originPorts[at]!.port2),
       ),
     ]);
-
+    const found = damages.filter((damage) => damage !== null);
+    if (found.length > 0) throw damageError(found, this.#stateAtStart);
+    this.#acknowledged?.startSaving();
     this.#pulse.start();
     this.#conducting.start();
   }
@@ -275,6 +300,7 @@ export class ThreadCluster implements RunningCluster {
       if (report.kind === 'fault') this.#injector.originReported(report);
       else if (report.kind === 'late') this.#onEvent({ who: 'origin', ...report });
       else this.#onEvent(report);
+      if (report.kind === 'note' && report.held !== undefined) this.#judgeResume(report.held.last);
       this.#pauses.wake();
     });
     const { origin: plan, seed, timeScale, faults } = this.#plan;
@@ -293,14 +319,27 @@ export class ThreadCluster implements RunningCluster {
     replica: ReplicaHandle,
     peers: readonly PeerPort[],
     origin: MessagePort,
-  ): Promise<void> {
-    const { threadId, file } = await this.#starter.start(replica, peers, origin);
-    this.workers.push({ slot: replica.slot, threadId, file });
+  ): Promise<Damage | null> {
+    try {
+      const { threadId, file } = await this.#starter.start(replica, peers, origin);
+      this.workers.push({ slot: replica.slot, threadId, file });
+      return null;
+    } catch (error) {
+      const { code, message } = toErrorData(error);
+      if (code === 'usage') return { member: replica.member, text: message };
+      if (code !== 'writeFailed') throw error;
+      throw new LockstepError('usage', this.#journals!.describeFailure(message));
+    }
   }
 
   // Watching.
 
   #reported(replica: ReplicaHandle, report: ReplicaReport): void {
+    if (report.kind === 'diskFailed') return this.#diskFailed(report.cause);
+    if (report.kind === 'journal') {
+      this.#acknowledged?.recordJournal(replica.member, report.position);
+      return;
+    }
     if (report.kind === 'fault') {
       this.#injector.replicaReported(replica, report);
       this.#pauses.wake();
@@ -319,6 +358,7 @@ export class ThreadCluster implements RunningCluster {
     }
     for (const mark of report.marks) {
       replica.last = Math.max(replica.last, mark.last);
+      if (report.serving) this.#acknowledged?.recordApplied(mark.last);
       this.#onEvent({ kind: 'progress', slot, ...mark });
     }
     const atMs = monotonicMs();
@@ -334,8 +374,35 @@ export class ThreadCluster implements RunningCluster {
     } catch (error) {
       this.#lives.end();
       this.#conducting.stop();
-      this.#harness(`the members could not be saved: ${toErrorData(error).message}`);
+      this.#diskFailed(toErrorData(error).message);
     }
+  }
+
+  /** The mirror would fetch again what the replicas lost, and the comparison would not see it. */
+  #judgeResume(last: number): void {
+    const acknowledged = this.#acknowledged!;
+    const { outcome } = acknowledged.judgeResume(last);
+    const atMs = this.now();
+    if (outcome === 'undecided') {
+      const text = `the earlier run left no ${ACKNOWLEDGED_FILE}, so it is unknown whether it had come further`;
+      this.#onEvent({ kind: 'note', atMs, text });
+    } else if (outcome === 'failed') {
+      const text = `the replicas had acknowledged sequence ${acknowledged.requiredSequence}, and resumed after ${last}`;
+      this.#onEvent({
+        kind: 'violation',
+        property: 'durability',
+        slot: null,
+        seq: last + 1,
+        text,
+        atMs,
+      });
+    }
+  }
+
+  #diskFailed(cause: string): void {
+    this.#acknowledged?.recordDiskFailure();
+    this.#diskFailure ??= new LockstepError('writeFailed', this.#journals!.describeFailure(cause));
+    this.#pauses.wake();
   }
 
   #harness(reason: string): void {

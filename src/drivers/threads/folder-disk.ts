@@ -30,9 +30,7 @@ export class FolderDisk implements JournalDisk {
   readonly #folder: string;
   readonly #routes = new RouteChooser();
 
-  /** Creates the folder if it does not exist. */
   constructor(folder: string) {
-    mkdirSync(folder, { recursive: true });
     this.#folder = folder;
   }
 
@@ -40,7 +38,9 @@ export class FolderDisk implements JournalDisk {
     return join(this.#folder, name);
   }
 
+  /** Creates the folder if it does not exist. */
   list(): string[] {
+    mkdirSync(this.#folder, { recursive: true });
     return readdirSync(this.#folder);
   }
 

@@ -2,11 +2,11 @@
  * A member's journal, in memory or on disk, and the effects of faults on it: writes are refused or
  * wait for space, a sync fails, the thread dies in the middle of a write, or completions are late.
  */
-import type { ErrorData } from '../../base/errors.js';
+import { LockstepError, type ErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { FileJournal } from '../../core/journal/file-journal.js';
 import { MemoryJournal } from '../../core/journal/memory-journal.js';
-import type { Completed, Journal } from '../../core/journal/types.js';
+import type { Completed, Journal, JournalPosition } from '../../core/journal/types.js';
 import type { Persist, RaftJournal } from '../../core/raft/types.js';
 import { monotonicMs } from './clock.js';
 import { FolderDisk } from './folder-disk.js';
@@ -24,6 +24,8 @@ export interface MemberJournalOptions {
   /** Called when a fault delays a write. */
   readonly delayed: () => void;
   readonly completed: Completed;
+  /** The real disk failed. No write completes after that, and the run has to end. */
+  readonly diskFailed: (error: ErrorData) => void;
   /** Called when a write completes between turns. */
   readonly wake: () => void;
   /** Ends the thread in the middle of a write, as a fault demands. */
@@ -58,16 +60,29 @@ export class MemberJournal implements Omit<Journal, 'tear'> {
         : new FileJournal({
             disk: new FolderDisk(place.folder),
             sync: place.sync,
+            expected: place.expected,
             hasher,
             completed: (ticket, error) => {
-              completed(ticket, error);
+              if (error !== null) return options.diskFailed(error);
+              completed(ticket, null);
               wake();
             },
           });
   }
 
+  /** Null: the journal is in memory, empty or out of use. */
+  get position(): JournalPosition | null {
+    return this.#journal instanceof FileJournal ? this.#journal.position : null;
+  }
+
+  /** Errors: usage, if the journal is damaged; writeFailed, if the disk fails. */
   recover(): RaftJournal | null {
-    return this.#journal.recover();
+    try {
+      return this.#journal.recover();
+    } catch (error) {
+      const isOfDisk = error instanceof Error && 'syscall' in error;
+      throw isOfDisk ? new LockstepError('writeFailed', error.message) : error;
+    }
   }
 
   write(write: Persist): void {

@@ -6,6 +6,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Reply } from '../../base/errors.js';
 import type { Member, Slot } from '../../base/member.js';
 import type { MemberView } from '../../core/election/conductor.js';
+import type { JournalPosition } from '../../core/journal/types.js';
 import type { ChangeOrder } from '../../core/raft/types.js';
 import type { ReplicaLimits } from '../../core/replica/replica.js';
 import type { ReplicaEvent, ReplicaStatus } from '../../core/replica/types.js';
@@ -141,6 +142,9 @@ export interface ProgressMark {
 }
 
 export type ReplicaReport =
+  | { readonly kind: 'journal'; readonly position: JournalPosition }
+  /** The real disk failed, and no fault did it. */
+  | { readonly kind: 'diskFailed'; readonly cause: string }
   | {
       readonly kind: 'turn';
       readonly view: MemberView | null;

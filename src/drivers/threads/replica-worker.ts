@@ -154,6 +154,7 @@ class RunningReplica {
       completed: (ticket, error) => {
         this.host.completed(ticket, error);
       },
+      diskFailed: ({ message }) => this.#reporter.diskFailed(message),
       wake: () => {
         this.#turnSoon();
       },
@@ -212,6 +213,7 @@ class RunningReplica {
       link.close();
     }
     this.faults.close();
+    this.#reportJournal();
     this.#journal.close();
     this.#reporter.close();
     return null;
@@ -264,8 +266,15 @@ class RunningReplica {
   #turnAtTick(): NodeJS.Timeout {
     return setTimeout(() => {
       this.#turn();
+      this.#reportJournal();
       this.#ticker = this.#turnAtTick();
     }, this.#clock.msUntil(this.host.tickDueAt));
+  }
+
+  /** Only journals that outlive the run have their position recorded. */
+  #reportJournal(): void {
+    if ((this.#start.journal?.sync ?? null) !== null)
+      this.#reporter.journal(this.#journal.position);
   }
 
   #linkOf(port: MessagePort): Link {

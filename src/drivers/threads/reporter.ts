@@ -6,6 +6,7 @@
 import type { MessagePort } from 'node:worker_threads';
 
 import { viewOf } from '../../core/election/conductor.js';
+import type { JournalPosition } from '../../core/journal/types.js';
 import type { ReplicaHost } from '../../core/replica/host.js';
 import type { Replica } from '../../core/replica/replica.js';
 import type { ReplicaEvent } from '../../core/replica/types.js';
@@ -31,6 +32,7 @@ export class Reporter {
   /** The batch being timed, proposed but not applied yet. One batch is timed at a time. */
   #timed: { readonly atMs: number; readonly last: number } | null = null;
   #watchUntil = 0;
+  #journal: JournalPosition | null = null;
 
   constructor(port: MessagePort) {
     this.#port = port;
@@ -54,6 +56,19 @@ export class Reporter {
       default:
     }
     this.#events.push({ atMs: monotonicMs(), event });
+  }
+
+  /** Reports the position of the journal if it has changed. */
+  journal(position: JournalPosition | null): void {
+    if (position === null) return;
+    const before = this.#journal;
+    if (position.written === before?.written && position.synced === before.synced) return;
+    this.#journal = position;
+    this.#post({ kind: 'journal', position });
+  }
+
+  diskFailed(cause: string): void {
+    this.#post({ kind: 'diskFailed', cause });
   }
 
   installed(at: number, touched: TouchedLinks | null = null): void {

@@ -34,6 +34,7 @@ export interface LivesOptions {
   readonly roster: Roster;
   readonly conducting: Conducting;
   readonly journals: Journals | null;
+  readonly onDiskFailure: (cause: string) => void;
   readonly onEvent: (event: ClusterEvent) => void;
 }
 
@@ -173,7 +174,9 @@ export class Lives {
     this.#last = this.#last
       .then(() => (this.#isOver ? undefined : work()))
       .catch((error: unknown) => {
-        const reason = `${failure}: ${toErrorData(error).message}`;
+        const { code, message } = toErrorData(error);
+        if (code === 'writeFailed') return this.#options.onDiskFailure(message);
+        const reason = `${failure}: ${message}`;
         if (!this.#isOver) this.#options.onEvent({ kind: 'harness', atMs: monotonicMs(), reason });
       });
   }

@@ -38,12 +38,10 @@ type Raw = Scenario['origin'];
 const KINDS = ['synthetic', 'natsGaps', 'nats', 'module'] as const satisfies readonly (keyof Raw)[];
 /** Half of the limit of a record, so that subject, headers and layout always fit as well. */
 export const SIZE_MAX = RECORD_BYTES_MAX / 2;
+/** The memory of the machine, or of the container that this process runs in. */
+export const MACHINE_BYTES = Math.min(totalmem(), process.constrainedMemory() || Infinity);
 /** An origin is held in memory, so it may take no more than this, nor more than the machine has. */
-const ORIGIN_BYTES_MAX = Math.min(
-  16 * 1024 ** 3,
-  totalmem(),
-  process.constrainedMemory() || Infinity,
-);
+const ORIGIN_BYTES_MAX = Math.min(16 * 1024 ** 3, MACHINE_BYTES);
 const AROUND_BYTES = 96;
 
 /** Errors: usage, naming the path or the file, what was found and what was expected. */
@@ -153,8 +151,14 @@ function sizeOf(where: string, raw: number | string | undefined, gaps = 0): numb
   throw usageError(`${where}.size`, raw, `at most ${formatSize(SIZE_MAX)}`);
 }
 
+/** The memory that one copy of the stream takes, generously. */
+export function originBytes(plan: MadeOriginPlan): number {
+  if (plan.kind !== 'own') return plan.messages * (plan.size + AROUND_BYTES);
+  return plan.held.reduce((sum, { payload }) => sum + payload.length + AROUND_BYTES, 0);
+}
+
 function bounded(where: string, plan: MadeOriginPlan): MadeOriginPlan {
-  if (plan.messages * (plan.size + AROUND_BYTES) <= ORIGIN_BYTES_MAX) return plan;
+  if (originBytes(plan) <= ORIGIN_BYTES_MAX) return plan;
   const found = `${plan.messages} messages of ${formatSize(plan.size)}`;
   const limit = `${Math.floor(ORIGIN_BYTES_MAX / 1024 ** 2)}MiB`;
   throw usageError(where, found, `within the ${limit} of memory that an origin may take here`);

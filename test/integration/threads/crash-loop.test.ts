@@ -12,7 +12,7 @@ import type { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { createPrng, type Prng } from '../../../src/base/prng.js';
 import { SYNC_MODES, type SyncMode } from '../../../src/core/journal/types.js';
-import { folder, loseUnsynced } from '../../support/core/journals.js';
+import { folder, loseUnsynced, pretendReboot } from '../../support/core/journals.js';
 import { runsIn } from '../../support/runs.js';
 import type { Witnessed } from '../../support/threads/crash-witness.js';
 
@@ -98,7 +98,8 @@ function syncedByMajority({ events }: Life): number {
   return [...lasts.values()].sort((one, other) => other - one)[1] ?? 0;
 }
 
-function losePower({ events }: Life, prng: Prng): void {
+function losePower({ events }: Life, dir: string, prng: Prng): void {
+  pretendReboot(dir);
   const ends = new Map<string, number>();
   for (const event of events) {
     if (event.kind === 'created') ends.set(event.file, 0);
@@ -111,14 +112,15 @@ function losePower({ events }: Life, prng: Prng): void {
 async function playSeries(
   sync: SyncMode,
   prng: Prng,
-  afterKill: (life: Life) => number,
+  afterKill: (life: Life, dir: string) => number,
 ): Promise<void> {
   const scenario = join(folder(), 'patient.yaml');
   writeFileSync(scenario, PATIENT);
   let kills = 0;
   // On a busy machine a run may end before its kill. The series then goes on in a new folder.
   while (kills < KILLS) {
-    const flags = [scenario, '--dir', folder(), '--sync', sync];
+    const dir = folder();
+    const flags = [scenario, '--dir', dir, '--sync', sync];
     let promised = 0;
     for (let resume: string[] = []; ; resume = ['--resume']) {
       const life = await live([...flags, ...resume], kills < KILLS ? drawMoment(prng) : null);
@@ -130,7 +132,7 @@ async function playSeries(
         break;
       }
       kills++;
-      promised = Math.max(promised, afterKill(life));
+      promised = Math.max(promised, afterKill(life, dir));
     }
   }
 }
@@ -142,8 +144,8 @@ describe.each(SERIES)('crash loop $seed, sync: $sync', ({ seed, sync }) => {
 
   it('a power loss takes nothing that the mode promises to keep', async () => {
     const prng = createPrng(seed).fork('power');
-    await playSeries(sync, prng, (life) => {
-      losePower(life, prng);
+    await playSeries(sync, prng, (life, dir) => {
+      losePower(life, dir, prng);
       return sync === 'always' ? acknowledged(life) : syncedByMajority(life);
     });
   });

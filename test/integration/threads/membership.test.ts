@@ -66,7 +66,7 @@ describe('threads: membership', () => {
       expect(endOf(await playIn(dir, []))).toBe(`held: ${whole}`);
       const saved: unknown = JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8'));
       expect(saved).toMatchObject({ membership: { voters: members, learners: [] } });
-      expect(readdirSync(dir).sort()).toEqual(['members.json', ...members.toSorted()]);
+      expect(readdirSync(dir)).toEqual(expect.arrayContaining(members));
     },
   );
 

@@ -38,3 +38,14 @@ export function loseUnsynced(file: string, synced: number, prng: Prng): void {
   if (prng.chance('hole', 1, 3)) bytes.fill(0, synced, draw('to'));
   writeFileSync(file, bytes);
 }
+
+/** Makes the folder of a run look as if the machine had been started again since. */
+export function pretendReboot(dir: string): void {
+  changeAcknowledged(dir, { boot: 'an earlier boot' });
+}
+
+export function changeAcknowledged(dir: string, change: object): void {
+  const file = join(dir, 'acknowledged.json');
+  const before = JSON.parse(readFileSync(file, 'utf8')) as object;
+  writeFileSync(file, JSON.stringify({ ...before, ...change }));
+}

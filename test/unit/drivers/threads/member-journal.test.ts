@@ -29,6 +29,7 @@ describe('threads: the journal of a member', () => {
       completed: (ticket, error) => {
         ended.push(`${ticket} ${error?.code ?? 'durable'}`);
       },
+      diskFailed: () => undefined,
       wake: () => undefined,
       exit: () => {
         throw new Error('ended');
