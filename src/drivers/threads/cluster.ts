@@ -12,7 +12,7 @@ import { workerFile } from '../../io/workers.js';
 import { furthestSeen } from '../../run/faults/state-triggers.js';
 import { FaultBudget } from '../../run/faults/budget.js';
 import { revealed } from '../../nats/connect/options.js';
-import type { ClusterEvent, RunningCluster, StartOptions } from '../../run/driver.js';
+import type { ClusterEvent, KeptJournals, RunningCluster, StartOptions } from '../../run/driver.js';
 import { Pauses } from '../../io/pauses.js';
 import { foundingState, Roster, type RosterState } from '../../run/faults/roster.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
@@ -64,7 +64,7 @@ export class ThreadCluster implements RunningCluster {
   /** Undefined: no journal outlives the run. */
   readonly #acknowledged: AcknowledgedFile | undefined;
   readonly #stateAtStart: RosterState;
-  readonly #resumes: boolean;
+  readonly #kept: KeptJournals | undefined;
   readonly #starter: Starter;
   readonly #lives: Lives;
 
@@ -82,7 +82,7 @@ export class ThreadCluster implements RunningCluster {
     onEvent: (event: ClusterEvent) => void,
     { takesMore = false, journals: kept }: StartOptions,
   ) {
-    this.#resumes = kept?.resume ?? false;
+    this.#kept = kept;
     const saved = kept?.resume === true ? readRoster(kept.dir) : null;
     checkMemory(plan, kept !== undefined);
     let state = saved ?? foundingState(plan.replicas);
@@ -289,6 +289,8 @@ export class ThreadCluster implements RunningCluster {
     ]);
     const found = damages.filter((damage) => damage !== null);
     if (found.length > 0) throw damageError(found, this.#stateAtStart);
+    if (this.#kept?.replace !== undefined)
+      this.#save(this.#kept.dir, { ...this.#stateAtStart, membership: this.#roster.membership });
     this.#acknowledged?.startSaving();
     this.#pulse.start();
     this.#conducting.start();
@@ -307,7 +309,15 @@ export class ThreadCluster implements RunningCluster {
     const conditions = this.#conditions.memory;
     const links = ports.map((port, at) => ({ member: this.#members[at]!, port }));
     const secrets = plan.kind === 'nats' ? revealed(plan.connection) : {};
-    const run = { seed, timeScale, faults, conditions, secrets, links, resumes: this.#resumes };
+    const run = {
+      seed,
+      timeScale,
+      faults,
+      conditions,
+      secrets,
+      links,
+      resumes: this.#kept?.resume ?? false,
+    };
     this.#facts = await this.#originWorker.call(
       'start',
       [{ ...run, plan: posted(plan), reports: port2 }],

@@ -61,12 +61,8 @@ export class HostFaults {
 
   /** Ends a turn: delays a slow host, and ends the thread after a failed write. */
   turnEnded(): void {
-    const { conditions, host, journal } = this.#options;
-    const { failed } = host().replica;
-    if (failed !== null && !journal().isStruck) {
-      throw new LockstepError(failed.code, failed.message);
-    }
-    if (failed !== null) this.exit();
+    const { conditions, host } = this.#options;
+    if (host().replica.failed !== null) this.exit();
     conditions.slowDown(this.#position);
   }
 

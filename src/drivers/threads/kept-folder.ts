@@ -42,7 +42,8 @@ export function prepareFolder(
     return [{ member, text: `${folder}: the beginning of this journal is missing` }];
   });
   if (damages.length > 0) throw damageError(damages, state);
-  if (state !== saved) writeRoster(dir, state);
+  // Only the new names are saved here. Old members are given up once the others proved whole.
+  if (state !== saved) writeRoster(dir, { ...saved, named: state.named });
   for (const member of state.seated) mkdirSync(join(dir, member), { recursive: true });
   syncNames(dir);
   return state;

@@ -35,7 +35,6 @@ export interface MemberJournalOptions {
 export class MemberJournal implements Omit<Journal, 'tear'> {
   /** How many of the next writes are refused. */
   #refusals = 0;
-  #hasRefused = false;
   #failsSync = false;
   #tears = false;
   /** Faults that fill the disk, and the writes that wait for space. */
@@ -113,13 +112,7 @@ export class MemberJournal implements Omit<Journal, 'tear'> {
 
   // Faults.
 
-  /** Whether a fault ends this member with a failed write. */
-  get isStruck(): boolean {
-    return this.#hasRefused || this.#failsSync;
-  }
-
   refuse(writes: number): void {
-    this.#hasRefused = true;
     this.#refusals = Math.max(this.#refusals, writes);
   }
 

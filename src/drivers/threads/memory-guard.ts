@@ -5,7 +5,7 @@
 import { LockstepError } from '../../base/errors.js';
 import { grouped } from '../../base/text.js';
 import { SKIP_BYTES } from '../../core/stream/layout.js';
-import { restartMsOf } from '../../scenario/faults/kinds.js';
+import { restartMsOf } from '../../scenario/faults/catalog.js';
 import { MACHINE_BYTES, originBytes } from '../../scenario/origins/origins.js';
 import type { MadeOriginPlan, Plan } from '../../scenario/types.js';
 

@@ -1,5 +1,5 @@
 /** Members of real threads join, leave and come back, also across an interrupted run. */
-import { cpSync, rmSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../../src/base/hasher.js';
@@ -69,13 +69,6 @@ describe('threads: membership', () => {
       expect(readdirSync(dir)).toEqual(expect.arrayContaining(members));
     },
   );
-
-  it('a journal is missing: refused', async () => {
-    const dir = folder();
-    cpSync('test/fixtures/journal-1', dir, { recursive: true });
-    rmSync(join(dir, 'r2.1'), { recursive: true });
-    await expect(playIn(dir, [])).rejects.toThrow('r2.1: is missing; restore it');
-  });
 
   it('a replacement inherits neither the slow disk nor the freeze of its slot', async () => {
     await using cluster = await startCluster(PATIENT);

@@ -1,5 +1,5 @@
 /** What --dir, --resume and --sync refuse, each in one line and before anything starts. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { folder } from '../../../support/core/journals.js';
@@ -26,6 +26,8 @@ function keptRun(change: object = {}): string {
 describe('run --dir: refused', () => {
   it.each([
     [['--resume'], '--resume belongs to --dir'],
+    [['--dir', '--resume'], '--dir: the folder is missing'],
+    [['--dir', 'x', '--replace', 'r2'], '--replace belongs to --resume'],
     [['--sync', 'never'], '--sync belongs to --dir'],
     [['--dir', 'x', '--sync', 'often'], '--sync: "often" is not one of always, 50ms, never'],
     [['--dir', 'x', '--on', 'sim'], '--dir belongs to --on threads'],
@@ -42,8 +44,8 @@ describe('run --dir: refused', () => {
 
   it('--resume in a folder without a run, and nothing is left there', async () => {
     const dir = join(folder(), 'new');
-    mkdirSync(dir);
     expect(await refusal(...SMALL, '--dir', dir, '--resume')).toContain('holds no run');
+    expect(existsSync(dir)).toBe(false);
   });
 
   it.each([

@@ -231,6 +231,17 @@ describe('recovery: folder', () => {
     expect(readdirSync(own).sort()).toEqual(names);
   });
 
+  it('a segment with data but no head -> kept under another name, each time', async () => {
+    const own = folder();
+    await writtenIn(own);
+    const bytes = Buffer.alloc(1_024).fill(7, 512);
+    for (const nth of [1, 2]) {
+      writeFileSync(join(own, '00000099.log'), bytes);
+      expect(foundIn(own)).toBe(20);
+      expect(readFileSync(join(own, `00000099.log.torn-${nth}`))).toEqual(bytes);
+    }
+  });
+
   it('a segment is missing, or ends early -> refused, and the folder stays as it was', async () => {
     const own = folder();
     const names = await writtenIn(own);

@@ -238,6 +238,13 @@ describe('store: bytes', () => {
     });
   });
 
+  test('store: bytes: adjacent messages reach another store without a copy', () => {
+    const store = storeOf(...messages(1, 40));
+    const range = { after: 10, last: 30, isNamed: false };
+    const { bytes } = store.commandsBetween(range, (size) => new Uint8Array(size));
+    expect(bytes.buffer).toBe(store.read(11)!.payload.buffer);
+  });
+
   test('store: bytes: a read returns a view of the applied bytes', () => {
     const bytes = pack(messages(1, 40));
     const store = new Store({ hasher });
