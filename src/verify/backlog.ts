@@ -4,6 +4,7 @@
  * at the tail. So this creates a consumer where the mirror's next one would start, and reads its
  * pending count.
  */
+import { toErrorData } from '../base/errors.js';
 import { budgetOf } from '../nats/budgets.js';
 import { takesNoReader } from '../nats/jetstream/requests.js';
 import { consumerName, type JetStreamApi } from '../nats/jetstream/api.js';
@@ -68,7 +69,8 @@ async function pendingFrom(
   try {
     return await pendingOnSubjects(api, name, seq, subjects);
   } catch (error) {
-    if (!takesNoReader(error)) throw error;
+    const isForbidden = toErrorData(error).detail?.['forbidden'] !== undefined;
+    if (!takesNoReader(error) && !isForbidden) throw error;
     return pendingByRequest(api, name, seq, subjects);
   }
 }

@@ -9,7 +9,7 @@ import { subjectOf } from '../nats/jetstream/batches.js';
 import { digestParts } from '../core/stream/store.js';
 import type { SeqRange, StoredMessage } from '../core/stream/types.js';
 import { intersect, span, subtract } from '../core/stream/ranges.js';
-import { Findings, type DifferenceKind, type Excuse } from './findings.js';
+import { boundsOf, Findings, type DifferenceKind, type Excuse } from './findings.js';
 import { LaterOnSubject } from './later-on-subject.js';
 import type { MergeSink } from './merge.js';
 import { differingParts, storedBytes, type MessagePart } from './record-compare.js';
@@ -66,6 +66,10 @@ export class MirrorComparison implements MergeSink {
   next = 0;
   /** The last message that was compared and reported through `border`. */
   lastBorder: Border | null = null;
+  /** Set if the mirror's message at `from` is the one that the origin has `by` sequences later. */
+  shift: { readonly from: number; readonly by: number } | null = null;
+  /** The mirror's first changed message. */
+  #firstChanged: StoredMessage | null = null;
   readonly #options: ComparisonOptions;
   readonly #later: LaterOnSubject;
   /**
@@ -151,6 +155,16 @@ export class MirrorComparison implements MergeSink {
     if (parts.length === 0) return;
     for (const part of parts) this.parts.add(part, message.seq);
     this.#differs('changed', reference, parts);
+    this.#detectShift(reference, message);
+  }
+
+  /** A mirror that once refused a message may store all later ones under lower sequences. */
+  #detectShift(reference: StoredMessage, message: StoredMessage): void {
+    const first = (this.#firstChanged ??= message);
+    if (this.shift !== null || first.timestamp !== reference.timestamp) return;
+    if (first.seq < reference.seq && differingParts(reference, first, null).length === 0) {
+      this.shift = { from: first.seq, by: reference.seq - first.seq };
+    }
   }
 
   /** Decides the cases that had to wait for the end. A second call has no effect. */
@@ -218,12 +232,12 @@ export class MirrorComparison implements MergeSink {
     const count = seen.reduce((sum, found) => sum + found.count, 0);
     const settled = count - again.differences.total - again.explained.total;
     if (settled > 0) {
-      const firsts = seen.map(({ first }) => first);
-      const lasts = seen.map(({ last }) => last);
-      confirmed.explained.tally('settled', Math.min(...firsts), Math.max(...lasts), settled);
+      const { first, last } = boundsOf(seen);
+      confirmed.explained.tally('settled', first, last, settled);
     }
     confirmed.parts.addAll(again.parts.all());
-    confirmed.examples.push(...again.examples);
+    confirmed.shift = again.shift;
+    for (const example of again.examples) confirmed.#keep(example);
     confirmed.#join(again);
     const kept = this.subjects.get('kept');
     if (kept !== undefined) confirmed.#subjectsOf('kept').join(kept);
@@ -234,7 +248,7 @@ export class MirrorComparison implements MergeSink {
   add(other: MirrorComparison): void {
     this.differences.addAll(other.differences.all());
     this.parts.addAll(other.parts.all());
-    this.examples.push(...other.examples.slice(0, EXAMPLES_MAX - this.examples.length));
+    for (const example of other.examples) this.#keep(example);
     this.#join(other);
   }
 

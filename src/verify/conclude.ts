@@ -1,6 +1,7 @@
 /** Turns all findings into one result and its report. */
+import { decideOn, type Decision, type Evidence } from '../base/decision.js';
 import { LISTED_RANGES_MAX } from '../base/limits.js';
-import { grouped } from '../base/text.js';
+import { counted, grouped } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import { claimOf, type Reading } from './claims.js';
 import type { MirrorComparison } from './comparison.js';
@@ -19,6 +20,7 @@ import type {
   VerifyResultKind,
 } from './result.js';
 import { sizeOf } from './sampling.js';
+import { leastHeld } from './scope.js';
 import type { Facts } from './resolve-streams.js';
 import type { StreamFacts } from './stream-facts.js';
 
@@ -41,13 +43,15 @@ export function reportOf(conclusion: Conclusion): VerifyReport {
   const { start, end, comparison, reading, backlog, notes, load } = conclusion;
   const { origin, mirror } = start;
   explainScope(conclusion);
-  const { result, reason } = resultOf(conclusion);
+  const decision = decideOn(evidenceOf(conclusion));
+  const result = resultOf(decision, conclusion);
   const explained = comparison.explained.all().map((found) => sharing(found, conclusion));
   const report = {
     schema: 1 as const,
     ...(mirror.mirror === null ? { promoted: true as const } : {}),
     result,
-    reason,
+    reason: reasonOf(result, conclusion),
+    evidence: decision.evidence,
     origin: { ...sideReport(origin), exists: end.origin.exists },
     mirror: { ...sideReport(mirror), reported: mirror.reported },
     up_to: reading.reached,
@@ -68,7 +72,7 @@ export function reportOf(conclusion: Conclusion): VerifyReport {
     }),
     examples: [...comparison.examples],
     objects: conclusion.objects,
-    notes: [...remarks(end), ...notes],
+    notes: [...shiftNotes(conclusion), ...remarks(end), ...notes],
     replicas: { origin: origin.servers, mirror: mirror.servers },
     load,
   };
@@ -121,31 +125,84 @@ function explainScope({ start, reading, comparison, backlog }: Conclusion): void
   }
 }
 
-function resultOf(conclusion: Conclusion): { result: VerifyResultKind; reason: string | null } {
+function evidenceOf(conclusion: Conclusion): Evidence[] {
   const { comparison, reading, backlog, ended, end } = conclusion;
-  const { differences, explained, compared } = comparison;
-  if (!end.origin.exists) {
-    const reason = `${end.origin.name} does not exist: it was deleted, or is elsewhere`;
-    return { result: 'different', reason };
+  if (!end.origin.exists) return [{ unit: 'origins', required: 1, examined: 1, violations: 1 }];
+  const { compared, explained, differences } = comparison;
+  const unknown = explained.count('unknown');
+  const examined = compared + differences.count('missing') + explained.total - unknown;
+  // After an early end, differences are unconfirmed and the amount left to read is unknown.
+  if (ended !== null || (isUnrelated(conclusion) && differences.total === 0)) {
+    return [{ unit: 'messages', required: null, examined, violations: 0 }];
   }
-  if (ended !== null) return { result: 'inconclusive', reason: ended };
-  if (differences.total > 0) return { result: 'different', reason: null };
-  const isStuck = BEHIND.includes(backlog.status);
-  if (isVoid(conclusion) && !isStuck)
-    return { result: 'inconclusive', reason: 'there was nothing to compare' };
-  if (compared === 0 && isOlderThanOrigin(end)) {
-    const reason = 'no message is in both, and the origin is the younger: it may be another one';
-    return { result: 'inconclusive', reason };
+  return [
+    {
+      unit: 'sequences',
+      required: isVoid(conclusion) ? null : Math.max(0, reading.to - reading.from + 1),
+      examined: Math.max(0, reading.reached - reading.from + 1),
+      violations: 0,
+    },
+    {
+      unit: 'messages',
+      required: Math.max(examined + unknown, heldAny(conclusion) ? 1 : 0),
+      examined,
+      violations: differences.total,
+    },
+    {
+      unit: 'backlogs',
+      required: 1,
+      examined: backlog.status === 'unknown' ? 0 : 1,
+      violations: BEHIND.includes(backlog.status) ? 1 : 0,
+    },
+  ];
+}
+
+function resultOf(
+  { outcome }: Decision,
+  { comparison, reading, end }: Conclusion,
+): VerifyResultKind {
+  if (outcome === 'undecided') return 'inconclusive';
+  if (outcome === 'failed') {
+    return end.origin.exists && comparison.differences.total === 0 ? 'behind' : 'different';
   }
-  if (isStuck) return { result: 'behind', reason: behindReason(backlog) };
-  if (explained.count('unknown') > 0) {
-    const many = grouped(explained.count('unknown'));
-    const reason = `the mirror's own rules may have removed ${many} that it lacks`;
-    return { result: 'inconclusive', reason };
-  }
-  if (explained.total > 0) return { result: 'explained', reason: null };
+  if (comparison.explained.total > 0) return 'explained';
   const isWhole = reading.depth === 'full' && comparison.comparesContent;
-  return { result: isWhole ? 'identical' : 'no difference seen', reason: null };
+  return isWhole ? 'identical' : 'no difference seen';
+}
+
+function reasonOf(result: VerifyResultKind, conclusion: Conclusion): string | null {
+  const { comparison, backlog, ended, end } = conclusion;
+  if (!end.origin.exists)
+    return `${end.origin.name} does not exist: it was deleted, or is elsewhere`;
+  if (result === 'behind') return behindReason(backlog);
+  if (result !== 'inconclusive') return null;
+  if (ended !== null) return ended;
+  if (isUnrelated(conclusion)) {
+    return 'no message is in both, and the origin is the younger: it may be another one';
+  }
+  const unknown = comparison.explained.count('unknown');
+  if (unknown > 0)
+    return `the mirror's own rules may have removed ${grouped(unknown)} that it lacks`;
+  if (backlog.status === 'unknown') return `cannot tell whether ${end.mirror.name} has caught up`;
+  return isVoid(conclusion)
+    ? 'there was nothing to compare'
+    : 'every message was removed before it could be read';
+}
+
+/** Whether the mirror held a message in the range at the start, so that one has to be examined. */
+function heldAny({ start, reading }: Conclusion): boolean {
+  return leastHeld(start.mirror, { first: reading.from, last: reading.to }) > 0;
+}
+
+/** Whether the origin may be another stream than the one that was copied. */
+function isUnrelated({ comparison, end }: Conclusion): boolean {
+  return comparison.compared === 0 && isOlderThanOrigin(end);
+}
+
+function shiftNotes({ comparison: { shift }, start: { origin, mirror } }: Conclusion): string[] {
+  if (shift === null) return [];
+  const where = `from ${grouped(shift.from)} on, ${mirror.name} holds ${origin.name}'s messages`;
+  return [`${where} ${counted(shift.by, 'sequence')} too low`];
 }
 
 /** Whether the range to read was empty although the streams hold messages. */

@@ -107,10 +107,17 @@ export class Findings<Kind extends string> {
     const bounds = tally === undefined ? ranges : [...ranges, tally];
     return {
       kind,
-      first: Math.min(...bounds.map(({ first }) => first)),
-      last: Math.max(...bounds.map(({ last }) => last)),
+      ...boundsOf(bounds),
       count: this.count(kind),
       ranges: tally === undefined ? ranges : null,
     };
   }
+}
+
+/** The smallest range that contains all of these, which may come in any order. */
+export function boundsOf(ranges: readonly SeqRange[]): SeqRange {
+  return {
+    first: ranges.reduce((lowest, { first }) => Math.min(lowest, first), Infinity),
+    last: ranges.reduce((highest, { last }) => Math.max(highest, last), 0),
+  };
 }

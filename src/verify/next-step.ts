@@ -64,7 +64,11 @@ function isWhole({ coverage, origin, mirror }: Concluded): boolean {
  */
 function againStep(report: Concluded): string {
   const { coverage, explained, mirror } = report;
-  const isCopy = coverage.depth === 'full' && isWhole(report) && !has(explained, 'kept');
+  const isCopy =
+    coverage.depth === 'full' &&
+    isWhole(report) &&
+    !has(explained, 'kept') &&
+    !has(report.differences, 'changed');
   return isCopy ? MAKE_AGAIN : `save what only ${mirror.name} holds, then ${MAKE_AGAIN}`;
 }
 
@@ -115,12 +119,12 @@ function explainedStep(report: Concluded, replicas: Agreement): string {
 }
 
 function differentStep(report: Concluded, agreement: Agreement): string {
-  const { differences, origin, mirror, replicas } = report;
+  const { origin, mirror, replicas } = report;
   if (!origin.exists) {
     return `Keep ${mirror.name}: it may be the only copy. Restore ${origin.name}, or promote it.`;
   }
   // A recreated mirror would copy the younger origin, and the older messages would be lost.
-  if (has(differences, 'beyond') || has(differences, 'changed')) {
+  if (mayBeRecreated(report)) {
     return (
       `Keep ${mirror.name}: ${origin.name} may not be the stream that it copied. Save what only ` +
       `${mirror.name} holds, then ${MAKE_AGAIN}.`
@@ -132,6 +136,16 @@ function differentStep(report: Concluded, agreement: Agreement): string {
       : '';
   const again = againStep(report);
   return `Do not promote ${mirror.name}. A mirror does not heal by itself: ${again}.${others}`;
+}
+
+/** An origin that was recreated ends too early, or differs from the first shared message on. */
+function mayBeRecreated({ differences, origin, mirror, coverage }: Concluded): boolean {
+  const first = Math.max(coverage.from, origin.state.first_seq, mirror.state.first_seq);
+  const isYounger = Date.parse(origin.created) > Date.parse(mirror.state.first_ts);
+  const changed = differences.find(({ kind }) => kind === 'changed');
+  if (has(differences, 'beyond')) return true;
+  if (changed === undefined) return false;
+  return isYounger || changed.first <= first || changed.count === coverage.compared;
 }
 
 function behindStep(report: Concluded): string {

@@ -13,6 +13,7 @@ import type { MirrorComparison } from './comparison.js';
 import { merge, type MergeSink, type MessageSource } from './merge.js';
 import { rangeSample, spotSample, type Sample } from './sampling.js';
 import { readFacts, type Facts, type Reads, type Side } from './resolve-streams.js';
+import { leastHeld } from './scope.js';
 import { headOf, readSingly } from './single-reads.js';
 import type { StreamFacts } from './stream-facts.js';
 
@@ -103,13 +104,8 @@ export function untold(
   scope: SeqRange,
   { told, selection }: Pick<MirrorComparison, 'told' | 'selection'>,
 ): number {
-  const sides = selection.isAll ? [origin, mirror] : [mirror];
-  const least = sides.map(({ state }) => {
-    const above = Math.max(0, state.last_seq - scope.last);
-    const below = Math.max(0, scope.first - state.first_seq);
-    return state.messages - above - below;
-  });
-  return Math.max(0, Math.max(...least) - told);
+  const ofOrigin = selection.isAll ? leastHeld(origin, scope) : 0;
+  return Math.max(0, Math.max(ofOrigin, leastHeld(mirror, scope)) - told);
 }
 
 /**

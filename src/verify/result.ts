@@ -1,6 +1,7 @@
 /**
  * The result of a verification, its report and its exit code. `schema` rises when a field changes.
  */
+import type { Evidence } from '../base/decision.js';
 import type { Load } from '../nats/jetstream/batches.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { Example } from './comparison.js';
@@ -61,6 +62,8 @@ export interface VerifyReport {
   readonly result: VerifyResultKind;
   /** The reason for the result, unless the lists below show it. */
   readonly reason: string | null;
+  /** What had to be examined for this result, and what was. */
+  readonly evidence: readonly Evidence[];
   readonly origin: SideReport;
   /** `reported` is the mirror's own report. No result depends on it. */
   readonly mirror: SideReport & {

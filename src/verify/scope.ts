@@ -22,3 +22,11 @@ export function checkFrom(from: number | null, { name, state }: StreamFacts): vo
   if (from === null || from <= state.last_seq) return;
   throw ruleError('--from', `${from} lies above the last of ${name}, ${state.last_seq}`);
 }
+
+/** The minimum number of messages that a stream holds in a range, by its leader's counts. */
+export function leastHeld({ state }: StreamFacts, { first, last }: SeqRange): number {
+  if (last < first) return 0;
+  const above = Math.max(0, state.last_seq - last);
+  const below = Math.max(0, first - state.first_seq);
+  return Math.max(0, state.messages - above - below);
+}

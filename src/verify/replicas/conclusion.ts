@@ -2,6 +2,7 @@
  * Turns the first reading and the second one into a result, with a claim that states only what they
  * prove.
  */
+import { decideOn, type Decision, type Evidence } from '../../base/decision.js';
 import { grouped, listed } from '../../base/text.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { countOf, type Ranges } from '../../core/stream/ranges.js';
@@ -9,6 +10,7 @@ import { isMadeAgain } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';
 import { loadReport } from '../result.js';
+import { leastHeld } from '../scope.js';
 import { loadOf, type ReplicaReader } from './access.js';
 import type { ReplicaComparison } from './comparison.js';
 import { unnamed, type ReplicatedStream } from './facts.js';
@@ -46,21 +48,22 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
   const differences = disagreements(read.differences, servers);
   const behind = disagreements(read.behind, servers);
   const isRecreated = isMadeAgain(read.before.facts, read.after.facts);
+  const decision = decideOn(evidenceOf(read, replicas));
+  const result = resultOf(decision, explained.total > 0);
   const reasons = [
     ...(isRecreated ? [`${name} was made again while it was read`] : []),
     ...(isWhole ? [] : ['it was interrupted']),
     ...unnamed(read.before),
     ...doubts(replicas, behind, unconfirmed),
     ...(isUnshared(read) ? ['no message was there long enough to be read on two replicas'] : []),
+    ...(isUndelivered(read) ? ['the leader counts more messages than the replicas delivered'] : []),
   ];
-  // The messages compared were not of one stream.
-  const isDifferent = differences.length > 0 && !isRecreated;
-  const result = resultOf(isDifferent, reasons.length > 0, explained.total > 0);
   const to = comparedTo(read);
   const report = {
     schema: 1 as const,
     result,
     reason: reasons.length === 0 ? null : reasons.join('; '),
+    evidence: decision.evidence,
     stream: { name, created: createdText, state },
     up_to: to,
     coverage: {
@@ -88,9 +91,54 @@ function comparedTo({ sources, from, to, comparison, isWhole }: ReplicasRead): n
   return Math.max(from - 1, Math.min(to, second, isWhole ? to : comparison.last));
 }
 
-function resultOf(isDifferent: boolean, isDoubted: boolean, isExplained: boolean): ReplicasResult {
-  if (isDifferent) return 'different';
-  if (isDoubted) return 'inconclusive';
+function evidenceOf(read: ReplicasRead, replicas: Replicas): Evidence[] {
+  const { before, after, comparison, differences, behind, unconfirmed } = read;
+  const { compared, shared } = comparison;
+  // The messages compared were not of one stream.
+  if (isMadeAgain(before.facts, after.facts)) {
+    return [{ unit: 'messages', required: null, examined: compared, violations: 0 }];
+  }
+  const all = Object.values(replicas);
+  const open = behind.total + countOf(unconfirmed);
+  return [
+    {
+      unit: 'replicas',
+      required: Math.max(2, all.length, before.configured),
+      examined: all.filter((replica) => replica.read === 'whole' && replica.current).length,
+      violations: 0,
+    },
+    {
+      unit: 'messages',
+      required: Math.max(compared, open, heldIn(after, read)),
+      examined: Math.max(0, compared - open),
+      violations: differences.total,
+    },
+    {
+      unit: 'messages on two replicas',
+      required: heldAny(read) ? 1 : 0,
+      examined: shared,
+      violations: 0,
+    },
+  ];
+}
+
+function heldIn({ facts }: ReplicatedStream, { from, to }: ReplicasRead): number {
+  return leastHeld(facts, { first: from, last: to });
+}
+
+function heldAny(read: ReplicasRead): boolean {
+  return read.comparison.compared > 0 || heldIn(read.before, read) > 0;
+}
+
+/** Replicas that all fail to deliver the same message look alike. Only the count shows it. */
+function isUndelivered(read: ReplicasRead): boolean {
+  const isRead = read.isWhole && read.sources.every(({ failure }) => failure === null);
+  return isRead && read.comparison.compared < heldIn(read.after, read);
+}
+
+function resultOf({ outcome }: Decision, isExplained: boolean): ReplicasResult {
+  if (outcome === 'failed') return 'different';
+  if (outcome === 'undecided') return 'inconclusive';
   return isExplained ? 'explained' : 'identical';
 }
 
@@ -138,10 +186,10 @@ function doubts(
 }
 
 /** Whether the stream removed its messages before any of them was read from two replicas. */
-function isUnshared({ comparison, sources, isWhole, differences }: ReplicasRead): boolean {
-  const { compared, shared } = comparison;
+function isUnshared(read: ReplicasRead): boolean {
+  const { comparison, sources, isWhole, differences } = read;
   const isRead = isWhole && sources.filter(({ failure }) => failure === null).length > 1;
-  return isRead && compared > 0 && shared === 0 && differences.total === 0;
+  return isRead && heldAny(read) && comparison.shared === 0 && differences.total === 0;
 }
 
 const READ = { none: 'not read', part: 'read in part', whole: 'read' };

@@ -4,6 +4,7 @@
  * is also compared with what the others had counted some time before: the first sequence, the last
  * sequence and the number of removed messages only rise.
  */
+import { decideOn, type Evidence } from '../../base/decision.js';
 import { duration, listed } from '../../base/text.js';
 import { outlierStep } from '../next-step.js';
 import { countsOf } from '../server-notes.js';
@@ -28,6 +29,8 @@ export interface CountsReport {
   readonly result: 'no difference seen' | 'different' | 'inconclusive';
   /** The reason for the result; null if no difference was seen. */
   readonly reason: string | null;
+  /** What had to be examined for this result, and what was. */
+  readonly evidence: readonly Evidence[];
   readonly stream: { readonly name: string; readonly created: string };
   /** By server name. */
   readonly replicas: Readonly<Record<string, CountedReplica>>;
@@ -74,9 +77,17 @@ export function concludeCounts(
   );
   const { name, createdText: created } = stream.facts;
   const watched = { looks: looks.length, watchedMs };
-  const report = { schema: 1 as const, stream: { name, created }, replicas, ...watched };
   const late = lateIn(stream, looks);
-  if (late.length > 0) {
+  const { outcome, evidence } = decideOn([
+    {
+      unit: 'replicas',
+      required: Math.max(stream.configured, stream.replicas.length),
+      examined: confirmedIn(stream, looks).length,
+      violations: late.length,
+    },
+  ]);
+  const report = { schema: 1 as const, evidence, stream: { name, created }, replicas, ...watched };
+  if (outcome === 'failed') {
     const copies = [...last.states].map(([server, state]) => ({ server, state }));
     const holding = groupsIn(last, late);
     const had = `what the others had ${duration(APART_MS)} before`;
@@ -88,12 +99,11 @@ export function concludeCounts(
       next: outlierStep({ ...report, differences: [{ holding, lacking: [] }] }),
     };
   }
-  const doubts = doubtsOf(stream, looks);
-  if (doubts.length > 0) {
+  if (outcome === 'undecided') {
     return {
       ...report,
       result: 'inconclusive',
-      reason: doubts.join('; '),
+      reason: doubtsOf(stream, looks).join('; '),
       claim: `no lasting difference was seen; ${UNSEEN}`,
       next: 'Run it again when all servers are up and fewer messages come and go.',
     };
@@ -142,6 +152,21 @@ function isBelow(one: StateFacts, other: StateFacts | undefined): boolean {
   return progressOf(other).some((count, at) => reached[at]! < count);
 }
 
+/** Current replicas whose counts match those of the others, or keep up with them. */
+function confirmedIn({ replicas }: ReplicatedStream, looks: readonly CountLook[]): string[] {
+  const last = looks.at(-1)!;
+  const servers = replicas
+    .filter(({ server, isCurrent }) => isCurrent && last.states.has(server))
+    .map(({ server }) => server);
+  if (isAlike(last, servers)) return servers;
+  if (hasSameProgress(last, servers)) return [];
+  return servers.filter((server) => !servers.some((other) => isAlwaysBelow(server, other, looks)));
+}
+
+function hasSameProgress({ states }: CountLook, servers: readonly string[]): boolean {
+  return new Set(servers.map((server) => progressOf(states.get(server)!).join())).size === 1;
+}
+
 /** Reasons against a conclusion; empty: there are none. */
 function doubtsOf(stream: ReplicatedStream, looks: readonly CountLook[]): string[] {
   const { replicas } = stream;
@@ -149,14 +174,13 @@ function doubtsOf(stream: ReplicatedStream, looks: readonly CountLook[]): string
   const isUncounted = (server: string): boolean => !last.states.has(server);
   const servers = replicas.map(({ server }) => server);
   const counted = servers.filter((server) => !isUncounted(server));
-  const problems = replicas.flatMap(({ server, isCurrent }) => {
+  const ofReplicas = replicas.flatMap(({ server, isCurrent }) => {
     if (isUncounted(server)) return [`${server} did not answer`];
     return isCurrent ? [] : [`${server} is not current: it does not follow its leader`];
   });
-  problems.unshift(...unnamed(stream));
+  const problems = [...unnamed(stream), ...ofReplicas];
   if (problems.length > 0 || isAlike(last, counted)) return problems;
-  const states = counted.map((server) => last.states.get(server)!);
-  if (new Set(states.map((state) => progressOf(state).join())).size === 1) {
+  if (hasSameProgress(last, counted)) {
     return ['they count as many messages, and not as many bytes'];
   }
   return counted.flatMap((server) => {

@@ -188,10 +188,10 @@ class Look {
     try {
       this.#sources = sources;
       await merge(sources[0]!, sources.slice(1), this.comparison);
-      const readTo = Math.min(...sources.map((source) => source.readTo));
+      const readTo = sources.reduce((lowest, each) => Math.min(lowest, each.readTo), Infinity);
       if (readTo >= window.last) return;
       const unread = intersect(ranges, span(Math.max(readTo + 1, window.first), window.last));
-      this.unconfirmed.push(...subtract(unread, this.judged()));
+      for (const range of subtract(unread, this.judged())) this.unconfirmed.push(range);
     } finally {
       await closeAll(sources);
     }

@@ -1,4 +1,5 @@
 /** The report on the replicas of one stream. `schema` rises when a field changes. */
+import type { Evidence } from '../../base/decision.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import type { Findings, Found } from '../findings.js';
 import type { MessagePart } from '../record-compare.js';
@@ -51,6 +52,8 @@ export interface ReplicasReport {
   readonly result: ReplicasResult;
   /** Why the result is inconclusive; null: it is not. */
   readonly reason: string | null;
+  /** What had to be examined for this result, and what was. */
+  readonly evidence: readonly Evidence[];
   readonly stream: { readonly name: string; readonly created: string; readonly state: StateFacts };
   /** Same as `coverage.to`. The report covers nothing above it. */
   readonly up_to: number;

@@ -39,7 +39,8 @@ async function endOf(
 ): Promise<number> {
   const readers = await access.open(servers, range);
   try {
-    return Math.max(0, ...(await Promise.all(readers.map(lastOf))));
+    const lasts = await Promise.all(readers.map(lastOf));
+    return lasts.reduce((highest, last) => Math.max(highest, last), 0);
   } finally {
     await closeAll(readers);
   }

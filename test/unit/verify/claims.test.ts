@@ -1,4 +1,5 @@
 /** What is claimed of what was read, in the claim and in every format's first words. */
+import { Findings } from '../../../src/verify/findings.js';
 import { describe, expect, it } from 'vitest';
 import { formatVerify, unknown } from '../../../src/verify/report/formats.js';
 import type { StoredMessage } from '../../../src/core/stream/types.js';
@@ -358,5 +359,49 @@ describe('verify: claims', () => {
       reason: 'n3 was not read (offline)',
       agreement: replicas,
     });
+  });
+});
+
+describe('verify: evidence', () => {
+  async function conclude(
+    origin: StoredMessage[],
+    mirror: StoredMessage[],
+    status: 'caught up' | 'unknown' = 'caught up',
+  ): Promise<VerifyReport> {
+    const held = messages(1, 2, 3, 4);
+    const sides = {
+      origin: facts(held),
+      mirror: facts(held, { name: 'M', mirror: { name: 'S' } }),
+    };
+    return reportOf({
+      ...{ start: sides, end: sides, comparison: await compare(origin, mirror) },
+      reading: { ...WHOLE, to: 4, reached: 4 },
+      backlog: { status, messages: 0, watchedMs: null, mirrorLast: null },
+      ...{ ended: null, notes: [], objects: [], load: { msgs: 0, bytes: 0, api_calls: 4 } },
+    });
+  }
+
+  it('does not pass if the mirror held messages and none was read', async () => {
+    expect(await conclude([], [])).toMatchObject({ result: 'inconclusive' });
+  });
+
+  it('does not pass if the backlog is unknown', async () => {
+    const all = messages(1, 2, 3, 4);
+    expect(await conclude(all, all, 'unknown')).toMatchObject({ result: 'inconclusive' });
+  });
+
+  it('names a shift of sequences, and does not blame the origin', async () => {
+    const shifted = messages(1, 3, 4, 5).map((each, at) => ({ ...each, seq: at + 1 }));
+    const { result, notes, next } = await conclude(messages(1, 2, 3, 4), shifted);
+    expect(result).toBe('different');
+    expect(notes[0]).toMatch(/from 2 on.* 1 sequence too low/);
+    expect(next).toMatch(/^Do not promote M/);
+  });
+
+  it('lists more ranges than a call takes arguments', () => {
+    const findings = new Findings<'kept'>();
+    for (let seq = 2; seq <= 600_000; seq += 2) findings.add('kept', seq);
+    const [{ first, last, count } = {}] = findings.all();
+    expect([first, last, count]).toEqual([2, 600_000, 300_000]);
   });
 });

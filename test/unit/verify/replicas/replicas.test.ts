@@ -37,6 +37,22 @@ async function found(replicas: HeldReplicas, request?: Partial<ReplicasRequest>)
 
 const NOTHING = { reason: null, differences: [], behind: [], explained: [], unconfirmed: [] };
 
+describe('replicas: evidence', () => {
+  it('every message is replaced before it is read -> inconclusive', async () => {
+    const replicas = new HeldReplicas();
+    replicas.onOpen = () => {
+      for (const replica of replicas.replicas.values()) replica.clear();
+    };
+    expect(await compare(replicas)).toMatchObject({ result: 'inconclusive' });
+  });
+
+  it('no replica delivers a message that the leader counts -> inconclusive', async () => {
+    const replicas = new HeldReplicas();
+    for (const server of replicas.replicas.keys()) replicas.put(server, 7, null);
+    expect(await compare(replicas)).toMatchObject({ result: 'inconclusive' });
+  });
+});
+
 describe('replicas: content', () => {
   it('the same, bit by bit -> identical, each read once and closed', async () => {
     const replicas = new HeldReplicas();
@@ -44,6 +60,11 @@ describe('replicas: content', () => {
       schema: 1,
       result: 'identical',
       reason: null,
+      evidence: [
+        { unit: 'replicas', required: 3, examined: 3, violations: 0 },
+        { unit: 'messages', required: 20, examined: 20, violations: 0 },
+        { unit: 'messages on two replicas', required: 1, examined: 20, violations: 0 },
+      ],
       stream: {
         name: 'ORDERS',
         created: '2027-01-15T00:00:00Z',
