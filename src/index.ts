@@ -1,6 +1,6 @@
 /** lockstep as a library: read a scenario, play it on a driver, look at what came of it. */
 /// <reference lib="esnext.disposable" preserve="true" />
-export { LockstepError, type ErrorCode, type ErrorData } from './base/errors.js';
+export { EXIT_USAGE, LockstepError, type ErrorCode, type ErrorData } from './base/errors.js';
 export { loadHasher, type Hasher } from './base/hasher.js';
 export { checkCounter, type CounterOptions } from './kit/history/counter.js';
 export { checkUniqueIds } from './kit/history/ids.js';
@@ -33,7 +33,8 @@ export {
   type ScenarioFields,
 } from './scenario/builder.js';
 export type { OpenOwnOrigin, OwnMessage, OwnOrigin } from './scenario/origins/module-origin.js';
-export { parseScenario, planScenario, type ReadFile } from './scenario/parse.js';
+export { parseScenario, type ReadFile } from './scenario/parse.js';
+export { planForDrivers as planScenario } from './run/supported-faults.js';
 export { play, type PlayOptions, type PlayResult } from './run/play.js';
 export type { ClusterEvent, Driver, RunningCluster } from './run/driver.js';
 export type { AddedFaultText, FaultText, Scenario } from './scenario/schema.js';
@@ -41,5 +42,5 @@ export type { DriverName, FaultPlan, OriginPlan, Plan } from './scenario/types.j
 export { simDriver } from './drivers/sim/driver.js';
 export { threadsDriver } from './drivers/threads/driver.js';
 export { renderRun } from './report/terminal.js';
-export { EXIT, EXIT_USAGE } from './run/types.js';
+export { EXIT } from './run/types.js';
 export type { Difference, FaultSummary, Reason, RunSummary, Verdict } from './run/types.js';

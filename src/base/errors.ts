@@ -183,3 +183,6 @@ function printable(value: unknown): string {
   if (typeof value === 'number') return String(value);
   return JSON.stringify(value) ?? typeof value;
 }
+
+/** The exit code of a process after a usage error. */
+export const EXIT_USAGE = 64;

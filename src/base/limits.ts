@@ -89,3 +89,6 @@ invariant(RECORD_BYTES_MAX <= ORIGIN_WINDOW_BYTES, 'every record fits the window
 invariant(UNCOMMITTED_BYTES_MAX < KEPT_BYTES_MAX, 'a log keeps what a healthy member may lack');
 invariant(BATCH_BYTES_MAX <= INFLIGHT_BYTES_MAX, 'a batch fits the window of a follower');
 invariant(MIRROR_GATE_MS < MIRROR_SILENCE_MS, 'a gate is shorter than the silence limit');
+
+/** How many faults a run accepts beyond those of its plan. */
+export const LATER_FAULTS_MAX = 1_000;

@@ -33,3 +33,8 @@ export function encodeMembership({ version, voters, learners }: Membership): Uin
 export function decodeMembership(bytes: Uint8Array): Membership {
   return JSON.parse(String.fromCharCode(...bytes)) as Membership;
 }
+
+/** How many members may be lost permanently while a majority is left. */
+export function toleratedOf(replicas: number): number {
+  return Math.floor((replicas - 1) / 2);
+}

@@ -11,13 +11,12 @@ import { planScenario } from '../scenario/parse.js';
 import { play } from '../run/play.js';
 import { simDriver } from '../drivers/sim/driver.js';
 import type { HealedPlan } from '../drivers/sim/healed/plan.js';
-import { playHealed } from '../drivers/sim/healed/run.js';
-import { drawnPlan, runSeed } from '../sweep/seeds.js';
+import { drawnPlan, runSeed, playPlan } from '../sweep/seeds.js';
 import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
 import { sweep } from '../sweep/sweep.js';
-import type { SeedReport } from '../sweep/summary.js';
 import { problemOf } from './measured-run.js';
 import type { FigureSpec, Measurement, Sample } from './types.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 const SUBJECT = { kind: 'drawn' } as const;
 const DEFAULT_MS = 10_000;
@@ -48,7 +47,7 @@ export function simulatorMeasurements(seeds: number, hasher: Hasher): Measuremen
   const defaults = (['paced', 'bursts'] as const).map((load) =>
     seedsMeasurement(load, `the default scenario, 2,000 messages ${WORDS[load]}`, {
       seeds: Math.ceil(seeds / 3),
-      play: async (seed) => (await playHealed(drawDefault(seed, load), { hasher })).report,
+      play: (seed) => playPlan(drawDefault(seed, load), hasher),
     }),
   );
   const isShared = availableParallelism() > 1;

@@ -1,8 +1,8 @@
 /** Turns the error of a command into an exit code and one line on stderr. */
 import { CommanderError } from 'commander';
-import { toErrorData } from '../base/errors.js';
+import { toErrorData, EXIT_USAGE } from '../base/errors.js';
 import { inOneLine } from '../base/one-line.js';
-import { EXIT, EXIT_USAGE } from '../run/types.js';
+import { EXIT } from '../run/types.js';
 import { ALREADY_PRINTED } from './exit-codes.js';
 
 export interface Ending {

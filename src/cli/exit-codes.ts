@@ -2,7 +2,8 @@
  * The exit codes of every command. `--help` prints this table, and a test compares it with the
  * docs.
  */
-import { EXIT, EXIT_USAGE } from '../run/types.js';
+import { EXIT } from '../run/types.js';
+import { EXIT_USAGE } from '../base/errors.js';
 
 export interface ExitCode {
   readonly code: number;

@@ -1,8 +1,7 @@
 /** The drivers that a caller can name. */
 import type { Driver } from '../run/driver.js';
 import { refuseLive } from '../scenario/origins/origins.js';
-import { planScenario } from '../scenario/parse.js';
-import type { Players } from '../run/supported-faults.js';
+import { type Players, planForDrivers } from '../run/supported-faults.js';
 import type { Environment } from '../io/environment.js';
 import { lacksServer, natsDriver } from './nats/driver.js';
 import type { ReadFile, ScenarioSource } from '../io/source.js';
@@ -41,7 +40,8 @@ export function planOnSim(
   readFile: ReadFile,
   choose = 'use lockstep run --on',
 ): Plan {
-  const plan = planScenario(raw, where, readFile, { players: playersOf([simDriver], choose) });
+  const plan = planForDrivers(raw, where, readFile, { players: playersOf([simDriver], choose) });
   refuseLive('sim', plan);
+  simDriver.check?.(plan);
   return plan;
 }

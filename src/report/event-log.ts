@@ -16,9 +16,9 @@ import {
   type FaultKinds,
   type RunEventBody,
 } from '../run/events.js';
-import type { SeedReport } from '../sweep/summary.js';
 import type { Verdict } from '../run/types.js';
 import { version } from '../io/version.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 /** The facts about a run that its log records before the first event. */
 export interface LoggedRun {

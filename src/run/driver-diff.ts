@@ -3,7 +3,7 @@
  * compared, never durations. Different members lead and are killed on each driver, so the copies
  * are compared as a set.
  */
-import { decide } from './decide.js';
+import { decide, examined } from './decide.js';
 import type { RunSummary, Verdict } from './types.js';
 
 /** A finding that differs between drivers. */
@@ -37,9 +37,8 @@ export function partings(summaries: readonly RunSummary[]): Parting[] {
  * @param notPlayed  how many more runs were asked for but never played; their outcome is unknown
  */
 export function verdictOfAll(summaries: readonly RunSummary[], notPlayed = 0): Verdict {
-  const verdicts = summaries.map(({ verdict }) => verdict);
-  if (notPlayed > 0) verdicts.push('inconclusive');
-  return decide(verdicts.flatMap((verdict) => (verdict === 'held' ? [] : [{ verdict, text: '' }])));
+  const { length } = summaries;
+  return decide(summaries, [examined('runs', length, Math.max(1, length + notPlayed))]);
 }
 
 function verdictText({ verdict, reasons }: RunSummary): string {

@@ -9,11 +9,12 @@ import type { SyncMode } from '../core/journal/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
 import type { Blamed } from './blame.js';
 import type { Judgement } from './check/judge.js';
-import type { SeedFailure } from '../sweep/summary.js';
 import type { CopyReader, LedgerReader, Unseen } from './types.js';
 import { changesMembers, factsOf } from '../scenario/faults/catalog.js';
 import type { Parted } from '../scenario/faults/links.js';
 import type { DriverName, FaultAction, FaultPlan, Plan, StateTrigger } from '../scenario/types.js';
+import type { SeedFailure } from './seed-report.js';
+import type { RunLimits } from './limits.js';
 
 /**
  * A step of a member into the cluster or out of it. `joined`: it runs and should become a voter.
@@ -105,12 +106,21 @@ export type ClusterEvent =
       readonly reason: string;
     };
 
-/** A run that its driver healed and judged. */
+export interface HealOptions {
+  readonly hasher: Hasher;
+  readonly onEvent: (event: ClusterEvent) => void;
+  readonly limits?: RunLimits;
+  /** Called when the liveness phase begins, with the replicas that run from then on. */
+  readonly onHealing?: (atMs: number, living: readonly Slot[]) => void;
+}
+
+/** What a driver saw in a run with `sim.healAfter`. The record of the run gives the verdict. */
 export interface Healed {
   readonly cluster: Pick<RunningCluster, 'now' | 'origin' | 'leader'>;
   readonly ledger: LedgerReader;
   /** Null: the run failed before the comparison. */
   readonly judgement: Judgement | null;
+  /** What ended the run before its goal. It is inconclusive if a limit did. */
   readonly failure: SeedFailure | null;
 }
 
@@ -135,10 +145,7 @@ export interface Driver {
    * Plays a plan that is healed to its end. Not given: the driver cannot heal, so it plays the plan
    * like any other.
    */
-  playHealed?(
-    plan: Plan,
-    options: { readonly hasher: Hasher; readonly onEvent: (event: ClusterEvent) => void },
-  ): Promise<Healed>;
+  playHealed?(plan: Plan, options: HealOptions): Promise<Healed>;
   /** Refuses a plan that could not even start, before anything is started. Errors: usage. */
   check?(plan: Plan): void;
   /**
@@ -244,6 +251,8 @@ export interface RunningCluster extends AsyncDisposable {
   release(): void;
   /** Stops the origin, then every living member. After that no store changes. */
   halt(): Promise<void>;
+  /** Set once the simulator has used up its budget of steps. No time passes after that. */
+  readonly exceededBudget?: SeedFailure | null;
   /** Whether a member has ended and its exit was not reported yet; not given: never. */
   readonly hasUnreportedExit?: boolean;
   /** Slots whose member is alive, whether it answers or not. */

@@ -8,9 +8,10 @@ import type { Hasher } from '../base/hasher.js';
 import { planOn } from './required-faults.js';
 import type { ClusterEvent, Driver, KeptJournals } from './driver.js';
 import { loaded } from '../scenario/origins/module-origin.js';
-import { RunRecord } from './record.js';
+import { RunRecord, type RecordOptions } from './record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from './run.js';
 import type { Plan } from '../scenario/types.js';
+import { RunLimits } from './limits.js';
 
 export type { PlayResult } from './run.js';
 
@@ -38,37 +39,55 @@ const REAL_LIMIT_MS = 600_000;
  * Errors: usage, if the driver finds that the plan asks for something that does not exist; timeout,
  * if the cluster did not start in time; and any error of `onEvent`, once the cluster is closed.
  */
-export async function play(given: Plan, options: PlayOptions): Promise<PlayResult> {
-  const plan = await loaded(given);
-  const onDriver = planOn(plan, options.driver.name);
-  const record = new RunRecord(onDriver, options.driver, options.journals?.resume);
+export async function play(plan: Plan, options: PlayOptions): Promise<PlayResult> {
+  const { record, outcome } = await execute(plan, options);
+  return resultOf(record, outcome, options.replay);
+}
+
+/**
+ * Runs a plan and returns its record, which alone gives the verdict. `play` turns the record into a
+ * full result, and a sweep into the report of a seed.
+ */
+export async function execute(
+  given: Plan,
+  options: Omit<PlayOptions, 'replay'> & Pick<RecordOptions, 'measures'>,
+): Promise<{ readonly record: RunRecord; readonly outcome: Outcome | null }> {
+  const { driver, hasher, signal, journals, measures } = options;
+  const plan = planOn(await loaded(given), driver.name);
+  const heals = plan.heal !== undefined && driver.playHealed !== undefined;
+  const record = new RunRecord(plan, driver, { resumes: journals?.resume, heals, measures });
   const listener = new Listener(options.onEvent);
   const listen = (event: ClusterEvent): void => {
     record.add(event);
     listener.tell(event);
   };
+  const limits = {
+    timeLimitMs: record.enforces('timeLimit') ? plan.timeLimitMs : Infinity,
+    realLimitMs: options.realLimitMs ?? Math.max(plan.timeLimitMs, REAL_LIMIT_MS),
+    signals: [signal, listener.failed],
+  };
   let outcome: Outcome | null = null;
   let begun = false;
   try {
-    const { signal, journals } = options;
     signal?.throwIfAborted();
-    if (onDriver.heal !== undefined && options.driver.playHealed !== undefined) {
-      const { hasher } = options;
-      const healed = await options.driver.playHealed(onDriver, { hasher, onEvent: listen });
+    if (heals) {
+      const healed = await driver.playHealed!(plan, {
+        hasher,
+        onEvent: listen,
+        limits: new RunLimits(limits),
+        onHealing: (atMs, living) => record.healing(atMs, living),
+      });
       await record.healed(healed);
-      listener.throwIfFailed();
-      const { judgement } = healed;
-      const judged = judgement === null ? null : { judgement, comparedInMs: 0 };
-      return resultOf(record, judged, options.replay);
+      outcome = healed.judgement && { judgement: healed.judgement, comparedInMs: 0 };
+    } else {
+      await using cluster = await driver.start(plan, listen, { signal, journals });
+      begun = true;
+      const run = new Run(cluster, record, new RunLimits(limits));
+      await run.finish();
+      outcome = await run.compare(hasher);
     }
-    await using cluster = await options.driver.start(onDriver, listen, { signal, journals });
-    begun = true;
-    const { realLimitMs = Math.max(plan.timeLimitMs, REAL_LIMIT_MS) } = options;
-    const run = new Run(onDriver, cluster, record, [signal, listener.failed], realLimitMs);
-    await run.toItsEnd();
-    outcome = await run.judged(options.hasher);
   } catch (error) {
-    const isUnbegun = !begun && options.signal?.aborted === true;
+    const isUnbegun = !begun && signal?.aborted === true;
     // There was no run, so none is reported.
     const { code } = toErrorData(error);
     if (!begun && !isUnbegun && (code === 'usage' || code === 'timeout')) throw error;
@@ -76,7 +95,7 @@ export async function play(given: Plan, options: PlayOptions): Promise<PlayResul
     else record.failed(error);
   }
   listener.throwIfFailed();
-  return resultOf(record, outcome, options.replay);
+  return { record, outcome };
 }
 
 /** Passes events on. An error of the listener ends the run, and is thrown after that. */
@@ -93,9 +112,9 @@ class Listener {
   }
 
   tell(event: ClusterEvent): void {
-    if (this.failed.aborted) return;
+    if (this.#onEvent === undefined || this.failed.aborted) return;
     try {
-      this.#onEvent?.(event);
+      this.#onEvent(event);
     } catch (error) {
       this.#failure.abort(error);
     }

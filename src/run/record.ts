@@ -1,11 +1,13 @@
-/** The record of a run, both during it and at its end: events in, reasons and summary out. */
+/**
+ * The record of a run: events go in, the verdict and the summary come out. Every command and every
+ * matcher takes the verdict of a run from `conclude`.
+ */
 import { stateText } from './driver-diff.js';
 import { tenths } from '../base/duration-text.js';
 import type { Slot } from '../base/member.js';
 import type { MirrorCondition } from '../core/mirror/types.js';
 import { reasonOf, VERDICTS } from './blame.js';
 import type { Judgement } from './check/judge.js';
-import { mismatchText, outvoted, violations } from './reasons.js';
 import { Tally } from './tally.js';
 import { Timeline, type RunTimeline } from './timeline.js';
 import type { FaultSummary, LedgerReport, Reason, RunSummary, Verdict } from './types.js';
@@ -13,6 +15,12 @@ import type { ClusterEvent, Driver, FaultEvent, Healed, RunningCluster } from '.
 import { FaultTracker } from './faults/tracker.js';
 import { Liveness } from './liveness/liveness.js';
 import type { FaultPlan, Plan } from '../scenario/types.js';
+import { getOrInsert } from '../base/collections.js';
+import { decideOn, type Evidence } from '../base/decision.js';
+import { decide, examined } from './decide.js';
+import type { SeedFailure } from './seed-report.js';
+import type { HealPlan, OptInKey } from '../scenario/sim-block.js';
+import { factsOf } from '../scenario/faults/catalog.js';
 
 /** A property that the driver checks during the run, and where it does not hold. */
 export type Violation = Pick<
@@ -26,6 +34,30 @@ interface Condition {
   readonly reason: string;
 }
 
+export interface RecordOptions {
+  /** The replicas start with the journals of an earlier run. */
+  readonly resumes?: boolean | undefined;
+  /** The driver follows `sim.healAfter`: a safety phase, then a liveness phase. */
+  readonly heals?: boolean;
+  /** False: nobody reads the summary, so what cannot affect the verdict is not measured. */
+  readonly measures?: boolean | undefined;
+}
+
+export interface Conclusion {
+  readonly verdict: Verdict;
+  readonly reasons: readonly Reason[];
+  /** The first reason with that verdict, and the property that it broke; null if the run held. */
+  readonly failure: SeedFailure | null;
+}
+
+/** Something that a run has to show, and the reason against the run if it does not. */
+interface Requirement {
+  readonly evidence: Evidence;
+  readonly otherwise: string;
+}
+
+const ELECTION_SAFETY = 'election safety';
+
 export class RunRecord {
   ledger: LedgerReport | null = null;
   readonly faults: FaultTracker;
@@ -36,6 +68,15 @@ export class RunRecord {
   readonly #timeline = new Timeline();
   readonly #reasons: Reason[] = [];
   readonly #violations: Violation[] = [];
+  /** The reasons that name a property. */
+  readonly #failures: SeedFailure[] = [];
+  readonly #leaderOfTerm = new Map<number, Slot>();
+  /** The highest sequence that each replica was seen to store, unless its disk was wiped since. */
+  readonly #onDisk = new Map<Slot, number>();
+  /** Null unless the driver heals the run. */
+  readonly #heal: HealPlan | null;
+  /** Whether pauses, recoveries and the effects of faults are followed. */
+  readonly #measures: boolean;
   #servedMs: number | null = null;
   /** The replicas' content before the run. Null: the origin of a resumed run has not seen it. */
   #held: { readonly last: number; readonly messages: number } | null;
@@ -50,13 +91,25 @@ export class RunRecord {
   /** Why the leader's mirror stopped; null: it is running. */
   #condition: Condition | null = null;
 
-  constructor(plan: Plan, driver: Driver, resumes = false) {
+  constructor(plan: Plan, driver: Driver, options: RecordOptions = {}) {
+    const { resumes = false, heals = false, measures = true } = options;
+    this.#heal = heals ? plan.heal! : null;
     this.#held = resumes ? null : { last: 0, messages: 0 };
     this.#plan = plan;
     this.#driver = driver;
     this.#tally = new Tally(driver.unseen);
     this.faults = new FaultTracker(plan, driver);
     this.liveness = new Liveness(plan, this.stallAtMostMs, () => this.faults.silences());
+    const requiresFaults =
+      plan.expect.covered.length > 0 || plan.faults.some(({ optional }) => optional !== true);
+    const expects =
+      plan.expect.state !== null || this.enforces('stallAtMost') || this.enforces('mirror');
+    this.#measures = measures || requiresFaults || expects;
+  }
+
+  /** The defaults of these keys do not apply to a healed run, in which anything may break. */
+  enforces(key: OptInKey): boolean {
+    return this.#heal === null || this.#heal.enforced?.includes(key) === true;
   }
 
   get harnessFailed(): boolean {
@@ -78,7 +131,13 @@ export class RunRecord {
     this.#add({ verdict: 'inconclusive', text: why });
   }
 
-  /** The leader when the run was over; null: there was none. */
+  /** The driver ended the run, because of a finding or at a limit. */
+  stoppedBy(failure: SeedFailure): void {
+    this.#isCutShort ||= failure.verdict === 'inconclusive';
+    this.#fail(failure);
+  }
+
+  /** The leader when the run was over; null: there was none that a majority could follow. */
   get leader(): Slot | null {
     return this.#leader;
   }
@@ -86,6 +145,11 @@ export class RunRecord {
   /** The state of that leader's mirror. */
   get mirror(): MirrorCondition {
     return this.#condition?.condition ?? 'running';
+  }
+
+  /** By the driver's clock; null: the run has not ended. */
+  get endedMs(): number | null {
+    return this.#endedMs;
   }
 
   get isCutShort(): boolean {
@@ -99,11 +163,15 @@ export class RunRecord {
       case 'progress':
         this.#reached.last = Math.max(this.#reached.last, event.last);
         this.#reached.messages = Math.max(this.#reached.messages, event.messages);
+        if (event.last > (this.#onDisk.get(event.slot) ?? 0))
+          this.#onDisk.set(event.slot, event.last);
+        if (!this.#measures) return;
         this.liveness.progress(event.slot, event.atMs, event.last);
         return this.faults.progress(event.slot, event.atMs, event.last);
       case 'fault':
         return this.#faultEvent(event);
       case 'member':
+        if (!this.#measures) return;
         this.#timeline.note(event.atMs, event.slot, `${event.member} ${event.state}`);
         this.liveness.changed(event);
         return this.faults.changed(event);
@@ -117,8 +185,7 @@ export class RunRecord {
       case 'exit':
         return this.#exited(event);
       case 'violation':
-        this.#violations.push(event);
-        return this.#add({ verdict: 'violated', text: `${event.property}: ${event.text}` });
+        return this.#violated(event);
       case 'harness':
         return this.#add({ verdict: 'harness', text: event.reason });
       case 'note':
@@ -140,23 +207,31 @@ export class RunRecord {
     const { origin } = cluster;
     const atMs = cluster.now();
     this.#endedMs = atMs;
-    this.#leader = cluster.leader();
+    // A leader that has lost its majority may not have noticed yet.
+    this.#leader = this.liveness.hasMajority ? cluster.leader() : null;
     this.#originLast = origin.last;
     this.#originMessages = origin.messages;
     const paceMs = rate === null ? 0 : 1000 / rate;
     this.liveness.over(atMs, { last: origin.last, paceMs });
   }
 
-  /** The driver healed the run and judged it. */
-  async healed({ cluster, ledger, judgement, failure }: Healed): Promise<void> {
-    this.served(0, null);
+  /** The liveness phase of a healed run begins, and replicas that were down have restarted. */
+  healing(atMs: number, living: readonly Slot[]): void {
+    if (!this.#measures) return;
+    this.liveness.served(atMs, null);
+    for (const slot of living)
+      if (!this.liveness.takesPart(slot)) this.liveness.returned(slot, atMs);
+  }
+
+  /** A healed run is over. */
+  async healed({ cluster, ledger, failure }: Healed): Promise<void> {
+    this.#servedMs = 0;
     this.ended(cluster);
+    if (failure !== null) this.stoppedBy(failure);
+    if (!this.#measures) return;
     this.ledger = await ledger.report();
     this.faults.ended({ strikes: this.ledger.strikes }, cluster.now());
     this.faults.lastSeen(new Map(), cluster.now());
-    // The copies show their differences themselves.
-    if (failure === null || (judgement?.differences.length ?? 0) > 0) return;
-    this.#add({ verdict: failure.verdict, text: `${failure.property}: ${failure.text}` });
   }
 
   isCaughtUp(living: readonly Slot[], last: number): boolean {
@@ -188,29 +263,79 @@ export class RunRecord {
     return this.faults.expired(this.#servedMs ?? nowMs, nowMs);
   }
 
-  reasons(judgement: Judgement | null): Reason[] {
-    const reasons = [...this.#reasons];
-    if (judgement !== null) reasons.push(...violations(judgement, this.#tally.mismatches));
-    if (judgement?.replicas.length === 0) {
-      reasons.push({ verdict: 'inconclusive', text: 'no replica was left to be compared' });
+  /** @param judgement  the comparison of the replicas with the origin; null if there was none */
+  conclude(judgement: Judgement | null): Conclusion {
+    const found = this.#findings(judgement);
+    const requirements = this.#requirements(judgement);
+    const unmet = requirements.find(({ evidence }) => decideOn([evidence]).outcome !== 'passed');
+    // A finding explains by itself why evidence is missing.
+    if (unmet !== undefined && found.length === 0) {
+      found.push({ verdict: 'inconclusive', text: unmet.otherwise });
     }
-    const isHealed = this.#plan.heal !== undefined && this.#driver.playHealed !== undefined;
-    const owesUntilMs = isHealed ? null : this.#endedMs;
-    if (owesUntilMs !== null) reasons.push(...this.#livenessReasons(owesUntilMs));
-    if (judgement !== null) reasons.push(...this.#stateReasons(judgement, reasons));
-    // The budget promises a majority. Without one nothing is owed, and that must not pass as held.
-    const isStranded =
-      owesUntilMs !== null &&
-      !this.liveness.hasMajority &&
-      !this.liveness.isReached(this.#originLast);
-    if (isStranded && !this.#plan.beyondQuorum && reasons.length === 0)
-      reasons.push(outvoted('the mirror did not reach the end'));
-    // A run that did not begin, or that lockstep itself broke, does not owe any faults.
-    const isPlayed = this.#servedMs !== null && !this.harnessFailed;
-    return isPlayed ? [...reasons, ...this.faults.unmet()] : reasons;
+    // A run that did not begin, or that lockstep itself broke, does not have to show any faults.
+    const hasRun = this.#servedMs !== null && !this.harnessFailed;
+    const reasons = hasRun ? [...found, ...this.faults.unmet()] : found;
+    const verdict = decide(
+      reasons,
+      requirements.map(({ evidence }) => evidence),
+    );
+    if (verdict === 'held') return { verdict, reasons, failure: null };
+    const difference = judgement?.differences[0];
+    const failure = this.#failures.find((each) => each.verdict === verdict) ?? {
+      verdict,
+      property: difference === undefined ? verdict : `mirror: ${difference.kind}`,
+      text: reasons.find((each) => each.verdict === verdict)!.text,
+    };
+    return { verdict, reasons, failure };
   }
 
-  summary(judgement: Judgement | null, verdict: Verdict, replay: string): RunSummary {
+  #findings(judgement: Judgement | null): Reason[] {
+    const found = [
+      ...this.#reasons,
+      ...(judgement === null ? [] : contentReasons(judgement, this.#tally.mismatches)),
+      ...(this.#endedMs === null ? [] : this.#livenessReasons(this.#endedMs)),
+    ];
+    return judgement === null ? found : [...found, ...this.#stateReasons(judgement, found)];
+  }
+
+  /** The evidence without which the run does not hold, even if nothing was found wrong. */
+  #requirements(judgement: Judgement | null): Requirement[] {
+    const { ok = 0, unknown = 0 } = judgement?.counts ?? {};
+    const compared = {
+      evidence: examined('messages', ok, judgement === null ? null : ok + unknown),
+      otherwise: 'the replicas were not compared with the origin',
+    };
+    if (judgement === null || this.#heal?.mayBeExempt === true) return [compared];
+    const { replicas } = judgement;
+    const reached = replicas.reduce((most, { last }) => Math.max(most, last), 0);
+    const kept = [...this.#onDisk.values()].reduce((most, last) => Math.max(most, last), reached);
+    const { beyondQuorum } = this.#plan;
+    // Within the fault budget, a committed entry survives in the log of a replica that is left.
+    const stored = beyondQuorum ? this.#reached.last : 0;
+    const end = this.#condition === null ? this.#originLast : 0;
+    const short = beyondQuorum ? 'no replica holds a message' : 'the mirror did not reach the end';
+    return [
+      compared,
+      {
+        evidence: examined('replicas', replicas.length, 1),
+        otherwise: 'no replica was left to be compared',
+      },
+      {
+        evidence: examined('stored sequences', kept, stored),
+        otherwise: `sequences ${kept + 1} to ${stored} were stored only by replicas that were wiped`,
+      },
+      {
+        evidence: examined('sequences', reached, beyondQuorum ? Math.min(1, end) : end),
+        otherwise: this.liveness.hasMajority ? short : withoutMajority(short).text,
+      },
+    ];
+  }
+
+  summary(
+    judgement: Judgement | null,
+    { verdict, reasons }: Conclusion,
+    replay: string,
+  ): RunSummary {
     const { skip, replicas, slots = replicas, seed } = this.#plan;
     const ledger = this.ledger;
     const counts = { ok: 0, lost: 0, duplicated: 0, reordered: 0, corrupt: 0, phantom: 0 };
@@ -233,7 +358,7 @@ export class RunRecord {
       mirror: this.#tally.mirror,
       faults: this.faults.summaries(this.#zeroMs),
       stallMs: tenths(this.liveness.stall.ms),
-      reasons: this.reasons(judgement),
+      reasons,
       rate: this.#rate(elapsedMs),
       replay,
     };
@@ -260,6 +385,31 @@ export class RunRecord {
     return fromMs === null ? null : fromMs - this.#zeroMs;
   }
 
+  #violated(violation: Violation): void {
+    const { property, text } = violation;
+    this.#violations.push(violation);
+    this.#fail({ verdict: 'violated', property, text });
+  }
+
+  #fail(failure: SeedFailure): void {
+    const { verdict, property, text } = failure;
+    this.#failures.push(failure);
+    this.#add({ verdict, text: property === verdict ? text : `${property}: ${text}` });
+  }
+
+  /** Checks that a term has one leader. The simulator has reported a second one already. */
+  #elected(slot: Slot, term: number, atMs: number): void {
+    const first = getOrInsert(this.#leaderOfTerm, term, () => slot);
+    if (first !== slot && !this.#violations.some(({ property }) => property === ELECTION_SAFETY)) {
+      const text = `${first} and ${slot} both led in term ${term}`;
+      this.#violated({ property: ELECTION_SAFETY, slot, seq: null, text });
+    }
+    // As in any other run, pauses count from the first election.
+    if (this.#heal !== null && this.#measures) this.liveness.served(atMs, slot);
+    // The condition that stopped the old leader's mirror may not stop the new leader's.
+    this.#setCondition(null, atMs);
+  }
+
   #add(reason: Reason): void {
     if (!this.#reasons.some(({ text }) => text === reason.text)) this.#reasons.push(reason);
   }
@@ -269,8 +419,13 @@ export class RunRecord {
    * held.
    */
   #exited({ slot, by, atMs, fault, blame, reason }: Extract<ClusterEvent, { kind: 'exit' }>): void {
-    this.liveness.ended(slot, atMs);
-    this.faults.gone(slot, by);
+    if (by !== undefined && factsOf(this.faults.planOf(by).action.kind).losesDisk === true) {
+      this.#onDisk.delete(slot);
+    }
+    if (this.#measures) {
+      this.liveness.ended(slot, atMs);
+      this.faults.gone(slot, by);
+    }
     if (this.#condition?.slot === slot) this.#setCondition(null, atMs);
     this.#timeline.exit(slot, atMs, reason);
     if (fault) return;
@@ -308,17 +463,17 @@ export class RunRecord {
 
   #replicaEvent({ slot, atMs, event }: Extract<ClusterEvent, { kind: 'replica' }>): void {
     this.#tally.add(event);
-    this.#timeline.add(slot, atMs, event);
-    this.faults.replica(slot, atMs, event);
-    if (event.kind === 'role') this.liveness.role(slot, atMs, event.role === 'leader');
-    // The condition that stopped the old leader's mirror may not stop the new leader's.
-    if (event.kind === 'role' && event.role === 'leader') this.#setCondition(null, atMs);
-    if (event.kind === 'opening') this.liveness.opening(slot, atMs, event.state === 'opened');
+    if (event.kind === 'role' && event.role === 'leader') this.#elected(slot, event.term, atMs);
     if (event.kind === 'condition') {
-      this.liveness.opening(slot, atMs, true);
       const { condition, reason } = event;
       this.#setCondition(condition === 'running' ? null : { slot, condition, reason }, atMs);
     }
+    if (!this.#measures) return;
+    this.#timeline.add(slot, atMs, event);
+    this.faults.replica(slot, atMs, event);
+    if (event.kind === 'role') this.liveness.role(slot, atMs, event.role === 'leader');
+    if (event.kind === 'opening') this.liveness.opening(slot, atMs, event.state === 'opened');
+    if (event.kind === 'condition') this.liveness.opening(slot, atMs, true);
   }
 
   #setCondition(condition: Condition | null, atMs: number): void {
@@ -327,6 +482,7 @@ export class RunRecord {
   }
 
   #faultEvent(event: FaultEvent): void {
+    if (!this.#measures) return;
     const fault = this.faults.planOf(event.id);
     this.#timeline.note(
       event.atMs,
@@ -352,13 +508,16 @@ export class RunRecord {
       if (found === wanted || (isShort && isExcused)) return [];
       const text = `${state.id} holds ${found}; expected ${wanted}`;
       return [
-        isShort && !this.liveness.hasMajority ? outvoted(text) : { verdict: 'violated', text },
+        isShort && !this.liveness.hasMajority
+          ? withoutMajority(text)
+          : { verdict: 'violated', text },
       ];
     });
   }
 
   #livenessReasons(endedMs: number): Reason[] {
-    const mirror = this.#mirrorReasons(endedMs);
+    const mirror = this.enforces('mirror') ? this.#mirrorReasons(endedMs) : [];
+    if (!this.enforces('stallAtMost')) return mirror;
     // A mirror that was expected to stop but runs is reported only once.
     const owesProgress = this.#plan.expect.mirror === 'running' || this.#condition !== null;
     return [...mirror, ...this.liveness.reasons(owesProgress)];
@@ -376,8 +535,8 @@ export class RunRecord {
     if (ended !== 'running') return [{ verdict, text }];
     // A mirror that runs might still have stopped if the run had begun and reached its end.
     const fromMs = this.liveness.lastProgressMs();
-    if (fromMs === null || this.#isCutShort || this.harnessFailed) return [];
-    if (!this.liveness.hasMajority) return [outvoted(text)];
+    if (this.#servedMs === null || this.#isCutShort || this.harnessFailed) return [];
+    if (fromMs === null || !this.liveness.hasMajority) return [withoutMajority(text)];
     if (this.liveness.isReached(this.#originLast)) return [{ verdict, text }];
     const overMs = endedMs - fromMs - this.stallAtMostMs;
     const late = this.liveness.reason({ text, fromMs, toMs: endedMs, overMs });
@@ -388,4 +547,29 @@ export class RunRecord {
 function faultText(kind: string, { state, reason }: { state: string; reason?: string }): string {
   if (state === 'installed') return kind;
   return `${kind} ${state}${reason === undefined ? '' : `: ${reason}`}`;
+}
+
+/** An expectation that was not met when no majority was left to meet it. */
+function withoutMajority(text: string): Reason {
+  return { verdict: 'inconclusive', text: `${text}; no majority was left` };
+}
+
+function contentReasons(judgement: Judgement, mismatches: number): Reason[] {
+  const reasons: Reason[] = judgement.differences.map(({ kind, replica, seq, text }) => ({
+    verdict: 'violated',
+    text: `${kind} at ${seq} on ${replica}: ${text}`,
+  }));
+  if (mismatches > 0) {
+    reasons.push({ verdict: 'violated', text: mismatchText(mismatches) });
+  }
+  const { unknown } = judgement.counts;
+  if (unknown > 0) {
+    const text = `${unknown} messages not compared: nobody kept what was handed out there`;
+    reasons.push({ verdict: 'inconclusive', text });
+  }
+  return reasons;
+}
+
+function mismatchText(mismatches: number): string {
+  return `${mismatches} committed commands did not follow the last sequence`;
 }

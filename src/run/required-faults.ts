@@ -26,6 +26,7 @@ const NAMED_MAX = 3;
 
 /** The plan as this driver plays it, without the faults and demands of other drivers. */
 export function planOn(plan: Plan, driver: DriverName): Plan {
+  if (plan.faults.every(({ on }) => on === null)) return plan;
   const faults = faultsOn(plan.faults, driver);
   if (faults.length === plan.faults.length) return plan;
   const here = new Set(faults.map(kindOf));

@@ -3,19 +3,18 @@
  * faults that are due, give up on states that did not come, end when the plan says so, and have the
  * copies judged.
  */
-import { duration } from '../base/duration-text.js';
 import { toErrorData } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import type { Slot } from '../base/member.js';
 import type { MirrorCondition } from '../core/mirror/types.js';
 import type { SeqRange } from '../core/stream/types.js';
-import { decide } from './decide.js';
 import { judge, type Judgement } from './check/judge.js';
 import type { RunTimeline } from './timeline.js';
 import type { Reason, RunSummary } from './types.js';
 import type { RunningCluster } from './driver.js';
 import type { RunRecord, Violation } from './record.js';
-import type { FaultPlan, Plan } from '../scenario/types.js';
+import type { FaultPlan } from '../scenario/types.js';
+import type { RunLimits } from './limits.js';
 
 export interface PlayResult {
   readonly summary: RunSummary;
@@ -59,39 +58,24 @@ const LEADER_WAIT_BUSY_MS = 60_000;
 const TARGET_WAIT_MS = 10_000;
 /** The same once nothing is left to be mirrored. */
 const TARGET_WAIT_AT_REST_MS = 500;
-/** Yields to the event loop this often: the simulator can play hours without returning. */
-const BREATHE_EVERY_MS = 50;
 
 export class Run {
-  readonly #plan: Plan;
   readonly #cluster: RunningCluster;
   readonly #record: RunRecord;
-  readonly #signals: readonly (AbortSignal | undefined)[];
-  #breathedMs = performance.now();
+  readonly #limits: RunLimits;
   /** Faults that are due but have not struck yet, by position. */
   readonly #due = new Map<number, Due>();
   readonly #begun = new Set<number>();
-  readonly #realLimitMs: number;
   #startedMs = 0;
-  #startedRealMs = 0;
   /** Since when nothing more could have been mirrored, after everything was; null: it could. */
   #unservedMs: number | null = null;
   #elected: Promise<boolean> | null = null;
   #opened: Promise<boolean> | null = null;
 
-  /** @param realLimitMs  limit of real time, since the driver's own clock may be virtual */
-  constructor(
-    plan: Plan,
-    cluster: RunningCluster,
-    record: RunRecord,
-    signals: readonly (AbortSignal | undefined)[],
-    realLimitMs = Infinity,
-  ) {
-    this.#plan = plan;
+  constructor(cluster: RunningCluster, record: RunRecord, limits: RunLimits) {
     this.#cluster = cluster;
     this.#record = record;
-    this.#signals = signals;
-    this.#realLimitMs = realLimitMs;
+    this.#limits = limits;
   }
 
   /** Waits for the first leader. False: the run was over before it began. */
@@ -103,7 +87,6 @@ export class Run {
   async #elect(): Promise<boolean> {
     const cluster = this.#cluster;
     this.#startedMs = cluster.now();
-    this.#startedRealMs = performance.now();
     for (const at of this.#record.faults.impossible()) cluster.disarm(at);
     while (cluster.leader() === null) {
       if (this.#mustStop()) return false;
@@ -153,7 +136,7 @@ export class Run {
     await this.#pause();
   }
 
-  async toItsEnd(): Promise<void> {
+  async finish(): Promise<void> {
     if (!(await this.open())) return;
     while (!this.#isOver()) {
       await this.#attend();
@@ -168,7 +151,7 @@ export class Run {
   }
 
   /** Ends the run: halts the cluster and compares every copy with the ledger. */
-  async judged(hasher: Hasher): Promise<Outcome> {
+  async compare(hasher: Hasher): Promise<Outcome> {
     const cluster = this.#cluster;
     this.#record.ended(cluster);
     const startedAt = cluster.now();
@@ -178,25 +161,16 @@ export class Run {
 
   async #pause(): Promise<void> {
     await this.#cluster.pause(STEP_MS);
-    if (performance.now() - this.#breathedMs < BREATHE_EVERY_MS) return;
-    await new Promise((resolve) => setImmediate(resolve));
-    this.#breathedMs = performance.now();
+    const { exceededBudget = null } = this.#cluster;
+    if (exceededBudget !== null) this.#record.stoppedBy(exceededBudget);
+    if (this.#limits.shouldYield) await this.#limits.yield();
   }
 
   #mustStop(): boolean {
-    if (this.#signals.some((signal) => signal?.aborted === true)) {
-      this.#record.cutShort('ended by a signal before the run was over');
-      return true;
-    }
     if (this.#record.harnessFailed || this.#record.isCutShort) return true;
-    const { timeLimitMs } = this.#plan;
-    if (this.#cluster.now() - this.#startedMs >= timeLimitMs) {
-      this.#record.cutShort(`the time limit of ${duration(timeLimitMs)} was hit`);
-      return true;
-    }
-    if (performance.now() - this.#startedRealMs < this.#realLimitMs) return false;
-    this.#record.cutShort(`the limit of ${duration(this.#realLimitMs)} of real time was hit`);
-    return true;
+    const why = this.#limits.exceeded(this.#cluster.now() - this.#startedMs);
+    if (why !== null) this.#record.cutShort(why);
+    return why !== null;
   }
 
   #isOver(): boolean {
@@ -342,10 +316,10 @@ async function asked<R, S>(reader: {
 /** @param outcome  null: the run failed before the comparison */
 export function resultOf(record: RunRecord, outcome: Outcome | null, replay: string): PlayResult {
   const judgement = outcome?.judgement ?? null;
-  const reasons = record.reasons(judgement);
+  const conclusion = record.conclude(judgement);
   return {
-    summary: record.summary(judgement, decide(reasons), replay),
-    reasons,
+    summary: record.summary(judgement, conclusion, replay),
+    reasons: conclusion.reasons,
     differences: judgement?.differences ?? [],
     violations: record.violations(),
     timeline: record.timeline(),

@@ -10,6 +10,7 @@ import { planOn } from './required-faults.js';
 import type { Driver } from './driver.js';
 import { factsOf } from '../scenario/faults/catalog.js';
 import type { FaultPlan, OriginPlan, Plan, Trigger } from '../scenario/types.js';
+import { planScenario, type PlanOptions, type ReadFile, type Where } from '../scenario/parse.js';
 
 /** The drivers that are to play a plan. */
 export interface Players {
@@ -38,8 +39,31 @@ export function whyNotSeen({ trigger }: FaultPlan, driver: Driver): string | nul
   return trigger.kind === 'state' ? (driver.cannotSee?.(trigger.state) ?? null) : null;
 }
 
+interface DriverPlanOptions extends Omit<PlanOptions, 'check'> {
+  /** Faults that these drivers cannot inject are refused. Without it, the run reports them. */
+  readonly players?: Players;
+}
+
+/**
+ * Turns data of unknown shape into a plan. Errors: usage, in one line with the place, the value and
+ * what was expected.
+ *
+ * @param where  the place of every part, or one name for all of them
+ */
+export function planForDrivers(
+  raw: unknown,
+  where: string | Where,
+  readFile: ReadFile,
+  { players, ...options }: DriverPlanOptions = {},
+): Plan {
+  const check: PlanOptions['check'] = (written, plan) => {
+    if (players !== undefined) checkPossible(written, plan, players);
+  };
+  return planScenario(raw, where, readFile, { ...options, check });
+}
+
 /** Errors: usage, naming the first demanded fault that cannot happen, and what to change. */
-export function checkPossible(written: readonly Written[], plan: Plan, players: Players): void {
+function checkPossible(written: readonly Written[], plan: Plan, players: Players): void {
   for (const driver of players.drivers) {
     const onDriver = planOn(plan, driver.name);
     const reasons = reasonsOf(onDriver, driver);

@@ -110,7 +110,6 @@ export const EXIT: Readonly<Record<Verdict, number>> = {
   uncovered: 4,
   harness: 70,
 };
-export const EXIT_USAGE = 64;
 
 export type FaultStatus = 'installed' | 'skipped' | 'indeterminate' | 'uncovered';
 

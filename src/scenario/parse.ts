@@ -3,11 +3,16 @@
  * was expected. Every check comes before anything starts.
  */
 import { LockstepError, ruleError, usageError } from '../base/errors.js';
-import { CUT_BYTES, REPLICAS_MAX, FAULTS_MAX, SCENARIO_BYTES_MAX } from '../base/limits.js';
+import {
+  CUT_BYTES,
+  REPLICAS_MAX,
+  FAULTS_MAX,
+  SCENARIO_BYTES_MAX,
+  LATER_FAULTS_MAX,
+} from '../base/limits.js';
 import { slotsOf } from '../base/member.js';
 import { parseCount, parseSize, parseDuration, parsePositiveDuration } from '../base/units.js';
 import { meantNumber, refuseTwoReadings } from '../base/parse-number.js';
-import { LATER_FAULTS_MAX } from '../run/faults/budget.js';
 import {
   checkBudget,
   checkContent,
@@ -22,8 +27,7 @@ import { issueError } from './schema-errors.js';
 import { takesWhole } from './json-schema.js';
 import { planOrigin } from './origins/origins.js';
 import { withOwnPaths } from './relative-paths.js';
-import { checkPossible, type Players } from '../run/supported-faults.js';
-import { planHeal } from './sim-block.js';
+import { planHeal, type HealPlan, type OptInKey } from './sim-block.js';
 import { addedFaultSchema, scenarioSchema, type Scenario } from './schema.js';
 import {
   parseSource,
@@ -35,6 +39,8 @@ import {
 } from '../io/source.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { DriverName, FaultPlan, Plan } from './types.js';
+import { defined } from '../base/collections.js';
+import { drawTimes } from './faults/triggers.js';
 
 export type { ReadFile, ScenarioSource, Where } from '../io/source.js';
 
@@ -83,11 +89,8 @@ function readSource(text: string, name: string): ScenarioSource {
 
 /** Facts about a plan that are not in its file. */
 export interface PlanOptions {
-  /**
-   * Faults that these drivers cannot play are refused. Not given: the run reports what did not
-   * happen.
-   */
-  readonly players?: Players;
+  /** A further check of the finished plan. Its usage errors get their place like all others. */
+  readonly check?: (written: readonly Written[], plan: Plan) => void;
   /** Faults from this position on were typed, so each of them is demanded. Default: none. */
   readonly typedFrom?: number;
 }
@@ -194,7 +197,8 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
     beyondQuorum,
     ...(sim?.conditions === 'drawn' && { conditions: 'drawn' }),
     ...(sim?.timing !== undefined && { timing: sim.timing }),
-    ...(heal !== null && { heal }),
+    ...(sim?.maxSteps !== undefined && { maxSteps: sim.maxSteps }),
+    ...(heal !== null && { heal: { ...heal, ...healedExpectations(scenario) } }),
     ...(sim?.found !== undefined && { found: sim.found }),
     timeLimitMs:
       timeLimit === undefined
@@ -209,8 +213,23 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
       state: expect?.state === undefined ? null : stateOf('expect.state', expect.state),
     },
   };
-  if (options.players !== undefined) checkPossible(written, plan, options.players);
+  options.check?.(written, plan);
   return plan;
+}
+
+/** The plan of the same scenario with another seed, from which ranges of times are drawn again. */
+export function withSeed(plan: Plan, seed: number): Plan {
+  return { ...plan, seed, faults: drawTimes(plan.faults, seed) };
+}
+
+function healedExpectations({
+  expect: { stallAtMost, mirror, covered, state } = {},
+  timeLimit,
+}: Scenario): Pick<HealPlan, 'enforced' | 'mayBeExempt'> {
+  const onSim = typeof stallAtMost === 'object' ? stallAtMost.sim : stallAtMost;
+  const enforced = Object.keys(defined({ stallAtMost: onSim, mirror, timeLimit })) as OptInKey[];
+  const expectsNothing = covered?.length === 0 && (onSim ?? mirror ?? state) === undefined;
+  return { ...(enforced.length > 0 && { enforced }), ...(expectsNothing && { mayBeExempt: true }) };
 }
 
 /** How many slots the faults that add replicas may fill; null: no fault adds one. */

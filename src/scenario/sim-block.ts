@@ -125,6 +125,11 @@ export const simSchema = z
       .enum(TIMING_NAMES)
       .optional()
       .describe('the constants of this server, and the stallAtMost of nats; default: its own'),
+    maxSteps: whole(1)
+      .optional()
+      .describe(
+        'a run that takes more simulator steps is inconclusive; default: grows with the run',
+      ),
     healAfter: duration
       .optional()
       .describe(
@@ -156,6 +161,9 @@ export const simSchema = z
 
 type SimText = z.infer<typeof simSchema>;
 
+/** Keys of a scenario that apply to a healed run only if they are written. */
+export type OptInKey = 'stallAtMost' | 'mirror' | 'timeLimit';
+
 /** A run that may break anything for a while, and is healed after that. */
 export interface HealPlan {
   readonly afterMs: number;
@@ -170,6 +178,13 @@ export interface HealPlan {
   readonly load?: LoadShape;
   /** Fates of single messages until then, on top of those that links draw. */
   readonly fates: readonly LinkFate[];
+  /** The opt-in keys that the scenario has; not given: none. */
+  readonly enforced?: readonly OptInKey[];
+  /**
+   * The scenario requires nothing to happen (`covered: []`), like every generated one. If its
+   * faults leave no cluster that could finish, the run still holds on its invariants.
+   */
+  readonly mayBeExempt?: true;
 }
 
 const OF_HEALING = ['core', 'healedTo', 'restAfter', 'tuning', 'load', 'fates'] as const;

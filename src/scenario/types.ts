@@ -94,27 +94,38 @@ export type StateTrigger =
 
 export type Phase = 'noop' | 'snapshot';
 
-export type Trigger =
+/** A time that was written as `A..B`. */
+export interface TimeRange {
+  readonly minMs: number;
+  readonly maxMs: number;
+  /** The id of the fault as it was written. Its repetitions share one stream of draws. */
+  readonly fault: string;
+}
+
+/** When a fault is injected. With `range`, its time was drawn from the seed. */
+export type Trigger = { readonly range?: TimeRange } &
   /** Milliseconds since the first delivery. */
-  | { readonly kind: 'time'; readonly atMs: number }
-  /**
-   * Milliseconds since another fault was installed. A delay that reaches beyond the end of that
-   * fault counts on from its real end. With `settled`, milliseconds since the other fault was
-   * decided in any way: the next strike of a repeated fault.
-   */
-  | {
-      readonly kind: 'after';
-      readonly fault: string;
-      readonly delayMs: number;
-      readonly settled: boolean;
-    }
-  | {
-      readonly kind: 'state';
-      readonly state: StateTrigger;
-      readonly withinMs: number;
-      /** A moment counts only from this time on. Not given: from the start. */
-      readonly fromMs?: number;
-    };
+  (
+    | { readonly kind: 'time'; readonly atMs: number }
+    /**
+     * Milliseconds since another fault was installed. A delay that reaches beyond the end of that
+     * fault counts on from its real end. With `settled`, milliseconds since the other fault was
+     * decided in any way: the next strike of a repeated fault.
+     */
+    | {
+        readonly kind: 'after';
+        readonly fault: string;
+        readonly delayMs: number;
+        readonly settled: boolean;
+      }
+    | {
+        readonly kind: 'state';
+        readonly state: StateTrigger;
+        readonly withinMs: number;
+        /** A moment counts only from this time on. Not given: from the start. */
+        readonly fromMs?: number;
+      }
+  );
 
 /** The rows of `KINDS` say what each fault does. These types are derived from them. */
 export type FaultKind = keyof Kinds;
@@ -190,6 +201,8 @@ export interface Plan {
   readonly conditions?: 'drawn';
   /** A server whose constants the simulator takes; not given: its own. */
   readonly timing?: TimingName;
+  /** The budget of simulator steps; not given: it grows with the origin and with virtual time. */
+  readonly maxSteps?: number;
   /** On the simulator the run is healed at some time; not given: it is not. */
   readonly heal?: HealPlan;
   /** The failure that the file was written for. */

@@ -4,13 +4,8 @@
  * and only the comparison with the origin at the end can notice.
  */
 import type { Hasher } from '../base/hasher.js';
-import { withoutDemands } from '../run/required-faults.js';
-import { play } from '../run/play.js';
-import type { SeedReport } from './summary.js';
-import { simDriverWith } from '../drivers/sim/driver.js';
-import { playHealed } from '../drivers/sim/healed/run.js';
-import { drawnPlan, playSeed, type SweepSubject } from './seeds.js';
-import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
+import { playSeed, type SweepSubject, playPlan, planOfSeed } from './seeds.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 /** One seed in this many, from the first one on. */
 export const PLANTED_EVERY = 100;
@@ -39,12 +34,7 @@ function owesLast({ failure, cells }: SeedReport): boolean {
 }
 
 async function isFound(subject: SweepSubject, seed: number, hasher: Hasher): Promise<boolean> {
-  if (subject.kind === 'drawn') {
-    const plan = drawnPlan(drawSwarm(seed, subject));
-    const { failure } = (await playHealed(plan, { hasher, planted: true })).report;
-    return failure?.property.startsWith('mirror: ') === true;
-  }
-  const driver = simDriverWith({ hasher, planted: true });
-  const plan = withoutDemands({ ...subject.plan, seed });
-  return (await play(plan, { driver, hasher, replay: '' })).differences.length > 0;
+  const options = { planted: true, inSweep: true };
+  const { failure } = await playPlan(planOfSeed(subject, seed), hasher, options);
+  return failure?.property.startsWith('mirror: ') === true;
 }

@@ -1,14 +1,12 @@
 /** The gates of a sweep: coverage cells (base/cells.ts) that it has to hit. */
 import { faultCellOf, isInstant, type FaultCell } from '../base/coverage-cells.js';
+import type { Cells } from '../run/seed-report.js';
 
 /**
  * Matches any word in a part of a gate. An instant matches only by name, since its fault also
  * counts in the cell of a phase.
  */
 export const ANY = '*';
-
-/** How often each cell was hit, by name. */
-export type Cells = Readonly<Record<string, number>>;
 
 /** A demand on a sweep, and its result. */
 export interface Gate {

@@ -21,9 +21,9 @@ import {
   type SweepAsked,
   type SweepEnd,
   type SweepSummary,
+  seedEvidence,
 } from './summary.js';
 import { SweptFaults, unmetFaults } from './swept-faults.js';
-import type { Verdict } from '../run/types.js';
 import { FOCUSES } from '../drivers/sim/swarm/focus.js';
 
 const count = z.int('a whole number from 0 to 2^53-1').min(0);
@@ -110,14 +110,18 @@ export function mergeShards(paths: readonly string[], read: ReadFile): SweepSumm
     shards.reduce((total, file) => total + of(file), 0);
   const seeds = sum((file) => file.seeds);
   const simulatedMs = sum((file) => file.simulatedSeconds) * 1_000;
-  const wallMs = Math.max(...shards.map((file) => file.wallSeconds)) * 1_000;
+  const wallMs = shards.reduce((most, file) => Math.max(most, file.wallSeconds), 0) * 1_000;
   const coverage = sortedCells(cells);
   const gates = judgeGates(shards[0]!.asked.mustHit, coverage);
+  const failed = shards
+    .flatMap((shard) => shard.failed)
+    .sort((one, other) => one.seed - other.seed);
+  const reasons = [...shards, ...failed, ...missedGates(gates), ...unmetFaults(faults)];
   return {
     schema: 1,
-    verdict: decide([...shards.flatMap(reasonOf), ...missedGates(gates), ...unmetFaults(faults)]),
+    verdict: decide(reasons, shards.map(seedEvidence)),
     seeds,
-    failed: shards.flatMap(({ failed }) => failed).sort((one, other) => one.seed - other.seed),
+    failed,
     ...ratesOf(seeds, simulatedMs, wallMs),
     coverage,
     gates,
@@ -155,8 +159,9 @@ function agree(one: ShardFile, other: ShardFile): void {
     const shard = `one of ${splitOf(file).of}`;
     return { ...file.asked, shard } satisfies SweepAsked & { shard: string };
   };
-  const wanted = asked(one);
-  for (const [key, value] of Object.entries(asked(other))) {
+  const [wanted, found] = [asked(one), asked(other)];
+  for (const key of Object.keys({ ...wanted, ...found })) {
+    const value = found[key];
     if (JSON.stringify(value) === JSON.stringify(wanted[key])) continue;
     const expected = `${JSON.stringify(wanted[key])} as in ${one.path}`;
     throw usageError(`${other.path}: asked.${key}`, value, expected);
@@ -196,9 +201,3 @@ function shardOf({
 }: ShardFile): ShardSummary {
   return { shard, verdict, seeds, ended, wallSeconds };
 }
-
-function reasonOf({ asked, verdict }: ShardFile): { verdict: Failing; text: string }[] {
-  return verdict === 'held' ? [] : [{ verdict, text: `shard ${asked.shard}` }];
-}
-
-type Failing = Exclude<Verdict, 'held'>;

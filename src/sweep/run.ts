@@ -12,12 +12,12 @@ import type { SweepSubject } from './seeds.js';
 import { seedsOf, sweep } from './sweep.js';
 import {
   isFinding,
-  type SeedReport,
   type SweepAsked,
   type SweepEnd,
   type SweepSummary,
   type SweepTally,
 } from './summary.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 export interface SweepRequest {
   readonly asked: SweepAsked;

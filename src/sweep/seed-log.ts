@@ -2,10 +2,9 @@
 import type { Hasher } from '../base/hasher.js';
 import type { OutputFolder } from '../io/output-folder.js';
 import type { PlayResult } from '../run/play.js';
-import { drawnPlan, playSeed, type SweepSubject } from './seeds.js';
-import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
-import type { SeedReport } from './summary.js';
-import { drawnEnd, EventLog, loggedScenario } from '../report/event-log.js';
+import { playSeed, type SweepSubject, planOfSeed } from './seeds.js';
+import { EventLog, loggedScenario } from '../report/event-log.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 /** @param replay  the command that plays the seed again */
 export async function logSeed(
@@ -13,15 +12,13 @@ export async function logSeed(
   seed: number,
   { hasher, folder, name, replay }: SeedLogOptions,
 ): Promise<SeedReport> {
-  const plan =
-    subject.kind === 'drawn' ? drawnPlan(drawSwarm(seed, subject)) : { ...subject.plan, seed };
-  const logged = loggedScenario(plan, 'sim');
+  const logged = loggedScenario(planOfSeed(subject, seed), 'sim');
   const run = subject.kind === 'drawn' ? { ...logged, name: 'drawn' } : logged;
   const log = new EventLog(folder, run, name);
-  let result: PlayResult | null = null;
-  const onResult = (ended: PlayResult): void => void (result = ended);
+  const onResult = (result: PlayResult): void => {
+    log.ended({ ...result, summary: { ...result.summary, replay } });
+  };
   const report = await playSeed(subject, seed, hasher, { onEvent: log.event, onResult });
-  log.ended(endOf(report, result, replay));
   folder.file(name)[Symbol.dispose]();
   log.writePage();
   return report;
@@ -33,9 +30,4 @@ interface SeedLogOptions {
   /** The name of the event file. The HTML report is written beside it. */
   readonly name: string;
   readonly replay: string;
-}
-
-function endOf(report: SeedReport, result: PlayResult | null, replay: string) {
-  if (result === null) return drawnEnd(report, report.failure?.verdict ?? 'held', replay);
-  return { ...result, summary: { ...result.summary, replay } };
 }

@@ -6,10 +6,10 @@
 import { Piscina } from 'piscina';
 import { toErrorData } from '../base/errors.js';
 import { workerFile, workerFlags } from '../io/workers.js';
-import type { SeedReport } from './summary.js';
 import type { SweepSubject } from './seeds.js';
 import type { ShrunkScenario } from './shrink/scenario.js';
 import type { ShrinkTask } from './shrink/shrinker.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 /** The input of one call of a worker. */
 export interface SweepTask {

@@ -3,21 +3,27 @@
  * time-outs, links and disks are drawn. A seed that fails is played again before it is reported.
  */
 import type { Hasher } from '../base/hasher.js';
-import type { ClusterEvent } from '../run/driver.js';
 import { planOn, withoutDemands } from '../run/required-faults.js';
-import { planScenario } from '../scenario/parse.js';
-import { play, type PlayResult } from '../run/play.js';
+import { planScenario, withSeed } from '../scenario/parse.js';
+import { execute } from '../run/play.js';
 import type { Scenario } from '../scenario/schema.js';
-import type { Plan } from '../scenario/types.js';
-import type { SeedFailure, SeedReport } from './summary.js';
-import type { SeedFault } from './swept-faults.js';
+import type { Plan, FaultPlan } from '../scenario/types.js';
 import { Coverage } from '../drivers/sim/coverage.js';
 import { simDriverWith } from '../drivers/sim/driver.js';
 import type { HealedPlan } from '../drivers/sim/healed/plan.js';
-import { playHealed } from '../drivers/sim/healed/run.js';
 import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
 import type { SwarmFocus } from '../drivers/sim/swarm/focus.js';
 import { firstDifference, Trace, type Witness } from './trace.js';
+import {
+  type SeedFailure,
+  type SeedReport,
+  type SeedFault,
+  STEP_BUDGET,
+  type Cells,
+} from '../run/seed-report.js';
+import { defined } from '../base/collections.js';
+import type { OnDraw } from '../base/prng.js';
+import { resultOf } from '../run/run.js';
 
 /** The work that a sweep plays under each of its seeds, as plain data. */
 export type SweepSubject = {
@@ -42,7 +48,8 @@ export async function runSeed(
   hasher: Hasher,
 ): Promise<SeedReport> {
   const report = await playSeed(subject, seed, hasher);
-  if (report.failure === null) return report;
+  // Tracing a seed that did not finish would take long, and a lot of memory.
+  if (report.failure === null || report.failure.property === STEP_BUDGET) return report;
   const [again, once] = [new Trace(), new Trace()];
   const second = await playSeed(subject, seed, hasher, again);
   const third = await playSeed(subject, seed, hasher, once);
@@ -59,98 +66,81 @@ export function notTheSame(difference: string): SeedFailure {
 }
 
 /** @param witness  sees every event and draw */
-export async function playSeed(
+export function playSeed(
   subject: SweepSubject,
   seed: number,
   hasher: Hasher,
   witness?: Witness,
 ): Promise<SeedReport> {
-  if (subject.kind === 'scenario') {
-    return playScenario({ ...subject.plan, seed }, hasher, witness);
-  }
+  return playPlan(planOfSeed(subject, seed, witness?.onDraw), hasher, { witness, inSweep: true });
+}
+
+/** The plan that a sweep runs for this seed. */
+export function planOfSeed(subject: SweepSubject, seed: number, onDraw?: OnDraw): Plan {
+  if (subject.kind === 'scenario') return withSeed(subject.plan, seed);
   const { beyondQuorum = false, focus } = subject;
-  const drawn = drawSwarm(seed, { beyondQuorum, focus, onDraw: witness?.onDraw });
-  const { report } = await playHealed(drawnPlan(drawn), {
-    hasher,
-    onEvent: witness?.onEvent,
-    taps: witness,
-  });
-  return report;
+  return drawnPlan(drawSwarm(seed, { beyondQuorum, focus, onDraw }));
 }
 
 /** The plan of a drawn run, which names no file. */
 export function drawnPlan(drawn: Scenario): HealedPlan {
-  const noFile = (path: string): never => {
-    throw new Error(`a drawn run reads ${path}`);
-  };
   return planScenario(drawn, 'drawn', noFile) as HealedPlan;
 }
 
-async function playScenario(
-  plan: Plan,
-  hasher: Hasher,
-  witness: Witness | undefined,
-): Promise<SeedReport> {
-  const fallen: (readonly [cell: string, id: string])[] = [];
-  const { result, ...report } = await playPlan(withoutDemands(plan), hasher, witness, (...met) => {
-    fallen.push(met);
-  });
-  // A fault that struck nothing by the end of the run did not happen.
-  const happened = new Set(
-    planOn(plan, 'sim').faults.flatMap(({ id }, at) =>
-      result.summary.faults[at]!.status === 'installed' ? id : [],
-    ),
-  );
-  const coverage = new Coverage();
-  for (const [cell, id] of fallen) if (happened.has(id)) coverage.met(cell);
-  const faults = demandedIn(plan, result);
-  const whole = { ...report, cells: report.cells ?? coverage.cells };
-  return faults.length === 0 ? whole : { ...whole, faults };
+/** A generated run reads no file. */
+export function noFile(path: string): never {
+  throw new Error(`a generated run reads ${path}`);
 }
 
-export interface PlayedPlan extends Pick<SeedReport, 'seed' | 'failure' | 'simulatedMs'> {
-  readonly result: PlayResult;
-  /** Cells of a run that was healed. */
-  readonly cells?: SeedReport['cells'];
+export interface SeedOptions {
+  readonly witness?: Partial<Witness> | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** A required fault has to happen in only one seed, so the report lists what became of each. */
+  readonly inSweep?: boolean;
+  /** Flips a bit of the last message, as a canary. */
+  readonly planted?: boolean;
 }
 
-/** Plays a scenario on the simulator and returns its outcome in the words of a sweep. */
+/** Runs a plan as `lockstep run --on sim` does, and reports it as a seed. */
 export async function playPlan(
   plan: Plan,
   hasher: Hasher,
-  witness?: Witness,
-  onFault?: (cell: string, id: string) => void,
-): Promise<PlayedPlan> {
-  let violation: SeedFailure | null = null;
-  let simulatedMs = 0;
-  const onEvent = (event: ClusterEvent): void => {
-    witness?.onEvent(event);
-    simulatedMs = event.atMs;
-    if (event.kind !== 'violation') return;
-    violation ??= { verdict: 'violated', property: event.property, text: event.text };
+  { witness, signal, inSweep = false, planted }: SeedOptions = {},
+): Promise<SeedReport> {
+  const required = inSweep ? requiredFaults(plan) : [];
+  const injected: (readonly [cell: string, id: string])[] = [];
+  let healedCells: Cells | undefined;
+  const driver = simDriverWith({
+    hasher,
+    planted,
+    taps: witness,
+    onFault: (cell, id) => injected.push([cell, id]),
+    onHealed: (cells) => (healedCells = cells),
+  });
+  const { record, outcome } = await execute(required.length > 0 ? withoutDemands(plan) : plan, {
+    driver,
+    hasher,
+    measures: required.length > 0 || witness?.onResult !== undefined,
+    ...defined({ signal, onEvent: witness?.onEvent }),
+  });
+  witness?.onResult?.(resultOf(record, outcome, ''));
+  const faults = required.map(({ id }): SeedFault => {
+    const { kind, status, reason = status } = record.fault(id);
+    return { id, kind, reason: status === 'installed' ? null : reason };
+  });
+  // A fault that had no effect by the end of the run did not happen.
+  const coverage = new Coverage();
+  for (const [cell, id] of injected)
+    if (record.fault(id).status === 'installed') coverage.met(cell);
+  return {
+    seed: plan.seed,
+    failure: record.conclude(outcome?.judgement ?? null).failure,
+    simulatedMs: record.endedMs ?? 0,
+    cells: healedCells ?? coverage.cells,
+    ...(faults.length > 0 && { faults }),
   };
-  let healed: SeedReport | null = null;
-  const onHealed = (report: SeedReport): void => void (healed = report);
-  const driver = simDriverWith({ hasher, taps: witness, onHealed, ...(onFault && { onFault }) });
-  const result = await play(plan, { driver, hasher, replay: '', onEvent });
-  witness?.onResult?.(result);
-  if (healed !== null) return { ...(healed as SeedReport), result };
-  const { verdict } = result.summary;
-  const [difference] = result.differences;
-  const reason = result.reasons.find((each) => each.verdict === verdict);
-  let failure: SeedFailure | null = null;
-  if (verdict !== 'held') {
-    const property = difference === undefined ? verdict : `mirror: ${difference.kind}`;
-    failure = violation ?? { verdict, property, text: reason?.text ?? verdict };
-  }
-  return { seed: plan.seed, failure, simulatedMs, result };
 }
 
-/** The outcome of each fault that a sweep of this plan demands. */
-function demandedIn(plan: Plan, { summary }: PlayResult): SeedFault[] {
-  return planOn(plan, 'sim').faults.flatMap(({ id, action, optional }, at) => {
-    const { status, reason = status } = summary.faults[at]!;
-    if (optional === true) return [];
-    return [{ id, kind: action.kind, reason: status === 'installed' ? null : reason }];
-  });
+function requiredFaults(plan: Plan): FaultPlan[] {
+  return planOn(plan, 'sim').faults.filter(({ optional }) => optional !== true);
 }

@@ -4,30 +4,12 @@
  * a reader sees what the verdict rests on.
  */
 import { tenths } from '../base/duration-text.js';
-import { judgeGates, type Cells, type Gate } from './coverage.js';
-import { decide } from '../run/decide.js';
-import { SweptFaults, unmetFaults, type SeedFault, type SweptFault } from './swept-faults.js';
+import { judgeGates, type Gate } from './coverage.js';
+import { decide, examined } from '../run/decide.js';
+import { SweptFaults, unmetFaults, type SweptFault } from './swept-faults.js';
 import type { Reason, Verdict } from '../run/types.js';
-
-/** Why a seed failed. `property` is an invariant's name, `mirror: …`, `catch-up`, … */
-export interface SeedFailure {
-  readonly verdict: Exclude<Verdict, 'held'>;
-  readonly property: string;
-  readonly text: string;
-}
-
-export interface SeedReport {
-  readonly seed: number;
-  /** Null: held. */
-  readonly failure: SeedFailure | null;
-  readonly simulatedMs: number;
-  /** How often each coverage cell was hit, by name. */
-  readonly cells: Cells;
-  /** The faults that the sweep demands; not given: none. */
-  readonly faults?: readonly SeedFault[];
-  /** Whether a known fault was found. Not given: none was planted. */
-  readonly planted?: 'found' | 'missed';
-}
+import { type Cells, type SeedFailure, type SeedReport, STEP_BUDGET } from '../run/seed-report.js';
+import type { Evidence } from '../base/decision.js';
 
 /** The settings of a sweep. Shards of one sweep agree in everything but `shard`. */
 export interface SweepAsked {
@@ -89,11 +71,10 @@ export type ShardSummary = Pick<SweepSummary, 'verdict' | 'seeds' | 'ended' | 'w
 };
 
 /** Only a finding ends a sweep that stops early; a seed that showed nothing does not. */
-export function isFinding({ verdict }: SeedFailure): boolean {
+export function isFinding({ verdict, property }: SeedFailure): boolean {
+  if (property === STEP_BUDGET) return true;
   return verdict === 'violated' || verdict === 'stalled' || verdict === 'harness';
 }
-
-type SweepDemands = Pick<SweepSummary, 'ended' | 'asked' | 'gates' | 'faults'>;
 
 /** Adds up the reports of a sweep. */
 export class SweepTally {
@@ -147,7 +128,14 @@ export class SweepTally {
     const faults = this.#faults.list();
     return {
       schema: 1,
-      verdict: verdictOf(this.#failed, this.#seeds, { ended, asked, gates, faults }),
+      verdict: sweepVerdict({
+        failed: this.#failed,
+        seeds: this.#seeds,
+        ended,
+        asked,
+        gates,
+        faults,
+      }),
       seeds: this.#seeds,
       failed: this.#failed,
       ...ratesOf(this.#seeds, this.#simulatedMs, wallMs),
@@ -160,24 +148,29 @@ export class SweepTally {
   }
 }
 
+type SweepFacts = Pick<SweepSummary, 'failed' | 'seeds' | 'ended' | 'asked' | 'gates' | 'faults'>;
+
+/** A shard is not judged by gates and faults: another shard may have hit what this one missed. */
+function sweepVerdict(facts: SweepFacts): Verdict {
+  const { failed, asked, gates, faults = [] } = facts;
+  const uncovered = asked.shard === null ? [...missedGates(gates), ...unmetFaults(faults)] : [];
+  return decide([...failed, ...uncovered], [seedEvidence(facts)]);
+}
+
 /**
- * A time limit ends a sweep as planned only if nothing else was asked for: then the seeds that fit
- * are enough. Otherwise a finding may be in a seed that was not played. A shard is not judged by
- * gates and faults: another shard may have hit what this one missed.
+ * The seeds that were run, against those that were asked for. A time limit ends a sweep as planned
+ * only if nothing else was asked for: otherwise a finding may be in a seed that was not run.
  */
-function verdictOf(
-  failed: readonly SeedFailure[],
-  seeds: number,
-  { ended, asked, gates, faults }: Required<SweepDemands>,
-): Verdict {
-  const limitWasAim = asked.seeds === null && asked.untilPlateau === null;
-  const early = ended === 'signal' || (ended === 'timeLimit' && !limitWasAim);
-  const isEnough = !early && seeds > 0;
-  return decide([
-    ...failed,
-    ...(isEnough ? [] : [{ verdict: 'inconclusive', text: 'ended early' } as const]),
-    ...(asked.shard === null ? [...missedGates(gates), ...unmetFaults(faults)] : []),
-  ]);
+export function seedEvidence({
+  seeds,
+  ended,
+  asked,
+}: Pick<SweepSummary, 'seeds' | 'ended' | 'asked'>): Evidence {
+  if (ended === 'signal') return examined('seeds', seeds, null);
+  if (ended === 'plateau') return examined('seeds', seeds, asked.untilPlateau);
+  if (asked.seeds === null) return examined('seeds', seeds, asked.untilPlateau === null ? 1 : null);
+  const [index = 1, of = 1] = asked.shard?.split('/').map(Number) ?? [];
+  return examined('seeds', seeds, Math.max(1, Math.ceil((asked.seeds - index + 1) / of)));
 }
 
 export function missedGates(gates: readonly Gate[]): Reason[] {

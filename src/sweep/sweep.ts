@@ -3,10 +3,10 @@
  * seed never depends on the number of threads. Reports come in the order of the seeds, so that the
  * first finding depends on the seeds alone.
  */
-import type { SeedReport } from './summary.js';
 import { notTheSame } from './seeds.js';
 import { SeedPool, type SeedPoolOptions } from './seed-pool.js';
 import { firstDifference } from './trace.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 export interface SweepOptions extends SeedPoolOptions {
   readonly seeds: Iterable<number>;

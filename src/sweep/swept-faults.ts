@@ -4,14 +4,7 @@
  */
 import type { FaultKind } from '../scenario/types.js';
 import type { Reason } from '../run/types.js';
-
-/** The outcome of a demanded fault in one seed. */
-export interface SeedFault {
-  readonly id: string;
-  readonly kind: FaultKind;
-  /** Why the fault did not happen, with the last observation; null: it happened. */
-  readonly reason: string | null;
-}
+import type { SeedFault } from '../run/seed-report.js';
 
 /** The outcome of a demanded fault in all seeds. */
 export interface SweptFault {

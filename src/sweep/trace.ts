@@ -7,13 +7,13 @@ import { digestText, type Hasher } from '../base/hasher.js';
 import type { ClusterEvent } from '../run/driver.js';
 import type { PlayResult } from '../run/play.js';
 import { canonicalText } from '../run/events.js';
-import type { SeedReport } from './summary.js';
 import type { Taps } from '../drivers/sim/observers.js';
+import type { SeedReport } from '../run/seed-report.js';
 
 /** Observes a run. */
 export interface Witness extends Taps {
   readonly onEvent: (event: ClusterEvent) => void;
-  /** Receives the outcome of a scenario's run. Not called for drawn runs. */
+  /** Receives the full result of the run. */
   readonly onResult?: (result: PlayResult) => void;
 }
 

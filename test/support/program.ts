@@ -1,8 +1,8 @@
 /** Flags and exit codes of the programs that test lockstep. Bad input is one line and exit 64. */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { LockstepError, toErrorData } from '../../src/base/errors.js';
+import { LockstepError, toErrorData, EXIT_USAGE } from '../../src/base/errors.js';
 import { inOneLine } from '../../src/base/one-line.js';
-import { EXIT, EXIT_USAGE } from '../../src/run/types.js';
+import { EXIT } from '../../src/run/types.js';
 
 /** Calls `main` with the command line's words. Its result or error becomes the exit code. */
 export async function runProgram(

@@ -7,12 +7,7 @@ import { holdsSecret, overlaid, withLogin } from '../../nats/connect/options.js'
 import type { Driver } from '../../run/driver.js';
 import { readInput } from '../../io/input-file.js';
 import { faultLine, originCredentials, originLine } from '../../scenario/lines.js';
-import {
-  planScenario,
-  scenarioSource,
-  type ReadFile,
-  type ScenarioSource,
-} from '../../scenario/parse.js';
+import { scenarioSource, type ReadFile, type ScenarioSource } from '../../scenario/parse.js';
 import type { Plan } from '../../scenario/types.js';
 import { connectionOf } from '../connection-options.js';
 import { atFlag, FLAGS } from './flag-errors.js';
@@ -21,6 +16,7 @@ import type { SummaryFlags } from '../output-flags.js';
 import { MAIN_JOB, packagedFile, scenarioFile, type ScenarioFile } from '../packaged.js';
 import type { DriverFlags } from './drivers.js';
 import type { JournalFlags } from './journals.js';
+import { planForDrivers } from '../../run/supported-faults.js';
 
 export interface RunFlags extends DriverFlags, SummaryFlags, JournalFlags {
   readonly origin?: string;
@@ -67,7 +63,7 @@ export function planOf(
 ): Plan {
   const source = scenario === undefined ? DEFAULT_SOURCE : scenarioSource(scenario, readFile);
   const { raw, where } = source;
-  if (!isObject(raw)) return planScenario(raw, where, readFile);
+  if (!isObject(raw)) return planForDrivers(raw, where, readFile);
   checkTiming(flags, drivers);
   const fields = fieldsOf(flags);
   const lines = (flags.fault ?? []).map(faultLine);
@@ -88,7 +84,7 @@ export function planOf(
   const placeOf = (path: string): string => (isFlag(path) ? FLAGS : where(path));
   const options = { typedFrom: ownCount, players: playersOf(drivers, 'use --on') };
   try {
-    return withConnection(planScenario(whole, placeOf, readFile, options), flags);
+    return withConnection(planForDrivers(whole, placeOf, readFile, options), flags);
   } catch (error) {
     throw atFlag(error, flags.fault ?? [], ownCount);
   }

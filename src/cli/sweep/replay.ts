@@ -22,6 +22,7 @@ import { renderLine } from '../../sweep/replay/transcript.js';
 import { EXIT } from '../../run/types.js';
 import type { SummaryFlags } from '../output-flags.js';
 import { RunFolders } from '../run/files.js';
+import { Signals } from '../signals.js';
 
 export interface ReplayFlags extends Omit<SummaryFlags, 'junit'> {
   readonly until?: string;
@@ -32,6 +33,7 @@ export async function replay(path: string, flags: ReplayFlags): Promise<number> 
   const lines = flags.lines === 'all' ? Infinity : parseCount('--lines', flags.lines, { min: 0 });
   const { of, plan } = readReplay(path);
   const { outDir, until = null } = flags;
+  using signals = new Signals();
   using folders =
     outDir === undefined
       ? null
@@ -39,7 +41,7 @@ export async function replay(path: string, flags: ReplayFlags): Promise<number> 
   const files = folders?.of('sim');
   // With --until the events are known only after the whole run, so they are written at the end.
   const onEvent = until === null ? files?.event : undefined;
-  const replayed = await playReplay(of, await loadHasher(), until, onEvent);
+  const replayed = await playReplay(of, await loadHasher(), until, onEvent, signals.asked);
   const { summary } = replayed;
   if (until !== null) for (const event of replayed.events) files?.event(event);
   files?.folder.write(TRANSCRIPT_FILE, joinLines(replayed.lines.map(renderLine)));

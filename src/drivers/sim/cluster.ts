@@ -20,6 +20,8 @@ import { leaderWithinMs, timedWorld } from './server-timing.js';
 import { drawConditions } from './swarm/swarm.js';
 import type { Taps } from './observers.js';
 import { SimWorld } from './world.js';
+import { StepBudget } from './step-budget.js';
+import type { SeedFailure } from '../../run/seed-report.js';
 
 export interface SimOptions {
   /** Default: the conditions of the plan. */
@@ -37,6 +39,7 @@ export class SimCluster implements RunningCluster {
   readonly targetWaitMs?: number;
   readonly #onEvent: (event: ClusterEvent) => void;
   readonly #world: SimWorld;
+  readonly #budget: StepBudget;
   readonly #injector: SimInjector;
   /** The empty store of a member that is not running. */
   readonly #nothing: Store;
@@ -53,11 +56,13 @@ export class SimCluster implements RunningCluster {
     const { onEvent, onFault, hasher } = options;
     this.#nothing = new Store({ hasher });
     this.#onEvent = onEvent;
+    const origin = madeOrigin('sim', plan);
+    this.#budget = new StepBudget(plan, origin);
     this.#world = new SimWorld({
       plan: {
         ...plan,
         ...timedWorld(plan),
-        origin: madeOrigin('sim', plan),
+        origin,
         planted: options.planted,
       },
       slots: options.takesMore === true ? Math.max(REPLICAS_MAX, plan.replicas) : undefined,
@@ -69,6 +74,7 @@ export class SimCluster implements RunningCluster {
         this.#injector.fireDue(node, view);
       },
       reported: (node, event) => {
+        this.#budget.count(event);
         this.#injector.reported(node, event);
       },
     });
@@ -78,6 +84,10 @@ export class SimCluster implements RunningCluster {
 
   get origin(): { readonly last: number; readonly messages: number } {
     return this.#world.origin.content;
+  }
+
+  get exceededBudget(): SeedFailure | null {
+    return this.#budget.exceeded;
   }
 
   get ledger(): LedgerReader {
@@ -108,7 +118,7 @@ export class SimCluster implements RunningCluster {
   pause(ms: number): Promise<void> {
     if (this.#stopped) return Promise.resolve();
     try {
-      this.#world.run(ms);
+      this.#budget.run(this.#world, ms);
     } catch (error) {
       this.#stopped = true;
       this.#onEvent({ kind: 'harness', atMs: this.now(), reason: toErrorData(error).message });

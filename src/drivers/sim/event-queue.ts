@@ -11,6 +11,8 @@ interface Item {
 }
 
 export class EventQueue {
+  /** No item runs once this many have happened. That also ends a loop in which no time passes. */
+  happenedMax = Number.POSITIVE_INFINITY;
   /** A binary heap, earliest first. */
   readonly #items: Item[] = [];
   #order = 0;
@@ -49,6 +51,7 @@ export class EventQueue {
   /** Runs all items up to and including `untilUs`, then sets the clock to that time. */
   runUntil(untilUs: number): void {
     for (let item = this.#items[0]; item !== undefined && item.atUs <= untilUs;) {
+      if (this.#happened >= this.happenedMax) return;
       this.#pop();
       this.#nowUs = item.atUs;
       this.#happened++;

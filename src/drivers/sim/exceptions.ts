@@ -1,7 +1,7 @@
 /** Errors thrown while a simulation runs, by a member's own code or by the world around it. */
 import { toErrorData } from '../../base/errors.js';
 import type { Slot } from '../../base/member.js';
-import type { SeedFailure } from '../../sweep/summary.js';
+import type { SeedFailure } from '../../run/seed-report.js';
 
 /** A member's own code threw: an assertion of the replica failed, or the code crashed. */
 export class ReplicaThrew extends Error {

@@ -35,6 +35,7 @@ import { checkStreams } from './stream-names.js';
 import { StruckFaults } from './struck-faults.js';
 import { Waits, withinOf, type WaitOptions } from './pending-calls.js';
 import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
+import { RunLimits } from '../../run/limits.js';
 
 /** `stepDown('leader')`: resolves once the fault is installed. */
 export type Strikes = {
@@ -82,7 +83,7 @@ export async function startObserved(
     observer?.event(event);
   };
   const running = await driver.start(plan, listen, { takesMore: true, streams });
-  const run = new Run(plan, running, record, []);
+  const run = new Run(running, record, new RunLimits({ timeLimitMs: plan.timeLimitMs }));
   const parts = { plan, driver: on, running, run, record, members, events, struck, hasher, replay };
   let isLed = false;
   try {
@@ -92,7 +93,7 @@ export async function startObserved(
     if (!isLed) await running[Symbol.asyncDispose]();
   }
   if (isLed) return new Cluster({ ...parts, faults, observer });
-  const [{ verdict, text: why } = { verdict: 'stalled', text: 'no leader' }] = record.reasons(null);
+  const { verdict, text: why } = record.conclude(null).failure!;
   throw new LockstepError(verdict === 'harness' ? 'harness' : 'timeout', why);
 }
 
@@ -323,8 +324,8 @@ export class Cluster implements AsyncDisposable {
     let outcome: Outcome | null = null;
     try {
       await this.#open();
-      await this.#parts.run.toItsEnd();
-      outcome = await this.#parts.run.judged(hasher);
+      await this.#parts.run.finish();
+      outcome = await this.#parts.run.compare(hasher);
     } catch (error) {
       if (this.#closed !== null) {
         const text = 'the cluster was closed while it was judged: await expect(cluster)';
@@ -368,9 +369,11 @@ export class Cluster implements AsyncDisposable {
   #checkRunning(): void {
     const { record } = this.#parts;
     if (record.harnessFailed) {
-      const failure = record.reasons(null).find(({ verdict }) => verdict === 'harness');
+      const failure = record.conclude(null).reasons.find(({ verdict }) => verdict === 'harness');
       throw new LockstepError('harness', failure!.text);
     }
+    const { exceededBudget = null } = this.#parts.running;
+    if (exceededBudget !== null) throw new LockstepError('timeout', exceededBudget.text);
     const over = this.#closed !== null ? 'closed' : this.#verified !== null ? 'judged' : null;
     if (over !== null) throw new LockstepError('usage', `the cluster was ${over} already`);
   }

@@ -6,10 +6,11 @@ import { driverOf, playersOf } from '../../drivers/drivers.js';
 import { loggedScenario } from '../../report/event-log.js';
 import { commandLine } from '../../io/program.js';
 import { readInput } from '../../io/input-file.js';
-import { planScenario, scenarioSource } from '../../scenario/parse.js';
+import { scenarioSource, withSeed } from '../../scenario/parse.js';
 import { play, type PlayResult } from '../../run/play.js';
 import type { Asked } from './environment.js';
 import { follow } from './evidence.js';
+import { planForDrivers } from '../../run/supported-faults.js';
 
 /** Additional checks on a run that held. */
 export type Check = (result: PlayResult) => void | Promise<void>;
@@ -31,12 +32,12 @@ export async function testFile(
   const hasher = await loadHasher();
   const { raw, where } = scenarioSource(file, readInput);
   const players = playersOf([driver], 'use on:');
-  const planned = planScenario(raw, where, readInput, { players });
+  const planned = planForDrivers(raw, where, readInput, { players });
   const followed = await follow(context, on, asked.seed ?? planned.seed);
   const { seed, replay: again } = followed.run;
   const { evidence } = followed;
   const replay = commandLine(['run', file, '--on', on, '--seed', String(seed)]);
-  const plan = { ...planned, seed };
+  const plan = withSeed(planned, seed);
   evidence.begins(plan, on, loggedScenario(plan, on).faults);
   const playing = play(plan, { driver, hasher, replay, signal, onEvent: evidence.event });
   followed.ending = playing.then(evidence.ended);

@@ -9,23 +9,17 @@ import { invariant } from '../../base/errors.js';
 import type { Slot } from '../../base/member.js';
 import { breaksMember } from '../../scenario/faults/catalog.js';
 import type { MemberAction, Plan } from '../../scenario/types.js';
+import { LATER_FAULTS_MAX } from '../../base/limits.js';
+import { toleratedOf } from '../../base/membership.js';
 
 /** Why a fault was not injected. */
 export const OVER_BUDGET = 'it would break more than the cluster tolerates';
-
-/** How many faults a run accepts beyond those of its plan. */
-export const LATER_FAULTS_MAX = 1_000;
 
 const VOTERS = 1;
 const CLAIMS = 2;
 const BITS = 4;
 /** How many faults can hold one slot down at the same time. */
 const HOLDS_MAX = (1 << BITS) - 1;
-
-/** How many members may be lost permanently while a majority is left. */
-export function toleratedOf(replicas: number): number {
-  return Math.floor((replicas - 1) / 2);
-}
 
 export class FaultBudget {
   readonly #words: Int32Array;

@@ -9,7 +9,8 @@ import {
 } from '../../base/units.js';
 import type { Slot } from '../../base/member.js';
 import type { FaultText } from '../schema.js';
-import type { StateTrigger, Trigger } from '../types.js';
+import type { StateTrigger, Trigger, FaultPlan, TimeRange } from '../types.js';
+import { getOrInsert } from '../../base/collections.js';
 
 const WITHIN_DEFAULT_MS = 30_000;
 const STATES = ['skipped', 'applied', 'term', 'role', 'appended', 'phase', 'moment'] as const;
@@ -42,15 +43,34 @@ export function planTriggers(
   },
 ): Trigger[] {
   const { fault } = source;
-  const prng = createPrng(options.seed).fork('faults').fork(options.id);
-  const triggers = [firstOf(source, prng)];
+  const triggers = [firstOf(source, options.id)];
   const strokes = strokesOf(source);
   for (let stroke = 1; stroke < strokes; stroke++) {
-    const delayMs = drawn(prng, 'every', parseDurations(`${source.where}.every`, fault.every!));
+    const { ms: delayMs, ...range } = timeOf(`${source.where}.every`, fault.every!, options.id);
     const before = options.strokeId(stroke - 1);
-    triggers.push({ kind: 'after', fault: before, delayMs, settled: true });
+    triggers.push({ kind: 'after', fault: before, delayMs, settled: true, ...range });
   }
-  return triggers;
+  return triggers.map(timeDrawer(options.seed));
+}
+
+/** The same faults, with the times that this seed draws from their ranges. */
+export function drawTimes(faults: readonly FaultPlan[], seed: number): FaultPlan[] {
+  const draw = timeDrawer(seed);
+  return faults.map((fault) => ({ ...fault, trigger: draw(fault.trigger) }));
+}
+
+/** Draws whole microseconds, so that a plan reads the same everywhere. */
+function timeDrawer(seed: number): (trigger: Trigger) => Trigger {
+  const streams = new Map<string, Prng>();
+  return (trigger) => {
+    if (trigger.range === undefined) return trigger;
+    const { fault, minMs, maxMs } = trigger.range;
+    const prng = getOrInsert(streams, fault, () => createPrng(seed).fork('faults').fork(fault));
+    const label = trigger.kind === 'after' ? 'every' : 'at';
+    const ms = prng.between(label, Math.round(minMs * 1_000), Math.round(maxMs * 1_000)) / 1_000;
+    if (trigger.kind === 'after') return { ...trigger, delayMs: ms };
+    return trigger.kind === 'time' ? { ...trigger, atMs: ms } : { ...trigger, fromMs: ms };
+  };
 }
 
 function strokesOf({ where, fault }: FaultSource): number {
@@ -64,7 +84,7 @@ function strokesOf({ where, fault }: FaultSource): number {
   return parseCount(`${where}.repeat`, fault.repeat, { min: 2, max: REPEATS_MAX });
 }
 
-function firstOf({ where, fault, replicas }: FaultSource, prng: Prng): Trigger {
+function firstOf({ where, fault, replicas }: FaultSource, id: string): Trigger {
   const given = (['at', 'when', 'after'] as const).filter((known) => fault[known] !== undefined);
   const isFrom = fault.when?.moment !== undefined && given.join() === 'at,when';
   if (given.length !== 1 && !isFrom) {
@@ -77,9 +97,9 @@ function firstOf({ where, fault, replicas }: FaultSource, prng: Prng): Trigger {
   if (fault.delay !== undefined && fault.after === undefined) {
     throw ruleError(`${where}.delay`, 'it needs after, the fault to follow');
   }
-  const atMs =
-    fault.at === undefined ? null : drawn(prng, 'at', parseDurations(`${where}.at`, fault.at));
-  if (atMs !== null && !isFrom) return { kind: 'time', atMs };
+  const { ms: atMs, ...range } =
+    fault.at === undefined ? { ms: null } : timeOf(`${where}.at`, fault.at, id);
+  if (atMs !== null && !isFrom) return { kind: 'time', atMs, ...range };
   if (fault.after !== undefined) {
     const delayMs = fault.delay === undefined ? 0 : parseDuration(`${where}.delay`, fault.delay);
     return { kind: 'after', fault: fault.after, delayMs, settled: false };
@@ -89,17 +109,13 @@ function firstOf({ where, fault, replicas }: FaultSource, prng: Prng): Trigger {
       ? WITHIN_DEFAULT_MS
       : parsePositiveDuration(`${where}.within`, fault.within);
   const state = stateOf(`${where}.when`, fault.when!, replicas);
-  return { kind: 'state', state, withinMs, ...(atMs !== null && { fromMs: atMs }) };
+  return { kind: 'state', state, withinMs, ...(atMs !== null && { fromMs: atMs }), ...range };
 }
 
-/** Draws whole microseconds, so that a plan reads the same everywhere. */
-function drawn(
-  prng: Prng,
-  label: string,
-  { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number },
-): number {
-  if (minMs === maxMs) return minMs;
-  return prng.between(label, Math.round(minMs * 1_000), Math.round(maxMs * 1_000)) / 1_000;
+/** A written time. Of a range, it is the earliest one until the seed has drawn another. */
+function timeOf(where: string, text: string, fault: string): { ms: number; range?: TimeRange } {
+  const { minMs, maxMs } = parseDurations(where, text);
+  return minMs === maxMs ? { ms: minMs } : { ms: minMs, range: { minMs, maxMs, fault } };
 }
 
 function stateOf(

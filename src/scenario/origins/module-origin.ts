@@ -5,14 +5,13 @@
 import { existsSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
+import { LockstepError, toErrorData, usageError, EXIT_USAGE } from '../../base/errors.js';
 import { RECORD_BYTES_MAX, SEQ_MAX } from '../../base/limits.js';
 import { madeTimeOf } from '../../base/synthetic-time.js';
 import { plain } from '../../base/one-line.js';
 import { isSeq } from '../../base/seq.js';
 import { formatDuration, formatSize } from '../../base/units.js';
 import type { SeqRange, StoredMessage } from '../../core/stream/types.js';
-import { EXIT_USAGE } from '../../run/types.js';
 import { isStreamName } from '../../nats/connect/subjects.js';
 import type { ModuleOriginPlan, OwnOriginPlan, Plan } from '../types.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';

@@ -13,7 +13,8 @@ import { claimFolder } from '../../io/output-folder.js';
 import { canShrink } from '../replay/replay-files.js';
 import type { Replayable } from '../replay/replay.js';
 import type { KeptReplay } from './summary.js';
-import { isFinding, type SeedFailure, type SeedReport } from '../summary.js';
+import { isFinding } from '../summary.js';
+import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
 
 export interface KeptOptions {
   readonly dir: string;

@@ -8,7 +8,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { LockstepError } from '../../base/errors.js';
 import type { SweepSubject } from '../seeds.js';
 import { seedsOf } from '../sweep.js';
-import type { SeedReport, SweepAsked } from '../summary.js';
+import type { SweepAsked } from '../summary.js';
+import type { SeedReport } from '../../run/seed-report.js';
 
 /** Seeds of one range: enough for a message, and few enough that no worker is idle at the end. */
 const RANGE_MIN = 10;

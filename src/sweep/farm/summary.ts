@@ -1,7 +1,8 @@
 /** The result of a farm: a sweep of new seeds that keeps replays and plants a known fault. */
-import { decide } from '../../run/decide.js';
-import type { SeedFailure, SweepSummary } from '../summary.js';
+import { decide, examined } from '../../run/decide.js';
+import type { SweepSummary } from '../summary.js';
 import type { Reason } from '../../run/types.js';
+import type { SeedFailure } from '../../run/seed-report.js';
 
 export interface KeptReplay {
   readonly file: string;
@@ -36,7 +37,6 @@ export function farmSummary(summary: SweepSummary, farm: FarmResult): FarmSummar
     ...(verdict === 'held' ? [] : [{ verdict, text: 'new seeds' }]),
     ...kept.flatMap(({ failure }) => failure ?? []),
     ...planted.missed.map((seed) => ({ verdict: 'harness', text: `seed ${seed}` }) as const),
-    ...(planted.found > 0 ? [] : [{ verdict: 'inconclusive', text: 'nothing planted' } as const]),
   ];
-  return { ...summary, verdict: decide(reasons), farm };
+  return { ...summary, verdict: decide(reasons, [examined('canaries', planted.found, 1)]), farm };
 }

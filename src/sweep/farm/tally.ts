@@ -3,7 +3,8 @@
  * only the first is listed. The others are counted.
  */
 import type { Planted } from './summary.js';
-import { SweepTally, type SeedReport } from '../summary.js';
+import { SweepTally } from '../summary.js';
+import type { SeedReport } from '../../run/seed-report.js';
 
 export class FarmTally extends SweepTally {
   readonly #onFailure: (report: SeedReport) => void;

@@ -11,7 +11,6 @@ import { factsOf, isMemberKind } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { cutsOfShape, shapeShift } from '../../scenario/faults/topologies.js';
 import { checkFates } from '../../scenario/sim-block.js';
-import type { SeedFailure } from '../summary.js';
 import { statedConditions } from '../../drivers/sim/conditions.js';
 import {
   firstSchema,
@@ -19,6 +18,7 @@ import {
   type FirstFault,
   type FirstPlan,
 } from './format-1-schema.js';
+import type { SeedFailure } from '../../run/seed-report.js';
 
 export interface FirstReplay {
   /** States the failure that was found, unless it has been fixed since. */

@@ -14,10 +14,12 @@ import { shrinkScenario, type ShrunkScenario } from '../shrink/scenario.js';
 import type { Shrinker } from '../shrink/shrinker.js';
 import { FOCUSES } from '../../drivers/sim/swarm/focus.js';
 import { drawSwarm } from '../../drivers/sim/swarm/swarm.js';
-import type { FailedSeed, SeedFailure, SweepAsked, SweepSummary } from '../summary.js';
+import type { FailedSeed, SweepAsked, SweepSummary } from '../summary.js';
 import { commandLine } from '../../io/program.js';
 import { scenarioFile } from './scenario-file.js';
 import { logSeed } from '../seed-log.js';
+import { type SeedFailure, STEP_BUDGET } from '../../run/seed-report.js';
+import { noFile } from '../seeds.js';
 
 export interface ShrinkRequest {
   /** Milliseconds for each seed. */
@@ -79,17 +81,12 @@ export function scenarioAt(seed: number, scenario: Scenario | null, asked: Sweep
   return drawSwarm(seed, { beyondQuorum: asked.beyondQuorum, focus });
 }
 
-/** A drawn run reads no file. */
-export function noFile(path: string): never {
-  throw new Error(`a drawn run reads ${path}`);
-}
-
 /**
- * A failure cannot be shrunk by playing it if the run is not deterministic, or if it ends its
- * thread.
+ * A failure cannot be shrunk by playing it if the run is not deterministic, if it ends its
+ * thread, or if each candidate would use up the step budget.
  */
 export function canShrink({ verdict, property }: SeedFailure): boolean {
-  return verdict === 'harness' ? property === 'harness' : true;
+  return verdict === 'harness' ? property === 'harness' : property !== STEP_BUDGET;
 }
 
 export interface Replay {
@@ -124,12 +121,12 @@ export async function writeReplay(
 ): Promise<Replay | null> {
   const { limitMs, signal, shrinker } = shrink;
   const untilMs = performance.now() + limitMs;
-  const isOver = (): boolean => signal?.aborted === true || performance.now() >= untilMs;
+  const isOver = (): boolean => performance.now() >= untilMs;
   const { natsGaps, module } = failing.origin;
   // Other machines do not have the files of an origin.
   const isHere = shrinker === undefined || natsGaps !== undefined || module !== undefined;
   const least = isHere
-    ? await shrinkScenario(failing, { hasher, readFile, isOver })
+    ? await shrinkScenario(failing, { hasher, readFile, isOver, signal })
     : await shrinker({ scenario: failing, limitMs });
   if (least === null) return null;
   const { scenario, failure } = least;

@@ -5,11 +5,11 @@ import type { ClusterEvent } from '../../run/driver.js';
 import type { Verdict } from '../../run/types.js';
 import { planOn } from '../../run/required-faults.js';
 import type { Plan } from '../../scenario/types.js';
-import type { SeedFailure, SeedReport } from '../summary.js';
 import { failsAlike } from '../shrink/explicit.js';
 import { playPlan } from '../seeds.js';
 import type { Witness } from '../trace.js';
 import { Transcript, type ToldFault, type TranscriptLine } from './transcript.js';
+import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
 
 /** The output of `--json`. */
 export interface ReplaySummary {
@@ -51,7 +51,7 @@ export interface Replayable {
   readonly expected: Verdict | null;
   /** The failure that the file was written for, or null if nothing has to fail. */
   readonly failure: SeedFailure | null;
-  readonly play: (hasher: Hasher, witness: Witness) => Promise<Played>;
+  readonly play: (hasher: Hasher, witness: Witness, signal?: AbortSignal) => Promise<Played>;
 }
 
 type Played = Pick<SeedReport, 'failure' | 'simulatedMs'>;
@@ -69,7 +69,7 @@ export function ofScenario(scenario: Plan): Replayable {
     expected: found?.verdict ?? null,
     failure: found,
     scripted: faults.length + (heal?.fates.length ?? 0),
-    play: (hasher, witness) => playPlan(plan, hasher, witness),
+    play: (hasher, witness, signal) => playPlan(plan, hasher, { witness, signal }),
   };
 }
 
@@ -86,6 +86,7 @@ export async function playReplay(
   hasher: Hasher,
   until: string | null = null,
   listen?: (event: ClusterEvent) => void,
+  signal?: AbortSignal,
 ): Promise<Replayed> {
   const transcript = new Transcript(of.faults);
   const events: ClusterEvent[] = [];
@@ -94,13 +95,13 @@ export async function playReplay(
     transcript.onEvent(event);
     events.push(event);
   };
-  const report = await of.play(hasher, { ...transcript.taps, onEvent });
+  const report = await of.play(hasher, { ...transcript.taps, onEvent }, signal);
   const { seed, expected, scripted } = of;
   const about = { schema: 1, seed, expected, scripted } as const;
-  if (until === null) {
+  if (until === null || signal?.aborted === true) {
     const { failure, simulatedMs } = report;
     const verdict = failure?.verdict ?? 'held';
-    const ended = { failure, events: events.length, simulatedMs, until };
+    const ended = { failure, events: events.length, simulatedMs, until: null };
     const asExpected = of.failure === null ? failure === null : failsAlike(failure, of.failure);
     return {
       summary: { ...about, verdict, asExpected, ...ended },

@@ -5,9 +5,10 @@
  */
 import { faultCellOf, PHASES } from '../../base/coverage-cells.js';
 import { getOrInsert } from '../../base/collections.js';
-import type { Cells, Gate } from '../coverage.js';
+import type { Gate } from '../coverage.js';
 import type { SweptFault } from '../swept-faults.js';
 import { grouped, printable, table } from '../../base/text.js';
+import type { Cells } from '../../run/seed-report.js';
 
 const WIDTH = 100;
 /** How many of the kinds that are missing in a phase are named. */

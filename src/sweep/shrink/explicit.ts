@@ -5,10 +5,10 @@
  */
 import type { LinkConditions, LinkFate } from '../../scenario/sim-block.js';
 import type { Scenario } from '../../scenario/schema.js';
-import type { SeedFailure } from '../summary.js';
 import { CALM, statedConditions } from '../../drivers/sim/conditions.js';
 import { withFates } from './events.js';
 import type { Taps } from '../../drivers/sim/observers.js';
+import type { SeedFailure } from '../../run/seed-report.js';
 
 /** The same run with every fate stated, if it then fails with the same text. */
 export async function explicitRun(

@@ -5,16 +5,12 @@
  */
 import type { Hasher } from '../../base/hasher.js';
 import { LockstepError } from '../../base/errors.js';
-import { loaded } from '../../scenario/origins/module-origin.js';
-import { madeOrigin } from '../../scenario/origins/origins.js';
 import { planScenario, type ReadFile } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/schema.js';
 import type { Plan } from '../../scenario/types.js';
-import type { SeedFailure, SeedReport } from '../summary.js';
 import { explicitRun, failsAlike } from './explicit.js';
-import { playHealed } from '../../drivers/sim/healed/run.js';
 import { HEALED_REDUCTIONS, REDUCTIONS } from './reductions.js';
-import { playSeed } from '../seeds.js';
+import { playPlan } from '../seeds.js';
 import { eventsOf, fewestEvents, isHealed, noneOfAKind } from './events.js';
 import { calmToPlay, lighterToPlay } from './reduce-load.js';
 import { plainStories } from './simple-faults.js';
@@ -27,6 +23,8 @@ import {
   type Shrunk,
 } from './shrinking.js';
 import type { Taps } from '../../drivers/sim/observers.js';
+import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
+import { RunLimits } from '../../run/limits.js';
 
 export interface ShrinkScenarioOptions {
   readonly hasher: Hasher;
@@ -34,6 +32,8 @@ export interface ShrinkScenarioOptions {
   readonly readFile: ReadFile;
   /** Called before each candidate; true ends early with the smallest scenario so far. */
   readonly isOver?: () => boolean;
+  /** Ends early in the same way, even in the middle of a candidate. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ShrunkScenario {
@@ -48,8 +48,6 @@ export interface ShrunkScenario {
 
 export const SHRINK_CANDIDATES_MAX = 5_000;
 
-/** Yields this often, so that signals and timers work: all candidates together take minutes. */
-const BREATHE_EVERY_MS = 50;
 /**
  * A candidate is played for a quarter longer than the failing run, plus this. If it has not failed
  * by then, it holds.
@@ -83,27 +81,27 @@ export function shrink(
  */
 export async function shrinkScenario(
   failing: Scenario,
-  { hasher, readFile, isOver }: ShrinkScenarioOptions,
+  { hasher, readFile, isOver, signal }: ShrinkScenarioOptions,
 ): Promise<ShrunkScenario | null> {
-  let breathedMs = performance.now();
-  const play = async (of: Scenario, taps?: Taps, endMs?: number): Promise<Played> => {
-    if (performance.now() - breathedMs >= BREATHE_EVERY_MS) {
-      await new Promise((resolve) => setImmediate(resolve));
-      breathedMs = performance.now();
-    }
+  const limits = new RunLimits({ timeLimitMs: Infinity });
+  const play = async (of: Scenario, witness?: Taps, endMs?: number): Promise<Played> => {
+    if (limits.shouldYield) await limits.yield();
     const plan = planned(of, readFile);
-    return plan === null ? HELD : playPlanned(plan, hasher, taps, endMs);
+    if (plan === null) return HELD;
+    if (endMs === undefined) return playPlan(plan, hasher, { witness, inSweep: true });
+    return playPlan(endingAt(endMs, plan), hasher, { signal, inSweep: true });
   };
   const { failure, simulatedMs } = await play(failing);
   if (failure === null) return null;
   const failureOf = async (of: Scenario, taps?: Taps): Promise<SeedFailure | null> =>
     (await play(of, taps)).failure;
   const stated = isHealed(failing) ? await explicitRun(failing, failure, failureOf) : failing;
-  const endMs = simulatedMs * 1.25 + LONGER_MS;
+  // A candidate that is ended early is inconclusive, which must not look like the failure.
+  const endMs = failure.verdict === 'inconclusive' ? undefined : simulatedMs * 1.25 + LONGER_MS;
   const shrunk = await shrink(stated, {
     fails: async (of) => failsAlike((await play(of, undefined, endMs)).failure, failure),
     candidatesMax: SHRINK_CANDIDATES_MAX,
-    ...(isOver && { isOver }),
+    isOver: () => signal?.aborted === true || isOver?.() === true,
   });
   const last = await failureOf(shrunk.plan);
   // A scenario that failed while it was shrunk and does not fail now would replay nothing.
@@ -117,18 +115,13 @@ type Played = Pick<SeedReport, 'failure' | 'simulatedMs'>;
 
 const HELD: Played = { failure: null, simulatedMs: 0 };
 
-/** A run that is healed can end early, and its fates can be seen. */
-async function playPlanned(
-  plan: Plan,
-  hasher: Hasher,
-  taps: Taps | undefined,
-  endMs: number | undefined,
-): Promise<Played> {
+/** Ends a healed run at this virtual time. Any other run ends soon after its failure anyway. */
+export function endingAt(endMs: number, plan: Plan): Plan {
   const { heal } = plan;
-  if (heal === undefined) return playSeed({ kind: 'scenario', plan }, plan.seed, hasher);
-  const healed = { ...plan, heal, origin: madeOrigin('sim', await loaded(plan)) };
-  const ending = endMs === undefined ? {} : { endMs };
-  return (await playHealed(healed, { hasher, taps, ...ending })).report;
+  if (heal === undefined) return plan;
+  const { enforced = [] } = heal;
+  const timeLimitMs = enforced.includes('timeLimit') ? Math.min(endMs, plan.timeLimitMs) : endMs;
+  return { ...plan, timeLimitMs, heal: { ...heal, enforced: [...enforced, 'timeLimit'] } };
 }
 
 /** Returns null if the candidate is not a valid scenario. */

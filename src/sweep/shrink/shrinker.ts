@@ -2,6 +2,7 @@
 import type { Hasher } from '../../base/hasher.js';
 import type { Scenario } from '../../scenario/schema.js';
 import { shrinkScenario, type ShrunkScenario } from './scenario.js';
+import { noFile } from '../seeds.js';
 
 export interface ShrinkTask {
   /** A failing scenario with its seed, which needs no other file. */
@@ -17,8 +18,6 @@ export function shrinkTask(
   hasher: Hasher,
 ): Promise<ShrunkScenario | null> {
   const untilMs = performance.now() + limitMs;
-  const readFile = (path: string): never => {
-    throw new Error(`a shrunk scenario reads ${path}`);
-  };
-  return shrinkScenario(scenario, { hasher, readFile, isOver: () => performance.now() >= untilMs });
+  const isOver = (): boolean => performance.now() >= untilMs;
+  return shrinkScenario(scenario, { hasher, readFile: noFile, isOver });
 }

@@ -5,9 +5,8 @@ import { FALSEHOODS } from '../../../src/scenario/faults/corruptions.js';
 import type { FaultText, Scenario } from '../../../src/scenario/schema.js';
 import type { Moment } from '../../../src/scenario/faults/failpoints.js';
 import { drawSwarm } from '../../../src/drivers/sim/swarm/swarm.js';
-import type { HealedReport } from '../../../src/drivers/sim/healed/run.js';
 import { drawnPlan } from '../../../src/sweep/seeds.js';
-import { HEALED, healedPlan, playOf } from '../../support/sim/runs.js';
+import { HEALED, healedPlan, playOf, type HealedReport } from '../../support/sim/runs.js';
 
 const ORIGIN = HEALED.origin.synthetic;
 

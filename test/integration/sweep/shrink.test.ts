@@ -1,18 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { parseDuration } from '../../../src/base/units.js';
-import { noFile } from '../../../src/sweep/replay/replay-files.js';
 import type { ClusterEvent } from '../../../src/run/driver.js';
 import type { Scenario } from '../../../src/scenario/schema.js';
 import { explicitRun, failsAlike } from '../../../src/sweep/shrink/explicit.js';
-import { drawnPlan } from '../../../src/sweep/seeds.js';
+import { drawnPlan, noFile } from '../../../src/sweep/seeds.js';
 import { eventsOf, fatesIn, faultsIn, withFates } from '../../../src/sweep/shrink/events.js';
-import { shrink, shrinkScenario } from '../../../src/sweep/shrink/scenario.js';
+import { shrink, shrinkScenario, endingAt } from '../../../src/sweep/shrink/scenario.js';
 import type { Taps } from '../../../src/drivers/sim/observers.js';
 import { withoutReplica } from '../../../src/sweep/shrink/without-replica.js';
 import { bodyOf, encodeEvent } from '../../../src/run/events.js';
-import type { SeedFailure } from '../../../src/sweep/summary.js';
 import { idsOf, LARGE, ROUGH_LINK, WITH_FATES } from '../../support/sim/large-plan.js';
 import { hasher, HEALED, playOf } from '../../support/sim/runs.js';
+import type { SeedFailure } from '../../../src/run/seed-report.js';
 
 describe('sim: shrink: synthetic', () => {
   it('nothing matters -> the least scenario that there is, after a few candidates', async () => {
@@ -164,7 +163,7 @@ async function refusedLater(of: Scenario): Promise<boolean> {
     found ||= event.kind === 'rollback' && event.cause === 'messageRefused' && terms.size > 1;
   };
   const plan = drawnPlan(of);
-  await playOf(plan, { onEvent, endMs: plan.heal.afterMs });
+  await playOf(endingAt(plan.heal.afterMs, plan), { onEvent });
   return found;
 }
 
@@ -235,12 +234,12 @@ describe('sim: shrink: runs', () => {
     const whole = await playOf(plan);
     expect(whole.failure).toMatchObject({ verdict: 'stalled' });
     for (const endMs of [700, 3_000]) {
-      const { failure, simulatedMs } = await playOf(plan, { endMs });
-      expect(failure).toBeNull();
+      const { failure, simulatedMs } = await playOf(endingAt(endMs, plan));
+      expect(failure?.verdict).toBe('inconclusive');
       expect(simulatedMs).toBeGreaterThanOrEqual(endMs);
       expect(simulatedMs).toBeLessThan(endMs + 20);
     }
-    expect(await playOf(plan, { endMs: whole.simulatedMs + 1 })).toEqual(whole);
+    expect(await playOf(endingAt(whole.simulatedMs + 1, plan))).toEqual(whole);
   });
 
   it('a run that holds is not shrunk', async () => {

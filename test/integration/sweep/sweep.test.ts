@@ -3,8 +3,8 @@ import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { runSeed } from '../../../src/sweep/seeds.js';
 import { seedsOf, sweep, type SweepOptions } from '../../../src/sweep/sweep.js';
-import type { SeedReport } from '../../../src/sweep/summary.js';
 import { hasher } from '../../support/sim/runs.js';
+import type { SeedReport } from '../../../src/run/seed-report.js';
 
 const DRAWN = { kind: 'drawn' } as const;
 

@@ -67,6 +67,7 @@ export class Puppet implements RunningCluster {
   #nowMs = START_MS;
   #servedMs: number | null = null;
   #leader: Slot | null = 'r1';
+  #term = 1;
 
   constructor(plan: Plan, script: Script, onEvent: (event: ClusterEvent) => void) {
     this.plan = plan;
@@ -208,7 +209,7 @@ export class Puppet implements RunningCluster {
   lead(slot: Slot | null): void {
     const before = this.#leader;
     this.#leader = slot;
-    const led = { kind: 'role', term: 2, leader: null } as const;
+    const led = { kind: 'role', term: ++this.#term, leader: null } as const;
     if (before !== null) this.replica(before, { ...led, role: 'follower', cause: 'higherTerm' });
     if (slot !== null) this.replica(slot, { ...led, role: 'leader', cause: 'won' });
   }

@@ -2,19 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { loadHasher } from '../../../src/base/hasher.js';
 import type { ClusterEvent } from '../../../src/run/driver.js';
-import { parseScenario, planScenario } from '../../../src/scenario/parse.js';
+import { parseScenario, planScenario, withSeed } from '../../../src/scenario/parse.js';
 import { play, type PlayResult } from '../../../src/run/play.js';
 import type { Plan } from '../../../src/scenario/types.js';
 import type { Scenario } from '../../../src/scenario/schema.js';
 import { simDriver } from '../../../src/drivers/sim/driver.js';
 import type { HealedPlan } from '../../../src/drivers/sim/healed/plan.js';
-import {
-  playHealed,
-  type HealedOptions,
-  type HealedReport,
-} from '../../../src/drivers/sim/healed/run.js';
-import { drawnPlan } from '../../../src/sweep/seeds.js';
+import { drawnPlan, playPlan } from '../../../src/sweep/seeds.js';
 import { bodyOf, encodeEvent } from '../../../src/run/events.js';
+import type { Witness } from '../../../src/sweep/trace.js';
+import type { SeedReport } from '../../../src/run/seed-report.js';
+import type { Taps } from '../../../src/drivers/sim/observers.js';
 
 export const hasher = await loadHasher();
 
@@ -25,7 +23,7 @@ export function planOf(scenario: Record<string, unknown>): Plan {
 }
 
 export function planFile(path: string, seed = 1): Plan {
-  return { ...parseScenario(read(path), path, read), seed };
+  return withSeed(parseScenario(read(path), path, read), seed);
 }
 
 export interface Played extends PlayResult {
@@ -64,9 +62,24 @@ export function healedPlan(change: Partial<Scenario> = {}, sim: Scenario['sim'] 
   return drawnPlan({ ...HEALED, ...change, sim: { ...HEALED.sim, ...change.sim, ...sim } });
 }
 
+export interface HealedReport extends SeedReport {
+  /** How many faults of each kind were injected. */
+  readonly installed: Readonly<Record<string, number>>;
+}
+
 export async function playOf(
-  plan: HealedPlan,
-  options: Partial<HealedOptions> = {},
+  plan: Plan,
+  options: { readonly onEvent?: Witness['onEvent']; readonly taps?: Taps | undefined } = {},
 ): Promise<HealedReport> {
-  return (await playHealed(plan, { hasher, ...options })).report;
+  const installed: Record<string, number> = {};
+  const onEvent = (event: ClusterEvent): void => {
+    options.onEvent?.(event);
+    if (event.kind !== 'fault' || event.state !== 'installed') return;
+    const { kind } = plan.faults.find(({ id }) => id === event.id)!.action;
+    installed[kind] = (installed[kind] ?? 0) + 1;
+  };
+  return {
+    ...(await playPlan(plan, hasher, { witness: { ...options.taps, onEvent } })),
+    installed,
+  };
 }

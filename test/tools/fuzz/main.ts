@@ -9,10 +9,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
-import { LockstepError } from '../../../src/base/errors.js';
+import { LockstepError, EXIT_USAGE } from '../../../src/base/errors.js';
 import { parseCount } from '../../../src/base/units.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { EXIT_USAGE } from '../../../src/run/types.js';
 import { runProgram } from '../../support/program.js';
 import { brokenFiles } from './broken-files.js';
 

@@ -3,9 +3,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Hasher } from '../../../src/base/hasher.js';
-import { playHealed } from '../../../src/drivers/sim/healed/run.js';
-import { drawnPlan, playSeed } from '../../../src/sweep/seeds.js';
-import type { SeedFailure } from '../../../src/sweep/summary.js';
+import { drawnPlan, playSeed, playPlan } from '../../../src/sweep/seeds.js';
 import { MutatedBuild } from './build.js';
 import type {
   BaseReport,
@@ -18,6 +16,7 @@ import type {
 import { readScript, scriptOf } from './scripts.js';
 import { knownSeed } from './seeds.js';
 import type { SwarmMutant } from './types.js';
+import type { SeedFailure } from '../../../src/run/seed-report.js';
 
 export interface HuntOptions {
   readonly bases: number;
@@ -107,7 +106,7 @@ function requestOf(mutant: SwarmMutant, options: HuntOptions): HunterRequest {
 
 async function control({ replayed }: { replayed: Replayed }, hasher: Hasher): Promise<Control> {
   const plan = drawnPlan(readScript(replayed.text).scenario);
-  return { clean: (await playHealed(plan, { hasher })).report.failure };
+  return { clean: (await playPlan(plan, hasher)).failure };
 }
 
 /** Null, or what went wrong with the hunter. */

@@ -10,7 +10,6 @@ import { pathToFileURL } from 'node:url';
 import type * as HasherModule from '../../../src/base/hasher.js';
 import { scenarioFile } from '../../../src/sweep/replay/scenario-file.js';
 import type { Scenario } from '../../../src/scenario/schema.js';
-import type * as RunModule from '../../../src/drivers/sim/healed/run.js';
 import type * as SeedsModule from '../../../src/sweep/seeds.js';
 import {
   eventsOf,
@@ -23,8 +22,8 @@ import type * as ShrinkModule from '../../../src/sweep/shrink/scenario.js';
 import type { SwarmFocus } from '../../../src/drivers/sim/swarm/focus.js';
 import type * as DrawModule from '../../../src/drivers/sim/swarm/swarm.js';
 import type * as TraceModule from '../../../src/sweep/trace.js';
-import type { SeedFailure } from '../../../src/sweep/summary.js';
 import { readScript, type KnownScript } from './scripts.js';
+import type { SeedFailure } from '../../../src/run/seed-report.js';
 
 export interface HunterRequest {
   /** Seeds of one base. */
@@ -98,8 +97,7 @@ const request = JSON.parse(requested) as HunterRequest;
 const from = (path: string): string => new URL(path, pathToFileURL(`${folder}/`)).href;
 const { loadHasher } = (await import(from('src/base/hasher.js'))) as typeof HasherModule;
 const { drawSwarm } = (await import(from('src/drivers/sim/swarm/swarm.js'))) as typeof DrawModule;
-const { playHealed } = (await import(from('src/drivers/sim/healed/run.js'))) as typeof RunModule;
-const { drawnPlan } = (await import(from('src/sweep/seeds.js'))) as typeof SeedsModule;
+const { drawnPlan, playPlan } = (await import(from('src/sweep/seeds.js'))) as typeof SeedsModule;
 const { shrinkScenario } = (await import(
   from('src/sweep/shrink/scenario.js')
 )) as typeof ShrinkModule;
@@ -156,7 +154,7 @@ function partOf(of: Scenario, mask: number): Scenario {
 }
 
 async function failureOf(of: Scenario): Promise<SeedFailure | null> {
-  return (await playHealed(drawnPlan(of), { hasher })).report.failure;
+  return (await playPlan(drawnPlan(of), hasher)).failure;
 }
 
 async function hunt(base: number): Promise<BaseReport> {
@@ -199,7 +197,7 @@ async function replayed(text: string): Promise<Replayed> {
 
 async function traced(of: Scenario): Promise<{ failure: SeedFailure | null; digest: string }> {
   const trace = new TraceDigest(hasher);
-  const { report: played } = await playHealed(drawnPlan(of), { hasher, onEvent: trace.onEvent });
+  const played = await playPlan(drawnPlan(of), hasher, { witness: trace });
   return { failure: played.failure, digest: trace.ended(played) };
 }
 

@@ -1,8 +1,8 @@
 /** What the hunts and tests say of each mutant: killed or not, how fast, by what first. */
-import type { SeedFailure } from '../../../src/sweep/summary.js';
 import type { Hunt } from './hunt.js';
 import type { PartsPlayed } from './hunter.js';
 import type { TestedMutant } from './types.js';
+import type { SeedFailure } from '../../../src/run/seed-report.js';
 
 /** Of one mutant. Figures are over the bases that killed it; null when none did. */
 export interface Outcome {

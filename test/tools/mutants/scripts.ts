@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import type { Scenario } from '../../../src/scenario/schema.js';
 import { parseReplay } from '../../../src/sweep/replay/format-1.js';
-import type { SeedFailure } from '../../../src/sweep/summary.js';
+import type { SeedFailure } from '../../../src/run/seed-report.js';
 
 export interface KnownScript {
   /** Of the file. */

@@ -154,7 +154,7 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     edits: [
       {
         file: 'src/drivers/sim/healed/run.js',
-        find: 'while (!outcome.isDone() && !isOver()) {',
+        find: 'while (!outcome.isDone()) {',
         replace: 'while (false) {',
       },
     ],

@@ -18,7 +18,7 @@ import { duration } from '../../../src/base/text.js';
 import { planScenario } from '../../../src/scenario/parse.js';
 import { play, type PlayOptions, type PlayResult } from '../../../src/run/play.js';
 import { threadsDriver } from '../../../src/drivers/threads/driver.js';
-import { decide } from '../../../src/run/decide.js';
+import { decide, examined } from '../../../src/run/decide.js';
 import { EXIT, type Reason } from '../../../src/run/types.js';
 import { AWAY_RATE, awayScenario, FAULT_EVERY_MS, soakScenario } from './faults.js';
 import { flatnessOf, SAMPLES_MIN, type Between, type Flatness } from './flat.js';
@@ -162,7 +162,7 @@ async function main(): Promise<number> {
     console.log(renderPart(part));
     reasons.push(...part.reasons);
   }
-  const verdict = decide(reasons);
+  const verdict = decide(reasons, [examined('parts', shares.length, 1)]);
   console.log(`${verdict}${verdict === 'held' ? ': nothing lost, memory and handles flat' : ''}`);
   return EXIT[verdict];
 }

@@ -1,19 +1,24 @@
 import { describe, expect, it } from 'vitest';
-import { decide } from '../../../src/run/decide.js';
-import { EXIT, EXIT_USAGE, type Reason } from '../../../src/run/types.js';
+import { decide, examined } from '../../../src/run/decide.js';
+import { EXIT, type Reason } from '../../../src/run/types.js';
+import { EXIT_USAGE } from '../../../src/base/errors.js';
 
+const COMPLETE = [examined('seeds', 3, 3)];
 const ORDER = ['violated', 'harness', 'stalled', 'inconclusive', 'uncovered'] as const;
 
 describe('verdict: decide', () => {
-  it('no reason: held', () => {
-    expect(decide([])).toBe('held');
+  it('without a reason, only complete evidence holds', () => {
+    expect(decide([], COMPLETE)).toBe('held');
+    for (const evidence of [[], [examined('seeds', 2, 3)], [examined('seeds', 3, null)]]) {
+      expect(decide([], evidence)).toBe('inconclusive');
+    }
   });
 
   it('the gravest reason decides, in whatever order they come', () => {
     for (let from = 0; from < ORDER.length; from++) {
       const reasons: Reason[] = ORDER.slice(from).map((verdict) => ({ verdict, text: verdict }));
-      expect(decide(reasons)).toBe(ORDER[from]);
-      expect(decide([...reasons].reverse())).toBe(ORDER[from]);
+      expect(decide(reasons, COMPLETE)).toBe(ORDER[from]);
+      expect(decide([...reasons].reverse(), COMPLETE)).toBe(ORDER[from]);
     }
   });
 

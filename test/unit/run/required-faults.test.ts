@@ -10,8 +10,8 @@ import {
   type Fate,
 } from '../../../src/run/required-faults.js';
 import type { Driver } from '../../../src/run/driver.js';
-import { planScenario } from '../../../src/scenario/parse.js';
 import { BASE, NO_FILES, planOf, refused } from '../../support/scenario/plans.js';
+import { planForDrivers } from '../../../src/run/supported-faults.js';
 
 const KILL = { kill: 'leader', at: '1s' };
 const DROP = { dropConsumer: true, at: '1s' };
@@ -19,7 +19,10 @@ const DROP = { dropConsumer: true, at: '1s' };
 /** What is said when each fault of the scenario stays away but those that are named. */
 function unmet(scenario: object, happened: readonly string[] = [], typedFrom?: number): string[] {
   const options = typedFrom === undefined ? {} : { typedFrom };
-  const plan = planOn(planScenario({ ...BASE, ...scenario }, 'test', NO_FILES, options), 'threads');
+  const plan = planOn(
+    planForDrivers({ ...BASE, ...scenario }, 'test', NO_FILES, options),
+    'threads',
+  );
   const fates = plan.faults.map((fault): Fate => {
     const isMet = happened.includes(fault.id);
     return { fault, status: isMet ? 'installed' : 'uncovered', reason: isMet ? null : 'late' };
@@ -79,7 +82,7 @@ const THEIRS = natsDriverOn({ connection: {}, allowFaults: true, name: 'C' });
 function line(scenario: object, ...on: readonly (TestDriver | Driver)[]): string {
   const drivers = on.map((each) => (typeof each === 'string' ? driverOf('on', each) : each));
   const players = playersOf(drivers, 'use --on');
-  return refused(() => planScenario({ ...BASE, ...scenario }, 'a.yaml', NO_FILES, { players }));
+  return refused(() => planForDrivers({ ...BASE, ...scenario }, 'a.yaml', NO_FILES, { players }));
 }
 
 function accepts(scenario: object, ...on: readonly TestDriver[]): void {
@@ -87,7 +90,7 @@ function accepts(scenario: object, ...on: readonly TestDriver[]): void {
     on.map((name) => driverOf('on', name)),
     'use --on',
   );
-  planScenario({ ...BASE, ...scenario }, 'a.yaml', NO_FILES, { players });
+  planForDrivers({ ...BASE, ...scenario }, 'a.yaml', NO_FILES, { players });
 }
 
 describe('demands: impossible faults are refused', () => {

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import {
   isFinding,
   SweepTally,
-  type SeedFailure,
   type SweepAsked,
   type SweepEnd,
 } from '../../../src/sweep/summary.js';
 import { ASKED, summaryOf } from '../../support/sweep/summaries.js';
+import type { SeedFailure } from '../../../src/run/seed-report.js';
 
 function tally(failures: readonly (SeedFailure['verdict'] | null)[]): SweepTally {
   const made = new SweepTally(String);
@@ -45,8 +45,9 @@ describe('verdict: sweep: summary', () => {
   });
 
   it.each<[string, SweepEnd, Partial<SweepAsked>, string]>([
-    ['all seeds', 'seeds', {}, 'held'],
-    ['a plateau', 'plateau', { untilPlateau: 9 }, 'held'],
+    ['all seeds', 'seeds', { seeds: 2 }, 'held'],
+    ['a seed that was never reported', 'seeds', {}, 'inconclusive'],
+    ['a plateau', 'plateau', { untilPlateau: 2 }, 'held'],
     ['a signal', 'signal', {}, 'inconclusive'],
     ['a limit before the seeds', 'timeLimit', { timeLimitMs: 1 }, 'inconclusive'],
     ['a limit, as many as fit', 'timeLimit', { timeLimitMs: 1, seeds: null }, 'held'],
@@ -67,7 +68,7 @@ describe('verdict: sweep: summary', () => {
 
   it('the gravest seed decides, and a failure outweighs an early end', () => {
     const verdict = (failures: Parameters<typeof tally>[0], ended: SweepEnd): string =>
-      tally(failures).summary(1, ended, ASKED).verdict;
+      tally(failures).summary(1, ended, { ...ASKED, seeds: failures.length }).verdict;
     expect(verdict(['stalled', 'harness', null], 'seeds')).toBe('harness');
     expect(verdict(['harness', 'violated'], 'seeds')).toBe('violated');
     expect(verdict(['uncovered'], 'seeds')).toBe('uncovered');
@@ -77,7 +78,7 @@ describe('verdict: sweep: summary', () => {
 
   it('a gate that was not met -> uncovered, unless something graver; a shard is not held to it', () => {
     const verdict = (change: Partial<SweepAsked>, failed: SeedFailure['verdict'] | null): string =>
-      tally([failed]).summary(1, 'seeds', { ...ASKED, ...change }).verdict;
+      tally([failed]).summary(1, 'seeds', { ...ASKED, seeds: 1, ...change }).verdict;
     const mustHit = ['leader:skipping:kill'];
     expect(verdict({ mustHit }, null)).toBe('uncovered');
     expect(verdict({ mustHit }, 'stalled')).toBe('stalled');
@@ -96,7 +97,7 @@ describe('verdict: sweep: summary', () => {
         );
         made.add({ seed: at, failure: null, simulatedMs: 1, cells: {}, faults });
       });
-      const { verdict, faults } = made.summary(1, 'seeds', { ...ASKED, shard });
+      const { verdict, faults } = made.summary(1, 'seeds', { ...ASKED, seeds: 2, shard });
       return [verdict, faults?.map(({ seeds: often, reason }) => [often, reason])];
     };
     const one = [null, 'late'];

@@ -5,13 +5,13 @@
 import { positionOf } from '../../../base/member.js';
 import { sameIdentity } from '../../../core/mirror/create-response.js';
 import type { ClusterEvent } from '../../../run/driver.js';
-import type { SeedFailure } from '../../../sweep/summary.js';
 import { excuseOf, type Excuse, type Standing } from './liveness-exemption.js';
 import { appliedLag } from '../invariants/applied-lag.js';
 import type { SimNode } from '../node.js';
 import type { HealedFaults } from './faults.js';
 import type { HealedPlan } from './plan.js';
 import type { SimWorld } from '../world.js';
+import type { SeedFailure } from '../../../run/seed-report.js';
 
 export class HealedOutcome {
   readonly #plan: HealedPlan;

@@ -2,15 +2,14 @@
  * Plays a run that is healed. In the first phase anything may break. Then the core is healed and
  * has to catch up with the origin within a stated virtual time. Invariants are checked throughout.
  * At the end every copy is compared with what the origin handed out, those outside the core as far
- * as they go. The result is data.
+ * as they go. The record of the run turns these findings into the verdict.
  */
 import type { Conditions } from '../../../scenario/sim-block.js';
 import type { Hasher } from '../../../base/hasher.js';
 import { createPrng } from '../../../base/prng.js';
-import type { ClusterEvent, Healed } from '../../../run/driver.js';
+import type { ClusterEvent, Healed, HealOptions } from '../../../run/driver.js';
 import { copyReport } from '../../../run/check/copy.js';
 import { judge, type JudgedCopy, type Judgement } from '../../../run/check/judge.js';
-import type { SeedFailure, SeedReport } from '../../../sweep/summary.js';
 import { CALM } from '../conditions.js';
 import type { Excuse } from './liveness-exemption.js';
 import { HealedFaults } from './faults.js';
@@ -21,21 +20,13 @@ import { drawConditions } from '../swarm/swarm.js';
 import type { Taps } from '../observers.js';
 import { failureOf } from '../exceptions.js';
 import { SimWorld } from '../world.js';
+import type { SeedFailure, Cells } from '../../../run/seed-report.js';
+import { StepBudget } from '../step-budget.js';
 
-export interface HealedReport extends SeedReport {
-  /** Faults that struck, by kind. */
-  readonly installed: Readonly<Record<string, number>>;
-}
-
-export interface HealedOptions {
-  readonly hasher: Hasher;
-  /** Receives every event as it happens. */
-  readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
+interface HealedOptions extends HealOptions {
   readonly taps?: Taps | undefined;
   /** As in the plan of a world. */
   readonly planted?: boolean | undefined;
-  /** Virtual time at which the run ends early; a failure after it is not found. */
-  readonly endMs?: number;
 }
 
 const STEP_MS = 10;
@@ -52,16 +43,17 @@ export function catchUpLimitMs({ timeScale, origin, heal }: HealedPlan): number 
   return CATCH_UP_MS + CATCH_UP_UPSTREAM_MS * timeScale + heal.afterMs + heal.restMs + left;
 }
 
-/** The report of the seed, and what a scenario's run is judged by. */
 export async function playHealed(
   plan: HealedPlan,
-  { hasher, onEvent, taps, planted, endMs = Number.POSITIVE_INFINITY }: HealedOptions,
-): Promise<{ readonly report: HealedReport; readonly healed: Healed }> {
+  options: HealedOptions,
+): Promise<Healed & { readonly cells: Cells }> {
+  const { hasher, onEvent, taps, planted } = options;
+  const budget = new StepBudget(plan, plan.origin);
   let failure: SeedFailure | null = null;
   let excuse: Excuse | null = null;
   let judgement: Judgement | null = null;
   const told = (event: ClusterEvent): void => {
-    onEvent?.(event);
+    onEvent(event);
     outcome.event(event);
     if (event.kind !== 'violation') return;
     failure ??= { verdict: 'violated', property: event.property, text: event.text };
@@ -73,41 +65,43 @@ export async function playHealed(
     conditions,
     hasher,
     onEvent: told,
-    reported: (node, event) => faults.reported(node, event),
+    reported: (node, event) => {
+      budget.count(event);
+      faults.reported(node, event);
+    },
     fates,
     taps,
   });
   const faults: HealedFaults = new HealedFaults(world, plan, told);
   const outcome = new HealedOutcome(plan, world, faults);
   const failed = (): SeedFailure | null => failure;
+  const step = (): boolean => {
+    budget.run(world, STEP_MS);
+    const text = options.limits?.exceeded(world.nowMs) ?? null;
+    failure ??= budget.exceeded;
+    if (text !== null) failure ??= { verdict: 'inconclusive', property: 'inconclusive', text };
+    return failure === null;
+  };
   try {
-    const stall = playPhases({ plan, world, faults, outcome, failed, endMs });
+    const stall = await runPhases({ plan, world, faults, outcome, step }, options);
     excuse = stall === null ? null : outcome.excuse();
     failure = failed() ?? (excuse === null ? stall : null);
-    if (failure === null && world.nowMs < endMs) {
+    if (failure === null) {
       if (!plan.beyondQuorum && stall === null) failure = outcome.lagLeft();
       const owes = !plan.beyondQuorum && excuse === null;
       judgement = await judgeCopies(plan, world, { outcome, hasher, owes });
-      failure ??= differenceIn(judgement);
     }
   } catch (error) {
     failure = failed() ?? failureOf(error);
   }
   faults.settle();
   count(world, faults, excuse);
-  const report = {
-    seed: plan.seed,
-    failure,
-    simulatedMs: world.nowMs,
-    cells: faults.coverage.cells,
-    installed: Object.fromEntries(faults.installed),
-  };
   const cluster = {
     now: () => world.nowMs,
     leader: () => world.leader()?.slot ?? null,
     origin: world.origin.content,
   };
-  return { report, healed: { cluster, ledger: world.origin.ledger, judgement, failure } };
+  return { cluster, ledger: world.origin.ledger, judgement, failure, cells: faults.coverage.cells };
 }
 
 /** Conditions that the scenario states, or those that its seed draws, or calm ones. */
@@ -122,37 +116,46 @@ function count({ nodes }: SimWorld, { coverage }: HealedFaults, excuse: Excuse |
   if (excuse !== null) coverage.met(`excused: ${excuse}`);
 }
 
-interface Played {
+interface Phases {
   readonly plan: HealedPlan;
   readonly world: SimWorld;
   readonly faults: HealedFaults;
   readonly outcome: HealedOutcome;
-  readonly failed: () => SeedFailure | null;
-  readonly endMs: number;
+  /** Lets a little time pass. Returns false if a violation or a limit ended the run. */
+  readonly step: () => boolean;
 }
 
 /** Returns a stall, excused or not, if the core does not catch up in time. */
-function playPhases({ plan, world, faults, outcome, ...of }: Played): SeedFailure | null {
-  const isOver = (): boolean => of.failed() !== null || world.nowMs >= of.endMs;
+async function runPhases(
+  { plan, world, faults, outcome, step }: Phases,
+  { limits, onHealing }: HealOptions,
+): Promise<SeedFailure | null> {
   world.origin.serve();
   faults.schedule();
-  while (world.nowMs < plan.heal.afterMs && !isOver()) world.run(STEP_MS);
-  if (world.nowMs >= of.endMs) return null;
+  while (world.nowMs < plan.heal.afterMs) {
+    if (!step()) return null;
+    if (limits?.shouldYield === true) await limits.yield();
+  }
   if (plan.beyondQuorum) {
     faults.end();
     return null;
   }
   faults.heal();
+  onHealing?.(
+    world.nowMs,
+    world.nodes.flatMap(({ slot, isAlive, isSeated }) => (isAlive && isSeated ? slot : [])),
+  );
   world.agenda.after(plan.heal.restMs * 1_000, () => {
     world.origin.publishAll();
   });
   const limitMs = catchUpLimitMs(plan);
   let untilMs = world.nowMs + limitMs;
-  while (!outcome.isDone() && !isOver()) {
+  while (!outcome.isDone()) {
     // Poor links and disks promise no speed: there the limit counts from the last progress.
     if (plan.heal.healedTo !== undefined && outcome.hasMoved()) untilMs = world.nowMs + limitMs;
     if (world.nowMs >= untilMs || outcome.isBlocked()) return outcome.stalled(limitMs);
-    world.run(STEP_MS);
+    if (!step()) return null;
+    if (limits?.shouldYield === true) await limits.yield();
   }
   return null;
 }
@@ -178,12 +181,6 @@ async function judgeCopies(
   }
   const all = await judge({ ledger, hasher, copies: living.map((node) => copyOf(node, 0)) });
   return all.differences.length > 0 ? all : (owed ?? all);
-}
-
-function differenceIn({ differences: [first] }: Judgement): SeedFailure | null {
-  if (first === undefined) return null;
-  const text = `${first.replica} at ${first.seq}: ${first.text}`;
-  return { verdict: 'violated', property: `mirror: ${first.kind}`, text };
 }
 
 function copyOf({ slot, replica }: SimNode, upTo: number): JudgedCopy {

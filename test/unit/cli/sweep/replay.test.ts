@@ -5,12 +5,13 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { loadHasher } from '../../../../src/base/hasher.js';
-import { noFile, withReplays, writeReplay } from '../../../../src/sweep/replay/replay-files.js';
+import { withReplays, writeReplay } from '../../../../src/sweep/replay/replay-files.js';
 import { scenarioFile } from '../../../../src/sweep/replay/scenario-file.js';
 import type { Scenario } from '../../../../src/scenario/schema.js';
 import { OutputFolder } from '../../../../src/io/output-folder.js';
 import type { SweepSummary } from '../../../../src/sweep/summary.js';
 import { lockstepHere, PROGRAM } from '../../../support/cli.js';
+import { noFile } from '../../../../src/sweep/seeds.js';
 
 const hasher = await loadHasher();
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));

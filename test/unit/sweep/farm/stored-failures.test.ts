@@ -8,7 +8,8 @@ import { KeptReplays } from '../../../../src/sweep/farm/corpus.js';
 import { FarmTally } from '../../../../src/sweep/farm/tally.js';
 import type { Replayable } from '../../../../src/sweep/replay/replay.js';
 import { farmSummary, type FarmResult } from '../../../../src/sweep/farm/summary.js';
-import type { SeedFailure, SeedReport, SweepSummary } from '../../../../src/sweep/summary.js';
+import type { SweepSummary } from '../../../../src/sweep/summary.js';
+import type { SeedFailure, SeedReport } from '../../../../src/run/seed-report.js';
 
 const STALLED: SeedFailure = { verdict: 'stalled', property: 'catch-up', text: 'late' };
 
