@@ -3,6 +3,9 @@
  * is no leader, asks all, takes the best log of a majority whose members hear each other, and
  * orders that one to campaign. It never decides: votes do, so a wrong order costs time, never
  * safety.
+ *
+ * An ordered campaign skips pre-vote and lease, so it deposes a candidate that is about to win. No
+ * fixed wait fits every link and disk: each campaign that is given up doubles the time of the next.
  */
 import type { Member } from '../../base/member.js';
 import { everyoneIn, isMajority, type Membership } from '../../base/membership.js';
@@ -45,7 +48,7 @@ export interface ConductorOptions {
   /** How long to wait for answers to a probe: of all members, and of a linked majority. */
   readonly probeMs: number;
   readonly probeMostMs: number;
-  /** How long an ordered campaign may take before the next best is asked. */
+  /** The least time between two orders, and the unit of the back-off. */
   readonly orderMs: number;
   /** After every candidate failed: how long the members' own timers have the field. */
   readonly restMs: number;
@@ -82,9 +85,14 @@ export class Conductor {
   #members: readonly Member[];
   #phase: Phase = { name: 'led' };
   #lastLeader: Member | null = null;
+  /** How long a campaign that is under way is left alone. */
+  #backoffMs: number;
+  /** The latest term in which a candidate was seen, and since when. */
+  #campaign = { term: 0, sinceMs: 0 };
 
   constructor(options: ConductorOptions) {
     this.#options = options;
+    this.#backoffMs = 2 * options.orderMs;
     this.#voters = this.#members = options.members;
   }
 
@@ -125,6 +133,7 @@ export class Conductor {
     const leader = this.leader(nowMs);
     if (leader !== null) {
       this.#lastLeader = leader;
+      this.#backoffMs = 2 * this.#options.orderMs;
       this.#tried.clear();
       this.#phase = { name: 'led' };
       return [];
@@ -182,6 +191,11 @@ export class Conductor {
   #order(nowMs: number, sinceMs: number): ConductorOrder[] {
     const { probeMs, probeMostMs } = this.#options;
     if (sinceMs < probeMs) return [];
+    const campaignMs = this.#campaignAgeMs(nowMs);
+    if (campaignMs !== null && campaignMs < this.#backoffMs) {
+      // Probes go on, because they make a candidate repeat requests that may have been lost.
+      return sinceMs < this.#options.orderMs ? [] : this.#probe(nowMs);
+    }
     const candidates = this.#electable(this.#fresh(nowMs));
     const next = candidates.find((view) => !this.#tried.has(view.member));
     if (next === undefined && sinceMs < probeMostMs) return [];
@@ -190,9 +204,19 @@ export class Conductor {
       return [];
     }
     this.#tried.add(next.member);
+    if (campaignMs !== null) this.#backoffMs *= 2;
     this.#phase = { name: 'ordered', sinceMs: nowMs };
     const deadLeader = next.leader ?? this.#lastLeader;
     return [{ type: 'campaign', to: next.member, term: next.term, deadLeader }];
+  }
+
+  /** How long a candidate of the latest term, ordered or not, has been seen. Null: there is none. */
+  #campaignAgeMs(nowMs: number): number | null {
+    const views = this.#fresh(nowMs);
+    const term = views.reduce((latest, view) => Math.max(latest, view.term), 0);
+    if (!views.some((view) => view.role === 'candidate' && view.term === term)) return null;
+    if (term !== this.#campaign.term) this.#campaign = { term, sinceMs: nowMs };
+    return nowMs - this.#campaign.sinceMs;
   }
 
   /** Members that hear a majority which hears them, best log first; ties by order of members. */

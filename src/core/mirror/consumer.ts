@@ -5,7 +5,7 @@
  * left.
  */
 import { LockstepError, toErrorData, type ErrorCode, type ErrorData } from '../../base/errors.js';
-import { identitySize, RANGE_BYTES, viewOf, writeIdentity, writeReset } from '../stream/layout.js';
+import { identitySize, viewOf, writeIdentity } from '../stream/layout.js';
 import { answerFault, type Answer } from './create-response.js';
 import { Intake, type RunBounds } from './intake.js';
 import type { Lag } from './lag.js';
@@ -167,7 +167,7 @@ export class LiveOpening {
   /** One step of it; none is left once the cursor stands where the origin starts. */
   #setUp(answer: Answer): Step {
     if (!this.#identified) return this.#identify(answer);
-    if (answer.startsAfter > this.#cursor.seq) return this.#startAfter(answer.startsAfter);
+    if (answer.startsAfter > this.#cursor.seq) return this.#beginSkip(answer.startsAfter, true);
     this.#isSetUp = true;
     this.#around.lag.opened(answer.pending);
     return 'more';
@@ -184,20 +184,6 @@ export class LiveOpening {
     if (refused !== null) return this.#refused('identityRefused', refused, proposal);
     leadership.identified(identity);
     this.#identified = true;
-    return 'more';
-  }
-
-  /** An empty mirror jumps, under either encoding: a start at 1e9 costs one command (case A5). */
-  #startAfter(startsAfter: number): Step {
-    const { ports, leadership } = this.#around;
-    const { seq } = this.#cursor;
-    if (leadership.mayHoldMessages) return this.#beginSkip(startsAfter, true);
-    const bytes = ports.allocate(RANGE_BYTES);
-    writeReset(viewOf(bytes), 0, seq, startsAfter + 1);
-    const proposal = { what: 'reset', bytes, count: 1, first: seq + 1, last: startsAfter } as const;
-    const refused = leadership.propose(proposal);
-    if (refused !== null) return this.#refused('setupSkipRefused', refused, proposal);
-    this.#cursor = { seq: startsAfter, deliverySeq: 0 };
     return 'more';
   }
 
@@ -279,11 +265,15 @@ export class LiveOpening {
 
   // Skipping.
 
+  /** A leading gap is one jump under either encoding: a start at 1e9 costs one command (case A5). */
   #beginSkip(end: number, setUp: boolean): Step {
-    const { skip, skipCountMax } = this.#around;
-    const range = { first: this.#cursor.seq + 1, last: end };
-    this.#skip = new SkipJob(range, { encoding: skip, batchCountMax: skipCountMax, setUp });
-    return 'more';
+    const { skip, skipCountMax, leadership } = this.#around;
+    const first = this.#reached().seq + 1;
+    const jumps = first <= leadership.leadingGapEnd;
+    const range = { first, last: jumps ? Math.min(end, leadership.leadingGapEnd) : end };
+    const encoding = jumps ? 'reset' : skip;
+    this.#skip = new SkipJob(range, { encoding, batchCountMax: skipCountMax, setUp });
+    return jumps ? this.#skipOn(this.#skip) : 'more';
   }
 
   /** One batch, if the uncommitted window has room for it: waiting is not a refusal (rule 2). */

@@ -13,7 +13,8 @@ export class Leadership {
   readonly #ports: MirrorPorts;
   readonly #outbox: Outbox;
   #skipsAccepted: number;
-  #acceptedMessages = false;
+  /** The first message of the stream, if this leadership proposed it. */
+  #firstMessage: number | null = null;
   #acceptedIdentity: OriginIdentity | null = null;
 
   constructor(term: number, skipsBefore: number, ports: MirrorPorts, outbox: Outbox) {
@@ -32,11 +33,12 @@ export class Leadership {
   }
 
   /**
-   * Whether a command proposed now may meet messages when it is applied. A reset proposed behind
-   * messages that are accepted and not applied yet would be out of place.
+   * The last sequence that a reset may pass over: the one before the stream's first message, applied
+   * or only accepted. A reset that reached further would be out of place.
    */
-  get mayHoldMessages(): boolean {
-    return this.#acceptedMessages || this.#ports.storeMessages() > 0;
+  get leadingGapEnd(): number {
+    if (this.#firstMessage !== null) return this.#firstMessage - 1;
+    return this.#ports.storeMessages() > 0 ? 0 : Infinity;
   }
 
   /**
@@ -51,12 +53,13 @@ export class Leadership {
   propose(proposal: Proposal): ErrorData | null {
     const { what, count, bytes, first, last } = proposal;
     const term = this.#term;
+    const isFirst = what === 'messages' && this.leadingGapEnd === Infinity;
     const result = this.#ports.propose(term, { count, bytes }, what);
     const refused = result.accepted ? null : refusal(result.code, proposal);
     this.#outbox.event({ kind: 'propose', what, term, first, last, count, refused });
     if (refused !== null) return refused;
-    if (what === 'messages') this.#acceptedMessages = true;
-    else if (what !== 'identity') this.#skipsAccepted += last - first + 1;
+    if (isFirst) this.#firstMessage = first;
+    if (what !== 'messages' && what !== 'identity') this.#skipsAccepted += last - first + 1;
     return null;
   }
 

@@ -2,14 +2,27 @@
  * A skip as a resumable job of the leader: each step makes at most one batch, so that a step-down
  * can fall between two, and a gap of any size neither blocks a turn nor overruns the leader.
  */
-import { RANGE_BYTES, SKIP_BYTES, viewOf, writeSkipRange, writeSkips } from '../stream/layout.js';
+import {
+  RANGE_BYTES,
+  SKIP_BYTES,
+  viewOf,
+  writeReset,
+  writeSkipRange,
+  writeSkips,
+} from '../stream/layout.js';
 import type { Proposal } from './ports.js';
 import type { SkipEncoding } from './types.js';
+
+/**
+ * `direct`: one replica without raft; its store skips a range at once. `reset`: the jump over the
+ * gap before the first message.
+ */
+type Encoding = SkipEncoding | 'direct' | 'reset';
 
 export class SkipJob {
   /** Whether it belongs to the set-up of an opening; else to a gap met while receiving. */
   readonly setUp: boolean;
-  readonly #encoding: SkipEncoding | 'direct';
+  readonly #encoding: Encoding;
   readonly #batchCountMax: number;
   readonly #end: number;
   #next: number;
@@ -17,8 +30,7 @@ export class SkipJob {
   constructor(
     range: { readonly first: number; readonly last: number },
     options: {
-      /** `direct`: one replica without raft; its store skips a range at once. */
-      readonly encoding: SkipEncoding | 'direct';
+      readonly encoding: Encoding;
       readonly batchCountMax: number;
       readonly setUp: boolean;
     },
@@ -53,6 +65,10 @@ export class SkipJob {
     const bytes = allocate(this.bytesNeeded);
     const view = viewOf(bytes);
     const first = this.#next;
+    if (this.#encoding === 'reset') {
+      writeReset(view, 0, first - 1, this.#end + 1);
+      return { what: 'reset', bytes, count: 1, first, last: this.#end };
+    }
     if (this.#encoding !== 'entries') {
       const count = this.#end - first + 1;
       writeSkipRange(view, 0, first - 1, count);

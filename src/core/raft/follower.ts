@@ -31,9 +31,10 @@ export function appendRequested(state: MemberState, request: AppendRequest): voi
  * Takes a chunk of the leader's state machine if it continues this member's own. In every other
  * case the answer names the position where a chunk would.
  */
-export function installRequested(state: MemberState, { from, chunk }: InstallRequest): void {
+export function installRequested(state: MemberState, { from, round, chunk }: InstallRequest): void {
   if (state.leadership !== null) return;
   hearLeader(state, from);
+  state.installRound = round;
   // The member answers once it has applied the chunk that it holds already.
   if (state.installing !== null) return;
   const { log, applied, machine } = state;
@@ -56,9 +57,9 @@ export function installed(state: MemberState): void {
 }
 
 function reportApplied(state: MemberState, to: Member): void {
-  const { member: from, term, outbox, applied: index, machine } = state;
+  const { member: from, term, outbox, applied: index, machine, installRound: round } = state;
   const { position } = machine;
-  outbox.sendAfterPersist({ type: 'installReply', from, to, term, index, position });
+  outbox.sendAfterPersist({ type: 'installReply', from, to, term, round, index, position });
 }
 
 export function heartbeatCame(state: MemberState, heartbeat: Heartbeat): void {

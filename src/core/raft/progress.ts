@@ -1,7 +1,8 @@
 /**
  * A leader's view of one follower: how far its log matches, what to send next, what is under
  * way. Until the match is known the leader probes with one append at a time; then it replicates
- * with a window. A follower whose next entry is no longer in the log gets one chunk at a time.
+ * with a window. A follower whose next entry is no longer in the log gets one chunk at a time,
+ * each up to twice as large as the one before, so that it gains on a leader under load.
  */
 import type { Member } from '../../base/member.js';
 
@@ -27,6 +28,14 @@ export class Progress {
   applied: Applied | null = null;
   /** Chunks sent since the follower last was within the log. */
   chunks = 0;
+  /** The size that the next chunk may have. */
+  chunkBytes = 0;
+  /** A reply of an earlier round left the follower before the last chunk could reach it. */
+  round = 0;
+  /** The entry that the last chunk leads to. */
+  chunkIndex = 0;
+  /** The probe at `next` was sent before, and may still be on its way. */
+  hasProbed = false;
   /** A follower that is behind answered a heartbeat: ask where it stands. */
   checkDue = false;
   /** The highest commit index that was sent to this follower and that it can act on. */
@@ -53,11 +62,30 @@ export class Progress {
     this.#bytes += bytes;
   }
 
+  /** A chunk that leads to `index` is about to go out. */
+  beginChunk(index: number, bytes: number, bytesMax: number): void {
+    this.round++;
+    this.chunks++;
+    this.chunkIndex = index;
+    this.chunkBytes = Math.min(bytesMax, 2 * Math.max(this.chunkBytes, bytes));
+  }
+
+  /**
+   * The log continues the chunk that just went out, so appends follow it at once: by the time of its
+   * reply a busy leader has dropped them. They also outdate the position in that reply.
+   */
+  appendAfterChunk(): void {
+    this.round++;
+    this.paused = false;
+    this.#replicateFrom(this.chunkIndex + 1);
+  }
+
   /** The follower holds everything up to `index`. A late reply changes nothing. */
   accepted(index: number): void {
     if (index < this.match) return;
     this.match = index;
     this.chunks = 0;
+    this.chunkBytes = 0;
     this.paused = false;
     if (this.probing) {
       this.#replicateFrom(index + 1);
@@ -87,6 +115,7 @@ export class Progress {
     this.paused = false;
     this.applied = null;
     this.chunks = 0;
+    this.chunkBytes = 0;
     this.#replicateFrom(this.match + 1);
   }
 
@@ -97,6 +126,7 @@ export class Progress {
 
   #restartFrom(next: number): void {
     this.next = next;
+    this.hasProbed = false;
     this.#flights = [];
     this.#bytes = 0;
   }

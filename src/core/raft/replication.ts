@@ -9,6 +9,9 @@ import { Progress } from './progress.js';
 import type { MemberState } from './state.js';
 import type { AppendReply, AppendRequest, InstallReply } from './types.js';
 
+/** Up to this size, sending entries again costs less than the round trip that it may save. */
+const REPEATED_PROBE_BYTES_MAX = 4 * 1024;
+
 export class Replication {
   readonly #state: MemberState;
   readonly #term: number;
@@ -101,14 +104,19 @@ export class Replication {
    * The follower applied everything up to `index`, so that much is committed and in every leader's
    * log. It counts as matching, and commits nothing that was not committed before.
    */
-  installReplied({ from, index, position }: InstallReply): void {
+  installReplied({ from, round, index, position }: InstallReply): void {
     const progress = this.progress(from)!;
     const { log } = this.#state;
-    if (!this.#isBehind(progress)) return;
+    if (!this.#isBehind(progress)) {
+      if (progress.chunks > 0 && index >= progress.chunkIndex)
+        progress.accepted(progress.chunkIndex);
+      return;
+    }
     if (index >= log.baseIndex && index <= log.lastIndex) {
       progress.caughtUp(index);
       return;
     }
+    if (round !== progress.round) return;
     progress.applied = { index, position };
     progress.paused = false;
   }
@@ -117,7 +125,6 @@ export class Replication {
   heartbeatReplied(from: Member): void {
     const progress = this.progress(from)!;
     progress.paused = false;
-    progress.applied = null;
     progress.checkDue = progress.match < this.#state.log.lastIndex;
   }
 
@@ -132,7 +139,7 @@ export class Replication {
   send(): void {
     for (const progress of this.#served) {
       if (this.#isBehind(progress)) this.#sendInstall(progress);
-      else this.#sendAppends(progress);
+      if (!this.#isBehind(progress)) this.#sendAppends(progress);
       if (this.heartbeatDue || this.#owesCommit(progress)) this.#sendHeartbeat(progress);
     }
     this.heartbeatDue = false;
@@ -188,7 +195,7 @@ export class Replication {
     const checks = progress.checkDue && !this.#maySend(progress);
     progress.checkDue = false;
     while (this.#maySend(progress)) {
-      const message = this.#append(progress, true);
+      const message = progress.probing ? this.#probe(progress) : this.#append(progress, true);
       this.#state.outbox.sendNow(message);
       if (progress.probing) progress.paused = true;
       else progress.sent(progress.next + message.entries.length - 1, bytesOf(message));
@@ -198,21 +205,34 @@ export class Replication {
     if (checks) this.#state.outbox.sendNow(this.#append(progress, false));
   }
 
+  /** Each heartbeat reply repeats an unanswered probe. Only a small one repeats its entries. */
+  #probe(progress: Progress): AppendRequest {
+    const full = this.#append(progress, true);
+    const isWasteful = progress.hasProbed && bytesOf(full) > REPEATED_PROBE_BYTES_MAX;
+    progress.hasProbed = true;
+    return isWasteful ? this.#append(progress, false) : full;
+  }
+
   /**
    * Asks the follower where it stands, or sends the chunk that continues there. Several heartbeats
    * may pass until a chunk is durable, so an unanswered chunk is followed by a question and not by
-   * the same chunk.
+   * the same chunk. Only the answer to such a question shows that the chunk was lost.
    */
   #sendInstall(progress: Progress): void {
     if (progress.paused) return;
     progress.paused = true;
-    const { member: from, machine, outbox } = this.#state;
-    const { member: to, applied } = progress;
-    const chunk = applied === null ? null : machine.chunkAfter(applied.index, applied.position);
+    const { member: from, machine, outbox, log, limits } = this.#state;
+    const { member: to, applied, chunkBytes } = progress;
+    progress.applied = null;
+    const chunk =
+      applied === null ? null : machine.chunkAfter(applied.index, applied.position, chunkBytes);
     // A new leader may still have to apply what the follower lacks. The next heartbeat asks again.
     if (applied !== null && chunk === null) return;
-    if (chunk !== null) progress.chunks++;
-    outbox.sendNow({ type: 'install', from, to, term: this.#term, chunk });
+    if (chunk !== null) {
+      progress.beginChunk(chunk.index, chunk.commands.bytes.length, limits.inflightBytesMax);
+    }
+    outbox.sendNow({ type: 'install', from, to, term: this.#term, round: progress.round, chunk });
+    if (chunk !== null && chunk.index >= log.baseIndex) progress.appendAfterChunk();
   }
 
   #append(progress: Progress, full: boolean): AppendRequest {

@@ -37,6 +37,8 @@ export class MemberState {
   leadership: Leadership | null = null;
   /** A leader's chunk that this member has not applied yet: its write is under way. */
   installing: Chunk | null = null;
+  /** The round of the last install request of the present leader. Replies echo it. */
+  installRound = 0;
   #commit: number;
   #applied: number;
   #released = 0;
@@ -116,6 +118,7 @@ export class MemberState {
       this.term = term;
       this.vote = null;
     }
+    this.installRound = 0;
     this.outbox.forgetAcknowledgement();
     this.ballot = null;
     this.leadership = null;

@@ -104,12 +104,16 @@ export interface Chunk extends Cut {
  */
 export interface InstallRequest extends Addressed {
   readonly type: 'install';
+  /** Rises with each chunk for this follower, so that the leader can tell a stale reply. */
+  readonly round: number;
   readonly chunk: Chunk | null;
 }
 
 /** The last entry that the follower applied, durably, and the position of its state machine. */
 export interface InstallReply extends Addressed {
   readonly type: 'installReply';
+  /** The round of the last request that the follower read in this term. */
+  readonly round: number;
   readonly index: number;
   readonly position: number;
 }
@@ -140,8 +144,10 @@ export interface StateMachine {
   /**
    * Takes a follower that applied everything up to `index` further. Null: this member has not
    * applied more itself.
+   *
+   * @param bytes  the chunk may be this large, even if that is more than lies between two cuts
    */
-  chunkAfter(index: number, position: number): Chunk | null;
+  chunkAfter(index: number, position: number, bytes: number): Chunk | null;
 }
 
 /**

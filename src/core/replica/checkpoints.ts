@@ -1,7 +1,7 @@
 /**
  * The cuts of one replica: entries at which it noted how far its store reached, at regular
- * distances. A follower that lacks compacted entries is sent from cut to cut, so that no chunk is
- * larger than the distance and each one leaves a state that all replicas had at that entry.
+ * distances. A follower that lacks compacted entries is sent from cut to cut, so that chunks are
+ * bounded and each one leaves a state that all replicas had at that entry.
  */
 import type { Cut } from '../raft/types.js';
 
@@ -59,11 +59,11 @@ export class Cuts {
 
   /**
    * The furthest cut that one chunk reaches from an applied index: the present state, if that is
-   * not too far.
+   * not too far. A chunk takes up to `bytes`, or the distance between two cuts if that is more.
    */
-  after(index: number, now: Reached): Reached {
+  after(index: number, now: Reached, bytes: number): Reached {
     const next = this.#firstAfter(index);
-    const most = this.#noted[next - 1]!.bytes + this.#limits.cutBytes;
+    const most = this.#noted[next - 1]!.bytes + Math.max(bytes, this.#limits.cutBytes);
     const latest = this.#noted.at(-1)!;
     if (next === this.#noted.length || latest.bytes + this.#storeBytes <= most) return now;
     let furthest = next;

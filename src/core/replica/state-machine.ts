@@ -104,9 +104,9 @@ export class Machine implements StateMachine {
     return this.#here;
   }
 
-  chunkAfter(from: number, after: number): Chunk | null {
+  chunkAfter(from: number, after: number, bytes = 0): Chunk | null {
     if (from >= this.#applied) return null;
-    const { index, term, hash, membership, last } = this.#cuts.after(from, this.#state);
+    const { index, term, hash, membership, last } = this.#cuts.after(from, this.#state, bytes);
     const range = { after, last, isNamed: index >= this.#namedAt };
     const commands = this.store.commandsBetween(range, this.#allocate);
     return { index, term, hash, membership, after, commands };

@@ -28,10 +28,17 @@ export function copyMessage(message: Message, memory: SimMemory): Message {
       return { type, from, to, term, accepted, index, hintIndex, hintTerm };
     }
     case 'install':
-      return { type, from, to, term, chunk: copyChunk(message.chunk, memory) };
+      return {
+        type,
+        from,
+        to,
+        term,
+        round: message.round,
+        chunk: copyChunk(message.chunk, memory),
+      };
     case 'installReply': {
-      const { index, position } = message;
-      return { type, from, to, term, index, position };
+      const { round, index, position } = message;
+      return { type, from, to, term, round, index, position };
     }
     case 'heartbeat': {
       const { commit, released } = message;
