@@ -7,6 +7,7 @@ import { ruleError, usageError } from '../base/errors.js';
 import type { Slot } from '../base/member.js';
 import { parseDuration, parsePositiveDuration } from '../base/units.js';
 import { duration, line, text } from './fields.js';
+import { SYNC_MODES } from '../core/journal/types.js';
 import { TIMING_NAMES } from './timings.js';
 
 /** Longer than any run, so a larger number is a mistake. */
@@ -87,6 +88,14 @@ export const tuningSchema = z.strictObject({
     recordBytesMax: count.exactOptional(),
   }),
   window: z.strictObject({ messages: count, bytes: count, recordBytes: count }).exactOptional(),
+  journal: z
+    .strictObject({
+      sync: z
+        .enum(SYNC_MODES)
+        .describe('as --sync; without always, a crash loses no completed write'),
+      segmentBytes: count.exactOptional().describe('the size at which a new file begins'),
+    })
+    .exactOptional(),
 });
 /** The settings of replicas and of the origin's window that a run may change. */
 export type Tuning = Readonly<z.infer<typeof tuningSchema>>;
@@ -147,6 +156,9 @@ export const simSchema = z
     restAfter: duration
       .optional()
       .describe('healAfter: the messages that load holds back come this long after healing'),
+    termsAtMost: count
+      .optional()
+      .describe('healAfter: more new terms than this after healing are a stall'),
     tuning: tuningSchema.optional().describe('healAfter: raft checks and limits of the replicas'),
     load: loadSchema.optional().describe('healAfter: when messages appear, and their sizes'),
     fates: z
@@ -174,6 +186,7 @@ export interface HealPlan {
   /** Omitted conditions are calm. */
   readonly conditions?: Partial<Conditions>;
   readonly healedTo?: HealedConditions;
+  readonly termsAtMost?: number;
   readonly tuning?: Tuning;
   readonly load?: LoadShape;
   /** Fates of single messages until then, on top of those that links draw. */
@@ -187,7 +200,15 @@ export interface HealPlan {
   readonly mayBeExempt?: true;
 }
 
-const OF_HEALING = ['core', 'healedTo', 'restAfter', 'tuning', 'load', 'fates'] as const;
+const OF_HEALING = [
+  'core',
+  'healedTo',
+  'restAfter',
+  'termsAtMost',
+  'tuning',
+  'load',
+  'fates',
+] as const;
 
 /** Null: the run is not healed. Errors: usage. */
 export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): HealPlan | null {
@@ -213,6 +234,7 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
     restMs: restAfter === undefined ? 0 : parseDuration('sim.restAfter', restAfter),
     ...(typeof conditions === 'object' && { conditions }),
     ...(sim?.healedTo !== undefined && { healedTo: sim.healedTo }),
+    ...(sim?.termsAtMost !== undefined && { termsAtMost: sim.termsAtMost }),
     ...(tuning !== undefined && { tuning }),
     ...(load !== undefined && { load }),
     fates,

@@ -1,39 +1,27 @@
 /**
- * The journal of one slot, in memory. Writes take time and complete in order. A crash keeps a drawn
- * part of the unsynced writes: the oldest ones whole, and sometimes part of the next one, which
- * recovery finds and drops. Durable data survives the member's restarts.
+ * The disk of one replica: how long its writes take, and what faults do to them. The real journal
+ * runs on it. Each write takes a random time to reach the medium, a sync ends when the writes before
+ * it have, and a write completes once it is there and the journal has acknowledged it.
  */
-import { invariant, type ErrorData } from '../../base/errors.js';
-import type { Hasher } from '../../base/hasher.js';
+import type { ErrorData } from '../../base/errors.js';
 import type { Member } from '../../base/member.js';
 import type { Prng } from '../../base/prng.js';
-import type { Cut, CutWrite, Persist, RaftJournal, Stretch } from '../../core/raft/types.js';
+import type { SyncEnded } from '../../core/journal/disk.js';
+import type { Completed } from '../../core/journal/types.js';
+import type { Persist, RaftJournal } from '../../core/raft/types.js';
 import type { EventQueue } from './event-queue.js';
-import { copyBatch, copyEntries } from './copies.js';
-
-import { KeptLog } from './disk-log.js';
-import { SimMemory } from './memory.js';
-import { readAfterCut } from './power-cut.js';
-
-/** A log by its terms; indices start at 1. */
-export interface JournalView {
-  readonly lastIndex: number;
-  /** Undefined beyond the last entry. */
-  termAt(index: number): number | undefined;
-}
+import { CheckedJournal, type CheckedJournalOptions } from './storage/checked-journal.js';
+import type { Device } from './storage/file-system.js';
+import type { JournalView } from './storage/log-model.js';
 
 export interface DiskSpeed {
   readonly writeMinUs: number;
   readonly writeMaxUs: number;
 }
 
-/** Called when a write ended. */
-export type Completed = (ticket: number, error: ErrorData | null) => void;
-
 /**
- * `write`: writes are refused and leave nothing on the disk. `once`: only the next write is
- * refused; later ones are taken, but lie after a hole. `sync`: writes are taken but not synced, so
- * they may or may not be there after a restart.
+ * `write`: writes are refused. `once`: the replica is told so only of the next write; later ones
+ * seem to complete, but lie after a hole. `sync`: writes are taken, and syncs fail.
  */
 export type DiskFailure = 'write' | 'once' | 'sync';
 
@@ -43,9 +31,21 @@ const FAILED: Readonly<Record<DiskFailure, ErrorData>> = {
   sync: { code: 'writeFailed', message: 'the disk failed to sync' },
 };
 
-const NOTHING = { count: 0, bytes: new Uint8Array(0) };
+/** A write or a sync on its way to the medium. */
+interface Request {
+  readonly life: number;
+  /** The syncs that end with it. */
+  readonly syncs: SyncEnded[];
+  isDone: boolean;
+}
 
-export class MemoryDisk implements JournalView {
+interface UnderWay {
+  readonly write: Persist;
+  readonly request: Request;
+  readonly completed: Completed;
+}
+
+export class SimDisk implements JournalView {
   #speed: DiskSpeed;
   /** Speeds set by faults that slow the disk down. The last one counts. */
   #slowed: DiskSpeed[] = [];
@@ -57,29 +57,16 @@ export class MemoryDisk implements JournalView {
   #fullBy = 0;
   /** How many writes faults struck, and how. */
   readonly #counts = { slowed: 0, waited: 0, failed: 0, cutOff: 0 };
-  /** Ends of writes that wait for room, in order. */
-  #waiting: (() => void)[] = [];
+  /** Requests that wait for room, in order. */
+  #waiting: Request[] = [];
   readonly #agenda: EventQueue;
   readonly #prng: Prng;
-  readonly #hasher: Hasher;
-  #term = 0;
-  #vote: Member | null = null;
-  /**
-   * The log from its first entry on. In place of entries that a chunk replaced are their terms, and
-   * the chunk itself is in the last one.
-   */
-  readonly #entries = new KeptLog();
-  readonly #cuts: Cut[] = [];
-  readonly #termOf: (index: number) => number;
-  #longest = 0;
-  #empty = true;
-  /** Terms of the log once all writes under way are durable. */
-  #issued: number[] = [];
-  #underWay: Persist[] = [];
-  /**
-   * Writes that were taken and reported as failed: after a failed sync nobody knows what is there.
-   */
-  #failed: Persist[] = [];
+  readonly #journal: CheckedJournal;
+  readonly #violated: CheckedJournalOptions['violated'];
+  #underWay: UnderWay[] = [];
+  #lastRequest: Request | null = null;
+  /** Whether the replica was told of a failed write. */
+  #hasFailed = false;
   #lastDoneUs = 0;
   #life = 0;
   #torn = 0;
@@ -91,42 +78,35 @@ export class MemoryDisk implements JournalView {
   /** The next crash leaves a part of the write that is under way. */
   #tears = false;
 
-  /** @param termOf  the term of an applied entry that this disk may never have held */
-  constructor(
-    agenda: EventQueue,
-    prng: Prng,
-    speed: DiskSpeed,
-    hasher: Hasher,
-    termOf: (index: number) => number = () => 0,
-  ) {
-    this.#termOf = termOf;
+  constructor(agenda: EventQueue, speed: DiskSpeed, options: CheckedJournalOptions) {
     this.#agenda = agenda;
-    this.#prng = prng;
+    this.#prng = options.prng;
     this.#speed = speed;
-    this.#hasher = hasher;
+    this.#violated = options.violated;
+    this.#journal = new CheckedJournal(this.#device(), options);
   }
 
   get term(): number {
-    return this.#term;
+    return this.#journal.durable.term;
   }
 
   get vote(): Member | null {
-    return this.#vote;
+    return this.#journal.durable.vote;
   }
 
   /** Last index of the durable log. */
   get lastIndex(): number {
-    return this.#entries.length;
+    return this.#journal.durable.lastIndex;
   }
 
   /** The greatest length that the durable log ever had. Conflicts make it shorter. */
   get longest(): number {
-    return this.#longest;
+    return this.#journal.durable.longest;
   }
 
   /** Term of an entry of the durable log. */
   termAt(index: number): number | undefined {
-    return this.#entries.termAt(index);
+    return this.#journal.durable.termAt(index);
   }
 
   /** Crashes that left part of a record, which recovery found and dropped. */
@@ -145,11 +125,13 @@ export class MemoryDisk implements JournalView {
 
   /** Whether a write with entries is under way. */
   get hasUnsyncedEntries(): boolean {
-    return this.#underWay.some(({ entries }) => entries.length > 0);
+    return this.#underWay.some(({ write }) => write.entries.length > 0);
   }
 
   /** The log as its member wrote it, durable or not. */
-  readonly written: JournalView = this.#writtenView();
+  get written(): JournalView {
+    return this.#journal.written;
+  }
 
   get counts(): Readonly<Record<'slowed' | 'waited' | 'failed' | 'cutOff', number>> {
     return this.#counts;
@@ -163,29 +145,17 @@ export class MemoryDisk implements JournalView {
 
   /** @param fromUs  when the write was handed over: now, or later if its member was held up */
   write(write: Persist, fromUs: number, completed: Completed): void {
-    const first = write.entries[0];
-    for (const { commands, from, index, term } of write.cuts ?? []) {
-      if (commands === null) continue;
-      this.#issued.length = from;
-      while (this.#issued.length < index - 1)
-        this.#issued.push(this.#termOf(this.#issued.length + 1));
-      this.#issued.push(term);
-    }
-    if (first !== undefined) {
-      invariant(first.index <= this.#issued.length + 1, 'a write follows the journal');
-      this.#issued.length = first.index - 1;
-      for (const entry of write.entries) this.#issued.push(entry.term);
-    }
-    this.#underWay.push(write);
+    this.#journal.write(write);
     if (this.slowUs > 0 || this.#slowed.length > 0) this.#counts.slowed++;
-    const { writeMinUs, writeMaxUs } = this.#slowed.at(-1) ?? this.#speed;
-    const doneUs = fromUs + this.slowUs + this.#prng.between('write', writeMinUs, writeMaxUs);
-    this.#lastDoneUs = Math.max(this.#lastDoneUs, doneUs);
-    const life = this.#life;
-    if (this.#tear !== null && first !== undefined) this.#tearThis(this.#tear);
-    this.#agenda.at(this.#lastDoneUs, () => {
-      if (life === this.#life) this.#end(completed);
-    });
+    const request = this.#request('write', fromUs);
+    this.#underWay.push({ write, request, completed });
+    if (this.#tear !== null && write.entries.length > 0) this.#tearThis(this.#tear);
+    this.#agenda.at(this.#lastDoneUs, this.#end, request);
+  }
+
+  /** Ends a turn: the journal writes what the turn handed over. */
+  flush(): void {
+    if (this.#underWay.length > 0) this.#journal.flush();
   }
 
   /**
@@ -222,61 +192,95 @@ export class MemoryDisk implements JournalView {
     if (--this.#fullBy > 0) return;
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const end of waiting) end();
+    for (const request of waiting) this.#end(request);
   }
 
   /** The member died. */
   crash(): void {
-    const unsynced = [...this.#failed, ...this.#underWay];
-    const takesSome = this.#fullBy === 0 && (this.failure === null || this.failure === 'sync');
-    if (unsynced.length > 0 && takesSome) this.#keepPart(unsynced);
+    this.flush();
+    const takesSome = this.#fullBy === 0 && !this.#refusesWrites;
+    const survivors = this.#tears ? 'allButLast' : 'random';
     this.#underWay = [];
-    this.#failed = [];
     this.#waiting = [];
-    this.#issued = this.#entries.terms();
+    this.#lastRequest = null;
     this.#lastDoneUs = 0;
     this.failure = null;
+    this.#hasFailed = false;
     this.#tear = null;
     this.#tears = false;
     this.#life++;
+    if (this.#journal.crash(takesSome ? survivors : 'none')) this.#torn++;
   }
 
   /** Returns what a starting member finds, or null on a disk that was never written. */
   recover(): RaftJournal | null {
-    if (this.#empty) return null;
-    const memory = new SimMemory();
-    const base = this.#cuts.at(-1);
-    const state = { term: this.#term, vote: this.#vote };
-    const entries = copyEntries(this.#entries.slice(base?.index ?? 0), memory);
-    if (base === undefined) return { ...state, baseIndex: 0, baseTerm: 0, entries };
-    const applied = this.#cuts.map((_, at) => this.#stretch(at, memory));
-    return { ...state, baseIndex: base.index, baseTerm: base.term, applied, entries };
+    return this.#journal.recovered;
   }
 
-  #stretch(at: number, memory: SimMemory): Stretch {
-    const cut = this.#cuts[at]!;
-    const kept = this.#entries.slice(this.#cuts[at - 1]?.index ?? 0, cut.index);
-    const entries = kept.filter(({ count }) => count > 0);
-    return { ...cut, commands: entries.map((entry) => copyBatch(entry, memory)) };
+  get #refusesWrites(): boolean {
+    return this.failure === 'write' || this.failure === 'once';
   }
 
-  #end(completed: Completed): void {
+  #device(): Device {
+    return {
+      refusesWrites: () => this.#refusesWrites,
+      sync: (ended) => {
+        if (this.#lastRequest?.isDone !== false) {
+          const request = this.#request('sync', this.#agenda.nowUs);
+          this.#agenda.at(this.#lastDoneUs, this.#end, request);
+        }
+        this.#lastRequest!.syncs.push(ended);
+      },
+      after: (ms, due) => {
+        let life: number | null = this.#life;
+        this.#agenda.after(ms * 1_000, () => {
+          if (life === this.#life) due();
+        });
+        return () => {
+          life = null;
+        };
+      },
+    };
+  }
+
+  #request(label: 'write' | 'sync', fromUs: number): Request {
+    const { writeMinUs, writeMaxUs } = this.#slowed.at(-1) ?? this.#speed;
+    const doneUs = fromUs + this.slowUs + this.#prng.between(label, writeMinUs, writeMaxUs);
+    this.#lastDoneUs = Math.max(this.#lastDoneUs, doneUs);
+    this.#lastRequest = { life: this.#life, syncs: [], isDone: false };
+    return this.#lastRequest;
+  }
+
+  readonly #end = (request: Request): void => {
+    if (request.life !== this.#life) return;
     if (this.#fullBy > 0) {
       this.#counts.waited++;
-      this.#waiting.push(() => this.#end(completed));
+      this.#waiting.push(request);
       return;
     }
-    const write = this.#underWay.shift()!;
+    request.isDone = true;
+    for (const ended of request.syncs)
+      ended(this.failure === 'sync' ? new Error(FAILED.sync.message) : null);
+    while (this.#underWay[0]?.request.isDone === true && this.#complete(this.#underWay[0])) {
+      this.#underWay.shift();
+    }
+  };
+
+  /** Tells the replica how its oldest write ended. False: the write still waits for a sync. */
+  #complete({ write: { ticket }, completed }: UnderWay): boolean {
+    const { error } = this.#journal;
     if (this.failure !== null) {
-      const isTaken = this.failure === 'once' && this.#failed.length > 0;
-      this.#failed.push(write);
       this.#counts.failed++;
-      completed(write.ticket, isTaken ? null : FAILED[this.failure]);
-      return;
-    }
-    this.#keep(write);
-    this.#completed++;
-    completed(write.ticket, null);
+      completed(ticket, this.failure === 'once' && this.#hasFailed ? null : FAILED[this.failure]);
+      this.#hasFailed = true;
+    } else if (this.#journal.complete()) {
+      this.#completed++;
+      completed(ticket, null);
+    } else if (error !== null) {
+      this.#violated(`fails on a sound disk: ${error.message}`);
+      completed(ticket, error);
+    } else return false;
+    return true;
   }
 
   /**
@@ -294,51 +298,5 @@ export class MemoryDisk implements JournalView {
       this.#counts.cutOff++;
       struck();
     });
-  }
-
-  #keep({ term, vote, cuts = [], entries }: Omit<Persist, 'ticket'>): void {
-    this.#empty = false;
-    this.#term = term;
-    this.#vote = vote;
-    for (const cut of cuts) this.#keepCut(cut);
-    const first = entries[0];
-    if (first === undefined) return;
-    this.#entries.truncate(first.index - 1);
-    for (const entry of entries) this.#entries.push(entry);
-    this.#longest = Math.max(this.#longest, this.#entries.length);
-  }
-
-  #keepCut({ index, term, hash, membership, from, commands }: CutWrite): void {
-    this.#cuts.push({ index, term, hash, membership });
-    if (commands === null) return;
-    this.#entries.truncate(from);
-    for (let at = from + 1; at < index; at++) {
-      this.#entries.push({ term: this.#termOf(at), kind: 'noop', ...NOTHING });
-    }
-    this.#entries.push({ term, kind: 'batch', ...commands });
-    this.#longest = Math.max(this.#longest, index);
-  }
-
-  /** A power cut keeps the oldest writes, and may tear the next one. */
-  #keepPart(unsynced: readonly Persist[]): void {
-    const whole = this.#tears
-      ? unsynced.findLastIndex(({ entries }) => entries.length > 0)
-      : this.#prng.below('kept', unsynced.length + 1);
-    const isTorn = this.#tears || (whole < unsynced.length && this.#prng.chance('torn', 1, 2));
-    if (isTorn) this.#torn++;
-    const kept = isTorn
-      ? readAfterCut(unsynced, whole, this.#prng, this.#hasher)
-      : unsynced.slice(0, whole);
-    for (const write of kept) this.#keep(write);
-  }
-
-  #writtenView(): JournalView {
-    const issued = (): readonly number[] => this.#issued;
-    return {
-      get lastIndex() {
-        return issued().length;
-      },
-      termAt: (index) => issued()[index - 1],
-    };
   }
 }

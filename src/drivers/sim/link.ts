@@ -43,13 +43,14 @@ export class SimLink<T> implements Touched {
   readonly #fates: LinkFates;
   #sent = 0;
   #struck = 0;
+  #cutOff = 0;
   #lastArrivalUs = 0;
   /** Messages that would arrive earlier wait until then. */
   #cloggedUntilUs = 0;
   #echoes = 0;
   #echoByUs = 0;
   readonly #arrive = (payload: T): void => {
-    if (this.cut) this.#ends.dropped?.(payload, 'cut');
+    if (this.cut) this.#dropAtCut(payload);
     else if (this.#agenda.nowUs >= this.#cloggedUntilUs) this.#ends.deliver(payload);
     else this.#agenda.at(this.#cloggedUntilUs, this.#arrive, payload);
   };
@@ -71,6 +72,11 @@ export class SimLink<T> implements Touched {
 
   get sent(): number {
     return this.#sent;
+  }
+
+  /** Messages that were lost, duplicated, overtaken or cut off. */
+  get faults(): number {
+    return this.#struck + this.#cutOff;
   }
 
   get struck(): number {
@@ -103,10 +109,7 @@ export class SimLink<T> implements Touched {
   /** @param fromUs  when the message leaves: now, or later if its sender was held up */
   send(payload: T, fromUs: number): void {
     this.#sent++;
-    if (this.cut) {
-      this.#ends.dropped?.(payload, 'cut');
-      return;
-    }
+    if (this.cut) return this.#dropAtCut(payload);
     if (this.#isLost()) {
       this.#ends.dropped?.(payload, 'lost');
       return;
@@ -118,6 +121,11 @@ export class SimLink<T> implements Touched {
       this.#echoes--;
       this.#carry(payload, fromUs, this.#echoByUs);
     }
+  }
+
+  #dropAtCut(payload: T): void {
+    this.#cutOff++;
+    this.#ends.dropped?.(payload, 'cut');
   }
 
   /** @param byUs  extra delay of an overtaken message; null or 0 keeps the order */

@@ -18,7 +18,7 @@ import type { HostIo, Input, ReplicaEvent, ReplicaView } from '../../core/replic
 import type { MadeOriginPlan, Plan } from '../../scenario/types.js';
 import type { LoadShape, Tuning } from '../../scenario/sim-block.js';
 import type { EventQueue } from './event-queue.js';
-import { MemoryDisk } from './disk.js';
+import { SimDisk } from './disk.js';
 import { SimMemory } from './memory.js';
 import { Queues, type Reader } from './queues.js';
 import { ReplicaThrew } from './exceptions.js';
@@ -57,6 +57,7 @@ export interface NodeOutputs extends Reader<SimNode> {
   received(node: SimNode, message: Message, replica: Replica): void;
   commanded(node: SimNode, command: OriginCommand, atUs: number): void;
   written(node: SimNode, write: Persist): void;
+  journalViolated(node: SimNode, text: string): void;
   reported(node: SimNode, event: ReplicaEvent, atUs: number): void;
   /** Called before and between the proposals of a turn. Faults armed for a state fire here. */
   armed(node: SimNode, view: ReplicaView): void;
@@ -92,7 +93,7 @@ class Died extends Error {}
 export class SimNode implements Watched {
   readonly slot: Slot;
   readonly member: Member;
-  readonly disk: MemoryDisk;
+  readonly disk: SimDisk;
   /** Everything that the member receives is copied into this memory. */
   readonly memory: SimMemory;
   /** False: the member has not joined yet, or was removed or replaced. */
@@ -138,7 +139,13 @@ export class SimNode implements Watched {
     const { agenda, conditions, hasher, termOf } = options;
     const { driftPerMille } = conditions;
     this.#clockRate = 1_000 + this.#prng.between('drift', -driftPerMille, driftPerMille);
-    this.disk = new MemoryDisk(agenda, this.#prng.fork('disk'), conditions, hasher, termOf);
+    this.disk = new SimDisk(agenda, conditions, {
+      prng: this.#prng.fork('disk'),
+      hasher,
+      termOf,
+      settings: options.plan.tuning?.journal,
+      violated: (text) => options.outputs.journalViolated(this, text),
+    });
   }
 
   get life(): number {
@@ -181,24 +188,27 @@ export class SimNode implements Watched {
     const life = ++this.#life;
     this.#busyUntilUs = this.#agenda.nowUs;
     this.#turnAtUs = null;
-    this.#host = new ReplicaHost(
-      {
-        member,
-        members,
-        prng: life === 1 ? this.#prng : this.#prng.fork(`life ${life}`),
-        hasher,
-        skip: plan.skip,
-        timeScale: plan.timeScale,
-        gateOf: plan.gateOf,
-        timers: plan.election !== 'conductor',
-        preVote,
-        checkQuorum,
-        beatsCommits,
-        limits: { ...limits, ...plan.log },
-        grows: plan.slots !== undefined,
-        allocate: (size) => new Uint8Array(size),
-      },
-      this.#io(),
+    this.#host = this.#blameReplica(
+      () =>
+        new ReplicaHost(
+          {
+            member,
+            members,
+            prng: life === 1 ? this.#prng : this.#prng.fork(`life ${life}`),
+            hasher,
+            skip: plan.skip,
+            timeScale: plan.timeScale,
+            gateOf: plan.gateOf,
+            timers: plan.election !== 'conductor',
+            preVote,
+            checkQuorum,
+            beatsCommits,
+            limits: { ...limits, ...plan.log },
+            grows: plan.slots !== undefined,
+            allocate: (size) => new Uint8Array(size),
+          },
+          this.#io(),
+        ),
     );
     this.#options.outputs.started(this, this.#host.replica);
     this.#options.outputs.turned(this, this.#host.replica);
@@ -305,6 +315,7 @@ export class SimNode implements Watched {
     if (host === null) return;
     if (this.#busyUntilUs > this.#agenda.nowUs) return this.wake();
     const more = this.#takeTurn(host);
+    this.disk.flush();
     this.#busyUntilUs = this.#localUs + this.#turnUs;
     this.#aheadUs = 0;
     if (this.#host === null) return;
@@ -313,6 +324,14 @@ export class SimNode implements Watched {
     this.#heldUp = false;
     if (this.replica?.failed === null) this.#options.outputs.worked(this, host.replica, more);
     if (more || this.#inbox.orders.length > 0) this.wake();
+  }
+
+  #blameReplica<T>(act: () => T): T {
+    try {
+      return act();
+    } catch (error) {
+      throw new ReplicaThrew(this.slot, error);
+    }
   }
 
   #takeTurn(host: ReplicaHost): boolean {

@@ -9,19 +9,23 @@ import type { WorldPlan } from './node.js';
 export function watchedRun(
   plan: WorldPlan,
   hasher: Hasher,
-  nodeOf: (member: Member) => Watched,
+  { nodeOf, linkFaults }: Pick<Run, 'nodeOf' | 'linkFaults'>,
 ): Run {
   const founders = foundersOf(plan.replicas);
   const first = founders.map(nodeOf);
+  const voters = new Map<readonly Member[], Watched[]>();
   return {
     hasher,
     founders,
     nodeOf,
+    linkFaults,
     votersOf: (node) => {
       const membership = node.replica?.log.membership;
-      return membership === undefined || membership.version === 0
-        ? first
-        : membership.voters.map(nodeOf);
+      if (membership === undefined || membership.version === 0) return first;
+      let nodes = voters.get(membership.voters);
+      if (nodes === undefined)
+        voters.set(membership.voters, (nodes = membership.voters.map(nodeOf)));
+      return nodes;
     },
     timeScale: plan.timeScale,
     gateOf: plan.gateOf ?? 'member',

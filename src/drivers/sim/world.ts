@@ -124,7 +124,10 @@ export class SimWorld {
       firstDelivery: () => onEvent({ kind: 'firstDelivery', atMs: agenda.nowMs }),
       handedOut: () => onEvent({ kind: 'handedOut', atMs: agenda.nowMs }),
     });
-    const run = watchedRun(plan, hasher, (member) => this.nodeOf(member));
+    const run = watchedRun(plan, hasher, {
+      nodeOf: (member) => this.nodeOf(member),
+      linkFaults: (from, to) => this.tiesOf(this.nodeOf(from)).peers.get(to)?.faults ?? null,
+    });
     this.#watch = new Watch(run, (violation) =>
       onEvent({ kind: 'violation', ...violation, seq: null, atMs: agenda.nowMs }),
     );
@@ -261,6 +264,7 @@ export class SimWorld {
         this.#watch.of(node).on.commanded?.(command);
         this.tiesOf(node).toOrigin.send(command, atUs);
       },
+      journalViolated: (node, text) => this.#watch.of(node).on.journalViolated?.(text),
       written: (node, write) => this.#watch.of(node).written(write),
       reported: (node, event, atUs) => {
         this.#watch.of(node).reported(event);

@@ -3,7 +3,7 @@ import { loadHasher } from '../../../src/base/hasher.js';
 import { foundersOf } from '../../../src/base/member.js';
 import type { Role, RoleCause } from '../../../src/core/raft/types.js';
 import type { ReplicaEvent } from '../../../src/core/replica/types.js';
-import type { JournalView } from '../../../src/drivers/sim/disk.js';
+import type { JournalView } from '../../../src/drivers/sim/storage/log-model.js';
 import type {
   Hooks,
   Invariant,

@@ -7,7 +7,7 @@
  *
  * A stall that none of this explains is a finding.
  */
-import type { JournalView } from '../disk.js';
+import type { JournalView } from '../storage/log-model.js';
 
 /** One member as it stood when the run was given up. */
 export interface Standing {

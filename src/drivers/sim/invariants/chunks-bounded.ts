@@ -1,6 +1,7 @@
 /**
  * A chunk ends at the next cut of its sender at the latest, unless it fits into the
- * distance between two cuts. It leaves the receiver where the entries left the others. A member
+ * distance between two cuts, or into a window that doubles with each chunk for that follower.
+ * It leaves the receiver where the entries left the others. A member
  * whose log holds the chunk's last entry keeps its log. docs/journals.md.
  */
 import { ofRun } from './invariant.js';
@@ -13,6 +14,8 @@ export const chunksBounded = ofRun('chunks bounded', ({ limits }) => {
   const lasts: number[] = [];
   /** The most that lies between two cuts: entries below the distance, and one entry or chunk. */
   let largest = 0;
+  /** By follower: the most that its window can have grown to. */
+  const windows = new Map<string, number>();
   return ({ node }, say) => ({
     written({ cuts = [], entries }) {
       for (const { commands, index, term } of cuts) {
@@ -25,8 +28,11 @@ export const chunksBounded = ofRun('chunks bounded', ({ limits }) => {
       for (const { bytes } of entries) largest = Math.max(largest, bytes.length);
     },
     sent(message) {
-      const bytes = message.type === 'install' ? (message.chunk?.commands.bytes.length ?? 0) : 0;
-      if (bytes <= 2 * limits.cutBytes + largest + EXTRA_BYTES) return;
+      if (message.type !== 'install' || message.chunk === null) return;
+      const bytes = message.chunk.commands.bytes.length;
+      const window = windows.get(message.to) ?? 0;
+      windows.set(message.to, Math.min(limits.inflightBytesMax, 2 * Math.max(window, bytes)));
+      if (bytes <= 2 * Math.max(window, limits.cutBytes) + largest + EXTRA_BYTES) return;
       say(`${node.member} sends ${message.to} a chunk of ${bytes} bytes`);
     },
     apply({ index, last }) {

@@ -2,7 +2,7 @@
 import type { Member } from '../../../base/member.js';
 import { decodeMembership, founding, type Membership } from '../../../base/membership.js';
 import type { Entry } from '../../../core/raft/types.js';
-import type { JournalView } from '../disk.js';
+import type { JournalView } from '../storage/log-model.js';
 
 export interface Config extends Membership, Pick<Entry, 'index' | 'term'> {}
 

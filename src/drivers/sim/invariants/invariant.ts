@@ -14,7 +14,8 @@ import type {
 import type { Message, Persist, VoteReply } from '../../../core/raft/types.js';
 import type { Replica, ReplicaLimits } from '../../../core/replica/replica.js';
 import type { Input, ReplicaEvent } from '../../../core/replica/types.js';
-import type { JournalView, MemoryDisk } from '../disk.js';
+import type { SimDisk } from '../disk.js';
+import type { JournalView } from '../storage/log-model.js';
 import type { Followers } from './followers.js';
 import type { Configs } from './configs.js';
 
@@ -24,7 +25,7 @@ export interface Watched {
   readonly member: Member;
   readonly isAlive: boolean;
   readonly replica: Replica | null;
-  readonly disk: Readonly<MemoryDisk>;
+  readonly disk: Readonly<SimDisk>;
   /** Milliseconds of the member's own clock. */
   readonly clockMs: number;
   /** The time of that clock when the member last read it. */
@@ -54,7 +55,9 @@ export interface Run {
   readonly limits: ReplicaLimits;
   /** A single replica has no log of terms and no no-op. */
   readonly hasRaft: boolean;
-  nodeOf(member: Member): Watched;
+  readonly nodeOf: (member: Member) => Watched;
+  /** Rises when a message on this link is lost or overtaken. Null: there is no such link. */
+  readonly linkFaults: (from: Member, to: Member) => number | null;
   readonly founders: readonly Member[];
   /** The voters by which this member goes now. members-of-log.ts checks that they are right. */
   votersOf(node: Watched): readonly Watched[];
@@ -108,6 +111,8 @@ export interface Hooks extends EventHooks {
   commanded(command: OriginCommand): void;
   /** A write is about to be handed to the disk. The next three hooks receive its parts. */
   written(write: Persist): void;
+  /** The member's journal broke a promise. */
+  journalViolated(text: string): void;
   /** The first write with a vote for another member, and the log before its entries. */
   voted(write: Persist, log: JournalView): void;
   /** Entries from `first` on are written to a log that ends at `last`. */

@@ -4,7 +4,9 @@ import { appliedInPlace } from './applied-in-place.js';
 import { appliedIsDurable } from './applied-is-durable.js';
 import { appliedLag } from './applied-lag.js';
 import { asksAgain } from './consumer-retried.js';
+import { bytesSentOnce } from './bytes-sent-once.js';
 import { campaigns } from './campaigns.js';
+import { changesKeepQuorum } from './changes-keep-quorum.js';
 import { chunksBounded } from './chunks-bounded.js';
 import { committedImmutable } from './committed-immutable.js';
 import { committedOnQuorum } from './committed-on-quorum.js';
@@ -15,6 +17,7 @@ import { flowControl } from './flow-control.js';
 import { framesFollowed } from './frames-followed.js';
 import { handsOver } from './leader-transfer.js';
 import { identityFirst } from './identity-first.js';
+import { journalDurability } from './journal-durability.js';
 import { laterTermFollowed } from './later-term-followed.js';
 import { leaderAppendOnly } from './leader-append-only.js';
 import { leaderCompleteness } from './leader-completeness.js';
@@ -97,4 +100,7 @@ export const INVARIANTS = [
   membersOfLog,
   oneChange,
   removedIgnored,
+  changesKeepQuorum,
+  bytesSentOnce,
+  journalDurability,
 ] as const;

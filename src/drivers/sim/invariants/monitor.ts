@@ -6,7 +6,7 @@ import type { Member, Slot } from '../../../base/member.js';
 import type { Message, Persist } from '../../../core/raft/types.js';
 import type { Replica } from '../../../core/replica/replica.js';
 import type { ReplicaEvent } from '../../../core/replica/types.js';
-import type { JournalView } from '../disk.js';
+import type { JournalView } from '../storage/log-model.js';
 import { Followers } from './followers.js';
 import { Configs } from './configs.js';
 import type { Hooks, Invariant, Life, Run, Watched } from './invariant.js';

@@ -4,7 +4,7 @@
  * again and again. Raft paper, section 5.4.1; dissertation, section 9.6; openraft a48a3282.
  */
 import type { VoteRequest } from '../../../core/raft/types.js';
-import type { JournalView } from '../disk.js';
+import type { JournalView } from '../storage/log-model.js';
 import { earnedGrants } from './vote-requests.js';
 import { ofRun } from './invariant.js';
 

@@ -13,7 +13,7 @@ import type {
   Stretch,
 } from '../../../../src/core/raft/types.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
-import { MemoryDisk } from '../../../../src/drivers/sim/disk.js';
+import { SimDisk } from '../../../../src/drivers/sim/disk.js';
 import { FolderDisk } from '../../../../src/drivers/threads/folder-disk.js';
 import { entry, folder, write } from '../../../support/core/journals.js';
 
@@ -42,7 +42,7 @@ function inMemory(): Kept {
 
 function simulated(): Kept {
   const agenda = new EventQueue();
-  const disk = new MemoryDisk(agenda, createPrng(1), { writeMinUs: 10, writeMaxUs: 500 }, hasher);
+  const disk = new SimDisk(agenda, createPrng(1), { writeMinUs: 10, writeMaxUs: 500 }, hasher);
   return {
     start: (completed) => {
       const journal: Journal = {

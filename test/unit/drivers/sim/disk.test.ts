@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../../src/base/prng.js';
 import type { Entry, Persist } from '../../../../src/core/raft/types.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
-import { MemoryDisk } from '../../../../src/drivers/sim/disk.js';
+import { SimDisk } from '../../../../src/drivers/sim/disk.js';
 
 import { hasher } from '../../../support/sim/runs.js';
 
@@ -18,13 +18,13 @@ describe('sim: disk', () => {
 
   function stage(seed = 1): {
     agenda: EventQueue;
-    disk: MemoryDisk;
+    disk: SimDisk;
     ended: string[];
     write: (write: Persist) => void;
   } {
     const agenda = new EventQueue();
     const speed = { writeMinUs: 10, writeMaxUs: 100 };
-    const disk = new MemoryDisk(agenda, createPrng(seed), speed, hasher);
+    const disk = new SimDisk(agenda, createPrng(seed), speed, hasher);
     const ended: string[] = [];
     const write = (persist: Persist): void => {
       disk.write(persist, agenda.nowUs, (ticket, error) => {
