@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        focus: [mixed, skips, elections, logs, openings, members]
+        focus: [mixed, skips, elections, logs, openings, members, journals, snapshots, latency]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -155,8 +155,8 @@ export class MemberState {
   }
 
   /** The state machine reached a cut: the next write reports it to the journal. */
-  cut(cut: Cut): void {
-    this.durability.cut({ ...cut, from: cut.index, commands: null });
+  cut({ index, term, hash, membership }: Cut): void {
+    this.durability.cut({ index, term, hash, membership, from: index, commands: null });
   }
 
   /**

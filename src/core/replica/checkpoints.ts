@@ -50,9 +50,9 @@ export class Cuts {
     return this.#entryBytes >= cutBytes || index - this.#noted.at(-1)!.index >= cutEntries;
   }
 
-  add(cut: Reached): void {
+  add({ index, term, hash, membership, last }: Reached): void {
     const bytes = this.#noted.at(-1)!.bytes + this.#storeBytes;
-    this.#noted.push({ ...cut, bytes });
+    this.#noted.push({ index, term, hash, membership, last, bytes });
     this.#entryBytes = 0;
     this.#storeBytes = 0;
   }

@@ -56,9 +56,11 @@ export class ReplicaHost {
 
   constructor(options: Omit<ReplicaOptions, 'journal'>, io: HostIo) {
     this.#io = io;
-    this.#tickedAt = io.now();
+
     // Nothing is carried out before the first turn: an io may need this host.
     this.replica = new Replica({ ...options, journal: io.recover() });
+    // A long recovery is not a late tick.
+    this.#tickedAt = io.now();
   }
 
   /** A write that `HostIo.persist` started has ended. Taken in at the next step of a turn. */

@@ -368,8 +368,19 @@ export class Replica {
   #tellApplied(count: number, { stored, skipped, seen, mismatched }: ApplyOutcome): void {
     const { applied: index, term, hash } = this.#machine;
     const last = this.store.lastSeq;
-    const counts = { count, stored, skipped, seen, mismatched };
-    this.#events.push({ kind: 'apply', index, term, ...counts, last, hash });
+
+    this.#events.push({
+      kind: 'apply',
+      index,
+      term,
+      count,
+      stored,
+      skipped,
+      seen,
+      mismatched,
+      last,
+      hash,
+    });
     this.#reportMembership();
   }
 

@@ -122,7 +122,8 @@ export class Machine implements StateMachine {
   }
 
   get #state(): Reached {
-    return { ...this.#here, last: this.store.lastSeq };
+    const { index, term, hash, membership } = this.#here;
+    return { index, term, hash, membership, last: this.store.lastSeq };
   }
 
   #take(bytes: Uint8Array, count: number): ApplyOutcome {

@@ -370,32 +370,36 @@ export class SimNode implements Watched {
       this.#host!.completed(ticket, error);
       this.wake();
     };
-    const outside =
-      <T>(act: (what: T) => void) =>
-      (what: T): void => {
-        this.#isOutside = true;
-        act(what);
-        this.#isOutside = false;
-      };
+    // No shared wrapper sets the flag: its one call site could not be inlined.
     return {
       now: () => (this.readMs = this.clockMs),
-      persist: outside((write: Persist) => {
+      persist: (write) => {
+        this.#isOutside = true;
         outputs.written(this, write);
         this.disk.write(write, this.#localUs, completed);
-      }),
-      send: outside((message: Message) => {
+        this.#isOutside = false;
+      },
+      send: (message) => {
+        this.#isOutside = true;
         outputs.sent(this, message, this.#localUs);
-      }),
-      origin: outside((command: OriginCommand) => {
+        this.#isOutside = false;
+      },
+      origin: (command) => {
+        this.#isOutside = true;
         outputs.commanded(this, command, this.#localUs);
-      }),
-      report: outside((event: ReplicaEvent) => {
+        this.#isOutside = false;
+      },
+      report: (event) => {
+        this.#isOutside = true;
         outputs.reported(this, event, this.#localUs);
-      }),
-      recover: () => this.disk.recover(),
-      beforeAdvance: outside((view: ReplicaView) => {
+        this.#isOutside = false;
+      },
+      beforeAdvance: (view) => {
+        this.#isOutside = true;
         outputs.armed(this, view);
-      }),
+        this.#isOutside = false;
+      },
+      recover: () => this.disk.recover(),
     };
   }
 }

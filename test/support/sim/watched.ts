@@ -43,6 +43,7 @@ export const RUN: Omit<Run, 'nodeOf' | 'founders' | 'votersOf'> = {
   leaseTicks: 20,
   checkQuorum: true,
   hasRaft: true,
+  linkFaults: () => 0,
 };
 
 /** A log by its terms, from index 1 on, written and durable. */

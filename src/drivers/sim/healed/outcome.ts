@@ -2,7 +2,8 @@
  * The outcome of a healed run: whether its core has reached what it owes, where the core stands if
  * not, and whether the stall is excused.
  */
-import { positionOf } from '../../../base/member.js';
+import { positionOf, slotOf } from '../../../base/member.js';
+import { isMajority } from '../../../base/membership.js';
 import { sameIdentity } from '../../../core/mirror/create-response.js';
 import type { ClusterEvent } from '../../../run/driver.js';
 import { excuseOf, type Excuse, type Standing } from './liveness-exemption.js';
@@ -23,6 +24,9 @@ export class HealedOutcome {
   #reached = 0;
   #applied = 0;
   #logged = 0;
+  /** The highest term of any member when the run was healed, and at present. */
+  #healedInTerm = 0;
+  #term = 0;
 
   constructor(plan: HealedPlan, world: SimWorld, faults: HealedFaults) {
     this.#plan = plan;
@@ -31,6 +35,10 @@ export class HealedOutcome {
   }
 
   event(event: ClusterEvent): void {
+    if (event.kind === 'replica' && event.event.kind === 'role') {
+      this.#term = Math.max(this.#term, event.event.term);
+      if (event.atMs <= this.#plan.heal.afterMs) this.#healedInTerm = this.#term;
+    }
     if (event.kind !== 'replica' || event.event.kind !== 'commit') return;
     const { index } = event.event;
     if (index <= (this.#committed?.index ?? 0)) return;
@@ -80,6 +88,28 @@ export class HealedOutcome {
     return this.#world.leader()?.replica!.status().mirror?.condition === 'blocked';
   }
 
+  /** Returns a failure if the members have held more elections since healing than the run allows. */
+  livelock(): SeedFailure | null {
+    const terms = this.#term - this.#healedInTerm;
+    if (terms <= (this.#plan.heal.termsAtMost ?? Infinity)) return null;
+    return {
+      verdict: 'stalled',
+      property: 'terms bounded',
+      text: `${terms} terms began after healing, and the replicas have not caught up`,
+    };
+  }
+
+  /** Whether the core is no majority of the voters that some member goes by, committed or not. */
+  #lacksQuorum(): boolean {
+    const isHealed = (voter: string): boolean =>
+      this.#plan.heal.core.includes(positionOf(slotOf(voter)));
+    return this.#core().some(({ replica }) => {
+      const { version, voters } = replica!.log.membership;
+      if (version < this.#faults.roster.membership.version || voters.every(isHealed)) return false;
+      return !isMajority(voters, (voter) => this.#isInCore(voter));
+    });
+  }
+
   /** Returns null if nothing excuses the stall. */
   excuse(): Excuse | null {
     if (this.isBlocked()) return 'message too large';
@@ -92,7 +122,8 @@ export class HealedOutcome {
       return { reachable, wiped: this.#faults.wiped.has(node), linked, log: node.disk };
     });
     const { preVote = true, checkQuorum = true } = this.#plan.heal.tuning ?? {};
-    return excuseOf({ members, committed: this.#committed, preVote, checkQuorum });
+    const excuse = excuseOf({ members, committed: this.#committed, preVote, checkQuorum });
+    return excuse ?? (this.#lacksQuorum() ? 'no quorum reachable' : null);
   }
 
   /** Returns a failure if the leader has taken in everything and still reports a lag. */
@@ -129,10 +160,17 @@ export class HealedOutcome {
     return { verdict: 'stalled', property: 'catch-up', text };
   }
 
-  /** Whether the voters have to change, and all that should vote are in the core. */
+  /** Whether the voters have to change, and the core holds all that join and a majority of the rest. */
   #owesChange(): boolean {
-    const isInCore = (member: string): boolean => this.#core().includes(this.#world.nodeOf(member));
-    return this.#faults.roster.order?.wanted.every(isInCore) ?? false;
+    const { order, membership } = this.#faults.roster;
+    if (order === null) return false;
+    const isInCore = (member: string): boolean => this.#isInCore(member);
+    const joining = order.wanted.filter((member) => !membership.voters.includes(member));
+    return joining.every(isInCore) && isMajority(order.wanted, isInCore);
+  }
+
+  #isInCore(member: string): boolean {
+    return this.#core().includes(this.#world.nodeOf(member));
   }
 
   #core(): SimNode[] {

@@ -36,11 +36,16 @@ const STEP_MS = 10;
  */
 const CATCH_UP_MS = 3_000;
 const CATCH_UP_UPSTREAM_MS = 320_000;
+/** For each term that a run allows. */
+const TERM_MS = 1_000;
 
 /** Milliseconds that a healed core may take until it holds everything. */
 export function catchUpLimitMs({ timeScale, origin, heal }: HealedPlan): number {
   const left = origin.rate === null ? 0 : (origin.messages / origin.rate) * 1_000;
-  return CATCH_UP_MS + CATCH_UP_UPSTREAM_MS * timeScale + heal.afterMs + heal.restMs + left;
+  const elections = (heal.termsAtMost ?? 0) * TERM_MS;
+  return (
+    elections + CATCH_UP_MS + CATCH_UP_UPSTREAM_MS * timeScale + heal.afterMs + heal.restMs + left
+  );
 }
 
 export async function playHealed(
@@ -154,6 +159,8 @@ async function runPhases(
     // Poor links and disks promise no speed: there the limit counts from the last progress.
     if (plan.heal.healedTo !== undefined && outcome.hasMoved()) untilMs = world.nowMs + limitMs;
     if (world.nowMs >= untilMs || outcome.isBlocked()) return outcome.stalled(limitMs);
+    const livelock = outcome.livelock();
+    if (livelock !== null) return livelock;
     if (!step()) return null;
     if (limits?.shouldYield === true) await limits.yield();
   }

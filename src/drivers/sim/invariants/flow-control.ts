@@ -29,7 +29,10 @@ export const flowControl = ofLife('flow control', (life, say) => {
       if (type !== 'append' && type !== 'install') return;
       if (!flows.has(to)) flows.set(to, new Flow(life.run.limits));
       const flow = flows.get(to)!;
-      judge(to, type === 'append' ? flow.appends(message) : flow.installs());
+      judge(
+        to,
+        type === 'append' ? flow.appends(message) : flow.installs(message.chunk?.index ?? null),
+      );
     },
     worked({ log }) {
       if (life.leads !== null) flows.forEach((flow, to) => judge(to, flow.rests(log)));
@@ -51,6 +54,7 @@ class Flow {
   #probeMax = Infinity;
   #isAnswered = true;
   #isOwed = false;
+  #chunkIndex: number | null = null;
 
   constructor(limits: RaftLimits) {
     this.#limits = limits;
@@ -83,7 +87,8 @@ class Flow {
     this.#isOwed = this.#held < lastIndex;
   }
 
-  installs(): string | null {
+  installs(chunkIndex: number | null): string | null {
+    this.#chunkIndex = chunkIndex;
     this.#lostTrack();
     return this.#asks();
   }
@@ -93,6 +98,9 @@ class Flow {
     if (prevIndex !== this.#sent) this.#flights = [];
     const fault = this.#misplaced(prevIndex, entries.length);
     this.#isOwed = false;
+    // Appends may follow a chunk at once. If the log outruns them, the leader asks anew.
+    this.#isAnswered ||= prevIndex === this.#chunkIndex;
+    this.#chunkIndex = null;
     this.#mayRewind = this.#mode !== 'streaming';
     this.#probed = prevIndex;
     this.#probeMax = Infinity;

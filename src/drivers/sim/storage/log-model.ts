@@ -39,11 +39,12 @@ export class LogModel implements JournalView {
     const terms = this.#terms;
     this.term = term;
     this.vote = vote;
-    for (const { commands, from, ...cut } of cuts ?? []) {
-      this.#cuts.push(cut);
-      if (commands === null) continue;
-      terms.length = from;
-      while (terms.length < cut.index - 1) terms.push(this.#termOf(terms.length + 1));
+    for (const cut of cuts ?? []) {
+      const { index, hash, membership } = cut;
+      this.#cuts.push({ index, term: cut.term, hash, membership });
+      if (cut.commands === null) continue;
+      terms.length = cut.from;
+      while (terms.length < index - 1) terms.push(this.#termOf(terms.length + 1));
       terms.push(cut.term);
     }
     const kept = (entries[0]?.index ?? terms.length + 1) - 1;

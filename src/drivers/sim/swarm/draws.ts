@@ -16,6 +16,8 @@ export interface FaultDraws {
   readonly last: number;
   readonly beyondQuorum: boolean;
   readonly leaning: Leaning;
+  /** Otherwise a failed sync loses acknowledged writes, which raft does not survive. */
+  readonly syncsAlways: boolean;
 }
 
 const FAULTS_MAX_BEYOND = 40;
@@ -24,9 +26,9 @@ export function drawFaults(prng: Prng, draws: FaultDraws): FaultText[] {
   const { chances, faultsMax } = draws.leaning;
   const chanceOf = (kind: DrawnKind): number =>
     chances === undefined ? DRAWS[kind].chance : (chances[kind] ?? 0);
-  const kinds = DRAWN_KINDS.filter((kind) => prng.chance(kind, chanceOf(kind), 20)).flatMap(
-    (kind) => Array<DrawnKind>(DRAWS[kind].weight).fill(kind),
-  );
+  const kinds = DRAWN_KINDS.filter((kind) => prng.chance(kind, chanceOf(kind), 20))
+    .filter((kind) => draws.syncsAlways || kind !== 'failSync')
+    .flatMap((kind) => Array<DrawnKind>(DRAWS[kind].weight).fill(kind));
   if (draws.beyondQuorum) kinds.push('wipe', 'kill', 'killAll', 'partition');
   if (kinds.length === 0) return [];
   const most = draws.beyondQuorum ? FAULTS_MAX_BEYOND : faultsMax;
@@ -35,7 +37,10 @@ export function drawFaults(prng: Prng, draws: FaultDraws): FaultText[] {
     const own = prng.fork(`${faults.length + 1}`);
     faults.push(drawFault(own, prng.pick('kind', kinds), draws, faults.at(-1)));
   }
-  return faults
+  const aimed = draws.leaning.aimsPartitions
+    ? aimPartitions(prng.fork('aimed'), faults, draws)
+    : [];
+  return [...faults, ...aimed]
     .sort((a, b) => a.atMs - b.atMs)
     .flatMap(({ atMs, text }, at) => {
       const { when, ...fault } = text ?? {};
@@ -49,6 +54,27 @@ interface Drawn {
   readonly who: string;
   /** Null: the fault could change nothing. */
   readonly text: FaultText | null;
+}
+
+/**
+ * Isolates leaders as they send a change of members, so that a successor overturns it, and one
+ * replica before it holds any entry.
+ */
+function aimPartitions(prng: Prng, faults: readonly Drawn[], { replicas }: FaultDraws): Drawn[] {
+  const isolate = (who: string, atMs: number, more: FaultText = {}): Drawn => ({
+    atMs,
+    who,
+    text: { partition: `isolate:${who}`, for: `${prng.between('while', 100, 900)}ms`, ...more },
+  });
+  const aimed = faults
+    .filter(({ text }) => (text?.addReplica ?? text?.removeReplica ?? text?.replace) !== undefined)
+    .filter(() => prng.chance('overturned', 1, 2))
+    .map(({ atMs }) =>
+      isolate('leader', atMs + prng.pick('step', [0, 20]), { when: { moment: 'changing' } }),
+    );
+  if (prng.chance('from the start', 1, 2))
+    aimed.push(isolate(prng.pick('who', slotsOf(replicas)), 1));
+  return aimed;
 }
 
 /** Some faults strike the target of the one before, soon after it, so that the two overlap. */

@@ -15,8 +15,22 @@ import type { DrawnKind } from './kinds.js';
  * twice.
  * `openings`: an origin that refuses, answers late or wrongly, and changes between two openings.
  * `members`: replicas join, leave and are replaced while leaders change and logs are compacted.
+ * `journals`: crashes and failing disks, in every sync mode and with small files.
+ * `snapshots`: logs so short that replicas catch up from a store, also from the very start, and
+ * changes of members that are overturned nearby.
+ * `latency`: links and disks that stay so slow that an election barely fits its time-out.
  */
-export const FOCUSES = ['mixed', 'skips', 'elections', 'logs', 'openings', 'members'] as const;
+export const FOCUSES = [
+  'mixed',
+  'skips',
+  'elections',
+  'logs',
+  'openings',
+  'members',
+  'journals',
+  'snapshots',
+  'latency',
+] as const;
 export type SwarmFocus = (typeof FOCUSES)[number];
 
 /** Values to pick from, unless noted otherwise. A value listed twice is picked twice as often. */
@@ -27,8 +41,17 @@ export interface Leaning {
   /** Kinds of fault, each with its chance, out of 20, to be part of a run. Default: kinds.ts. */
   readonly chances?: Readonly<Partial<Record<DrawnKind, number>>>;
   readonly faultsMax: number;
-  /** Members change, so no core can be named beforehand: all of them are healed. */
+  /** Members change. All of them are healed, except sometimes one that stays silent. */
   readonly changesMembers?: true;
+  /** Delays are near the election time-out, also after healing. */
+  readonly isSlow?: true;
+  /** Adds partitions that overturn a change of members, or make a replica miss the first entries. */
+  readonly aimsPartitions?: true;
+  /** A run costs what its messages cost, and few bugs need many of them. */
+  readonly messagesMax: readonly number[];
+  /** How many of 20 runs have short logs, and how many draw a sync mode and a size of files. */
+  readonly shortLogs: number;
+  readonly journals: number;
   /** How many of 20 faults wait for a moment, and the moments that they wait for. */
   readonly waits: number;
   readonly moments: readonly Moment[];
@@ -52,6 +75,9 @@ const MIXED: Leaning = {
   elections: ['both', 'both', 'timers', 'conductor'],
   electionTicks: [5, 10, 10, 20],
   faultsMax: 20,
+  messagesMax: [100, 100, 200, 200, 400, 400, 800, 2_000],
+  shortLogs: 10,
+  journals: 0,
   waits: 10,
   moments: MOMENT_NAMES.filter((moment) => moment !== 'changing'),
   gapsMin: 0,
@@ -215,6 +241,56 @@ const MEMBERS: Leaning = {
   floods: 4,
 };
 
+const JOURNALS: Leaning = {
+  ...LOGS,
+  replicas: [1, 2, 3, 3, 3, 3],
+  chances: {
+    kill: 18,
+    killAll: 14,
+    tornTail: 14,
+    failSync: 10,
+    failWrites: 10,
+    failWriteOnce: 6,
+    diskFull: 6,
+    slowDisk: 12,
+    partition: 10,
+    flap: 8,
+  },
+  moments: ['appendUnsynced', 'appendUnsynced', 'acknowledged', 'voted', 'campaigning'],
+  messagesMax: [50, 100, 200],
+  shortLogs: 14,
+  journals: 20,
+};
+
+const SNAPSHOTS: Leaning = {
+  ...MEMBERS,
+  replicas: [2, 3, 3, 3, 4, 5],
+  aimsPartitions: true,
+  faultsMax: 12,
+  messagesMax: [50, 100, 200],
+  shortLogs: 20,
+  journals: 10,
+};
+
+const LATENCY: Leaning = {
+  ...MIXED,
+  replicas: [3, 3, 3, 5, 7],
+  electionTicks: [20],
+  isSlow: true,
+  chances: {
+    kill: 16,
+    stepDown: 12,
+    partition: 12,
+    freeze: 8,
+    loseDeliveries: 14,
+    dropConsumer: 10,
+  },
+  faultsMax: 6,
+  messagesMax: [50, 100],
+  shortLogs: 14,
+  tight: 0,
+};
+
 export const LEANINGS: Readonly<Record<SwarmFocus, Leaning>> = {
   mixed: MIXED,
   skips: SKIPS,
@@ -222,6 +298,9 @@ export const LEANINGS: Readonly<Record<SwarmFocus, Leaning>> = {
   logs: LOGS,
   openings: OPENINGS,
   members: MEMBERS,
+  journals: JOURNALS,
+  snapshots: SNAPSHOTS,
+  latency: LATENCY,
 };
 
 /** For runs without a requested focus. */

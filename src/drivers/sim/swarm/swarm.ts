@@ -12,13 +12,13 @@ import type {
   LoadShape,
   Tuning,
 } from '../../../scenario/sim-block.js';
-import { TICK_MS } from '../../../base/limits.js';
+import { REPLICAS_MAX, TICK_MS } from '../../../base/limits.js';
 import { slotsOf } from '../../../base/member.js';
 import { createPrng, type OnDraw, type Prng } from '../../../base/prng.js';
 import type { Scenario } from '../../../scenario/schema.js';
 import type { SyntheticOriginPlan } from '../../../scenario/types.js';
 import { SKIP_BYTES } from '../../../core/stream/layout.js';
-import { statedConditions } from '../conditions.js';
+import { CALM, statedConditions } from '../conditions.js';
 import { drawFaults } from './draws.js';
 import { FOCUS_DRAWS, LEANINGS, type Leaning, type SwarmFocus } from './focus.js';
 
@@ -39,11 +39,12 @@ const SAFETY_MS_MIN = 500;
 const SAFETY_MS_MAX = 3_000;
 /** A few runs last long enough for absences of many terms, and for the longest backoff. */
 const LONG_SAFETY_MS_MAX = 20_000;
-/** A run costs what its messages cost, and few bugs need many of them. */
-const MESSAGES_MAX = [100, 100, 200, 200, 400, 400, 800, 2_000];
+
 const GAP_COUNTS = [1, 2, 7, 300, 1_000, 9_999, 10_000, 10_001, 25_000];
 /** A range costs the same at any size, so these take sequences across 31 and 32 bits. */
 const RANGE_GAP_COUNTS = [...GAP_COUNTS, 0x7fff_ffc0, 0xffff_ffc0, 1e12];
+/** A leading gap is one jump under either encoding. Streams then cross 31 and 32 bits. */
+const LEADING_GAP_COUNTS = [0x7fff_ffc0, 0xffff_ffc0, 0xffff_ffff, 0x1_0000_0000];
 /** For small batches: there a larger gap makes more entries and shows nothing new. */
 const SMALL_GAP_COUNTS = [1, 2, 7, 14, 101];
 /** More gaps than a store has room for at first. */
@@ -52,6 +53,17 @@ const BATCH_COUNTS = [1, 2, 7, 100, 10_000];
 const SMALL_BATCH = 1_000;
 /** Bytes of a message beyond its payload: subject, headers and padding. */
 const RECORD_EXTRA_BYTES = 88;
+
+/** Delays of a link and of a write in microseconds. An election takes two of each: up to 180 ms. */
+const SLOW_DELAYS = [
+  [40_000, 100],
+  [80_000, 100],
+  [90_000, 100],
+  [45_000, 45_000],
+  [100, 85_000],
+] as const;
+/** Split votes make this many elections in a row too rare to meet; a livelock soon has more. */
+const TERMS_AT_MOST = 40;
 
 export function drawFocus(seed: number, onDraw?: OnDraw): SwarmFocus {
   return createPrng(seed, onDraw).fork('swarm').pick('focus', FOCUS_DRAWS);
@@ -78,8 +90,22 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
   const { messages, rate, gaps } = origin;
   const last = gaps.reduce((sum, { count }) => sum + count, messages);
   const load = drawLoad(prng.fork('load'), origin, { sizeMax, safetyMs });
-  const core = drawCore(prng.fork('core'), replicas);
-  const draws = { replicas, safetyMs, last, beyondQuorum, leaning };
+  const syncsAlways = (tuning.journal?.sync ?? 'always') === 'always';
+  const faults = drawFaults(prng.fork('faults'), {
+    replicas,
+    safetyMs,
+    last,
+    beyondQuorum,
+    leaning,
+    syncsAlways,
+  });
+  const joining = faults.filter(({ addReplica }) => addReplica !== undefined).length;
+  const slots = Math.max(replicas, Math.min(replicas + joining, REPLICAS_MAX));
+  const core = leaning.changesMembers
+    ? drawAllButOne(prng.fork('core'), slots)
+    : drawCore(prng.fork('core'), replicas);
+  const conditions = drawConditions(prng.fork('conditions'), leaning);
+  const slow = leaning.isSlow && drawSlow(prng.fork('slow'));
   return {
     version: 1,
     name: `drawn by seed ${seed}`,
@@ -91,15 +117,16 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
     origin: {
       synthetic: { messages, size, ...(rate !== null && { rate }), gaps: [...gaps] },
     },
-    faults: drawFaults(prng.fork('faults'), draws),
+    faults,
     ...(beyondQuorum && { beyondQuorum }),
     expect: { covered: [] },
     sim: {
       healAfter: `${safetyMs}ms`,
-      ...(core.length < replicas && !leaning.changesMembers && { core }),
+      ...(core.length < slots && !slow && { core }),
       restAfter: `${prng.between('sentinel', 0, 300)}ms`,
-      ...statedConditions(drawConditions(prng.fork('conditions'), leaning)),
+      ...statedConditions({ ...conditions, ...slow }),
       ...(prng.chance('poor', 1, 3) && { healedTo: drawPoor(prng.fork('poor'), tuning) }),
+      ...(slow && { healedTo: slow, termsAtMost: TERMS_AT_MOST }),
       tuning,
       load,
     },
@@ -115,7 +142,7 @@ function drawOrigin(
     readonly leaning: Leaning;
   },
 ): SyntheticOriginPlan {
-  const messages = prng.between('messages', 20, prng.pick('most', MESSAGES_MAX));
+  const messages = prng.between('messages', 20, prng.pick('most', of.leaning.messagesMax));
   const gaps: { after: number; count: number }[] = [];
   const { gapsMin, gapsMax, floods } = of.leaning;
   const hasMany = prng.fork('many gaps').chance('many', 1, 16);
@@ -129,6 +156,10 @@ function drawOrigin(
     if (after > messages) break;
     gaps.push({ after, count: prng.pick('count', hasMany ? SMALL_GAP_COUNTS : of.gapCounts) });
   }
+  if (prng.chance('high first sequence', 1, 8)) {
+    const leading = { after: 0, count: prng.pick('leading', LEADING_GAP_COUNTS) };
+    gaps.splice(0, gaps[0]?.after === 0 ? 1 : 0, leading);
+  }
   // Most runs deliver over the whole phase, so that faults strike under load.
   const paced = Math.max(1, Math.floor((messages * 1_100) / of.safetyMs));
   const rate = prng.chance('flood', floods, 20) ? null : paced;
@@ -138,14 +169,16 @@ function drawOrigin(
 /** Most runs without a rate publish in bursts, over the whole phase. */
 function drawLoad(
   prng: Prng,
-  { messages, rate }: SyntheticOriginPlan,
+  { messages, rate, gaps }: SyntheticOriginPlan,
   { sizeMax, safetyMs }: { readonly sizeMax: number; readonly safetyMs: number },
 ): LoadShape {
   const bursts = rate === null && prng.chance('bursts', 3, 4);
   const count = prng.between('count', 4, 40);
   const burst = { messages: Math.ceil(messages / count), everyMs: Math.ceil(safetyMs / count) };
+  // Some mirrors open before the first message of a stream with a leading gap exists.
+  const opensEmpty = gaps[0]?.after === 0 && prng.chance('opens empty', 1, 6);
   return {
-    heldBack: prng.between('held back', 1, 15),
+    heldBack: opensEmpty ? messages + 1 : prng.between('held back', 1, 15),
     burst: bursts ? burst : null,
     sizeMax,
     headersEvery: prng.pick('headers', [1, 8, 8, 1_000_000]),
@@ -165,8 +198,11 @@ function drawTuning(prng: Prng, sizeMax: number, leaning: Leaning): Tuning {
     preVote: !prng.chance('no pre-vote', 1, 6),
     checkQuorum: !prng.chance('no check-quorum', 1, 6),
     beatsCommits: prng.chance('beats commits', 1, 10),
+    ...(prng.chance('journal', leaning.journals, 20) && {
+      journal: drawJournal(prng.fork('journal')),
+    }),
   };
-  const log = drawLogBounds(prng.fork('log'));
+  const log = drawLogBounds(prng.fork('log'), leaning);
   if (!prng.chance('tight', leaning.tight, 20)) return { ...checks, limits: { ...timing, ...log } };
   const recordBytesMax = sizeMax + RECORD_EXTRA_BYTES;
   const batchBytesMax = recordBytesMax * prng.pick('batch bytes', leaning.batchRecords);
@@ -194,9 +230,16 @@ function drawTuning(prng: Prng, sizeMax: number, leaning: Leaning): Tuning {
   };
 }
 
-/** In half of the runs logs are so short that members who were away get their part from a store. */
-function drawLogBounds(prng: Prng): Tuning['limits'] {
-  if (!prng.chance('short', 1, 2)) return {};
+function drawJournal(prng: Prng): NonNullable<Tuning['journal']> {
+  return {
+    sync: prng.pick('sync', ['always', 'always', '50ms', 'never'] as const),
+    segmentBytes: prng.pick('segment', [500, 4_000, 30_000, 1_000_000]),
+  };
+}
+
+/** In some runs logs are so short that members who were away get their part from a store. */
+function drawLogBounds(prng: Prng, { shortLogs }: Leaning): Tuning['limits'] {
+  if (!prng.chance('short', shortLogs, 20)) return {};
   return {
     logEntriesMax: prng.pick('entries', [10, 100, 1_000_000]),
     keptEntriesMax: prng.pick('kept entries', [1, 5, 50]),
@@ -232,6 +275,16 @@ function drawPoor(prng: Prng, { limits }: Tuning): HealedConditions {
   return { peers: link(), origin: link(), writeMaxUs: prng.pick('write', [1_000, stepUs]) };
 }
 
+function drawSlow(prng: Prng): HealedConditions {
+  const [linkUs, writeUs] = prng.pick('delays', SLOW_DELAYS);
+  const least = (us: number): number => us - us / 20;
+  return {
+    peers: { ...CALM.peers, delayMinUs: least(linkUs), delayMaxUs: linkUs },
+    writeMinUs: least(writeUs),
+    writeMaxUs: writeUs,
+  };
+}
+
 function drawLink(prng: Prng, links: Leaning['links']): LinkConditions {
   const delayMinUs = prng.pick('delay', [20, 100, 1_000]);
   return {
@@ -242,6 +295,13 @@ function drawLink(prng: Prng, links: Leaning['links']): LinkConditions {
     reorderPerMille: prng.pick('reorder', links.reorder),
     reorderMaxUs: prng.pick('overtaken', links.overtakenUs),
   };
+}
+
+/** In some runs one slot stays silent, and the others have to complete their changes without it. */
+function drawAllButOne(prng: Prng, count: number): string[] {
+  const slots = slotsOf(count);
+  if (count > 3 && prng.chance('one stays out', 1, 4)) slots.splice(prng.below('who', count), 1);
+  return slots;
 }
 
 /** All members in most runs, otherwise a majority. */

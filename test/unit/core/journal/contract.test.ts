@@ -1,7 +1,7 @@
 /** What a host relies on, whatever keeps its log: in memory, on a simulated disk, on a real one. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadHasher } from '../../../../src/base/hasher.js';
-import { createPrng } from '../../../../src/base/prng.js';
+
 import { FileJournal } from '../../../../src/core/journal/file-journal.js';
 import { MemoryJournal } from '../../../../src/core/journal/memory-journal.js';
 import { SYNC_MODES, type Completed, type Journal } from '../../../../src/core/journal/types.js';
@@ -13,7 +13,7 @@ import type {
   Stretch,
 } from '../../../../src/core/raft/types.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
-import { SimDisk } from '../../../../src/drivers/sim/disk.js';
+import { createDisk } from '../../../support/sim/disk.js';
 import { FolderDisk } from '../../../../src/drivers/threads/folder-disk.js';
 import { entry, folder, write } from '../../../support/core/journals.js';
 
@@ -42,7 +42,7 @@ function inMemory(): Kept {
 
 function simulated(): Kept {
   const agenda = new EventQueue();
-  const disk = new SimDisk(agenda, createPrng(1), { writeMinUs: 10, writeMaxUs: 500 }, hasher);
+  const disk = createDisk(agenda);
   return {
     start: (completed) => {
       const journal: Journal = {
@@ -50,7 +50,7 @@ function simulated(): Kept {
         write: (given) => {
           disk.write(given, agenda.nowUs, completed);
         },
-        flush: () => undefined,
+        flush: () => disk.flush(),
         tear: () => undefined,
         close: () => undefined,
       };

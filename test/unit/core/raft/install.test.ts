@@ -1,6 +1,6 @@
 /** Chunks of a leader's store for a follower whose next entry is compacted: raft, section 7. */
 import { describe, expect, it } from 'vitest';
-import { HEARTBEAT_TICKS } from '../../../../src/base/limits.js';
+import { HEARTBEAT_TICKS, INFLIGHT_BYTES_MAX } from '../../../../src/base/limits.js';
 import type { Raft } from '../../../../src/core/raft/raft.js';
 import type {
   Chunk,
@@ -29,12 +29,12 @@ import {
 
 const ADDRESS = { from: B, to: A, term: 1 };
 
-function install(chunk: Chunk | null, term = 1): InstallRequest {
-  return { type: 'install', ...ADDRESS, term, chunk };
+function install(chunk: Chunk | null, term = 1, round = 0): InstallRequest {
+  return { type: 'install', ...ADDRESS, term, round, chunk };
 }
 
 function installReply(given: Partial<InstallReply>): InstallReply {
-  return { type: 'installReply', ...ADDRESS, index: 0, position: 0, ...given };
+  return { type: 'installReply', ...ADDRESS, round: 0, index: 0, position: 0, ...given };
 }
 
 function chunkOf(index: number, term: number, after: number): Chunk {
@@ -47,8 +47,8 @@ class Machine implements StateMachine {
   readonly asked: (readonly number[])[] = [];
   chunk: Chunk | null = null;
 
-  chunkAfter(index: number, position: number): Chunk | null {
-    this.asked.push([index, position]);
+  chunkAfter(index: number, position: number, bytes: number): Chunk | null {
+    this.asked.push([index, position, bytes]);
     return this.chunk;
   }
 }
@@ -182,12 +182,11 @@ describe('raft: install: the leader', () => {
     const { raft, machine } = leader();
     expect(toB(raft)).toEqual([said(install(null, 5))]);
     raft.step(installReply({ term: 5, index: 2, position: 1 }));
-    expect(toB(raft)).toEqual([said(install(machine.chunk, 5))]);
-    expect(machine.asked).toEqual([[2, 1]]);
-    raft.step(installReply({ term: 5, index: 5, position: 9 }));
+
     const entries = [raft.entry(6)!, raft.entry(7)!];
     const next = append({ term: 5, prevIndex: 5, prevTerm: 3, commit: 5, entries });
-    expect(toB(raft)).toEqual([said(next)]);
+    expect(toB(raft)).toEqual([said(install(machine.chunk, 5, 1)), said(next)]);
+    expect(machine.asked).toEqual([[2, 1, 0]]);
   });
 
   it('only the last compacted entry is missing -> asks where the follower stands', () => {
@@ -207,14 +206,32 @@ describe('raft: install: the leader', () => {
   });
 
   it('a chunk is not answered -> after the next heartbeat it asks, and sends no chunk twice', () => {
-    const { raft } = leader();
+    const { raft, machine } = leader();
+    machine.chunk = chunkOf(4, 3, 1);
     rest(raft);
-    raft.step(installReply({ term: 5, index: 2, position: 1 }));
+    const stale = installReply({ term: 5, index: 2, position: 1 });
+    raft.step(stale);
     rest(raft);
+    raft.step(stale);
     for (let tick = 0; tick < HEARTBEAT_TICKS; tick++) raft.tick(false);
     expect(toB(raft)).toEqual([]);
     raft.step(heartbeatReply({ term: 5 }));
-    expect(toB(raft)).toEqual([said(install(null, 5))]);
+    expect(toB(raft)).toEqual([said(install(null, 5, 1))]);
+    // The answer to that question shows that the chunk was lost.
+    raft.step({ ...stale, round: 1 });
+    expect(toB(raft)).toEqual([said(install(machine.chunk, 5, 2))]);
+  });
+
+  it('each chunk may be twice as large as the last, up to the window', () => {
+    const { raft, machine } = leader();
+    machine.chunk = { ...chunkOf(4, 3, 1), commands: batchOf(INFLIGHT_BYTES_MAX / 8) };
+    for (let round = 0; round < 5; round++) {
+      raft.step(installReply({ term: 5, round, index: 2, position: 1 }));
+      rest(raft);
+    }
+    expect(machine.asked.map(([, , bytes]) => bytes! / INFLIGHT_BYTES_MAX)).toEqual([
+      0, 0.25, 0.5, 1, 1,
+    ]);
   });
 
   it('it has not applied more than the follower -> sends no chunk, and asks again later', () => {

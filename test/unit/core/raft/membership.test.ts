@@ -156,7 +156,7 @@ describe('membership: other members', () => {
     (membership) => {
       const raft = knowing(LEARNING);
       const chunk = { index: 9, term: 2, hash: 0n, membership, after: 0, commands: batchOf() };
-      raft.step({ type: 'install', from: B, to: A, term: 2, chunk });
+      raft.step({ type: 'install', round: 0, from: B, to: A, term: 2, chunk });
       expect(raft.membership).toEqual(membership ?? founding(THREE));
       expect(raft.ready().persist!.cuts![0]!.membership).toEqual(membership);
     },

@@ -5,7 +5,7 @@ import { createPrng } from '../../../../src/base/prng.js';
 import type { Message, RaftJournal } from '../../../../src/core/raft/types.js';
 import { Replica } from '../../../../src/core/replica/replica.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
-import { SimDisk } from '../../../../src/drivers/sim/disk.js';
+import { createDisk } from '../../../support/sim/disk.js';
 import { Stage, synthetic, type StageMember } from '../../../support/core/replica-cluster.js';
 
 const hasher = await loadHasher();
@@ -118,9 +118,11 @@ describe('replica: start from a cut', () => {
   /** The journal that a member's writes leave. */
   function journalOf({ writes }: StageMember): RaftJournal {
     const agenda = new EventQueue();
-    const disk = new SimDisk(agenda, createPrng(1), { writeMinUs: 1, writeMaxUs: 1 }, hasher);
+    const disk = createDisk(agenda);
     for (const write of writes) disk.write(write, agenda.nowUs, () => undefined);
+    disk.flush();
     agenda.runUntil(1e9);
+    disk.crash();
     return disk.recover()!;
   }
 

@@ -1,11 +1,11 @@
 /** What a disk of the simulation keeps, and what of it a crash leaves. */
 import { describe, expect, it } from 'vitest';
-import { createPrng } from '../../../../src/base/prng.js';
+
 import type { Entry, Persist } from '../../../../src/core/raft/types.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
-import { SimDisk } from '../../../../src/drivers/sim/disk.js';
+import type { SimDisk } from '../../../../src/drivers/sim/disk.js';
 
-import { hasher } from '../../../support/sim/runs.js';
+import { createDisk } from '../../../support/sim/disk.js';
 
 describe('sim: disk', () => {
   function entryOf(index: number, term: number): Entry {
@@ -23,13 +23,13 @@ describe('sim: disk', () => {
     write: (write: Persist) => void;
   } {
     const agenda = new EventQueue();
-    const speed = { writeMinUs: 10, writeMaxUs: 100 };
-    const disk = new SimDisk(agenda, createPrng(seed), speed, hasher);
+    const disk = createDisk(agenda, seed);
     const ended: string[] = [];
     const write = (persist: Persist): void => {
       disk.write(persist, agenda.nowUs, (ticket, error) => {
         ended.push(`${ticket} ${error?.code ?? 'durable'}`);
       });
+      disk.flush();
     };
     return { agenda, disk, ended, write };
   }
@@ -43,6 +43,7 @@ describe('sim: disk', () => {
     expect([disk.written.termAt(1), disk.written.termAt(2)]).toEqual([1, 2]);
     agenda.runUntil(1_000);
     expect(ended).toEqual(['1 durable', '2 durable']);
+    disk.crash();
     expect(disk.recover()).toEqual({
       term: 2,
       vote: 'r1.1',
@@ -154,7 +155,7 @@ describe('sim: disk', () => {
     expect(ended.at(-1)).toBe('1 durable');
   });
 
-  it('a failed sync: its data may or may not survive a restart', () => {
+  it('a failed sync: the journal removes what the sync covered', () => {
     const kept = new Set<number>();
     for (let seed = 1; seed <= 30; seed++) {
       const { agenda, disk, ended, write } = stage(seed);
@@ -165,11 +166,10 @@ describe('sim: disk', () => {
       write(writeOf(3, 1, entryOf(3, 1)));
       agenda.runUntil(2_000);
       expect(ended).toEqual(['1 durable', '2 writeFailed', '3 writeFailed']);
-      expect(disk.lastIndex).toBe(1);
       disk.crash();
       kept.add(disk.lastIndex);
     }
-    expect([...kept].sort()).toEqual([1, 2, 3]);
+    expect([...kept]).toEqual([1]);
   });
 
   it('recovery drops a torn write whole, and later writes that reached the disk before it', () => {
