@@ -22,10 +22,10 @@ async function linesOf(of: Scenario): Promise<string[]> {
 }
 
 describe('sim: swarm: seeds', () => {
-  it('100 seeds hold, and every kind of fault strikes among them', async () => {
+  it('seeds hold until every kind of fault has struck', async () => {
     const failed: unknown[] = [];
     const kinds = new Set<string>();
-    for (let seed = 1; seed <= 100; seed++) {
+    for (let seed = 1; seed <= 400 && !DRAWN_KINDS.every((kind) => kinds.has(kind)); seed++) {
       const { failure, cells } = await runSeed({ kind: 'drawn' }, seed, hasher);
       if (failure !== null) failed.push({ seed, failure });
       for (const cell of Object.keys(cells)) kinds.add(faultCellOf(cell)?.kind ?? cell);

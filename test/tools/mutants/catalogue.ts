@@ -2,8 +2,10 @@
 import { CASE_MUTANTS } from './cases.js';
 import { CATCH_UP_MUTANTS } from './catch-up.js';
 import { HELD_OUT_MUTANTS } from './held-out.js';
+import { JOURNAL_MUTANTS } from './journal.js';
 import { MEMBERSHIP_MUTANTS } from './membership.js';
 import { MIRROR_MUTANTS } from './mirror.js';
+import { PROGRESS_MUTANTS } from './progress.js';
 import { PULL_8152_MUTANTS } from './pull-8152.js';
 import { QUIET_MUTANTS } from './quiet.js';
 import { RAFT_ELECTION_MUTANTS } from './raft-election.js';
@@ -19,6 +21,8 @@ export const SWARM_MUTANTS: readonly SwarmMutant[] = [
   ...PULL_8152_MUTANTS,
   ...CASE_MUTANTS,
   ...QUIET_MUTANTS,
+  ...PROGRESS_MUTANTS,
+  ...JOURNAL_MUTANTS,
   ...HELD_OUT_MUTANTS.map(({ test, titled, ...bug }) => ({ ...bug, directed: { test, titled } })),
 ];
 

@@ -131,8 +131,8 @@ export const HELD_OUT_REPLICA: readonly TestedMutant[] = [
     edits: [
       {
         file: 'src/core/replica/state-machine.js',
-        find: '...this.#here, last: this.store.lastSeq',
-        replace: '...this.#here, last: this.#stored',
+        find: 'membership, last: this.store.lastSeq',
+        replace: 'membership, last: this.#stored',
       },
     ],
     test: 'test/unit/core/replica/catch-up.test.ts',

@@ -5,6 +5,42 @@ const test = 'test/unit/core/raft/membership.test.ts';
 
 export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
   {
+    id: 'L4',
+    title: 'a voter is removed although no majority of the rest is heard',
+    source: 'raft dissertation, section 4.2',
+    edits: [
+      {
+        file: 'src/core/raft/config-change.js',
+        find: 'voter === leader || isHeard(voter)',
+        replace: 'true',
+      },
+    ],
+    focus: 'snapshots',
+  },
+  {
+    id: 'L5',
+    title: 'a learner is promoted before it has caught up',
+    source: 'raft dissertation, section 4.2.1',
+    edits: [
+      {
+        file: 'src/core/raft/config-change.js',
+        find: 'learners.find(isCaughtUp)',
+        replace: 'learners.find(isHeard)',
+      },
+    ],
+    focus: 'snapshots',
+  },
+  {
+    id: 'L6',
+    title: 'no voter is removed while another one is silent',
+    source: 'raft dissertation, section 4.2',
+    edits: [
+      { file: 'src/core/raft/config-change.js', find: 'isMajority(rest, ', replace: 'rest.every(' },
+    ],
+    focus: 'snapshots',
+  },
+
+  {
     id: 'M21',
     title: 'after a chunk the members are those of the old log',
     source: 'scylladb issue 9551; openraft dba24036',

@@ -35,6 +35,7 @@ export const proposalsFit = ofLife('proposals fit', ({ node, run }, say) => {
       if (what === 'messages' && refused === null) firstProposed = Math.min(firstProposed, first);
       const { store } = replica;
       if (
+        refused === null &&
         (what === 'skips' || what === 'range') &&
         first < (store.messages > 0 ? store.state().first : firstProposed)
       ) {

@@ -106,7 +106,7 @@ describe('mirror: gap: batches', () => {
     stage.mirror.frame(delivery(OPENING, 1, [2, 3, 5, 9]));
     stage.advanceAll();
     expect(stage.drain().events).toEqual([
-      proposed('skips', 1, 1),
+      proposed('reset', 1, 1),
       proposed('messages', 2, 3),
       proposed('skips', 4, 4),
       proposed('messages', 5, 5),
@@ -119,13 +119,13 @@ describe('mirror: gap: batches', () => {
 
   it('bytes of a batch bound its skips, too', () => {
     const options = { batchBytesMax: 100, recordBytesMax: 100 };
-    const stage = receiving(0, options);
-    stage.mirror.frame(delivery(OPENING, 1, [8]));
+    const stage = receiving(5, options);
+    stage.mirror.frame(delivery(OPENING, 1, [13]));
     stage.advanceAll();
     expect(stage.drain().events).toEqual([
-      proposed('skips', 1, 6),
-      proposed('skips', 7, 7),
-      proposed('messages', 8, 8),
+      proposed('skips', 6, 11),
+      proposed('skips', 12, 12),
+      proposed('messages', 13, 13),
     ]);
   });
 

@@ -11,7 +11,13 @@ import { Stage, synthetic, type StageMember } from '../../../support/core/replic
 const hasher = await loadHasher();
 
 /** A log keeps eight applied entries, and a chunk is about ten messages long. */
-const SHORT = { keptEntriesMax: 8, cutBytes: 1_000, batchCountMax: 3, logEntriesMax: 100 };
+const SHORT = {
+  keptEntriesMax: 8,
+  cutBytes: 1_000,
+  inflightBytesMax: 1_000,
+  batchCountMax: 3,
+  logEntriesMax: 100,
+};
 
 type Installs = Extract<Message, { type: 'install' }>;
 
