@@ -5,7 +5,7 @@ const test = 'test/unit/core/raft/membership.test.ts';
 
 export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
   {
-    id: 'L4',
+    id: 'W4',
     title: 'a voter is removed although no majority of the rest is heard',
     source: 'raft dissertation, section 4.2',
     edits: [
@@ -18,7 +18,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     focus: 'snapshots',
   },
   {
-    id: 'L5',
+    id: 'W5',
     title: 'a learner is promoted before it has caught up',
     source: 'raft dissertation, section 4.2.1',
     edits: [
@@ -31,7 +31,7 @@ export const MEMBERSHIP_MUTANTS: readonly SwarmMutant[] = [
     focus: 'snapshots',
   },
   {
-    id: 'L6',
+    id: 'W6',
     title: 'no voter is removed while another one is silent',
     source: 'raft dissertation, section 4.2',
     edits: [

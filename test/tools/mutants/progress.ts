@@ -3,7 +3,7 @@ import type { SwarmMutant } from './types.js';
 
 export const PROGRESS_MUTANTS: readonly SwarmMutant[] = [
   {
-    id: 'L1',
+    id: 'W1',
     title: 'the conductor orders campaigns without a back-off',
     source: 'docs/background.md',
     edits: [
@@ -16,7 +16,7 @@ export const PROGRESS_MUTANTS: readonly SwarmMutant[] = [
     focus: 'latency',
   },
   {
-    id: 'L2a',
+    id: 'W2a',
     title: 'a mirror that reopens before its jump is applied skips one by one',
     source: 'docs/mirror.md, rule 2',
     edits: [
@@ -29,7 +29,7 @@ export const PROGRESS_MUTANTS: readonly SwarmMutant[] = [
     focus: 'latency',
   },
   {
-    id: 'L2b',
+    id: 'W2b',
     title: 'a mirror that opened on an empty origin does not jump',
     source: 'docs/mirror.md, rule 2',
     edits: [
@@ -42,7 +42,7 @@ export const PROGRESS_MUTANTS: readonly SwarmMutant[] = [
     focus: 'skips',
   },
   {
-    id: 'L3a',
+    id: 'W3a',
     title: 'every reply of a follower starts another chunk',
     source: 'docs/journals.md',
     edits: [
@@ -51,7 +51,7 @@ export const PROGRESS_MUTANTS: readonly SwarmMutant[] = [
     focus: 'latency',
   },
   {
-    id: 'L3b',
+    id: 'W3b',
     title: 'every heartbeat reply repeats the entries of a probe',
     source: 'docs/journals.md',
     edits: [
