@@ -14,6 +14,7 @@ const ROW = 18;
 const BAR = 14;
 const BAR_WIDTH_MIN = 3;
 const PADDING = 5;
+const KEY_MAX = 16;
 const LABEL_MAX = 60;
 
 /** The calls of each row, in order of time. */
@@ -38,6 +39,7 @@ export function heightOfCalls(rows: CallRows): number {
 }
 
 export function drawCalls(view: View, rows: CallRows, x: Scale, top: number): SVGElement[] {
+  const hasOneKey = new Set(view.report.operations.map(({ key }) => key)).size === 1;
   return rows.flatMap((row, nth) => {
     const visible = row.filter((call) => view.shows(call.fromMs, endOf(call)));
     return visible.flatMap((call, at) => {
@@ -54,7 +56,8 @@ export function drawCalls(view: View, rows: CallRows, x: Scale, top: number): SV
         svg('title', {}, titleOf(call)),
       );
       const end = x(visible[at + 1]?.fromMs ?? view.toMs);
-      const text = shortened(textOf(call), LABEL_MAX);
+      const key = hasOneKey ? '' : `${shortened(call.key, KEY_MAX)}: `;
+      const text = shortened(key + textOf(call), LABEL_MAX);
       const needed = text.length * LETTER + PADDING;
       const label = (left: number, anchor = 'start'): SVGElement =>
         svg(
@@ -62,6 +65,7 @@ export function drawCalls(view: View, rows: CallRows, x: Scale, top: number): SV
           { class: `label ${call.state}`, x: left, y: bar.y + BAR - 3, 'text-anchor': anchor },
           text,
         );
+      if (call.state === 'answered' && needed <= bar.width) return [rect, label(from + PADDING)];
       if (from + bar.width + needed <= end) return [rect, label(from + bar.width + PADDING)];
       if (from + needed <= end) return [rect, label(from + PADDING)];
       return visible.length === 1 ? [rect, label(from - PADDING, 'end')] : [rect];
@@ -79,5 +83,5 @@ function textOf({ text, count }: Operations): string {
 
 function titleOf(call: Operations): string {
   const { fromMs, toMs } = call;
-  return `${time(fromMs)} ${textOf(call)}${toMs === null ? '' : `, took ${time(toMs - fromMs)}`}`;
+  return `${time(fromMs)} ${call.key}: ${textOf(call)}${toMs === null ? '' : `, took ${time(toMs - fromMs)}`}`;
 }

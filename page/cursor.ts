@@ -82,7 +82,7 @@ function nearOf({ faults, marks, operations, timesMs }: ReportData, atMs: number
   return [
     ...active.map(faultName),
     ...close.map(textOf),
-    ...called.slice(0, CALLS_MAX).map(({ fromMs, text }) => `${time(fromMs)} ${text}`),
+    ...called.slice(0, CALLS_MAX).map(({ fromMs, key, text }) => `${time(fromMs)} ${key}: ${text}`),
     ...(more > 0 ? [`and ${number(more)} more calls`] : []),
   ];
 }

@@ -50,27 +50,23 @@ function headline(view: View): HTMLElement[] {
   if (focus === null) return [];
   const { on, atMs, faults } = focus;
   const [nearest, ...others] = faults;
-  const start = on === 'stall' ? `A stall of ${time(stall!.ms)} began at ` : 'Look first at ';
-  const none = on === 'stall' ? 'before it ended' : 'before that';
-  const cause =
-    nearest === undefined
-      ? [`. No fault was injected ${none}.`]
-      : [`, ${relationOf(atMs - nearest.fromMs)} the `, el('strong', {}, faultName(nearest)), '.'];
-  return [
-    el(
-      'p',
-      { class: 'suspect' },
-      start,
-      goTo(view, atMs, time(atMs)),
-      ...cause,
-      othersText(others),
-    ),
-  ];
-}
-
-function relationOf(afterMs: number): string {
-  if (afterMs < -0.05) return `with the last progress ${time(-afterMs)} before`;
-  return afterMs < 0.05 ? 'the time of' : `${time(afterMs)} after`;
+  const link = goTo(view, atMs, time(atMs));
+  const paragraph = el('p', { class: 'suspect' });
+  if (nearest !== undefined) {
+    const name = el('strong', {}, faultName(nearest));
+    paragraph.append(
+      'Look first at the ',
+      name,
+      ' at ',
+      goTo(view, nearest.fromMs, time(nearest.fromMs)),
+      '. ',
+    );
+  }
+  if (on === 'stall') paragraph.append(`A stall of ${time(stall!.ms)} is counted from `, link, '.');
+  else paragraph.append('The first finding is at ', link, '.');
+  const none = ` No fault was injected before ${on === 'stall' ? 'it ended' : 'that'}.`;
+  paragraph.append(nearest === undefined ? none : othersText(others));
+  return [paragraph];
 }
 
 function othersText(faults: readonly FaultBand[]): string {

@@ -10,7 +10,7 @@ import { el, svg } from './dom.js';
 import type { Scale, View } from './view.js';
 import { LETTER, number, roleName, shortened, time } from './words.js';
 
-const ROW = 40;
+const ROW = 42;
 const BAR = 16;
 const TOP = 22;
 const NAME_MAX = 11;
@@ -35,7 +35,7 @@ export function lanes(view: View): HTMLElement {
     const label = 'Roles, faults and findings over time';
     const size = { width, height: height + axis.height };
     const picture = svg('svg', { ...size, role: 'group', 'aria-label': label });
-    picture.append(...drawStall(view, x, height), ...axis(view, x, height));
+    picture.append(...axis(view, x, height), ...drawStall(view, x, height));
     const at = x(view.atMs);
     picture.append(svg('line', { class: 'cursor', x1: at, x2: at, y1: 0, y2: height }));
     picture.append(...drawFindings(view, x, height));
@@ -85,10 +85,10 @@ function drawStall(view: View, x: Scale, height: number): SVGElement[] {
   if (stall === null || !view.shows(stall.fromMs, stall.toMs)) return [];
   const from = x(stall.fromMs);
   const text = `stall of ${time(stall.ms)}`;
-  const left = Math.min(from + 6, x(view.toMs) - text.length * LETTER);
+  const middle = Math.min((from + x(stall.toMs)) / 2, x(view.toMs) - (text.length * LETTER) / 2);
   return [
     svg('rect', { class: 'stall', x: from, y: 0, width: x(stall.toMs) - from, height }),
-    svg('text', { class: 'label wrong', x: left, y: 14 }, text),
+    svg('text', { class: 'on-stall', x: middle, y: 14 }, text),
   ];
 }
 
@@ -130,7 +130,7 @@ function drawRow(view: View, row: Row, top: number, x: Scale, width: number): SV
   faults.forEach((fault, at) => {
     const next = faults[at + 1];
     const end = next === undefined ? width : x(next.fromMs);
-    group.append(drawFault(fault, top + BAR + 3, x, end));
+    group.append(drawFault(fault, top + BAR + 2, x, end));
   });
   return group;
 }
@@ -147,13 +147,14 @@ function drawFault(fault: FaultBand, top: number, x: Scale, end: number): SVGEle
   const width = Math.max(5, x(toMs ?? fromMs) - from);
   const group = svg('g', { class: 'fault', 'data-fault': id, tabindex: 0, role: 'img' });
   group.setAttribute('aria-label', title);
-  const place = { x: from, y: top, width, height: 8, rx: 2 };
+  const place = { x: from, y: top, width, height: 13, rx: 2 };
   group.append(svg('rect', place, svg('title', {}, title)));
   const right = from + width + 4;
-  if (right + kind.length * LETTER <= end) {
-    group.append(svg('text', { class: 'kind', x: right, y: top + 8 }, kind));
-  } else if (from + kind.length * LETTER < Math.min(from + width, end)) {
-    group.append(svg('text', { class: 'kind', x: from + 6, y: top + 8 }, kind));
+  const needed = kind.length * LETTER;
+  if (from + 6 + needed < Math.min(from + width, end)) {
+    group.append(svg('text', { class: 'on-fault', x: from + 6, y: top + 11 }, kind));
+  } else if (right + needed <= end) {
+    group.append(svg('text', { class: 'kind', x: right, y: top + 11 }, kind));
   }
   return group;
 }

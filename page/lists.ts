@@ -27,17 +27,17 @@ const COLUMNS: readonly Column[] = [
     has: ({ state }) => state !== 'installed',
   },
   {
-    head: 'new leader after',
+    head: 'new leader',
     text: ({ newLeaderMs }) => time(newLeaderMs),
     has: ({ newLeaderMs }) => newLeaderMs !== null,
   },
   {
-    head: 'next message after',
+    head: 'next message',
     text: ({ firstMessageMs }) => time(firstMessageMs),
     has: ({ firstMessageMs }) => firstMessageMs !== null,
   },
   {
-    head: 'caught up after',
+    head: 'caught up',
     text: ({ caughtUpMs }) => time(caughtUpMs),
     has: ({ caughtUpMs }) => caughtUpMs !== null,
   },
@@ -55,7 +55,18 @@ export function faultList(view: View): HTMLElement {
   });
   const parts = [el('thead', {}, head), el('tbody', {}, ...rows)];
   const wide = el('div', { class: 'wide', tabindex: 0 }, el('table', {}, ...parts));
-  return el('section', {}, el('h2', {}, 'Faults'), wide);
+  return el(
+    'section',
+    {},
+    el(
+      'h2',
+      {},
+      columns.some(({ head: name }) => name === 'caught up')
+        ? 'Faults, and the time to recover from each'
+        : 'Faults',
+    ),
+    wide,
+  );
 }
 
 export function markList(view: View): HTMLElement | string {

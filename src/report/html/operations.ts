@@ -24,9 +24,9 @@ export class OperationBars {
     const excluding = event['excludesWrong'] === true ? 'excluding' : answered;
     const state = event['isWrong'] === true ? 'wrong' : excluding;
     const toMs = tookMs === null ? null : fromMs + numberOf(event, 'tookMs');
-    const text = `${textOf(event['key'])}: ${textOf(event['text'])}`;
+    const [key, text] = [textOf(event['key']), textOf(event['text'])];
     const isKept = state !== answered && this.#marked.length < MARKED_MAX;
-    (isKept ? this.#marked : this.#all).push({ fromMs, toMs, state, text, count: 1 });
+    (isKept ? this.#marked : this.#all).push({ fromMs, toMs, state, key, text, count: 1 });
     if (this.#all.length > 2 * ALONE_MAX) this.#merge();
   }
 

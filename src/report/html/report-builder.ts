@@ -52,6 +52,8 @@ export class ReportBuilder {
   /** Returns whether the event is of a kind that the report shows. */
   take(event: Json): boolean {
     const kind = textOf(event['kind']);
+    // The events of a service's test count from its start, as its error does.
+    if (kind === 'process' || kind === 'operation') this.#beganAt ??= 0;
     if (kind === 'run') this.#run = event;
     else if (kind === 'config') this.#addPlan(objectOf(event['plan']));
     else if (kind === 'summary') this.#end = event;

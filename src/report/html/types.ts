@@ -89,11 +89,12 @@ export interface Mark {
 /** Calls on a service. One stands for several of its kind if there are too many to draw. */
 export interface Operations {
   readonly fromMs: number;
-  /** Null: no answer came. */
+  /** Null: no response came. */
   readonly toMs: number | null;
   /** `excluding`: one of the calls that prove a response wrong. */
   readonly state: 'answered' | 'unanswered' | 'wrong' | 'excluding';
-  /** The first of them, with its answer. */
+  readonly key: string;
+  /** The first of them, with its response. */
   readonly text: string;
   readonly count: number;
 }

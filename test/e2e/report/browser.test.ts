@@ -88,8 +88,8 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
     expect(await count('[data-finding]')).toBe(1);
     expect(await count('.lanes .call')).toBe(3);
     expect(await page.locator('.suspect strong').textContent()).toBe('kill of shop');
-    expect(await page.locator('.label.wrong').textContent()).toBe('a: read -> []');
-    expect(await page.locator('.label.excluding').textContent()).toBe('a: add 1');
+    expect(await page.locator('.label.wrong').textContent()).toBe('read -> []');
+    expect(await page.locator('.label.excluding').textContent()).toBe('add 1');
     await page.evaluate(axe.source);
     const { violations } = await page.evaluate<AxeResults>('axe.run()');
     expect(violations.map(({ id }) => id)).toEqual([]);

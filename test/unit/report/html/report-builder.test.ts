@@ -130,7 +130,7 @@ describe('page: report', () => {
 
   it('an error that names no moment: the end of the test', () => {
     const events = [at(0, 'run', { name: 'a' }), at(5, 'process'), at(9, 'failure', { text: 'x' })];
-    expect(reportOf(events).marks).toMatchObject([{ atMs: 4, kind: 'failure' }]);
+    expect(reportOf(events).marks).toMatchObject([{ atMs: 9, kind: 'failure' }]);
   });
 
   it('a long run: everything is counted, and the data stays small', () => {
