@@ -62,7 +62,8 @@ function headline(view: View): HTMLElement[] {
       '. ',
     );
   }
-  if (on === 'stall') paragraph.append(`A stall of ${time(stall!.ms)} is counted from `, link, '.');
+  if (on === 'stall')
+    paragraph.append(`The stall lasted ${time(stall!.ms)}, counted from `, link, '.');
   else paragraph.append('The first finding is at ', link, '.');
   const none = ` No fault was injected before ${on === 'stall' ? 'it ended' : 'that'}.`;
   paragraph.append(nearest === undefined ? none : othersText(others));

@@ -32,6 +32,8 @@ export class LaneBuilder {
   #held = 0;
   /** The member that joined last. It may replace an earlier one with the same name. */
   #joined: string | null = null;
+  /** When it was killed, until its exit is reported. */
+  #killedMs: number | null = null;
   #what: Lane['what'] = 'replica';
 
   constructor(slot: string, axis: TimeAxis) {
@@ -44,6 +46,7 @@ export class LaneBuilder {
   }
 
   addRole(atMs: number, event: Json): void {
+    this.#killedMs = null;
     const role = textOf(event['role']) as LaneRole;
     this.#changes.push({ atMs, role, term: numberOf(event, 'term') });
   }
@@ -64,9 +67,15 @@ export class LaneBuilder {
     }
   }
 
+  addKill(atMs: number): void {
+    this.#killedMs = atMs;
+  }
+
+  /** A killed thread stops at once, but may exit after the next leader was elected. */
   addExit(atMs: number): void {
-    this.#changes.push({ atMs, role: 'ended' });
+    this.#changes.push({ atMs: this.#killedMs ?? atMs, role: 'ended' });
     this.#held = 0;
+    this.#killedMs = null;
   }
 
   addProgress(atMs: number, event: Json): void {

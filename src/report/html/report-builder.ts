@@ -185,6 +185,8 @@ export class ReportBuilder {
         return true;
       case 'fault':
         this.#bands.addEvent(atMs, event);
+        if (event['fault'] === 'kill' && event['state'] === 'installed')
+          this.#lanes.get(slot)?.addKill(atMs);
         return true;
       case 'firstDelivery':
         this.#firstDeliveryMs ??= atMs;

@@ -31,6 +31,7 @@ describe('page: report', () => {
       ['k', 'r1', 2_000, 'installed'],
       ['c', '', 0, 'uncovered'],
     ]);
+    expect(lanes[0]!.spans.at(-1)!.fromMs).toBe(faults[0]!.fromMs);
     expect(faults[0]).toMatchObject({ newLeaderMs: 200, firstMessageMs: null });
     expect(marks.filter(({ kind }) => kind === 'violation')).toEqual([
       { atMs: 2_900, kind: 'violation', slot: 'r2', text: 'lost: r2 lacks 5', count: 1 },
