@@ -7,6 +7,7 @@ import { REPLICAS_MAX } from '../base/limits.js';
 import type { Member, Slot } from '../base/member.js';
 import type { SyncMode } from '../core/journal/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
+import { ONLY_ON } from './faults/effect-table.js';
 import type { Blamed } from './blame.js';
 import type { Judgement } from './check/judge.js';
 import type { CopyReader, LedgerReader, Unseen } from './types.js';
@@ -126,8 +127,6 @@ export interface Healed {
 
 export type FaultEvent = Extract<ClusterEvent, { kind: 'fault' }>;
 export type FaultState = FaultEvent['state'];
-/** Fields that only some fault events have. */
-export type FaultMore = Pick<FaultEvent, 'reason' | 'links'>;
 
 export interface Driver {
   readonly name: DriverName;
@@ -196,7 +195,7 @@ export function cannotAlone(
   { replicas, slots = replicas, election }: Plan,
 ): string | null {
   const { only, needs } = factsOf(action.kind);
-  if (only === 'nats') return 'only real servers have that';
+  if (only === 'nats') return ONLY_ON.nats;
   if (needs === 'conductor' && election === 'timers') return 'election: timers has no conductor';
   if (changesMembers(action) && slots > REPLICAS_MAX)
     return `members change only in clusters of up to ${REPLICAS_MAX}`;
@@ -207,9 +206,6 @@ export function cannotAlone(
   if (takesPeers) return 'a cluster of one has no peers';
   return needs === undefined ? null : 'a cluster of one has no raft and nobody to hand over to';
 }
-
-/** Why a fault that only the simulator can play does not happen elsewhere. */
-export const ONLY_SIMULATED = 'only the simulator can do that';
 
 export interface ServerPlace {
   /** Of the first server, which needs no credentials. */

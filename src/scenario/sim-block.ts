@@ -124,6 +124,9 @@ export const foundSchema = z.strictObject({
 });
 export type Found = Readonly<z.infer<typeof foundSchema>>;
 
+const FAULT_MODELS = ['standard', 'swarm'] as const;
+export type FaultModelName = (typeof FAULT_MODELS)[number];
+
 export const simSchema = z
   .strictObject({
     conditions: z
@@ -143,7 +146,14 @@ export const simSchema = z
       .optional()
       .describe(
         'until then anything may break, also more than the cluster tolerates; then the faults ' +
-          'end, and the members of core have to catch up. Times of faults count from the start',
+          'end, and the members of core have to catch up',
+      ),
+    faultModel: z
+      .enum(FAULT_MODELS)
+      .optional()
+      .describe(
+        'healAfter: standard, as on every driver, or swarm, as in generated runs; default standard, ' +
+          'but swarm in a file that a sweep wrote (it has found, or both tuning and load)',
       ),
     core: z
       .array(text)
@@ -179,6 +189,7 @@ export type OptInKey = 'stallAtMost' | 'mirror' | 'timeLimit';
 /** A run that may break anything for a while, and is healed after that. */
 export interface HealPlan {
   readonly afterMs: number;
+  readonly faultModel: FaultModelName;
   /** Positions of the members that are healed and owe progress. The others stay cut off. */
   readonly core: readonly number[];
   /** How long after healing the held-back messages are published. */
@@ -201,6 +212,7 @@ export interface HealPlan {
 }
 
 const OF_HEALING = [
+  'faultModel',
   'core',
   'healedTo',
   'restAfter',
@@ -230,6 +242,7 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
   checkFates('sim', fates, slots);
   return {
     afterMs: parsePositiveDuration('sim.healAfter', healAfter),
+    faultModel: faultModelOf(sim!),
     core: core.map((slot) => slots.indexOf(slot)),
     restMs: restAfter === undefined ? 0 : parseDuration('sim.restAfter', restAfter),
     ...(typeof conditions === 'object' && { conditions }),
@@ -239,6 +252,12 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
     ...(load !== undefined && { load }),
     fates,
   };
+}
+
+/** Files that a sweep wrote without stating a model were found under `swarm`. */
+export function faultModelOf({ faultModel, found, tuning, load }: SimText): FaultModelName {
+  const isGenerated = found !== undefined || (tuning !== undefined && load !== undefined);
+  return faultModel ?? (isGenerated ? 'swarm' : 'standard');
 }
 
 /** Errors: usage, if a fate names a member that does not exist. */

@@ -9,7 +9,7 @@ import { refuseLive } from '../../scenario/origins/origins.js';
 import type { Plan } from '../../scenario/types.js';
 import type { Environment } from '../../io/environment.js';
 import { findServer } from '../../nats/servers/server.js';
-import { cannotOnServers, unseenOnServers } from './unsupported.js';
+import { cannotOnServers, unseenOnServers } from './effects.js';
 import type { TheirCluster } from './external-cluster.js';
 
 /** Numbers of replicas that a server's stream can have. */
@@ -32,7 +32,7 @@ export function lacksServer(env: Environment): string | null {
 export const natsDriver: Driver = {
   name: 'nats',
   unseen: UNSEEN,
-  cannot: (action, plan) => cannotOnServers(action, plan, 'ours'),
+  cannot: (action, plan) => cannotOnServers(action, plan, 'managed'),
   cannotSee: unseenOnServers,
   check: (plan) => {
     checkPlan(plan);
@@ -55,7 +55,7 @@ export function natsDriverOn(their: TheirCluster): Driver {
   return {
     name: 'nats',
     unseen: [...UNSEEN, 'openings'],
-    cannot: (action, plan) => cannotOnServers(action, plan, 'theirs'),
+    cannot: (action, plan) => cannotOnServers(action, plan, 'external'),
     cannotSee: unseenOnServers,
     check: checkPlan,
     start: async (plan, onEvent, { signal } = {}) => {

@@ -42,6 +42,7 @@ export class Observer {
   readonly #options: ObserverOptions;
   readonly #members: readonly Observed[];
   readonly #openings = new Set<string>();
+  readonly #leaderWatchers = new Set<() => void>();
   #term = 0;
   #hasBegun = false;
 
@@ -64,6 +65,12 @@ export class Observer {
     const leading = this.#members.filter(({ role, isSeen }) => isSeen && role === 'leader');
     const [best] = leading.sort((one, other) => other.term - one.term);
     return best?.slot ?? null;
+  }
+
+  /** Until the request settles, calls back just before a change of leadership is reported. */
+  async watchingLeader(onChange: () => void, request: Promise<void>): Promise<void> {
+    this.#leaderWatchers.add(onChange);
+    await request.finally(() => this.#leaderWatchers.delete(onChange));
   }
 
   lastOf(slot: Slot): number {
@@ -89,6 +96,9 @@ export class Observer {
   take(slot: Slot, { role, term, state }: MemberSight): void {
     const member = this.#member(slot);
     const { onEvent, now } = this.#options;
+    if ((role === 'leader') !== (member.role === 'leader')) {
+      for (const onChange of this.#leaderWatchers) onChange();
+    }
     const atMs = now();
     const isNew = role === 'leader' && (member.role !== 'leader' || !member.isSeen);
     if (term === null && isNew) this.#term++;

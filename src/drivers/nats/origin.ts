@@ -162,7 +162,7 @@ export class DrivenOrigin {
   }
 
   /** Returns false if the fault has nothing to act on at this moment. */
-  async strike(action: Change): Promise<boolean> {
+  async change(action: Change): Promise<boolean> {
     switch (action.kind) {
       case 'originDelete':
         return 'next' in action.range ? false : this.#delete(action.range);

@@ -143,6 +143,7 @@ export class ThreadCluster implements RunningCluster {
     this.#lives = new Lives({
       ...parts,
       threads,
+      injector: this.#injector,
       starter: this.#starter,
       conducting: this.#conducting,
       onDiskFailure: (cause) => this.#diskFailed(cause),
@@ -351,7 +352,7 @@ export class ThreadCluster implements RunningCluster {
       return;
     }
     if (report.kind === 'fault') {
-      this.#injector.replicaReported(replica, report);
+      this.#injector.replicaReported(report);
       this.#pauses.wake();
       return;
     }

@@ -1,16 +1,11 @@
 /** The threads driver: real worker threads on this machine, real time. */
-import { cannotAlone, ONLY_SIMULATED, type Driver } from '../../run/driver.js';
-import type { FaultAction, Plan } from '../../scenario/types.js';
-import { factsOf } from '../../scenario/faults/catalog.js';
-
-function cannot(action: FaultAction, plan: Plan): string | null {
-  return factsOf(action.kind).only === 'sim' ? ONLY_SIMULATED : cannotAlone(action, plan);
-}
+import { cannotAlone, type Driver } from '../../run/driver.js';
+import { ONLY_ON, whyReserved } from '../../run/faults/effect-table.js';
 
 export const threadsDriver: Driver = {
   name: 'threads',
-  cannot,
-  cannotSee: ({ kind }) => (kind === 'moment' ? ONLY_SIMULATED : null),
+  cannot: (action, plan) => whyReserved(action.kind, 'threads') ?? cannotAlone(action, plan),
+  cannotSee: ({ kind }) => (kind === 'moment' ? ONLY_ON.sim : null),
   start: async (plan, onEvent, options) => {
     // Loaded on demand: a command that plays on another driver does not need it.
     const { ThreadCluster } = await import('./cluster.js');

@@ -5,25 +5,26 @@
  */
 import { LockstepError } from '../../base/errors.js';
 import { REPLICAS_MAX } from '../../base/limits.js';
-import { positionOf, slotOf, slotsOf, type Member } from '../../base/member.js';
+import { positionOf, slotOf, slotsOf, type Member, type Slot } from '../../base/member.js';
 import { everyoneIn } from '../../base/membership.js';
 import type { ReplicaHost } from '../../core/replica/host.js';
 import type { ReplicaView } from '../../core/replica/types.js';
 import { StateTriggers, type Due } from '../../run/faults/state-triggers.js';
-import { FaultBudget, OVER_BUDGET, refusedStrike } from '../../run/faults/budget.js';
-import { touchedLinks } from '../../scenario/faults/links.js';
-import { transferTarget } from '../../run/faults/target.js';
-import type { LinkAction, MemberAction } from '../../scenario/types.js';
+import { FaultBudget } from '../../run/faults/budget.js';
+import { reserve } from '../../run/faults/lifecycle.js';
+import { resolveFault, transferTarget, type ClusterView } from '../../run/faults/target.js';
+import { monotonicMs } from './clock.js';
 import type { SharedConditions } from './conditions.js';
 import { effectOf } from './effects.js';
 import type { MemberJournal } from './member-journal.js';
-import type { ReplicaStart } from './protocol.js';
+import type { FaultOrder, ReplicaStart } from './protocol.js';
 import type { Reporter } from './reporter.js';
 import {
   breaksMember,
   isLinkAction,
   isMemberAction,
   isOfLeaders,
+  isOriginAction,
 } from '../../scenario/faults/catalog.js';
 import { Timers } from '../../io/timers.js';
 
@@ -43,6 +44,8 @@ export class HostFaults {
   readonly #budget: FaultBudget;
   readonly #position: number;
   readonly #timers = new Timers();
+  /** The last period for which this thread was frozen without a break. */
+  #frozen = { fromMs: 0, toMs: 0 };
 
   constructor(options: HostFaultsOptions) {
     this.#options = options;
@@ -70,27 +73,13 @@ export class HostFaults {
    * Applies a fault that the main thread requests. Errors: notLeader, if the fault needs a leader
    * and this member does not lead.
    */
-  inject(action: MemberAction, to: Member | 'best' | null): null {
-    if (isOfLeaders(action.kind) && !this.#leads) {
-      throw new LockstepError('notLeader', 'its target did not lead any more');
+  inject(order: FaultOrder): null {
+    if (isOfLeaders(order.action.kind) && !this.#leads) {
+      throw new LockstepError('notLeader', 'its target had lost leadership');
     }
-    this.enact(action, to);
+    this.#options.reporter.fault(order.at, { state: 'confirmed' });
+    this.#apply(order);
     return null;
-  }
-
-  enact(action: MemberAction, to: Member | 'best' | null): void {
-    const { host, journal, conditions, reporter } = this.#options;
-    const { inside, shared } = effectOf(action);
-    // The thread may end or stand still.
-    if (breaksMember(action)) reporter.flush(host());
-    shared?.(action, conditions, this.#position, 1);
-    inside?.(action, {
-      host: host(),
-      journal: journal(),
-      conditions,
-      to,
-      later: this.#timers.later,
-    });
   }
 
   close(): void {
@@ -101,58 +90,62 @@ export class HostFaults {
     return this.#options.host().replica.log.role === 'leader';
   }
 
+  /** Applies a fault whose state was reached here, or else leaves it to the main thread. */
   #fire({ at, fault, here }: Due): void {
+    const { start, reporter, conditions, strikeOrigin } = this.#options;
     const { action } = fault;
-    if (!here) {
-      this.#options.reporter.fault(at, 'due');
-      return;
-    }
-    if (isLinkAction(action)) this.#trouble(at, action);
-    else if (isMemberAction(action)) this.#strikeSelf(at, action);
-    else this.#options.strikeOrigin(at);
-  }
-
-  #strikeSelf(at: number, action: MemberAction): void {
-    const { reporter, start } = this.#options;
-    if (isOfLeaders(action.kind) && !this.#leads) {
-      reporter.fault(at, 'due');
-      return;
-    }
-    const self = { slot: start.slot, at: this.#position };
-    const reason = refusedStrike(action, this.#budget, self);
-    if (reason !== null) {
-      reporter.skipped(at, reason);
-      return;
-    }
-    reporter.installed(at);
-    this.enact(
-      action,
-      transferTarget(action, (slot) => this.#members.findLast((member) => slotOf(member) === slot)),
+    if (here && isOriginAction(action)) return strikeOrigin(at);
+    const isLocal = here && (isMemberAction(action) || isLinkAction(action));
+    const target = isLocal ? resolveFault(fault, this.#view(), start.slot) : null;
+    if (target === null) return reporter.fault(at, { state: 'due' });
+    const reason = reserve(target, this.#budget);
+    if (reason !== null) return reporter.fault(at, { state: 'skipped', target, reason });
+    effectOf(action).shared?.(action, conditions, target, 1);
+    reporter.fault(at, { state: 'fired', target });
+    if (!isMemberAction(action)) return;
+    const to = transferTarget(action, (slot) =>
+      this.#members.findLast((member) => slotOf(member) === slot),
     );
-    if (action.kind !== 'freeze') return;
-    this.#budget.mend([this.#position]);
-    reporter.fault(at, 'healed');
+    this.#apply({ at, action, to, sentMs: monotonicMs() });
   }
 
-  /**
-   * Applies a link fault. This member leads, so it can resolve the links alone. The main thread
-   * undoes the fault.
-   */
-  #trouble(at: number, action: LinkAction): void {
-    const { start, reporter, conditions } = this.#options;
-    const touched = touchedLinks(action, {
-      slots: slotsOf(REPLICAS_MAX),
-      seated: this.#members.map(slotOf),
-      leader: this.#position,
-      positionOf: (target) => (target.kind === 'slot' ? positionOf(target.slot) : this.#position),
+  #apply(order: FaultOrder): void {
+    const { host, journal, reporter } = this.#options;
+    const { action, to } = order;
+    // The thread may end or stand still.
+    if (breaksMember(action)) reporter.flush(host());
+    effectOf(action).inside?.(action, {
+      host: host(),
+      journal: journal(),
+      freeze: (forMs) => this.#freeze(order, forMs),
+      to,
+      later: this.#timers.later,
     });
-    if (touched === null) return reporter.fault(at, 'due');
-    if (!start.beyondQuorum && !this.#budget.break(touched.apart)) {
-      reporter.skipped(at, OVER_BUDGET);
-      return;
-    }
-    conditions.change(touched.links, action, 1);
-    reporter.installed(at, touched);
+  }
+
+  /** Freezes overlap: the time that this one has waited behind another counts towards it. */
+  #freeze({ at, sentMs }: FaultOrder, forMs: number): void {
+    const { conditions, reporter } = this.#options;
+    const fromMs = sentMs < this.#frozen.toMs ? this.#frozen.fromMs : monotonicMs();
+    conditions.block(Math.max(0, Math.max(fromMs, sentMs) + forMs - monotonicMs()));
+    this.#frozen = { fromMs, toMs: monotonicMs() };
+    reporter.fault(at, { state: 'healed' });
+  }
+
+  /** A replica knows only the membership and its own role. Other targets never fire here. */
+  #view(): ClusterView<{ readonly slot: Slot }> {
+    const self = { slot: this.#options.start.slot };
+    const seated = this.#members.map(slotOf);
+    const peers = seated.filter((slot) => slot !== self.slot).map((slot) => ({ slot }));
+    return {
+      slots: slotsOf(REPLICAS_MAX),
+      seated,
+      living: [self, ...peers],
+      leader: this.#leads ? self : null,
+      isFrozen: () => false,
+      lastOf: () => 0,
+      draw: () => 0,
+    };
   }
 
   /** Reports everything, then ends the thread. */

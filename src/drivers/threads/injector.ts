@@ -1,43 +1,32 @@
 /**
- * Faults that the main thread applies: those whose time has come, and those whose state was reached
- * by a member that could not apply the fault itself. The main thread resolves the target at that
- * moment, checks the budget and calls the target's thread. It also undoes lasting faults.
+ * The main thread's part of faults. It injects those whose time has come, and those whose state was
+ * reached by a replica that could not apply them itself. It also takes over the faults that fired
+ * in a worker, and undoes all of them.
  */
-import { invariant, toErrorData } from '../../base/errors.js';
-import { positionOf, type Slot } from '../../base/member.js';
-import { armsOf, waitsForState, type Arm } from '../../run/faults/state-triggers.js';
-import { OVER_BUDGET, refusedStrike, type FaultBudget } from '../../run/faults/budget.js';
-import type { ClusterEvent, FaultMore, FaultState } from '../../run/driver.js';
-import type { TouchedLinks } from '../../scenario/faults/links.js';
+import { toErrorData } from '../../base/errors.js';
+import { REPLICAS_MAX } from '../../base/limits.js';
+import { positionOf, slotsOf, type Slot } from '../../base/member.js';
+import { createPrng, type Prng } from '../../base/prng.js';
+import { Timers } from '../../io/timers.js';
+import type { ClusterEvent } from '../../run/driver.js';
+import type { FaultBudget } from '../../run/faults/budget.js';
+import { FaultLifecycle, type Injection } from '../../run/faults/lifecycle.js';
 import type { Roster } from '../../run/faults/roster.js';
-import { Touches } from '../../run/faults/touches.js';
-import type {
-  FaultPlan,
-  LinkAction,
-  MemberAction,
-  MembershipAction,
-  OriginAction,
-  Plan,
-} from '../../scenario/types.js';
+import { armsOf, waitsForState, type Arm } from '../../run/faults/state-triggers.js';
+import {
+  NO_TARGET,
+  resolveFault,
+  transferTarget,
+  type ClusterView,
+} from '../../run/faults/target.js';
+import { factsOf, restartMsOf } from '../../scenario/faults/catalog.js';
+import type { FaultPlan, MemberAction, Plan } from '../../scenario/types.js';
 import { monotonicMs } from './clock.js';
 import type { SharedConditions } from './conditions.js';
 import { CALL_DEADLINE_MS, type ControlledWorker } from './control.js';
 import { effectOf } from './effects.js';
 import type { OriginControl, OriginReport, ReplicaReport } from './protocol.js';
-import type { ReplicaHandle } from './replica-handle.js';
-import { Targets } from './targets.js';
-import {
-  breaksMember,
-  durationMs,
-  endsMember,
-  factsOf,
-  isLinkAction,
-  isMemberAction,
-  isMembershipAction,
-  isOriginAction,
-  restartMsOf,
-} from '../../scenario/faults/catalog.js';
-import { Timers } from '../../io/timers.js';
+import { leaderOf, type ReplicaHandle } from './replica-handle.js';
 
 type ReplicaFaultReport = Extract<ReplicaReport, { kind: 'fault' }>;
 type OriginFaultReport = Extract<OriginReport, { kind: 'fault' }>;
@@ -56,45 +45,118 @@ export interface InjectorOptions {
   readonly keepsJournals: boolean;
 }
 
-const FORGETFUL = 'journals are in memory: no folder for temporary files can be written to';
-const UNLIMITED = 'memory is limited as threads start: it has to be one of the scenario';
+/** A fault that was sent to a replica's thread, which has not confirmed it yet. */
+interface Order {
+  readonly injection: Injection;
+  readonly resolve: (hasTakenEffect: boolean) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+const NO_JOURNALS = 'journals are in memory, because no temporary folder is writable';
+const NO_HEAP_LIMIT =
+  'heap limits are set when threads start, so the scenario has to list the fault';
 
 export class Injector {
   readonly #options: InjectorOptions;
   readonly #faults: FaultPlan[];
-  readonly #targets: Targets;
-  readonly #touches = new Touches();
-  /** Timers that end faults. */
+  readonly #draws: Prng;
   readonly #timers = new Timers();
-  #closed = false;
+  readonly #lifecycle: FaultLifecycle;
+  /** By the fault's position. */
+  readonly #orders = new Map<number, Order>();
 
   constructor(options: InjectorOptions) {
+    const { plan, budget, onEvent } = options;
+    const clock = { now: monotonicMs, later: this.#timers.later };
     this.#options = options;
-    this.#faults = [...options.plan.faults];
-    this.#targets = new Targets(options.replicas, options.plan.seed);
+    this.#faults = [...plan.faults];
+    this.#draws = createPrng(plan.seed).fork('targets');
+    this.#lifecycle = new FaultLifecycle({ clock, budget, onEvent });
   }
 
   /** Adds a fault at the next position. Resolves once the fault is armed. */
   async add(fault: FaultPlan): Promise<void> {
     const at = this.#faults.push(fault) - 1;
     const { origin, runsOut, keepsJournals } = this.#options;
-    if (fault.action.kind === 'outOfMemory' && !runsOut) {
-      this.#tell(fault, null, 'skipped', { reason: UNLIMITED });
-      return;
-    }
-    if (restartMsOf(fault.action) !== null && !keepsJournals) {
-      this.#tell(fault, null, 'skipped', { reason: FORGETFUL });
-      return;
-    }
+    const skip = (reason: string): void =>
+      this.#lifecycle.report(fault, NO_TARGET, 'skipped', { reason });
+    if (fault.action.kind === 'outOfMemory' && !runsOut) return skip(NO_HEAP_LIMIT);
+    if (restartMsOf(fault.action) !== null && !keepsJournals) return skip(NO_JOURNALS);
     if (!waitsForState(fault)) return;
     // Arm the origin first: a member may reach the state and report it at once.
     await origin.call('arm', [{ at, fault }], { deadlineMs: CALL_DEADLINE_MS });
-    await Promise.all(this.#targets.living().map((replica) => this.#arm(replica, { at, fault })));
+    await Promise.all(this.#living().map((replica) => this.#arm(replica, { at, fault })));
   }
 
   /** The faults whose state a newly started member has to watch for. */
   arms(): Arm[] {
     return armsOf(this.#faults);
+  }
+
+  /** Resolves once the fault has taken effect. False: it has nothing to act on at this moment. */
+  async inject(at: number): Promise<boolean> {
+    const fault = this.#faults[at]!;
+    const target = resolveFault(fault, this.#view(fault));
+    if (target === null) return false;
+    this.#options.budget.claim(at);
+    return this.#lifecycle.injectAsync(fault, target, (injection) => this.#apply(at, injection));
+  }
+
+  replicaReported(report: ReplicaFaultReport): void {
+    const { at, atMs } = report;
+    const fault = this.#faults[at]!;
+    switch (report.state) {
+      case 'due':
+        return this.#options.onEvent({ kind: 'due', id: fault.id, atMs });
+      case 'skipped':
+        return this.#lifecycle.report(fault, report.target, 'skipped', {
+          reason: report.reason,
+          atMs,
+        });
+      case 'fired':
+        this.#lifecycle.adopt(fault, report.target, (injection) => this.#track(injection, atMs));
+        return;
+      case 'confirmed':
+        return this.#confirmOrder(at, atMs);
+      case 'healed':
+        return this.#lifecycle.active.find((each) => each.fault === fault)?.heal(atMs);
+    }
+  }
+
+  originReported({ at, state, atMs }: OriginFaultReport): void {
+    const fault = this.#faults[at]!;
+    if (state === 'due') this.#options.onEvent({ kind: 'due', id: fault.id, atMs });
+    else this.#lifecycle.adopt(fault, NO_TARGET, ({ confirm }) => confirm(atMs));
+  }
+
+  /** A replica's thread has ended, and its last report has arrived. Its freezes end with it. */
+  exited(slot: Slot): void {
+    for (const [at, { injection }] of this.#orders) {
+      if (injection.target.slot === slot) this.#cancelOrder(at);
+    }
+    for (const { healsItself, undo } of this.#activeOn(slot)) if (healsItself) undo();
+  }
+
+  /** A replica is about to restart. Returns a function to call once it runs. */
+  restarting(slot: Slot): () => void {
+    return this.#lifecycle.takeCrashes(slot);
+  }
+
+  /** A replica has left the cluster. Its successor must not inherit its faults. */
+  retired(slot: Slot): void {
+    this.#lifecycle.takeCrashes(slot)();
+    for (const { undo } of this.#activeOn(slot)) undo();
+  }
+
+  /** Whether a fault affected any traffic; null: nobody counts that. */
+  touched(fault: string): boolean | null {
+    return this.#lifecycle.hasHit(fault);
+  }
+
+  close(): void {
+    this.#lifecycle.stop();
+    this.#timers.clear();
+    for (const at of this.#orders.keys()) this.#cancelOrder(at);
   }
 
   /** Arms a fault in a replica's thread. A member that is ending may fail to answer. */
@@ -106,260 +168,146 @@ export class Injector {
     }
   }
 
-  /** Returns false if the fault has nothing to act on at this moment. */
-  async inject(at: number): Promise<boolean> {
-    const { budget } = this.#options;
-    const fault = this.#faults[at]!;
-    const { action } = fault;
-    if (isLinkAction(action)) {
-      const touched = this.#targets.links(action, fault);
-      if (touched === null) return false;
-      budget.claim(at);
-      this.#trouble(fault, action, touched);
-      return true;
+  #apply(at: number, injection: Injection): unknown {
+    const { fault, target } = injection;
+    const { main, shared, inside, ends } = effectOf(fault.action);
+    if (main !== undefined) return main(fault.action, injection, this.#options);
+    if (inside !== undefined && ends !== 'now') return this.#order(at, injection);
+    const atMs = monotonicMs();
+    shared?.(fault.action, this.#options.conditions, target, 1);
+    const killed = ends === 'now' ? this.#victims(injection) : [];
+    const terminated = Promise.all(killed.map(({ worker }) => worker.terminate()));
+    this.#track(injection, atMs);
+    return terminated;
+  }
+
+  /**
+   * Sends a fault to its replica. The confirmation comes over the report port, in order with the
+   * replica's other events. The response to the call matters only if it is an error.
+   */
+  #order(at: number, injection: Injection): Promise<boolean> {
+    const action = injection.fault.action as MemberAction;
+    const replica = this.#replica(injection.target.slot!)!;
+    const to = transferTarget(action, (slot) => this.#replica(slot)?.member);
+    return new Promise((resolve, reject) => {
+      const order = { injection, resolve, reject };
+      this.#orders.set(at, order);
+      const deadlineMs = CALL_DEADLINE_MS + this.#freezesMs(replica);
+      replica.worker
+        .call('inject', [{ at, action, to, sentMs: monotonicMs() }], { deadlineMs })
+        .catch((error: unknown) => {
+          const { code } = toErrorData(error);
+          // After an exit the confirmation may still arrive, so `exited` decides.
+          if (this.#orders.get(at) !== order || code === 'workerExited') return;
+          if (code === 'notLeader') this.#cancelOrder(at);
+          else order.reject(error);
+        });
+      if (replica.frozen > 0) this.#confirmFreezes(replica.slot, monotonicMs());
+    });
+  }
+
+  #confirmOrder(at: number, atMs: number): void {
+    const order = this.#orders.get(at);
+    if (order === undefined) return;
+    this.#orders.delete(at);
+    this.#track(order.injection, atMs);
+    order.resolve(true);
+  }
+
+  #cancelOrder(at: number): void {
+    const { injection, resolve } = this.#orders.get(at)!;
+    this.#orders.delete(at);
+    injection.undo();
+    resolve(false);
+  }
+
+  /** A frozen thread cannot confirm further freezes, but they are in effect already. */
+  #confirmFreezes(slot: Slot, atMs: number): void {
+    for (const [at, { injection }] of this.#orders) {
+      if (freezeMsOf(injection, slot) > 0) this.#confirmOrder(at, atMs);
     }
-    if (isMembershipAction(action)) return this.#change(fault, action, at);
-    if (!isMemberAction(action)) {
-      invariant(isOriginAction(action), 'what cannot be is not injected');
-      return this.#strikeOrigin(fault, action, at);
-    }
-    const replica = this.#targets.member(action, fault);
-    if (replica === null) return false;
-    budget.claim(at);
-    await this.#strike(fault, action, replica);
-    return true;
   }
 
-  /** Handles a replica's report about a fault that is armed in its thread. */
-  replicaReported(replica: ReplicaHandle, report: ReplicaFaultReport): void {
-    const fault = this.#faults[report.at]!;
-    const { action } = fault;
-    if (report.state === 'due') {
-      this.#options.onEvent({ kind: 'due', id: fault.id, atMs: report.atMs });
-      return;
-    }
-    if (report.state === 'installed' && action.kind === 'freeze') replica.ownFreezes++;
-    if (report.state === 'healed') {
-      replica.ownFreezes--;
-      this.#thawed(replica);
-    }
-    const slot = isLinkAction(action) ? null : replica.slot;
-    this.#tell(fault, slot, report.state, moreOf(report), report.atMs);
-    if (report.state !== 'installed') return;
-    if (isLinkAction(action)) this.#healLinks(fault, action, report.touched!, report.atMs);
-    else if (isMemberAction(action)) this.#installed(fault, action, replica, report.atMs);
+  /** The sum of a replica's freezes, both active and ordered. */
+  #freezesMs({ slot }: ReplicaHandle): number {
+    const ordered = [...this.#orders.values()].map(({ injection }) => injection);
+    return [...this.#lifecycle.active, ...ordered].reduce(
+      (sum, each) => sum + freezeMsOf(each, slot),
+      0,
+    );
   }
 
-  originReported({ at, state, atMs }: OriginFaultReport): void {
-    const fault = this.#faults[at]!;
-    if (state === 'due') this.#options.onEvent({ kind: 'due', id: fault.id, atMs });
-    else this.#originStruck(fault, atMs);
-  }
-
-  /** Whether a fault that lasted touched anything; null: nobody counts that. */
-  touched(fault: string): boolean | null {
-    return this.#touches.of(fault);
-  }
-
-  close(): void {
-    this.#closed = true;
-    this.#timers.clear();
-  }
-
-  // Members.
-
-  #change(fault: FaultPlan, action: MembershipAction, at: number): boolean {
-    const { roster, budget } = this.#options;
-    const aimed = roster.aim(action, this.#targets.members(fault.id));
-    if (aimed === null) return false;
-    budget.claim(at);
-    const { slot, refusal } = aimed;
-    if (refusal === null) {
-      this.#tell(fault, slot, 'installed');
-      roster.begin(action.kind, slot, {
-        by: fault.id,
-        done: () => this.#tell(fault, slot, 'healed'),
+  /** Records a fault that has taken effect, in whichever thread, and how it is undone. */
+  #track(injection: Injection, atMs: number): void {
+    const { conditions } = this.#options;
+    const { fault, target } = injection;
+    const { shared, hits, host } = effectOf(fault.action);
+    injection.confirm(atMs);
+    injection.onUndo(() => shared?.(fault.action, conditions, target, -1));
+    const hasHit = hits?.(fault.action, conditions, target, atMs);
+    if (hasHit !== undefined) injection.countsIf(hasHit);
+    for (const replica of this.#victims(injection)) {
+      recordCrash(fault, replica);
+      if (host === undefined) continue;
+      replica[host]++;
+      injection.onUndo(() => {
+        replica[host]--;
+        replica.thawedMs = monotonicMs();
       });
-    } else this.#tell(fault, slot, 'skipped', { reason: refusal });
-    return true;
-  }
-
-  async #strike(fault: FaultPlan, action: MemberAction, replica: ReplicaHandle): Promise<void> {
-    const { budget, conditions } = this.#options;
-    const position = positionOf(replica.slot);
-    const { slot, worker } = replica;
-    const reason = refusedStrike(action, budget, { slot, at: position });
-    if (reason !== null) {
-      this.#tell(fault, slot, 'skipped', { reason });
-      return;
     }
-    const atMs = monotonicMs();
-    this.#tell(fault, slot, 'installed', {}, atMs);
-    this.#installed(fault, action, replica, atMs);
-    const { ends, shared, inside } = effectOf(action);
-    if (ends === 'now') return worker.terminate();
-    shared?.(action, conditions, position, 1);
-    if (inside === undefined) return;
-    if (action.kind === 'freeze') {
-      void this.#freeze(fault, action, replica);
-      return;
-    }
-    const to = this.#targets.successor(action);
-    try {
-      await worker.call('inject', [action, to], { deadlineMs: CALL_DEADLINE_MS });
-    } catch (error) {
-      // A thread that the fault itself ended does not answer.
-      if (endsMember(action.kind)) return;
-      const { message } = toErrorData(error);
-      this.#tell(fault, slot, 'indeterminate', { reason: message });
-    }
-  }
-
-  /** Not awaited, since the run may end before the freeze does. */
-  async #freeze(
-    fault: FaultPlan,
-    action: Extract<MemberAction, { kind: 'freeze' }>,
-    replica: ReplicaHandle,
-  ): Promise<void> {
-    const { budget } = this.#options;
-    const deadlineMs = action.forMs + CALL_DEADLINE_MS;
-    let state: FaultState = 'healed';
-    let more: FaultMore = {};
-    try {
-      await replica.worker.call('inject', [action, null], { deadlineMs });
-    } catch (error) {
-      state = 'indeterminate';
-      more = { reason: toErrorData(error).message };
-    }
-    budget.mend([positionOf(replica.slot)]);
-    this.#thawed(replica);
-    // If the member ended while it was frozen, the fault still counts as installed.
-    if (!this.#closed && replica.alive) {
-      this.#tell(fault, replica.slot, state, more);
-    }
-  }
-
-  #thawed(replica: ReplicaHandle): void {
-    replica.frozen--;
-    replica.thawedMs = monotonicMs();
-  }
-
-  /** Records a fault that is now in force, and schedules its end. */
-  #installed(fault: FaultPlan, action: MemberAction, replica: ReplicaHandle, atMs: number): void {
-    const { budget, conditions } = this.#options;
-    const position = positionOf(replica.slot);
-    const { delays, shared } = effectOf(action);
-    if (delays === 'disk') {
-      this.#touches.begin(fault.id, () => conditions.wasDiskStruck(position, atMs));
-    }
-    const reason = factsOf(action.kind).ends;
-    if (reason !== undefined) this.#ends(fault, action, replica, reason);
     // A frozen thread reports the end of its freeze itself.
-    if (action.kind === 'freeze') {
-      replica.frozen++;
-      return;
-    }
-    if (delays === 'host') replica.slowed++;
-    if (durationMs(action) === 0) return;
-    const heal = (): void => {
-      if (!replica.healings.delete(heal)) return;
-      shared?.(action, conditions, position, -1);
-      if (breaksMember(action)) budget.mend([position]);
-      if (delays !== 'host') return;
-      replica.slowed--;
-      replica.thawedMs = monotonicMs();
+    injection.healsItself = host === 'frozen';
+    if (host === 'frozen') this.#confirmFreezes(target.slot!, atMs);
+  }
+
+  #victims({ target }: Injection): ReplicaHandle[] {
+    if (target.links !== null) return [];
+    return this.#options.replicas.filter(
+      ({ slot }) => slot === target.slot || target.down.includes(positionOf(slot)),
+    );
+  }
+
+  #activeOn(slot: Slot): Injection[] {
+    return this.#lifecycle.active.filter(({ target }) => target.slot === slot);
+  }
+
+  #replica(slot: Slot): ReplicaHandle | undefined {
+    return this.#options.replicas.find((replica) => replica.slot === slot);
+  }
+
+  #living(): ReplicaHandle[] {
+    return this.#options.replicas.filter(({ alive, ending }) => alive && ending === null);
+  }
+
+  #view({ id }: FaultPlan): ClusterView<ReplicaHandle> {
+    const { replicas, roster } = this.#options;
+    const living = this.#living();
+    return {
+      slots: slotsOf(REPLICAS_MAX),
+      seated: replicas.map(({ slot }) => slot),
+      roster,
+      living,
+      leader: leaderOf(living),
+      isFrozen: (replica) => this.#freezesMs(replica) > 0,
+      lastOf: ({ last }) => last,
+      draw: (bound) => this.#draws.below(id, bound),
     };
-    replica.healings.add(heal);
-    this.#healLater(fault, replica.slot, durationMs(action), heal);
-  }
-
-  /** Records the fault that ends a member. If its next write has to fail, it lives until then. */
-  #ends(fault: FaultPlan, action: MemberAction, replica: ReplicaHandle, reason: string): void {
-    const { ends } = effectOf(action);
-    const ending = {
-      by: fault.id,
-      reason,
-      restartMs: restartMsOf(action),
-      isWiped: factsOf(action.kind).losesDisk === true,
-    };
-    replica.endings++;
-    if (ends === 'atWrite') replica.doom ??= ending;
-    else replica.ending ??= ending;
-    // The member no longer lives or leads, although its thread takes a moment to end.
-    if (ends === 'now') Object.assign(replica, { alive: false, serving: false });
-  }
-
-  /** Reports the fault as healed after this time. */
-  #healLater(fault: FaultPlan, slot: Slot | null, afterMs: number, takeBack?: () => void): void {
-    if (afterMs === 0) return;
-    this.#timers.later(afterMs, () => {
-      takeBack?.();
-      this.#touches.over(fault.id);
-      this.#tell(fault, slot, 'healed');
-    });
-  }
-
-  // Links.
-
-  #trouble(fault: FaultPlan, action: LinkAction, touched: TouchedLinks): void {
-    const { plan, budget, conditions } = this.#options;
-    const links = touched.parted;
-    if (!plan.beyondQuorum && !budget.break(touched.apart)) {
-      this.#tell(fault, null, 'skipped', { reason: OVER_BUDGET, links });
-      return;
-    }
-    const atMs = monotonicMs();
-    conditions.change(touched.links, action, 1);
-    this.#tell(fault, null, 'installed', { links });
-    this.#healLinks(fault, action, touched, atMs);
-  }
-
-  #healLinks(fault: FaultPlan, action: LinkAction, touched: TouchedLinks, atMs: number): void {
-    const { plan, budget, conditions } = this.#options;
-    // Chances may spare every message; a delay spares none.
-    if (action.kind === 'link' && action.trouble.delayMaxMs === 0) {
-      this.#touches.begin(fault.id, () =>
-        touched.links.some((link) => conditions.wasLinkStruck(link, atMs)),
-      );
-    }
-    this.#timers.later(action.forMs, () => {
-      conditions.change(touched.links, action, -1);
-      this.#touches.over(fault.id);
-      if (!plan.beyondQuorum) budget.mend(touched.apart);
-      this.#tell(fault, null, 'healed', { links: touched.parted });
-    });
-  }
-
-  // Origin.
-
-  async #strikeOrigin(fault: FaultPlan, action: OriginAction, at: number): Promise<boolean> {
-    const { origin, budget } = this.#options;
-    const struck = await origin.call('strike', [action], { deadlineMs: CALL_DEADLINE_MS });
-    if (!struck) return false;
-    budget.claim(at);
-    this.#originStruck(fault, monotonicMs());
-    return true;
-  }
-
-  #originStruck(fault: FaultPlan, atMs: number): void {
-    this.#tell(fault, null, 'installed', {}, atMs);
-    this.#healLater(fault, null, durationMs(fault.action));
-  }
-
-  #tell(
-    fault: FaultPlan,
-    slot: Slot | null,
-    state: FaultState,
-    more: FaultMore = {},
-    atMs = monotonicMs(),
-  ): void {
-    this.#options.onEvent({ kind: 'fault', id: fault.id, slot, state, atMs, ...more });
   }
 }
 
-function moreOf(report: ReplicaFaultReport): FaultMore {
-  if (report.state === 'skipped') return { reason: report.reason };
-  return report.state === 'installed' && report.touched !== null
-    ? { links: report.touched.parted }
-    : {};
+/** For how long a fault freezes this replica; 0: it does not. */
+function freezeMsOf({ fault: { action }, target }: Injection, slot: Slot): number {
+  return action.kind === 'freeze' && target.slot === slot ? action.forMs : 0;
+}
+
+/** Records that a fault crashes the replica, if it does, so that its exit is expected. */
+function recordCrash({ id, action }: FaultPlan, replica: ReplicaHandle): void {
+  const { ends: reason, losesDisk = false } = factsOf(action.kind);
+  if (reason === undefined) return;
+  const { ends } = effectOf(action);
+  const ending = { by: id, reason, restartMs: restartMsOf(action), isWiped: losesDisk };
+  if (ends === 'atWrite') replica.doom ??= ending;
+  else replica.ending ??= ending;
+  // The replica neither lives nor leads from here on, although its thread takes a moment to end.
+  if (ends === 'now') Object.assign(replica, { alive: false, serving: false });
 }

@@ -13,7 +13,7 @@ import type { ReplicaEvent, ReplicaStatus } from '../../core/replica/types.js';
 import type { Arm } from '../../run/faults/state-triggers.js';
 import type { OriginSource, OriginTools } from '../origin/source.js';
 import type { RevealedSecrets } from '../../nats/connect/options.js';
-import type { TouchedLinks } from '../../scenario/faults/links.js';
+import type { FaultTarget } from '../../run/faults/target.js';
 import type {
   FaultPlan,
   LiveOriginPlan,
@@ -66,8 +66,8 @@ export interface ReplicaControl {
   connect(peer: PeerPort): Reply<null>;
   /** Watches for the state of one more fault. */
   arm(arm: Arm): Reply<null>;
-  /** Resolves once the fault is in force; freeze resolves when the member wakes. */
-  inject(fault: MemberAction, to: Member | 'best' | null): Reply<null>;
+  /** The report port says when the fault takes effect. A freeze returns when the member wakes. */
+  inject(order: FaultOrder): Reply<null>;
   status(): Reply<ReplicaStatus>;
   report(): Reply<CopyReport>;
   records(range: SeqRange): Reply<readonly RecordDigest[]>;
@@ -154,28 +154,26 @@ export type ReplicaReport =
       /** The longest delay of a tick since the last report, in milliseconds. */
       readonly lateMs: number;
     }
-  | {
-      readonly kind: 'fault';
-      readonly at: number;
-      readonly state: 'installed';
-      readonly atMs: number;
-      /** The links that a link fault changed. The main thread restores them when the fault ends. */
-      readonly touched: TouchedLinks | null;
-    }
-  /** `due`: the fault's state was reached, and the main thread has to find the target. */
-  | {
-      readonly kind: 'fault';
-      readonly at: number;
-      readonly state: 'due' | 'healed';
-      readonly atMs: number;
-    }
-  | {
-      readonly kind: 'fault';
-      readonly at: number;
-      readonly state: 'skipped';
-      readonly reason: string;
-      readonly atMs: number;
-    };
+  | ({ readonly kind: 'fault'; readonly at: number; readonly atMs: number } & FaultUpdate);
+
+/** A fault that a replica has to apply to itself. */
+export interface FaultOrder {
+  /** The fault's position in the plan. */
+  readonly at: number;
+  readonly action: MemberAction;
+  /** The successor that a step-down names. */
+  readonly to: Member | 'best' | null;
+  readonly sentMs: number;
+}
+
+export type FaultUpdate =
+  /** The fault's state was reached, and the main thread has to find the target. */
+  | { readonly state: 'due' }
+  /** Its state was reached, and the replica has reserved the budget and applies it. */
+  | { readonly state: 'fired'; readonly target: FaultTarget }
+  | { readonly state: 'skipped'; readonly target: FaultTarget; readonly reason: string }
+  /** An order takes effect, or a freeze is over. */
+  | { readonly state: 'confirmed' | 'healed' };
 
 export type OriginReport =
   /** A fault whose state a member reached. `due`: it had nothing to act on at that moment. */

@@ -22,10 +22,6 @@ export interface ReplicaHandle {
   /** How many faults currently stop its host, and how many slow it. */
   frozen: number;
   slowed: number;
-  /** Freezes that its thread began itself. It gives them back to the budget if it wakes. */
-  ownFreezes: number;
-  /** Undo the faults that last. A successor in its slot must not inherit them. */
-  readonly healings: Set<() => void>;
   /** When the last of these faults ended. */
   thawedMs: number;
   /** Lateness that no fault explains. */
@@ -36,8 +32,6 @@ export interface ReplicaHandle {
   ending: Ending | null;
   /** The fault that will end the member at its next write; null: none. */
   doom: Ending | null;
-  /** How many faults ended it or will end it, as the budget counts them. */
-  endings: number;
 }
 
 /** A fault of the scenario that ends a member. */
@@ -77,7 +71,7 @@ const HALT_DEADLINE_MS = 10_000;
 const SEEN_DEADLINE_MS = 1_000;
 
 /** The state of a member whose thread has not reported yet. */
-const UNSEEN = { serving: false, term: 0, last: 0, ending: null, doom: null, endings: 0 } as const;
+const UNSEEN = { serving: false, term: 0, last: 0, ending: null, doom: null } as const;
 
 /** A thread for a new member. It counts as alive once it is started. */
 export function startHandle(member: Member, options: WorkerOptions): ReplicaHandle {
@@ -91,8 +85,6 @@ export function startHandle(member: Member, options: WorkerOptions): ReplicaHand
     alive: false,
     frozen: 0,
     slowed: 0,
-    ownFreezes: 0,
-    healings: new Set(),
     thawedMs: Number.NEGATIVE_INFINITY,
     lateness: new Lateness(),
   };

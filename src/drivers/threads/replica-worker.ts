@@ -13,7 +13,6 @@ import type { ChangeOrder, Message, RaftJournal } from '../../core/raft/types.js
 import { ReplicaHost, type Inbox } from '../../core/replica/host.js';
 import type { HostIo, Input } from '../../core/replica/types.js';
 import type { Arm } from '../../run/faults/state-triggers.js';
-import type { MemberAction } from '../../scenario/types.js';
 import { copyReport } from '../../run/check/copy.js';
 import { SharedConditions } from './conditions.js';
 import { Edge } from './link-faults.js';
@@ -22,7 +21,7 @@ import { HostFaults } from './host-faults.js';
 import { Link } from './links.js';
 import { MemberJournal } from './member-journal.js';
 import type { PeerPort } from './mesh.js';
-import type { ReplicaControl, ReplicaStart } from './protocol.js';
+import type { FaultOrder, ReplicaControl, ReplicaStart } from './protocol.js';
 import { answer } from './reply.js';
 import { Reporter } from './reporter.js';
 import { SegmentTable } from './segments.js';
@@ -68,8 +67,8 @@ export class ReplicaWorker implements ReplicaControl {
     });
   }
 
-  inject(fault: MemberAction, to: Member | 'best' | null): Reply<null> {
-    return answer(() => this.#replica.faults.inject(fault, to));
+  inject(order: FaultOrder): Reply<null> {
+    return answer(() => this.#replica.faults.inject(order));
   }
 
   status(): ReturnType<ReplicaControl['status']> {

@@ -10,9 +10,8 @@ import type { JournalPosition } from '../../core/journal/types.js';
 import type { ReplicaHost } from '../../core/replica/host.js';
 import type { Replica } from '../../core/replica/replica.js';
 import type { ReplicaEvent } from '../../core/replica/types.js';
-import type { TouchedLinks } from '../../scenario/faults/links.js';
 import { monotonicMs } from './clock.js';
-import type { ProgressMark, ReplicaReport, TimedEvent } from './protocol.js';
+import type { FaultUpdate, ProgressMark, ReplicaReport, TimedEvent } from './protocol.js';
 
 const VIEW_EVERY_MS = 50;
 const WATCH_MS = 30;
@@ -71,16 +70,8 @@ export class Reporter {
     this.#post({ kind: 'diskFailed', cause });
   }
 
-  installed(at: number, touched: TouchedLinks | null = null): void {
-    this.#post({ kind: 'fault', at, state: 'installed', touched, atMs: monotonicMs() });
-  }
-
-  fault(at: number, state: 'due' | 'healed'): void {
-    this.#post({ kind: 'fault', at, state, atMs: monotonicMs() });
-  }
-
-  skipped(at: number, reason: string): void {
-    this.#post({ kind: 'fault', at, state: 'skipped', reason, atMs: monotonicMs() });
+  fault(at: number, update: FaultUpdate): void {
+    this.#post({ kind: 'fault', at, ...update, atMs: monotonicMs() });
   }
 
   /**

@@ -6,11 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkerOptions } from 'node:worker_threads';
 import { toErrorData } from '../../base/errors.js';
 import { positionOf, type Member, type Slot } from '../../base/member.js';
-import type { FaultBudget } from '../../run/faults/budget.js';
 import type { ClusterEvent } from '../../run/driver.js';
 import type { Retirement, Roster } from '../../run/faults/roster.js';
 import { monotonicMs } from './clock.js';
 import type { Conducting } from './election-orders.js';
+import type { Injector } from './injector.js';
 import type { Journals } from './journals.js';
 import {
   endingOf,
@@ -30,7 +30,7 @@ export interface LivesOptions {
   readonly replicas: ReplicaHandle[];
   readonly threads: WorkerOptions;
   readonly starter: Starter;
-  readonly budget: FaultBudget;
+  readonly injector: Injector;
   readonly roster: Roster;
   readonly conducting: Conducting;
   readonly journals: Journals | null;
@@ -83,8 +83,7 @@ export class Lives {
       await replica.worker.terminate();
       await this.#exits.get(replica);
       replicas.splice(replicas.indexOf(replica), 1);
-      this.#mend(slot, replica.endings);
-      for (const heal of replica.healings) heal();
+      this.#options.injector.retired(slot);
       journals?.discard(replica.member);
       retired();
     });
@@ -119,9 +118,7 @@ export class Lives {
     // A worker ended by a fault reports it before it exits. The report may arrive a moment later.
     await sleep(EXIT_GRACE_MS);
     const { slot } = replica;
-    this.#mend(slot, replica.ownFreezes);
-    replica.frozen -= replica.ownFreezes;
-    replica.ownFreezes = 0;
+    this.#options.injector.exited(slot);
     const ending = endingOf(replica, error);
     const reason = ending?.reason ?? error ?? `ended with code ${code}`;
     const who = ending === null ? { blame: 'lockstep' as const } : { by: ending.by };
@@ -150,10 +147,10 @@ export class Lives {
 
   /** The member remembers its vote and all that it acknowledged, so it counts as before. */
   async #restart(replica: ReplicaHandle, done: () => void): Promise<void> {
-    const { slot, endings } = replica;
+    const restarted = this.#options.injector.restarting(replica.slot);
     revive(replica, this.#options.threads);
     if (!(await this.#start(replica))) return;
-    this.#mend(slot, endings);
+    restarted();
     done();
   }
 
@@ -164,10 +161,6 @@ export class Lives {
     replica.thawedMs = monotonicMs();
     this.begin(replica);
     return true;
-  }
-
-  #mend(slot: Slot, holds: number): void {
-    this.#options.budget.mend(Array.from({ length: holds }, () => positionOf(slot)));
   }
 
   #inTurn(failure: string, work: () => Promise<void>): void {

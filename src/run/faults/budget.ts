@@ -6,11 +6,9 @@
  * count the claims of each fault.
  */
 import { invariant } from '../../base/errors.js';
-import type { Slot } from '../../base/member.js';
-import { breaksMember } from '../../scenario/faults/catalog.js';
-import type { MemberAction, Plan } from '../../scenario/types.js';
 import { LATER_FAULTS_MAX } from '../../base/limits.js';
 import { toleratedOf } from '../../base/membership.js';
+import type { Plan } from '../../scenario/types.js';
 
 /** Why a fault was not injected. */
 export const OVER_BUDGET = 'it would break more than the cluster tolerates';
@@ -107,20 +105,6 @@ export class FaultBudget {
   get broken(): number {
     return broken(Atomics.load(this.#words, 0));
   }
-}
-
-/**
- * Why a fault cannot strike this member now; null: it can, and the budget has counted it.
- *
- * @param at  the member's position
- */
-export function refusedStrike(
-  action: MemberAction,
-  budget: FaultBudget,
-  { slot, at }: { readonly slot: Slot; readonly at: number },
-): string | null {
-  if (action.kind === 'stepDown' && action.to === slot) return `${slot} leads already`;
-  return breaksMember(action) && !budget.break([at]) ? OVER_BUDGET : null;
 }
 
 /** One fault in the count of that slot. */

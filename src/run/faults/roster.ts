@@ -70,14 +70,14 @@ export function foundingState(replicas: number): RosterState {
 }
 
 export class Roster {
-  readonly #seating: MemberHost;
+  readonly #host: MemberHost;
   readonly #budget: FaultBudget;
   readonly #seats = new Map<Slot, Seat>();
   readonly #named: Member[];
   #membership: Membership;
 
-  constructor(state: RosterState, budget: FaultBudget, seating: MemberHost) {
-    this.#seating = seating;
+  constructor(state: RosterState, budget: FaultBudget, host: MemberHost) {
+    this.#host = host;
     this.#budget = budget;
     this.#named = [...state.named];
     this.#membership = state.membership;
@@ -209,14 +209,14 @@ export class Roster {
     this.#seats.set(slot, seat);
     this.#settle();
     const start = (): void =>
-      this.#seating.start(member, () => {
+      this.#host.start(member, () => {
         seat.phase = 'wanted';
         this.#report(member, 'joined');
         started?.();
       });
     if (old === undefined) return start();
     this.#report(old.member, this.#belongs(old.member) ? 'leaving' : 'replaced');
-    this.#seating.retire(slot, { by, reason: 'replaced' }, start);
+    this.#host.retire(slot, { by, reason: 'replaced' }, start);
   }
 
   /** Completes the changes that the membership has caught up with. */
@@ -227,14 +227,14 @@ export class Roster {
     );
     for (const seat of gone) seat.phase = 'retiring';
     this.#budget.resize(this.#staying().length);
-    this.#seating.save?.(this.#state());
+    this.#host.save?.(this.#state());
     for (const seat of seats) {
       const slot = slotOf(seat.member);
       const voting = this.#membership.voters.filter((voter) => slotOf(voter) === slot);
       const votesAlone = voting.length === 1 && voting[0] === seat.member;
       if (seat.phase === 'wanted' && votesAlone) this.#complete(seat);
       if (!gone.includes(seat)) continue;
-      this.#seating.retire(slot, { by: seat.change?.by, reason: 'removed' }, () => {
+      this.#host.retire(slot, { by: seat.change?.by, reason: 'removed' }, () => {
         this.#seats.delete(slot);
         this.#report(seat.member, 'removed');
         this.#complete(seat);
@@ -290,7 +290,7 @@ export class Roster {
   }
 
   #report(member: Member, state: MemberChange['state']): void {
-    const atMs = this.#seating.now();
-    this.#seating.onEvent({ kind: 'member', slot: slotOf(member), member, state, atMs });
+    const atMs = this.#host.now();
+    this.#host.onEvent({ kind: 'member', slot: slotOf(member), member, state, atMs });
   }
 }

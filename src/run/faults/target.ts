@@ -1,8 +1,40 @@
-/** Finds the member that a fault means when it fires, in the same way on every driver. */
-import type { Member, Slot } from '../../base/member.js';
+/** Finds the replicas or links that a fault means when it fires, in the same way on every driver. */
+import { positionOf, type Member, type Slot } from '../../base/member.js';
 import type { Input } from '../../core/replica/types.js';
-import { isOfLeaders } from '../../scenario/faults/catalog.js';
-import type { FaultAction, MemberAction, Target } from '../../scenario/types.js';
+import {
+  breaksMember,
+  factsOf,
+  isLinkAction,
+  isMemberAction,
+  isMembershipAction,
+  isOfLeaders,
+} from '../../scenario/faults/catalog.js';
+import { touchedLinks, type TouchedLinks } from '../../scenario/faults/links.js';
+import type {
+  FaultAction,
+  FaultPlan,
+  LinkAction,
+  MemberAction,
+  MembershipAction,
+  Target,
+} from '../../scenario/types.js';
+
+/** What a fault acts on. It is plain data, so that it crosses threads. */
+export interface FaultTarget {
+  /** Null: the fault does not act on a single replica. */
+  readonly slot: Slot | null;
+  readonly links: TouchedLinks | null;
+  /** The positions of the replicas that it takes down or cuts off, for the budget. */
+  readonly down: readonly number[];
+  /** Why the fault has to be skipped; null: only the budget can prevent it. */
+  readonly refusal: string | null;
+}
+
+export const NO_TARGET: FaultTarget = { slot: null, links: null, down: [], refusal: null };
+
+export function replicaTarget(slot: Slot): FaultTarget {
+  return { ...NO_TARGET, slot };
+}
 
 /** The members that are alive now, as a driver knows them, by slot. */
 export interface LivingMembers<T extends { readonly slot: Slot }> {
@@ -14,6 +46,58 @@ export interface LivingMembers<T extends { readonly slot: Slot }> {
   readonly lastOf: (member: T) => number;
   /** A number below the bound, drawn from the seed for this fault. */
   readonly draw: (bound: number) => number;
+}
+
+/** The cluster at this moment, as a driver knows it. */
+export interface ClusterView<T extends { readonly slot: Slot }> extends LivingMembers<T> {
+  /** All slots. The origin's position comes after them. */
+  readonly slots: readonly Slot[];
+  /** The slots that hold a replica, alive or not. */
+  readonly seated: readonly Slot[];
+  /** Not given: the membership cannot be changed from here. */
+  readonly roster?: {
+    aim(
+      action: MembershipAction,
+      members: LivingMembers<T>,
+    ): Pick<FaultTarget, 'slot' | 'refusal'> | null;
+  };
+}
+
+/**
+ * Null: the fault has nothing to act on at this moment.
+ *
+ * @param self  the replica that has reached the fault's state, and so takes the target's place
+ */
+export function resolveFault<T extends { readonly slot: Slot }>(
+  { action, target }: FaultPlan,
+  view: ClusterView<T>,
+  self?: Slot,
+): FaultTarget | null {
+  if (isLinkAction(action)) return resolveLinks(action, view, (who) => resolveTarget(who, view));
+  if (isMemberAction(action)) {
+    return resolveReplica(action, self === undefined ? target : { kind: 'slot', slot: self }, view);
+  }
+  if (isMembershipAction(action)) {
+    const change = view.roster?.aim(action, view) ?? null;
+    return change && { ...NO_TARGET, ...change };
+  }
+  if (factsOf(action.kind).strikes !== 'all') return NO_TARGET;
+  const down = view.living.map(({ slot }) => positionOf(slot));
+  return down.length === 0 ? null : { ...NO_TARGET, down };
+}
+
+export function resolveLinks<T extends { readonly slot: Slot }>(
+  action: LinkAction,
+  { slots, seated }: ClusterView<T>,
+  find: (who: Target) => T | null,
+): FaultTarget | null {
+  const locate = (who: Target): number | null => {
+    const member = find(who);
+    return member && positionOf(member.slot);
+  };
+  const leader = locate({ kind: 'leader' });
+  const links = touchedLinks(action, { slots, seated, leader, positionOf: locate });
+  return links && { ...NO_TARGET, links, down: links.apart };
 }
 
 /** The member that a target names now; null: there is none. */
@@ -36,18 +120,19 @@ export function resolveTarget<T extends { readonly slot: Slot }>(
   }
 }
 
-/**
- * The member that a fault strikes now; null: there is none. A fault that only a leader can suffer
- * does not strike other members, nor a frozen leader, which would suffer it later.
- */
-export function resolveStruck<T extends { readonly slot: Slot }>(
-  { kind }: MemberAction,
+/** A fault of leaders waits while its target is frozen, since it would take effect only later. */
+function resolveReplica<T extends { readonly slot: Slot }>(
+  action: MemberAction,
   target: Target | null,
   members: LivingMembers<T>,
-): T | null {
+): FaultTarget | null {
   const member = resolveTarget(target, members);
-  if (member === null || !isOfLeaders(kind)) return member;
-  return member === members.leader && !members.isFrozen(member) ? member : null;
+  if (member === null) return null;
+  if (isOfLeaders(action.kind) && (member !== members.leader || members.isFrozen(member)))
+    return null;
+  const { slot } = member;
+  const refusal = action.kind === 'stepDown' && action.to === slot ? `${slot} leads already` : null;
+  return { slot, links: null, down: breaksMember(action) ? [positionOf(slot)] : [], refusal };
 }
 
 /** If two followers hold the same, the first by slot is taken. */

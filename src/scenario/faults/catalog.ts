@@ -82,7 +82,7 @@ export interface KindFacts {
   readonly endsOpening?: true;
   /** Changes the origin's content, so it is refused for a stream that is not lockstep's own. */
   readonly changesContent?: true;
-  /** It strikes links or views, so in a healed run it also strikes a member that is down. */
+  /** It strikes links or views, so in the swarm model it also strikes a member that is down. */
   readonly whileDown?: true;
   /** Exists on this driver only. */
   readonly only?: 'sim' | 'nats';
@@ -287,7 +287,6 @@ export const KINDS = {
     takes: { restartAfter: '' },
     plan: restartOf,
     ends: 'killed',
-    only: 'sim',
   },
   addReplica: {
     strikes: 'membership',

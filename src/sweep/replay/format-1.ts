@@ -114,6 +114,7 @@ function scenarioOf(plan: FirstPlan, name: string): Scenario {
     expect: { covered: [] },
     sim: {
       healAfter: formatDuration(plan.safetyMs),
+      faultModel: 'swarm',
       ...(!isWhole && { core: plan.core.map((at) => slots[at]!) }),
       ...(sentinelAfterMs > 0 && { restAfter: formatDuration(sentinelAfterMs) }),
       ...statedConditions(conditions),

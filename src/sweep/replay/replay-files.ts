@@ -9,6 +9,7 @@ import type { OutputFolder } from '../../io/output-folder.js';
 import { counted } from '../../base/text.js';
 import { planScenario, type ReadFile } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/schema.js';
+import { faultModelOf } from '../../scenario/sim-block.js';
 import { isHealed } from '../shrink/events.js';
 import { shrinkScenario, type ShrunkScenario } from '../shrink/scenario.js';
 import type { Shrinker } from '../shrink/shrinker.js';
@@ -153,7 +154,9 @@ export function replayText(folder: string, failing: Scenario, failure: SeedFailu
 /** The scenario with the failure that its replay has to show. */
 function withFound(scenario: Scenario, { verdict, property, text }: SeedFailure): Scenario {
   const found = { verdict, property, text: text.replaceAll(/\s+/g, ' ') };
-  return { ...scenario, sim: { ...scenario.sim, found } };
+  const { sim } = scenario;
+  const model = sim?.healAfter !== undefined && { faultModel: faultModelOf(sim) };
+  return { ...scenario, sim: { ...sim, ...model, found } };
 }
 
 /** A scenario names its files relative to its own folder, so it can be played from any folder. */

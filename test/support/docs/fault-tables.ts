@@ -1,15 +1,13 @@
 /** The tables of docs/faults.md: every kind of fault, and which drivers can play it. */
-import { cannotOnServers, PLAYED } from '../../../src/drivers/nats/unsupported.js';
+import { effectOf } from '../../../src/drivers/nats/effects.js';
 import { type KindFacts, FAULT_KINDS, factsOf } from '../../../src/scenario/faults/catalog.js';
 import { MOMENTS } from '../../../src/scenario/faults/failpoints.js';
-import type { FaultAction, FaultKind } from '../../../src/scenario/types.js';
-import { threadsDriver } from '../../../src/drivers/threads/driver.js';
-import { planOf } from '../scenario/plans.js';
+import type { FaultKind } from '../../../src/scenario/types.js';
+import { whyReserved } from '../../../src/run/faults/effect-table.js';
 import type { Table } from './tables.js';
 
 const PAGE = 'docs/faults.md';
-/** What makes no kind impossible by its parameters. */
-const ANY = { to: 5, range: { first: 1, last: 2 }, between: 'peers' };
+const DRIVERS = ['sim', 'threads', 'nats'] as const;
 const TARGETS = { leader: 'leading', member: 'member' } as const;
 
 type Strikes = KindFacts['strikes'];
@@ -18,24 +16,28 @@ export function faultTables(row: (...cells: readonly string[]) => string): reado
   const of = (...strikes: readonly Strikes[]): FaultKind[] =>
     FAULT_KINDS.filter((kind) => strikes.includes(factsOf(kind).strikes));
   const rows = (kinds: readonly FaultKind[]): string[] =>
-    kinds.map((kind) => row(`\`${kind}\``, parametersOf(kind), factsOf(kind).about));
-  const columns = ['kind', 'parameters', 'what it does'];
+    kinds.map((kind) =>
+      row(`\`${kind}\``, parametersOf(kind), factsOf(kind).about, ...support(kind)),
+    );
+  const columns = ['kind', 'parameters', 'what it does', ...DRIVERS];
   return [
     {
       page: PAGE,
       name: 'members',
-      columns: ['kind', 'target', 'parameters', 'what it does', 'threads'],
+      columns: ['kind', 'target', 'parameters', 'what it does', ...DRIVERS],
       rows: of('leader', 'member').map((kind) => {
         const { strikes, about } = factsOf(kind);
         const target = TARGETS[strikes as keyof typeof TARGETS];
-        return row(`\`${kind}\``, target, parametersOf(kind), about, onThreads(kind));
+        return row(`\`${kind}\``, target, parametersOf(kind), about, ...support(kind));
       }),
     },
     {
       page: PAGE,
       name: 'membership',
-      columns: ['kind', 'what it does'],
-      rows: of('membership').map((kind) => row(`\`${kind}\``, factsOf(kind).about)),
+      columns: ['kind', 'what it does', ...DRIVERS],
+      rows: of('membership').map((kind) =>
+        row(`\`${kind}\``, factsOf(kind).about, ...support(kind)),
+      ),
     },
     { page: PAGE, name: 'links', columns, rows: rows(of('links')) },
     { page: PAGE, name: 'origin', columns, rows: rows(of('origin')) },
@@ -45,12 +47,6 @@ export function faultTables(row: (...cells: readonly string[]) => string): reado
       name: 'moments',
       columns: ['moment', 'what the member has just done'],
       rows: Object.entries(MOMENTS).map(([name, about]) => row(`\`${name}\``, about)),
-    },
-    {
-      page: PAGE,
-      name: 'servers',
-      columns: ['kind', 'on nats'],
-      rows: FAULT_KINDS.map((kind) => row(`\`${kind}\``, onServers(kind))),
     },
   ];
 }
@@ -62,16 +58,11 @@ function parametersOf(kind: FaultKind): string {
     .join('; ');
 }
 
-function onThreads(kind: FaultKind): string {
-  const why = (more: object): string | null =>
-    threadsDriver.cannot({ kind, ...more } as FaultAction, planOf({}));
-  const never = why({});
-  if (never !== null) return never;
-  const returns = 'restartAfter' in (factsOf(kind).takes ?? {});
-  return returns && why({ restartMs: 1 }) !== null ? 'yes, to stay down' : 'yes';
-}
-
-function onServers(kind: FaultKind): string {
-  const why = cannotOnServers({ ...ANY, kind } as unknown as FaultAction, planOf({}), 'ours');
-  return why ?? `yes: ${PLAYED[kind]}`;
+function support(kind: FaultKind): string[] {
+  return DRIVERS.map((driver) => {
+    if (whyReserved(kind, driver) !== null) return 'No';
+    if (driver !== 'nats') return 'Yes';
+    const effect = effectOf(kind);
+    return typeof effect === 'string' ? `No: ${effect}.` : `Yes. ${effect.how}`;
+  });
 }

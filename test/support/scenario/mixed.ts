@@ -31,7 +31,9 @@ const LINKS = [
 type Draw = (prng: Prng) => object;
 
 /** Those that more than one driver can play. */
-export const DRAWN_KINDS = FAULT_KINDS.filter((kind) => factsOf(kind).only === undefined);
+export const DRAWN_KINDS = FAULT_KINDS.filter(
+  (kind) => factsOf(kind).only === undefined && factsOf(kind).strikes !== 'all',
+);
 
 /** Of those that take more than a target and a time. */
 const FAULTS: Readonly<Partial<Record<FaultKind, Draw>>> = {

@@ -54,7 +54,7 @@ export const HEALED = {
   ...({ version: 1, name: 'a healed run', seed: 1, replicas: 3, timeScale: 0.05 } as const),
   origin: { synthetic: { messages: 500, size: 32, rate: 500 } },
   expect: { covered: [] },
-  sim: { healAfter: '900ms' },
+  sim: { healAfter: '900ms', faultModel: 'swarm' },
 } satisfies Scenario;
 
 /** @param sim  what the test changes in the `sim` block */

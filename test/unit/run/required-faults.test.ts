@@ -104,7 +104,7 @@ describe('demands: impossible faults are refused', () => {
     [
       { faults: [{ reload: 'leader', at: '1s' }] },
       'sim',
-      'reload cannot happen on sim: only real servers have that; use --on nats',
+      'reload cannot happen on sim: only real servers support it; use --on nats',
     ],
     [
       { faults: [{ flap: 'leader', at: '1s' }] },
@@ -165,7 +165,7 @@ describe('demands: impossible faults are refused', () => {
     ];
     expect(line({ faults, expect: { covered: ['dropConsumer'] } }, 'threads')).toBe(
       'a.yaml: faults[1]: dropConsumer cannot happen on threads: it follows a fault that cannot ' +
-        'happen there: only real servers have that; use --on nats',
+        'happen there: only real servers support it; use --on nats',
     );
   });
 

@@ -1,7 +1,7 @@
 /** docs/scenarios.md names every key of a file, and a fault needs what the manual says. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { cannotOnServers } from '../../../src/drivers/nats/unsupported.js';
+import { cannotOnServers } from '../../../src/drivers/nats/effects.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { scenarioSchema } from '../../../src/scenario/schema.js';
 import { planOf } from '../../support/scenario/plans.js';
@@ -20,8 +20,8 @@ describe('faults on servers', () => {
     [3, null],
   ])('dropConsumer on existing servers, %d replicas', (replicas, why) => {
     const plan = planOf({ replicas, faults: [{ dropConsumer: 'origin', at: '1s' }] });
-    expect(cannotOnServers(plan.faults[0]!.action, plan, 'theirs')).toBe(why);
-    expect(cannotOnServers(plan.faults[0]!.action, plan, 'ours')).toBe(null);
+    expect(cannotOnServers(plan.faults[0]!.action, plan, 'external')).toBe(why);
+    expect(cannotOnServers(plan.faults[0]!.action, plan, 'managed')).toBe(null);
   });
 });
 

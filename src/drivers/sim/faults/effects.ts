@@ -1,16 +1,16 @@
 /**
- * Applies each kind of fault to a simulated world, and undoes it: one function a kind,
- * for scenarios and healed runs alike. A row of scenario/faults/catalog.ts without a function here does
- * not compile. Two faults of a kind on one member add up.
+ * The effect of each kind of fault on a simulated world, and how it is undone. Two faults of a kind
+ * on one replica add up.
  */
-import { invariant } from '../../../base/errors.js';
 import type { Message } from '../../../core/raft/types.js';
 import type { ReplicaEvent } from '../../../core/replica/types.js';
 import { KINDS } from '../../../scenario/faults/catalog.js';
 import type { TouchedLinks } from '../../../scenario/faults/links.js';
+import type { KindOn } from '../../../run/faults/effect-table.js';
 import { flapInputs, transferTarget } from '../../../run/faults/target.js';
 import type {
   ActionOf,
+  FaultAction,
   FaultKind,
   MembershipAction,
   OriginAction,
@@ -20,21 +20,22 @@ import type { DiskFailure } from '../disk.js';
 import type { SimLink } from '../link.js';
 import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
-import type { LinkTroubles } from './link-faults.js';
+import type { LinkFaults } from './link-faults.js';
 
-/** The target of a fault, and the means to strike it. */
-export interface Stage {
+/** The target of a fault, and the means to apply it. */
+export interface EffectContext {
   readonly world: SimWorld;
-  /** The struck member; of a fault that strikes all, the last one. Other faults have none. */
+  /** The target replica. `killAll` crashes this one last, because it may be in its turn. */
   readonly node: SimNode;
   /** Empty unless the fault strikes links. */
   readonly links: TouchedLinks['links'];
-  readonly troubles: LinkTroubles;
+  readonly linkFaults: LinkFaults;
   /** The sum of the doses of this kind so far. Earlier faults use up theirs first. */
   readonly dosed: number;
   readonly give: Give;
-  /** Ends a member and plans its restart. In its own turn this throws, so call it last. */
-  readonly end: (node: SimNode) => void;
+  /** Crashes a replica and plans its restart. In its own turn this throws, so call it last. */
+  readonly crash: (node: SimNode) => void;
+  readonly changeMembers: (kind: MembershipAction['kind']) => void;
   readonly failDisk: (failure: DiskFailure) => void;
   /** Returns a function that undoes it. */
   readonly slowDisk: (byUs: number) => () => void;
@@ -47,12 +48,9 @@ export interface Stage {
 }
 
 /** A fault of the origin returns false if it finds nothing to strike. */
-export type Effect<K extends FaultKind> = (action: ActionOf<K>, stage: Stage) => unknown;
+type Effect<K extends FaultKind> = (action: ActionOf<K>, context: EffectContext) => unknown;
 
-/** Changes of members are the same on every driver: scenario/roster.ts makes them. */
-type OwnKind = Exclude<FaultKind, MembershipAction['kind']>;
-
-export const EFFECTS: { readonly [K in OwnKind]: Effect<K> } = {
+const EFFECTS: { readonly [K in KindOn<'sim'>]: Effect<K> } = {
   stepDown(action, { world, node, give }) {
     give(node, { type: 'stepDown', to: transferTarget(action, (slot) => world.node(slot).member) });
   },
@@ -74,19 +72,19 @@ export const EFFECTS: { readonly [K in OwnKind]: Effect<K> } = {
       if (node.life === life) node.order({ type: 'failByChance', perMillion: -perMillion, code });
     });
   },
-  kill: (_, { node, end }) => end(node),
-  outOfMemory: (_, { node, end }) => end(node),
-  wipe: (_, { node, end }) => end(node),
-  killAll(_, { world, node: last, end }) {
+  kill: (_, { node, crash }) => crash(node),
+  outOfMemory: (_, { node, crash }) => crash(node),
+  wipe: (_, { node, crash }) => crash(node),
+  killAll(_, { world, node: last, crash }) {
     const others = world.nodes.filter((node) => node !== last);
-    for (const node of [...others, last]) if (node.isAlive) end(node);
+    for (const node of [...others, last]) if (node.isAlive) crash(node);
   },
-  failWrites: (_, stage) => fail('write', stage),
-  failWriteOnce: (_, stage) => fail('once', stage),
-  failSync: (_, stage) => fail('sync', stage),
-  tornTail(_, { node, end, counts }) {
+  failWrites: (_, context) => fail('write', context),
+  failWriteOnce: (_, context) => fail('once', context),
+  failSync: (_, context) => fail('sync', context),
+  tornTail(_, { node, crash, counts }) {
     counts(rises(() => node.disk.counts.cutOff));
-    node.disk.tearNext(() => end(node));
+    node.disk.tearNext(() => crash(node));
   },
   freeze: ({ forMs }, { node }) => node.freeze(usOf(forMs)),
   slow({ byMs }, { node, undo }) {
@@ -124,10 +122,13 @@ export const EFFECTS: { readonly [K in OwnKind]: Effect<K> } = {
     const { term, leader } = node.replica!.log;
     give(node, { type: 'campaign', term, deadLeader: leader });
   },
-  partition: (_, { links, troubles, undo }) => undo(troubles.install(links, null)),
-  link({ trouble }, { links, troubles, undo, counts }) {
-    counts(rises(() => troubles.met(links, trouble)));
-    undo(troubles.install(links, trouble));
+  addReplica: changeMembers,
+  removeReplica: changeMembers,
+  replace: changeMembers,
+  partition: (_, { links, linkFaults, undo }) => undo(linkFaults.install(links, null)),
+  link({ trouble }, { links, linkFaults, undo, counts }) {
+    counts(rises(() => linkFaults.met(links, trouble)));
+    undo(linkFaults.install(links, trouble));
   },
   refuseOpening: doseOrigin,
   loseDeliveries: doseOrigin,
@@ -138,44 +139,53 @@ export const EFFECTS: { readonly [K in OwnKind]: Effect<K> } = {
     counts(() => faults.struck.stalls?.[at] === true);
     origin.strike(action);
   },
-  spoilAnswer: strikeFrames,
-  spoilDelivery: strikeFrames,
-  delayAnswer: strikeFrames,
-  dropConsumer: strikeOrigin,
-  originDelete: strikeOrigin,
-  originPurge: strikeOrigin,
-  originExpire: strikeOrigin,
-  originRecreate: strikeOrigin,
-  reload: onlyOnServers,
-  metaStepDown: onlyOnServers,
+  spoilAnswer: applyToFrames,
+  spoilDelivery: applyToFrames,
+  delayAnswer: applyToFrames,
+  dropConsumer: applyToOrigin,
+  originDelete: applyToOrigin,
+  originPurge: applyToOrigin,
+  originExpire: applyToOrigin,
+  originRecreate: applyToOrigin,
 };
+
+/** Kinds of other drivers are skipped before they get here. */
+export function effectOf({ kind }: FaultAction): Effect<FaultKind> {
+  return EFFECTS[kind as KindOn<'sim'>] as Effect<FaultKind>;
+}
 
 export function usOf(ms: number): number {
   return Math.round(ms * 1_000);
 }
 
-function fail(failure: DiskFailure, { node, failDisk, counts }: Stage): void {
+function fail(failure: DiskFailure, { node, failDisk, counts }: EffectContext): void {
   counts(rises(() => node.disk.counts.failed));
   failDisk(failure);
 }
 
-function strikeOrigin(action: OriginAction, { world }: Stage): boolean {
+function applyToOrigin(action: OriginAction, { world }: EffectContext): boolean {
   return world.origin.strike(action);
 }
 
-function doseOrigin(action: Extract<OriginAction, { dose: unknown }>, stage: Stage): void {
-  const { origin } = stage.world;
-  stage.counts(() => origin.service.faults.struck[KINDS[action.kind].countedBy] > stage.dosed);
+function doseOrigin(
+  action: Extract<OriginAction, { dose: unknown }>,
+  context: EffectContext,
+): void {
+  const { origin } = context.world;
+  context.counts(() => origin.service.faults.struck[KINDS[action.kind].countedBy] > context.dosed);
   origin.strike(action);
 }
 
-function strikeFrames(action: SimOriginAction, { world: { origin }, counts }: Stage): void {
+function applyToFrames(
+  action: SimOriginAction,
+  { world: { origin }, counts }: EffectContext,
+): void {
   counts(rises(() => origin.frames.struck[KINDS[action.kind].countedBy]));
   origin.frames.strike(action);
 }
 
-function onlyOnServers(): void {
-  invariant(false, 'a fault of real servers is never injected into a simulation');
+function changeMembers({ kind }: MembershipAction, context: EffectContext): void {
+  context.changeMembers(kind);
 }
 
 function rises(count: () => number): () => boolean {

@@ -1,225 +1,223 @@
 /**
- * Carries out the faults of a simulated world: applies their effects, undoes them in time, ends and
- * restarts members, and knows which faults struck something. When and whom a fault strikes is
- * decided by injector.ts for a scenario, and by healed/faults.ts for a healed run.
+ * Injects faults into a simulated world, and crashes and restarts its replicas. When a fault is due
+ * is decided by injector.ts, or by healed/faults.ts in a run with a safety phase.
  */
+import { positionOf, type Slot } from '../../../base/member.js';
 import { createPrng, type Prng } from '../../../base/prng.js';
 import type { ReplicaEvent } from '../../../core/replica/types.js';
-import type { ClusterEvent, FaultMore, FaultState } from '../../../run/driver.js';
-import {
-  durationMs,
-  factsOf,
-  isMemberAction,
-  isMembershipAction,
-  restartMsOf,
-} from '../../../scenario/faults/catalog.js';
-import { touchedLinks, type TouchedLinks } from '../../../scenario/faults/links.js';
+import type { ClusterEvent } from '../../../run/driver.js';
+import { FaultBudget, OVER_BUDGET } from '../../../run/faults/budget.js';
+import { FaultLifecycle, type Injection } from '../../../run/faults/lifecycle.js';
 import type { Roster } from '../../../run/faults/roster.js';
-import type { LivingMembers } from '../../../run/faults/target.js';
-import { Touches } from '../../../run/faults/touches.js';
-import type { FaultKind, FaultPlan, LinkAction, Target } from '../../../scenario/types.js';
+import { replicaTarget, type ClusterView } from '../../../run/faults/target.js';
+import { factsOf, restartMsOf } from '../../../scenario/faults/catalog.js';
+import type { FaultKind, FaultPlan, Plan } from '../../../scenario/types.js';
 import type { DiskFailure } from '../disk.js';
 import type { Give, SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
-import { EFFECTS, usOf, type Effect, type Stage } from './effects.js';
-import { SimMemberHost, type SeatingRules } from './membership.js';
-import { LinkTroubles } from './link-faults.js';
+import { effectOf, usOf, type EffectContext } from './effects.js';
+import { FAULT_MODELS, type FaultModel } from './fault-models.js';
+import { SimMemberHost } from './membership.js';
+import { LinkFaults } from './link-faults.js';
 
-/** A fault and what it strikes. */
-export interface Strike {
-  readonly fault: FaultPlan;
-  readonly node: SimNode | null;
-  readonly touched?: TouchedLinks | null;
+export interface ExecutorOptions {
+  readonly world: SimWorld;
+  readonly plan: Plan;
+  /** All replicas come back at the end of such a phase, so the budget counts only lost disks. */
+  readonly hasSafetyPhase: boolean;
+  readonly onEvent: (event: ClusterEvent) => void;
+  /** Called once a fault is sure to be injected, before it changes its replica, if it has one. */
+  readonly onInject: (fault: FaultPlan, victim: SimNode | null) => void;
 }
 
-export interface MemberStrike extends Strike {
-  readonly node: SimNode;
-}
-
-/** Everything in which scenarios and healed runs differ. Stored replays depend on both ways. */
-export interface Rules extends SeatingRules {
-  /** A fault is about to end this member. False: it is left alone. */
-  mayEnd(strike: MemberStrike): boolean;
-  /** Makes the disk fail, and ends its member at some later time. */
-  failDisk(strike: MemberStrike, failure: DiskFailure): void;
-  /** Returns a function that undoes it. */
-  slowDisk(node: SimNode, byUs: number): () => void;
-  /** The fault is about to be undone. Returns what to add to the event that says so. */
-  heals?(strike: Strike): FaultMore;
-}
-
-/** Gives a member its input at its next turn. */
-export const AT_NEXT_TURN: Give = (node, input) => node.order(input);
+/** Gives a replica its input at its next turn. */
+const AT_NEXT_TURN: Give = (node, input) => node.order(input);
 
 export class FaultExecutor {
-  readonly touches = new Touches();
+  readonly lifecycle: FaultLifecycle;
+  readonly budget: FaultBudget;
+  readonly model: FaultModel;
+  /** Replicas that a fault crashed and that are not back yet. */
+  readonly crashed = new Set<Slot>();
+  /** Replicas that lost their disk in a safety phase. They forgot their vote and stay down. */
+  readonly wiped = new Set<SimNode>();
+  readonly #options: ExecutorOptions;
   readonly #world: SimWorld;
-  readonly #onEvent: (event: ClusterEvent) => void;
-  readonly #rules: Rules;
   readonly #draws: Prng;
-  readonly #troubles: LinkTroubles;
-  readonly #seating: SimMemberHost;
+  readonly #linkFaults: LinkFaults;
+  readonly #memberHost: SimMemberHost;
   readonly #dosed = new Map<FaultKind, number>();
   /** Events that faults wait for in order to count. */
   readonly #expected = new Set<(node: SimNode, event: ReplicaEvent) => boolean>();
-  /** Faults that have struck and are not over. */
-  readonly #lasting = new Set<Strike>();
-  #stopped = false;
+  /** The fault that crashes a replica at its first failed write. */
+  readonly #failing = new Map<SimNode, FaultPlan>();
 
-  constructor(world: SimWorld, seed: number, onEvent: (event: ClusterEvent) => void, rules: Rules) {
+  constructor(options: ExecutorOptions) {
+    const { world, plan, hasSafetyPhase, onEvent } = options;
+    this.#options = options;
     this.#world = world;
-    this.#onEvent = onEvent;
-    this.#rules = rules;
-    this.#draws = createPrng(seed).fork('targets');
-    this.#troubles = new LinkTroubles(world);
-    this.#seating = new SimMemberHost(world, onEvent, rules);
+    this.#draws = createPrng(plan.seed).fork('targets');
+    this.#linkFaults = new LinkFaults(world);
+    this.model = FAULT_MODELS[hasSafetyPhase ? plan.heal!.faultModel : 'standard'];
+    this.budget = FaultBudget.ofPlan(plan);
+    this.lifecycle = new FaultLifecycle({
+      clock: {
+        now: () => world.nowMs,
+        later: (afterMs, happen) => world.agenda.after(usOf(afterMs), happen),
+      },
+      budget: hasSafetyPhase ? null : this.budget,
+      onEvent,
+    });
+    this.#memberHost = new SimMemberHost(world, onEvent, {
+      budget: this.budget,
+      sparesRemoved: this.model.sparesRemoved,
+      retired: (node) => this.#retired(node),
+    });
   }
 
   get roster(): Roster {
-    return this.#seating.roster;
+    return this.#memberHost.roster;
   }
 
-  /** The members among which the target of this fault is found. */
-  members({ id }: FaultPlan, leader = this.#world.leader()): LivingMembers<SimNode> {
+  /**
+   * Returns false if the fault has nothing to act on at this moment.
+   *
+   * @param self  the replica that has just reached the fault's state, in the middle of its turn
+   */
+  inject(fault: FaultPlan, self: SimNode | null = null, give = AT_NEXT_TURN): boolean {
+    const { action } = fault;
+    const resolved = this.model.resolve(fault, self, this.#view(fault), this.#world);
+    if (resolved === null) return false;
+    const { target, node, victim } = resolved;
+    const refusal = this.#losesTooManyDisks(action.kind) ? OVER_BUDGET : target.refusal;
+    return this.lifecycle.inject(fault, { ...target, refusal }, (injection) => {
+      const context = this.#context(injection, node!, give);
+      const effect = effectOf(action);
+      // Only the origin knows whether it has anything to act on. Any other effect may not return.
+      const isOfOrigin = factsOf(action.kind).strikes === 'origin';
+      if (isOfOrigin && effect(action, context) === false) return false;
+      if (isOfOrigin && this.model.wakesOrigin) this.#world.origin.wake();
+      if ('dose' in action && 'times' in action.dose) {
+        this.#dosed.set(action.kind, context.dosed + action.dose.times);
+      }
+      this.#options.onInject(fault, victim);
+      injection.confirm();
+      if (!isOfOrigin) effect(action, context);
+      return true;
+    });
+  }
+
+  reported(node: SimNode, event: ReplicaEvent): void {
+    this.#memberHost.reported(event);
+    for (const isMeant of this.#expected) if (isMeant(node, event)) this.#expected.delete(isMeant);
+    if (event.kind !== 'role' || event.cause !== 'writeFailed') return;
+    const fault = this.#failing.get(node);
+    if (fault !== undefined) this.lifecycle.later(0, () => this.#crash(fault, node));
+  }
+
+  #view({ id }: FaultPlan): ClusterView<SimNode> {
+    const { nodes } = this.#world;
+    const seated = nodes.filter(({ isSeated }) => isSeated);
     return {
-      living: this.#world.nodes.filter(({ isAlive, isSeated }) => isAlive && isSeated),
-      leader,
+      slots: nodes.map(({ slot }) => slot),
+      seated: seated.map(({ slot }) => slot),
+      roster: this.roster,
+      living: seated.filter(({ isAlive }) => isAlive),
+      leader: this.#world.leader(),
       isFrozen: (node) => node.isFrozen,
       lastOf: (node) => node.replica!.store.lastSeq,
       draw: (bound) => this.#draws.below(id, bound),
     };
   }
 
-  links(action: LinkAction, resolve: (target: Target) => SimNode | null): TouchedLinks | null {
-    const { nodes } = this.#world;
-    const positionOf = (target: Target): number | null => {
-      const node = resolve(target);
-      return node?.isSeated === true ? nodes.indexOf(node) : null;
-    };
-    const leader = positionOf({ kind: 'leader' });
-    const seated = nodes.filter(({ isSeated }) => isSeated).map(({ slot }) => slot);
-    return touchedLinks(action, {
-      seated,
-      slots: nodes.map(({ slot }) => slot),
-      leader,
-      positionOf,
+  #losesTooManyDisks(kind: FaultKind): boolean {
+    if (!this.#options.hasSafetyPhase || factsOf(kind).losesDisk !== true) return false;
+    return Math.max(this.wiped.size, this.budget.broken) >= this.budget.tolerated;
+  }
+
+  /** Crashes a replica and schedules its restart. In the replica's own turn this throws. */
+  #crash(fault: FaultPlan, node: SimNode): void {
+    const { slot } = node;
+    const { losesDisk = false } = factsOf(fault.action.kind);
+    if (!node.isSeated || this.crashed.has(slot)) return;
+    this.crashed.add(slot);
+    this.#failing.delete(node);
+    if (losesDisk || this.model.announcesCrashes) this.#world.ended(node);
+    if (losesDisk) this.#wipe(fault, node);
+    else {
+      this.lifecycle.restartLater(fault, slot, (done) => {
+        // A replica that was removed in the meantime does not come back.
+        if (!node.isSeated) return;
+        this.crashed.delete(slot);
+        this.#world.restart(node);
+        done();
+      });
+    }
+    this.#exit(fault, node);
+  }
+
+  /** The end of a safety phase does not cancel the replacement of a wiped replica. */
+  #wipe(fault: FaultPlan, node: SimNode): void {
+    if (this.#options.hasSafetyPhase) {
+      this.wiped.add(node);
+      this.budget.hold(positionOf(node.slot));
+    }
+    const restartMs = restartMsOf(fault.action);
+    if (restartMs === null) return;
+    const done = (): void => this.lifecycle.report(fault, replicaTarget(node.slot), 'healed');
+    this.#world.agenda.after(usOf(restartMs), () => {
+      if (node.isSeated) this.roster.rejoin(node.slot, { by: fault.id, done });
     });
   }
 
-  /**
-   * Returns false if the origin has nothing to strike at this moment.
-   *
-   * @param onStrike  called once the fault is sure to strike, before it changes any member
-   */
-  strike(strike: Strike, give: Give, onStrike: () => void): boolean {
-    const { fault, node, touched } = strike;
-    const { action } = fault;
-    if (isMembershipAction(action)) {
-      onStrike();
-      this.tell(strike, 'installed');
-      this.roster.begin(action.kind, node!.slot, {
-        by: fault.id,
-        done: () => this.tell(strike, 'healed'),
-      });
-      return true;
-    }
-    let takeBack: (() => void) | undefined;
-    const stage = this.#stage(strike as MemberStrike, give, (undo) => (takeBack = undo));
-    const effect = EFFECTS[action.kind] as Effect<FaultKind>;
-    // Only the origin knows whether it has anything to strike. Any other effect may not return.
-    const isOfOrigin = factsOf(action.kind).strikes === 'origin';
-    if (isOfOrigin && effect(action, stage) === false) return false;
-    if ('dose' in action && 'times' in action.dose) {
-      this.#dosed.set(action.kind, stage.dosed + action.dose.times);
-    }
-    onStrike();
-    const told = { ...strike, node: isMemberAction(action) ? node : null };
-    this.tell(told, 'installed', touched ? { links: touched.parted } : {});
-    if (!isOfOrigin) effect(action, stage);
-    if (durationMs(action) > 0) this.#lasts(told, durationMs(action), takeBack);
-    return true;
-  }
-
-  reported(node: SimNode, event: ReplicaEvent): void {
-    this.#seating.reported(event);
-    for (const isMeant of this.#expected) if (isMeant(node, event)) this.#expected.delete(isMeant);
-  }
-
-  /** Ends a member, and plans its restart if the fault has one. */
-  end(strike: MemberStrike): void {
-    if (!strike.node.isSeated || !this.#rules.mayEnd(strike)) return;
-    const restartMs = restartMsOf(strike.fault.action);
-    if (restartMs !== null && factsOf(strike.fault.action.kind).losesDisk)
-      this.#rejoin(strike, restartMs);
-    else if (restartMs !== null)
-      this.#lasts(strike, restartMs, () => this.#world.restart(strike.node));
-    this.crash(strike);
-  }
-
-  /** The member loses everything that is not on its disk. In its own turn this throws. */
-  crash({ fault: { id: by, action }, node }: MemberStrike): void {
+  #exit({ id: by, action }: FaultPlan, node: SimNode): void {
     const [reason, atMs] = [factsOf(action.kind).ends!, this.#world.nowMs];
-    this.#onEvent({ kind: 'exit', slot: node.slot, atMs, fault: true, by, reason });
+    this.#options.onEvent({ kind: 'exit', slot: node.slot, atMs, fault: true, by, reason });
     node.crash();
   }
 
-  later(afterMs: number, happen: () => void): void {
-    this.#world.agenda.after(usOf(afterMs), () => {
-      if (!this.#stopped) happen();
-    });
+  #retired(node: SimNode): void {
+    this.lifecycle.takeCrashes(node.slot)();
+    this.crashed.delete(node.slot);
+    if (this.wiped.delete(node)) this.budget.mend([positionOf(node.slot)]);
   }
 
-  /** Cancels everything planned with `later`. Returns the faults that are not over. */
-  stop(): ReadonlySet<Strike> {
-    this.#stopped = true;
-    return this.#lasting;
+  /** If several faults fail one disk, the first one crashes its replica. */
+  #failDisk({ fault, heal }: Injection, node: SimNode, failure: DiskFailure): void {
+    if (this.#failing.has(node)) return;
+    node.disk.failure = failure;
+    const [restartMs, life] = [restartMsOf(fault.action), node.life];
+    if (this.model.crashesAtFailedWrite) this.#failing.set(node, fault);
+    else if (restartMs !== null) {
+      this.lifecycle.later(restartMs, () => {
+        if (node.life !== life || !node.isAlive || !node.isSeated) return;
+        this.#exit(fault, node);
+        this.#world.restart(node);
+        heal();
+      });
+    }
   }
 
-  tell({ fault: { id }, node }: Strike, state: FaultState, more?: FaultMore): void {
-    if (state === 'healed') this.touches.over(id);
-    const atMs = this.#world.nowMs;
-    this.#onEvent({ kind: 'fault', id, slot: node?.slot ?? null, state, atMs, ...more });
-  }
-
-  /** Healing a run does not cancel it: only a new member makes up for a wiped one. */
-  #rejoin(strike: MemberStrike, afterMs: number): void {
-    const { fault, node } = strike;
-    this.#world.agenda.after(usOf(afterMs), () => {
-      if (node.isSeated)
-        this.roster.rejoin(node.slot, { by: fault.id, done: () => this.tell(strike, 'healed') });
-    });
-  }
-
-  #lasts(strike: Strike, forMs: number, takeBack?: () => void): void {
-    this.#lasting.add(strike);
-    this.later(forMs, () => {
-      this.#lasting.delete(strike);
-      // A member that lost its slot does not come back.
-      if (strike.node?.isSeated === false && restartMsOf(strike.fault.action) !== null) return;
-      const more = this.#rules.heals?.(strike);
-      takeBack?.();
-      this.tell(strike, 'healed', more);
-    });
-  }
-
-  #stage({ fault, node, touched }: MemberStrike, give: Give, undo: Stage['undo']): Stage {
+  #context(injection: Injection, node: SimNode, give: Give): EffectContext {
+    const { fault, target, onUndo, countsIf, heal } = injection;
     return {
       world: this.#world,
       node,
-      links: touched?.links ?? [],
-      troubles: this.#troubles,
+      links: target.links?.links ?? [],
+      linkFaults: this.#linkFaults,
       dosed: this.#dosed.get(fault.action.kind) ?? 0,
       give,
-      undo,
-      end: (ended) => this.end({ fault, node: ended }),
-      failDisk: (failure) => this.#rules.failDisk({ fault, node }, failure),
-      slowDisk: (byUs) => this.#rules.slowDisk(node, byUs),
-      counts: (hasStruck) => this.touches.begin(fault.id, hasStruck),
+      undo: onUndo,
+      crash: (victim) => this.#crash(fault, victim),
+      changeMembers: (kind) => this.roster.begin(kind, node.slot, { by: fault.id, done: heal }),
+      failDisk: (failure) => this.#failDisk(injection, node, failure),
+      slowDisk: (byUs) => this.model.slowDisk(node, byUs),
+      counts: countsIf,
       countsAt: (isMeant) => {
         const expected = (by: SimNode, event: ReplicaEvent): boolean =>
           by === node && isMeant(event);
         this.#expected.add(expected);
-        this.touches.begin(fault.id, () => !this.#expected.has(expected));
+        countsIf(() => !this.#expected.has(expected));
       },
     };
   }

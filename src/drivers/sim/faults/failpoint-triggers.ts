@@ -1,6 +1,6 @@
 /**
  * Faults that wait for a moment of a run. When a member reaches a moment, the first fault that fits
- * strikes right there, in the middle of that member's turn.
+ * fires right there, in the middle of that member's turn.
  */
 import type { Moment } from '../../../scenario/faults/failpoints.js';
 import type { Reached } from '../failpoints.js';
@@ -13,14 +13,14 @@ export interface Waiting<T> {
   readonly fits: (node: SimNode) => boolean;
 }
 
-export class Awaited<T> {
-  readonly #strike: (what: T, node: SimNode, give: Give) => void;
+export class FailpointTriggers<T> {
+  readonly #fire: (what: T, node: SimNode, give: Give) => void;
   #waiting: Waiting<T>[] = [];
-  /** A fault is striking now. Moments that it causes trigger no further faults. */
-  #striking = false;
+  /** A fault is firing now. Moments that it causes trigger no further faults. */
+  #firing = false;
 
-  constructor(strike: (what: T, node: SimNode, give: Give) => void) {
-    this.#strike = strike;
+  constructor(fire: (what: T, node: SimNode, give: Give) => void) {
+    this.#fire = fire;
   }
 
   add(waiting: Waiting<T>): void {
@@ -35,19 +35,19 @@ export class Awaited<T> {
   }
 
   readonly reached: Reached = (moment, node, between) => {
-    if (this.#striking) return;
+    if (this.#firing) return;
     const at = this.#waiting.findIndex((each) => each.moment === moment && each.fits(node));
     if (at < 0) return;
     const [{ what }] = this.#waiting.splice(at, 1) as [Waiting<T>];
-    this.#striking = true;
+    this.#firing = true;
     try {
       if (between) node.settle();
-      this.#strike(what, node, (struck, input) => {
+      this.#fire(what, node, (struck, input) => {
         if (between) struck.input(input);
         else struck.order(input);
       });
     } finally {
-      this.#striking = false;
+      this.#firing = false;
     }
   };
 }

@@ -19,7 +19,7 @@ interface Troubled {
 /** An overtaken message comes later than its normal delay can explain. */
 const OVERTAKEN_LEAST_US = 2_000;
 
-export class LinkTroubles {
+export class LinkFaults {
   readonly #world: SimWorld;
   readonly #troubled = new Map<Touched, Troubled>();
 

@@ -13,7 +13,7 @@ import {
 import type { SimNode } from '../node.js';
 import type { SimWorld } from '../world.js';
 
-export interface SeatingRules {
+export interface MembershipRules {
   readonly budget: FaultBudget;
   /** A removed member keeps running, so that it can try to disrupt the others. */
   readonly sparesRemoved: boolean;
@@ -25,10 +25,10 @@ export class SimMemberHost implements MemberHost {
   readonly roster: Roster;
   readonly onEvent: (event: ClusterEvent) => void;
   readonly #world: SimWorld;
-  readonly #rules: SeatingRules;
+  readonly #rules: MembershipRules;
   #isOrdering = false;
 
-  constructor(world: SimWorld, onEvent: (event: ClusterEvent) => void, rules: SeatingRules) {
+  constructor(world: SimWorld, onEvent: (event: ClusterEvent) => void, rules: MembershipRules) {
     this.#world = world;
     this.#rules = rules;
     this.onEvent = (event) => {

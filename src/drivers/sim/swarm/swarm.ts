@@ -122,6 +122,7 @@ export function drawSwarm(seed: number, options: DrawOptions = {}): Scenario {
     expect: { covered: [] },
     sim: {
       healAfter: `${safetyMs}ms`,
+      faultModel: 'swarm',
       ...(core.length < slots && !slow && { core }),
       restAfter: `${prng.between('sentinel', 0, 300)}ms`,
       ...statedConditions({ ...conditions, ...slow }),

@@ -65,7 +65,7 @@ it('driven origin: if recreating fails, publishing continues at the current sequ
   driven.serve();
   await expect.poll(() => server.published.length).toBeGreaterThanOrEqual(20);
   server.refuses = true;
-  await expect(driven.strike({ kind: 'originRecreate', messages: 3 })).rejects.toMatchObject({
+  await expect(driven.change({ kind: 'originRecreate', messages: 3 })).rejects.toMatchObject({
     code: 'originRefused',
   });
   const before = server.published.length;

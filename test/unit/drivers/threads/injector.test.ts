@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { FaultBudget } from '../../../../src/run/faults/budget.js';
 import type { ClusterEvent } from '../../../../src/run/driver.js';
+import { monotonicMs } from '../../../../src/drivers/threads/clock.js';
 import { SharedConditions } from '../../../../src/drivers/threads/conditions.js';
 import { Injector, type InjectorOptions } from '../../../../src/drivers/threads/injector.js';
 import type { ReplicaHandle } from '../../../../src/drivers/threads/replica-handle.js';
@@ -13,7 +14,7 @@ interface Stage {
   readonly events: readonly ClusterEvent[];
 }
 
-/** Threads that do what they are asked at once. */
+/** Threads that report only what a test reports for them. */
 function stage(...faults: readonly object[]): Stage {
   const plan = planOf({ origin: { synthetic: { messages: 10 } }, faults });
   const events: ClusterEvent[] = [];
@@ -26,7 +27,6 @@ function stage(...faults: readonly object[]): Stage {
       ending: null,
       frozen: 0,
       thawedMs: 0,
-      healings: new Set(),
     };
     return handle as unknown as ReplicaHandle;
   });
@@ -45,14 +45,34 @@ function stage(...faults: readonly object[]): Stage {
   return { injector, replicas, conditions, events };
 }
 
-it('a freeze that is over excuses its member no longer', async () => {
+it('a freeze is reported with the times of its thread, not when it is ordered', async () => {
   const { injector, replicas, events } = stage({ freeze: 'r2', at: '0ms', for: '1ms' });
-  expect(await injector.inject(0)).toBe(true);
-  await expect
-    .poll(() => events)
-    .toMatchObject([{ state: 'installed' }, { state: 'healed', slot: 'r2' }]);
+  const injected = injector.inject(0);
+  await new Promise(setImmediate);
+  expect(events).toEqual([]);
+  injector.replicaReported({ kind: 'fault', at: 0, state: 'confirmed', atMs: 640 });
+  expect(await injected).toBe(true);
+  expect(replicas.map(({ frozen }) => frozen)).toEqual([0, 1, 0]);
+  injector.replicaReported({ kind: 'fault', at: 0, state: 'healed', atMs: 641 });
+  expect(events).toMatchObject([
+    { state: 'installed', atMs: 640 },
+    { state: 'healed', slot: 'r2', atMs: 641 },
+  ]);
   expect(replicas.map(({ frozen }) => frozen)).toEqual([0, 0, 0]);
   expect(replicas[1]!.thawedMs).toBeGreaterThan(0);
+});
+
+it('an order whose thread exits first is not reported, and releases its budget', async () => {
+  const { injector, events } = stage(
+    { freeze: 'r2', at: '0ms' },
+    { partition: 'isolate:r3', at: '0ms' },
+  );
+  const injected = injector.inject(0);
+  injector.exited('r2');
+  expect(await injected).toBe(false);
+  await injector.inject(1);
+  expect(events).toMatchObject([{ id: 'faults[1]', state: 'installed' }]);
+  injector.close();
 });
 
 it.each([
@@ -64,9 +84,14 @@ it.each([
     { ...fault, id: 'idle', at: '0ms', for: '1ms' },
     { ...fault, id: 'busy', at: '0ms', for: '1h' },
   );
-  await injector.inject(0);
+  const inject = (at: number): Promise<boolean> => {
+    const injected = injector.inject(at);
+    injector.replicaReported({ kind: 'fault', at, state: 'confirmed', atMs: monotonicMs() });
+    return injected;
+  };
+  await inject(0);
   await expect.poll(() => events).toMatchObject([{ state: 'installed' }, { state: 'healed' }]);
-  await injector.inject(1);
+  await inject(1);
   const touched = (): unknown => ['idle', 'busy'].map((id) => injector.touched(id));
   expect(touched()).toEqual([false, false]);
   conditions.diskStruck(1);

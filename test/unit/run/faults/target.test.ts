@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { resolveStruck, resolveTarget, transferTarget } from '../../../../src/run/faults/target.js';
+import { resolveFault, resolveTarget, transferTarget } from '../../../../src/run/faults/target.js';
 import type { FaultAction, MemberAction, Target } from '../../../../src/scenario/types.js';
 import { breaksMember } from '../../../../src/scenario/faults/catalog.js';
 
@@ -27,7 +27,9 @@ describe('target: the member that a fault strikes', () => {
       const action: MemberAction = kind === 'stepDown' ? { kind, to: 'best' } : { kind };
       const isFrozen = (member: { slot: string }): boolean => member.slot === frozen;
       const members = { living: LIVING, leader: r1!, isFrozen, lastOf: () => 0, draw: () => 0 };
-      return resolveStruck(action, { kind: 'slot', slot }, members)?.slot ?? null;
+      const trigger = { kind: 'time', atMs: 0 } as const;
+      const fault = { id: 'f', action, target: { kind: 'slot', slot }, trigger, on: null } as const;
+      return resolveFault(fault, { ...members, slots: [], seated: [] })?.slot ?? null;
     };
     expect([struck('stepDown', 'r1'), struck('flap', 'r1')]).toEqual(['r1', 'r1']);
     expect([struck('stepDown', 'r2'), struck('flap', 'r2')]).toEqual([null, null]);
