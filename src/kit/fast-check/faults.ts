@@ -4,8 +4,10 @@
  * come first.
  */
 import * as fc from 'fast-check';
+import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
+import { ANSWER_FAULTS, DELIVERY_FAULTS, FALSEHOODS } from '../../scenario/faults/corruptions.js';
 import type { FaultText } from '../../scenario/schema.js';
-import type { FaultKind } from '../../scenario/types.js';
+import type { DriverName, FaultKind } from '../../scenario/types.js';
 import { inOrder } from './in-order.js';
 
 const parts = fc.record({
@@ -20,6 +22,12 @@ const parts = fc.record({
   latency: inOrder('1ms', '1ms..5ms'),
   loss: inOrder(0, 0.02, 0.1),
   forMs: fc.integer({ min: 1, max: 200 }),
+  restarts: inOrder(false, true),
+  factor: inOrder(2, 0.5, 10, 0.1),
+  way: inOrder('both', 'in', 'out'),
+  says: inOrder(...FALSEHOODS),
+  answerFault: inOrder(...ANSWER_FAULTS),
+  deliveryFault: inOrder(...DELIVERY_FAULTS),
   refusals: fc.integer({ min: 1, max: 2 }),
   deliveries: fc.integer({ min: 1, max: 20 }),
   messages: fc.integer({ min: 1, max: 50 }),
@@ -27,15 +35,19 @@ const parts = fc.record({
 
 type Parts = typeof parts extends fc.Arbitrary<infer Drawn> ? Drawn : never;
 
-/**
- * Two sorts of faults are missing: those that end the mirror permanently, and those that must be
- * known from the start.
- */
+function crash(kind: FaultKind): (parts: Parts) => FaultText {
+  return ({ member, restarts, forMs }) => ({
+    [kind]: member,
+    ...(restarts && { restartAfter: `${forMs}ms` }),
+  });
+}
+
+/** For every kind, how it is generated, or why it is not. */
 const FAULTS = {
   stepDown: ({ to }) => ({ stepDown: 'leader', to }),
   flap: () => ({ flap: 'leader' }),
-  kill: ({ member }) => ({ kill: member }),
-  failWrites: ({ member }) => ({ failWrites: member }),
+  kill: crash('kill'),
+  failWrites: crash('failWrites'),
   freeze: ({ member, forMs }) => ({ freeze: member, for: `${forMs}ms` }),
   slow: ({ member, forMs }) => ({ slow: member, by: '2ms', for: `${forMs}ms` }),
   failPropose: ({ refusals, code }) => ({ failPropose: 'leader', times: refusals, code }),
@@ -51,12 +63,59 @@ const FAULTS = {
   originDelete: ({ messages }) => ({ originDelete: `next:${messages}` }),
   originPurge: ({ messages }) => ({ originPurge: `next:${messages}` }),
   originExpire: ({ deliveries }) => ({ originExpire: deliveries }),
-} as const satisfies Readonly<Partial<Record<FaultKind, (parts: Parts) => FaultText>>>;
+  overrun: () => ({ overrun: 'leader' }),
+  outOfMemory: crash('outOfMemory'),
+  failWriteOnce: crash('failWriteOnce'),
+  failSync: crash('failSync'),
+  tornTail: crash('tornTail'),
+  wipe: crash('wipe'),
+  slowDisk: ({ member, forMs }) => ({ slowDisk: member, by: '10ms', for: `${forMs}ms` }),
+  diskFull: ({ member, forMs }) => ({ diskFull: member, for: `${forMs}ms` }),
+  clockRate: ({ member, factor, forMs }) => ({ clockRate: member, factor, for: `${forMs}ms` }),
+  addReplica: () => ({ addReplica: 'next' }),
+  removeReplica: ({ member }) => ({ removeReplica: member }),
+  replace: ({ member }) => ({ replace: member }),
+  killAll: ({ forMs }) => ({ killAll: 'all', restartAfter: `${forMs}ms` }),
+  clog: ({ member, way, forMs }) => ({ clog: member, way, for: `${forMs}ms` }),
+  clogOrigin: ({ member, forMs }) => ({ clogOrigin: member, for: `${forMs}ms` }),
+  echo: ({ member, deliveries, forMs }) => ({ echo: member, times: deliveries, by: `${forMs}ms` }),
+  falsify: ({ member, says, forMs }) => ({ falsify: member, says, for: `${forMs}ms` }),
+  misorder: ({ member }) => ({ misorder: member }),
+  spoilAnswer: ({ answerFault }) => ({ spoilAnswer: answerFault }),
+  spoilDelivery: ({ deliveryFault }) => ({ spoilDelivery: deliveryFault }),
+  delayAnswer: ({ forMs }) => ({ delayAnswer: 'origin', by: `${forMs}ms` }),
+  reload: ({ member }) => ({ reload: member }),
+  metaStepDown: () => ({ metaStepDown: 'meta' }),
+  originRecreate: 'it stops the mirror permanently',
+} as const satisfies Readonly<Record<FaultKind, ((parts: Parts) => FaultText) | string>>;
 
-/** The kinds of faults that are drawn. */
-export type DrawnKind = keyof typeof FAULTS;
+/** The kinds of faults that can be generated. */
+export type DrawnKind = {
+  [K in FaultKind]: (typeof FAULTS)[K] extends string ? never : K;
+}[FaultKind];
 
-export const DRAWN_KINDS = Object.keys(FAULTS) as readonly DrawnKind[];
+/** In the order in which they shrink. */
+export const DRAWN_KINDS = Object.keys(FAULTS).filter(
+  (kind) => whyNotDrawn(kind) === null,
+) as readonly DrawnKind[];
+
+/** Why a known kind is never generated; null: it is, or it is unknown. */
+export function whyNotDrawn(kind: string): string | null {
+  const known = FAULT_KINDS.find((each) => each === kind);
+  const entry = known && FAULTS[known];
+  return typeof entry === 'string' ? entry : null;
+}
+
+/** An election of real servers takes up to 9 s, so their faults last up to 12 s. */
+const SERVER_TIME_FACTOR = 60;
+
+/** Servers always choose a successor, and remove messages only by their sequences. */
+function onServers(kind: DrawnKind, parts: Parts): FaultText {
+  if (kind === 'originDelete')
+    return { originDelete: `${parts.deliveries}..${parts.deliveries + parts.messages}` };
+  if (kind === 'originPurge') return { originPurge: parts.messages + 1 };
+  return FAULTS[kind]({ ...parts, to: 'best', forMs: parts.forMs * SERVER_TIME_FACTOR });
+}
 
 /** A fault without its trigger, and the data for its trigger. */
 export interface FaultDraw {
@@ -66,7 +125,10 @@ export interface FaultDraw {
   readonly applied: number | null;
 }
 
-export function faultOf(kinds: readonly [DrawnKind, ...DrawnKind[]]): fc.Arbitrary<FaultDraw> {
+export function faultOf(
+  kinds: readonly [DrawnKind, ...DrawnKind[]],
+  on: DriverName | undefined,
+): fc.Arbitrary<FaultDraw> {
   return fc
     .record({
       kind: inOrder(...kinds),
@@ -76,6 +138,7 @@ export function faultOf(kinds: readonly [DrawnKind, ...DrawnKind[]]): fc.Arbitra
       applied: fc.integer({ min: 1, max: 200 }),
     })
     .map(({ kind, parts, waits, atMs, applied }) => {
-      return { text: FAULTS[kind](parts), atMs, applied: waits ? applied : null };
+      const text = on === 'nats' ? onServers(kind, parts) : FAULTS[kind](parts);
+      return { text, atMs, applied: waits ? applied : null };
     });
 }

@@ -11,18 +11,23 @@ import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import { parseCount } from '../../base/units.js';
 import { readInput } from '../../io/input-file.js';
 import { planScenario, scenarioSource } from '../../scenario/parse.js';
-import { type FaultText, type Scenario } from '../../scenario/schema.js';
+import { DRIVERS, type FaultText, type Scenario } from '../../scenario/schema.js';
 import { checkKeys, nearest, refusal } from '../../io/usage-errors.js';
-import { DRAWN_KINDS, faultOf, type DrawnKind, type FaultDraw } from './faults.js';
+import { DRAWN_KINDS, faultOf, whyNotDrawn, type DrawnKind, type FaultDraw } from './faults.js';
 import { inOrder } from './in-order.js';
-import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
+import { effectOf } from '../../drivers/nats/effects.js';
+import { whyReserved } from '../../run/faults/effect-table.js';
+import type { DriverName } from '../../scenario/types.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 
 export type { DrawnKind } from './faults.js';
 
 export interface ScenarioArbitraryOptions {
   /** Cluster sizes; default 1, 3 and 5. Shrinks towards the first. */
   readonly replicas?: readonly (1 | 3 | 5 | 7)[];
-  /** Kinds of faults; default: all that a mirror must survive. */
+  /** The driver whose faults and time scale are generated; default: those of both sim and threads. */
+  readonly on?: DriverName;
+  /** Kinds of faults; default: all that the driver supports and that a mirror must survive. */
   readonly kinds?: readonly DrawnKind[];
   /** The maximum number of faults in a scenario; default 4. */
   readonly faultsMax?: number;
@@ -35,13 +40,19 @@ export interface ScenarioArbitraryOptions {
 }
 
 const OPTIONS: readonly (keyof ScenarioArbitraryOptions)[] = [
-  ...(['replicas', 'kinds', 'faultsMax', 'messagesMax', 'gapMax', 'fields'] as const),
+  'replicas',
+  'on',
+  'kinds',
+  'faultsMax',
+  'messagesMax',
+  'gapMax',
+  'fields',
 ];
 const REPLICAS = [1, 3, 5] as const;
 const RATE = 1_000;
 const SEED_MAX = 0xffff_ffff;
 /** Allows for upstream's backoff at the default time scale after a few refusals in a row. */
-const STALL_AT_MOST = '10s';
+const STALL_AT_MOST = { threads: '10s', sim: '10s', nats: '60s' };
 
 /**
  * Generates valid scenarios as data, for `planScenario`, `test.sweep` or a file. Shrinking removes
@@ -51,7 +62,10 @@ const STALL_AT_MOST = '10s';
 export function scenarioArbitrary(options: ScenarioArbitraryOptions = {}): fc.Arbitrary<Scenario> {
   checkKeys('scenarioArbitrary', options, OPTIONS);
   const { replicas = REPLICAS, faultsMax = 4, messagesMax = 500, gapMax = 12_000 } = options;
-  const [kind, ...kinds] = kindsOf(options.kinds ?? DRAWN_KINDS);
+  const { on } = options;
+  if (on !== undefined && !DRIVERS.includes(on))
+    throw refusal('on', on, `one of ${DRIVERS.join(', ')}`);
+  const [kind, ...kinds] = kindsOf(options.kinds ?? defaultKinds(options));
   const counts = { min: 1, max: 1e9 };
   const gap = fc.record({
     at: fc.integer({ min: 0, max: parseCount('messagesMax', messagesMax, counts) }),
@@ -71,9 +85,9 @@ export function scenarioArbitrary(options: ScenarioArbitraryOptions = {}): fc.Ar
       faults:
         kind === undefined
           ? fc.constant([])
-          : fc.array(faultOf([kind, ...kinds]), { maxLength: most }),
+          : fc.array(faultOf([kind, ...kinds], on), { maxLength: most }),
     })
-    .map((parts) => composed(parts, options.fields))
+    .map((parts) => compose(parts, options.fields))
     .filter(isScenario);
 }
 
@@ -97,7 +111,7 @@ function checkLeast(replicas: readonly number[], fields: ScenarioArbitraryOption
   if (replicas.length === 0) throw refusal('replicas', replicas, 'a list of sizes of a cluster');
   const least = { seed: 1, skip: 'entries', messages: 1, size: 0, gaps: [], faults: [] } as const;
   for (const count of replicas) {
-    planScenario(composed({ ...least, replicas: count }, fields), 'scenarioArbitrary', readInput);
+    planScenario(compose({ ...least, replicas: count }, fields), 'scenarioArbitrary', readInput);
   }
 }
 
@@ -111,11 +125,11 @@ interface Parts {
   readonly faults: readonly FaultDraw[];
 }
 
-function composed(parts: Parts, fields: ScenarioArbitraryOptions['fields']): Scenario {
+function compose(parts: Parts, fields: ScenarioArbitraryOptions['fields']): Scenario {
   const { seed, replicas, skip, messages, size } = parts;
   const lastMs = Math.max(0, Math.floor((messages / RATE) * 1_000) - 1);
   const gaps = gapsWithin(parts.gaps, messages);
-  const faults = parts.faults.map((draw) => triggered(draw, lastMs));
+  const faults = parts.faults.map((draw) => addTrigger(draw, lastMs));
   return {
     version: 1,
     name: 'drawn',
@@ -131,7 +145,7 @@ function composed(parts: Parts, fields: ScenarioArbitraryOptions['fields']): Sce
 }
 
 /** Sets the trigger: a time within the load, or a state that the load reaches. */
-function triggered({ text, atMs, applied }: FaultDraw, lastMs: number): FaultText {
+function addTrigger({ text, atMs, applied }: FaultDraw, lastMs: number): FaultText {
   if (applied !== null) return { ...text, when: { applied } };
   return { ...text, at: `${Math.min(atMs, lastMs)}ms` };
 }
@@ -161,11 +175,20 @@ function isScenario(scenario: Scenario): boolean {
   }
 }
 
+function defaultKinds({ on, fields }: ScenarioArbitraryOptions): DrawnKind[] {
+  return DRAWN_KINDS.filter((kind) => {
+    if (factsOf(kind).strikes === 'all' && fields?.beyondQuorum !== true) return false;
+    if (on === 'nats') return typeof effectOf(kind) !== 'string';
+    return whyReserved(kind, on ?? 'threads') === null;
+  });
+}
+
 function kindsOf(kinds: readonly DrawnKind[]): readonly DrawnKind[] {
   for (const kind of kinds) {
     if (DRAWN_KINDS.includes(kind)) continue;
-    const why = FAULT_KINDS.includes(kind) ? ' that comes out as it went in' : '';
-    throw usageError('kinds', kind, `a kind of fault${why}${nearest(kind, DRAWN_KINDS)}`);
+    const why = whyNotDrawn(kind);
+    const hint = why === null ? nearest(kind, DRAWN_KINDS) : ` that can be generated: ${why}`;
+    throw usageError('kinds', kind, `a kind of fault${hint}`);
   }
   return kinds;
 }

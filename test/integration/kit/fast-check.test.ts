@@ -11,6 +11,8 @@ import {
 import { planScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/schema.js';
 import { simDriver } from '../../../src/drivers/sim/driver.js';
+import { natsDriver } from '../../../src/drivers/nats/driver.js';
+import { restartMsOf } from '../../../src/scenario/faults/catalog.js';
 import { play } from '../../../src/run/play.js';
 import { hasher } from '../../support/sim/runs.js';
 
@@ -49,8 +51,19 @@ describe('fast-check: scenarios', () => {
         ...['stepDown', 'flap', 'kill', 'failWrites', 'freeze', 'slow', 'failPropose'],
         ...['partition', 'link', 'dropConsumer', 'refuseOpening', 'loseDeliveries'],
         ...['repeatDeliveries', 'stallOrigin', 'originDelete', 'originPurge', 'originExpire'],
+        ...['overrun', 'outOfMemory', 'failWriteOnce', 'failSync', 'tornTail', 'wipe', 'slowDisk'],
+        ...['diskFull', 'clockRate', 'addReplica', 'removeReplica', 'replace'],
       ].sort(),
     );
+  });
+
+  it('for servers: only faults that they support, with restarts that outlast an election', () => {
+    const plans = fc
+      .sample(scenarioArbitrary({ on: 'nats', replicas: [3] }), RUNS)
+      .map((drawn) => planScenario(drawn, 'drawn', noFile));
+    const actions = plans.flatMap(({ faults }) => faults.map(({ action }) => action));
+    expect(actions.filter((action) => natsDriver.cannot(action, plans[0]!) !== null)).toEqual([]);
+    expect(actions.some((action) => (restartMsOf(action) ?? 0) > 9_000)).toBe(true);
   });
 
   it('stays within its options', () => {
@@ -89,7 +102,7 @@ describe('fast-check: scenarios', () => {
       replicas: 1,
       mirror: { skip: 'entries' },
       origin: { synthetic: { messages: 1, size: 0, rate: 1_000 } },
-      expect: { covered: [], stallAtMost: '10s' },
+      expect: { covered: [], stallAtMost: { threads: '10s', sim: '10s', nats: '60s' } },
     });
     const freezes = ({ replicas, faults = [] }: Scenario): boolean =>
       replicas === 3 && faults.some(({ freeze }) => freeze !== undefined);
@@ -128,7 +141,7 @@ describe('fast-check: scenarios', () => {
 
   it('drawn scenarios hold', async () => {
     await fc.assert(
-      fc.asyncProperty(scenarioArbitrary({ gapMax: 600 }), async (drawn) => {
+      fc.asyncProperty(scenarioArbitrary({ on: 'sim', gapMax: 600 }), async (drawn) => {
         const plan = planScenario(drawn, 'drawn', noFile);
         const { summary } = await play(plan, { driver: simDriver, hasher, replay: '' });
         expect(summary.verdict).toBe('held');
@@ -139,7 +152,11 @@ describe('fast-check: scenarios', () => {
 
   it.each([
     [{ kinds: ['kil'] }, 'kinds: "kil" is not a kind of fault; did you mean kill?'],
-    [{ kinds: ['originRecreate'] }, '"originRecreate" is not a kind of fault that comes out'],
+    [
+      { kinds: ['originRecreate'] },
+      '"originRecreate" is not a kind of fault that can be generated',
+    ],
+    [{ on: 'docker' }, 'is not one of'],
     [
       { faultMax: 3 },
       'scenarioArbitrary: "faultMax" is not a known option; did you mean faultsMax?',
