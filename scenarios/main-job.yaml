@@ -1,5 +1,6 @@
 # The main job: a gap of 25,000 is skipped in batches of at most 10,000. The leader steps down in
 # the middle of the gap, and the next leader freezes. 100 ms after it wakes, a replica is killed.
+# The last messages wait for the faults, so that each meets traffic on a slow machine too.
 # Right: nothing is lost.
 # Every living replica ends with 1 to 125,001, 100,001 messages, 25,000 deleted.
 version: 1
@@ -14,6 +15,7 @@ faults:
   - { stepDown: leader, at: 1s, on: [nats] }
   - { id: stopped, freeze: leader, at: 1300ms, for: 600ms, on: [nats] }
   - { kill: leader, after: stopped, delay: 700ms }
+holdBack: 0.3
 expect:
   stallAtMost: { threads: 2s, sim: 2s, nats: 60s }
   covered: [stepDown, freeze, kill]

@@ -176,6 +176,8 @@ export interface StartOptions {
   readonly journals?: KeptJournals | undefined;
   /** Cuts the start short. Once the cluster is up, its player ends it. */
   readonly signal?: AbortSignal | undefined;
+  /** Receives the logs and configurations of servers that the driver started, as they close. */
+  readonly onServerFile?: ((name: string, text: string) => void) | undefined;
   /** Names of the streams on servers that the driver starts. */
   readonly streams?: StreamNames | undefined;
 }
@@ -227,6 +229,13 @@ export interface RunningCluster extends AsyncDisposable {
   now(): number;
   /** Opens the origin. */
   serve(): Promise<void>;
+  /**
+   * Keeps this share at the end of the origin's messages unpublished. Returns the last published
+   * sequence; null: nothing is held back.
+   */
+  holdBack?(share: number): Promise<number | null>;
+  /** A stream has vanished from the servers, so nothing more will be mirrored. */
+  readonly isStreamLost?: boolean;
   /** On servers: when the origin's rate began, which is before the first delivery is seen. */
   readonly firstPublishMs?: number | null;
   /** Resolves after this time on the driver's clock, or earlier if `wake` is called. */

@@ -6,7 +6,7 @@
 import { toErrorData } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import { planOn } from './required-faults.js';
-import type { ClusterEvent, Driver, KeptJournals } from './driver.js';
+import type { ClusterEvent, Driver, KeptJournals, StartOptions } from './driver.js';
 import { loaded } from '../scenario/origins/module-origin.js';
 import { RunRecord, type RecordOptions } from './record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from './run.js';
@@ -15,7 +15,7 @@ import { RunLimits } from './limits.js';
 
 export type { PlayResult } from './run.js';
 
-export interface PlayOptions {
+export interface PlayOptions extends Pick<StartOptions, 'onServerFile'> {
   readonly driver: Driver;
   readonly hasher: Hasher;
   /** The command that replays this run. */
@@ -52,7 +52,7 @@ export async function execute(
   given: Plan,
   options: Omit<PlayOptions, 'replay'> & Pick<RecordOptions, 'measures'>,
 ): Promise<{ readonly record: RunRecord; readonly outcome: Outcome | null }> {
-  const { driver, hasher, signal, journals, measures } = options;
+  const { driver, hasher, signal, journals, measures, onServerFile } = options;
   const plan = planOn(await loaded(given), driver.name);
   const heals = plan.heal !== undefined && driver.playHealed !== undefined;
   const record = new RunRecord(plan, driver, { resumes: journals?.resume, heals, measures });
@@ -80,7 +80,7 @@ export async function execute(
       await record.healed(healed);
       outcome = healed.judgement && { judgement: healed.judgement, comparedInMs: 0 };
     } else {
-      await using cluster = await driver.start(plan, listen, { signal, journals });
+      await using cluster = await driver.start(plan, listen, { signal, journals, onServerFile });
       begun = true;
       const run = new Run(cluster, record, new RunLimits(limits));
       await run.finish();

@@ -230,7 +230,10 @@ export class RunRecord {
     if (failure !== null) this.stoppedBy(failure);
     if (!this.#measures) return;
     this.ledger = await ledger.report();
-    this.faults.ended({ strikes: this.ledger.strikes }, cluster.now());
+    this.faults.ended(
+      { strikes: this.ledger.strikes, originLast: cluster.origin.last },
+      cluster.now(),
+    );
     this.faults.lastSeen(new Map(), cluster.now());
   }
 

@@ -117,6 +117,7 @@ export class Run {
   async #open(): Promise<boolean> {
     if (!(await this.elect())) return false;
     this.#record.served(this.#cluster.now(), this.#cluster.leader());
+    await this.#record.faults.holdBack(this.#cluster);
     await this.#cluster.serve();
     return true;
   }
@@ -174,7 +175,7 @@ export class Run {
   }
 
   #isOver(): boolean {
-    if (this.#mustStop()) return true;
+    if (this.#mustStop() || this.#cluster.isStreamLost === true) return true;
     // The member may have to come back, and then its copy counts.
     if (this.#cluster.hasUnreportedExit === true) return false;
     const { faults, liveness } = this.#record;
@@ -216,6 +217,9 @@ export class Run {
    * last seen.
    */
   async #attend(): Promise<void> {
+    for (const at of this.#record.faults.takeRepeats()) this.#begun.delete(at);
+    const publishing = this.#record.faults.holdBack(this.#cluster);
+    if (publishing !== null) await publishing;
     this.#injectDue();
     for (const at of this.#record.expired(this.#cluster.now())) {
       if (!this.#begun.has(at) && this.#cluster.disarm(at)) {
@@ -287,7 +291,7 @@ async function judgeAll(
   record.ledger = ledger.answer;
   const { strikes } = ledger.answer;
   const touched = cluster.touched?.bind(cluster);
-  record.faults.ended({ strikes, touched }, cluster.now());
+  record.faults.ended({ strikes, touched, originLast: cluster.origin.last }, cluster.now());
   // A copy must still hold what it was seen to hold, however far the others came. Sequences that it
   // never reached are not lost: the limits on progress judge those.
   const { last } = ledger.answer.origin;

@@ -194,6 +194,7 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
     timeScale: parseTimeScale(scenario.timeScale ?? TIME_SCALE_DEFAULT),
     origin,
     faults,
+    ...(scenario.holdBack !== undefined && { holdBack: scenario.holdBack }),
     beyondQuorum,
     ...(sim?.conditions === 'drawn' && { conditions: 'drawn' }),
     ...(sim?.timing !== undefined && { timing: sim.timing }),

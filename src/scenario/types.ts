@@ -196,6 +196,8 @@ export interface Plan {
   readonly timeScale: number;
   readonly origin: OriginPlan;
   readonly faults: readonly FaultPlan[];
+  /** The share of the messages that is published only as the faults are injected. */
+  readonly holdBack?: number;
   readonly beyondQuorum: boolean;
   /** Links and disks on the simulator. Default: calm, which a scenario's stall limit assumes. */
   readonly conditions?: 'drawn';

@@ -64,10 +64,19 @@ export class RunFolders implements Disposable {
 
 /** The files of one driver. */
 export class RunFiles extends EventLog {
+  readonly #serverFiles = new Map<string, string>();
+
+  /** Takes a server's log or configuration. It is written unless the run passes. */
+  readonly serverFile = (name: string, text: string): void => {
+    this.#serverFiles.set(name, text);
+  };
+
   /** Ends the events, and writes the summary and the HTML report. */
   finish(end: LoggedEnd, summary: object = end.summary): void {
     this.ended(end);
     this.folder.write(SUMMARY_FILE, jsonFile(summary));
     this.writePage();
+    if (end.summary.verdict === 'held') return;
+    for (const [name, text] of this.#serverFiles) this.folder.write(`log-${name}.txt`, text);
   }
 }

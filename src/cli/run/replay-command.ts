@@ -1,4 +1,5 @@
 /** The command that plays a run again, without credentials. */
+import { quoted } from '../../base/text.js';
 import { variable } from '../../kit/environment.js';
 import { commandLine } from '../../io/program.js';
 import { withoutCredentials } from '../../nats/connect/options.js';
@@ -28,4 +29,11 @@ export function replayCommand(scenario: string | undefined, flags: RunFlags, see
     '--seed': String(seed),
   });
   return commandLine(['run', ...(scenario === undefined ? [] : [scenario]), ...words]);
+}
+
+/** Names the server's binary before a command, if the user chose one for this run. */
+export function serverVariable({ on, cluster }: RunFlags): string {
+  const binary = process.env['LOCKSTEP_NATS_SERVER'] ?? '';
+  const isUsed = on === 'nats' && cluster === undefined && binary !== '';
+  return isUsed ? `LOCKSTEP_NATS_SERVER=${quoted(binary)} ` : '';
 }

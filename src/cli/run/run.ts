@@ -8,7 +8,7 @@ import { EXIT } from '../../run/types.js';
 import { junitFile } from '../junit-file.js';
 import { statusStream } from '../output-flags.js';
 import { noteText, RunProgress } from './progress.js';
-import { replayCommand } from './replay-command.js';
+import { replayCommand, serverVariable } from './replay-command.js';
 import { driversOf } from './drivers.js';
 import { RunFolders } from './files.js';
 import { JournalFolder, resumed } from './journals.js';
@@ -40,14 +40,21 @@ export async function run(scenario: string | undefined, flags: RunFlags): Promis
   const results: PlayResult[] = [];
   for (const driver of drivers) {
     if (results.length > 0 && signals.asked.aborted) break;
-    const replay = replayCommand(scenario, { ...flags, on: driver.name }, plan.seed);
+    const own = { ...flags, on: driver.name };
+    const replay = `${serverVariable(own)}${replayCommand(scenario, own, plan.seed)}`;
     const files = folders?.of(driver.name);
     using progress = new RunProgress(status, plan);
     const onEvent = (event: ClusterEvent): void => {
       progress.event(event);
       files?.event(event);
     };
-    const result = await play(plan, { ...shared, driver, replay, onEvent });
+    const result = await play(plan, {
+      ...shared,
+      driver,
+      replay,
+      onEvent,
+      onServerFile: files?.serverFile,
+    });
     files?.finish(result);
     results.push(result);
   }

@@ -3,6 +3,7 @@
  * every member regularly, and finally reads each copy. From outside, only the results of the
  * mirror's work are visible.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { slotsOf, type Slot } from '../../base/member.js';
@@ -13,15 +14,22 @@ import { madeOrigin } from '../../scenario/origins/origins.js';
 import { Pauses } from '../../io/pauses.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
 import type { CopyReader, CopyReport, LedgerReader } from '../../run/types.js';
+import { counted } from '../../base/text.js';
+import { setOf } from '../../core/stream/ranges.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { budgetOf } from '../../nats/budgets.js';
 import { refuseIfEnded, unlessAborted } from '../../io/waits.js';
 import { DrivenOrigin } from './origin.js';
 import { ServerInjector } from './injector.js';
-import { Observer } from './observer.js';
+import { MissingStreams } from './missing-streams.js';
+import { Observer, type ReplicaObservation } from './observer.js';
 import { connectTo, createOn, type Site, type SiteClients } from './deployment.js';
 import { StreamCopy } from './stream-copy.js';
 
 const LOOK_EVERY_MS = 25;
+/** How often the API is asked whether both streams still exist. */
+const EXISTS_EVERY_MS = 1_000;
 /** Time for the mirror to get a leader and a consumer at its origin. */
 const READY_WITHIN_MS = 60_000;
 
@@ -48,7 +56,10 @@ export class DrivenCluster implements RunningCluster {
   readonly #looking: Promise<void>[] = [];
   /** Names of servers that ended by themselves. */
   readonly #dead = new Set<string>();
-  #isLooking = true;
+  readonly #missingReplicas = new MissingStreams();
+  readonly #missingStreams = new MissingStreams();
+  readonly #stopped = new AbortController();
+  isStreamLost = false;
 
   private constructor(options: DrivenClusterOptions, clients: SiteClients) {
     const { plan, site, hasher } = options;
@@ -130,15 +141,22 @@ export class DrivenCluster implements RunningCluster {
   copy(slot: Slot): CopyReader {
     const copy = new StreamCopy(this.#hasher);
     const report = async (): Promise<CopyReport> => {
-      const sight = await this.#site.look(slot);
+      const observed = await this.#finalLook(slot);
       const replica = this.#site.serverOf(slot);
-      if (sight === null)
+      if (observed === 'missing')
+        return copy.report({ first: 0, last: 0, messages: 0, deleted: 0 });
+      if (observed === null)
         throw new LockstepError('timeout', `${replica} does not report its state`);
       const { access } = this.#clients;
       const stream = this.#site.names.mirror;
-      const range = { first: Math.max(1, sight.state.first), last: sight.state.last };
+      const range = { first: Math.max(1, observed.state.first), last: observed.state.last };
       await copy.read(access, { stream, replica, range });
-      return copy.report(sight.state);
+      const seen = this.#origin.mirrored.shortfall(setOf(copy.held()), range.last);
+      if (seen !== null) {
+        const held = `${counted(seen.messages, 'message')} up to sequence ${seen.last}`;
+        this.#reportLoss(slot, `the mirror held ${held}, and ${replica} has fewer`);
+      }
+      return copy.report(observed.state);
     };
     return { report, records: (range) => Promise.resolve(copy.records(range)) };
   }
@@ -150,6 +168,10 @@ export class DrivenCluster implements RunningCluster {
   serve(): Promise<void> {
     this.#origin.serve();
     return Promise.resolve();
+  }
+
+  holdBack(share: number): Promise<number | null> {
+    return Promise.resolve(this.#origin.holdBack(share));
   }
 
   pause(ms: number): Promise<void> {
@@ -221,6 +243,7 @@ export class DrivenCluster implements RunningCluster {
     for (const slot of this.#slots) this.#watch(() => this.#look(slot));
     this.#watch(() => this.#lookAtOrigin());
     this.#watch(() => this.#lookForDead());
+    for (const stream of [names.origin, names.mirror]) void this.#watchExistence(stream);
     const until = this.now() + READY_WITHIN_MS;
     while (this.leader() === null || this.#isUnopened) {
       refuseIfEnded(signal);
@@ -230,12 +253,12 @@ export class DrivenCluster implements RunningCluster {
   }
 
   get #isUnopened(): boolean {
-    return this.#site.tellsOpenings && !this.#observer.hasOpened;
+    return this.#site.reportsConsumers && !this.#observer.hasOpened;
   }
 
   #watch(look: () => Promise<void>): void {
     const watch = async (): Promise<void> => {
-      while (this.#isLooking) {
+      while (!this.#stopped.signal.aborted) {
         await look();
         await this.pause(LOOK_EVERY_MS);
       }
@@ -244,9 +267,59 @@ export class DrivenCluster implements RunningCluster {
   }
 
   async #look(slot: Slot): Promise<void> {
-    if (this.#injector.ended.has(slot)) return;
-    const sight = await this.#site.look(slot);
-    if (sight !== null && !this.#injector.ended.has(slot)) this.#observer.take(slot, sight);
+    const { ended, wiped } = this.#injector;
+    const observed = ended.has(slot) ? null : await this.#site.look(slot);
+    this.#missingReplicas.saw(slot, observed === 'missing', this.now());
+    if (observed === null || observed === 'missing' || ended.has(slot)) return;
+    wiped.delete(slot);
+    this.#origin.mirrored.saw(observed.state);
+    this.#observer.take(slot, observed);
+  }
+
+  /** A server that keeps responding without the mirror has lost it, unless a fault wiped it. */
+  async #finalLook(slot: Slot): Promise<ReplicaObservation | 'missing' | null> {
+    for (;;) {
+      const observed = await this.#site.look(slot);
+      if (observed !== 'missing' || this.isStreamLost) return observed;
+      if (this.#injector.wiped.has(slot)) return null;
+      this.#missingReplicas.saw(slot, true, this.now());
+      if (this.#missingReplicas.isLost(slot)) break;
+      await sleep(LOOK_EVERY_MS);
+    }
+    this.#reportLoss(
+      slot,
+      `${this.#site.serverOf(slot)} responds and has lost ${this.#mirrorText}`,
+    );
+    return 'missing';
+  }
+
+  /** Ends the run once the API keeps responding that a stream does not exist. */
+  async #watchExistence(stream: string): Promise<void> {
+    const { signal } = this.#stopped;
+    const isOrigin = stream === this.#site.names.origin;
+    while (await sleep(EXISTS_EVERY_MS, true, { signal }).catch(() => false)) {
+      const isMissing = await this.#clients.access.api.streamInfo(stream).then(
+        () => false,
+        (error: unknown) => apiErrorOf(error) === API_ERROR.streamNotFound,
+      );
+      const isExpected = isOrigin && this.#origin.isRecreating;
+      this.#missingStreams.saw(stream, isMissing && !isExpected, this.now());
+      if (signal.aborted || !this.#missingStreams.isLost(stream)) continue;
+      this.isStreamLost = true;
+      return this.#reportLoss(
+        null,
+        `the servers respond and have lost ${isOrigin ? stream : this.#mirrorText}`,
+      );
+    }
+  }
+
+  get #mirrorText(): string {
+    return `${this.#site.names.mirror}, which held ${counted(this.#origin.mirrored.messages, 'message')}`;
+  }
+
+  #reportLoss(slot: Slot | null, text: string): void {
+    const property = 'what is stored is kept';
+    this.#onEvent({ kind: 'violation', property, slot, seq: null, text, atMs: this.now() });
   }
 
   async #lookAtOrigin(): Promise<void> {
@@ -277,7 +350,7 @@ export class DrivenCluster implements RunningCluster {
   }
 
   async #stopLooking(): Promise<void> {
-    this.#isLooking = false;
+    this.#stopped.abort();
     this.#pauses.wake();
     await Promise.all(this.#looking);
   }

@@ -9,7 +9,7 @@ import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import type { NatsCluster } from '../../nats/servers/cluster.js';
 import type { RunNames } from './origin.js';
-import type { MemberSight } from './observer.js';
+import type { ReplicaObservation } from './observer.js';
 
 export interface Site extends AsyncDisposable {
   /** Version of the servers: `2.15.2`. */
@@ -24,7 +24,7 @@ export interface Site extends AsyncDisposable {
   /** Name of the server that holds the origin; null: its cluster placed it. */
   readonly originServer: string | null;
   /** Whether `openings` returns anything. */
-  readonly tellsOpenings: boolean;
+  readonly reportsConsumers: boolean;
   /** Lines that the user should read before anything happens. */
   readonly remarks: readonly string[];
   /** Records that a stream of the run was created here, unless streams end with their servers. */
@@ -37,10 +37,16 @@ export interface Site extends AsyncDisposable {
   stepDownMeta?(): Promise<void>;
   /** Name of the server that holds a slot's copy. */
   serverOf(slot: Slot): string;
-  /** Looks at one member; null: it does not answer. */
-  look(slot: Slot): Promise<MemberSight | null>;
+  /** Looks at one member; null: it does not answer; `missing`: it does not have the mirror. */
+  look(slot: Slot): Promise<ReplicaObservation | 'missing' | null>;
   /** Names of the mirror's consumers at its origin; null: they are unknown. */
   openings?(): Promise<readonly string[] | null>;
+}
+
+/** The last sequence of a replica; 0: it is not known. */
+export async function lastOn(site: Site, slot: Slot): Promise<number> {
+  const observed = await site.look(slot);
+  return observed === null || observed === 'missing' ? 0 : observed.state.last;
 }
 
 /** Two connections to a site, so that reading never delays publishing. */

@@ -39,13 +39,19 @@ export const natsDriver: Driver = {
     const lack = lacksServer(process.env);
     if (lack !== null) throw new LockstepError('usage', lack);
   },
-  start: async (plan, onEvent, { signal, streams } = {}) => {
+  start: async (plan, onEvent, { signal, streams, onServerFile } = {}) => {
     natsDriver.check?.(plan);
     const { DrivenCluster } = await import('./cluster.js');
     const { ManagedCluster } = await import('./managed-cluster.js');
     const hasher = await loadHasher();
     const binary = findServer(process.env)!;
-    const site = await ManagedCluster.start({ binary, replicas: plan.replicas, signal, streams });
+    const site = await ManagedCluster.start({
+      binary,
+      replicas: plan.replicas,
+      signal,
+      streams,
+      onServerFile,
+    });
     return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
   },
 };

@@ -16,11 +16,13 @@ import { closingOnError } from '../../io/closing.js';
 import { resolveSettings, type Settings } from '../../nats/connect/settings.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placementOf, type Placement } from '../../nats/jetstream/descriptions.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { seenOf } from '../../nats/servers/monitor.js';
 import { poll } from '../../io/waits.js';
 import type { RunNames } from './origin.js';
-import type { MemberSight } from './observer.js';
+import type { ReplicaObservation } from './observer.js';
 import type { Site } from './deployment.js';
 
 /** The user's settings for the cluster. */
@@ -42,7 +44,7 @@ const WHOLE = { withinMs: 10_000, everyMs: 100 };
 
 interface Look {
   readonly atMs: number;
-  readonly info: Promise<Readonly<Record<string, unknown>> | null>;
+  readonly info: Promise<Readonly<Record<string, unknown>> | 'missing' | null>;
 }
 
 export class ExternalCluster implements Site {
@@ -52,7 +54,7 @@ export class ExternalCluster implements Site {
   readonly servers = null;
   readonly originServer = null;
   readonly placing: Site['placing'];
-  readonly tellsOpenings = false;
+  readonly reportsConsumers = false;
   readonly remarks: readonly string[];
   readonly #admin: JetStreamAdmin;
   readonly #slots: readonly Slot[];
@@ -137,9 +139,9 @@ export class ExternalCluster implements Site {
     return this.#servers[this.#slots.indexOf(slot)] ?? '';
   }
 
-  async look(slot: Slot): Promise<MemberSight | null> {
+  async look(slot: Slot): Promise<ReplicaObservation | 'missing' | null> {
     const info = await this.#freshLook();
-    if (info === null) return null;
+    if (info === null || info === 'missing') return info;
     const { leader, followers } = placementOf(info);
     const { state } = seenOf(info);
     const name = this.serverOf(slot);
@@ -177,7 +179,11 @@ export class ExternalCluster implements Site {
   #freshLook(): Look['info'] {
     const nowMs = performance.now();
     if (this.#look === null || nowMs - this.#look.atMs > LOOK_MAX_AGE_MS) {
-      const info = this.#admin.streamInfo(this.names.mirror).catch(() => null);
+      const info = this.#admin
+        .streamInfo(this.names.mirror)
+        .catch((error: unknown) =>
+          apiErrorOf(error) === API_ERROR.streamNotFound ? ('missing' as const) : null,
+        );
       this.#look = { atMs: nowMs, info };
     }
     return this.#look.info;

@@ -39,6 +39,8 @@ export class ServerInjector {
   readonly #draws: Prng;
   /** Slots whose server was killed. */
   readonly ended = new Set<Slot>();
+  /** Slots whose store was deleted, and that were not seen with the mirror since. */
+  readonly wiped = new Set<Slot>();
   readonly #timers = new Timers();
   readonly #lifecycle: FaultLifecycle;
   /** By position: when a fault was first refused. */
@@ -115,6 +117,7 @@ export class ServerInjector {
     const { ends, losesDisk = false } = factsOf(fault.action.kind);
     const server = site.servers!.server(site.serverOf(slot));
     this.ended.add(slot);
+    if (losesDisk) this.wiped.add(slot);
     observer.gone(slot);
     await server.kill();
     if (losesDisk) rmSync(server.storeDir, { recursive: true, force: true });

@@ -6,7 +6,8 @@
 import { SINCE } from '../../nats/assumptions.js';
 import { randomUUID } from 'node:crypto';
 import type { Slot } from '../../base/member.js';
-import type { StreamNames } from '../../run/driver.js';
+import type { StartOptions, StreamNames } from '../../run/driver.js';
+import { textIn } from '../../io/directory.js';
 import { budgetText } from '../../nats/budgets.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
@@ -15,14 +16,14 @@ import { accountsConfig, SYSTEM_USER } from '../../nats/servers/config.js';
 import { groupOn, streamOn } from '../../nats/servers/monitor.js';
 import { isAtLeast } from '../../nats/version.js';
 import type { RunNames } from './origin.js';
-import type { MemberSight } from './observer.js';
-import { sightOf } from './replica-state.js';
+import type { ReplicaObservation } from './observer.js';
+import { observationOf } from './replica-state.js';
 import type { Site } from './deployment.js';
 
 const ACCOUNT = 'LOCKSTEP';
 const USER = 'lockstep';
 
-export interface OwnSiteOptions {
+export interface ManagedClusterOptions extends Pick<StartOptions, 'onServerFile'> {
   readonly binary: string;
   /** Number of the mirror's replicas. */
   readonly replicas: number;
@@ -36,29 +37,33 @@ export class ManagedCluster implements Site {
   readonly originServer: string;
   readonly settings: Settings;
   readonly placing: Site['placing'];
-  readonly tellsOpenings: boolean;
+  readonly reportsConsumers: boolean;
   readonly remarks: readonly string[];
-  readonly #tellsGroups: boolean;
+  readonly #reportsGroups: boolean;
   /** By server with a copy of the mirror: the leader that it reported last. */
   readonly #named = new Map<string, string | null>();
   readonly #systemSettings: Settings;
+  readonly #handOver: (name: string, path: string) => void;
 
   private constructor(
     servers: NatsCluster,
-    { replicas, streams }: OwnSiteOptions,
+    { replicas, streams, onServerFile }: ManagedClusterOptions,
     password: string,
   ) {
     this.servers = servers;
+    this.#handOver = (name, path) => onServerFile?.(name, textIn(path).replaceAll(password, '***'));
     const { origin = 'ORIGIN', mirror = 'MIRROR' } = streams ?? {};
     this.names = { origin, mirror, prefix: '' };
     this.originServer = `n${replicas + 1}`;
     const { version } = servers;
-    this.tellsOpenings = isAtLeast(version, SINCE.mirrorConsumers);
-    this.#tellsGroups = isAtLeast(version, SINCE.groups);
+    this.reportsConsumers = isAtLeast(version, SINCE.mirrorConsumers);
+    this.#reportsGroups = isAtLeast(version, SINCE.groups);
     for (let at = 1; at <= replicas; at++) this.#named.set(`n${at}`, null);
     this.remarks = [
       `nats-server ${version}: ${budgetText(version)}`,
-      ...(this.tellsOpenings ? [] : [`nats-server ${version} reports no opening: none is counted`]),
+      ...(this.reportsConsumers
+        ? []
+        : [`nats-server ${version} reports no opening: none is counted`]),
     ];
     this.placing = {
       origin: { num_replicas: 1, placement: { tags: ['origin'] } },
@@ -71,7 +76,7 @@ export class ManagedCluster implements Site {
   }
 
   /** Errors: harness, interrupted. */
-  static async start(options: OwnSiteOptions): Promise<ManagedCluster> {
+  static async start(options: ManagedClusterOptions): Promise<ManagedCluster> {
     const { binary, replicas, signal } = options;
     const password = randomUUID();
     const originServer = `n${replicas + 1}`;
@@ -97,27 +102,32 @@ export class ManagedCluster implements Site {
     return `n${slot.slice(1)}`;
   }
 
-  async look(slot: Slot): Promise<MemberSight | null> {
+  async look(slot: Slot): Promise<ReplicaObservation | 'missing' | null> {
     const name = this.serverOf(slot);
     const own = this.servers.server(name);
     const stream = await streamOn(own, ACCOUNT, this.names.mirror);
-    this.#named.set(name, stream?.leader ?? null);
-    if (stream === null) return null;
+    const isSeen = stream !== null && stream !== 'missing';
+    this.#named.set(name, isSeen ? stream.leader : null);
+    if (!isSeen) return stream;
     const group = stream.group === null ? null : await groupOn(own, ACCOUNT, stream.group);
     const others = [...this.#named].filter(([server]) => server !== name);
-    return sightOf(
+    return observationOf(
       { server: name, stream, group },
-      { tellsGroups: this.#tellsGroups, namedByOthers: others.map(([, leader]) => leader) },
+      { reportsGroups: this.#reportsGroups, namedByOthers: others.map(([, leader]) => leader) },
     );
   }
 
   async openings(): Promise<readonly string[] | null> {
     const server = this.servers.server(this.originServer);
     const stream = await streamOn(server, ACCOUNT, this.names.origin);
-    return stream?.hiddenConsumers ?? null;
+    return stream === 'missing' ? null : (stream?.hiddenConsumers ?? null);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    for (const { name, logFile, configPath } of this.servers.servers) {
+      this.#handOver(name, logFile);
+      this.#handOver(`${name}-config`, configPath);
+    }
     await this.servers[Symbol.asyncDispose]();
   }
 }

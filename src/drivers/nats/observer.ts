@@ -11,7 +11,7 @@ import type { ClusterEvent } from '../../run/driver.js';
 import type { FaultPlan } from '../../scenario/types.js';
 import type { StreamState } from '../../core/stream/types.js';
 
-export interface MemberSight {
+export interface ReplicaObservation {
   readonly role: 'leader' | 'candidate' | 'follower';
   /** Null: the server does not report it. Terms are then counted by the leaders that were seen. */
   readonly term: number | null;
@@ -29,7 +29,7 @@ export interface ObserverOptions {
 interface Observed {
   readonly slot: Slot;
   readonly arms: StateTriggers;
-  role: MemberSight['role'];
+  role: ReplicaObservation['role'];
   term: number;
   state: StreamState;
   /** False before the first look, and while the member's server is down. */
@@ -93,7 +93,7 @@ export class Observer {
     Object.assign(this.#member(slot), { isSeen: false, role: 'follower', state: NOTHING });
   }
 
-  take(slot: Slot, { role, term, state }: MemberSight): void {
+  take(slot: Slot, { role, term, state }: ReplicaObservation): void {
     const member = this.#member(slot);
     const { onEvent, now } = this.#options;
     if ((role === 'leader') !== (member.role === 'leader')) {

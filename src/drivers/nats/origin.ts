@@ -2,7 +2,7 @@
  * The origin of a run on real servers: a stream of ours. It is filled with the plan's made content
  * during the run, changed by faults, and read at the end. Its final content is the truth that the
  * mirror is compared with. Messages that a fault removes are read first, so that their bytes are
- * known. The mirror may hold them or not.
+ * known. The mirror has to keep those that it was seen to hold.
  */
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
@@ -13,12 +13,15 @@ import type { ContentChange, MadeOriginPlan, OriginAction } from '../../scenario
 import type { SeqRange } from '../../core/stream/types.js';
 import { rangeText, setOf, span, subtract } from '../../core/stream/ranges.js';
 import type { LedgerReader, LedgerReport, RecordDigest } from '../../run/types.js';
-import { SINCE } from '../../nats/assumptions.js';
+import { API_ERROR, SINCE } from '../../nats/assumptions.js';
 import type { JetStreamAccess } from '../../nats/jetstream/access.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { RUN_BYTES_A_SECOND } from '../../nats/jetstream/load-limits.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { isAtLeast } from '../../nats/version.js';
+import { unlessApiError } from '../../nats/jetstream/requests.js';
+import { Pace } from '../origin/pace.js';
+import { MirrorRecord } from './mirror-record.js';
 import { Publisher } from './publisher.js';
 import { lastStored } from './stored.js';
 import { StreamCopy } from './stream-copy.js';
@@ -59,6 +62,11 @@ export class DrivenOrigin {
     records: (range) => Promise.resolve(this.#records(range)),
   };
   firstPublishMs: number | null = null;
+  readonly mirrored = new MirrorRecord();
+  /** A fault has deleted the stream, and is about to create it again. */
+  isRecreating = false;
+  /** Knows what is held back, for every publisher of the first stream. */
+  readonly #pace = new Pace(null);
   readonly #options: DrivenOriginOptions;
   readonly #content: OriginContent;
   readonly #stream: OriginStream;
@@ -122,6 +130,13 @@ export class DrivenOrigin {
     this.#publish(0);
   }
 
+  holdBack(share: number): number | null {
+    if (this.#lives > 1) return null;
+    const limit = this.#pace.holdBack(share, this.#content);
+    this.#publisher?.publishUpTo(this.#pace.published);
+    return limit;
+  }
+
   /** Stops publishing, whatever else still runs. */
   async stop(): Promise<void> {
     this.#isOver = true;
@@ -149,6 +164,7 @@ export class DrivenOrigin {
       onBegin: (atMs) => (this.firstPublishMs ??= atMs),
       note: (text) => onEvent({ kind: 'note', atMs: now(), text }),
     });
+    if (this.#lives === 1) publisher.publishUpTo(this.#pace.published);
     this.#publisher = publisher;
     this.#publishing = publisher.run().catch((error: unknown) => {
       this.#failed(`publishing: ${toErrorData(error).message}`);
@@ -179,7 +195,7 @@ export class DrivenOrigin {
     const { names, admin } = this.#options;
     const range = { first, last: Math.min(last, this.#removable) };
     if (this.#stream.remove(range) === 0) return false;
-    await this.#read(this.#taken, range);
+    await this.#beforeRemoval(range);
     const seqs = [...this.#content.runs(range)].flatMap((run) =>
       Array.from({ length: run.last - run.first + 1 }, (_, at) => run.first + at),
     );
@@ -194,7 +210,7 @@ export class DrivenOrigin {
     const { names, admin } = this.#options;
     const range = { first: 1, last: Math.min(upTo, this.#removable) };
     if (this.#stream.remove(range) === 0) return false;
-    await this.#read(this.#taken, range);
+    await this.#beforeRemoval(range);
     await admin.purge(names.origin, { seq: range.last + 1 });
     return true;
   }
@@ -205,13 +221,15 @@ export class DrivenOrigin {
     try {
       // Messages in flight have to be stored and read before the stream is deleted.
       const last = await withRetries(() => this.#lastStored());
-      await this.#read(this.#taken, { first: 1, last });
+      await this.#beforeRemoval({ first: 1, last });
     } catch (error) {
       // The stream is unchanged, and the mirror still needs the rest of its messages.
       this.#publish(this.#acknowledged);
       throw error;
     }
+    this.isRecreating = true;
     await this.#replace(messages);
+    this.isRecreating = false;
     return true;
   }
 
@@ -243,22 +261,33 @@ export class DrivenOrigin {
     await copy.read(access, { stream: names.origin, replica: leader, range });
   }
 
+  async #beforeRemoval(range: SeqRange): Promise<void> {
+    await this.#read(this.#taken, range);
+    // The mirror's sequences say nothing about a recreated stream.
+    if (this.#lives === 1) this.mirrored.removing(setOf([...this.#content.runs(range)]));
+  }
+
   async #report(): Promise<LedgerReport> {
     const { names, access } = this.#options;
-    const { first, last, messages, deleted } = await access.api.stream(names.origin);
-    const range = { first: Math.max(1, first), last };
-    await this.#read(this.#left, range);
+    const state = await unlessApiError(access.api.stream(names.origin), API_ERROR.streamNotFound);
+    const { first = 0, last = 0, messages = 0, deleted = 0 } = state ?? {};
+    if (state !== null) await this.#read(this.#left, { first: Math.max(1, first), last });
     const present = this.#left.held();
     this.#reportMore(last);
     const made = [...this.#content.runs({ first: 1, last: this.#stored })];
     this.#reportLost(subtract(made, present));
     const end = Math.max(this.#content.last, last);
     return {
-      origin: this.#lives > 1 ? this.#content.state() : { first, last, messages, deleted },
+      origin:
+        this.#lives > 1 || state === null
+          ? this.#content.state()
+          : { first, last, messages, deleted },
       sentinel: this.#content.sentinel,
       tailGap: null,
       delivered: setOf([...made, ...present, ...this.#taken.held()]).bounds(),
-      passedOver: setOf(subtract(span(1, end), present)).bounds(),
+      passedOver: setOf(subtract(span(1, end), present))
+        .without(this.mirrored.required)
+        .bounds(),
       blocks: this.#left.blocks(),
     };
   }

@@ -92,6 +92,11 @@ export class Publisher {
     return this.#acknowledged;
   }
 
+  /** Messages from this number on wait until this is called again. */
+  publishUpTo(number: number): void {
+    this.#pace.publishUpTo(number);
+  }
+
   /** Stops sending. `run` resolves once everything that was sent has arrived. */
   stop(): void {
     this.#stopped = true;
@@ -161,6 +166,8 @@ export class Publisher {
     if (!this.#hasBegun) this.#begin(number);
     const room = Math.min(BURST_MAX, WINDOW - this.#waiting, this.#pace.available(number, now()));
     const end = Math.min(last, from + room - 1);
+    // A time in which no acknowledgement was due is no silence.
+    if (this.#waiting === 0) this.#heardMs = now();
     let seq = from;
     for (; seq <= end && this.#budget.hasRoom(now()); seq++) {
       const message = content.message(seq);

@@ -4,9 +4,9 @@
  * it.
  */
 import type { SeenGroup, SeenStream } from '../../nats/servers/monitor.js';
-import type { MemberSight } from './observer.js';
+import type { ReplicaObservation } from './observer.js';
 
-export interface Said {
+export interface ServerReport {
   /** The server's name. */
   readonly server: string;
   readonly stream: SeenStream;
@@ -14,22 +14,22 @@ export interface Said {
   readonly group: SeenGroup | null;
 }
 
-export interface SightOptions {
+export interface ObservationOptions {
   /** Whether servers of this version report a copy's place in its raft group. */
-  readonly tellsGroups: boolean;
+  readonly reportsGroups: boolean;
   /** The leaders that the other servers with a copy reported last. */
   readonly namedByOthers: readonly (string | null)[];
 }
 
 /** Null: nothing is known about the member at this moment. */
-export function sightOf(
-  { server, stream, group }: Said,
-  { tellsGroups, namedByOthers }: SightOptions,
-): MemberSight | null {
+export function observationOf(
+  { server, stream, group }: ServerReport,
+  { reportsGroups, namedByOthers }: ObservationOptions,
+): ReplicaObservation | null {
   const { state, leader } = stream;
   // A single copy has no group, and no other server.
   if (namedByOthers.length === 0) return { role: 'leader', term: null, state };
-  if (tellsGroups) return group === null ? null : { ...group, state };
+  if (reportsGroups) return group === null ? null : { ...group, state };
   const isLeader = leader === server && namedByOthers.includes(server);
   return { role: isLeader ? 'leader' : 'follower', term: null, state };
 }

@@ -21,7 +21,7 @@ import { publishFirst, publishOnce } from '../../nats/jetstream/publish.js';
 import { batchesOf, openReader } from '../../nats/jetstream/stream-reader.js';
 import { refuseIfEnded } from '../../io/waits.js';
 import { PublishWindow } from './publish-window.js';
-import { connectTo, createOn, type Site, type SiteClients } from './deployment.js';
+import { lastOn, connectTo, createOn, type Site, type SiteClients } from './deployment.js';
 
 /** Messages a second. */
 export interface StreamRates {
@@ -213,8 +213,8 @@ class Streams {
       const info = await this.#access.api.stream(names.mirror).catch(() => null);
       return [info?.last ?? 0];
     }
-    const looks = slotsOf(this.#work.replicas).map((slot) => this.#site.look(slot));
-    return (await Promise.all(looks)).map((sight) => sight?.state.last ?? 0);
+    const looks = slotsOf(this.#work.replicas).map((slot) => lastOn(this.#site, slot));
+    return Promise.all(looks);
   }
 
   async read(): Promise<number> {

@@ -8,7 +8,7 @@ import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import { publishFirst, publishOnce } from '../../nats/jetstream/publish.js';
 import { refuseIfEnded } from '../../io/waits.js';
-import type { Site } from './deployment.js';
+import { lastOn, type Site } from './deployment.js';
 
 export interface TimedWork {
   readonly replicas: number;
@@ -95,8 +95,8 @@ export class StreamTimes implements AsyncDisposable {
     const untilMs = performance.now() + MIRRORED_WITHIN_MS;
     while (performance.now() < untilMs) {
       refuseIfEnded(this.#signal);
-      const looks = slotsOf(this.#work.replicas).map((slot) => this.#site.look(slot));
-      if ((await Promise.all(looks)).every((sight) => sight?.state.last === seq)) return;
+      const looks = slotsOf(this.#work.replicas).map((slot) => lastOn(this.#site, slot));
+      if ((await Promise.all(looks)).every((last) => last === seq)) return;
       await sleep(LOOK_EVERY_MS);
     }
     const text = `the mirror did not reach sequence ${seq} within ${MIRRORED_WITHIN_MS} ms`;

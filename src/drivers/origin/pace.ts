@@ -2,6 +2,7 @@
  * When messages begin to exist: at a rate from the first delivery on, or all at once; and none
  * before it is published, where another part publishes.
  */
+import type { OriginContent } from './content.js';
 
 export class Pace {
   readonly #rate: number | null;
@@ -17,6 +18,16 @@ export class Pace {
   /** Messages from this number on do not exist before this is called again. */
   publishUpTo(number: number): void {
     this.#published = number;
+  }
+
+  /**
+   * Holds back this share at the end of the content, but never its first message. Returns the last
+   * published sequence; null: nothing is held back.
+   */
+  holdBack(share: number, content: Pick<OriginContent, 'messages' | 'seqOf'>): number | null {
+    const held = Math.min(Math.ceil(share * content.messages), content.messages - 1);
+    this.#published = held > 0 ? content.messages - held : Number.POSITIVE_INFINITY;
+    return held > 0 ? content.seqOf(this.#published - 1) : null;
   }
 
   /** The number of the first message that is held back. */

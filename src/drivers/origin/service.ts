@@ -147,6 +147,10 @@ export class OriginService implements OriginSource {
     this.#pace.publishUpTo(number);
   }
 
+  holdBack(share: number): number | null {
+    return this.#pace.holdBack(share, this.stream.content);
+  }
+
   /** A fault: forgets the live opening and reports nothing. False: there was none. */
   dropConsumer(): boolean {
     if (this.#served === null) return false;

@@ -38,6 +38,9 @@ export interface OriginSource {
   /** When pump has something to say without another command; null: only after one. */
   nextDueMs(nowMs: number): number | null;
 
+  /** As in RunningCluster. Not given: lockstep does not publish this source's messages. */
+  holdBack?(share: number): number | null;
+
   // Faults.
 
   /** Forgets the live opening and reports nothing. False: there was none. */

@@ -106,6 +106,13 @@ export class SimCluster implements RunningCluster {
     return this.#world.nowMs;
   }
 
+  holdBack(share: number): Promise<number | null> {
+    const { origin } = this.#world;
+    const limit = origin.service.holdBack(share);
+    origin.wake();
+    return Promise.resolve(limit);
+  }
+
   serve(): Promise<void> {
     this.#world.origin.serve();
     return Promise.resolve();

@@ -200,6 +200,10 @@ export class ThreadCluster implements RunningCluster {
     await this.#originWorker.call('serve', [], { deadlineMs: CALL_DEADLINE_MS });
   }
 
+  holdBack(share: number): Promise<number | null> {
+    return this.#originWorker.call('holdBack', [share], { deadlineMs: CALL_DEADLINE_MS });
+  }
+
   async halt(): Promise<void> {
     this.#conducting.stop();
     this.#pulse.stop();

@@ -69,6 +69,10 @@ export class OriginWorker implements OriginControl {
     return answer(() => this.#origin.serve());
   }
 
+  holdBack(share: number): Reply<number | null> {
+    return answer(() => this.#origin.holdBack(share));
+  }
+
   connect(link: PeerPort): Reply<null> {
     return answer(() => this.#origin.connect(link));
   }
@@ -195,6 +199,12 @@ class RunningOrigin {
     this.#pulse.start();
     this.#turn();
     return null;
+  }
+
+  /** A resumed mirror may be beyond any limit already, and would never get a first delivery. */
+  holdBack(share: number): number | null {
+    this.#turnSoon();
+    return this.#start.resumes ? null : (this.source.holdBack?.(share) ?? null);
   }
 
   report(): LedgerReport {

@@ -114,6 +114,7 @@ export interface OriginControl {
   start(start: OriginStart): Promise<Reply<OriginFacts>>;
   /** Starts to serve openings. Rates and time triggers count from the first delivery. */
   serve(): Reply<null>;
+  holdBack(share: number): Reply<number | null>;
   /** A member joined or came back: this port leads to its new thread. */
   connect(link: PeerPort): Reply<null>;
   /** Adds a fault whose state members watch for. */

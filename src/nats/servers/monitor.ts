@@ -24,15 +24,17 @@ export interface SeenGroup {
   readonly term: number;
 }
 
-/** Null: the server has no such stream, or it is down, frozen or too busy to answer. */
+/** `missing`: it answers, and has no such stream. Null: it is down, frozen or too busy to answer. */
 export async function streamOn(
   server: NatsServer,
   account: string,
   name: string,
-): Promise<SeenStream | null> {
+): Promise<SeenStream | 'missing' | null> {
   const page = `jsz?acc=${account}&streams=true&consumers=true&direct-consumers=true`;
-  const found = streamIn(await server.monitor<Json>(page).catch(() => ({})), name);
-  return found === undefined ? null : seenOf(found);
+  const answer = await server.monitor<Json>(page).catch(() => null);
+  if (answer === null || answer['disabled'] === true) return null;
+  const found = streamIn(answer, name);
+  return found === undefined ? 'missing' : seenOf(found);
 }
 
 /** Null: the server does not answer, knows no such group or is too old to report it. */

@@ -169,6 +169,11 @@ export class NatsServer implements AsyncDisposable {
     return endOf(this.#log);
   }
 
+  /** The configuration that lockstep wrote for it. */
+  get configPath(): string {
+    return join(this.dir, 'server.conf');
+  }
+
   get logFile(): string {
     return join(this.dir, 'server.log');
   }
@@ -262,10 +267,6 @@ export class NatsServer implements AsyncDisposable {
     return textIn(this.logFile).trimEnd() || 'it logged nothing';
   }
 
-  get #file(): string {
-    return join(this.dir, 'server.conf');
-  }
-
   get #started(): Ports {
     if (this.#ports !== null) return this.#ports;
     throw new LockstepError('harness', 'the server was not started');
@@ -291,7 +292,7 @@ export class NatsServer implements AsyncDisposable {
     this.#configure();
     for (const file of portsFilesIn(dir)) rmSync(file);
     const flags = jetStream ? ['-js'] : [];
-    const server = new OwnedProcess(binary, ['-c', this.#file, ...flags], this.logFile);
+    const server = new OwnedProcess(binary, ['-c', this.configPath, ...flags], this.logFile);
     this.#process = server;
     for (let waitedMs = 0; waitedMs < START_WITHIN_MS; waitedMs += LOOK_EVERY_MS) {
       // The server writes its ports to a file once it accepts connections.
@@ -344,7 +345,7 @@ export class NatsServer implements AsyncDisposable {
   #configure(): void {
     const { jetStream = true } = this.#options;
     const lines = [...(jetStream ? [JETSTREAM_ON] : []), this.#config, ...this.#ours];
-    writeFileSync(this.#file, `${lines.join('\n')}\n`);
+    writeFileSync(this.configPath, `${lines.join('\n')}\n`);
   }
 
   async #end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {

@@ -34,6 +34,8 @@ export function refusedBy(armed: readonly Armed[], atMs: number): void {
 
 /** Counts from elsewhere. A fault that nobody counts is taken to have struck. */
 export interface Counted {
+  /** The last sequence that the mirror had to reach. */
+  readonly originLast?: number;
   readonly strikes?: OriginStrikes | undefined;
   /** Whether a fault with a duration touched anything; null: not known. */
   readonly touched?: ((fault: string) => boolean | null) | undefined;

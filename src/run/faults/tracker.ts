@@ -10,13 +10,13 @@ import { PendingRestarts } from './pending-restarts.js';
 import { stateText } from './state-triggers.js';
 import { unmetDemands } from '../required-faults.js';
 import { StepDowns } from './step-downs.js';
-import type { Driver, FaultEvent, MemberChange } from '../driver.js';
-import { dueAfter, startedAt } from './following.js';
+import type { Driver, FaultEvent, MemberChange, RunningCluster } from '../driver.js';
+import { HoldBack } from './hold-back.js';
 import { selectionText, targetWord } from '../../scenario/faults/links.js';
 import { hasMet, refusedBy, type Counted } from './fault-hits.js';
 import { whyNotInjected, whyNotSeen } from '../supported-faults.js';
 import type { FaultPlan, Plan, Trigger } from '../../scenario/types.js';
-import { durationMs, factsOf, isMembershipAction } from '../../scenario/faults/catalog.js';
+import { durationMs, factsOf, holdsMs, isMembershipAction } from '../../scenario/faults/catalog.js';
 
 interface FaultRecord {
   readonly fault: FaultPlan;
@@ -41,8 +41,12 @@ interface FaultRecord {
    * counted by the origin.
    */
   struck: number;
+  /** How often it was injected again, because a leader had not stepped down. */
+  repeats: number;
 }
 
+/** A transfer times out if its successor is starved. This many in a row outlast the stall limit. */
+const REPEATS_MAX = 10;
 const TOO_LATE = 'the run was over before its time';
 
 export class FaultTracker {
@@ -52,17 +56,23 @@ export class FaultTracker {
   readonly #recovery: RecoveryWatch;
   readonly #faults: FaultRecord[] = [];
   readonly #byId = new Map<string, FaultRecord>();
-  readonly #depositions = new StepDowns();
+  readonly #stepDowns = new StepDowns();
   /**
    * Installed faults after which nothing new was stored. `last`: the last sequence stored by then.
    */
   #idle: { readonly record: FaultRecord; last: number }[] = [];
+  readonly #holdBack: HoldBack | null;
+  /** Positions of the faults that have to be injected again. */
+  readonly #repeats: number[] = [];
+  #isOver = false;
   #last = 0;
   #firstDeliveryMs: number | null = null;
 
   constructor(plan: Plan, driver: Driver) {
     this.#plan = plan;
     this.#driver = driver;
+    const { holdBack, faults } = plan;
+    this.#holdBack = holdBack === undefined ? null : new HoldBack(holdBack, faults.length);
     this.#recovery = new RecoveryWatch(slotsOf(plan.replicas));
     for (const fault of plan.faults) this.add(fault, null);
   }
@@ -96,6 +106,7 @@ export class FaultTracker {
       reason,
       recovery: null,
       struck: 0,
+      repeats: 0,
     };
     this.#byId.set(fault.id, record);
     return this.#faults.push(record) - 1;
@@ -120,9 +131,50 @@ export class FaultTracker {
     if (countedBy === 'progress') this.#idle.push({ record, last: this.#last });
     if (slot === null || deposes === undefined) return;
     const failed = (status: FaultStatus, reason: string): void => {
-      this.#failed(record, status, reason);
+      if (status !== 'uncovered' || !this.#repeat(record)) this.#failed(record, status, reason);
     };
-    this.#depositions.add({ deposes, slot, atMs, failed });
+    this.#stepDowns.add({ deposes, slot, atMs, failed });
+  }
+
+  /** With `holdBack`, a step-down that did not depose its leader is due again. */
+  #repeat(record: FaultRecord): boolean {
+    const isEnabled = this.#holdBack !== null && this.#plan.heal === undefined && !this.#isOver;
+    if (!isEnabled || record.repeats++ >= REPEATS_MAX) return false;
+    Object.assign(record, { status: 'waiting', isDue: true, recovery: null });
+    this.#repeats.push(this.#faults.indexOf(record));
+    return true;
+  }
+
+  takeRepeats(): number[] {
+    return this.#repeats.splice(0);
+  }
+
+  /** Has the origin publish what no fault needs any more. Null: nothing changes. */
+  holdBack(cluster: Pick<RunningCluster, 'holdBack' | 'now'>): Promise<void> | null {
+    const holdBack = this.#holdBack;
+    if (holdBack === null || cluster.holdBack === undefined) return null;
+    const pending = this.#faults.filter((record) => this.#needsTraffic(record));
+    const share = holdBack.shareFor(
+      pending.length + Number(this.#stepDowns.isUnderWay(cluster.now())),
+    );
+    if (share === null) return null;
+    return cluster
+      .holdBack(share)
+      .then((limit) => holdBack.published(limit, this.#last, cluster.now()));
+  }
+
+  /** A fault that waits for a state holds nothing back, since the state may need those messages. */
+  #needsTraffic(record: FaultRecord): boolean {
+    if (record.sinceMs !== null || (record.fault.trigger.kind === 'state' && !record.isDue))
+      return false;
+    let next = record;
+    while (next.status === 'waiting') {
+      const { trigger } = next.fault;
+      if (trigger.kind !== 'after') return true;
+      next = this.#record(trigger.fault);
+      if (startedAt(next, trigger) !== null) return true;
+    }
+    return false;
   }
 
   firstDelivery(atMs: number): void {
@@ -135,7 +187,7 @@ export class FaultTracker {
 
   /** A report of a member may show that one of its faults has struck. */
   replica(slot: Slot, atMs: number, event: ReplicaEvent): void {
-    this.#depositions.event(slot, atMs, event);
+    this.#stepDowns.event(slot, atMs, event);
     if (event.kind === 'propose' && event.refused !== null) {
       this.#refused(slot, atMs, event.refused.code);
     }
@@ -162,7 +214,11 @@ export class FaultTracker {
 
   /** An armed fault that struck nothing by the end did not happen. */
   ended(counted: Counted, nowMs: number): void {
-    this.#depositions.ended();
+    this.#isOver = true;
+    this.#stepDowns.ended();
+    // If the mirror never reached the end, messages were waiting although none was stored.
+    if (this.#last < (counted.originLast ?? 0))
+      for (const { record } of this.#idle) record.struck = 1;
     for (const record of this.#faults) {
       if (
         record.status === 'installed' &&
@@ -180,6 +236,7 @@ export class FaultTracker {
   progress(slot: Slot, atMs: number, last: number): void {
     this.#recovery.progress(slot, atMs, last);
     this.#last = Math.max(this.#last, last);
+    this.#holdBack?.progress(this.#last, atMs);
     if (this.#idle.length === 0) return;
     this.#idle = this.#idle.filter((idle) => {
       const { record } = idle;
@@ -192,7 +249,7 @@ export class FaultTracker {
   /** @param by  the fault that ended this member; not given: no fault of the run did */
   gone(slot: Slot, by?: string): void {
     this.#recovery.gone(slot);
-    this.#depositions.gone(slot);
+    this.#stepDowns.gone(slot);
     // Faults that held the member down hold nobody any more, and will not report their end.
     for (const record of this.#faults) if (record.target === slot) record.overMs ??= record.atMs;
     if (by === undefined) return;
@@ -268,7 +325,7 @@ export class FaultTracker {
       if (endsWithinMs === undefined || status !== 'installed') return false;
       return struck === 0 && nowMs - atMs! <= endsWithinMs;
     });
-    return isOpen || this.#depositions.isUnderWay(nowMs);
+    return isOpen || this.#stepDowns.isUnderWay(nowMs);
   }
 
   hasWaiting(): boolean {
@@ -296,13 +353,14 @@ export class FaultTracker {
     return this.#record(id).status !== 'waiting';
   }
 
-  /** When a fault kept the origin from sending anything. */
+  /** When a fault or `holdBack` kept the origin from sending anything. */
   silences(): Span[] {
-    return this.#faults.flatMap(({ fault: { action }, atMs }) =>
+    const stalls = this.#faults.flatMap(({ fault: { action }, atMs }) =>
       factsOf(action.kind).silences && atMs !== null
         ? [{ fromMs: atMs, toMs: atMs + durationMs(action) }]
         : [],
     );
+    return stalls.concat(this.#holdBack?.idleTimes ?? []);
   }
 
   planOf(id: string): FaultPlan {
@@ -354,6 +412,29 @@ export class FaultTracker {
   }
 }
 
+type AfterTrigger = Extract<Trigger, { kind: 'after' }>;
+
+/** The time from which the delay counts; null: there is none, or not yet. */
+function startedAt({ atMs, decidedMs }: FaultRecord, { settled }: AfterTrigger): number | null {
+  return settled ? decidedMs : atMs;
+}
+
+/**
+ * When a fault that follows another one is due; null: the other one is not installed, or not over.
+ * A delay that reaches beyond the end of the other fault counts on from its real end, since a fault
+ * may end late.
+ */
+function dueAfter(followed: FaultRecord, trigger: AfterTrigger): number | null {
+  const sinceMs = startedAt(followed, trigger);
+  if (sinceMs === null) return null;
+  const { fault, status, overMs } = followed;
+  const { delayMs, settled } = trigger;
+  const heldMs = holdsMs(fault.action);
+  const isBehind = !settled && heldMs > 0 && delayMs >= heldMs && status === 'installed';
+  if (!isBehind) return sinceMs + delayMs;
+  return overMs === null ? null : Math.max(sinceMs + delayMs, overMs + delayMs - heldMs);
+}
+
 function summaryOf(record: FaultRecord, zeroMs: number): FaultSummary {
   const { fault, status, target, links, atMs, reason, recovery } = record;
   return {
@@ -374,6 +455,8 @@ function unmet(trigger: Exclude<Trigger, { kind: 'time' }>, seen: number, inTime
   if (trigger.state.kind === 'phase' && trigger.state.phase === 'snapshot') {
     return `${waited} for phase = snapshot; no member lacked more than log.keep`;
   }
+  if (trigger.state.kind === 'moment')
+    return `${waited} for ${stateText(trigger.state)}, which never came`;
   return `${waited} for ${stateText(trigger.state)}; last seen ${seen.toLocaleString('en')}`;
 }
 

@@ -73,6 +73,7 @@ export function soakScenario(
     mirror: { skip: prng.pick('skip', ['entries', 'range']) },
     origin: { synthetic: { messages, size: 32, rate: RATE, gaps } },
     faults,
+    holdBack: 0.1,
     // On a busy machine a cluster seldom recovers before the next fault falls.
     expect: { covered: [], stallAtMost: '60s' },
     timeLimit: `${2 * forMs + 60_000}ms`,
@@ -98,6 +99,7 @@ export function awayScenario(seed: number, forMs: number): Record<string, unknow
     replicas: 3,
     origin: { synthetic: { messages, size: '8KiB', rate: AWAY_RATE } },
     faults: [{ kill: 'follower', at: '1s', restartAfter: `${forMs}ms` }],
+    holdBack: 0.1,
     expect: { stallAtMost: '60s' },
     timeLimit: `${2 * forMs + 60_000}ms`,
   };

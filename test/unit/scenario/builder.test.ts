@@ -56,6 +56,7 @@ describe('scenario: builder', () => {
         },
       },
       mirror: { skip: 'entries' },
+      holdBack: 0.3,
       faults: [
         fault.stepDown('leader', {
           id: 'sd',

@@ -1,11 +1,11 @@
 /** What looks at members come to, where servers tell no term and where one looks back late. */
 import { expect, it } from 'vitest';
-import { Observer, type MemberSight } from '../../../../src/drivers/nats/observer.js';
+import { Observer, type ReplicaObservation } from '../../../../src/drivers/nats/observer.js';
 import { FaultBudget } from '../../../../src/run/faults/budget.js';
 import type { ClusterEvent } from '../../../../src/run/driver.js';
 import { planOf } from '../../../support/scenario/plans.js';
 
-const LED: MemberSight = {
+const LED: ReplicaObservation = {
   role: 'leader',
   term: null,
   state: { first: 1, last: 5, messages: 5, deleted: 0 },
@@ -51,7 +51,7 @@ it('observer: a fault that waits for a skip is due once the leader has passed ov
       if (event.kind === 'due') due.push(event.id);
     },
   });
-  const holding = (last: number, messages: number): MemberSight => {
+  const holding = (last: number, messages: number): ReplicaObservation => {
     return { ...LED, state: { first: 1, last, messages, deleted: last - messages } };
   };
   observer.take('r2', { ...holding(200, 10), role: 'follower' });

@@ -1,7 +1,7 @@
 /** Who leads on servers: only a member that was elected. */
 import { expect, it } from 'vitest';
 import type { SeenGroup } from '../../../../src/nats/servers/monitor.js';
-import { sightOf } from '../../../../src/drivers/nats/replica-state.js';
+import { observationOf } from '../../../../src/drivers/nats/replica-state.js';
 
 const STATE = { first: 1, last: 9, messages: 9, deleted: 0 };
 const LEADS: SeenGroup = { role: 'leader', term: 3 };
@@ -19,8 +19,8 @@ it.each([
   '%s names %s, its group is %j, the others name %j: %s',
   (version, leader, group, named, role) => {
     const stream = { state: STATE, leader, group: null, hiddenConsumers: [] };
-    const options = { tellsGroups: version !== '2.9', namedByOthers: named };
-    const sight = sightOf({ server: 'n1', stream, group }, options);
-    expect(sight?.role ?? null).toBe(role);
+    const options = { reportsGroups: version !== '2.9', namedByOthers: named };
+    const observed = observationOf({ server: 'n1', stream, group }, options);
+    expect(observed?.role ?? null).toBe(role);
   },
 );
