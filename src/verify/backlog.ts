@@ -14,7 +14,7 @@ import { Selection } from './selection.js';
 import type { StreamFacts } from './stream-facts.js';
 
 /** A mirror that noticed the loss of its consumer creates a new one within this time. */
-const GOING_ON_MS = 5_000;
+const RECOVERY_MS = 5_000;
 
 /**
  * The minimum time between two samples before a mirror counts as stopped. A mirror resumes by
@@ -22,8 +22,8 @@ const GOING_ON_MS = 5_000;
  *
  * @param version  of a server, `2.15.2`
  */
-export function samplesApartMs(version: string): number {
-  return budgetOf(version).lostConsumerMs[1] + GOING_ON_MS;
+export function stallAfterMs(version: string): number {
+  return budgetOf(version).lostConsumerMs[1] + RECOVERY_MS;
 }
 
 export interface BacklogSample {
@@ -112,7 +112,7 @@ export function isSettled({ pending }: BacklogSample, mirror: StreamFacts): bool
   return pending === 0 || mirror.isSealed;
 }
 
-/** @param second  taken once the mirror has moved on, or `samplesApartMs` later; null: not taken */
+/** @param second  taken once the mirror has moved on, or `stallAfterMs` later; null: not taken */
 export function backlogReport(
   first: BacklogSample,
   second: BacklogSample | null,
@@ -142,18 +142,4 @@ function statusOf(
   if (second === null) return 'pending';
   if (mirrorLast === first.mirrorLast) return 'stopped';
   return mirrorLast >= first.originLast ? 'keeps up' : 'lagging';
-}
-
-/**
- * Whether a stream with sources may only seem to have stopped: its limits may have dropped the last
- * messages that it took from this source, and nothing else shows how far it came.
- */
-export function seemsStopped({ status }: BacklogReport, gathering: StreamFacts): boolean {
-  return status === 'stopped' && isLimited(gathering);
-}
-
-/** Whether the stream drops messages by itself. */
-export function isLimited(facts: StreamFacts): boolean {
-  const { maxMessages, maxBytes, maxPerSubject, maxAgeMs, allowsTtl } = facts;
-  return allowsTtl || [maxMessages, maxBytes, maxPerSubject, maxAgeMs].some((limit) => limit > 0);
 }

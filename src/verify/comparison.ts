@@ -9,14 +9,15 @@ import { subjectOf } from '../nats/jetstream/batches.js';
 import { digestParts } from '../core/stream/store.js';
 import type { SeqRange, StoredMessage } from '../core/stream/types.js';
 import { intersect, span, subtract } from '../core/stream/ranges.js';
-import { boundsOf, Findings, type DifferenceKind, type Excuse } from './findings.js';
+import { acknowledgementOf } from './acknowledgements.js';
+import { boundsOf, Findings, type DifferenceKind, type Explanation } from './findings.js';
 import { LaterOnSubject } from './later-on-subject.js';
 import type { MergeSink } from './merge.js';
-import { differingParts, storedBytes, type MessagePart } from './record-compare.js';
+import { differingParts, type MessagePart } from './record-compare.js';
 import { Selection } from './selection.js';
 import { SharedSubject } from './shared-subject.js';
 import type { Facts } from './resolve-streams.js';
-import { expiryOf, isOverdue } from './ttl.js';
+import { expiryOf, isBeforeStart, isOverdue, roomFor, storedBytes } from './retention.js';
 
 export interface Example {
   readonly seq: number;
@@ -29,13 +30,13 @@ export interface ComparisonOptions extends Facts {
   /** Nanoseconds since 1970 by the servers' clock. */
   readonly now: () => bigint;
   /**
-   * Whether every message of the mirror is reported, in order. If not, later messages excuse
+   * Whether every message of the mirror is reported, in order. If not, later messages explain
    * nothing.
    */
   readonly isWhole: boolean;
   /** Parts that the copy may rightly store otherwise than its origin; omitted: none. */
   readonly ownParts?: readonly MessagePart[];
-  /** Called for each missing message that has no excuse. */
+  /** Called for each missing message that has no explanation. */
   readonly onMissing?: (message: StoredMessage) => void;
 }
 
@@ -51,17 +52,17 @@ const MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 
 export class MirrorComparison implements MergeSink {
   readonly differences = new Findings<DifferenceKind>();
-  readonly explained = new Findings<Excuse>();
+  readonly explained = new Findings<Explanation>();
   readonly examples: Example[] = [];
   /** Which parts differ in messages that both sides have. */
   readonly parts = new Findings<MessagePart>();
   /** The common part of the subjects, for each kind of finding. */
-  readonly subjects = new Map<DifferenceKind | Excuse, SharedSubject>();
+  readonly subjects = new Map<DifferenceKind | Explanation, SharedSubject>();
   readonly selection: Selection;
   /** Messages that both sides have and that were compared. */
   compared = 0;
   /** Sequences that at least one side has, counted since this object was created. */
-  told = 0;
+  visited = 0;
   /** Every sequence below this one was compared. */
   next = 0;
   /** The last message that was compared and reported through `border`. */
@@ -99,7 +100,7 @@ export class MirrorComparison implements MergeSink {
   }
 
   passed(seq: number): void {
-    this.told++;
+    this.visited++;
     this.next = seq + 1;
   }
 
@@ -117,10 +118,10 @@ export class MirrorComparison implements MergeSink {
     const subject = this.selection.rewrittenBytes(message.subject) ?? message.subject;
     // This message counts towards the limit per subject, whatever happened to it since.
     this.#later.there(subject);
-    const excuse = this.#excuse(message);
+    const explanation = this.#explanationOf(message);
     // The limit on bytes may explain for certain what the limit on messages explains only possibly.
-    if (excuse === 'unknown' && this.#wasDropped(message)) this.#isDroppedPossible = true;
-    else if (excuse !== null) this.explained.add(excuse, seq);
+    if (explanation === 'unknown' && this.#wasDropped(message)) this.#isDroppedPossible = true;
+    else if (explanation !== null) this.explained.add(explanation, seq);
     else if (this.#wasDropped(message)) return;
     else if (this.#later.gone(seq, subject)) return;
     else {
@@ -169,13 +170,12 @@ export class MirrorComparison implements MergeSink {
 
   /** Decides the cases that had to wait for the end. A second call has no effect. */
   settle(): void {
-    for (const seq of this.#later.unexcused()) this.#lacks(seq);
+    for (const seq of this.#later.unexplained()) this.reportMissing(seq, null);
     const { first, last, count, size } = this.#dropped;
     if (count === 0) return;
     this.#dropped = { first: 0, last: 0, count: 0, size: 0 };
-    const { state, maxBytes } = this.#options.mirror;
     // The mirror was full, or nearly full, when it dropped the last of them.
-    if (state.bytes + size >= maxBytes) {
+    if (roomFor(size, this.#options.mirror) === 0) {
       this.explained.tally('trimmed', first, last, count);
     } else if (this.#isDroppedPossible || this.#wasFullPossible) {
       this.explained.tally('unknown', first, last, count);
@@ -257,29 +257,27 @@ export class MirrorComparison implements MergeSink {
   }
 
   /** Moves a missing message to the explained ones. */
-  excuse(seq: number, excuse: Excuse): void {
+  explain(seq: number, explanation: Explanation): void {
     this.differences.remove('missing', seq);
-    this.explained.tally(excuse, seq);
+    this.explained.tally(explanation, seq);
     const at = this.examples.findIndex((example) => example.seq === seq);
     if (at >= 0) this.examples.splice(at, 1);
   }
 
   /** Marks the subjects of this kind as unknown. */
-  forget(kind: DifferenceKind | Excuse): void {
+  forget(kind: DifferenceKind | Explanation): void {
     this.#subjectsOf(kind).forget();
   }
 
-  #subjectsOf(kind: DifferenceKind | Excuse): SharedSubject {
+  #subjectsOf(kind: DifferenceKind | Explanation): SharedSubject {
     return getOrInsert(this.subjects, kind, () => new SharedSubject());
   }
 
-  /**
-   * Reports a message that waited for later ones on its subject. Only a hash of that subject was
-   * kept.
-   */
-  #lacks(seq: number): void {
+  /** @param subject  null: it was not kept */
+  reportMissing(seq: number, subject: string | null): void {
     this.differences.add('missing', seq);
-    this.#subjectsOf('missing').forget();
+    if (subject === null) this.forget('missing');
+    else this.#subjectsOf('missing').add(subject);
     this.#keep({ seq, kind: 'missing', parts: [] });
   }
 
@@ -293,38 +291,30 @@ export class MirrorComparison implements MergeSink {
     if (this.examples.length < EXAMPLES_MAX) this.examples.push(example);
   }
 
-  #excuse(message: StoredMessage): Excuse | null {
+  #explanationOf(message: StoredMessage): Explanation | null {
     const { mirror } = this.#options;
     const { seq } = message;
-    if (this.#isBeforeStart(message)) return 'outOfScope';
-    const expiry = expiryOf(message, mirror, this.#options.now());
+    const isAtHead = mirror.state.messages === 0 || seq < mirror.state.first_seq;
+    if (isBeforeStart(message, mirror.mirror, isAtHead)) return 'outOfScope';
+    const expiry = expiryOf(message, mirror, this.#options.now(), isAtHead);
     if (expiry !== null) return expiry;
     const isLimited = this.#isHead(seq) && mirror.maxMessages > 0;
-    const excuse = isLimited ? this.#excuseOfMaxMessages(seq) : null;
-    return excuse ?? (this.#leavesNoTrace ? 'unknown' : null);
+    const explanation = isLimited ? this.#explanationOfMaxMessages(seq) : null;
+    if (explanation === 'trimmed') return explanation;
+    const subject = this.selection.rewritten(subjectOf(message));
+    const acknowledgement = acknowledgementOf({ ...message, subject }, mirror);
+    return acknowledgement ?? explanation ?? (this.#leavesNoTrace ? 'unknown' : null);
   }
 
   /**
-   * A start explains only messages below the first one that the mirror took. If the mirror holds an
-   * earlier message, its start left nothing out.
-   */
-  #isBeforeStart({ seq, timestamp }: StoredMessage): boolean {
-    const { mirror: source, state } = this.#options.mirror;
-    if (source === null) return false;
-    const { startSeq, startTime, isStartSparse } = source;
-    const isBefore = seq < startSeq || (startTime !== null && timestamp < startTime);
-    return isBefore && (isStartSparse || state.messages === 0 || seq < state.first_seq);
-  }
-
-  /**
-   * Whether a message can be absent without a trace: it was acknowledged on the mirror, its subject
-   * is unknown and may be over the limit, or the rules that select messages are unknown.
+   * Whether a message can be absent without a trace: its subject is unknown and may be over the
+   * limit, or the rules that select messages are unknown.
    */
   get #leavesNoTrace(): boolean {
-    const { retention, maxPerSubject, mirror } = this.#options.mirror;
+    const { maxPerSubject, mirror } = this.#options.mirror;
     const isSelected = (mirror?.consumer?.problem ?? null) === null;
     const isCounted = maxPerSubject <= 0 || this.selection.isUnderstood;
-    return retention !== 'limits' || !isSelected || !isCounted;
+    return !isSelected || !isCounted;
   }
 
   /**
@@ -340,7 +330,7 @@ export class MirrorComparison implements MergeSink {
    * may be gone since, so a low count in the mirror proves nothing. Messages that the origin no
    * longer has may have counted too.
    */
-  #excuseOfMaxMessages(seq: number): Excuse | null {
+  #explanationOfMaxMessages(seq: number): Explanation | null {
     const { origin, mirror } = this.#options;
     const { first_seq, last_seq, messages } = origin.state;
     const upTo = mirror.state.last_seq;
@@ -354,7 +344,8 @@ export class MirrorComparison implements MergeSink {
     const { seq } = message;
     if (this.#options.mirror.maxBytes <= 0 || !this.#isHead(seq)) return false;
     const { first, count } = this.#dropped;
-    const size = storedBytes(message);
+    const subject = this.selection.rewrittenBytes(message.subject) ?? message.subject;
+    const size = storedBytes({ ...message, subject }, this.#options.mirror);
     this.#dropped = { first: count === 0 ? seq : first, last: seq, count: count + 1, size };
     return true;
   }

@@ -5,9 +5,9 @@ import { counted, grouped } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import { claimOf, type Reading } from './claims.js';
 import type { MirrorComparison } from './comparison.js';
-import type { DifferenceKind, Excuse, Found } from './findings.js';
+import type { DifferenceKind, Explanation, Found } from './findings.js';
 import { nextStep } from './next-step.js';
-import { isOlderThanOrigin, remarks } from './config-notes.js';
+import { isOlderThanOrigin, configNotes } from './config-notes.js';
 import type {
   BacklogReport,
   BacklogStatus,
@@ -72,7 +72,7 @@ export function reportOf(conclusion: Conclusion): VerifyReport {
     }),
     examples: [...comparison.examples],
     objects: conclusion.objects,
-    notes: [...shiftNotes(conclusion), ...remarks(end), ...notes],
+    notes: [...shiftNotes(conclusion), ...configNotes(end), ...notes],
     replicas: { origin: origin.servers, mirror: mirror.servers },
     load,
   };
@@ -85,7 +85,7 @@ function sampledOf({ sample }: Reading): number | null {
   return sample.drawn === null ? null : sizeOf(sample);
 }
 
-function sharing<Kind extends DifferenceKind | Excuse>(
+function sharing<Kind extends DifferenceKind | Explanation>(
   found: Found<Kind>,
   { start, comparison }: Conclusion,
 ): Shared<Kind> {
@@ -138,7 +138,7 @@ function evidenceOf(conclusion: Conclusion): Evidence[] {
   return [
     {
       unit: 'sequences',
-      required: isVoid(conclusion) ? null : Math.max(0, reading.to - reading.from + 1),
+      required: isRangeEmpty(conclusion) ? null : Math.max(0, reading.to - reading.from + 1),
       examined: Math.max(0, reading.reached - reading.from + 1),
       violations: 0,
     },
@@ -184,7 +184,7 @@ function reasonOf(result: VerifyResultKind, conclusion: Conclusion): string | nu
   if (unknown > 0)
     return `the mirror's own rules may have removed ${grouped(unknown)} that it lacks`;
   if (backlog.status === 'unknown') return `cannot tell whether ${end.mirror.name} has caught up`;
-  return isVoid(conclusion)
+  return isRangeEmpty(conclusion)
     ? 'there was nothing to compare'
     : 'every message was removed before it could be read';
 }
@@ -206,7 +206,7 @@ function shiftNotes({ comparison: { shift }, start: { origin, mirror } }: Conclu
 }
 
 /** Whether the range to read was empty although the streams hold messages. */
-function isVoid({ start, reading, backlog }: Conclusion): boolean {
+function isRangeEmpty({ start, reading, backlog }: Conclusion): boolean {
   const { from, to } = reading;
   return to < from && (to < start.mirror.state.last_seq || backlog.watchedMs !== null);
 }

@@ -4,16 +4,16 @@ import { Selection } from './selection.js';
 import type { Facts } from './resolve-streams.js';
 import type { StreamFacts } from './stream-facts.js';
 
-export function remarks({ origin, mirror }: Facts): string[] {
+export function configNotes({ origin, mirror }: Facts): string[] {
   const error = mirror.reported?.error ?? null;
   return [
-    ...originRemarks(origin),
-    ...mirrorRemarks(mirror),
-    ...selectionRemarks(mirror),
-    ...bucketRemarks(origin, mirror),
-    ...limitRemarks(mirror),
+    ...originNotes(origin),
+    ...mirrorNotes(mirror),
+    ...selectionNotes(mirror),
+    ...bucketNotes(origin, mirror),
+    ...limitNotes(mirror),
     ...(isOlderThanOrigin({ origin, mirror })
-      ? [`${mirror.name} holds a message older than ${origin.name}: made again, or restored`]
+      ? [`${mirror.name} holds a message older than ${origin.name}: recreated, or restored`]
       : []),
     ...(mirror.denyDeletes
       ? [`${mirror.name} denies deletes and purges: what is missing was not deleted by hand`]
@@ -42,7 +42,7 @@ export function isBeyondOrigin({ origin, mirror }: Facts): boolean {
   return messages > 0 || last_seq >= Math.max(1, mirror.mirror?.startSeq ?? 0);
 }
 
-function originRemarks({ name, retention, mirror }: StreamFacts): string[] {
+function originNotes({ name, retention, mirror }: StreamFacts): string[] {
   return [
     ...(retention === 'limits'
       ? []
@@ -51,7 +51,7 @@ function originRemarks({ name, retention, mirror }: StreamFacts): string[] {
   ];
 }
 
-function mirrorRemarks({ name, retention, mirror }: StreamFacts): string[] {
+function mirrorNotes({ name, retention, mirror }: StreamFacts): string[] {
   const { name: consumer, problem = null } = mirror?.consumer ?? {};
   return [
     ...(retention === 'limits'
@@ -63,7 +63,7 @@ function mirrorRemarks({ name, retention, mirror }: StreamFacts): string[] {
   ];
 }
 
-function selectionRemarks({ mirror }: StreamFacts): string[] {
+function selectionNotes({ mirror }: StreamFacts): string[] {
   const selection = new Selection(mirror);
   const subjects = selection.subjects.join(', ');
   return [
@@ -74,14 +74,14 @@ function selectionRemarks({ mirror }: StreamFacts): string[] {
   ];
 }
 
-function bucketRemarks(origin: StreamFacts, mirror: StreamFacts): string[] {
+function bucketNotes(origin: StreamFacts, mirror: StreamFacts): string[] {
   const [of, at] = [origin.maxPerSubject, mirror.maxPerSubject];
   if (!origin.name.startsWith('KV_') || at <= 0 || (of > 0 && of <= at)) return [];
   const all = of > 0 ? `${of}` : 'all';
   return [`${mirror.name} keeps ${at} of each key, ${origin.name} ${all}: a shorter history`];
 }
 
-function limitRemarks({ name, discardsNew, maxMessages, maxBytes }: StreamFacts): string[] {
+function limitNotes({ name, discardsNew, maxMessages, maxBytes }: StreamFacts): string[] {
   const isLimited = maxMessages > 0 || maxBytes > 0;
   return discardsNew && isLimited
     ? [`${name} takes nothing more once it is full (discard new)`]

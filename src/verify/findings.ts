@@ -5,11 +5,13 @@ import type { SeqRange } from '../core/stream/types.js';
 import { setOf } from '../core/stream/ranges.js';
 
 /** Why a sequence may rightly be on one side only. */
-export type Excuse =
+export type Explanation =
   | 'kept'
   | 'trimmed'
   | 'expired'
   | 'ttl'
+  | 'acknowledged'
+  | 'deduplicated'
   | 'outOfScope'
   | 'tailGap'
   /** The servers that were read differed; their leaders do not. */
@@ -19,8 +21,8 @@ export type Excuse =
    * Neither is certain.
    */
   | 'unknown';
-/** Kinds of difference that have no excuse. */
-export type DifferenceKind = 'missing' | 'changed' | 'beyond';
+/** Kinds of difference that have no explanation. */
+export type DifferenceKind = 'missing' | 'changed' | 'beyond' | 'duplicate';
 
 /** `count` sequences of one kind, all within first … last. */
 export interface Found<Kind extends string> extends SeqRange {

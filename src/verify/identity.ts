@@ -9,7 +9,7 @@ type Described = Pick<StreamFacts, 'created' | 'now'>;
  * later than the first description. Servers before 2.10 do not report the time of a description.
  * Upstream: stream.go, RestoreStream.
  */
-export function isMadeAgain(before: Described, after: Described): boolean {
+export function wasRecreated(before: Described, after: Described): boolean {
   if (before.created === after.created) return false;
   return before.now === null || after.created > before.now;
 }

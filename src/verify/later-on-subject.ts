@@ -7,7 +7,7 @@
 import { getOrInsert } from '../base/collections.js';
 import type { Hasher } from '../base/hasher.js';
 
-/** About 200 MB of waiting entries. Beyond this, the limit excuses no further messages. */
+/** About 200 MB of waiting entries. Beyond this, the limit explains no further messages. */
 const WAITING_MAX = 2_000_000;
 
 /** Missing sequences of one subject, rising, and how many of its messages came after each. */
@@ -19,18 +19,18 @@ interface Waiting {
 export class LaterOnSubject {
   readonly #limit: number;
   readonly #hasher: Hasher;
-  readonly #excused: (seq: number) => void;
+  readonly #explained: (seq: number) => void;
   readonly #waiting = new Map<bigint, Waiting>();
   #count = 0;
 
-  /** @param limit  zero or less: there is no limit, and nothing is excused */
-  constructor(limit: number, hasher: Hasher, excused: (seq: number) => void) {
+  /** @param limit  zero or less: there is no limit, and nothing is explained */
+  constructor(limit: number, hasher: Hasher, explained: (seq: number) => void) {
     this.#limit = limit;
     this.#hasher = hasher;
-    this.#excused = excused;
+    this.#explained = explained;
   }
 
-  /** Reports a message of the origin that the mirror lacks. False: it cannot wait for an excuse. */
+  /** Reports a message of the origin that the mirror lacks. False: it cannot wait for an explanation. */
   gone(seq: number, subject: Uint8Array): boolean {
     if (this.#limit <= 0 || this.#count >= WAITING_MAX) return false;
     const hash = this.#hasher.hash64(subject);
@@ -51,7 +51,7 @@ export class LaterOnSubject {
     for (let at = 0; at < laters.length; at++) laters[at]!++;
     // The oldest sequences have the highest counts.
     while (laters.length > 0 && laters[0]! >= this.#limit) {
-      this.#excused(seqs.shift()!);
+      this.#explained(seqs.shift()!);
       laters.shift();
       this.#count--;
     }
@@ -63,8 +63,8 @@ export class LaterOnSubject {
     return this.#count > 0;
   }
 
-  /** Returns the sequences without an excuse, rising, and clears the waiting ones. */
-  unexcused(): number[] {
+  /** Returns the sequences without an explanation, rising, and clears the waiting ones. */
+  unexplained(): number[] {
     const seqs = [...this.#waiting.values()].flatMap((waiting) => waiting.seqs);
     this.#waiting.clear();
     this.#count = 0;

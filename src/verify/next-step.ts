@@ -1,10 +1,10 @@
 /** Recommends the operator's next step: one or two sentences at the end of each result. */
 import { listed } from '../base/text.js';
-import type { DifferenceKind, Excuse } from './findings.js';
+import type { DifferenceKind, Explanation } from './findings.js';
 import type { Disagreement, ReplicasReport } from './replicas/report.js';
 import type { VerifyReport } from './result.js';
 
-const MAKE_AGAIN = 'delete it and create it again with the same configuration';
+const RECREATE = 'delete it and create it again with the same configuration';
 
 type Concluded = Omit<VerifyReport, 'next'>;
 
@@ -62,40 +62,62 @@ function isWhole({ coverage, origin, mirror }: Concluded): boolean {
  * How to replace a mirror. A new one lacks what its origin removed, and a sample may have missed
  * such messages.
  */
-function againStep(report: Concluded): string {
+function recreateStep(report: Concluded): string {
   const { coverage, explained, mirror } = report;
   const isCopy =
     coverage.depth === 'full' &&
     isWhole(report) &&
     !has(explained, 'kept') &&
     !has(report.differences, 'changed');
-  return isCopy ? MAKE_AGAIN : `save what only ${mirror.name} holds, then ${MAKE_AGAIN}`;
+  return isCopy ? RECREATE : `save what only ${mirror.name} holds, then ${RECREATE}`;
 }
 
 /** Explanations under which the mirror lacks nothing and holds nothing extra. */
-const HARMLESS: readonly Excuse[] = ['settled', 'tailGap'];
+const HARMLESS: readonly Explanation[] = ['settled', 'tailGap'];
 
 /** For a stream with sources, compared with one of them. */
 export function nextStepOfSource(report: Concluded): string {
-  const { result, origin, mirror, differences } = report;
+  const { result, origin, mirror, coverage, unknown, backlog } = report;
+  const isFull = coverage.depth === 'full';
   switch (result) {
     case 'identical':
     case 'no difference seen':
     case 'explained':
-      return `Nothing to do: ${mirror.name} has taken what ${origin.name} holds for it.`;
+      return isFull
+        ? `Nothing to do: ${mirror.name} has copied what it should from ${origin.name}.`
+        : 'To find lost messages, compare all of them: --depth full.';
     case 'different':
-      if (!origin.exists)
-        return `Keep ${mirror.name}: it may hold the only copy of ${origin.name}.`;
-      return has(differences, 'beyond') || has(differences, 'changed')
-        ? `${origin.name} may have been made again: what is new there does not come until its ` +
-            `sequences pass the old ones. Add it to ${mirror.name} as a source again.`
-        : `What ${mirror.name} lacks does not come again by itself: publish it to ${origin.name} ` +
-            'again, which then holds it twice, and counts it twice if it is a counter.';
+      return sourceDifferentStep(report);
     case 'behind':
       return sourceBehindStep(report);
     case 'inconclusive':
-      return `Find out whether the services of ${mirror.name} miss what it lacks.`;
+      if (unknown.length > 0)
+        return `Check whether the consumers of ${mirror.name} received the unknown messages.`;
+      if (backlog.watchedMs === null)
+        return `Check that ${origin.name} is reachable, and run it again.`;
+      return isFull
+        ? `Check whether the consumers of ${mirror.name} receive the messages of ${origin.name}.`
+        : 'Compare all messages: --depth full.';
   }
+}
+
+function sourceDifferentStep(report: Concluded): string {
+  const { origin, mirror, differences } = report;
+  if (!origin.exists) return `Keep ${mirror.name}: it may hold the only copy of ${origin.name}.`;
+  // The server finds its position by the name and the filter in the headers of stored messages.
+  if (mayBeRecreated(report)) {
+    return (
+      `${origin.name} may have been recreated. From 2.15 on, the server notices that by itself. ` +
+      `Otherwise edit the source in ${mirror.name}: start at sequence 1, with a different filter ` +
+      'that selects the same messages. Removing and adding it keeps the old position.'
+    );
+  }
+  const republish =
+    `The server does not copy a message again. Publish each one to ${origin.name} again, without ` +
+    `its Nats-Msg-Id, and delete the original; consumers of ${origin.name} then see it twice.`;
+  const remove = `Delete the second copies that the note lists (nats stream rmm ${mirror.name} SEQ).`;
+  const steps = differences.map(({ kind }) => (kind === 'duplicate' ? remove : republish));
+  return [...new Set(steps)].join(' ');
 }
 
 function sourceBehindStep({ backlog, origin, mirror, replicas }: Concluded): string {
@@ -103,7 +125,7 @@ function sourceBehindStep({ backlog, origin, mirror, replicas }: Concluded): str
   if (backlog.status === 'stopped: sealed') return `${name} is sealed and takes nothing more.`;
   if (backlog.status !== 'stopped') return `Wait until ${name} has caught up, and run it again.`;
   const [where = 'its server'] = replicas.mirror;
-  return `Look at the log of ${where}, and whether ${name} may reach ${origin.name}.`;
+  return `Check the log of ${where}, whether ${name} can reach ${origin.name}, and whether its limits refuse the next message.`;
 }
 
 function explainedStep(report: Concluded, replicas: Agreement): string {
@@ -127,14 +149,14 @@ function differentStep(report: Concluded, agreement: Agreement): string {
   if (mayBeRecreated(report)) {
     return (
       `Keep ${mirror.name}: ${origin.name} may not be the stream that it copied. Save what only ` +
-      `${mirror.name} holds, then ${MAKE_AGAIN}.`
+      `${mirror.name} holds, then ${RECREATE}.`
     );
   }
   const others =
     replicas.mirror.length > 1 && agreement !== 'agree'
       ? ' If --replicas finds a sound replica, let that one lead.'
       : '';
-  const again = againStep(report);
+  const again = recreateStep(report);
   return `Do not promote ${mirror.name}. A mirror does not heal by itself: ${again}.${others}`;
 }
 
@@ -152,7 +174,7 @@ function behindStep(report: Concluded): string {
   const { backlog, origin, mirror, replicas } = report;
   switch (backlog.status) {
     case 'stopped: sealed':
-      return `${mirror.name} is sealed and takes nothing more: ${againStep(report)}.`;
+      return `${mirror.name} is sealed and takes nothing more: ${recreateStep(report)}.`;
     case 'stopped': {
       const [where = 'its server'] = replicas.mirror;
       // Upstream: stream.go, retryMaximum.
@@ -167,8 +189,8 @@ function behindStep(report: Concluded): string {
 }
 
 function has(
-  found: readonly { readonly kind: DifferenceKind | Excuse }[],
-  kind: DifferenceKind | Excuse,
+  found: readonly { readonly kind: DifferenceKind | Explanation }[],
+  kind: DifferenceKind | Explanation,
 ): boolean {
   return found.some((each) => each.kind === kind);
 }

@@ -59,12 +59,13 @@ const OBJECTS_MAX = 50;
 export async function objectsOf(
   asked: Reads,
   { differences, explained }: MirrorComparison,
+  kinds = KINDS,
 ): Promise<ObjectFindings> {
   const { sides, facts } = asked;
   if (!facts.origin.name.startsWith(BUCKET)) return { objects: [], hasMore: false };
   const groups = new Map<string, Group>();
   let left = SEQUENCES_MAX;
-  for (const kind of KINDS) {
+  for (const kind of kinds) {
     const ranges = kind === 'kept' ? explained.ranges(kind) : differences.ranges(kind);
     for await (const seqs of pacedWindows(asked, headOf(ranges, Math.max(0, left)))) {
       const messages = await messagesAt(asked, holderOf(kind), seqs);

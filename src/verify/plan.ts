@@ -66,7 +66,13 @@ export function permissions(
   // There is no connection here, so the origin's name is known only if it was given.
   const ofOrigin = withOrigin ? of(prefixes.origin, origin ?? 'ORIGIN') : [];
   const ofSystem = withSystem ? [SYSTEM_SUBJECT] : [];
-  return [...of(prefixes.mirror, stream), ...ofOrigin, FLOW_SUBJECTS, ...ofSystem]
+  return [
+    ...of(prefixes.mirror, stream),
+    `${prefixes.mirror}.CONSUMER.LIST.${stream}`,
+    ...ofOrigin,
+    FLOW_SUBJECTS,
+    ...ofSystem,
+  ]
     .map((subject) => `publish   ${subject}`)
     .concat(`subscribe ${prefixes.inbox}.>`);
 }

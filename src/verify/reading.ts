@@ -10,10 +10,11 @@ import {
 import type { SeqRange } from '../core/stream/types.js';
 import { countOf, intersect, span, subtract, type Ranges } from '../core/stream/ranges.js';
 import type { MirrorComparison } from './comparison.js';
-import { merge, type MergeSink, type MessageSource } from './merge.js';
+import { merge, type MergeSink } from './merge.js';
 import { rangeSample, spotSample, type Sample } from './sampling.js';
 import { readFacts, type Facts, type Reads, type Side } from './resolve-streams.js';
 import { leastHeld } from './scope.js';
+import { Selection } from './selection.js';
 import { headOf, readSingly } from './single-reads.js';
 import type { StreamFacts } from './stream-facts.js';
 
@@ -31,12 +32,8 @@ export type ReadFrom = readonly [origin: readonly string[], mirror: readonly str
 /** The sequences and subjects that a full reading covers. */
 export interface Walk {
   readonly origin: SeqRange;
-  /** Default: those of the origin. */
-  readonly mirror?: SeqRange;
   /** Of the origin; empty: all. */
   readonly subjects: readonly string[];
-  /** Changes the messages of both sides before they are compared. */
-  readonly present?: (origin: MessageSource, copy: MessageSource) => [MessageSource, MessageSource];
 }
 
 export interface WholeReading {
@@ -60,7 +57,7 @@ const SUSPECTS_MAX = 1_000;
  */
 export async function readAll(
   { sides, facts, bytesPerSecond, load, pause }: Reads,
-  { origin: scope, mirror = scope, subjects, present }: Walk,
+  { origin: scope, subjects }: Walk,
   sink: MergeSink,
 ): Promise<WholeReading> {
   if (scope.last < scope.first) return { ended: 'ended', servers: [[], []] };
@@ -69,10 +66,9 @@ export async function readAll(
     const shared = { bytesPerSecond, load };
     const origin = await readLeader(sides.origin, facts.origin, scope, { ...shared, subjects });
     readers.push(origin);
-    const copy = await readLeader(sides.mirror, facts.mirror, mirror, shared);
+    const copy = await readLeader(sides.mirror, facts.mirror, scope, shared);
     readers.push(copy);
-    const [reference, ...copies] = present?.(origin, copy) ?? [origin, copy];
-    const ended = await merge(reference, copies, sink, pause);
+    const ended = await merge(origin, [copy], sink, pause);
     return { ended, servers: [origin.servers, copy.servers] };
   } finally {
     await closeAll(readers);
@@ -87,10 +83,19 @@ export function readLeader(
   { access, stream }: Side,
   { retention }: StreamFacts,
   { first: from, last: to }: SeqRange,
-  options: Pick<ReadRequest, 'bytesPerSecond' | 'load' | 'subjects'>,
+  options: Pick<
+    ReadRequest,
+    'bytesPerSecond' | 'load' | 'subjects' | 'headersOnly' | 'bufferBytes'
+  >,
 ): Promise<StreamReader> {
   const way = { byRequests: retention !== 'limits', replica: () => leaderOf(access, stream) };
-  return openReader(access, { stream, from, to, ...way, ...options });
+  const selection = new Selection({
+    filters: options.subjects ?? [],
+    transforms: [],
+    stored: null,
+  });
+  const selects = (subject: string): boolean => selection.selects(subject);
+  return openReader(access, { stream, from, to, selects, ...way, ...options });
 }
 
 /**
@@ -99,13 +104,13 @@ export function readLeader(
  *
  * @param facts  taken after the reading: messages that exist then existed before
  */
-export function untold(
+export function undeliveredCount(
   { origin, mirror }: Facts,
   scope: SeqRange,
-  { told, selection }: Pick<MirrorComparison, 'told' | 'selection'>,
+  { visited, selection }: Pick<MirrorComparison, 'visited' | 'selection'>,
 ): number {
   const ofOrigin = selection.isAll ? leastHeld(origin, scope) : 0;
-  return Math.max(0, Math.max(ofOrigin, leastHeld(mirror, scope)) - told);
+  return Math.max(0, Math.max(ofOrigin, leastHeld(mirror, scope)) - visited);
 }
 
 /**

@@ -30,7 +30,7 @@ export async function recheck(
     isWhole: false,
     onMissing: (message) => {
       if (facts.mirror.maxPerSubject <= 0 || superseded.missing(message)) return;
-      comparison.excuse(message.seq, 'unknown');
+      comparison.explain(message.seq, 'unknown');
     },
   });
   const { selection } = comparison;
@@ -40,7 +40,7 @@ export async function recheck(
     await readAll(options, { origin, subjects: selection.subjects }, within(ranges, comparison));
   }
   comparison.settle();
-  await superseded.excuse(options, selection, (seq) => comparison.excuse(seq, 'trimmed'));
+  await superseded.explain(options, selection, (seq) => comparison.explain(seq, 'trimmed'));
   return comparison;
 }
 

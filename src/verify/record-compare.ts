@@ -3,7 +3,7 @@
  * headers and payload. It drops the headers that were conditions for publishing. Upstream:
  * stream.go, processInboundMirrorMsg.
  */
-import { contentSize, headerPairs } from '../nats/jetstream/batches.js';
+import { headerPairs } from '../nats/jetstream/batches.js';
 import { readMessage, recordSize } from '../core/stream/layout.js';
 import type { StoredMessage } from '../core/stream/types.js';
 
@@ -16,11 +16,6 @@ export interface RecordCursor {
   readonly at: number;
 }
 
-/**
- * Bytes that a store adds to subject, headers and payload. Upstream: filestore.go,
- * fileStoreMsgSize.
- */
-const RECORD_EXTRA = 64;
 const DROPPED = /^Nats-(Expected|Batch)-/i;
 const CRLF = '\r\n';
 
@@ -99,9 +94,4 @@ export function headerOf(headers: Uint8Array, name: string): string | null {
   if (headers.length === 0) return null;
   const pairs = headerPairs(Buffer.from(headers).toString('latin1'));
   return pairs.find(([each]) => each.toLowerCase() === name.toLowerCase())?.[1] ?? null;
-}
-
-/** Approximate size of a message in a store, in bytes. */
-export function storedBytes(message: StoredMessage): number {
-  return contentSize(message) + RECORD_EXTRA;
 }

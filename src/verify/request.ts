@@ -34,6 +34,8 @@ export interface VerifyTools {
   readonly clock: () => number;
   /** Ends the reading. The findings so far are reported as inconclusive. */
   readonly signal: AbortSignal;
+  /** How long pending messages may take to arrive; default: what the server needs to recover. */
+  readonly stallAfterMs?: number;
   readonly progress: (progress: VerifyProgress) => void;
 }
 

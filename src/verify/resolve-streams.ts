@@ -18,8 +18,9 @@ import {
 import type { JetStreamApi } from '../nats/jetstream/api.js';
 import type { Load } from '../nats/jetstream/batches.js';
 import { findStream } from '../nats/jetstream/find-stream.js';
+import { withConsumers } from './acknowledgements.js';
 import { withConsumerRules } from './feeding-consumer.js';
-import { isMadeAgain } from './identity.js';
+import { wasRecreated } from './identity.js';
 import { absentStream, streamFacts, type MirrorSource, type StreamFacts } from './stream-facts.js';
 
 export interface Side {
@@ -66,13 +67,16 @@ export async function openSides(
   try {
     const access = await JetStreamAccess.open(given.settings, signal);
     opened.push(access);
-    const mirror = await described(access.api, given.stream);
+    const mirror = await describeStream(access.api, given.stream);
     const name = originName(mirror, given.origin);
-    const elsewhere = await openElsewhere(given, signal);
+    const elsewhere = await openOriginContext(given, signal);
     if (elsewhere !== null) opened.push(elsewhere);
     const through = elsewhere ?? accessTo(mirror.mirror, access);
     const origin = await originFacts({ access: through, stream: name }, mirror);
-    const facts = { mirror: await withConsumerRules(through.api, mirror), origin };
+    const facts = {
+      mirror: await withConsumerRules(through.api, await withConsumers(access.api, mirror)),
+      origin,
+    };
     const sides = {
       mirror: { access, stream: given.stream },
       origin: { access: through, stream: name },
@@ -89,7 +93,8 @@ export async function openSides(
 
 /** Returns the current facts of both streams. Errors: timeout, originRefused. */
 export async function readFacts({ mirror, origin }: Sides, deleted = false): Promise<Facts> {
-  const ofMirror = await factsOf(mirror.access.api, mirror.stream, deleted);
+  const own = mirror.access.api;
+  const ofMirror = await withConsumers(own, await factsOf(own, mirror.stream, deleted));
   const { api } = origin.access;
   const ofOrigin = await factsUnlessAbsent(origin, deleted);
   return { mirror: await withConsumerRules(api, ofMirror), origin: ofOrigin };
@@ -108,7 +113,7 @@ export function changeBetween(before: Facts, after: Facts): string | null {
   for (const side of ['origin', 'mirror'] as const) {
     const [then, now] = [before[side], after[side]];
     if (!now.exists) return `${now.name} was deleted while it was read`;
-    if (isMadeAgain(then, now)) return `${now.name} was made again while it was read`;
+    if (wasRecreated(then, now)) return `${now.name} was recreated while it was read`;
     if (then.state.last_seq > now.state.last_seq)
       return `${now.name} lost its end while it was read`;
   }
@@ -138,7 +143,7 @@ async function factsOf(api: JetStreamApi, stream: string, deleted: boolean): Pro
 }
 
 /** Errors: usage, with the server's message. */
-export function described(api: JetStreamApi, stream: string): Promise<StreamFacts> {
+export function describeStream(api: JetStreamApi, stream: string): Promise<StreamFacts> {
   return findStream(api, stream, () => factsOf(api, stream, false));
 }
 
@@ -161,7 +166,7 @@ function originName({ name, mirror, hasSources }: StreamFacts, given: string | n
 }
 
 /** Opens the connection of --origin-context; null: not given. */
-export async function openElsewhere(
+export async function openOriginContext(
   { originSettings }: SidesGiven,
   signal: AbortSignal | undefined,
 ): Promise<JetStreamAccess | null> {

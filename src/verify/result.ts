@@ -5,7 +5,7 @@ import type { Evidence } from '../base/decision.js';
 import type { Load } from '../nats/jetstream/batches.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { Example } from './comparison.js';
-import type { DifferenceKind, Excuse, Found } from './findings.js';
+import type { DifferenceKind, Explanation, Found } from './findings.js';
 import type { MessagePart } from './record-compare.js';
 import type { StateFacts } from './stream-facts.js';
 
@@ -47,6 +47,8 @@ export interface SideReport {
   readonly name: string;
   /** The API prefix of a source in another domain or account. */
   readonly api?: string;
+  /** What a source selects, if the same stream is a source more than once. */
+  readonly filter?: string;
   /** False: the server reports that the stream does not exist, or no longer exists. */
   readonly exists: boolean;
   readonly created: string;
@@ -87,9 +89,9 @@ export interface VerifyReport {
     readonly claim: string;
   };
   readonly backlog: BacklogReport;
-  readonly explained: readonly Shared<Excuse>[];
+  readonly explained: readonly Shared<Explanation>[];
   /** The mirror lacks these, and it is unknown whether one of its limits dropped them. */
-  readonly unknown: readonly Shared<Excuse>[];
+  readonly unknown: readonly Shared<Explanation>[];
   readonly differences: readonly (Shared<DifferenceKind> & {
     readonly parts?: ChangedParts;
     /** The first ranges list their own parts. */

@@ -11,8 +11,8 @@ import { digestText, type Hasher } from '../base/hasher.js';
 import type { Json } from '../base/json.js';
 import { parseJson } from '../io/json.js';
 import type { Border, MirrorComparison } from './comparison.js';
-import type { DifferenceKind, Excuse, Found } from './findings.js';
-import { isMadeAgain } from './identity.js';
+import type { DifferenceKind, Explanation, Found } from './findings.js';
+import { wasRecreated } from './identity.js';
 import type { Facts } from './resolve-streams.js';
 
 const seq = z.int().nonnegative();
@@ -90,12 +90,12 @@ export function checkToken(
   const { origin, mirror } = sides;
   const now = token.described === undefined ? null : BigInt(token.described);
   const isAnother = (side: 'origin' | 'mirror'): boolean =>
-    isMadeAgain({ created: BigInt(token.created[side]), now }, sides[side]);
+    wasRecreated({ created: BigInt(token.created[side]), now }, sides[side]);
   const changed = [
     token.mirror === mirror.name ? null : `it is of ${token.mirror}`,
     token.origin === origin.name ? null : `its origin was ${token.origin}`,
-    isAnother('mirror') ? `${mirror.name} was made again` : null,
-    isAnother('origin') ? `${origin.name} was made again` : null,
+    isAnother('mirror') ? `${mirror.name} was recreated` : null,
+    isAnother('origin') ? `${origin.name} was recreated` : null,
     token.config === configDigest(sides, hasher) ? null : 'a configuration was changed',
     token.upTo <= mirror.state.last_seq ? null : `${mirror.name} ends below ${token.upTo}`,
     border === null || border.digest === token.border?.digest
@@ -115,7 +115,7 @@ export function restore(token: ResumeToken, comparison: MirrorComparison): void 
   for (const { kind } of [...token.differences, ...token.explained])
     comparison.forget(kind as never);
   comparison.differences.addAll(token.differences.map(unpacked<DifferenceKind>));
-  comparison.explained.addAll(token.explained.map(unpacked<Excuse>));
+  comparison.explained.addAll(token.explained.map(unpacked<Explanation>));
 }
 
 function packed(found: Found<string>): ResumeToken['differences'][number] {

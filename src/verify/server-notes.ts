@@ -16,13 +16,13 @@ import type { Facts, Sides } from './resolve-streams.js';
 const OF_MIRRORS = 'JS_MIRROR_';
 
 /** Returns lines. Errors: usage, if no server answers. */
-export async function serversSay(
+export async function fetchServerNotes(
   settings: Settings,
   { origin, mirror }: Sides,
   facts: Facts,
 ): Promise<string[]> {
   await using copies = await ServerCopies.open(settings, mirror.access.signal);
-  return saidOf(
+  return serverNotes(
     facts,
     await copies.of(facts.origin, await origin.access.account()),
     await copies.of(facts.mirror, await mirror.access.account()),
@@ -30,7 +30,7 @@ export async function serversSay(
 }
 
 /** Returns lines. */
-export function saidOf(
+export function serverNotes(
   { origin, mirror }: Facts,
   ofOrigin: readonly ServerCopy[],
   ofMirror: readonly ServerCopy[],

@@ -50,6 +50,13 @@ export interface MirrorSource {
   readonly consumer: { readonly name: string; readonly problem: string | null } | null;
 }
 
+interface ConsumerFacts {
+  readonly filters: readonly string[];
+  readonly created: bigint;
+  /** The highest sequence of the stream that it was given. */
+  readonly delivered: number;
+}
+
 export interface StreamFacts {
   readonly name: string;
   /** False: the server reports that the stream does not exist; all other fields are empty. */
@@ -62,6 +69,13 @@ export interface StreamFacts {
   readonly retention: string;
   readonly mirror: MirrorSource | null;
   readonly hasSources: boolean;
+  /** The server's report on each source, as received. */
+  readonly sourceStates: readonly Json[];
+  /** The consumers of a work queue or an interest stream; null: they were not listed. */
+  readonly consumers: readonly ConsumerFacts[] | null;
+  /** Zero: the stream drops no duplicates. */
+  readonly duplicateWindowNs: bigint;
+  readonly allowsRollup: boolean;
   readonly isSealed: boolean;
   readonly allowsTtl: boolean;
   /** Whether messages cannot be deleted or purged by hand. */
@@ -107,6 +121,10 @@ export function streamFacts(answer: Json): StreamFacts {
     retention: textOf(config['retention']),
     mirror: mirror === undefined ? null : mirrorSource(objectOf(mirror), config),
     hasSources: config['sources'] !== undefined,
+    sourceStates: listOf(answer['sources']),
+    consumers: null,
+    duplicateWindowNs: BigInt(Math.round(numberOf(config['duplicate_window']))),
+    allowsRollup: config['allow_rollup_hdrs'] === true,
     isSealed: config['sealed'] === true,
     allowsTtl: config['allow_msg_ttl'] === true,
     denyDeletes: config['deny_delete'] === true && config['deny_purge'] === true,

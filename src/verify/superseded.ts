@@ -35,14 +35,18 @@ export class Superseded {
     return true;
   }
 
-  /** Reports the explained sequences to `excused`. Errors: timeout, originRefused. */
-  async excuse(reads: Reads, selection: Selection, excused: (seq: number) => void): Promise<void> {
+  /** Reports the explained sequences to `explained`. Errors: timeout, originRefused. */
+  async explain(
+    reads: Reads,
+    selection: Selection,
+    explained: (seq: number) => void,
+  ): Promise<void> {
     const subjects = this.#bySubject.entries();
     const ask = async (): Promise<void> => {
       for (const [subject, seqs] of subjects) {
         if (reads.pause()) return;
         const names = { origin: subject, mirror: selection.rewritten(subject) ?? subject };
-        for (const seq of seqs.slice(0, await excusedUpTo(reads, names, seqs))) excused(seq);
+        for (const seq of seqs.slice(0, await explainedUpTo(reads, names, seqs))) explained(seq);
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, ask));
@@ -50,7 +54,7 @@ export class Superseded {
 }
 
 /** How many of these, from the first on, have enough later messages on their subject. */
-async function excusedUpTo(
+async function explainedUpTo(
   { sides, facts }: Reads,
   subject: Readonly<Record<keyof Sides, string>>,
   seqs: readonly number[],

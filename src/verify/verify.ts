@@ -16,7 +16,7 @@ import {
   backlogReport,
   isSettled,
   sampleBacklog,
-  samplesApartMs,
+  stallAfterMs,
   UNKNOWN_BACKLOG,
   type BacklogSample,
 } from './backlog.js';
@@ -27,7 +27,7 @@ import {
   isReadElsewhere,
   readAll,
   readSome,
-  untold,
+  undeliveredCount,
   type ReadFrom,
   type ReadingTools,
 } from './reading.js';
@@ -38,7 +38,7 @@ import { loadReport, type ObjectFinding } from './result.js';
 import { checkToken, restore, resumeToken, type ResumeToken } from './resume.js';
 import type { Sample } from './sampling.js';
 import { scopeOf } from './scope.js';
-import { serversSay } from './server-notes.js';
+import { fetchServerNotes } from './server-notes.js';
 import {
   changeBetween,
   openSides,
@@ -48,7 +48,7 @@ import {
   type Sides,
 } from './resolve-streams.js';
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_MS = 1_000;
 const NS_PER_MS = 1_000_000n;
 
 /** Errors: usage, in one line, if there is nothing to compare; timeout at the start. */
@@ -59,7 +59,7 @@ export async function verifyMirror(
   const { sides, facts } = await openSides(request, tools.signal);
   await using _ = sides;
   const { sysSettings } = request;
-  const notes = sysSettings === null ? [] : await serversSay(sysSettings, sides, facts);
+  const notes = sysSettings === null ? [] : await fetchServerNotes(sysSettings, sides, facts);
   const verification = new Verification(request, tools, sides, facts, notes);
   return await verification.run();
 }
@@ -240,13 +240,13 @@ class Verification {
     if (this.#request.depth !== 'full') return;
     const tools = this.#readingTools(facts);
     const { scope } = tools;
-    const count = untold(facts, scope, this.#comparison);
+    const count = undeliveredCount(facts, scope, this.#comparison);
     if (count === 0) return;
     this.#comparison = this.#newComparison(this.#start, true);
     if (this.#request.resume !== null) restore(this.#request.resume, this.#comparison);
     await this.#readAll(tools);
     this.#comparison.settle();
-    const left = untold(facts, scope, this.#comparison);
+    const left = undeliveredCount(facts, scope, this.#comparison);
     if (!this.#isRead) this.#ended = 'it was interrupted';
     else if (left === 0)
       this.#comparison.explained.tally('settled', scope.first, scope.last, count);
@@ -309,14 +309,15 @@ class Verification {
   /** Taken once the mirror has passed the origin's end of the first sample, or after `apartMs`. */
   async #secondSample(first: BacklogSample | null, facts: Facts): Promise<BacklogSample | null> {
     if (first === null || isSettled(first, facts.mirror)) return null;
-    const apartMs = samplesApartMs(this.#sides.mirror.access.serverVersion);
+    const apartMs =
+      this.#tools.stallAfterMs ?? stallAfterMs(this.#sides.mirror.access.serverVersion);
     try {
       let now = await readFacts(this.#sides);
       while (
         performance.now() - first.atMs < apartMs &&
         now.mirror.state.last_seq < first.originLast
       ) {
-        await sleep(LOOK_EVERY_MS, undefined, { signal: this.#tools.signal });
+        await sleep(POLL_MS, undefined, { signal: this.#tools.signal });
         now = await readFacts(this.#sides);
       }
       this.#ended = changeBetween(facts, now);
@@ -344,7 +345,7 @@ class Verification {
   #token(): ResumeToken | null {
     if (this.#ended === null || this.#request.depth !== 'full') return null;
     const { first: from, last: upTo } = this.#scope;
-    // Messages that waited for an excuse become differences in the token, so that they are read
+    // Messages that waited for an explanation become differences in the token, so that they are read
     // again at the end of a resumed run.
     this.#comparison.settle();
     return resumeToken(this.#start, { from, upTo }, this.#comparison, this.#tools.hasher);

@@ -58,7 +58,7 @@ export interface VerifyFlags extends ConnectionFlags, OutputFlags, JunitFlags {
 export async function verify(stream: string, flags: VerifyFlags): Promise<number> {
   try {
     if (flags.replicas === true) refuseBeside(flags);
-    return await verified(stream, flags);
+    return await runVerify(stream, flags);
   } catch (error) {
     const { message } = toErrorData(error);
     process.stdout.write(unknown(flags.format, stream, message));
@@ -67,14 +67,18 @@ export async function verify(stream: string, flags: VerifyFlags): Promise<number
   }
 }
 
-async function verified(stream: string, flags: VerifyFlags): Promise<number> {
+async function runVerify(stream: string, flags: VerifyFlags): Promise<number> {
   refuseIdle(flags);
   const request = requestOf(stream, flags);
   if (flags.permissions === true)
     return print(permissionLines(request, flags.replicas !== true || flags.origin !== undefined));
   if (flags.dryRun === true) {
     if (flags.replicas === true) return print(await dryRunReplicas(request));
-    return print(await dryRun(request).catch(orSources(flags, () => dryRunSources(request))));
+    return print(
+      await dryRun(request).catch(
+        orSources(flags, (depth) => dryRunSources({ ...request, depth })),
+      ),
+    );
   }
   if (flags.resume === STANDARD_INPUT) {
     const text = '--resume: name a file: where the comparison ends is written to it';
@@ -94,14 +98,14 @@ async function verified(stream: string, flags: VerifyFlags): Promise<number> {
       code = await once(again, flags, hasher, asked);
     } catch (error) {
       // The request worked in the first round, so this error may be temporary.
-      code = concluded('inconclusive', flags);
+      code = exitCodeOf('inconclusive', flags);
       printUnknown(again, flags, `inconclusive: ${toErrorData(error).message}`);
     }
   }
   return code;
 }
 
-function concluded(
+function exitCodeOf(
   result: VerifyReport['result'],
   { format, strict = false }: VerifyFlags,
 ): number {
@@ -123,19 +127,19 @@ async function once(
     file?.write(verifyJunit({ stream: request.stream, result, isFine, text, seconds }));
   };
   try {
-    const { report: found, token = null } = await compared(request, flags, { hasher, signal });
+    const { report: found, token = null } = await runComparison(request, flags, { hasher, signal });
     process.stdout.write(shown(formatVerify(found, format, strict), flags));
     if (token !== null) keepToken(token, resume);
     else if (request.resume !== null) removeToken(resume!);
     report(found.result, formatVerify(found, 'text', strict));
-    return concluded(found.result, flags);
+    return exitCodeOf(found.result, flags);
   } catch (error) {
     const { code, message } = toErrorData(error);
     // An error of the server proves nothing about the mirror.
     if (code !== 'timeout' && code !== 'originRefused' && code !== 'interrupted') throw error;
     printUnknown(request, flags, `inconclusive: ${message}`);
     report('inconclusive', `inconclusive: ${message}`);
-    return concluded('inconclusive', flags);
+    return exitCodeOf('inconclusive', flags);
   }
 }
 
@@ -162,7 +166,7 @@ function shown(text: string, { quiet, format, watch }: VerifyFlags): string {
 }
 
 /** Runs the comparison that suits the flags and the stream, and shows its progress. */
-async function compared(
+async function runComparison(
   request: VerifyRequest,
   flags: VerifyFlags,
   given: Pick<VerifyTools, 'hasher' | 'signal'>,
@@ -171,8 +175,8 @@ async function compared(
   const tools = { ...given, clock: Date.now, seed: randomInt(2 ** 32), progress: line.update };
   if (flags.replicas === true) return { report: await verifyReplicas(request, tools) };
   return await verifyMirror(request, tools).catch(
-    orSources(flags, async () => {
-      const sources = await verifySources(request, tools);
+    orSources(flags, async (depth) => {
+      const sources = await verifySources({ ...request, depth }, tools);
       return { report: { result: worstOf(sources.map(({ result }) => result)), sources } };
     }),
   );
@@ -205,14 +209,15 @@ function refuseDepth({ depth, hasDepth }: VerifyFlags, other: string): void {
 }
 
 /** Runs another comparison instead if the stream has sources. */
-function orSources<T>(flags: VerifyFlags, gathering: () => Promise<T>) {
+function orSources<T>(flags: VerifyFlags, compare: (depth: Depth) => Promise<T>) {
   return async (error: unknown): Promise<T> => {
     if (toErrorData(error).detail?.['hasSources'] !== true) throw error;
-    refuseDepth(flags, 'a stream that has sources: all of it is read');
+    if (flags.depth === 'sample')
+      refuseDepth(flags, 'a stream that has sources: use state or full');
     // Each source has its own sequences.
     const ranges = { '--from': flags.from, '--to': flags.to, '--resume': flags.resume };
     refuseGiven(ranges, ': does not go with a stream that has sources');
-    return await gathering();
+    return await compare(flags.hasDepth ? flags.depth : 'full');
   };
 }
 

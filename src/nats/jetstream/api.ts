@@ -48,6 +48,7 @@ export interface ConsumerRequest {
 /** Reads messages that are too large to be requested one by one (large-messages.ts). */
 export interface LargeReader {
   includes(stream: string, seq: number): Promise<boolean>;
+  hasAny(stream: string): Promise<boolean>;
   isNext(stream: string, seq: number, subject: string): Promise<boolean>;
   read(stream: string, range: SeqRange, subject: string): Promise<StoredMessage | null>;
 }
@@ -129,13 +130,13 @@ export class JetStreamApi {
    * last sequence if a newer message has arrived. The search asks for the first message from a
    * sequence on. If the stream ends in a gap, its last message cannot be requested directly.
    */
-  async lastReachable(stream: string, { first, last }: SeqRange): Promise<number> {
+  async lastReachable(stream: string, { first, last }: SeqRange, subject = '>'): Promise<number> {
     let low = first;
     let high = last;
     // Search backwards from the end in growing steps, because a gap there is usually short.
     for (let step = 1; low < high;) {
       const probe = Math.max(low + 1, high + 1 - step);
-      const found = await this.messageFrom(stream, probe);
+      const found = await this.messageFrom(stream, probe, subject);
       if (found === null) {
         high = probe - 1;
         step *= 2;
@@ -161,6 +162,15 @@ export class JetStreamApi {
       return await this.#large!.read(stream, { first: seq, last: SEQ_MAX }, subject);
     }
     return await this.#message(stream, { seq, next_by_subj: subject });
+  }
+
+  /** The last message on a subject, from the stream's leader; null: there is none. */
+  async lastMessage(stream: string, subject: string): Promise<StoredMessage | null> {
+    if ((await this.#large?.hasAny(stream)) !== true) {
+      return await this.#message(stream, { last_by_subj: subject });
+    }
+    const seq = await this.lastReachable(stream, await this.stream(stream), subject);
+    return await this.messageFrom(stream, Math.max(1, seq), subject);
   }
 
   async #message(stream: string, request: Json): Promise<StoredMessage | null> {

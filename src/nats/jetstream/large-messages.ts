@@ -65,6 +65,11 @@ export class LargeMessages {
     return (await this.#sizesAt(stream, seq, shape))?.large.has(seq) ?? shape.isLarge;
   }
 
+  /** Whether that may be so for any message of the stream. */
+  async hasAny(stream: string): Promise<boolean> {
+    return !(await this.#shapeOf(stream)).isSmall;
+  }
+
   /** The same for the first message of a subject from a sequence on. */
   async isNext(stream: string, seq: number, subject: string): Promise<boolean> {
     const shape = await this.#shapeOf(stream);

@@ -6,7 +6,7 @@
 import type { StoredMessage } from '../../core/stream/types.js';
 import type { JetStreamAccess } from './access.js';
 import type { JetStreamApi } from './api.js';
-import { batchOf, type Load, type ReadBatch } from './batches.js';
+import { batchOf, subjectOf, type Load, type ReadBatch } from './batches.js';
 import { ByteRate } from './byte-rate.js';
 import { withRetries } from './retry.js';
 import type { ReadRequest, StreamReader } from './stream-reader.js';
@@ -32,12 +32,13 @@ export class RequestReader implements StreamReader {
   }
 
   async next(): Promise<ReadBatch | null> {
-    const { to } = this.#request;
+    const { to, selects } = this.#request;
     while (this.#next <= to) {
       const last = Math.min(to, this.#next + AT_ONCE - 1);
-      const messages = await this.#messages(this.#next, last);
+      const found = await this.#messages(this.#next, last);
       this.#next = last + 1;
-      if (messages.length === 0) await this.#jump();
+      if (found.length === 0) await this.#jump();
+      const messages = found.filter((message) => selects?.(subjectOf(message)) ?? true);
       if (messages.length === 0) continue;
       const batch = batchOf(messages, to - last);
       this.load.messages += batch.count;

@@ -41,6 +41,10 @@ export interface ReadRequest extends Pick<ConsumerRequest, 'subjects' | 'headers
    * True: no consumer is created, because it would add interest to a stream that keeps by interest.
    */
   readonly byRequests?: boolean;
+  /** Applies `subjects` to messages that are requested one by one, which the server does not filter. */
+  readonly selects?: (subject: string) => boolean;
+  /** How far the server may send ahead of the caller, from 2 MiB up; default: its own 32 MiB. */
+  readonly bufferBytes?: number;
 }
 
 export interface StreamReader {
@@ -60,6 +64,8 @@ export interface StreamReader {
   close(): Promise<void>;
 }
 
+/** A consumer's flow-control window doubles with each reply. Upstream: consumer.go. */
+const WINDOW_BYTES = { first: 2 * 1024 * 1024, max: 32 * 1024 * 1024 };
 const HEARTBEAT_MS = 1_000;
 const INACTIVE_MS = 30_000;
 /** A consumer without any frame for this long counts as lost. */
@@ -243,11 +249,15 @@ class ConsumerReader implements StreamReader {
 
   /** Returns false if the consumer was placed on another server than `replica`. */
   async #create(replica: string | null): Promise<boolean> {
-    const { stream, bytesPerSecond, to } = this.#request;
+    const { stream, bytesPerSecond, to, bufferBytes = Infinity } = this.#request;
     const { api } = this.#access;
     const name = consumerName();
+    let windowBytes = WINDOW_BYTES.first;
     const goOn = (subject: string): void => {
-      this.#access.goOn(subject);
+      windowBytes = Math.min(2 * windowBytes, WINDOW_BYTES.max);
+      if (windowBytes <= bufferBytes) this.#access.goOn(subject);
+      // A window never shrinks, so a new consumer takes over once the buffer is empty.
+      else if (!intake.isAtEnd) intake.fault ??= 'the flow-control window is too large';
     };
     const intake = new ReaderIntake(to, goOn, bytesPerSecond ?? Infinity);
     const listening = this.#listen(intake);

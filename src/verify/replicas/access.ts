@@ -44,7 +44,7 @@ export interface ReplicaAccess {
 
 /** How long followers may take to catch up before they count as lagging. */
 const SETTLE_MS = 10_000;
-const LOOK_EVERY_MS = 500;
+const POLL_MS = 500;
 
 export class ServerReplicas implements ReplicaAccess {
   readonly #options: ReplicaReading;
@@ -82,7 +82,7 @@ export class ServerReplicas implements ReplicaAccess {
       const late = replicas.filter(({ isCurrent }) => !isCurrent).map(({ server }) => server);
       if (late.every((server) => this.#late.has(server))) return { ...stream, replicas };
       if (performance.now() > until) for (const server of late) this.#late.add(server);
-      else await sleep(LOOK_EVERY_MS);
+      else await sleep(POLL_MS);
     }
   }
 

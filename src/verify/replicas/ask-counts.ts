@@ -4,9 +4,9 @@ import type { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { interrupted, passes } from '../../io/waits.js';
 import { ServerCopies } from '../server-copies.js';
 import { ServerReplicas } from './access.js';
-import { concludeCounts, isCounted, type CountLook, type CountsReport } from './counts.js';
+import { concludeCounts, isCounted, type CountSample, type CountsReport } from './counts.js';
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_MS = 1_000;
 
 /**
  * Errors: usage, if no server answers; timeout, originRefused; interrupted.
@@ -23,12 +23,12 @@ export async function countReplicas(
   const account = await access.account();
   const replicas = new ServerReplicas({ access, stream, bytesPerSecond: null });
   const placed = await replicas.settled();
-  const looks: CountLook[] = [];
+  const looks: CountSample[] = [];
   for (;;) {
     const counted = await copies.of(placed.facts, account);
     const states = new Map(counted.map(({ server, state }) => [server, state]));
     looks.push({ atMs: performance.now(), states });
     if (isCounted(placed, looks)) return concludeCounts(placed, looks);
-    if (!(await passes(LOOK_EVERY_MS, signal))) throw interrupted();
+    if (!(await passes(POLL_MS, signal))) throw interrupted();
   }
 }

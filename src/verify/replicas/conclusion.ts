@@ -6,7 +6,7 @@ import { decideOn, type Decision, type Evidence } from '../../base/decision.js';
 import { grouped, listed } from '../../base/text.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { countOf, type Ranges } from '../../core/stream/ranges.js';
-import { isMadeAgain } from '../identity.js';
+import { wasRecreated } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';
 import { loadReport } from '../result.js';
@@ -47,11 +47,11 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
   const replicas = replicaReports(read);
   const differences = disagreements(read.differences, servers);
   const behind = disagreements(read.behind, servers);
-  const isRecreated = isMadeAgain(read.before.facts, read.after.facts);
+  const isRecreated = wasRecreated(read.before.facts, read.after.facts);
   const decision = decideOn(evidenceOf(read, replicas));
   const result = resultOf(decision, explained.total > 0);
   const reasons = [
-    ...(isRecreated ? [`${name} was made again while it was read`] : []),
+    ...(isRecreated ? [`${name} was recreated while it was read`] : []),
     ...(isWhole ? [] : ['it was interrupted']),
     ...unnamed(read.before),
     ...doubts(replicas, behind, unconfirmed),
@@ -95,7 +95,7 @@ function evidenceOf(read: ReplicasRead, replicas: Replicas): Evidence[] {
   const { before, after, comparison, differences, behind, unconfirmed } = read;
   const { compared, shared } = comparison;
   // The messages compared were not of one stream.
-  if (isMadeAgain(before.facts, after.facts)) {
+  if (wasRecreated(before.facts, after.facts)) {
     return [{ unit: 'messages', required: null, examined: compared, violations: 0 }];
   }
   const all = Object.values(replicas);

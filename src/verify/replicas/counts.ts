@@ -12,7 +12,7 @@ import type { StateFacts } from '../stream-facts.js';
 import { unnamed, type ReplicatedStream } from './facts.js';
 
 /** The count of each server, all requested at once. */
-export interface CountLook {
+export interface CountSample {
   readonly atMs: number;
   readonly states: ReadonlyMap<string, StateFacts>;
 }
@@ -54,7 +54,7 @@ const UNSEEN = 'which messages these are, counts do not show';
  *
  * @param looks  one or more, in order of time
  */
-export function isCounted(stream: ReplicatedStream, looks: readonly CountLook[]): boolean {
+export function isCounted(stream: ReplicatedStream, looks: readonly CountSample[]): boolean {
   const last = looks.at(-1)!;
   const online = stream.replicas.filter(({ isOffline }) => !isOffline);
   const servers = online.map(({ server }) => server);
@@ -65,7 +65,7 @@ export function isCounted(stream: ReplicatedStream, looks: readonly CountLook[])
 /** @param looks  one or more, in order of time; the last one decides if all counts match */
 export function concludeCounts(
   stream: ReplicatedStream,
-  looks: readonly CountLook[],
+  looks: readonly CountSample[],
 ): CountsReport {
   const last = looks.at(-1)!;
   const watchedMs = Math.round(last.atMs - looks[0]!.atMs);
@@ -126,7 +126,7 @@ function progressOf({ first_seq, last_seq, messages }: StateFacts): readonly num
   return [first_seq, last_seq, last_seq - messages];
 }
 
-function isAlike({ states }: CountLook, servers: readonly string[]): boolean {
+function isAlike({ states }: CountSample, servers: readonly string[]): boolean {
   const texts = servers.map((server) => {
     const state = states.get(server);
     return state === undefined ? '' : [...progressOf(state), state.bytes].join();
@@ -135,7 +135,7 @@ function isAlike({ states }: CountLook, servers: readonly string[]): boolean {
 }
 
 /** Current replicas that have not reached what another one had at least `APART_MS` before. */
-function lateIn({ replicas }: ReplicatedStream, looks: readonly CountLook[]): string[] {
+function lateIn({ replicas }: ReplicatedStream, looks: readonly CountSample[]): string[] {
   const last = looks.at(-1)!;
   const before = looks.filter(({ atMs }) => last.atMs - atMs >= APART_MS);
   const current = replicas.filter(({ isCurrent }) => isCurrent).map(({ server }) => server);
@@ -153,7 +153,7 @@ function isBelow(one: StateFacts, other: StateFacts | undefined): boolean {
 }
 
 /** Current replicas whose counts match those of the others, or keep up with them. */
-function confirmedIn({ replicas }: ReplicatedStream, looks: readonly CountLook[]): string[] {
+function confirmedIn({ replicas }: ReplicatedStream, looks: readonly CountSample[]): string[] {
   const last = looks.at(-1)!;
   const servers = replicas
     .filter(({ server, isCurrent }) => isCurrent && last.states.has(server))
@@ -163,12 +163,12 @@ function confirmedIn({ replicas }: ReplicatedStream, looks: readonly CountLook[]
   return servers.filter((server) => !servers.some((other) => isAlwaysBelow(server, other, looks)));
 }
 
-function hasSameProgress({ states }: CountLook, servers: readonly string[]): boolean {
+function hasSameProgress({ states }: CountSample, servers: readonly string[]): boolean {
   return new Set(servers.map((server) => progressOf(states.get(server)!).join())).size === 1;
 }
 
 /** Reasons against a conclusion; empty: there are none. */
-function doubtsOf(stream: ReplicatedStream, looks: readonly CountLook[]): string[] {
+function doubtsOf(stream: ReplicatedStream, looks: readonly CountSample[]): string[] {
   const { replicas } = stream;
   const last = looks.at(-1)!;
   const isUncounted = (server: string): boolean => !last.states.has(server);
@@ -191,7 +191,7 @@ function doubtsOf(stream: ReplicatedStream, looks: readonly CountLook[]): string
 }
 
 /** Whether one of a replica's numbers was below another replica's at every look at both. */
-function isAlwaysBelow(server: string, other: string, looks: readonly CountLook[]): boolean {
+function isAlwaysBelow(server: string, other: string, looks: readonly CountSample[]): boolean {
   return [0, 1, 2].some((at) =>
     looks.every(({ states }) => {
       const [one, two] = [states.get(server), states.get(other)];
@@ -201,7 +201,7 @@ function isAlwaysBelow(server: string, other: string, looks: readonly CountLook[
 }
 
 /** Groups the servers: first those that are not late, then the late ones by their counts. */
-function groupsIn({ states }: CountLook, late: readonly string[]): string[][] {
+function groupsIn({ states }: CountSample, late: readonly string[]): string[][] {
   const groups = new Map<string, string[]>();
   for (const [server, state] of states) {
     const key = late.includes(server) ? progressOf(state).join() : '';

@@ -5,9 +5,8 @@
 import { objectOf, type Json } from '../../base/json.js';
 import { placementOf, type Follower } from '../../nats/jetstream/descriptions.js';
 import type { StoredMessage } from '../../core/stream/types.js';
-import { storedBytes } from '../record-compare.js';
 import { streamFacts, type StreamFacts } from '../stream-facts.js';
-import { expiryOf } from '../ttl.js';
+import { expiryOf, roomFor, storedBytes } from '../retention.js';
 
 export interface ReplicaState extends Follower {
   readonly isLeader: boolean;
@@ -41,7 +40,7 @@ export function replicatedStream(answer: Json, serverName: string): ReplicatedSt
 }
 
 /** Why replicas may rightly differ for a moment. They all agreed when they were read again. */
-export type ReplicaExcuse =
+export type ReplicaExplanation =
   /** The message arrived late, or was deleted. */
   | 'settled'
   /** max_age had passed. */
@@ -58,28 +57,17 @@ export type ReplicaExcuse =
  *
  * @param now  nanoseconds since 1970 by the servers' clock, at the time of the reading
  */
-export function excuseOf(
+export function explanationOf(
   message: StoredMessage,
   facts: StreamFacts,
   now: bigint,
-): Exclude<ReplicaExcuse, 'settled'> | null {
-  const expiry = expiryOf(message, facts, now);
+): Exclude<ReplicaExplanation, 'settled'> | null {
+  // A follower may expire messages before its leader does.
+  const expiry = expiryOf(message, facts, now, true);
   if (expiry !== null) return expiry;
-  if (message.seq < facts.state.first_seq && isFullFor(message, facts)) return 'head';
+  if (message.seq < facts.state.first_seq && roomFor(storedBytes(message, facts), facts) === 0)
+    return 'head';
   return facts.maxPerSubject > 0 ? 'per subject' : null;
-}
-
-/**
- * Whether a limit that discards old messages leaves no room for this one. A leader may also start
- * above it for other reasons, for example because it lost its first messages.
- */
-function isFullFor(message: StoredMessage, facts: StreamFacts): boolean {
-  const { discardsNew, maxMessages, maxBytes, state } = facts;
-  if (discardsNew) return false;
-  return (
-    (maxMessages > 0 && state.messages >= maxMessages) ||
-    (maxBytes > 0 && state.bytes + storedBytes(message) >= maxBytes)
-  );
 }
 
 /** The leader may name fewer replicas than configured. The others were not compared. */

@@ -30,12 +30,12 @@ import {
   type Held,
   type Pattern,
 } from './comparison.js';
-import { excuseOf, type ReplicaExcuse, type ReplicatedStream } from './facts.js';
+import { explanationOf, type ReplicaExplanation, type ReplicatedStream } from './facts.js';
 
 /** The result of the second reading. */
 export interface Rechecked {
   readonly differences: Findings<Pattern>;
-  readonly explained: Findings<ReplicaExcuse>;
+  readonly explained: Findings<ReplicaExplanation>;
   /** Missing on a replica that is not current. These messages may still arrive. */
   readonly behind: Findings<Pattern>;
   /** Seen only once, because a replica could not be read again. */
@@ -87,15 +87,15 @@ export async function recheckReplicas(
   servers: readonly string[],
   found: Ranges,
 ): Promise<Rechecked> {
-  const explained = new Findings<ReplicaExcuse>();
+  const explained = new Findings<ReplicaExplanation>();
   // Without differences there is nothing to read again, so do not wait for followers.
   if (found.length === 0) return NOTHING_FOUND;
   const rounds = countOf(found) > MANY ? 1 : ROUNDS;
-  const limited = new Findings<ReplicaExcuse>();
+  const limited = new Findings<ReplicaExplanation>();
   let left = found;
   for (let round = 1; ; round++) {
     await access.pauseMs(round > rounds ? LIMITS_AFTER_MS : ROUND_AFTER_MS);
-    const look = new Look(access, servers, await access.settled());
+    const look = new RecheckRound(access, servers, await access.settled());
     await look.at(left);
     const { differences, behind, unconfirmed, comparison } = look;
     const open = setOf([...look.judged(), ...unconfirmed]).ranges();
@@ -116,13 +116,13 @@ export async function recheckReplicas(
  * none does, a limit may have removed it.
  */
 function tallySettled(
-  explained: Findings<ReplicaExcuse>,
-  limited: Findings<ReplicaExcuse>,
+  explained: Findings<ReplicaExplanation>,
+  limited: Findings<ReplicaExplanation>,
   settled: Ranges,
   agreed: Ranges,
 ): void {
   let rest = subtract(settled, agreed);
-  const tally = (kind: ReplicaExcuse, ranges: Ranges): void => {
+  const tally = (kind: ReplicaExplanation, ranges: Ranges): void => {
     for (const { first, last } of ranges) explained.tally(kind, first, last);
   };
   tally('settled', intersect(settled, agreed));
@@ -134,11 +134,11 @@ function tallySettled(
 }
 
 /** One reading of all remaining differences. */
-class Look {
+class RecheckRound {
   readonly differences = new Findings<Pattern>();
   readonly behind = new Findings<Pattern>();
   /** Differences that a limit explains if they go away. */
-  readonly limited = new Findings<ReplicaExcuse>();
+  readonly limited = new Findings<ReplicaExplanation>();
   /** Sequences at which all replicas hold the same. */
   readonly agreed = new IntervalSet();
   readonly unconfirmed: SeqRange[] = [];
@@ -207,8 +207,8 @@ class Look {
     else if (!isDifference(this.#withoutLate(pattern))) this.behind.add(pattern, seq);
     else {
       this.differences.add(pattern, seq);
-      const excuse = excuseOf(message, facts, this.#access.now());
-      if (excuse !== null) this.limited.add(excuse, seq);
+      const explanation = explanationOf(message, facts, this.#access.now());
+      if (explanation !== null) this.limited.add(explanation, seq);
     }
   }
 

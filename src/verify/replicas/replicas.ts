@@ -52,12 +52,16 @@ export async function compareReplicas(
   const servers = stream.replicas.filter((each) => !each.isOffline).map(({ server }) => server);
   const sources = await access.open(servers, { first: from, last });
   try {
-    const walk = await walked(sources, { ...request, from, to: last });
+    const walk = await readReplicas(sources, { ...request, from, to: last });
     const tail = await tailOf(access, servers, sources, request, walk);
     const found = setOf([...walk.found, ...tail]).ranges();
     const rechecked = await recheckReplicas(access, servers, found);
-    const after = await lastLook(access, sources);
-    const againstOrigin = await heldAgainst(request.origin ?? null, servers, rechecked.examples);
+    const after = await fetchFinalState(access, sources);
+    const againstOrigin = await compareWithOrigin(
+      request.origin ?? null,
+      servers,
+      rechecked.examples,
+    );
     const { comparison, isWhole } = walk;
     const to = tail.at(-1)?.last ?? last;
     const calls = access.calls;
@@ -87,7 +91,7 @@ async function tailOf(
 /**
  * Gives a follower that is not current some time to catch up, unless a reader has failed already.
  */
-async function lastLook(
+async function fetchFinalState(
   access: ReplicaAccess,
   sources: readonly ReplicaReader[],
 ): Promise<ReplicatedStream> {
@@ -135,7 +139,7 @@ interface Walk {
   readonly isWhole: boolean;
 }
 
-async function walked(
+async function readReplicas(
   sources: readonly ReplicaReader[],
   request: ReplicasRequest & { readonly from: number; readonly to: number },
 ): Promise<Walk> {
@@ -155,7 +159,7 @@ async function walked(
   return { comparison, found: differences.sequences(), isWhole: ended === 'ended' };
 }
 
-async function heldAgainst(
+async function compareWithOrigin(
   origin: OriginMessages | null,
   servers: readonly string[],
   examples: readonly HeldExample[],

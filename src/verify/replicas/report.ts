@@ -6,7 +6,7 @@ import type { MessagePart } from '../record-compare.js';
 import type { LoadReport } from '../result.js';
 import type { StateFacts } from '../stream-facts.js';
 import { contentsOf, kindOf, NONE, UNREAD, type Pattern } from './comparison.js';
-import type { ReplicaExcuse } from './facts.js';
+import type { ReplicaExplanation } from './facts.js';
 
 export type ReplicasResult = 'identical' | 'explained' | 'different' | 'inconclusive';
 
@@ -73,7 +73,7 @@ export interface ReplicasReport {
   readonly against_origin: readonly AgainstOrigin[];
   /** For each part, the number of sequences at which it differs. */
   readonly parts: Readonly<Partial<Record<MessagePart, number>>>;
-  readonly explained: readonly Found<ReplicaExcuse>[];
+  readonly explained: readonly Found<ReplicaExplanation>[];
   /** Missing on a replica that is not current. */
   readonly behind: readonly Disagreement[];
   /** Differences that could not be read a second time. */

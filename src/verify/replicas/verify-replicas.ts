@@ -18,7 +18,9 @@ import type { ReplicasReport } from './report.js';
 import type { VerifyRequest, VerifyTools } from '../request.js';
 import { exitOf, worstOf, type VerifyReport, type VerifyResultKind } from '../result.js';
 import { Selection } from '../selection.js';
-import { described, openSides, type Facts, type Side } from '../resolve-streams.js';
+import { describeStream, openSides, type Facts, type Side } from '../resolve-streams.js';
+import { dryRunSources, verifySources } from '../sources/sources.js';
+import type { StreamFacts } from '../stream-facts.js';
 import { verifyMirror } from '../verify.js';
 
 export interface ReplicasOutcome {
@@ -33,6 +35,8 @@ export interface ReplicasOutcome {
   readonly replicas: ReplicasReport | null;
   /** Compared by the servers' own counts; null: the servers were not asked. */
   readonly counts: CountsReport | null;
+  /** One report for each source, if the stream was compared with its sources. */
+  readonly sources?: readonly VerifyReport[];
 }
 
 /** Errors: usage, in one line; timeout, if no server answers. */
@@ -41,7 +45,41 @@ export async function verifyReplicas(
   tools: VerifyTools,
 ): Promise<ReplicasOutcome> {
   await using access = await JetStreamAccess.open(request.settings, tools.signal);
-  const { mirror, servers, config, retention } = await described(access.api, request.stream);
+  const facts = await describeStream(access.api, request.stream);
+  if (!facts.hasSources) return await verifyAgreement(access, facts, request, tools);
+  const outcome = await verifyAgreement(access, facts, { ...request, origin: null }, tools);
+  if (isPartial(request) || tools.signal.aborted) {
+    return {
+      ...outcome,
+      replicas: withoutSources(outcome.replicas),
+      counts: withoutSources(outcome.counts),
+    };
+  }
+  const sources = await verifySources({ ...request, depth: 'full' }, tools);
+  return {
+    ...outcome,
+    sources,
+    result: worstOf([outcome, ...sources].map(({ result }) => result)),
+  };
+}
+
+/** A range of the stream's sequences is no range in its sources. */
+function isPartial({ from, to }: VerifyRequest): boolean {
+  return from !== null || to !== null;
+}
+
+function withoutSources<T extends { readonly next: string }>(report: T | null): T | null {
+  return report === null
+    ? null
+    : { ...report, next: `${report.next} Its sources were not compared.` };
+}
+
+async function verifyAgreement(
+  access: JetStreamAccess,
+  { mirror, servers, config, retention }: StreamFacts,
+  request: VerifyRequest,
+  tools: VerifyTools,
+): Promise<ReplicasOutcome> {
   const isAlone = servers.length < 2 && config['num_replicas'] === 1;
   const isMirror = mirror !== null || request.origin !== null;
   if (request.sysSettings !== null && !isAlone) {
@@ -51,11 +89,11 @@ export async function verifyReplicas(
     const report = isMirror ? await wholeMirror(request, tools, request.to) : null;
     return outcomeOf(report, null, counts);
   }
-  if (!isMirror) return outcomeOf(null, await compared(access, request, tools, null), null);
+  if (!isMirror) return outcomeOf(null, await runComparison(access, request, tools, null), null);
   const { sides, facts } = await openSides(request, tools.signal);
   await using _ = sides;
   const origin = facts.origin.exists ? originMessages(sides.origin, facts) : null;
-  const replicas = isAlone ? null : await compared(access, request, tools, origin);
+  const replicas = isAlone ? null : await runComparison(access, request, tools, origin);
   // If too few replicas were read to compare them, the mirror is still compared with its origin.
   const { from: first = 1, to: last = 0 } = replicas?.coverage ?? {};
   const to = last < first ? request.to : last;
@@ -99,7 +137,7 @@ function refusedCounts(stream: string): LockstepError {
   return new LockstepError('usage', text);
 }
 
-async function compared(
+async function runComparison(
   access: JetStreamAccess,
   request: VerifyRequest,
   { signal, progress }: VerifyTools,
@@ -132,7 +170,10 @@ function originMessages({ access, stream }: Side, { mirror }: Facts): OriginMess
 /** Returns the lines of a dry run. It requests descriptions and nothing else. Errors: usage. */
 export async function dryRunReplicas(request: VerifyRequest): Promise<string[]> {
   await using access = await JetStreamAccess.open(request.settings);
-  const { name, mirror, servers, state, retention } = await described(access.api, request.stream);
+  const { name, mirror, servers, state, retention, hasSources } = await describeStream(
+    access.api,
+    request.stream,
+  );
   const { apiPrefix } = access.settings;
   const readers = servers.map((server) => {
     return `${apiPrefix}.CONSUMER.CREATE and DELETE.${name}, until one is placed on ${server}`;
@@ -141,7 +182,9 @@ export async function dryRunReplicas(request: VerifyRequest): Promise<string[]> 
   const rate = request.bytesPerSecond;
   const time = rate === null ? '' : `, ${Math.ceil(state.bytes / rate)} s at that rate`;
   const isMirror = mirror !== null || request.origin !== null;
-  const ofMirror = isMirror ? await dryRun({ ...request, depth: 'full' }) : [];
+  const full = { ...request, depth: 'full' } as const;
+  const ofSources = hasSources && !isPartial(request) ? await dryRunSources(full) : [];
+  const ofMirror = isMirror && !hasSources ? await dryRun(full) : ofSources;
   if (request.sysSettings !== null) {
     if (retention === 'limits') throw refusedCounts(name);
     return [

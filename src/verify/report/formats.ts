@@ -37,14 +37,15 @@ export function formatVerify(outcome: Verification, format: VerifyFormat, strict
 }
 
 function reportsOf(outcome: Verification): readonly Report[] {
-  if ('sources' in outcome) return outcome.sources;
   if ('schema' in outcome) return [outcome];
-  return [outcome.mirror, outcome.replicas, outcome.counts].filter((report) => report !== null);
+  if (!('replicas' in outcome)) return outcome.sources;
+  const { mirror, replicas, counts, sources = [] } = outcome;
+  return [mirror, replicas, counts, ...sources].filter((report) => report !== null);
 }
 
 function jsonOf(outcome: Verification): object {
   if ('schema' in outcome) return mirrorJson(outcome);
-  if (!('sources' in outcome)) return replicasJson(outcome);
+  if ('replicas' in outcome) return replicasJson(outcome);
   return { schema: 1, result: outcome.result, sources: outcome.sources.map(mirrorJson) };
 }
 
@@ -74,7 +75,7 @@ export function nagiosExit({ result }: Pick<VerifyReport, 'result'>, strict: boo
 
 /** The figures of a mirror, or else those of the replicas that were read. */
 function perfData(outcome: Verification): string {
-  const report = 'schema' in outcome ? outcome : 'sources' in outcome ? null : outcome.replicas;
+  const report = 'schema' in outcome ? outcome : 'replicas' in outcome ? outcome.replicas : null;
   if (report === null) return '';
   const isMirror = 'origin' in report;
   const figures = {

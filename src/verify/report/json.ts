@@ -31,8 +31,16 @@ function rangesOf(
 }
 
 /** For a mirror: the fields of its comparison, with those of its replicas next to them. */
-export function replicasJson({ result, mirror, replicas, counts }: ReplicasOutcome): object {
+export function replicasJson({
+  result,
+  mirror,
+  replicas,
+  counts,
+  sources,
+}: ReplicasOutcome): object {
   const agreement = replicas === null ? null : agreementJson(replicas);
+  if (sources !== undefined)
+    return { ...(agreement ?? counts), result, sources: sources.map(mirrorJson) };
   if (mirror === null) return agreement ?? { ...counts };
   const beside = replicas?.reason ?? counts?.reason ?? null;
   const reasons = [mirror.reason, beside].filter((reason) => reason !== null);

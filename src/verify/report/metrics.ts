@@ -35,7 +35,12 @@ export function sampleLine([name, labels, value]: Sample): string {
 
 function ofMirror(report: VerifyReport): Sample[] {
   const { origin, mirror, result, backlog, coverage, up_to } = report;
-  const labels = defined({ mirror: mirror.name, origin: origin.name, api: origin.api });
+  const labels = defined({
+    mirror: mirror.name,
+    origin: origin.name,
+    api: origin.api,
+    filter: origin.filter,
+  });
   const found = [...report.differences, ...report.unknown, ...report.explained];
   return [
     ['result', { ...labels, depth: coverage.depth, result }, 1],

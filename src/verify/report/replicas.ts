@@ -2,7 +2,7 @@
 import { duration } from '../../base/duration-text.js';
 import type { CountsReport } from '../replicas/counts.js';
 import type { AgainstOrigin, Disagreement, ReplicasReport } from '../replicas/report.js';
-import type { ReplicaExcuse } from '../replicas/facts.js';
+import type { ReplicaExplanation } from '../replicas/facts.js';
 import {
   counted,
   countsText,
@@ -14,7 +14,7 @@ import {
 } from '../../base/text.js';
 import { loadText, RANGES_SHOWN, reasonText, sizeText, spanText, total } from './text.js';
 
-const MEANING: Readonly<Record<ReplicaExcuse, string>> = {
+const MEANING: Readonly<Record<ReplicaExplanation, string>> = {
   settled: 'they agreed when they were read again',
   expired: 'older than max_age, and not yet or no longer there',
   ttl: 'their own time to live has passed (Nats-TTL)',

@@ -1,6 +1,6 @@
 /** A verification as text for a person. */
 import { sumOf } from '../../base/collections.js';
-import type { DifferenceKind, Excuse } from '../findings.js';
+import type { DifferenceKind, Explanation } from '../findings.js';
 import type {
   BacklogReport,
   ChangedParts,
@@ -20,10 +20,13 @@ import {
 } from '../../base/text.js';
 
 /** The meaning and the limits of each kind. */
-const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
+const MEANING: Readonly<Record<DifferenceKind | Explanation, string>> = {
   missing: 'the origin has it, the mirror not, and nothing explains it; the cause is unknown',
   changed: 'both have it, and it is not the same message',
   beyond: 'the mirror has it, and the origin ends below: not the stream that was mirrored',
+  duplicate: 'the mirror holds it more than once',
+  acknowledged: 'consumed from the mirror, or no consumer was interested',
+  deduplicated: 'dropped because the mirror had a message with the same Nats-Msg-Id',
   kept: 'the mirror has it, the origin no longer: deleted, purged or expired there',
   trimmed: "dropped by the mirror's own limits",
   expired: "older than the mirror's max_age",
@@ -38,13 +41,16 @@ const MEANING: Readonly<Record<DifferenceKind | Excuse, string>> = {
 export const RANGES_SHOWN = 5;
 const OBJECTS_SHOWN = 20;
 
-type Finding = Shared<DifferenceKind | Excuse> & { readonly parts?: ChangedParts };
+type Finding = Shared<DifferenceKind | Explanation> & { readonly parts?: ChangedParts };
 
 export function mirrorLines(report: VerifyReport): string[] {
   const { origin, mirror, coverage, differences, unknown, explained, notes, load } = report;
   const isSample = coverage.sampled !== null;
   const [from, to] = report.gathers === true ? ['source', 'stream'] : ['origin', 'mirror'];
-  const texts = (all: readonly Finding[]): string[] => all.map((one) => foundText(one, isSample));
+  const meaningOf = ({ kind }: Finding): string =>
+    MEANING[kind].replaceAll(/\borigin\b/g, from).replaceAll(/\bmirror\b/g, to);
+  const texts = (all: readonly Finding[]): string[] =>
+    all.map((one) => foundText(one, isSample, meaningOf(one)));
   return [
     headline(report),
     '',
@@ -65,7 +71,8 @@ export function mirrorLines(report: VerifyReport): string[] {
 function headline(report: VerifyReport): string {
   const { gathers, result, reason, origin, mirror, coverage, differences } = report;
   const relation = gathers === true ? 'with its source' : 'mirror of';
-  const through = origin.api === undefined ? '' : ` (${origin.api})`;
+  const details = [origin.api, origin.filter].filter((detail) => detail !== undefined);
+  const through = details.length === 0 ? '' : ` (${details.join(', ')})`;
   const names = `${mirror.name}, ${relation} ${origin.name}${through}`;
   const lowest = Math.min(origin.state.first_seq, mirror.state.first_seq);
   const text = `${result}: ${names}, ${spanText(coverage, lowest)}`;
@@ -99,6 +106,7 @@ export function spanText(
 
 function sideCells(side: string, { name, exists, created, state }: SideReport): string[] {
   if (!exists) return [side, name, 'does not exist'];
+  if (created === '') return [side, name, 'no response'];
   const { first_seq, last_seq, messages, num_deleted } = state;
   return [
     side,
@@ -123,16 +131,17 @@ function backlogText(
     messages === null || messages === 0 ? '' : `, ${counted(messages, 'message')} to come`;
   const watched = watchedMs === null ? '' : `, watched for ${duration(watchedMs)}`;
   // The mirror has moved on since its state above was read.
-  const by = mirrorLast === null || mirrorLast <= last ? '' : `, mirror at ${grouped(mirrorLast)}`;
+  const by =
+    mirrorLast === null || mirrorLast <= last ? '' : `, copied up to ${grouped(mirrorLast)}`;
   return `${status}${count}${by}${watched}`;
 }
 
-function reportedText({ mirror }: VerifyReport): string {
+function reportedText({ mirror, gathers }: VerifyReport): string {
   if (mirror.reported === null) return '';
-  return ` (the mirror itself reports lag ${grouped(mirror.reported.lag)})`;
+  return ` (the ${gathers === true ? 'stream' : 'mirror'} itself reports lag ${grouped(mirror.reported.lag)})`;
 }
 
-function foundText(found: Finding, isSample: boolean): string {
+function foundText(found: Finding, isSample: boolean, ofKind: string): string {
   const { kind, count, first, last, ranges, subject } = found;
   const shown = (ranges ?? [{ first, last }]).slice(0, RANGES_SHOWN);
   const within = ranges === null && count < last - first + 1 ? 'within ' : '';
@@ -142,7 +151,7 @@ function foundText(found: Finding, isSample: boolean): string {
   const least = isSample ? 'at least ' : '';
   const on = subject === null ? '' : `, ${count === 1 ? '' : 'all '}on ${subject}`;
   const parts = Object.entries(found.parts ?? {}).map(([part, times]) => `${part} of ${times}`);
-  const meaning = MEANING[kind] + (parts.length === 0 ? '' : ` (${parts.join(', ')})`);
+  const meaning = ofKind + (parts.length === 0 ? '' : ` (${parts.join(', ')})`);
   return `${least}${grouped(count)} ${kind}: ${within}${where}${rest}${on}: ${meaning}`;
 }
 

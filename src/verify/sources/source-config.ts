@@ -3,17 +3,37 @@
  * stream.go, composeIName; events.go, getHash.
  */
 import { createHash } from 'node:crypto';
+import { getOrInsert } from '../../base/collections.js';
 import { LockstepError } from '../../base/errors.js';
-import { listOf, objectOf, textOf, type Json } from '../../base/json.js';
+import { listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
-import { SourceLives, type IsWanted } from './sourced-messages.js';
+import type { SourceHeader } from './source-header.js';
 import { mirrorSource, type StreamFacts, type MirrorSource } from '../stream-facts.js';
 
 export interface Source {
   readonly mirror: MirrorSource;
-  readonly isWanted: IsWanted;
-  readonly lives: SourceLives;
+  /** Its name and its filters, as the header of each copy has them. */
+  readonly index: string;
+  readonly rules: string;
+  /** Tells apart several sources that name the same stream; undefined: it is the only one. */
+  readonly label: string | undefined;
+  /** Whether a copy came from this source. */
+  readonly owns: (header: SourceHeader) => boolean;
 }
+
+/** What the target's server reports about a source. */
+export interface SourceStatus {
+  /** The source's last sequence that was stored; 0: none, or a server before 2.15. */
+  readonly seq: number;
+  /** Whether nothing above `seq` was stored. */
+  readonly isExact: boolean;
+  readonly isConnected: boolean;
+  readonly lag: number;
+  readonly error: string | null;
+}
+
+/** An idle source sends a heartbeat each second. Upstream: stream.go, sourceHealthCheckInterval. */
+const SILENT_NS = 10e9;
 
 /** @param origin  the name of one source; null: all. Errors: usage, if there is no such source. */
 export function sourcesOf({ name, config }: StreamFacts, origin: string | null): Source[] {
@@ -25,23 +45,74 @@ export function sourcesOf({ name, config }: StreamFacts, origin: string | null):
   }
   return chosen.map((source) => {
     const mirror = mirrorSource(source, config);
-    return { mirror, isWanted: wantedBy(source, all), lives: new SourceLives() };
+    const [index, rules] = [asLatin1(indexOf(source)), asLatin1(rulesOf(source))];
+    const isRepeated = all.filter((other) => isOfStream(other, mirror)).length > 1;
+    const label = isRepeated ? labelOf(mirror) : undefined;
+    const alike = all.filter(
+      (other) => other['name'] === mirror.name && rulesOf(other) === rulesOf(source),
+    );
+    // Versions of the server differ in the hashes, so these count only where they are needed.
+    const nameIn = (text: string): string => (alike.length > 1 ? text : text.split(':')[0]!);
+    const owns = (header: SourceHeader): boolean =>
+      nameIn(header.index) === nameIn(index) && (header.rules ?? rules) === rules;
+    return { mirror, index, rules, label, owns };
   });
 }
 
-/**
- * If several sources have the same name, for example in two domains, the message header tells them
- * apart.
- */
-function wantedBy(source: Json, all: readonly Json[]): IsWanted {
-  const [name, rules] = [textOf(source['name']), rulesOf(source)];
-  const isAlone =
-    all.filter((other) => other['name'] === name && rulesOf(other) === rules).length < 2;
-  const index = indexOf(source);
-  return (sourced) =>
-    sourced.stream === name &&
-    (sourced.rules === null || sourced.rules === rules) &&
-    (isAlone || sourced.index === index);
+/** Returns a function that finds the item whose source a copy came from; null: none. */
+export function routerOf<T>(
+  items: readonly T[],
+  sourceOf: (item: T) => Source,
+): (header: SourceHeader) => T | null {
+  const known = new Map<string, Map<string | null, T | null>>();
+  return (header) => {
+    const byRules = getOrInsert(known, header.index, () => new Map());
+    return getOrInsert(
+      byRules,
+      header.rules,
+      () => items.find((item) => sourceOf(item).owns(header)) ?? null,
+    );
+  };
+}
+
+export function statusOf(
+  { mirror, rules }: Source,
+  { sourceStates, retention }: StreamFacts,
+): SourceStatus {
+  const found = sourceStates.filter(
+    (each) => isOfStream(each, mirror) && asLatin1(rulesOf(each)) === rules,
+  );
+  // The list is unordered, and does not tell apart sources that differ only in their consumer.
+  const seq = found.length === 1 ? numberOf(found[0]!['seq']) : 0;
+  const error = found
+    .map((each) => textOf(objectOf(each['error'])['description']))
+    .find((text) => text !== '');
+  const isHeard = ({ active }: Json): boolean =>
+    numberOf(active) >= 0 && numberOf(active) < SILENT_NS;
+  return {
+    seq,
+    // An interest stream does not record the messages that it skipped.
+    isExact: seq > 0 && retention !== 'interest',
+    isConnected: found.length > 0 && error === undefined && found.every(isHeard),
+    lag: found.reduce((most, { lag }) => Math.max(most, numberOf(lag)), 0),
+    error: error === undefined ? null : plain(error),
+  };
+}
+
+function isOfStream(source: Json, { name, externalApi }: MirrorSource): boolean {
+  return (
+    source['name'] === name && textOf(objectOf(source['external'])['api']) === (externalApi ?? '')
+  );
+}
+
+function labelOf({ filters, transforms, consumer }: MirrorSource): string {
+  const renamed = transforms.map(({ src, dest }) => (dest === '' ? src : `${src} as ${dest}`));
+  const fedBy = consumer === null ? [] : [`consumer ${consumer.name}`];
+  return [...filters, ...renamed, ...fedBy].join(', ') || '>';
+}
+
+function asLatin1(text: string): string {
+  return Buffer.from(text).toString('latin1');
 }
 
 /** The filters and transforms as the header writes them: several are joined by form feeds. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { LockstepError } from '../../../src/base/errors.js';
 import type { JetStreamApi } from '../../../src/nats/jetstream/api.js';
 import { withConsumerRules } from '../../../src/verify/feeding-consumer.js';
-import { remarks } from '../../../src/verify/config-notes.js';
+import { configNotes } from '../../../src/verify/config-notes.js';
 import { compareFacts, counts, facts, message, STORED } from '../../support/verify/streams.js';
 import type { StoredMessage } from '../../../src/core/stream/types.js';
 
@@ -72,7 +72,7 @@ describe('a durable consumer feeds the mirror', () => {
       consumerInfo: () => Promise.reject(hidden),
     } as Partial<JetStreamApi> as JetStreamApi;
     const mirror = await withConsumerRules(api, facts(ORIGIN, { name: 'M', ...MIRROR }));
-    expect(remarks({ origin: facts(ORIGIN), mirror })).toEqual([
+    expect(configNotes({ origin: facts(ORIGIN), mirror })).toEqual([
       'M takes what the consumer FEED selects, which is not known: no permission',
     ]);
   });

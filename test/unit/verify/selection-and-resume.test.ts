@@ -5,19 +5,22 @@ import type { JetStreamApi } from '../../../src/nats/jetstream/api.js';
 import {
   backlogReport,
   sampleBacklog,
-  samplesApartMs,
-  seemsStopped,
+  stallAfterMs,
   type BacklogSample,
 } from '../../../src/verify/backlog.js';
-import { isMadeAgain } from '../../../src/verify/identity.js';
-import { isReadElsewhere, suspectsOf, untold } from '../../../src/verify/reading.js';
-import { isBeyondOrigin, isOlderThanOrigin, remarks } from '../../../src/verify/config-notes.js';
+import { wasRecreated } from '../../../src/verify/identity.js';
+import { isReadElsewhere, suspectsOf, undeliveredCount } from '../../../src/verify/reading.js';
+import {
+  isBeyondOrigin,
+  isOlderThanOrigin,
+  configNotes,
+} from '../../../src/verify/config-notes.js';
 import { checkToken, parseToken, restore, resumeToken } from '../../../src/verify/resume.js';
 import { rangeSample, seenPart, sizeOf, spotSample } from '../../../src/verify/sampling.js';
 import { matches, Selection } from '../../../src/verify/selection.js';
 import { changeBetween } from '../../../src/verify/resolve-streams.js';
 import type { MirrorSource, StreamFacts } from '../../../src/verify/stream-facts.js';
-import { ttlMs } from '../../../src/verify/ttl.js';
+import { ttlMs } from '../../../src/verify/retention.js';
 import { compare, facts, hasher, message, messages } from '../../support/verify/streams.js';
 
 describe('selection', () => {
@@ -119,15 +122,8 @@ describe('backlog', () => {
   });
 });
 
-it('backlog: a stream with sources and limits may only seem to have stopped', () => {
-  const stopped = { status: 'stopped', messages: 1, watchedMs: 25_000, mirrorLast: 0 } as const;
-  const of = (config: Record<string, unknown>): boolean => seemsStopped(stopped, facts([], config));
-  const all = [of({}), of({ max_msgs_per_subject: 1 }), of({ max_age: 1e9 })];
-  expect(all).toEqual([false, true, true]);
-});
-
 it('backlog: a mirror has time to notice a lost consumer before it is called stopped', () => {
-  expect(samplesApartMs('2.15.2')).toBeGreaterThan(20_000);
+  expect(stallAfterMs('2.15.2')).toBeGreaterThan(20_000);
 });
 
 it('backlog: of a follower that has nothing more, its leader is asked', async () => {
@@ -181,7 +177,7 @@ describe('identity', () => {
     ].map((after) => changeBetween(before, after));
     const otherwise = 'M was reconfigured while it was read';
     expect(changes).toEqual([
-      ...[null, 'S was made again while it was read', 'M lost its end while it was read'],
+      ...[null, 'S was recreated while it was read', 'M lost its end while it was read'],
       ...[otherwise, otherwise],
     ]);
   });
@@ -192,11 +188,11 @@ describe('identity', () => {
       created: BigInt(created),
       now: now === null ? null : BigInt(now),
     });
-    expect(isMadeAgain(at(100, 500), at(289, 900))).toBe(false);
-    expect(isMadeAgain(at(289, 500), at(100, 900))).toBe(false);
-    expect(isMadeAgain(at(100, 500), at(501, 900))).toBe(true);
-    expect(isMadeAgain(at(100, null), at(289, null))).toBe(true);
-    expect(isMadeAgain(at(100, null), at(100, null))).toBe(false);
+    expect(wasRecreated(at(100, 500), at(289, 900))).toBe(false);
+    expect(wasRecreated(at(289, 500), at(100, 900))).toBe(false);
+    expect(wasRecreated(at(100, 500), at(501, 900))).toBe(true);
+    expect(wasRecreated(at(100, null), at(289, null))).toBe(true);
+    expect(wasRecreated(at(100, null), at(100, null))).toBe(false);
   });
 
   it('a mirror older than its origin gets a note', () => {
@@ -206,7 +202,9 @@ describe('identity', () => {
     expect(isOlderThanOrigin(younger)).toBe(true);
     const between = { ...younger.origin, mirror: {} as MirrorSource };
     expect(isOlderThanOrigin({ origin: between, mirror })).toBe(false);
-    expect(remarks(younger)).toEqual(['M holds a message older than S: made again, or restored']);
+    expect(configNotes(younger)).toEqual([
+      'M holds a message older than S: recreated, or restored',
+    ]);
   });
 });
 
@@ -223,7 +221,7 @@ it('suspects: sequences in scope where the lists of the servers differ', () => {
   ).toEqual([]);
 });
 
-describe('untold: messages of a leader that neither side that was read has', () => {
+describe('undeliveredCount: messages of a leader that neither side that was read has', () => {
   const of = (first_seq: number, last_seq: number, held: number): ReturnType<typeof facts> =>
     facts([], {}, { messages: held, first_seq, last_seq });
   const all = { first: 1, last: 100 };
@@ -231,7 +229,7 @@ describe('untold: messages of a leader that neither side that was read has', () 
   const some = new Selection({ filters: [], transforms: [{ src: 'a.*', dest: '' }], stored: null });
 
   it.each([
-    ['none: all were told', of(1, 100, 100), of(1, 100, 100), all, 100, everything, 0],
+    ['none: all were visited', of(1, 100, 100), of(1, 100, 100), all, 100, everything, 0],
     ['of both', of(1, 100, 100), of(1, 100, 100), all, 99, everything, 1],
     ['of the origin alone', of(1, 100, 100), of(1, 100, 98), all, 98, everything, 2],
     ['a filter: the origin has others', of(1, 100, 100), of(1, 100, 40), all, 40, some, 0],
@@ -248,8 +246,8 @@ describe('untold: messages of a leader that neither side that was read has', () 
       1,
     ],
     ['nothing to read', of(1, 100, 100), of(1, 0, 0), { first: 1, last: 0 }, 0, everything, 0],
-  ] as const)('%s', (_, origin, mirror, scope, told, selection, count) => {
-    expect(untold({ origin, mirror }, scope, { told, selection })).toBe(count);
+  ] as const)('%s', (_, origin, mirror, scope, visited, selection, count) => {
+    expect(undeliveredCount({ origin, mirror }, scope, { visited, selection })).toBe(count);
   });
 });
 
@@ -293,9 +291,9 @@ describe('resume', () => {
     expect(() => {
       checkToken(described, { ...sides, origin: restored }, null, hasher);
     }).not.toThrow();
-    expect(refusal({ origin: restored })).toContain('S was made again');
-    expect(refusal({ origin: { ...sides.origin, created: 1n } })).toContain('S was made again');
-    expect(refusal({ mirror: { ...sides.mirror, created: 1n } })).toContain('M was made again');
+    expect(refusal({ origin: restored })).toContain('S was recreated');
+    expect(refusal({ origin: { ...sides.origin, created: 1n } })).toContain('S was recreated');
+    expect(refusal({ mirror: { ...sides.mirror, created: 1n } })).toContain('M was recreated');
     expect(refusal({ mirror: { ...sides.mirror, config: {} } })).toContain('configuration');
     const shorter = { ...sides.mirror, state: { ...sides.mirror.state, last_seq: 8 } };
     expect(refusal({ mirror: shorter })).toContain('M ends below 9');

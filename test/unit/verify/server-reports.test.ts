@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ServerAnswer, SystemAccount } from '../../../src/nats/system-account.js';
 import { ServerCopies } from '../../../src/verify/server-copies.js';
-import { saidOf } from '../../../src/verify/server-notes.js';
+import { serverNotes } from '../../../src/verify/server-notes.js';
 import { facts, messages } from '../../support/verify/streams.js';
 
 const CREATED = '2026-01-01T00:00:00Z';
@@ -76,7 +76,7 @@ describe('reports of servers', () => {
       Object.fromEntries(Object.entries(servers).map(([name, A]) => [name, { A, B: [] }])),
     );
     const ofOrigin = await copies.of(origin, 'A');
-    expect(saidOf({ origin, mirror }, ofOrigin, await copies.of(mirror, 'A'))).toEqual(lines);
+    expect(serverNotes({ origin, mirror }, ofOrigin, await copies.of(mirror, 'A'))).toEqual(lines);
     expect(asked).toEqual(['JSZ A', 'JSZ A']);
   });
 

@@ -194,7 +194,7 @@ onServer('lockstep verify: the command', () => {
       'a sample of a stream with sources',
       ['MERGED', '--depth', 'sample'],
       undefined,
-      /--depth: sample does not go with a stream that has sources: all of it is read/,
+      /--depth: sample does not go with a stream that has sources: use state or full/,
     ],
     ['no mirror', ['ORDERS'], undefined, /ORDERS is not a mirror: /],
     ['one replica', ['ORDERS', '--replicas'], undefined, /ORDERS has one replica/],
@@ -325,7 +325,7 @@ onServer('lockstep verify: the command', () => {
       run(['MIRROR', '--permissions', '--origin', 'ORDERS']),
     ]);
     expect(dry.stdout).toContain('1 x $JS.API.CONSUMER.CREATE.MIRROR and its deletion');
-    expect(gathering.stdout).toContain('2 x $JS.API.CONSUMER.CREATE.MERGED and its deletion');
+    expect(gathering.stdout).toContain('1 x $JS.API.CONSUMER.CREATE.MERGED and its deletion');
     expect(needed.stdout).toContain('publish   $JS.API.STREAM.MSG.GET.ORDERS\n');
   });
 });

@@ -115,7 +115,7 @@ onServer('verify: situations', () => {
     }
     const { report } = await verify(server, 'MF');
     expect(report.differences).toMatchObject([{ first: 1, last: 20, parts: { time: 20 } }]);
-    expect(report.notes).toEqual(['MF holds a message older than F: made again, or restored']);
+    expect(report.notes).toEqual(['MF holds a message older than F: recreated, or restored']);
   });
 
   it('the origin was emptied and the mirror kept', async () => {

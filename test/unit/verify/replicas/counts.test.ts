@@ -4,7 +4,7 @@ import { formatVerify } from '../../../../src/verify/report/formats.js';
 import {
   concludeCounts,
   isCounted,
-  type CountLook,
+  type CountSample,
 } from '../../../../src/verify/replicas/counts.js';
 import type { ReplicatedStream } from '../../../../src/verify/replicas/facts.js';
 import { stateFacts } from '../../../../src/verify/stream-facts.js';
@@ -13,7 +13,7 @@ import { facts, messages } from '../../../support/verify/streams.js';
 type Count = readonly [first: number, last: number, messages: number, bytes?: number];
 
 /** One look a second; null: that server did not answer. */
-function looks(count: number, at: (second: number) => readonly (Count | null)[]): CountLook[] {
+function looks(count: number, at: (second: number) => readonly (Count | null)[]): CountSample[] {
   return Array.from({ length: count }, (_, second) => {
     const states = at(second).flatMap((each, server) => {
       if (each === null) return [];
@@ -36,7 +36,7 @@ function placed(notCurrent = ''): ReplicatedStream {
   return { facts: facts(messages(1), { name: 'WORK' }), replicas, configured: 3 };
 }
 
-it.each<[string, CountLook[], object]>([
+it.each<[string, CountSample[], object]>([
   [
     'all alike',
     looks(1, () => [

@@ -479,7 +479,7 @@ describe('replicas: unknown results', () => {
     };
     expect(await found(replicas)).toMatchObject({
       result: 'inconclusive',
-      reason: 'ORDERS was made again while it was read',
+      reason: 'ORDERS was recreated while it was read',
     });
   });
 

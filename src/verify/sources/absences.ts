@@ -1,0 +1,242 @@
+/**
+ * Judges the messages of one source that have no copy in the target. A copy would have been stored
+ * between the copies of its neighbours. A rule of the target explains its absence only if the target
+ * has an empty sequence there, and if the rule can have removed a message at that place and time.
+ * What depends on the other sources is left to across-sources.ts.
+ */
+import { getOrInsert } from '../../base/collections.js';
+import { IntervalSet } from '../../core/stream/intervals.js';
+import type { StoredMessage } from '../../core/stream/types.js';
+import { subjectOf } from '../../nats/jetstream/batches.js';
+import { nanosecondsOf } from '../../nats/jetstream/descriptions.js';
+import { acknowledgementOf } from '../acknowledgements.js';
+import type { Explanation } from '../findings.js';
+import { headerOf } from '../record-compare.js';
+import { CLOCK_SLACK_NS, discardsOld, expiryOf, roomFor, storedBytes } from '../retention.js';
+import type { SourceCheck } from './source-check.js';
+import { sourceHeaderBytes } from './source-header.js';
+import type { Position } from './target.js';
+
+/** The part of the target in which a copy would lie. */
+export interface Gap {
+  readonly after: Position;
+  readonly before: Position;
+  /** True: no later copy exists, and `before` is the end of the target. */
+  readonly isTail: boolean;
+}
+
+/** How many more absent messages, and ids of removed ones, all sources together may remember. */
+export interface Capacity {
+  messages: number;
+  ids: number;
+}
+
+export interface Absent {
+  readonly seq: number;
+  readonly gap: Gap;
+  readonly originalSubject: string;
+  /** The subject of its copy; null: the transform is not supported. */
+  readonly subject: string | null;
+  /** Its `Nats-Msg-Id`, if the target drops duplicates. */
+  readonly id: string | null;
+  /** The size of its copy in the target's store. */
+  readonly bytes: number;
+  /** The earliest time and the lowest sequence at which its copy can have been stored. */
+  readonly earliest: bigint;
+  readonly lowest: number;
+  /** Whether the target has certainly moved past it, so that it will not arrive any more. */
+  readonly isPassed: boolean;
+  readonly mayHaveBeenStored: boolean;
+  /** Whether its copy can have been below the target's first message. */
+  readonly isAtHead: boolean;
+}
+
+/** The absent messages of a subject that wait for successors, and the count of all its messages. */
+interface SubjectQueue {
+  seen: number;
+  readonly waiting: { readonly absent: Absent; readonly nth: number }[];
+}
+
+export class Absences {
+  readonly check: SourceCheck;
+  /** Messages that another message in the target may yet explain. */
+  readonly deferred = new Set<Absent>();
+  /** Messages that only `max_msgs` or `max_bytes` can explain, and the last of them. */
+  readonly head = new IntervalSet();
+  lastOfHead: Absent | null = null;
+  /** The ids of removed copies. They still make the target drop duplicates. */
+  readonly removedIds = new Set<string>();
+  /** Copies that may have been stored, those that left room behind, and the bytes of that room. */
+  readonly removed = { count: 0, freedMessages: 0, freedBytes: 0, largestAtHead: 0 };
+  readonly #capacity: Capacity;
+  readonly #bySubject = new Map<string, SubjectQueue>();
+  /** Messages of the current gap that each need a sequence of the target. */
+  #inGap = 0;
+
+  constructor(check: SourceCheck, capacity: Capacity) {
+    this.check = check;
+    this.#capacity = capacity;
+  }
+
+  /** Call for each copy, in order with `add`. */
+  endGap(copy: StoredMessage): void {
+    this.#inGap = 0;
+    if (this.#bySubject.size > 0) this.#supersede(subjectOf(copy));
+  }
+
+  add(original: StoredMessage, gap: Gap): void {
+    const absent = this.#describe(original, gap);
+    const { id, subject, mayHaveBeenStored } = absent;
+    const { maxPerSubject, allowsRollup } = this.check.target.facts;
+    if (id === null) this.#inGap++;
+    if (mayHaveBeenStored) {
+      this.removed.count++;
+      if (subject !== null) this.#supersede(subject);
+      if (this.#explainAtOnce(original, absent)) return;
+    }
+    const mayBeReplaced = mayHaveBeenStored && (maxPerSubject > 0 || allowsRollup);
+    if (id === null && !mayBeReplaced) this.conclude(absent, false);
+    else if (this.#capacity.messages === 0) this.conclude(absent, true);
+    else this.#defer(absent);
+  }
+
+  explain(absent: Absent, explanation: Explanation): void {
+    this.#release(absent);
+    this.check.comparison.explained.tally(explanation, absent.seq);
+    if (explanation === 'deduplicated') {
+      this.check.mayArriveUnseen = true;
+      if (absent.mayHaveBeenStored) this.removed.count--;
+      return;
+    }
+    this.#rememberId(absent);
+    if (explanation !== 'expired') this.removed.freedBytes += absent.bytes;
+    if (explanation === 'ttl' || explanation === 'acknowledged') this.removed.freedMessages++;
+  }
+
+  /**
+   * Judges a message that no other message explains.
+   *
+   * @param isDoubtful  whether such a message may have existed
+   */
+  conclude(absent: Absent, isDoubtful: boolean): void {
+    const { comparison, pending, target } = this.check;
+    const { seq } = absent;
+    this.#release(absent);
+    if (absent.isAtHead && discardsOld(target.facts)) {
+      this.#addToHead(absent);
+      return;
+    }
+    if (absent.mayHaveBeenStored) {
+      this.removed.freedMessages++;
+      this.removed.freedBytes += absent.bytes;
+    }
+    const isUnknown = isDoubtful || this.#leavesNoTrace(absent);
+    if (!absent.isPassed) {
+      pending.add(seq, seq);
+      this.check.mayArriveUnseen ||= isUnknown;
+    } else if (isUnknown) comparison.explained.add('unknown', seq);
+    else comparison.reportMissing(seq, absent.originalSubject);
+  }
+
+  #describe(original: StoredMessage, gap: Gap): Absent {
+    const {
+      target: { facts },
+      status,
+      comparison,
+      source,
+    } = this.check;
+    const { after, before, isTail } = gap;
+    const { seq, timestamp, headers } = original;
+    const originalSubject = subjectOf(original);
+    const subject = comparison.selection.rewritten(originalSubject);
+    const isPassed = !isTail || seq <= status.seq;
+    // An interest stream skips a message that nobody wants, and does not record when.
+    const isInTime =
+      facts.retention === 'interest' || timestamp <= before.timestamp + CLOCK_SLACK_NS;
+    const mayHaveArrived = isPassed || (!status.isExact && status.isConnected && isInTime);
+    const mayHaveBeenStored = mayHaveArrived && this.#inGap < before.removed - after.removed;
+    const lowest = after.seq + this.#inGap + 1;
+    const { first_seq, first_ts, messages } = facts.state;
+    const renamedBytes = Buffer.byteLength(subject ?? originalSubject) - original.subject.length;
+    return {
+      seq,
+      gap,
+      originalSubject,
+      subject,
+      id: facts.duplicateWindowNs > 0n ? headerOf(headers, 'Nats-Msg-Id') : null,
+      bytes: storedBytes(original, facts) + renamedBytes + sourceHeaderBytes(original, source),
+      earliest: timestamp > after.timestamp ? timestamp : after.timestamp,
+      lowest,
+      isPassed,
+      mayHaveBeenStored,
+      isAtHead:
+        mayHaveBeenStored &&
+        lowest < first_seq &&
+        (messages === 0 || timestamp <= nanosecondsOf(first_ts) + CLOCK_SLACK_NS),
+    };
+  }
+
+  /** Applies the rules that need no other message. False: none of them explains this one. */
+  #explainAtOnce(original: StoredMessage, absent: Absent): boolean {
+    const { facts, now, isRolledUp } = this.check.target;
+    const { isAtHead, earliest, bytes } = absent;
+    const expiry = expiryOf({ ...original, timestamp: earliest }, facts, now, isAtHead);
+    if (expiry !== null) this.explain(absent, expiry);
+    else if (this.#acknowledgement(absent) === 'acknowledged') this.explain(absent, 'acknowledged');
+    else if (isAtHead && isRolledUp) this.explain(absent, 'trimmed');
+    else if (isAtHead && roomFor(bytes, facts) === 0) this.#addToHead(absent);
+    else return false;
+    return true;
+  }
+
+  #acknowledgement({ subject, lowest, gap }: Absent): 'acknowledged' | 'unknown' | null {
+    return acknowledgementOf(
+      { subject, seq: lowest, timestamp: gap.before.timestamp },
+      this.check.target.facts,
+    );
+  }
+
+  #leavesNoTrace(absent: Absent): boolean {
+    const { mirror, maxPerSubject } = this.check.mirror;
+    if ((mirror?.consumer?.problem ?? null) !== null) return true;
+    if (!absent.mayHaveBeenStored) return false;
+    return (absent.subject === null && maxPerSubject > 0) || this.#acknowledgement(absent) !== null;
+  }
+
+  #addToHead(absent: Absent): void {
+    const { seq, bytes } = absent;
+    this.head.add(seq, seq);
+    this.#rememberId(absent);
+    this.removed.largestAtHead = Math.max(this.removed.largestAtHead, bytes);
+    if (seq === this.head.last) this.lastOfHead = absent;
+  }
+
+  #rememberId({ id }: Absent): void {
+    if (id === null || this.#capacity.ids === 0) return;
+    this.#capacity.ids--;
+    this.removedIds.add(id);
+  }
+
+  #defer(absent: Absent): void {
+    const { subject, mayHaveBeenStored } = absent;
+    this.#capacity.messages--;
+    this.deferred.add(absent);
+    if (subject === null || !mayHaveBeenStored || this.check.mirror.maxPerSubject <= 0) return;
+    const queue = getOrInsert(this.#bySubject, subject, () => ({ seen: 0, waiting: [] }));
+    queue.waiting.push({ absent, nth: queue.seen });
+  }
+
+  #release(absent: Absent): void {
+    if (this.deferred.delete(absent)) this.#capacity.messages++;
+  }
+
+  /** Counts a later message of this source towards `max_msgs_per_subject`. */
+  #supersede(subject: string): void {
+    const queue = this.#bySubject.get(subject);
+    if (queue === undefined) return;
+    const { waiting } = queue;
+    if (++queue.seen - waiting[0]!.nth < this.check.mirror.maxPerSubject) return;
+    this.explain(waiting.shift()!.absent, 'trimmed');
+    if (waiting.length === 0) this.#bySubject.delete(subject);
+  }
+}
