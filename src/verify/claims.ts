@@ -30,16 +30,16 @@ export function claimOf(reading: Reading): string {
   if (depth === 'full') return wholeClaim(reading);
   const where = `from ${grouped(from)} to ${grouped(reached)}`;
   // The detectable loss is computed for the whole sample, so it holds only if all of it was read.
-  if (reached < to) return `what was drawn ${where} was asked of both leaders, one by one`;
+  if (reached < to) return `the sample ${where} was requested from both leaders`;
   const drawn = sample?.drawn ?? null;
-  if (drawn === null) return `every sequence ${where} was asked of both leaders, one by one`;
+  if (drawn === null) return `every sequence ${where} was requested from both leaders`;
   const part = `${PERCENT.format(drawn.seenPart * 100)} %`;
   const [what, those] =
     drawn.length === 1
       ? ['sequences', 'sequences']
       : [`ranges of ${drawn.length} sequences`, 'ranges'];
-  const seen = `a loss that touches ${part} of ${those} is seen with p = 0.95`;
-  return `${grouped(drawn.ranges)} ${what} drawn ${where}: ${seen}`;
+  const seen = `a loss that affects ${part} of ${those} is seen with p = 0.95`;
+  return `${grouped(drawn.ranges)} ${what} sampled ${where}: ${seen}`;
 }
 
 function wholeClaim({ from, reached, resumedAt, servers }: Reading): string {

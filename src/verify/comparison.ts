@@ -53,7 +53,7 @@ const MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 export class MirrorComparison implements MergeSink {
   readonly differences = new Findings<DifferenceKind>();
   readonly explained = new Findings<Explanation>();
-  readonly examples: Example[] = [];
+  examples: Example[] = [];
   /** Which parts differ in messages that both sides have. */
   readonly parts = new Findings<MessagePart>();
   /** The common part of the subjects, for each kind of finding. */
@@ -119,12 +119,19 @@ export class MirrorComparison implements MergeSink {
     // This message counts towards the limit per subject, whatever happened to it since.
     this.#later.there(subject);
     const explanation = this.#explanationOf(message);
-    // The limit on bytes may explain for certain what the limit on messages explains only possibly.
-    if (explanation === 'unknown' && this.#wasDropped(message)) this.#isDroppedPossible = true;
-    else if (explanation !== null) this.explained.add(explanation, seq);
-    else if (this.#wasDropped(message)) return;
-    else if (this.#later.gone(seq, subject)) return;
-    else {
+    const dependsOnOthers =
+      this.#options.mirror.maxBytes > 0 || (explanation === 'unknown' && this.#limitsSubjects);
+    const isOpen = dependsOnOthers && this.#isHead(seq);
+    if (explanation !== null && (explanation !== 'unknown' || !isOpen)) {
+      this.explained.add(explanation, seq);
+      return;
+    }
+    if (isOpen) {
+      this.#addToHead({ ...message, subject }, explanation === 'unknown');
+      // Later messages on its subject explain it for certain, however full the mirror is.
+      if (!this.#limitsSubjects) return;
+    }
+    if (!this.#later.gone(seq, subject)) {
       this.#differs('missing', message, []);
       this.#options.onMissing?.(message);
     }
@@ -175,14 +182,25 @@ export class MirrorComparison implements MergeSink {
     if (count === 0) return;
     this.#dropped = { first: 0, last: 0, count: 0, size: 0 };
     // The mirror was full, or nearly full, when it dropped the last of them.
-    if (roomFor(size, this.#options.mirror) === 0) {
-      this.explained.tally('trimmed', first, last, count);
-    } else if (this.#isDroppedPossible || this.#wasFullPossible) {
-      this.explained.tally('unknown', first, last, count);
-    } else {
+    const { mirror, isWhole, onMissing } = this.#options;
+    const mayHaveBeenFull = this.#isDroppedPossible || this.#wasFullPossible;
+    const explanation =
+      roomFor(size, mirror) === 0 ? 'trimmed' : mayHaveBeenFull ? 'unknown' : null;
+    if (this.#limitsSubjects) {
+      // A sample knows no later messages, so it leaves a doubt to the second reading.
+      const isFinal = explanation === 'trimmed' || isWhole || onMissing !== undefined;
+      if (explanation === null || !isFinal) return;
+      for (const range of intersect(this.differences.ranges('missing'), span(first, last)))
+        this.explain(range.first, explanation, range.last);
+    } else if (explanation !== null) this.explained.tally(explanation, first, last, count);
+    else {
       this.differences.tally('missing', first, last, count);
-      this.#subjectsOf('missing').forget();
+      this.forget('missing');
     }
+  }
+
+  get #limitsSubjects(): boolean {
+    return this.#options.mirror.maxPerSubject > 0 && this.selection.isUnderstood;
   }
 
   /**
@@ -256,12 +274,11 @@ export class MirrorComparison implements MergeSink {
     for (const [kind, shared] of subjects) this.#subjectsOf(kind).join(shared);
   }
 
-  /** Moves a missing message to the explained ones. */
-  explain(seq: number, explanation: Explanation): void {
-    this.differences.remove('missing', seq);
-    this.explained.tally(explanation, seq);
-    const at = this.examples.findIndex((example) => example.seq === seq);
-    if (at >= 0) this.examples.splice(at, 1);
+  /** Moves missing messages to the explained ones. */
+  explain(first: number, explanation: Explanation, last = first): void {
+    this.differences.remove('missing', first, last);
+    this.explained.tally(explanation, first, last);
+    this.examples = this.examples.filter(({ seq }) => seq < first || seq > last);
   }
 
   /** Marks the subjects of this kind as unknown. */
@@ -340,14 +357,12 @@ export class MirrorComparison implements MergeSink {
     return upTo - seq >= mirror.maxMessages ? 'unknown' : null;
   }
 
-  #wasDropped(message: StoredMessage): boolean {
-    const { seq } = message;
-    if (this.#options.mirror.maxBytes <= 0 || !this.#isHead(seq)) return false;
+  #addToHead(copy: StoredMessage, isDoubtful: boolean): void {
+    const { seq } = copy;
     const { first, count } = this.#dropped;
-    const subject = this.selection.rewrittenBytes(message.subject) ?? message.subject;
-    const size = storedBytes({ ...message, subject }, this.#options.mirror);
+    const size = storedBytes(copy, this.#options.mirror);
     this.#dropped = { first: count === 0 ? seq : first, last: seq, count: count + 1, size };
-    return true;
+    this.#isDroppedPossible ||= isDoubtful;
   }
 }
 

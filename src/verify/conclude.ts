@@ -178,11 +178,11 @@ function reasonOf(result: VerifyResultKind, conclusion: Conclusion): string | nu
   if (result !== 'inconclusive') return null;
   if (ended !== null) return ended;
   if (isUnrelated(conclusion)) {
-    return 'no message is in both, and the origin is the younger: it may be another one';
+    return 'they share no message, and the origin is newer: it may have been recreated';
   }
   const unknown = comparison.explained.count('unknown');
   if (unknown > 0)
-    return `the mirror's own rules may have removed ${grouped(unknown)} that it lacks`;
+    return `cannot tell whether ${end.mirror.name} lost ${counted(unknown, 'message')} or its retention rules applied`;
   if (backlog.status === 'unknown') return `cannot tell whether ${end.mirror.name} has caught up`;
   return isRangeEmpty(conclusion)
     ? 'there was nothing to compare'
@@ -212,7 +212,7 @@ function isRangeEmpty({ start, reading, backlog }: Conclusion): boolean {
 }
 
 function behindReason({ status, messages }: BacklogReport): string {
-  return `${status}, ${messages === null ? 'messages are' : `${messages} messages`} to come`;
+  return `${status}, ${messages === null ? 'messages' : counted(messages, 'message')} pending`;
 }
 
 function sideReport({ name, exists, createdText, state }: StreamFacts): SideReport {

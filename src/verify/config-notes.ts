@@ -46,7 +46,7 @@ function originNotes({ name, retention, mirror }: StreamFacts): string[] {
   return [
     ...(retention === 'limits'
       ? []
-      : [`${name} keeps by ${retention}: what was acknowledged is gone from it, and kept here`]),
+      : [`${name} has ${retention} retention: acknowledged messages remain only in the copy`]),
     ...(mirror === null ? [] : [`${name} is itself a mirror of ${mirror.name}`]),
   ];
 }
@@ -56,7 +56,7 @@ function mirrorNotes({ name, retention, mirror }: StreamFacts): string[] {
   return [
     ...(retention === 'limits'
       ? []
-      : [`${name} keeps by ${retention}: what was acknowledged there is gone from it`]),
+      : [`${name} has ${retention} retention: it removes acknowledged messages`]),
     ...(problem === null
       ? []
       : [`${name} takes what the consumer ${consumer} selects, which is not known: ${problem}`]),
@@ -67,10 +67,10 @@ function selectionNotes({ mirror }: StreamFacts): string[] {
   const selection = new Selection(mirror);
   const subjects = selection.subjects.join(', ');
   return [
-    ...(selection.isAll ? [] : [`compared are the subjects that the mirror takes: ${subjects}`]),
+    ...(selection.isAll ? [] : [`only the filtered subjects are compared: ${subjects}`]),
     ...(selection.isUnderstood
       ? []
-      : ['its subject transform is not understood: subjects are not compared']),
+      : ['its subject transform is not supported: subjects are not compared']),
   ];
 }
 
@@ -84,6 +84,6 @@ function bucketNotes(origin: StreamFacts, mirror: StreamFacts): string[] {
 function limitNotes({ name, discardsNew, maxMessages, maxBytes }: StreamFacts): string[] {
   const isLimited = maxMessages > 0 || maxBytes > 0;
   return discardsNew && isLimited
-    ? [`${name} takes nothing more once it is full (discard new)`]
+    ? [`${name} accepts no more messages once it is full (discard new)`]
     : [];
 }

@@ -17,7 +17,8 @@ export function nextStep(report: Concluded, replicas: Agreement = null): string 
   switch (result) {
     case 'identical': {
       if (!isWhole(report)) return `Compare the other sequences before you promote ${mirror.name}.`;
-      const waits = backlog.status === 'keeps up' ? ` once ${origin.name} takes no more` : '';
+      const waits =
+        backlog.status === 'keeps up' ? ` once ${origin.name} receives no more messages` : '';
       return safeStep(report, replicas, waits);
     }
     case 'no difference seen':
@@ -34,7 +35,7 @@ export function nextStep(report: Concluded, replicas: Agreement = null): string 
       return report.promoted === true ? ownStep(report) : behindStep(report);
     case 'inconclusive':
       return report.unknown.length > 0
-        ? `Before you promote ${mirror.name}, find out whether its services miss what it lacks.`
+        ? `Before you promote ${mirror.name}, check whether its consumers need the unknown messages.`
         : `Do not promote ${mirror.name} on this result: run it again once the cause is gone.`;
   }
 }
@@ -122,7 +123,8 @@ function sourceDifferentStep(report: Concluded): string {
 
 function sourceBehindStep({ backlog, origin, mirror, replicas }: Concluded): string {
   const { name } = mirror;
-  if (backlog.status === 'stopped: sealed') return `${name} is sealed and takes nothing more.`;
+  if (backlog.status === 'stopped: sealed')
+    return `${name} is sealed and accepts no more messages.`;
   if (backlog.status !== 'stopped') return `Wait until ${name} has caught up, and run it again.`;
   const [where = 'its server'] = replicas.mirror;
   return `Check the log of ${where}, whether ${name} can reach ${origin.name}, and whether its limits refuse the next message.`;
@@ -137,7 +139,7 @@ function explainedStep(report: Concluded, replicas: Agreement): string {
   const whole = coverage.depth === 'full' ? '' : ', and compare all of it first: --depth full';
   return has(explained, 'kept')
     ? `If you promote ${mirror.name}, messages that ${origin.name} removed are back${whole}.`
-    : `Promote ${mirror.name} if it may lack what is explained${whole}.`;
+    : `Promote ${mirror.name} if you do not need the explained messages${whole}.`;
 }
 
 function differentStep(report: Concluded, agreement: Agreement): string {
@@ -154,7 +156,7 @@ function differentStep(report: Concluded, agreement: Agreement): string {
   }
   const others =
     replicas.mirror.length > 1 && agreement !== 'agree'
-      ? ' If --replicas finds a sound replica, let that one lead.'
+      ? ' If --replicas finds a healthy replica, let that one lead.'
       : '';
   const again = recreateStep(report);
   return `Do not promote ${mirror.name}. A mirror does not heal by itself: ${again}.${others}`;
@@ -174,7 +176,7 @@ function behindStep(report: Concluded): string {
   const { backlog, origin, mirror, replicas } = report;
   switch (backlog.status) {
     case 'stopped: sealed':
-      return `${mirror.name} is sealed and takes nothing more: ${recreateStep(report)}.`;
+      return `${mirror.name} is sealed and accepts no more messages: ${recreateStep(report)}.`;
     case 'stopped': {
       const [where = 'its server'] = replicas.mirror;
       // Upstream: stream.go, retryMaximum.

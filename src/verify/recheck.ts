@@ -39,8 +39,8 @@ export async function recheck(
     const origin = { first: ranges[0]!.first, last: ranges.at(-1)!.last };
     await readAll(options, { origin, subjects: selection.subjects }, within(ranges, comparison));
   }
-  comparison.settle();
   await superseded.explain(options, selection, (seq) => comparison.explain(seq, 'trimmed'));
+  comparison.settle();
   return comparison;
 }
 

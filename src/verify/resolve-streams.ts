@@ -115,7 +115,7 @@ export function changeBetween(before: Facts, after: Facts): string | null {
     if (!now.exists) return `${now.name} was deleted while it was read`;
     if (wasRecreated(then, now)) return `${now.name} was recreated while it was read`;
     if (then.state.last_seq > now.state.last_seq)
-      return `${now.name} lost its end while it was read`;
+      return `${now.name} lost its last messages while it was read`;
   }
   const { name } = after.mirror;
   return rulesOf(before.mirror) === rulesOf(after.mirror)

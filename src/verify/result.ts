@@ -118,13 +118,13 @@ export interface Shared<Kind extends string> extends Found<Kind> {
   readonly subject: string | null;
 }
 
-/** Exit codes, from the best result to the worst. */
+/** Exit codes, from the best result to the worst. A doubt must not hide a proven stall. */
 const EXITS: Readonly<Record<VerifyResultKind, number>> = {
   identical: 0,
   'no difference seen': 0,
   explained: 0,
-  behind: 3,
   inconclusive: 2,
+  behind: 3,
   different: 1,
 };
 

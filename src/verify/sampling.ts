@@ -21,7 +21,7 @@ export interface Sample {
 
 /** The number of reads with `--depth state`. */
 export const SPOT_READS = 200;
-/** With 2,995 ranges, a loss that touches one range in a thousand is seen with p = 0.95. */
+/** With 2,995 ranges, a loss that affects one range in a thousand is seen with p = 0.95. */
 export const SAMPLE_RANGES = 3_000;
 export const SAMPLE_LENGTH = 8;
 const EDGES_MAX = 10_000;

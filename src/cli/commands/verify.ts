@@ -12,29 +12,34 @@ const NAGIOS_CODES = '  With --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNK
 export function addVerifyCommand(program: Command): void {
   const command = program
     .command('verify')
-    .description('compare a mirror on a NATS server with its origin; changes no stream')
+    .description('compare a stream with its origin or its sources; changes no stream')
     .argument(
       '<stream>',
       'a mirror or a stream with sources; with --replicas any replicated stream',
     )
-    .option('--origin <name>', 'the origin, if the configuration no longer names it')
+    .option('--origin <name>', 'the origin of a promoted mirror, or the one source to compare')
     .option('--origin-context <name>', 'a natscli context that reaches the origin')
-    .option('--sys-context <name>', 'one of a system account: each server is asked what it counts')
+    .option(
+      '--sys-context <name>',
+      'a natscli context of the system account, to get the counts of each server',
+    )
     .addOption(
-      new Option('--depth <depth>', 'how much is read')
+      new Option('--depth <depth>', 'how much to read; a stream with sources defaults to full')
         .choices(['state', 'sample', 'full'])
         .default('state'),
     )
-    .option('--replicas', 'read each replica and compare them; of any replicated stream')
+    .option('--replicas', 'read every replica and compare them with each other')
     .option('--from <seq>', 'the first sequence to compare')
-    .option('--to <seq>', "the last one; default: the mirror's last")
-    .option('--rate <size>', 'a second, of each side; 0 for no limit', '10MiB')
+    .option('--to <seq>', "the last sequence to compare; default: the mirror's last")
+    .option('--rate <size>', 'bytes per second to read from each stream; 0 for no limit', '10MiB')
     .option(
       '--resume <file>',
       'continue an earlier comparison; written if one ends early, removed once complete',
     )
     .addOption(
-      new Option('--format <format>', 'of the result').choices([...VERIFY_FORMATS]).default('text'),
+      new Option('--format <format>', 'the output format')
+        .choices([...VERIFY_FORMATS])
+        .default('text'),
     )
     .addOption(new Option('--seed <location>').hideHelp())
     .option('--strict', 'exit 1 also for differences that are explained')
@@ -43,7 +48,7 @@ export function addVerifyCommand(program: Command): void {
     .option('--dry-run', 'print the planned requests, and compare nothing')
     .option(
       '--permissions',
-      'print the subjects that are needed; ORIGIN stands for one that --origin does not name',
+      'print the required permissions; without --origin, ORIGIN is a placeholder',
     );
   const examples = [
     ['compare a mirror with its origin', 'verify M_ORDERS -s nats://localhost:4222'],

@@ -199,7 +199,7 @@ function permissionLines(request: VerifyRequest, withOrigin: boolean): string[] 
 /** Errors: usage, naming the flag. */
 function refuseBeside(flags: VerifyFlags): void {
   refuseDepth(flags, '--replicas, which reads everything');
-  const rule = ': does not go with --replicas; --from goes on where it ended';
+  const rule = ': does not go with --replicas; --from continues where it ended';
   refuseGiven({ '--resume': flags.resume }, rule);
 }
 

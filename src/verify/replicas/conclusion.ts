@@ -181,7 +181,7 @@ function doubts(
     ...unread,
     ...late.map((server) => `${server} is not current, and what it lacks may still come`),
     ...others.map((server) => `${server} is not current: it does not follow its leader`),
-    ...(count === 0 ? [] : [`what differed at ${grouped(count)} could not be judged again`]),
+    ...(count === 0 ? [] : [`what differed at ${grouped(count)} could not be read again`]),
   ];
 }
 
@@ -222,7 +222,7 @@ function interruptedClaim(
   if (names.length < 2) return 'nothing: fewer than two replicas were read';
   const isAll = names.length === before.replicas.length && unnamed(before).length === 0;
   const isOpen = behind.total > 0 || unconfirmed.length > 0;
-  const goOn = isAll && !isOpen ? `; go on with --from ${last + 1}` : '';
+  const goOn = isAll && !isOpen ? `; continue with --from ${last + 1}` : '';
   const seen = result === 'different' ? 'they differ' : 'no lasting difference was seen';
   return `${listed(names)} compared from ${grouped(first)} to ${grouped(last)}, ${seen}${goOn}`;
 }
@@ -235,11 +235,11 @@ function claimOf(result: ReplicasResult, replicas: Replicas, { first, last }: Se
   const names = listed(whole);
   switch (result) {
     case 'identical':
-      return `${names} hold the same, bit by bit, ${where}`;
+      return `${names} are identical, byte for byte, ${where}`;
     case 'explained':
       return `${names} hold the same ${where}, except for what is explained`;
     case 'different':
-      return `${names} were read ${where}, and do not hold the same`;
+      return `${names} were read ${where}, and they differ`;
     case 'inconclusive':
       return `no lasting difference was seen ${where} among ${names}`;
   }

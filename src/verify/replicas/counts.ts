@@ -47,7 +47,7 @@ export interface CountsReport {
 const APART_MS = 10_000;
 const WATCHED_MAX_MS = 20_000;
 
-const UNSEEN = 'which messages these are, counts do not show';
+const UNSEEN = 'counts do not show the content of messages';
 
 /**
  * Whether the looks so far suffice.
@@ -181,12 +181,14 @@ function doubtsOf(stream: ReplicatedStream, looks: readonly CountSample[]): stri
   const problems = [...unnamed(stream), ...ofReplicas];
   if (problems.length > 0 || isAlike(last, counted)) return problems;
   if (hasSameProgress(last, counted)) {
-    return ['they count as many messages, and not as many bytes'];
+    return ['their message counts match, but their byte counts differ'];
   }
   return counted.flatMap((server) => {
     const ahead = counted.find((other) => isAlwaysBelow(server, other, looks));
     if (ahead === undefined) return [];
-    return [`${server} was below ${ahead} at each look, which on a busy stream is delay or loss`];
+    return [
+      `${server} was below ${ahead} in every sample, which on a busy stream is delay or loss`,
+    ];
   });
 }
 

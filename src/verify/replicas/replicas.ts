@@ -103,8 +103,8 @@ async function fetchFinalState(
 
 /** Retentions that allow no consumer bound to a replica. Upstream: errors.json 10098, 10134. */
 const UNREADABLE: Readonly<Record<string, string>> = {
-  workqueue: 'is a work queue, which takes no consumer that only reads',
-  interest: 'keeps messages by interest, which takes no consumer of one replica',
+  workqueue: 'is a work queue, which allows no read-only consumer',
+  interest: 'has interest retention, which allows no single-replica consumer',
 };
 
 /** Errors: usage. */

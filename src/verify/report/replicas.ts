@@ -33,7 +33,7 @@ export function replicasLines(report: ReplicasReport): string[] {
   const explanations = explained.map(({ kind, count, first, last }) => {
     return `${grouped(count)} ${kind}: ${groupedRange({ first, last })}: ${MEANING[kind]}`;
   });
-  const seenOnce = unconfirmed.map((range) => `${groupedRange(range)}: could not be judged again`);
+  const seenOnce = unconfirmed.map((range) => `${groupedRange(range)}: could not be read again`);
   return [
     replicasHeadline(report),
     '',

@@ -21,13 +21,13 @@ import {
 
 /** The meaning and the limits of each kind. */
 const MEANING: Readonly<Record<DifferenceKind | Explanation, string>> = {
-  missing: 'the origin has it, the mirror not, and nothing explains it; the cause is unknown',
-  changed: 'both have it, and it is not the same message',
-  beyond: 'the mirror has it, and the origin ends below: not the stream that was mirrored',
+  missing: 'in the origin but not in the mirror, and no retention rule explains it',
+  changed: 'the origin and the mirror hold different messages',
+  beyond: 'above the last sequence of the origin, which may have been recreated',
   duplicate: 'the mirror holds it more than once',
   acknowledged: 'consumed from the mirror, or no consumer was interested',
   deduplicated: 'dropped because the mirror had a message with the same Nats-Msg-Id',
-  kept: 'the mirror has it, the origin no longer: deleted, purged or expired there',
+  kept: 'only in the mirror: deleted, purged or expired in the origin',
   trimmed: "dropped by the mirror's own limits",
   expired: "older than the mirror's max_age",
   ttl: 'its own time to live has passed (Nats-TTL)',
@@ -87,7 +87,7 @@ function headline(report: VerifyReport): string {
 
 /** The end of a headline. */
 export function reasonText({ result, reason }: Pick<VerifyReport, 'result' | 'reason'>): string {
-  if (result === 'explained') return ': every difference has its reason';
+  if (result === 'explained') return ': every difference is expected';
   return reason === null ? '' : `: ${reason}`;
 }
 
@@ -128,7 +128,7 @@ function backlogText(
   last: number,
 ): string {
   const count =
-    messages === null || messages === 0 ? '' : `, ${counted(messages, 'message')} to come`;
+    messages === null || messages === 0 ? '' : `, ${counted(messages, 'message')} pending`;
   const watched = watchedMs === null ? '' : `, watched for ${duration(watchedMs)}`;
   // The mirror has moved on since its state above was read.
   const by =
@@ -164,7 +164,7 @@ function objectTexts(objects: readonly ObjectFinding[]): string[] {
 /** `"a.jpg" in PICTURES: 3 missing: its entry, chunks 2 and 3 of 8` */
 function objectText(found: ObjectFinding): string {
   const { name, nuid, bucket, kind, count, entry, of } = found;
-  const called = name === null ? `one that nothing names (${nuid ?? '?'})` : JSON.stringify(name);
+  const called = name === null ? `an unnamed object (${nuid ?? '?'})` : JSON.stringify(name);
   const parts = [...(entry ? ['its entry'] : []), ...chunkTexts(found)].join(', ');
   const whole = of !== null && count === of + 1 ? ', all of it' : '';
   return `${called} in ${bucket}: ${grouped(count)} ${kind}: ${parts}${whole}`;

@@ -104,7 +104,8 @@ export class Absences {
     this.#release(absent);
     this.check.comparison.explained.tally(explanation, absent.seq);
     if (explanation === 'deduplicated') {
-      this.check.mayArriveUnseen = true;
+      // Messages in flight may be duplicates too.
+      this.check.mayArriveUnseen ||= this.check.isGrowing;
       if (absent.mayHaveBeenStored) this.removed.count--;
       return;
     }

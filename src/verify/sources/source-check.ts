@@ -34,6 +34,8 @@ export class SourceCheck {
   reached = 0;
   /** Whether pending messages can arrive without leaving a trace in the target. */
   mayArriveUnseen = false;
+  /** Whether messages were published to the source while it was read. */
+  isGrowing = false;
   backlog = UNKNOWN_BACKLOG;
   /** Why the verification of this source ended early; null: it did not. */
   failure: string | null = null;

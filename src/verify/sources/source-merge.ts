@@ -199,6 +199,7 @@ export class SourceMerge {
     const { check } = this;
     const { origin, mirror, pending, reached, comparison } = check;
     const now = await factsUnlessAbsent(check.side);
+    check.isGrowing = now.state.last_seq > origin.state.last_seq;
     check.failure = changeBetween({ origin, mirror }, { origin: now, mirror });
     if (check.failure !== null || pending.count > 0) return;
     const last = origin.state.last_seq;

@@ -56,23 +56,23 @@ describe('verify: claims', () => {
     [
       'one by one',
       { depth: 'state', to: 200, reached: 200 },
-      'every sequence from 1 to 200 was asked of both leaders, one by one',
+      'every sequence from 1 to 200 was requested from both leaders',
     ],
     [
       'drawn',
       { depth: 'sample', sample: DRAWN },
-      '3,000 ranges of 8 sequences drawn from 1 to 20,000: a loss that touches 0.1 % of ranges ' +
+      '3,000 ranges of 8 sequences sampled from 1 to 20,000: a loss that affects 0.1 % of ranges ' +
         'is seen with p = 0.95',
     ],
     [
       'drawn, ended early',
       { depth: 'sample', reached: 320, sample: DRAWN },
-      'what was drawn from 1 to 320 was asked of both leaders, one by one',
+      'the sample from 1 to 320 was requested from both leaders',
     ],
     [
       'ended early, and what was drawn is not known',
       { depth: 'sample', reached: 320 },
-      'what was drawn from 1 to 320 was asked of both leaders, one by one',
+      'the sample from 1 to 320 was requested from both leaders',
     ],
   ])('%s', (_title, reading, claim) => {
     expect(claimOf({ ...WHOLE, ...reading })).toBe(claim);
@@ -203,7 +203,7 @@ describe('verify: claims', () => {
       objects: [],
       load: { msgs: 0, bytes: 0, api_calls: 4 },
     });
-    expect(all).toMatchObject({ result: 'behind', reason: 'stopped, 20 messages to come' });
+    expect(all).toMatchObject({ result: 'behind', reason: 'stopped, 20 messages pending' });
   });
 
   it('messages that a limit may have dropped: inconclusive, and reported in every format', async () => {
@@ -221,7 +221,7 @@ describe('verify: claims', () => {
       objects: [],
       load: { msgs: 10, bytes: 20, api_calls: 4 },
     });
-    const why = "the mirror's own rules may have removed 1 that it lacks";
+    const why = 'cannot tell whether M lost 1 message or its retention rules applied';
     const head = `inconclusive: M, mirror of S, up to 9: ${why}`;
     expect(all).toMatchObject({
       explained: [],
@@ -231,7 +231,7 @@ describe('verify: claims', () => {
       'unknown   1 unknown: 1: a limit of the mirror or an acknowledgement there may have removed it',
     );
     expect(formatVerify(all, 'nagios', false)).toBe(
-      `UNKNOWN ${head}. Before you promote M, find out whether its services miss what it lacks.` +
+      `UNKNOWN ${head}. Before you promote M, check whether its consumers need the unknown messages.` +
         '|differences=0 explained=0 unknown=1 backlog=0 compared=1\n',
     );
     const { unknown, counts: byKind } = JSON.parse(formatVerify(all, 'json', false)) as Record<

@@ -247,6 +247,26 @@ describe('comparison', () => {
     });
   });
 
+  it('max_msgs_per_subject explains the oldest messages under a max_bytes that is far off', async () => {
+    const config = { max_msgs_per_subject: 1, max_bytes: 1e6 };
+    const origin = [message(1), message(2, { subject: 'lost' }), message(3)];
+    expect(counts(await compare(origin, messages(3), { config }))).toEqual({
+      trimmed: 1,
+      missing: 1,
+    });
+  });
+
+  it('max_age removes neither a message after an older one, nor one that never expires', async () => {
+    const aged = { config: { max_age: 1e9 }, ageMs: 5_000 };
+    expect(counts(await compare(messages(1, 2, 3), messages(1, 3), aged))).toEqual({ missing: 1 });
+    const origin = [message(1, { headers: `${HEAD}Nats-TTL: never\r\n\r\n` }), message(2)];
+    const config = { ...aged.config, allow_msg_ttl: true };
+    expect(counts(await compare(origin, [], { ...aged, config }))).toEqual({
+      missing: 1,
+      expired: 1,
+    });
+  });
+
   it('a transform: compared with the rewritten subject', async () => {
     const subject_transforms = [{ src: 'a.*.>', dest: 'z.{{wildcard(1)}}.>' }];
     const config = { mirror: { name: 'S', subject_transforms } };

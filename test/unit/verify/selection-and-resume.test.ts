@@ -177,7 +177,7 @@ describe('identity', () => {
     ].map((after) => changeBetween(before, after));
     const otherwise = 'M was reconfigured while it was read';
     expect(changes).toEqual([
-      ...[null, 'S was recreated while it was read', 'M lost its end while it was read'],
+      ...[null, 'S was recreated while it was read', 'M lost its last messages while it was read'],
       ...[otherwise, otherwise],
     ]);
   });

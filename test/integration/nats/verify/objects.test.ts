@@ -86,7 +86,7 @@ onServer('verify: objects', () => {
     await client.deleteMessages('M_NAMELESS', 3, 4);
     await client.deleteMessages('OBJ_NAMELESS', 4);
     expect(sections(await verify(server, 'M_NAMELESS')).slice(0, 1)).toEqual([
-      `objects   one that nothing names (${first!}) in NAMELESS: 1 missing: 1 chunk`,
+      `objects   an unnamed object (${first!}) in NAMELESS: 1 missing: 1 chunk`,
     ]);
   });
 

@@ -1,12 +1,9 @@
 /** The replicas of a stream on real servers: alike, and with one bit flipped on one of them. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { printed } from '../../../../src/base/text.js';
 import { JetStreamAccess } from '../../../../src/nats/jetstream/access.js';
 import { publishFirst } from '../../../../src/nats/jetstream/publish.js';
-import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
-import { findServer, type NatsServer } from '../../../../src/nats/servers/server.js';
+import type { NatsCluster } from '../../../../src/nats/servers/cluster.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { replicasLines } from '../../../../src/verify/report/replicas.js';
 import { ServerReplicas } from '../../../../src/verify/replicas/access.js';
@@ -15,25 +12,11 @@ import { compareReplicas, type ReplicasRequest } from '../../../../src/verify/re
 import { verifyReplicas } from '../../../../src/verify/replicas/verify-replicas.js';
 import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
 import { Client, hasher, onServer } from '../../../support/nats/server.js';
+import { flipBit, startCluster } from '../../../support/verify/cluster.js';
 import { addMirror, verify } from '../../../support/verify/mirrors.js';
 
 const MESSAGES = 2_000;
 const payloadOf = (seq: number): string => `order ${seq} of many `.repeat(10);
-
-/** Flips one bit of a message in the file that this server keeps it in. */
-function flipBit(server: NatsServer, stream: string, text: string): void {
-  for (const entry of readdirSync(server.storeDir, { recursive: true, withFileTypes: true })) {
-    if (!entry.name.endsWith('.blk') || !entry.parentPath.endsWith(join(stream, 'msgs'))) continue;
-    const path = join(entry.parentPath, entry.name);
-    const bytes = readFileSync(path);
-    const at = bytes.indexOf(text);
-    if (at < 0) continue;
-    bytes[at] = bytes[at]! ^ 1;
-    writeFileSync(path, bytes);
-    return;
-  }
-  throw new Error(`${server.name} keeps no message "${text}"`);
-}
 
 /** Of an example on the page, without its command. */
 function textOf(begin: string): string {
@@ -51,7 +34,7 @@ onServer('replicas: three servers', () => {
   let access: JetStreamAccess;
 
   beforeAll(async () => {
-    cluster = await NatsCluster.start({ servers: 3, binary: findServer(process.env)! });
+    cluster = await startCluster();
     // Not the one that a test ends.
     client = await Client.connect(cluster.server('n1'));
     const settings = resolveSettings({ servers: [cluster.server('n1').url], timeoutMs: 2_000 }, {});

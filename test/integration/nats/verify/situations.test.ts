@@ -142,7 +142,7 @@ onServer('verify: situations', () => {
     await client.publish('S', 30, () => 's.x');
     const { report } = await verify(server, 'MS');
     expect(gist(report)).toEqual({ result: 'behind', backlog: 'stopped: sealed' });
-    expect(report.reason).toMatch(/^stopped: sealed, \d+ messages to come$/);
+    expect(report.reason).toMatch(/^stopped: sealed, \d+ messages pending$/);
   });
 
   it('a filter: the selected messages are identical', async () => {

@@ -1,12 +1,14 @@
-/** Streams that gather others, on a real server: what came from each source, and what did not. */
+/** Streams with sources, on a real server: what came from each source, and what did not. */
 import { headers } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { NatsServer } from '../../../../src/nats/servers/server.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { isAtLeast } from '../../../../src/nats/version.js';
-import type { VerifyReport } from '../../../../src/verify/result.js';
+import type { Depth, VerifyReport } from '../../../../src/verify/result.js';
+import { prometheus } from '../../../../src/verify/report/metrics.js';
 import { verifySources } from '../../../../src/verify/sources/sources.js';
 import { Client, hasher, onServer, startServer } from '../../../support/nats/server.js';
+import { mistakesOf, runTrial } from '../../../tools/verify-generated/trial.js';
 import { gist, reached } from '../../../support/verify/mirrors.js';
 
 /** Another account shares its streams, one of which has the name of one of ours. */
@@ -39,11 +41,15 @@ onServer('verify: sources', () => {
     await server[Symbol.asyncDispose]();
   });
 
-  function verify(stream: string, origin: string | null = null): Promise<VerifyReport[]> {
+  function verify(
+    stream: string,
+    origin: string | null = null,
+    { depth = 'full', ...wait }: { depth?: Depth; stallAfterMs?: number } = {},
+  ): Promise<VerifyReport[]> {
     const settings = resolveSettings({ servers: [server.url] }, {});
     const request = { stream, origin, settings, originSettings: null, sysSettings: null };
     const all = {
-      depth: 'full',
+      depth,
       from: null,
       to: null,
       bytesPerSecond: null,
@@ -51,16 +57,21 @@ onServer('verify: sources', () => {
     } as const;
     const { signal } = new AbortController();
     const tools = { hasher, seed: 1, clock: Date.now, signal, progress: () => undefined };
-    return verifySources({ ...request, ...all }, tools);
+    return verifySources({ ...request, ...all }, { ...tools, ...wait });
   }
 
-  async function gather(name: string, sources: readonly object[], last: number): Promise<void> {
-    await client.addStream(name, { subjects: undefined, sources });
+  async function addTarget(
+    name: string,
+    sources: readonly object[],
+    last: number,
+    config = {},
+  ): Promise<void> {
+    await client.addStream(name, { subjects: undefined, sources, ...config });
     await reached(client, name, last);
   }
 
   it('all of both; one is lost: named with its source and its sequence there', async () => {
-    await gather('ALL', [{ name: 'EU' }, { name: 'US' }], 20);
+    await addTarget('ALL', [{ name: 'EU' }, { name: 'US' }], 20);
     const whole = { result: 'identical', backlog: 'caught up' };
     expect((await verify('ALL')).map(gist)).toEqual([whole, whole]);
     const { message } = await client.ask('STREAM.MSG.GET.ALL', { last_by_subj: 'us.a' });
@@ -76,7 +87,7 @@ onServer('verify: sources', () => {
 
   it('a filter and a transform: the selected messages, with rewritten subjects', async () => {
     const subject_transforms = [{ src: 'eu.1', dest: 'one.eu' }];
-    await gather(
+    await addTarget(
       'SOME',
       [
         { name: 'EU', subject_transforms },
@@ -94,7 +105,7 @@ onServer('verify: sources', () => {
     await other.addStream('EU');
     await other.publish('EU', 4, () => 'eu.far');
     const external = { api: 'JS.OTHER.API', deliver: 'deliver.own' };
-    await gather('BOTH', [{ name: 'EU' }, { name: 'EU', external }], 14);
+    await addTarget('BOTH', [{ name: 'EU' }, { name: 'EU', external }], 14);
     const reports = await verify('BOTH');
     expect(
       reports.map(({ result, origin, coverage }) => [result, origin.api, coverage.compared]),
@@ -105,8 +116,8 @@ onServer('verify: sources', () => {
   });
 
   it('a source that has sources itself: each stream names its own', async () => {
-    await gather('REGION', [{ name: 'EU' }], 10);
-    await gather('WORLD', [{ name: 'REGION' }], 10);
+    await addTarget('REGION', [{ name: 'EU' }], 10);
+    await addTarget('WORLD', [{ name: 'REGION' }], 10);
     expect(await verify('WORLD')).toMatchObject([{ result: 'identical', differences: [] }]);
   });
 
@@ -137,7 +148,7 @@ onServer('verify: sources', () => {
   it('a busy source is not behind: messages in flight get time to arrive', async () => {
     await client.addStream('BUSY');
     await client.publish('BUSY', 10, () => 'busy.a');
-    await gather('FOLLOWS', [{ name: 'BUSY' }], 10);
+    await addTarget('FOLLOWS', [{ name: 'BUSY' }], 10);
     let isOver = false;
     const write = async (): Promise<void> => {
       while (!isOver) {
@@ -154,24 +165,198 @@ onServer('verify: sources', () => {
     expect(['caught up', 'keeps up']).toContain(report!.backlog.status);
   });
 
-  it('a sealed stream takes nothing more: behind, and the result says why', async () => {
+  it('a sealed stream accepts no more messages: behind, and the result says why', async () => {
     await client.addStream('LIVES');
     await client.publish('LIVES', 3, () => 'lives.a');
-    await gather('SEALED', [{ name: 'LIVES' }], 3);
+    await addTarget('SEALED', [{ name: 'LIVES' }], 3);
     const { config } = await client.ask('STREAM.INFO.SEALED');
     await client.ask('STREAM.UPDATE.SEALED', { ...(config as object), sealed: true });
     client.connection.publish('lives.a', 'one more');
     await reached(client, 'LIVES', 4);
     expect((await verify('SEALED'))[0]).toMatchObject({
       result: 'behind',
-      next: 'SEALED is sealed and takes nothing more.',
+      next: 'SEALED is sealed and accepts no more messages.',
     });
+  });
+
+  async function put(subject: string, payload = 'x', msgID?: string): Promise<void> {
+    await client.connection
+      .jetstream()
+      .publish(subject, payload, msgID === undefined ? {} : { msgID });
+  }
+
+  async function edit(name: string, sources: readonly object[]): Promise<void> {
+    const { config } = await client.ask(`STREAM.INFO.${name}`);
+    await client.ask(`STREAM.UPDATE.${name}`, { ...(config as object), sources });
+  }
+
+  it('generated configurations: no false alarm, and each planted loss is found', async () => {
+    const on = { url: server.url, connection: client.connection, hasher };
+    const trials = await Promise.all(Array.from({ length: 24 }, (_, at) => runTrial(on, at + 1)));
+    expect(trials.flatMap(mistakesOf)).toEqual([]);
+    expect(trials.filter(({ damaged }) => damaged !== null).length).toBeGreaterThan(10);
+    expect(trials.filter(({ healthy }) => healthy.result === 'inconclusive').length).toBeLessThan(
+      4,
+    );
+  });
+
+  it.each([
+    ['AGED', { max_age: 1e15 }, [5], { result: 'different', missing: 1 }],
+    ['AGED_FIRST', { max_age: 1e15 }, [1], { result: 'different', missing: 1 }],
+    ['FULL', { max_msgs: 5 }, [], { result: 'explained', trimmed: 5 }],
+    ['FULL_FIRST', { max_msgs: 5 }, [6], { result: 'different', trimmed: 5, missing: 1 }],
+    ['ROOMY', { max_bytes: 1e6 }, [1], { result: 'different', missing: 1 }],
+    ['KEYS', { max_msgs_per_subject: 1 }, [9], { result: 'different', trimmed: 8, missing: 1 }],
+    ['UNWANTED', { retention: 'interest' }, [], { result: 'explained', acknowledged: 10 }],
+    ['NO_WORKER', { retention: 'workqueue' }, [1], { result: 'inconclusive', unknown: 1 }],
+  ])('%s with %j, without %j', async (name, config, deleted, expected) => {
+    await addTarget(name, [{ name: 'EU' }], 10, config);
+    await client.deleteMessages(name, ...deleted);
+    expect((await verify(name)).map(gist)).toEqual([{ ...expected, backlog: 'caught up' }]);
+  });
+
+  it('a stream with limits that stalls is behind at both depths', async () => {
+    await client.addStream('LARGE');
+    for (const size of [1, 1, 500, 1, 1]) await put('large.a', 'x'.repeat(size));
+    await addTarget('STALLS', [{ name: 'LARGE' }], 2, {
+      max_age: 1e15,
+      max_msg_size: 300,
+      max_msgs_per_subject: 1,
+    });
+    for (const depth of ['full', 'state'] as const) {
+      expect(await verify('STALLS', null, { depth, stallAfterMs: 100 })).toMatchObject([
+        { result: 'behind', backlog: { status: 'stopped', messages: 3 } },
+      ]);
+    }
+  });
+
+  it.each([
+    ['BUSY_KEYS', { max_msgs_per_subject: 1 }],
+    ['BUSY_COUNT', { max_msgs: 500 }],
+    ['BUSY_BYTES', { max_bytes: 50_000 }],
+    ['BUSY_UNWANTED', { retention: 'interest' }],
+  ])('%s removes messages while it is read: no alarm', async (name, config) => {
+    const origin = `OF_${name}`;
+    const subjectOf = (count: number): string => `${origin.toLowerCase()}.${count % 300}`;
+    await client.addStream(origin);
+    await client.publish(origin, 1_000, subjectOf);
+    await addTarget(name, [{ name: origin }], 1_000, config);
+    let isOver = false;
+    const write = async (): Promise<void> => {
+      for (let count = 0; !isOver; count++) await put(subjectOf(count));
+    };
+    const [[report]] = await Promise.all([verify(name).finally(() => (isOver = true)), write()]);
+    expect(gist(report!)).toMatchObject({ result: 'explained' });
+  });
+
+  it('an offline source hides no other', async () => {
+    await addTarget(
+      'EDGES',
+      [{ name: 'FAR', external: { api: '$JS.far.API' } }, { name: 'EU' }],
+      10,
+    );
+    await client.deleteMessages('EDGES', 3);
+    expect(await verify('EDGES')).toMatchObject([
+      { result: 'inconclusive' },
+      { result: 'different' },
+    ]);
+  });
+
+  it('a duplicate that the server dropped is explained, a loss with an id is not', async () => {
+    for (const name of ['LEFT', 'RIGHT']) await client.addStream(name);
+    await put('left.a', 'x', 'same');
+    await addTarget('ONCE', [{ name: 'LEFT' }, { name: 'RIGHT' }], 1, { duplicate_window: 1e12 });
+    for (const id of ['first', 'second', 'same']) await put('right.a', 'x', id);
+    await reached(client, 'ONCE', 3);
+    expect(gist((await verify('ONCE'))[1]!)).toMatchObject({
+      result: 'explained',
+      deduplicated: 1,
+    });
+    await client.deleteMessages('ONCE', 2);
+    expect(gist((await verify('ONCE'))[1]!)).toMatchObject({ result: 'different', missing: 1 });
+  });
+
+  it('names messages that a wider filter copied again; deleting them helps', async () => {
+    await addTarget('WIDER', [{ name: 'EU', filter_subject: 'eu.1' }], 5);
+    await edit('WIDER', [{ name: 'EU', filter_subject: 'eu.*' }]);
+    await reached(client, 'WIDER', 15);
+    const [report] = await verify('WIDER');
+    expect(gist(report!)).toMatchObject({ result: 'different', duplicate: 5 });
+    expect(report!.notes.join()).toContain('6, 8, 10, 12, 14');
+    await client.deleteMessages('WIDER', 6, 8, 10, 12, 14);
+    expect(await verify('WIDER')).toMatchObject([{ result: 'explained' }]);
+  });
+
+  it('the advice for a recreated source and for a lost message works', async () => {
+    await client.addStream('NEW');
+    await client.publish('NEW', 10, () => 'new.old');
+    await addTarget('MENDED', [{ name: 'NEW' }], 10);
+    await client.ask('STREAM.DELETE.NEW');
+    await client.addStream('NEW');
+    await client.publish('NEW', 3, () => 'new.a');
+    await edit('MENDED', [{ name: 'NEW', filter_subject: 'new.>', opt_start_seq: 1 }]);
+    await reached(client, 'MENDED', 13);
+    expect(await verify('MENDED')).toMatchObject([{ result: 'identical' }]);
+    await client.deleteMessages('MENDED', 12);
+    expect(await verify('MENDED')).toMatchObject([{ result: 'different' }]);
+    await put('new.a');
+    await client.deleteMessages('NEW', 2);
+    expect(await verify('MENDED')).toMatchObject([{ result: 'identical' }]);
+  });
+
+  it('a stream that is a source twice has distinct Prometheus series', async () => {
+    await addTarget(
+      'TWICE',
+      ['eu.0', 'eu.1'].map((filter_subject) => ({ name: 'EU', filter_subject })),
+      10,
+    );
+    const series = prometheus(await verify('TWICE')).match(/^lockstep_verify_up_to\{.*\}/gm);
+    expect(new Set(series).size).toBe(2);
+  });
+
+  it('reads each message once, also through small buffers; state takes a few requests', async () => {
+    const names = Array.from({ length: 20 }, (_, at) => `MANY${at}`);
+    for (const name of names) await client.addStream(name, { storage: 'memory' });
+    for (const name of names) await put(`${name.toLowerCase()}.a`);
+    await addTarget(
+      'WIDE',
+      names.map((name) => ({ name })),
+      20,
+    );
+    const state = await verify('WIDE', null, { depth: 'state' });
+    expect(state).toMatchObject(names.map(() => ({ result: 'no difference seen' })));
+    expect(state[0]!.load.api_calls).toBeLessThanOrEqual(5 * names.length);
+    for (let count = 0; count < 100; count++) await put('many0.a', 'x'.repeat(100_000));
+    await reached(client, 'WIDE', 120);
+    expect(await verify('WIDE')).toMatchObject(
+      names.map(() => ({ result: 'identical', load: { msgs: 240 } })),
+    );
+    expect(await verify('WIDE', 'MANY0', { depth: 'state' })).toMatchObject([
+      { result: 'no difference seen', coverage: { compared: 1 } },
+    ]);
+  });
+
+  it('applies the filter to a source that is read by requests', async () => {
+    await client.addStream('WANTED', { retention: 'interest' });
+    const config = { durable_name: 'keeper', ack_policy: 'explicit' };
+    await client.ask('CONSUMER.CREATE.WANTED.keeper', { stream_name: 'WANTED', config });
+    await client.publish('WANTED', 6, (seq) => `wanted.${seq % 2}`);
+    await addTarget('EVEN', [{ name: 'WANTED', filter_subject: 'wanted.0' }], 3);
+    expect(await verify('EVEN')).toMatchObject([{ result: 'identical' }]);
+  });
+
+  it('names the object that lost a chunk', async () => {
+    const store = await client.connection.jetstream().views.os('FILES');
+    await store.putBlob({ name: 'a.jpg' }, new Uint8Array(300_000));
+    await addTarget('OBJ_COPY', [{ name: 'OBJ_FILES' }], 4, { allow_rollup_hdrs: true });
+    await client.deleteMessages('OBJ_COPY', 2);
+    expect(await verify('OBJ_COPY')).toMatchObject([{ objects: [{ name: 'a.jpg', chunks: [2] }] }]);
   });
 
   it('a deleted source, and a recreated one', async () => {
     await client.addStream('AGAIN');
     await client.publish('AGAIN', 10, () => 'again.a');
-    await gather('KEEPS', [{ name: 'AGAIN' }], 10);
+    await addTarget('KEEPS', [{ name: 'AGAIN' }], 10);
     await client.ask('STREAM.DELETE.AGAIN');
     const [gone] = await verify('KEEPS');
     expect(gone).toMatchObject({ result: 'different', origin: { exists: false } });

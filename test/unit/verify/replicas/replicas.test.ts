@@ -76,7 +76,7 @@ describe('replicas: content', () => {
         from: 1,
         to: 20,
         compared: 20,
-        claim: 'n1, n2 and n3 hold the same, bit by bit, from 1 to 20',
+        claim: 'n1, n2 and n3 are identical, byte for byte, from 1 to 20',
       },
       replicas: {
         n1: {
@@ -467,7 +467,7 @@ describe('replicas: unknown results', () => {
       ...NOTHING,
       result: 'inconclusive',
       unconfirmed: ['12-12'],
-      reason: 'what differed at 1 could not be judged again',
+      reason: 'what differed at 1 could not be read again',
     });
   });
 
@@ -500,7 +500,7 @@ describe('replicas: unknown results', () => {
         from: 1,
         to: 8,
         compared: 8,
-        claim: 'n1, n2 and n3 compared from 1 to 8, they differ; go on with --from 9',
+        claim: 'n1, n2 and n3 compared from 1 to 8, they differ; continue with --from 9',
       },
       replicas: { n1: { read: 'part' } },
     });
@@ -649,7 +649,7 @@ describe('replicas: as text', () => {
         'replica n2  current      19 messages',
         'replica n3  current      12 messages',
         'replica n4  not current     not read  offline',
-        'read      full: n1, n2 and n3 were read from 1 to 20, and do not hold the same',
+        'read      full: n1, n2 and n3 were read from 1 to 20, and they differ',
         'different 7 missing: 5, 7, 9, 11, 13 and 2 more ranges: n1 and n2 hold the same, n3 has none',
         '          1 changed: 18: n1 and n3 hold the same, n2 has another one',
         'explained 1 ttl: 2: their own time to live has passed (Nats-TTL)',

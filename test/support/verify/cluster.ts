@@ -1,0 +1,24 @@
+/** Three real servers, and damage to the files of one. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { NatsCluster } from '../../../src/nats/servers/cluster.js';
+import { findServer, type NatsServer } from '../../../src/nats/servers/server.js';
+
+export function startCluster(): Promise<NatsCluster> {
+  return NatsCluster.start({ servers: 3, binary: findServer(process.env)! });
+}
+
+/** Flips one bit of a message in the file that this server keeps it in. */
+export function flipBit(server: NatsServer, stream: string, text: string): void {
+  for (const entry of readdirSync(server.storeDir, { recursive: true, withFileTypes: true })) {
+    if (!entry.name.endsWith('.blk') || !entry.parentPath.endsWith(join(stream, 'msgs'))) continue;
+    const path = join(entry.parentPath, entry.name);
+    const bytes = readFileSync(path);
+    const at = bytes.indexOf(text);
+    if (at < 0) continue;
+    bytes[at] = bytes[at]! ^ 1;
+    writeFileSync(path, bytes);
+    return;
+  }
+  throw new Error(`${server.name} keeps no message "${text}"`);
+}
