@@ -239,7 +239,7 @@ onServer('replicas: three servers', () => {
       message: expect.stringContaining('WORK is a work queue'),
     });
     await expect(compare({}, null, 'EVENTS')).rejects.toMatchObject({
-      message: expect.stringContaining('EVENTS keeps messages by interest'),
+      message: expect.stringContaining('EVENTS has interest retention'),
     });
     await expect(compare({}, null, 'ALONE')).rejects.toMatchObject({
       message: expect.stringMatching(/^ALONE has one replica \(on n[123]\)/),

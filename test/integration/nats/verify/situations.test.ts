@@ -294,7 +294,7 @@ onServer('verify: situations', () => {
       const headers = seq % 2 === 0 ? { headers: expiring } : {};
       client.connection.publish('r.a', 'x', headers);
     }
-    await client.connection.flush();
+    await reached(client, 'R', 4);
     await addMirror(client, 'MR1', 'R');
     await addMirror(client, 'MR2', 'R', { allow_msg_ttl: true });
     await addMirror(client, 'MR3', 'R', { max_age: 1_000_000_000 }, 4);
@@ -317,7 +317,7 @@ onServer('verify: situations', () => {
       if (seq > 1) headers.set('Other', 'kept');
       client.connection.publish('h.a', 'x', { headers });
     }
-    await client.connection.flush();
+    await reached(client, 'H', 3);
     await addMirror(client, 'MH', 'H');
     expect(await gistOf('MH')).toEqual({ result: 'identical', backlog: 'caught up' });
     expect(await gistOf('MH', { depth: 'state' })).toMatchObject({ result: 'no difference seen' });

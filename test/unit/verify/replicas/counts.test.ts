@@ -90,7 +90,7 @@ it.each<[string, CountSample[], object]>([
       [9 * at + 1, 9 * at + 9, 5],
       [9 * at + 1, 9 * at + 9, 6],
     ]),
-    { result: 'inconclusive', reason: expect.stringMatching(/^n3 was below n1 at each look/) },
+    { result: 'inconclusive', reason: expect.stringMatching(/^n3 was below n1 /) },
   ],
   [
     'as many messages, other bytes',
@@ -99,7 +99,7 @@ it.each<[string, CountSample[], object]>([
       [5, 20, 9],
       [5, 20, 9, 901],
     ]),
-    { result: 'inconclusive', reason: expect.stringContaining('not as many bytes') },
+    { result: 'inconclusive', reason: expect.stringContaining('byte counts') },
   ],
   [
     'a server that does not answer',
@@ -145,8 +145,8 @@ it('as text and for machines', () => {
     'replica n1  leader   5 to 20, 9 messages   900 bytes',
     'replica n2  current  5 to 20, 9 messages   900 bytes',
     'replica n3  current  5 to 20, 12 messages  1.2 KiB',
-    'counted   11 times in 10 s: n3 did not reach what the others had 10 s before; which messages ' +
-      'these are, counts do not show',
+    'counted   11 times in 10 s: n3 did not reach what the others had 10 s before; counts do not ' +
+      'show the content of messages',
     expect.stringMatching(/^next {6}Look at n3/),
     '',
   ]);

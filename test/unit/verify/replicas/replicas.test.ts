@@ -233,7 +233,7 @@ describe('replicas: explained differences', () => {
     ['expired', 'max_age has passed', { max_age: seconds(990) }, {}],
     ['ttl', 'its time to live has passed', { allow_msg_ttl: true }, ttl('990s')],
     ['head', 'below the first under max_msgs', { max_msgs: 17 }, {}],
-    ['head', 'below the first under max_bytes', { max_bytes: 174 }, {}],
+    ['head', 'below the first under max_bytes', { max_bytes: 139 }, {}],
     ['per subject', 'max_msgs_per_subject', { max_msgs_per_subject: 2 }, {}],
   ];
 
@@ -512,7 +512,7 @@ describe('replicas: unknown results', () => {
   });
 
   it.each([
-    [3, undefined, 'n1, n2 and n3 compared from 1 to 8, no lasting difference was seen; go on'],
+    [3, undefined, 'n1, n2 and n3 compared from 1 to 8, no lasting difference was seen; continue'],
     [3, 'n3 offline', 'n1 and n2 compared from 1 to 8, no lasting difference was seen'],
     [3, 'n3 behind', 'n1, n2 and n3 compared from 1 to 8, no lasting difference was seen'],
     [1, undefined, 'nothing: it was interrupted before anything was compared'],
@@ -528,7 +528,7 @@ describe('replicas: unknown results', () => {
     }
     if (what === 'n3 behind') replicas.put('n3', 6, null);
     const report = await compare(replicas, { pause: () => ++asked >= at });
-    const said = claim.endsWith('; go on') ? `${claim} with --from 9` : claim;
+    const said = claim.endsWith('; continue') ? `${claim} with --from 9` : claim;
     expect([report.result, report.coverage.claim]).toEqual(['inconclusive', said]);
   });
 });
@@ -583,7 +583,7 @@ describe('replicas: refused', () => {
     [
       'interest',
       { retention: 'interest' },
-      /^ORDERS keeps messages by interest, .* cannot be read\. Add --sys-context /,
+      /^ORDERS has interest retention, .* cannot be read\. Add --sys-context /,
     ],
   ])('%s', async (_title, config, says) => {
     const replicas = new HeldReplicas();
