@@ -61,6 +61,12 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     '$ lockstep bench --runs 5': 'takes minutes: test/e2e/cli/bench.test.ts compares short ones',
     '$ lockstep bench --on nats --cluster': "needs the reader's cluster",
   },
+  'docs/verify.md': {
+    '$ lockstep verify M_ORDERS --depth': 'test/integration/nats/verify/guide.test.ts',
+    '$ lockstep verify ALL\n': 'test/integration/nats/verify/guide.test.ts',
+    '$ lockstep verify ALL --origin': 'test/integration/nats/verify/guide.test.ts',
+    '$ lockstep verify M_ORDERS --origin': 'test/integration/nats/verify/guide.test.ts',
+  },
   'docs/replicas.md': {
     '$ lockstep verify ORDERS --replicas\n': 'test/integration/nats/verify/replicas.test.ts',
   },
