@@ -12,8 +12,8 @@ faults:
   - { id: sd, stepDown: leader, when: { skipped: 10000 }, within: 30s, on: [threads, sim] }
   - { id: frozen, freeze: leader, after: sd, delay: 300ms, for: 600ms }
   - { kill: leader, after: frozen, delay: 700ms }
-  - { stepDown: leader, at: 1s, on: [nats] }
-  - { id: stopped, freeze: leader, at: 1300ms, for: 600ms, on: [nats] }
+  - { id: asked, stepDown: leader, at: 1s, on: [nats] }
+  - { id: stopped, freeze: leader, after: asked, delay: 300ms, for: 600ms, on: [nats] }
   - { kill: leader, after: stopped, delay: 700ms }
 holdBack: 0.3
 expect:

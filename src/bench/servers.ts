@@ -4,17 +4,17 @@ import { API_ERROR } from '../nats/assumptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { ManagedCluster } from '../drivers/nats/managed-cluster.js';
 import { findServer } from '../nats/servers/server.js';
-import type { Site } from '../drivers/nats/deployment.js';
+import type { Deployment } from '../drivers/nats/deployment.js';
 import { measureStreams, type StreamRates, type StreamWork } from '../drivers/nats/stream-rates.js';
 import { StreamTimes } from '../drivers/nats/stream-times.js';
-import { ExternalCluster, type TheirCluster } from '../drivers/nats/external-cluster.js';
+import { ExternalCluster, type ExternalClusterOptions } from '../drivers/nats/external-cluster.js';
 import { grouped } from '../base/text.js';
 import { commitFigures, COMMITS_A_SECOND, COMMITS_FOR_S, commitValues } from './measurements.js';
 import { builtIn } from './plan.js';
 import type { FigureSpec, Measurement, Problem, Work } from './types.js';
 
 export interface Servers {
-  readonly open: (signal: AbortSignal) => Promise<Site>;
+  readonly open: (signal: AbortSignal) => Promise<Deployment>;
   /** Messages a second at most; null: as many as the servers take. */
   readonly rate: number | null;
   readonly isTheirs: boolean;
@@ -33,7 +33,11 @@ export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
  *
  * @param rate  messages a second at most; null: publishing backs off when the servers queue
  */
-export function theirServers(their: TheirCluster, work: Work, rate: number | null): Servers {
+export function theirServers(
+  their: ExternalClusterOptions,
+  work: Work,
+  rate: number | null,
+): Servers {
   const { replicas, messages, size } = work;
   // Its faults are checked against the cluster's name before anything is made.
   const faults = their.allowFaults ? [{ stepDown: 'leader', at: '0ms' }] : [];

@@ -243,7 +243,7 @@ export class RunRecord {
   }
 
   get isChangingMembers(): boolean {
-    return this.faults.absences.awaitsNewMember || this.liveness.owesChange;
+    return this.faults.pendingRestarts.awaitsNewMember || this.liveness.owesChange;
   }
 
   /** Whether the mirror stopped permanently and nothing is in flight: it will not catch up. */

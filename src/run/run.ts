@@ -180,14 +180,17 @@ export class Run {
     if (this.#cluster.hasUnreportedExit === true) return false;
     const { faults, liveness } = this.#record;
     if (this.#isAtRest()) {
-      if (faults.absences.awaitsAnyone || faults.isUnderWay(this.#begun, this.#cluster.now())) {
+      if (
+        faults.pendingRestarts.awaitsAnyone ||
+        faults.isUnderWay(this.#begun, this.#cluster.now())
+      ) {
         return false;
       }
       const isSettled = this.#due.size === 0 && this.#canServeAgain();
       return isSettled && !liveness.awaitsChange(this.#cluster.now());
     }
     // Without a majority nothing is owed until members come back.
-    if (!liveness.hasMajority && faults.absences.awaitsAnyone) return false;
+    if (!liveness.hasMajority && faults.pendingRestarts.awaitsAnyone) return false;
     return liveness.isOver(this.#cluster.now(), this.#cluster.origin.last);
   }
 

@@ -2,7 +2,7 @@
 import { LockstepError, usageError } from '../../base/errors.js';
 import { driverOf } from '../../drivers/drivers.js';
 import { natsDriverOn } from '../../drivers/nats/driver.js';
-import type { TheirCluster } from '../../drivers/nats/external-cluster.js';
+import type { ExternalClusterOptions } from '../../drivers/nats/external-cluster.js';
 import type { Driver } from '../../run/driver.js';
 import { parseServerUrl, withLogin, type ConnectionGiven } from '../../nats/connect/options.js';
 import type { ConnectionFlags } from '../connection-flags.js';
@@ -35,7 +35,7 @@ export function driversOf(flags: DriverFlags): Driver[] {
 }
 
 /** Reads --cluster and its related flags. Errors: usage. */
-export function theirCluster(flags: DriverFlags): TheirCluster {
+export function theirCluster(flags: DriverFlags): ExternalClusterOptions {
   const given = connectionOf(flags, process.env);
   return {
     connection: typeof flags.cluster === 'string' ? served(flags.cluster, given) : given,

@@ -24,7 +24,7 @@ import { DrivenOrigin } from './origin.js';
 import { ServerInjector } from './injector.js';
 import { MissingStreams } from './missing-streams.js';
 import { Observer, type ReplicaObservation } from './observer.js';
-import { connectTo, createOn, type Site, type SiteClients } from './deployment.js';
+import { connectTo, createOn, type Deployment, type DeploymentClients } from './deployment.js';
 import { StreamCopy } from './stream-copy.js';
 
 const LOOK_EVERY_MS = 25;
@@ -35,7 +35,7 @@ const READY_WITHIN_MS = 60_000;
 
 export interface DrivenClusterOptions {
   readonly plan: Plan;
-  readonly site: Site;
+  readonly deployment: Deployment;
   readonly hasher: Hasher;
   readonly onEvent: (event: ClusterEvent) => void;
   /** Ends the start with the error `interrupted`. */
@@ -43,11 +43,11 @@ export interface DrivenClusterOptions {
 }
 
 export class DrivenCluster implements RunningCluster {
-  readonly #site: Site;
+  readonly #deployment: Deployment;
   readonly #hasher: Hasher;
   readonly #onEvent: (event: ClusterEvent) => void;
   readonly #slots: readonly Slot[];
-  readonly #clients: SiteClients;
+  readonly #clients: DeploymentClients;
   readonly #budget: FaultBudget;
   readonly #origin: DrivenOrigin;
   readonly #observer: Observer;
@@ -61,13 +61,14 @@ export class DrivenCluster implements RunningCluster {
   readonly #stopped = new AbortController();
   isStreamLost = false;
 
-  private constructor(options: DrivenClusterOptions, clients: SiteClients) {
-    const { plan, site, hasher } = options;
-    this.#site = site;
+  private constructor(options: DrivenClusterOptions, clients: DeploymentClients) {
+    const { plan, deployment, hasher } = options;
+    this.#deployment = deployment;
     this.#hasher = hasher;
     this.#onEvent = (event): void => {
       options.onEvent(event);
-      if (event.kind === 'harness' || (event.kind === 'exit' && !event.fault)) site.servers?.keep();
+      if (event.kind === 'harness' || (event.kind === 'exit' && !event.fault))
+        deployment.servers?.keep();
       this.#pauses.wake();
     };
     this.#slots = slotsOf(plan.replicas);
@@ -80,41 +81,41 @@ export class DrivenCluster implements RunningCluster {
       hasher,
       seed: plan.seed,
       plan: madeOrigin('nats', plan),
-      names: site.names,
-      placing: site.placing.origin,
-      isShared: site.servers === null,
+      names: deployment.names,
+      placing: deployment.placing.origin,
+      isShared: deployment.servers === null,
     });
     this.#observer = new Observer({ ...members, faults: plan.faults });
-    const targets = { site, origin: this.#origin, observer: this.#observer };
+    const targets = { deployment, origin: this.#origin, observer: this.#observer };
     this.#injector = new ServerInjector({ ...members, ...targets, plan });
   }
 
   /**
-   * Creates both streams and waits until the mirror reads. Closing the cluster closes the site.
+   * Creates both streams and waits until the mirror reads. Closing the cluster closes the deployment.
    *
    * Errors: usage; harness, if our own servers do not get this far; interrupted.
    */
   static async start(options: DrivenClusterOptions): Promise<DrivenCluster> {
-    const { site } = options;
-    let clients: SiteClients | null = null;
+    const { deployment } = options;
+    let clients: DeploymentClients | null = null;
     let cluster: DrivenCluster | null = null;
     try {
-      clients = await connectTo(site);
+      clients = await connectTo(deployment);
       cluster = new DrivenCluster(options, clients);
       const { signal } = options;
       const starting = cluster.#start(signal);
       // Our own servers end with the run, and so do pending requests. On a user's servers every
       // request is awaited, because any stream that it created has to be deleted.
-      await (site.servers === null ? starting : unlessAborted(starting, signal));
+      await (deployment.servers === null ? starting : unlessAborted(starting, signal));
       return cluster;
     } catch (error) {
       const { code, message } = toErrorData(error);
-      if (code !== 'usage' && code !== 'interrupted') site.servers?.keep();
+      if (code !== 'usage' && code !== 'interrupted') deployment.servers?.keep();
       if (cluster !== null) await cluster.#stopLooking();
-      const left = await close(site, clients).catch((failure: unknown) => failure);
+      const left = await close(deployment, clients).catch((failure: unknown) => failure);
       if (code !== 'originRefused' && code !== 'timeout') throw error;
       // If our own servers do not answer, that is an error of the harness.
-      if (site.servers !== null) throw new LockstepError('harness', message);
+      if (deployment.servers !== null) throw new LockstepError('harness', message);
       const more = left === undefined ? '' : `; not deleted: ${toErrorData(left).message}`;
       // The user can fix what a user's cluster refuses: no JetStream, no room, no permission.
       throw new LockstepError(code === 'timeout' ? code : 'usage', `${message}${more}`);
@@ -132,7 +133,7 @@ export class DrivenCluster implements RunningCluster {
   }
 
   get place(): ServerPlace {
-    const { names, servers, settings } = this.#site;
+    const { names, servers, settings } = this.#deployment;
     const url = servers?.urls[0] ?? settings.servers[0]!;
     return { url, mirror: { name: names.mirror, subject: `${names.prefix}orders.*` } };
   }
@@ -142,13 +143,13 @@ export class DrivenCluster implements RunningCluster {
     const copy = new StreamCopy(this.#hasher);
     const report = async (): Promise<CopyReport> => {
       const observed = await this.#finalLook(slot);
-      const replica = this.#site.serverOf(slot);
+      const replica = this.#deployment.serverOf(slot);
       if (observed === 'missing')
         return copy.report({ first: 0, last: 0, messages: 0, deleted: 0 });
       if (observed === null)
         throw new LockstepError('timeout', `${replica} does not report its state`);
       const { access } = this.#clients;
-      const stream = this.#site.names.mirror;
+      const stream = this.#deployment.names.mirror;
       const range = { first: Math.max(1, observed.state.first), last: observed.state.last };
       await copy.read(access, { stream, replica, range });
       const seen = this.#origin.mirrored.shortfall(setOf(copy.held()), range.last);
@@ -204,7 +205,7 @@ export class DrivenCluster implements RunningCluster {
 
   /** The longest time until a member leads again. */
   get targetWaitMs(): number {
-    return budgetOf(this.#site.version).firstMessageMs;
+    return budgetOf(this.#deployment.version).firstMessageMs;
   }
 
   leader(): Slot | null {
@@ -223,15 +224,15 @@ export class DrivenCluster implements RunningCluster {
     this.#injector.release();
     await this.#origin.stop();
     await this.#stopLooking();
-    await close(this.#site, this.#clients);
+    await close(this.#deployment, this.#clients);
   }
 
   async #start(signal: AbortSignal | undefined): Promise<void> {
-    const { names, placing, remarks } = this.#site;
+    const { names, placing, remarks } = this.#deployment;
     for (const text of remarks) this.#onEvent({ kind: 'note', atMs: this.now(), text });
-    await createOn(this.#site, names.origin, signal, () => this.#origin.create());
+    await createOn(this.#deployment, names.origin, signal, () => this.#origin.create());
     const { filter } = this.#origin;
-    await createOn(this.#site, names.mirror, signal, () =>
+    await createOn(this.#deployment, names.mirror, signal, () =>
       this.#clients.admin.createStream({
         name: names.mirror,
         storage: 'file',
@@ -239,7 +240,7 @@ export class DrivenCluster implements RunningCluster {
         mirror: { name: names.origin, ...(filter === null ? {} : { filter_subject: filter }) },
       }),
     );
-    await this.#site.placed?.();
+    await this.#deployment.placed?.();
     for (const slot of this.#slots) this.#watch(() => this.#look(slot));
     this.#watch(() => this.#lookAtOrigin());
     this.#watch(() => this.#lookForDead());
@@ -253,7 +254,7 @@ export class DrivenCluster implements RunningCluster {
   }
 
   get #isUnopened(): boolean {
-    return this.#site.reportsConsumers && !this.#observer.hasOpened;
+    return this.#deployment.reportsConsumers && !this.#observer.hasOpened;
   }
 
   #watch(look: () => Promise<void>): void {
@@ -268,7 +269,7 @@ export class DrivenCluster implements RunningCluster {
 
   async #look(slot: Slot): Promise<void> {
     const { ended, wiped } = this.#injector;
-    const observed = ended.has(slot) ? null : await this.#site.look(slot);
+    const observed = ended.has(slot) ? null : await this.#deployment.look(slot);
     this.#missingReplicas.saw(slot, observed === 'missing', this.now());
     if (observed === null || observed === 'missing' || ended.has(slot)) return;
     wiped.delete(slot);
@@ -279,7 +280,7 @@ export class DrivenCluster implements RunningCluster {
   /** A server that keeps responding without the mirror has lost it, unless a fault wiped it. */
   async #finalLook(slot: Slot): Promise<ReplicaObservation | 'missing' | null> {
     for (;;) {
-      const observed = await this.#site.look(slot);
+      const observed = await this.#deployment.look(slot);
       if (observed !== 'missing' || this.isStreamLost) return observed;
       if (this.#injector.wiped.has(slot)) return null;
       this.#missingReplicas.saw(slot, true, this.now());
@@ -288,7 +289,7 @@ export class DrivenCluster implements RunningCluster {
     }
     this.#reportLoss(
       slot,
-      `${this.#site.serverOf(slot)} responds and has lost ${this.#mirrorText}`,
+      `${this.#deployment.serverOf(slot)} responds and has lost ${this.#mirrorText}`,
     );
     return 'missing';
   }
@@ -296,7 +297,7 @@ export class DrivenCluster implements RunningCluster {
   /** Ends the run once the API keeps responding that a stream does not exist. */
   async #watchExistence(stream: string): Promise<void> {
     const { signal } = this.#stopped;
-    const isOrigin = stream === this.#site.names.origin;
+    const isOrigin = stream === this.#deployment.names.origin;
     while (await sleep(EXISTS_EVERY_MS, true, { signal }).catch(() => false)) {
       const isMissing = await this.#clients.access.api.streamInfo(stream).then(
         () => false,
@@ -314,7 +315,7 @@ export class DrivenCluster implements RunningCluster {
   }
 
   get #mirrorText(): string {
-    return `${this.#site.names.mirror}, which held ${counted(this.#origin.mirrored.messages, 'message')}`;
+    return `${this.#deployment.names.mirror}, which held ${counted(this.#origin.mirrored.messages, 'message')}`;
   }
 
   #reportLoss(slot: Slot | null, text: string): void {
@@ -323,7 +324,7 @@ export class DrivenCluster implements RunningCluster {
   }
 
   async #lookAtOrigin(): Promise<void> {
-    const openings = (await this.#site.openings?.()) ?? null;
+    const openings = (await this.#deployment.openings?.()) ?? null;
     if (openings !== null) this.#observer.openings(this.leader(), openings);
   }
 
@@ -332,10 +333,10 @@ export class DrivenCluster implements RunningCluster {
    * crashes.
    */
   #lookForDead(): Promise<void> {
-    for (const { name, died, hasCrashed } of this.#site.servers?.servers ?? []) {
+    for (const { name, died, hasCrashed } of this.#deployment.servers?.servers ?? []) {
       if (died === null || this.#dead.has(name)) continue;
       this.#dead.add(name);
-      const slot = this.#slots.find((each) => this.#site.serverOf(each) === name) ?? 'origin';
+      const slot = this.#slots.find((each) => this.#deployment.serverOf(each) === name) ?? 'origin';
       if (slot !== 'origin') this.#injector.lost(slot);
       const blame = hasCrashed ? 'cluster' : 'machine';
       const reason = `nats-server ${name} ${died}`;
@@ -356,7 +357,7 @@ export class DrivenCluster implements RunningCluster {
   }
 }
 
-async function close(site: Site, clients: SiteClients | null): Promise<void> {
+async function close(deployment: Deployment, clients: DeploymentClients | null): Promise<void> {
   await clients?.[Symbol.asyncDispose]();
-  await site[Symbol.asyncDispose]();
+  await deployment[Symbol.asyncDispose]();
 }

@@ -11,7 +11,7 @@ import type { NatsCluster } from '../../nats/servers/cluster.js';
 import type { RunNames } from './origin.js';
 import type { ReplicaObservation } from './observer.js';
 
-export interface Site extends AsyncDisposable {
+export interface Deployment extends AsyncDisposable {
   /** Version of the servers: `2.15.2`. */
   readonly version: string;
   readonly names: RunNames;
@@ -44,19 +44,22 @@ export interface Site extends AsyncDisposable {
 }
 
 /** The last sequence of a replica; 0: it is not known. */
-export async function lastOn(site: Site, slot: Slot): Promise<number> {
-  const observed = await site.look(slot);
+export async function lastOn(deployment: Deployment, slot: Slot): Promise<number> {
+  const observed = await deployment.look(slot);
   return observed === null || observed === 'missing' ? 0 : observed.state.last;
 }
 
-/** Two connections to a site, so that reading never delays publishing. */
-export interface SiteClients extends AsyncDisposable {
+/** Two connections to a deployment, so that reading never delays publishing. */
+export interface DeploymentClients extends AsyncDisposable {
   readonly access: JetStreamAccess;
   readonly admin: JetStreamAdmin;
 }
 
 /** Errors: those of openConnection. */
-export async function connectTo({ settings }: Site, signal?: AbortSignal): Promise<SiteClients> {
+export async function connectTo(
+  { settings }: Deployment,
+  signal?: AbortSignal,
+): Promise<DeploymentClients> {
   const access = await JetStreamAccess.open(settings, signal);
   const admin = await closingOnError(access, () => JetStreamAdmin.open(settings, signal));
   return { access, admin, [Symbol.asyncDispose]: () => disposeAll([admin, access]) };
@@ -67,17 +70,17 @@ export async function connectTo({ settings }: Site, signal?: AbortSignal): Promi
  * deleted like the others.
  */
 export async function createOn(
-  site: Site,
+  deployment: Deployment,
   name: string,
   signal: AbortSignal | undefined,
   create: () => Promise<void>,
 ): Promise<void> {
   try {
     // Our own servers have just met, so retry. A refusal by a user's servers is final.
-    await (site.servers === null ? create() : placed(create, signal));
+    await (deployment.servers === null ? create() : placed(create, signal));
   } catch (error) {
-    if (toErrorData(error).code === 'timeout') site.made?.(name);
+    if (toErrorData(error).code === 'timeout') deployment.made?.(name);
     throw error;
   }
-  site.made?.(name);
+  deployment.made?.(name);
 }

@@ -10,7 +10,7 @@ import type { Plan } from '../../scenario/types.js';
 import type { Environment } from '../../io/environment.js';
 import { findServer } from '../../nats/servers/server.js';
 import { cannotOnServers, unseenOnServers } from './effects.js';
-import type { TheirCluster } from './external-cluster.js';
+import type { ExternalClusterOptions } from './external-cluster.js';
 
 /** Numbers of replicas that a server's stream can have. */
 const REPLICAS = [1, 3, 5];
@@ -45,19 +45,19 @@ export const natsDriver: Driver = {
     const { ManagedCluster } = await import('./managed-cluster.js');
     const hasher = await loadHasher();
     const binary = findServer(process.env)!;
-    const site = await ManagedCluster.start({
+    const deployment = await ManagedCluster.start({
       binary,
       replicas: plan.replicas,
       signal,
       streams,
       onServerFile,
     });
-    return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
+    return DrivenCluster.start({ plan, deployment, hasher, onEvent, signal });
   },
 };
 
 /** Runs on a cluster that already exists, and uses only its API. */
-export function natsDriverOn(their: TheirCluster): Driver {
+export function natsDriverOn(options: ExternalClusterOptions): Driver {
   return {
     name: 'nats',
     unseen: [...UNSEEN, 'openings'],
@@ -69,8 +69,8 @@ export function natsDriverOn(their: TheirCluster): Driver {
       const { DrivenCluster } = await import('./cluster.js');
       const { ExternalCluster } = await import('./external-cluster.js');
       const hasher = await loadHasher();
-      const site = await ExternalCluster.open(their, plan);
-      return DrivenCluster.start({ plan, site, hasher, onEvent, signal });
+      const deployment = await ExternalCluster.open(options, plan);
+      return DrivenCluster.start({ plan, deployment, hasher, onEvent, signal });
     },
   };
 }

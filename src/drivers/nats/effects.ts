@@ -12,7 +12,7 @@ import type {
   Plan,
   StateTrigger,
 } from '../../scenario/types.js';
-import type { Site } from './deployment.js';
+import type { Deployment } from './deployment.js';
 import type { Observer } from './observer.js';
 import type { DrivenOrigin } from './origin.js';
 
@@ -21,7 +21,7 @@ export type Ownership = 'managed' | 'external';
 
 export interface EffectContext extends Injection {
   readonly slots: readonly Slot[];
-  readonly site: Site;
+  readonly deployment: Deployment;
   readonly admin: JetStreamAdmin;
   readonly origin: DrivenOrigin;
   readonly observer: Observer;
@@ -55,10 +55,10 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
       if (replicas === 1) return 'a stream with one replica cannot transfer leadership';
       return to === null ? 'a server that steps down always chooses a successor' : null;
     },
-    async apply({ to }, { site, admin, observer, confirm }) {
-      const preferred = to === null || to === 'best' ? null : site.serverOf(to);
+    async apply({ to }, { deployment, admin, observer, confirm }) {
+      const preferred = to === null || to === 'best' ? null : deployment.serverOf(to);
       // The election may be observed before the response arrives.
-      await observer.watchingLeader(confirm, admin.stepDown(site.names.mirror, preferred));
+      await observer.watchingLeader(confirm, admin.stepDown(deployment.names.mirror, preferred));
     },
   },
   flap: 'a server that steps down cannot be made to win the next election',
@@ -90,13 +90,14 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
     notExternal: NO_PROCESS,
     refuses: ({ between }, { replicas }) =>
       replicas === 1 && between !== 'origin' ? 'a stream with one replica has no peers' : null,
-    apply(_, { site, slots, target, onUndo }) {
+    apply(_, { deployment, slots, target, onUndo }) {
       const { links } = target.links!;
       // The origin's position comes after those of the replicas.
-      const names = [...slots.map((slot) => site.serverOf(slot)), site.originServer!];
+      const names = [...slots.map((slot) => deployment.serverOf(slot)), deployment.originServer!];
       for (const { from, to } of links) {
         const oneWay = !links.some((link) => link.from === to && link.to === from);
-        if (oneWay || from < to) onUndo(site.servers!.cut(names[from]!, names[to]!, { oneWay }));
+        if (oneWay || from < to)
+          onUndo(deployment.servers!.cut(names[from]!, names[to]!, { oneWay }));
       }
     },
   },
@@ -104,7 +105,7 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
   metaStepDown: {
     how: 'Sends the request as the system account.',
     notExternal: 'it requires the system account',
-    apply: (_, { site }) => site.stepDownMeta!(),
+    apply: (_, { deployment }) => deployment.stepDownMeta!(),
   },
   dropConsumer: {
     how: "Kills and restarts the origin's server, which keeps the consumer in memory.",
@@ -113,8 +114,8 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
         ? 'an origin with one replica cannot transfer leadership, so it keeps the consumer'
         : null,
     apply(_, context) {
-      const { site, admin, confirm } = context;
-      if (site.servers === null) return admin.stepDown(site.names.origin, null);
+      const { deployment, admin, confirm } = context;
+      if (deployment.servers === null) return admin.stepDown(deployment.names.origin, null);
       const server = serverOf(context);
       if (server.isInTransition) return false;
       const restarted = server.restart();
@@ -178,8 +179,10 @@ export function unseenOnServers(state: StateTrigger): string | null {
 }
 
 /** The server of the target replica, or else that of the origin. */
-function serverOf({ site, target: { slot } }: EffectContext): NatsServer {
-  return site.servers!.server(slot === null ? site.originServer! : site.serverOf(slot));
+function serverOf({ deployment, target: { slot } }: EffectContext): NatsServer {
+  return deployment.servers!.server(
+    slot === null ? deployment.originServer! : deployment.serverOf(slot),
+  );
 }
 
 function freeze(_: unknown, context: EffectContext): boolean {

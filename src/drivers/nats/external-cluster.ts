@@ -23,10 +23,10 @@ import { seenOf } from '../../nats/servers/monitor.js';
 import { poll } from '../../io/waits.js';
 import type { RunNames } from './origin.js';
 import type { ReplicaObservation } from './observer.js';
-import type { Site } from './deployment.js';
+import type { Deployment } from './deployment.js';
 
 /** The user's settings for the cluster. */
-export interface TheirCluster {
+export interface ExternalClusterOptions {
   readonly connection: ConnectionGiven;
   readonly allowFaults: boolean;
   /** The cluster's name, as the user typed it. */
@@ -47,24 +47,29 @@ interface Look {
   readonly info: Promise<Readonly<Record<string, unknown>> | 'missing' | null>;
 }
 
-export class ExternalCluster implements Site {
+export class ExternalCluster implements Deployment {
   readonly version: string;
   readonly names: RunNames;
   readonly settings: Settings;
   readonly servers = null;
   readonly originServer = null;
-  readonly placing: Site['placing'];
+  readonly placing: Deployment['placing'];
   readonly reportsConsumers = false;
   readonly remarks: readonly string[];
   readonly #admin: JetStreamAdmin;
   readonly #slots: readonly Slot[];
-  readonly #onStreams: TheirCluster['onStreams'];
+  readonly #onStreams: ExternalClusterOptions['onStreams'];
   readonly #made: string[] = [];
   #servers: readonly string[] = [];
   #look: Look | null = null;
 
-  private constructor(admin: JetStreamAdmin, settings: Settings, plan: Plan, their: TheirCluster) {
-    const { bytesMost, onStreams } = their;
+  private constructor(
+    admin: JetStreamAdmin,
+    settings: Settings,
+    plan: Plan,
+    options: ExternalClusterOptions,
+  ) {
+    const { bytesMost, onStreams } = options;
     const id = randomUUID().slice(0, 8);
     const { connection } = admin;
     this.settings = settings;
@@ -92,16 +97,20 @@ export class ExternalCluster implements Site {
   }
 
   /** Errors: usage, if the cluster cannot be reached, or faults are not allowed on it. */
-  static async open(their: TheirCluster, plan: Plan): Promise<ExternalCluster> {
-    checkAllowed(their, plan);
-    const settings = resolveSettings(their.connection, process.env);
+  static async open(options: ExternalClusterOptions, plan: Plan): Promise<ExternalCluster> {
+    checkAllowed(options, plan);
+    const settings = resolveSettings(options.connection, process.env);
     const admin = await JetStreamAdmin.open(settings);
     return await closingOnError(admin, () => {
       const name = clusterOf(admin.connection);
-      if (plan.faults.length > 0 && their.name !== name) {
-        throw usageError('--cluster-name', their.name, `${plain(name)}, the name of this cluster`);
+      if (plan.faults.length > 0 && options.name !== name) {
+        throw usageError(
+          '--cluster-name',
+          options.name,
+          `${plain(name)}, the name of this cluster`,
+        );
       }
-      return new ExternalCluster(admin, settings, plan, their);
+      return new ExternalCluster(admin, settings, plan, options);
     });
   }
 
@@ -196,7 +205,7 @@ function behindIn({ leader, followers }: Placement): string[] {
   return leader === null && followers.length > 0 ? ['no leader', ...names] : names;
 }
 
-function checkAllowed({ allowFaults, name }: TheirCluster, { faults }: Plan): void {
+function checkAllowed({ allowFaults, name }: ExternalClusterOptions, { faults }: Plan): void {
   if (faults.length === 0 || (allowFaults && name !== null)) return;
   const kinds = [...new Set(faults.map(({ action }) => action.kind))].join(', ');
   const needed = '--allow-faults and --cluster-name NAME';

@@ -17,12 +17,12 @@ import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import type { DrivenOrigin } from './origin.js';
 import type { Observer } from './observer.js';
 import { effectOf } from './effects.js';
-import type { Site } from './deployment.js';
+import type { Deployment } from './deployment.js';
 
 export interface ServerInjectorOptions {
   readonly plan: Plan;
   readonly slots: readonly Slot[];
-  readonly site: Site;
+  readonly deployment: Deployment;
   readonly admin: JetStreamAdmin;
   readonly origin: DrivenOrigin;
   readonly observer: Observer;
@@ -74,7 +74,7 @@ export class ServerInjector {
   /** Returns false if the fault has nothing to act on at this moment. */
   async inject(at: number): Promise<boolean> {
     const fault = this.#faults[at]!;
-    const refusal = (await this.#options.site.refuses?.()) ?? null;
+    const refusal = (await this.#options.deployment.refuses?.()) ?? null;
     if (refusal !== null) return this.#refused(at, refusal);
     const effect = effectOf(fault.action.kind);
     invariant(typeof effect !== 'string', 'an unsupported fault is never due');
@@ -113,9 +113,9 @@ export class ServerInjector {
 
   /** Sends the signal at once. The budget counts the server until it answers again. */
   async #kill(fault: FaultPlan, slot: Slot): Promise<void> {
-    const { site, observer, onEvent, now } = this.#options;
+    const { deployment, observer, onEvent, now } = this.#options;
     const { ends, losesDisk = false } = factsOf(fault.action.kind);
-    const server = site.servers!.server(site.serverOf(slot));
+    const server = deployment.servers!.server(deployment.serverOf(slot));
     this.ended.add(slot);
     if (losesDisk) this.wiped.add(slot);
     observer.gone(slot);
@@ -138,7 +138,7 @@ export class ServerInjector {
   }
 
   #view({ id }: FaultPlan): ClusterView<{ readonly slot: Slot }> {
-    const { slots, observer, site } = this.#options;
+    const { slots, observer, deployment } = this.#options;
     const living = slots.filter((slot) => !this.ended.has(slot)).map((slot) => ({ slot }));
     const leader = observer.leader();
     return {
@@ -146,7 +146,8 @@ export class ServerInjector {
       seated: slots,
       living,
       leader: living.find(({ slot }) => slot === leader) ?? null,
-      isFrozen: ({ slot }) => site.servers?.server(site.serverOf(slot)).isFrozen === true,
+      isFrozen: ({ slot }) =>
+        deployment.servers?.server(deployment.serverOf(slot)).isFrozen === true,
       lastOf: ({ slot }) => observer.lastOf(slot),
       draw: (bound) => this.#draws.below(id, bound),
     };

@@ -18,7 +18,7 @@ import { isAtLeast } from '../../nats/version.js';
 import type { RunNames } from './origin.js';
 import type { ReplicaObservation } from './observer.js';
 import { observationOf } from './replica-state.js';
-import type { Site } from './deployment.js';
+import type { Deployment } from './deployment.js';
 
 const ACCOUNT = 'LOCKSTEP';
 const USER = 'lockstep';
@@ -31,12 +31,12 @@ export interface ManagedClusterOptions extends Pick<StartOptions, 'onServerFile'
   readonly streams?: StreamNames | undefined;
 }
 
-export class ManagedCluster implements Site {
+export class ManagedCluster implements Deployment {
   readonly names: RunNames;
   readonly servers: NatsCluster;
   readonly originServer: string;
   readonly settings: Settings;
-  readonly placing: Site['placing'];
+  readonly placing: Deployment['placing'];
   readonly reportsConsumers: boolean;
   readonly remarks: readonly string[];
   readonly #reportsGroups: boolean;

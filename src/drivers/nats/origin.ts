@@ -10,7 +10,7 @@ import { OriginContent } from '../origin/content.js';
 import { OriginStream } from '../origin/stream.js';
 import type { ClusterEvent } from '../../run/driver.js';
 import type { ContentChange, MadeOriginPlan, OriginAction } from '../../scenario/types.js';
-import type { SeqRange } from '../../core/stream/types.js';
+import type { SeqRange, StreamState } from '../../core/stream/types.js';
 import { rangeText, setOf, span, subtract } from '../../core/stream/ranges.js';
 import type { LedgerReader, LedgerReport, RecordDigest } from '../../run/types.js';
 import { API_ERROR, SINCE } from '../../nats/assumptions.js';
@@ -267,11 +267,16 @@ export class DrivenOrigin {
     if (this.#lives === 1) this.mirrored.removing(setOf([...this.#content.runs(range)]));
   }
 
-  async #report(): Promise<LedgerReport> {
+  async #readRemaining(): Promise<StreamState> {
     const { names, access } = this.#options;
-    const state = await unlessApiError(access.api.stream(names.origin), API_ERROR.streamNotFound);
+    const state = await access.api.stream(names.origin);
+    await this.#read(this.#left, { first: Math.max(1, state.first), last: state.last });
+    return state;
+  }
+
+  async #report(): Promise<LedgerReport> {
+    const state = await unlessApiError(this.#readRemaining(), API_ERROR.streamNotFound);
     const { first = 0, last = 0, messages = 0, deleted = 0 } = state ?? {};
-    if (state !== null) await this.#read(this.#left, { first: Math.max(1, first), last });
     const present = this.#left.held();
     this.#reportMore(last);
     const made = [...this.#content.runs({ first: 1, last: this.#stored })];

@@ -21,7 +21,13 @@ import { publishFirst, publishOnce } from '../../nats/jetstream/publish.js';
 import { batchesOf, openReader } from '../../nats/jetstream/stream-reader.js';
 import { refuseIfEnded } from '../../io/waits.js';
 import { PublishWindow } from './publish-window.js';
-import { lastOn, connectTo, createOn, type Site, type SiteClients } from './deployment.js';
+import {
+  lastOn,
+  connectTo,
+  createOn,
+  type Deployment,
+  type DeploymentClients,
+} from './deployment.js';
 
 /** Messages a second. */
 export interface StreamRates {
@@ -65,7 +71,7 @@ export function bytesMostOf({ messages, size }: Pick<StreamWork, 'messages' | 's
  * interrupted.
  */
 export async function measureStreams(
-  site: Site,
+  site: Deployment,
   work: StreamWork,
   signal: AbortSignal,
 ): Promise<StreamRates> {
@@ -80,7 +86,7 @@ export async function measureStreams(
 }
 
 class Streams {
-  readonly #site: Site;
+  readonly #site: Deployment;
   readonly #work: StreamWork;
   readonly #signal: AbortSignal;
   readonly #access: JetStreamAccess;
@@ -93,7 +99,12 @@ class Streams {
   /** Messages that the origin acknowledged. */
   #held = 0;
 
-  constructor(site: Site, work: StreamWork, signal: AbortSignal, { access, admin }: SiteClients) {
+  constructor(
+    site: Deployment,
+    work: StreamWork,
+    signal: AbortSignal,
+    { access, admin }: DeploymentClients,
+  ) {
     this.#site = site;
     this.#work = work;
     this.#signal = signal;

@@ -8,7 +8,7 @@ import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import { publishFirst, publishOnce } from '../../nats/jetstream/publish.js';
 import { refuseIfEnded } from '../../io/waits.js';
-import { lastOn, type Site } from './deployment.js';
+import { lastOn, type Deployment } from './deployment.js';
 
 export interface TimedWork {
   readonly replicas: number;
@@ -23,14 +23,14 @@ const LOOK_EVERY_MS = 10;
 const MIRRORED_WITHIN_MS = 120_000;
 
 export class StreamTimes implements AsyncDisposable {
-  readonly #site: Site;
+  readonly #site: Deployment;
   readonly #work: TimedWork;
   readonly #signal: AbortSignal;
   readonly #connection: NatsConnection;
   readonly #admin: JetStreamAdmin;
 
   private constructor(
-    site: Site,
+    site: Deployment,
     work: TimedWork,
     signal: AbortSignal,
     connection: NatsConnection,
@@ -42,7 +42,7 @@ export class StreamTimes implements AsyncDisposable {
     this.#admin = new JetStreamAdmin(connection, site.settings);
   }
 
-  static async open(site: Site, work: TimedWork, signal: AbortSignal): Promise<StreamTimes> {
+  static async open(site: Deployment, work: TimedWork, signal: AbortSignal): Promise<StreamTimes> {
     return new StreamTimes(site, work, signal, await openConnection(site.settings, signal));
   }
 

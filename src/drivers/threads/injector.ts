@@ -49,7 +49,6 @@ export interface InjectorOptions {
 interface Order {
   readonly injection: Injection;
   readonly resolve: (hasTakenEffect: boolean) => void;
-  readonly reject: (error: unknown) => void;
 }
 
 const NO_JOURNALS = 'journals are in memory, because no temporary folder is writable';
@@ -190,7 +189,7 @@ export class Injector {
     const replica = this.#replica(injection.target.slot!)!;
     const to = transferTarget(action, (slot) => this.#replica(slot)?.member);
     return new Promise((resolve, reject) => {
-      const order = { injection, resolve, reject };
+      const order = { injection, resolve };
       this.#orders.set(at, order);
       const deadlineMs = CALL_DEADLINE_MS + this.#freezesMs(replica);
       replica.worker
@@ -200,7 +199,7 @@ export class Injector {
           // After an exit the confirmation may still arrive, so `exited` decides.
           if (this.#orders.get(at) !== order || code === 'workerExited') return;
           if (code === 'notLeader') this.#cancelOrder(at);
-          else order.reject(error);
+          else reject(error as Error);
         });
       if (replica.frozen > 0) this.#confirmFreezes(replica.slot, monotonicMs());
     });
@@ -242,6 +241,8 @@ export class Injector {
     const { conditions } = this.#options;
     const { fault, target } = injection;
     const { shared, hits, host } = effectOf(fault.action);
+    // A frozen thread reports the end of its freeze itself.
+    injection.healsItself = host === 'frozen';
     injection.confirm(atMs);
     injection.onUndo(() => shared?.(fault.action, conditions, target, -1));
     const hasHit = hits?.(fault.action, conditions, target, atMs);
@@ -255,8 +256,6 @@ export class Injector {
         replica.thawedMs = monotonicMs();
       });
     }
-    // A frozen thread reports the end of its freeze itself.
-    injection.healsItself = host === 'frozen';
     if (host === 'frozen') this.#confirmFreezes(target.slot!, atMs);
   }
 

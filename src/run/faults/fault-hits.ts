@@ -7,10 +7,10 @@ import { factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultPlan } from '../../scenario/types.js';
 
 /** An installed fault, and how often it is known to have struck. */
-export interface Armed {
+export interface CountedFault {
   readonly fault: FaultPlan;
   readonly atMs: number | null;
-  struck: number;
+  hits: number;
 }
 
 /** How often a fault strikes at most. A fault that strikes by chance has no limit. */
@@ -23,11 +23,11 @@ function timesOf(action: FaultAction): number {
  * Counts a refused proposal for the first fault with strikes left. Faults by chance that were armed
  * before it count it, too, since any of them may be the cause.
  */
-export function refusedBy(armed: readonly Armed[], atMs: number): void {
+export function countRefusal(armed: readonly CountedFault[], atMs: number): void {
   for (const one of inOrder(armed)) {
     const times = timesOf(one.fault.action);
-    if (one.atMs! > atMs || one.struck >= times) continue;
-    one.struck++;
+    if (one.atMs! > atMs || one.hits >= times) continue;
+    one.hits++;
     if (times !== Infinity) return;
   }
 }
@@ -46,18 +46,22 @@ export interface Counted {
  *
  * @param all  every fault of the run
  */
-export function hasMet(one: Armed, all: readonly Armed[], { strikes, touched }: Counted): boolean {
+export function hasHit(
+  one: CountedFault,
+  all: readonly CountedFault[],
+  { strikes, touched }: Counted,
+): boolean {
   const { id, action } = one.fault;
   const { countedBy, silences } = factsOf(action.kind);
   switch (countedBy) {
     case undefined:
       return true;
     case 'member':
-      return one.struck > 0;
+      return one.hits > 0;
     case 'links':
       return touched?.(id) ?? true;
     case 'progress': {
-      if (one.struck === 0) return false;
+      if (one.hits === 0) return false;
       const held = silences ? strikes?.stalls?.[rankOf(one, all)] : null;
       return held ?? touched?.(id) ?? true;
     }
@@ -67,7 +71,7 @@ export function hasMet(one: Armed, all: readonly Armed[], { strikes, touched }: 
 }
 
 /** How many faults of its kind were installed before it. */
-function rankOf(one: Armed, all: readonly Armed[]): number {
+function rankOf(one: CountedFault, all: readonly CountedFault[]): number {
   const { kind } = one.fault.action;
   return inOrder(all)
     .filter(({ fault }) => fault.action.kind === kind)
@@ -75,7 +79,7 @@ function rankOf(one: Armed, all: readonly Armed[]): number {
 }
 
 /** How many strikes the faults of its kind that were armed before it take first. */
-function takenBefore(one: Armed, all: readonly Armed[]): number {
+function takenBefore(one: CountedFault, all: readonly CountedFault[]): number {
   let taken = 0;
   for (const other of inOrder(all)) {
     if (other === one) return taken;
@@ -86,6 +90,6 @@ function takenBefore(one: Armed, all: readonly Armed[]): number {
   return taken;
 }
 
-function inOrder(armed: readonly Armed[]): Armed[] {
+function inOrder(armed: readonly CountedFault[]): CountedFault[] {
   return armed.filter(({ atMs }) => atMs !== null).sort((a, b) => a.atMs! - b.atMs!);
 }

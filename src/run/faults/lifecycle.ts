@@ -54,6 +54,8 @@ export class FaultLifecycle {
   readonly #active = new Set<Injection>();
   /** A replica's position, once for each crash that the budget counts until it is back. */
   #crashes: number[] = [];
+  /** Faults whose effect got no response in time. They may still be confirmed. */
+  readonly #unanswered = new WeakSet<Injection>();
   readonly #hits = new Map<string, () => boolean>();
   #isStopped = false;
 
@@ -94,6 +96,7 @@ export class FaultLifecycle {
       const { code, message } = toErrorData(error);
       this.report(fault, target, 'indeterminate', { reason: message });
       if (code === 'harness') throw error;
+      this.#unanswered.add(injection);
       return true;
     }
   }
@@ -185,6 +188,7 @@ export class FaultLifecycle {
         if (endsMember(fault.action.kind)) this.#crashes = this.#crashes.concat(reserved.splice(0));
         if (durationMs(fault.action) > 0) this.#active.add(injection);
         this.report(fault, target, 'installed', { atMs });
+        if (this.#unanswered.has(injection)) this.#healLater(injection);
       },
       onUndo: (undo) => undos.push(undo),
       countsIf: (hasHit) => this.#hits.set(fault.id, hasHit),
@@ -207,9 +211,13 @@ export class FaultLifecycle {
       return false;
     }
     injection.confirm();
-    const forMs = durationMs(injection.fault.action);
-    if (forMs > 0 && !injection.healsItself) this.later(forMs, () => injection.heal());
+    this.#healLater(injection);
     return true;
+  }
+
+  #healLater({ fault, healsItself, heal }: Injection): void {
+    const forMs = durationMs(fault.action);
+    if (forMs > 0 && !healsItself) this.later(forMs, heal);
   }
 }
 

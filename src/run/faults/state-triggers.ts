@@ -65,7 +65,7 @@ export class StateTriggers {
       if (progress > (this.#seen.get(arm.fault.id) ?? -1)) this.#seen.set(arm.fault.id, progress);
       if (!reached(trigger.state, view)) continue;
       this.#waiting = this.#waiting.filter((other) => other !== arm);
-      const here = isEnactedHere(arm.fault, this.#slot, view);
+      const here = isAppliedHere(arm.fault, this.#slot, view);
       const isFree = here ? this.#budget.claim(arm.at) : !this.#budget.claimed(arm.at);
       if (isFree) return { ...arm, here };
     }
@@ -139,7 +139,7 @@ function watches(fault: FaultPlan, slot: Slot, view: ReplicaView): boolean {
   }
 }
 
-function isEnactedHere({ action, target }: FaultPlan, slot: Slot, view: ReplicaView): boolean {
+function isAppliedHere({ action, target }: FaultPlan, slot: Slot, view: ReplicaView): boolean {
   switch (target?.kind) {
     case 'leader':
       return true;

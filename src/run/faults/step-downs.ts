@@ -7,7 +7,7 @@ import type { ReplicaEvent } from '../../core/replica/types.js';
 import type { FaultStatus } from '../types.js';
 
 /** A fault that deposes a leader. `failed` is called if that does not happen. */
-export interface Deposing {
+export interface PendingStepDown {
   readonly deposes: 'leaves' | 'returns';
   readonly slot: Slot;
   readonly atMs: number;
@@ -18,7 +18,7 @@ export interface Deposing {
 const STEP_DOWN_WITHIN_MS = 10_000;
 
 export class StepDowns {
-  #open: Deposing[] = [];
+  #open: PendingStepDown[] = [];
   /** Members that led according to their last report. */
   readonly #leading = new Set<Slot>();
 
@@ -26,9 +26,9 @@ export class StepDowns {
    * Ignores a step-down of a member that was not seen to lead: its outcome would not be seen,
    * either.
    */
-  add(deposing: Deposing): void {
-    const { deposes, slot } = deposing;
-    if (deposes === 'returns' || this.#leading.has(slot)) this.#open.push(deposing);
+  add(stepDown: PendingStepDown): void {
+    const { deposes, slot } = stepDown;
+    if (deposes === 'returns' || this.#leading.has(slot)) this.#open.push(stepDown);
   }
 
   /** Whether a leader is still stepping down. */
@@ -92,11 +92,11 @@ export class StepDowns {
   }
 
   /** Closes the faults whose outcome is known. */
-  #settle(isKnown: (each: Deposing) => boolean): void {
+  #settle(isKnown: (each: PendingStepDown) => boolean): void {
     this.#open = this.#open.filter((each) => !isKnown(each));
   }
 }
 
-function isStepDown({ deposes, slot }: Deposing, of: Slot): boolean {
+function isStepDown({ deposes, slot }: PendingStepDown, of: Slot): boolean {
   return deposes === 'leaves' && slot === of;
 }

@@ -13,7 +13,7 @@ import { StepDowns } from './step-downs.js';
 import type { Driver, FaultEvent, MemberChange, RunningCluster } from '../driver.js';
 import { HoldBack } from './hold-back.js';
 import { selectionText, targetWord } from '../../scenario/faults/links.js';
-import { hasMet, refusedBy, type Counted } from './fault-hits.js';
+import { hasHit, countRefusal, type Counted } from './fault-hits.js';
 import { whyNotInjected, whyNotSeen } from '../supported-faults.js';
 import type { FaultPlan, Plan, Trigger } from '../../scenario/types.js';
 import { durationMs, factsOf, holdsMs, isMembershipAction } from '../../scenario/faults/catalog.js';
@@ -40,7 +40,7 @@ interface FaultRecord {
    * How often the fault struck, if it counts only once it has. Strikes of the origin's faults are
    * counted by the origin.
    */
-  struck: number;
+  hits: number;
   /** How often it was injected again, because a leader had not stepped down. */
   repeats: number;
 }
@@ -50,7 +50,7 @@ const REPEATS_MAX = 10;
 const TOO_LATE = 'the run was over before its time';
 
 export class FaultTracker {
-  readonly absences = new PendingRestarts();
+  readonly pendingRestarts = new PendingRestarts();
   readonly #plan: Plan;
   readonly #driver: Driver;
   readonly #recovery: RecoveryWatch;
@@ -105,7 +105,7 @@ export class FaultTracker {
       decidedMs: reason === null ? null : (sinceMs ?? Number.NEGATIVE_INFINITY),
       reason,
       recovery: null,
-      struck: 0,
+      hits: 0,
       repeats: 0,
     };
     this.#byId.set(fault.id, record);
@@ -125,7 +125,7 @@ export class FaultTracker {
     const hit = slot === null ? (links?.outvoted ?? []) : [slot];
     const { action } = record.fault;
     const { keepsWorking: isAtWork = false, countedBy, deposes } = factsOf(action.kind);
-    const returns = this.absences.installed(record.fault, slot);
+    const returns = this.pendingRestarts.installed(record.fault, slot);
     record.atMs = atMs;
     record.recovery = this.#recovery.fault(atMs, hit, { isAtWork, returns });
     if (countedBy === 'progress') this.#idle.push({ record, last: this.#last });
@@ -202,13 +202,13 @@ export class FaultTracker {
       const isOf = action.kind === 'failPropose' && action.code === code && target === slot;
       return isOf && (overMs === null || atMs <= overMs);
     });
-    refusedBy(armed, atMs);
+    countRefusal(armed, atMs);
   }
 
   /** This leader stepped down because it was overrun. */
   #overrun(slot: Slot): void {
     for (const record of this.#faults) {
-      if (record.fault.action.kind === 'overrun' && record.target === slot) record.struck = 1;
+      if (record.fault.action.kind === 'overrun' && record.target === slot) record.hits = 1;
     }
   }
 
@@ -218,16 +218,16 @@ export class FaultTracker {
     this.#stepDowns.ended();
     // If the mirror never reached the end, messages were waiting although none was stored.
     if (this.#last < (counted.originLast ?? 0))
-      for (const { record } of this.#idle) record.struck = 1;
+      for (const { record } of this.#idle) record.hits = 1;
     for (const record of this.#faults) {
       if (
         record.status === 'installed' &&
         isMembershipAction(record.fault.action) &&
-        record.struck === 0
+        record.hits === 0
       ) {
         this.#failed(record, 'indeterminate', 'its member, the majority or the run ended first');
       }
-      if (record.status !== 'installed' || hasMet(record, this.#faults, counted)) continue;
+      if (record.status !== 'installed' || hasHit(record, this.#faults, counted)) continue;
       this.#failed(record, 'uncovered', 'armed, and nothing came that it could have struck');
       record.decidedMs = nowMs;
     }
@@ -241,8 +241,8 @@ export class FaultTracker {
     this.#idle = this.#idle.filter((idle) => {
       const { record } = idle;
       if (atMs <= record.atMs!) idle.last = Math.max(idle.last, last);
-      else if (record.target === slot || last > idle.last) record.struck = 1;
-      return record.struck === 0;
+      else if (record.target === slot || last > idle.last) record.hits = 1;
+      return record.hits === 0;
     });
   }
 
@@ -255,12 +255,12 @@ export class FaultTracker {
     if (by === undefined) return;
     const record = this.#record(by);
     if (isMembershipAction(record.fault.action)) return;
-    record.struck = 1;
-    this.absences.ended(record.fault, slot);
+    record.hits = 1;
+    this.pendingRestarts.ended(record.fault, slot);
   }
 
   changed(change: MemberChange): void {
-    this.absences.changed(change);
+    this.pendingRestarts.changed(change);
     if (change.state === 'removed') this.#recovery.gone(change.slot);
     if (change.state === 'joined') this.#recovery.returned(change.slot);
   }
@@ -319,11 +319,11 @@ export class FaultTracker {
    */
   isUnderWay(begun: ReadonlySet<number>, nowMs: number): boolean {
     const isOpen = this.#faults.some((record, at) => {
-      const { fault, status, isDue, atMs, struck } = record;
+      const { fault, status, isDue, atMs, hits } = record;
       if (status === 'waiting') return isDue && !begun.has(at);
       const { endsWithinMs } = factsOf(fault.action.kind);
       if (endsWithinMs === undefined || status !== 'installed') return false;
-      return struck === 0 && nowMs - atMs! <= endsWithinMs;
+      return hits === 0 && nowMs - atMs! <= endsWithinMs;
     });
     return isOpen || this.#stepDowns.isUnderWay(nowMs);
   }
@@ -388,11 +388,12 @@ export class FaultTracker {
   #healed(record: FaultRecord, { slot, atMs }: FaultEvent): void {
     record.overMs ??= atMs;
     if (isMembershipAction(record.fault.action)) {
-      record.struck = 1;
+      record.hits = 1;
       record.recovery!.caughtUpMs = atMs - record.atMs!;
     }
     if (record.recovery !== null) this.#recovery.healed(record.recovery);
-    if (slot !== null && this.absences.healed(record.fault, slot)) this.#recovery.returned(slot);
+    if (slot !== null && this.pendingRestarts.healed(record.fault, slot))
+      this.#recovery.returned(slot);
   }
 
   /** The fault was installed but had no effect, so there is nothing to recover from. */

@@ -1,21 +1,18 @@
-/**
- * The moments of a run at which a fault finds the most, as the simulator sees them. The text of
- * each says what the member has just done.
- */
+/** The simulator's failpoints: the places in a replica's work at which a fault finds the most. */
 export const MOMENTS = {
-  gapMet: 'it leads and is about to propose the first batch of a skip, on whatever path',
-  skipInFlight: 'it leads, had a batch of skips accepted, and none of it is committed yet',
-  elected: 'it has just won an election',
-  transferred: 'it has just won by order of the leader before it',
-  noopUncommitted: 'it leads and its own no-op is not applied yet',
-  deposed: 'it has just ceased to lead',
-  transferSent: 'it told its successor to campaign',
-  campaigning: 'it has just asked for votes or pre-votes',
-  voted: 'its vote has just left it',
-  acknowledged: 'its acknowledgement of entries has just left it',
-  appendUnsynced: 'entries are on their way to its disk',
-  changing: 'it leads and is sending a change of members that is not committed yet',
-  openingRequested: 'it asked the origin and was not answered',
+  gapMet: 'The leader is about to propose the first batch of a skip.',
+  skipInFlight: 'The leader has proposed a batch of skips that is not committed yet.',
+  elected: 'The replica has won an election.',
+  transferred: 'The replica has won an election after a leadership transfer.',
+  noopUncommitted: 'The leader has not applied its own no-op yet.',
+  deposed: 'The replica has lost leadership.',
+  transferSent: 'The leader has told its successor to campaign.',
+  campaigning: 'The replica has requested votes or pre-votes.',
+  voted: 'The replica has sent its vote.',
+  acknowledged: 'The replica has acknowledged entries.',
+  appendUnsynced: 'The replica is writing entries that are not synced yet.',
+  changing: 'The leader is replicating a membership change that is not committed yet.',
+  openingRequested: 'The replica has requested a consumer from the origin and has no response yet.',
 } as const;
 
 export type Moment = keyof typeof MOMENTS;

@@ -19,26 +19,26 @@ export const VALUES = {
  * Each parameter with its meaning. The rows of the kinds list who takes it, and its default there.
  */
 export const PARAMETERS = {
-  to: text.describe('who leads next'),
+  to: text.describe('the next leader'),
   for: duration.describe('how long it lasts'),
-  by: duration.describe('by how much'),
+  by: duration.describe('the added delay'),
   factor: z.union([z.number(), line], 'a factor').describe('how many times as fast'),
   restartAfter: duration.describe(
-    'back from its journal this long after its end; default: it stays down',
+    'restarts the replica from its journal this long after the crash; default: it stays down',
   ),
-  entries: count.describe('how many may be proposed and not applied'),
+  entries: count.describe('the limit of proposed entries that are not applied'),
   times: count.describe('how many proposals, requests or deliveries; or else: rate'),
-  rate: chance.describe('by this chance for a while, instead of times'),
+  rate: chance.describe('the probability of each failure while the fault lasts, instead of times'),
   code: z.enum(['overrun', 'writeFailed']).describe('the error'),
   between: z
     .enum(['peers', 'origin', 'all'])
     .describe('links to other members, to the origin, or both'),
-  way: z.enum(['both', 'in', 'out']).describe('what it sends, what it is sent, or both'),
+  way: z.enum(['both', 'in', 'out']).describe('incoming messages, outgoing messages or both'),
   says: z.enum(FALSEHOODS).describe('the false claim about it'),
-  latency: durations.describe('how much later, or from 1ms..20ms'),
-  loss: chance.describe('chance of a message to get lost'),
-  duplicate: chance.describe('chance to come twice'),
-  reorder: chance.describe('chance to be overtaken'),
+  latency: durations.describe('the added delay, or a range such as 1ms..20ms'),
+  loss: chance.describe('the probability that a message is dropped'),
+  duplicate: chance.describe('the probability that a message is duplicated'),
+  reorder: chance.describe('the probability that a message is reordered'),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
 export type Parameter = keyof typeof PARAMETERS;

@@ -255,8 +255,8 @@ describe('sim: swarm: disks lost', () => {
     expect(report.failure).toBeNull();
     expect(statesOf(events)).toEqual([
       'f1 installed',
-      'f2 skipped it had nothing to act on',
-      'f3 skipped it had nothing to act on',
+      'f2 skipped it would break more than the cluster tolerates',
+      'f3 skipped it would break more than the cluster tolerates',
     ]);
     expect(report.simulatedMs).toBeLessThan(3_000);
   });

@@ -45,7 +45,7 @@ export function faultTables(row: (...cells: readonly string[]) => string): reado
     {
       page: PAGE,
       name: 'moments',
-      columns: ['moment', 'what the member has just done'],
+      columns: ['moment', 'when it is reached'],
       rows: Object.entries(MOMENTS).map(([name, about]) => row(`\`${name}\``, about)),
     },
   ];

@@ -98,7 +98,7 @@ describe('demands: impossible faults are refused', () => {
     [
       { faults: [{ slowDisk: 'r1', at: '1s' }] },
       'nats',
-      'slowDisk cannot happen on nats: nothing makes the disk of one server fail or slow down; use ' +
+      "slowDisk cannot happen on nats: lockstep does not control a server's disk; use " +
         '--on threads or sim',
     ],
     [
@@ -109,19 +109,19 @@ describe('demands: impossible faults are refused', () => {
     [
       { faults: [{ flap: 'leader', at: '1s' }] },
       'nats',
-      'flap cannot happen on nats: a server that steps down names another, and nothing makes it ' +
-        'win at once; use --on threads or sim',
+      'flap cannot happen on nats: a server that steps down cannot be made to win the next ' +
+        'election; use --on threads or sim',
     ],
     [
       { faults: [KILL] },
       THEIRS,
-      'kill cannot happen on nats: these servers were not started by lockstep: only their API can ' +
-        'be asked; leave --cluster out',
+      'kill cannot happen on nats: lockstep did not start these servers, so it can only use ' +
+        'their API; leave --cluster out',
     ],
     [
       { faults: [{ stepDown: 'leader', when: { phase: 'noop' } }] },
       'nats',
-      'stepDown cannot happen on nats: a server does not tell in which phase it is; use --on ' +
+      'stepDown cannot happen on nats: a server does not report its phase; use --on ' +
         'threads or sim',
     ],
     [

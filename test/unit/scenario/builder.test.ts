@@ -66,8 +66,14 @@ describe('scenario: builder', () => {
         }),
         fault.freeze('leader', { id: 'frozen', after: 'sd', delay: '300ms', for: '600ms' }),
         fault.kill('leader', { after: 'frozen', delay: '700ms' }),
-        fault.stepDown('leader', { at: '1s', on: ['nats'] }),
-        fault.freeze('leader', { id: 'stopped', at: '1300ms', for: '600ms', on: ['nats'] }),
+        fault.stepDown('leader', { id: 'asked', at: '1s', on: ['nats'] }),
+        fault.freeze('leader', {
+          id: 'stopped',
+          after: 'asked',
+          delay: '300ms',
+          for: '600ms',
+          on: ['nats'],
+        }),
         fault.kill('leader', { after: 'stopped', delay: '700ms' }),
       ],
       expect: {

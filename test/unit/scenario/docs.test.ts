@@ -16,7 +16,7 @@ function rowsOf(text: string): { readonly kind: string; readonly cells: readonly
 
 describe('faults on servers', () => {
   it.each([
-    [1, 'an origin of one replica has nobody to hand over to: its leader keeps the consumer'],
+    [1, 'an origin with one replica cannot transfer leadership, so it keeps the consumer'],
     [3, null],
   ])('dropConsumer on existing servers, %d replicas', (replicas, why) => {
     const plan = planOf({ replicas, faults: [{ dropConsumer: 'origin', at: '1s' }] });

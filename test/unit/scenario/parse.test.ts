@@ -178,6 +178,7 @@ expect: { stallAtMost: { threads: 3s, nats: 2m }, covered: [stepDown, kill], mir
         rate: 40_000,
         gaps: [{ after: 25_000, count: 25_000 }],
       },
+      holdBack: 0.3,
       faults: [
         {
           id: 'sd',
@@ -204,7 +205,7 @@ expect: { stallAtMost: { threads: 3s, nats: 2m }, covered: [stepDown, kill], mir
           optional: true,
         },
         {
-          id: 'faults[3]',
+          id: 'asked',
           action: { kind: 'stepDown', to: 'best' },
           target: { kind: 'leader' },
           trigger: { kind: 'time', atMs: 1_000 },
@@ -215,7 +216,7 @@ expect: { stallAtMost: { threads: 3s, nats: 2m }, covered: [stepDown, kill], mir
           id: 'stopped',
           action: { kind: 'freeze', forMs: 600 },
           target: { kind: 'leader' },
-          trigger: { kind: 'time', atMs: 1_300 },
+          trigger: { kind: 'after', fault: 'asked', delayMs: 300, settled: false },
           on: ['nats'],
           optional: true,
         },

@@ -82,8 +82,8 @@ onServers('faults of members', () => {
     const origin = { synthetic: { messages: 500 } };
     const result = await played({ origin, faults, expect: { covered: ['stepDown'] } });
     expect(result.summary.faults.map(({ status, reason }) => [status, reason])).toEqual([
-      ['uncovered', 'a server does not tell on how many others an entry is'],
-      ['skipped', 'nothing slows one server down; freeze stops it for a while'],
+      ['uncovered', 'a server does not report how many replicas have an entry'],
+      ['skipped', 'a server cannot be slowed down, only frozen'],
     ]);
     expect(result.summary.verdict).toBe('uncovered');
   });

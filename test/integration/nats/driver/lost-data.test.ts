@@ -32,8 +32,11 @@ onServers('lost data on servers', () => {
   it.concurrent.each(['MIRROR', 'ORIGIN'])(
     'a vanished %s is a loss, and no stall',
     async (name) => {
-      const { reasons } = await summaryAfter((streams) => streams.delete(name));
-      expect(new Set(reasons.map(({ verdict }) => verdict))).toEqual(new Set(['violated']));
+      const { verdict, reasons } = await summaryAfter((streams) => streams.delete(name));
+      expect(verdict).toBe('violated');
+      expect(reasons.filter((reason) => ['stalled', 'harness'].includes(reason.verdict))).toEqual(
+        [],
+      );
     },
   );
 });

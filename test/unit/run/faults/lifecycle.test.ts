@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LockstepError } from '../../../../src/base/errors.js';
 import { FaultBudget } from '../../../../src/run/faults/budget.js';
-import { FaultLifecycle } from '../../../../src/run/faults/lifecycle.js';
+import { FaultLifecycle, type Injection } from '../../../../src/run/faults/lifecycle.js';
 import { replicaTarget } from '../../../../src/run/faults/target.js';
 import { planOf } from '../../../support/scenario/plans.js';
 
@@ -61,10 +61,15 @@ it('an effect that finds nothing leaves no trace', () => {
   expect([log, timers, budget.broken]).toEqual([[], [], 0]);
 });
 
-it('an effect without a response is indeterminate, and never installed', async () => {
-  const { lifecycle, log } = setUp();
-  await lifecycle.injectAsync(freeze, R1, () =>
-    Promise.reject(new LockstepError('timeout', 'late')),
-  );
-  expect(log).toEqual(['indeterminate']);
+it('an effect without a response is indeterminate, and still ends if it is confirmed late', async () => {
+  const { lifecycle, budget, log, timers } = setUp();
+  const sent: Injection[] = [];
+  await lifecycle.injectAsync(freeze, R1, (injection) => {
+    sent.push(injection);
+    return Promise.reject(new LockstepError('timeout', 'late'));
+  });
+  expect([log, budget.broken]).toEqual([['indeterminate'], 1]);
+  sent[0]!.confirm();
+  timers[0]!();
+  expect([log, budget.broken]).toEqual([['indeterminate', 'installed', 'healed'], 0]);
 });
