@@ -5,6 +5,7 @@ import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { nanosecondsOf } from '../nats/jetstream/descriptions.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import { rulesOf } from './feeding-consumer.js';
+import { CLOCK_SLACK_NS } from './retention.js';
 import { matches } from './selection.js';
 import type { StreamFacts } from './stream-facts.js';
 
@@ -39,14 +40,17 @@ interface Stored {
 /** Null: no acknowledgement can have removed the message. */
 export function acknowledgementOf(
   { subject, seq, timestamp }: Stored,
-  { retention, consumers }: StreamFacts,
+  { retention, consumers, created: since }: StreamFacts,
 ): 'acknowledged' | 'unknown' | null {
   if (retention === 'limits') return null;
   if (consumers === null || subject === null) return 'unknown';
   const interested = consumers.filter(({ filters }) =>
     filters.some((filter) => matches(filter, subject)),
   );
-  if (interested.some(({ created, delivered }) => created < timestamp && delivered < seq))
+  // A mirror's backlog is older than all its consumers. One created with the queue is its first.
+  const wasThere = (created: bigint): boolean =>
+    created < timestamp || (retention === 'workqueue' && created < since + CLOCK_SLACK_NS);
+  if (interested.some(({ created, delivered }) => wasThere(created) && delivered < seq))
     return null;
   // An interest stream also drops what nobody wants. A work queue may have had another consumer.
   const wasDelivered = interested.some(({ delivered }) => delivered >= seq);

@@ -24,6 +24,9 @@ accounts {
 }
 no_auth_user: own`;
 
+/** Generated configurations in which two rules meet. */
+const HARD_SEEDS = [105, 248, 295, 387];
+
 onServer('verify: sources', () => {
   let server: NatsServer;
   let client: Client;
@@ -192,7 +195,8 @@ onServer('verify: sources', () => {
 
   it('generated configurations: no false alarm, and each planted loss is found', async () => {
     const on = { url: server.url, connection: client.connection, hasher };
-    const trials = await Promise.all(Array.from({ length: 24 }, (_, at) => runTrial(on, at + 1)));
+    const seeds = [...Array.from({ length: 20 }, (_, at) => at + 1), ...HARD_SEEDS];
+    const trials = await Promise.all(seeds.map((seed) => runTrial(on, seed)));
     expect(trials.flatMap(mistakesOf)).toEqual([]);
     expect(trials.filter(({ damaged }) => damaged !== null).length).toBeGreaterThan(10);
     expect(trials.filter(({ healthy }) => healthy.result === 'inconclusive').length).toBeLessThan(
