@@ -61,7 +61,10 @@ export class SourceMerge {
   /** Errors: timeout, originRefused, interrupted. */
   async take(copy: StoredMessage, header: SourceHeader, position: Position): Promise<void> {
     if (header.seq <= this.check.held.last) {
-      if (!this.#wasRecreated) return await this.#takeRepeated(copy, header);
+      if (!this.#wasRecreated) {
+        await this.#takeRepeated(copy, header);
+        return;
+      }
       await this.#restart();
     }
     for (;;) {
