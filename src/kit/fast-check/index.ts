@@ -88,7 +88,7 @@ export function scenarioArbitrary(options: ScenarioArbitraryOptions = {}): fc.Ar
           : fc.array(faultOf([kind, ...kinds], on), { maxLength: most }),
     })
     .map((parts) => compose(parts, options.fields))
-    .filter(isScenario);
+    .filter((scenario) => isScenario(scenario) && isScenario(withFixedMembers(scenario)));
 }
 
 /**
@@ -173,6 +173,12 @@ function isScenario(scenario: Scenario): boolean {
     if (error instanceof LockstepError && error.code === 'usage') return false;
     throw error;
   }
+}
+
+/** The parser checks the budget only while the membership is fixed. */
+function withFixedMembers({ faults = [], ...scenario }: Scenario): Scenario {
+  const changes = DRAWN_KINDS.filter((kind) => factsOf(kind).strikes === 'membership');
+  return { ...scenario, faults: faults.filter((fault) => !changes.some((kind) => kind in fault)) };
 }
 
 function defaultKinds({ on, fields }: ScenarioArbitraryOptions): DrawnKind[] {
