@@ -307,10 +307,11 @@ export class DrivenCluster implements RunningCluster {
       this.#missingStreams.saw(stream, isMissing && !isExpected, this.now());
       if (signal.aborted || !this.#missingStreams.isLost(stream)) continue;
       this.isStreamLost = true;
-      return this.#reportLoss(
+      this.#reportLoss(
         null,
         `the servers respond and have lost ${isOrigin ? stream : this.#mirrorText}`,
       );
+      return;
     }
   }
 

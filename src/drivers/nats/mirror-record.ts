@@ -3,7 +3,7 @@
  * show it: a message stays required when the origin removes it after it was mirrored.
  */
 import { IntervalSet } from '../../core/stream/intervals.js';
-import type { SeqRange, StreamState } from '../../core/stream/types.js';
+import type { StreamState } from '../../core/stream/types.js';
 
 type Seen = Pick<StreamState, 'last' | 'messages'>;
 

@@ -3,7 +3,7 @@
  * reached by a replica that could not apply them itself. It also takes over the faults that fired
  * in a worker, and undoes all of them.
  */
-import { toErrorData } from '../../base/errors.js';
+import { LockstepError, toErrorData } from '../../base/errors.js';
 import { REPLICAS_MAX } from '../../base/limits.js';
 import { positionOf, slotsOf, type Slot } from '../../base/member.js';
 import { createPrng, type Prng } from '../../base/prng.js';
@@ -77,10 +77,12 @@ export class Injector {
   async add(fault: FaultPlan): Promise<void> {
     const at = this.#faults.push(fault) - 1;
     const { origin, runsOut, keepsJournals } = this.#options;
-    const skip = (reason: string): void =>
+    const lacksLimit = fault.action.kind === 'outOfMemory' && !runsOut;
+    if (lacksLimit || (restartMsOf(fault.action) !== null && !keepsJournals)) {
+      const reason = lacksLimit ? NO_HEAP_LIMIT : NO_JOURNALS;
       this.#lifecycle.report(fault, NO_TARGET, 'skipped', { reason });
-    if (fault.action.kind === 'outOfMemory' && !runsOut) return skip(NO_HEAP_LIMIT);
-    if (restartMsOf(fault.action) !== null && !keepsJournals) return skip(NO_JOURNALS);
+      return;
+    }
     if (!waitsForState(fault)) return;
     // Arm the origin first: a member may reach the state and report it at once.
     await origin.call('arm', [{ at, fault }], { deadlineMs: CALL_DEADLINE_MS });
@@ -195,11 +197,11 @@ export class Injector {
       replica.worker
         .call('inject', [{ at, action, to, sentMs: monotonicMs() }], { deadlineMs })
         .catch((error: unknown) => {
-          const { code } = toErrorData(error);
+          const { code, message } = toErrorData(error);
           // After an exit the confirmation may still arrive, so `exited` decides.
           if (this.#orders.get(at) !== order || code === 'workerExited') return;
           if (code === 'notLeader') this.#cancelOrder(at);
-          else reject(error as Error);
+          else reject(new LockstepError(code, message));
         });
       if (replica.frozen > 0) this.#confirmFreezes(replica.slot, monotonicMs());
     });

@@ -201,7 +201,7 @@ async function judgeAbsences(comparison: Comparison, copy: CopyView): Promise<vo
 
 function addLost(differences: Differences, copy: CopyView, range: SeqRange): void {
   const reached = range.first <= copy.report.state.last;
-  const text = reached ? 'the origin has a message here; it is a gap' : 'was never stored';
+  const text = reached ? 'the origin had a message here; it is a gap' : 'was never stored';
   differences.addRange('lost', copy.slot, range, text);
 }
 

@@ -387,7 +387,7 @@ describe('play: verdicts', () => {
         ],
       },
       'violated',
-      ['violated: lost at 7 on r2: the origin has a message here; it is a gap'],
+      ['violated: lost at 7 on r2: the origin had a message here; it is a gap'],
     ],
     [
       'a property that the driver checks',
@@ -452,7 +452,7 @@ describe('play: verdicts', () => {
       [
         'harness: broken assumption',
         ...['r1', 'r2', 'r3'].map(
-          (slot) => `violated: lost at 3 on ${slot}: the origin has a message here; it is a gap`,
+          (slot) => `violated: lost at 3 on ${slot}: the origin had a message here; it is a gap`,
         ),
       ],
     ],

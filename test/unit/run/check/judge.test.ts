@@ -119,7 +119,7 @@ const FAULTS: readonly Fault[] = [
   {
     name: 'a message skipped',
     odd: edited((all) => all.delete(at)),
-    told: [['lost', at, 'the origin has a message here; it is a gap']],
+    told: [['lost', at, 'the origin had a message here; it is a gap']],
     counts: { ok: 2499, lost: 1 },
   },
   {
@@ -437,7 +437,7 @@ describe('judge: content that the ledger does not vouch for', () => {
         kind: 'lost',
         replica: 'r1',
         seq: at,
-        text: 'the origin has a message here; it is a gap',
+        text: 'the origin had a message here; it is a gap',
       },
     ]);
   });
