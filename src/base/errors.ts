@@ -72,6 +72,16 @@ export const ERRORS = {
     retry: 'later',
     outcomeKnown: true,
   },
+  checkFailed: {
+    meaning: 'a service under test did something wrong',
+    retry: 'never',
+    outcomeKnown: true,
+  },
+  undecided: {
+    meaning: 'a check of a service lacks the evidence to pass or to fail',
+    retry: 'never',
+    outcomeKnown: false,
+  },
   timeout: {
     meaning: 'no answer before the deadline',
     retry: 'later',

@@ -31,8 +31,9 @@ export async function publishedIn(stream: Stream): Promise<Published<StreamMessa
     const obstacle = `${stream.name}: publish is not over: await it before the comparison`;
     return { ...publishedList([]), obstacles: [obstacle] };
   }
-  const messages = await stream.messages();
-  return { ...publishedList(messages), faults: stream.faults(messages) };
+  const { messages, unknown, conflict } = await stream.contents();
+  const obstacles = conflict === null ? [] : [conflict];
+  return { messages, faults: stream.faults(messages), unknown: unknown.ranges(), obstacles };
 }
 
 /** The report of a check that does not know every published message; null if it knows them all. */

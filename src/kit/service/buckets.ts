@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto';
 import { LockstepError } from '../../base/errors.js';
 import type { StreamMessage } from './messages.js';
-import type { Stream } from './stream.js';
 
 /**
  * Headers of a message that removes a key. A client sets the first. The server sets the second when
@@ -11,9 +10,9 @@ import type { Stream } from './stream.js';
 const REMOVES = ['kv-operation', 'nats-marker-reason'];
 
 /** The values of all existing keys, as text. */
-export async function keysOf(bucket: string, stream: Stream): Promise<Record<string, string>> {
+export function keysOf(bucket: string, held: readonly StreamMessage[]): Record<string, string> {
   const entries = new Map<string, string>();
-  for (const message of await stream.messages()) {
+  for (const message of held) {
     const key = message.subject.slice(`$KV.${bucket}.`.length);
     if (REMOVES.some((name) => message.headers[name] !== undefined)) entries.delete(key);
     else entries.set(key, message.text);
@@ -34,13 +33,13 @@ interface ObjectInfo {
  *
  * Errors: mismatch, if the chunks of an object do not match its description.
  */
-export async function objectsOf(
+export function objectsOf(
   store: string,
-  stream: Stream,
-): Promise<Record<string, Uint8Array>> {
+  held: readonly StreamMessage[],
+): Record<string, Uint8Array> {
   const infos = new Map<string, ObjectInfo>();
   const parts = new Map<string, StreamMessage[]>();
-  for (const message of await stream.messages()) {
+  for (const message of held) {
     const [kind, id = ''] = message.subject.slice(`$O.${store}.`.length).split('.');
     if (kind === 'M') infos.set(id, message.json() as ObjectInfo);
     else parts.set(id, [...(parts.get(id) ?? []), message]);

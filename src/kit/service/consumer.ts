@@ -1,152 +1,187 @@
 /** A consumer of a stream, for the waits of a test: its progress, and the server that leads it. */
-import { LockstepError } from '../../base/errors.js';
-import { objectOf, type Json } from '../../base/json.js';
+import { checkWord, LockstepError } from '../../base/errors.js';
+import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import { parseCount } from '../../base/units.js';
-import { API_ERROR } from '../../nats/assumptions.js';
-import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
-import type { JetStreamApi } from '../../nats/jetstream/api.js';
-import { placementOf } from '../../nats/jetstream/descriptions.js';
-import { until, type Look, type Within } from './until.js';
+import { checkKeys } from '../../io/usage-errors.js';
+import { auditConsumer, countAcked, filtersOf } from './acknowledgements.js';
+import type { ListedConsumer } from './kit-client.js';
+import { leaderIn } from './leaders.js';
+import type { TestParts } from './test-parts.js';
+import { MET, seenInError, until, type Look, type Within } from './until.js';
 
-interface Filters {
-  readonly filter_subject?: string;
-  readonly filter_subjects?: readonly string[];
-}
-
-/** The report of the consumer's leader. */
+/** The progress of a consumer. */
 export interface ConsumerState {
   readonly leader: string | null;
   /** Messages not delivered yet. */
   readonly waiting: number;
   /** Messages delivered but not acknowledged yet. */
   readonly pending: number;
-  /** Acknowledged deliveries, counted from the first one up to the first gap. */
+  /** Acknowledged messages, up to the first pending one. A redelivered message counts once. */
   readonly acked: number;
-  /** The stream sequence up to which everything is acknowledged. */
+  /** The stream sequence up to which no message is pending. */
   readonly floor: number;
 }
 
+export interface DrainOptions extends Within {
+  /**
+   * Accepts messages that were never acknowledged: terminated ones, those that used up
+   * `max_deliver`, and those that the stream removed before their delivery.
+   */
+  readonly unacknowledged?: 'allowed';
+}
+
+/** A finding is final if it stays the same for this long. Until then an ack may be on its way. */
+const FINAL_AFTER_MS = 2_000;
+
+/** A JetStream consumer that the test or a service creates. */
 export class Consumer {
   readonly stream: string;
   readonly name: string;
-  readonly #api: JetStreamApi;
+  readonly #parts: TestParts;
+  readonly #isPublishing: () => boolean;
+  /** The leader that was last returned, and the number of faults until then. */
+  #known: { readonly leader: string; readonly faults: number } | null = null;
+  #finding = { text: '', sinceMs: 0 };
 
   /** @internal */
-  constructor(stream: string, name: string, api: JetStreamApi) {
+  constructor(stream: string, name: string, parts: TestParts, isPublishing: () => boolean) {
     this.stream = stream;
     this.name = name;
-    this.#api = api;
-  }
-
-  /** Waits until every message of the stream was delivered and acknowledged. Errors: timeout. */
-  drained(options: Within = {}): Promise<void> {
-    return this.#whenever('to be drained', options, async () => {
-      const info = await this.#api.consumerInfo(this.stream, this.name);
-      const state = stateOf(info);
-      if (state.waiting > 0 || state.pending > 0) return { seen: textOf(state) };
-      // A new leader of the consumer may not have all messages yet. The stream's leader has.
-      const next = await this.#undelivered(info);
-      if (next === null) return { value: undefined };
-      return { seen: `${textOf(state)}, though seq ${next} was not delivered` };
-    });
-  }
-
-  /** Waits until at least this many deliveries were acknowledged. Errors: timeout. */
-  async acked(count: number, options: Within = {}): Promise<void> {
-    parseCount('acked', count, { min: 0 });
-    const what = `to acknowledge ${counted(count, 'message')}`;
-    return this.#until(what, options, ({ acked }) =>
-      acked >= count ? { value: undefined } : null,
-    );
+    this.#parts = parts;
+    this.#isPublishing = isPublishing;
   }
 
   /**
-   * Waits until at least this many messages are delivered but not acknowledged. Errors: timeout.
+   * Waits until the test has finished publishing, and every message for this consumer was delivered
+   * and acknowledged.
+   *
+   * Errors: timeout; checkFailed, with the messages that were given up; undecided.
    */
-  async pending(count: number, options: Within = {}): Promise<void> {
-    parseCount('pending', count, { min: 0 });
-    const what = `to have ${counted(count, 'message')} in hand`;
-    return this.#until(what, options, ({ pending }) =>
-      pending >= count ? { value: undefined } : null,
-    );
+  drained(options: DrainOptions = {}): Promise<void> {
+    const wait = async (): Promise<void> => {
+      checkKeys('drained', options, ['within', 'unacknowledged']);
+      const { unacknowledged, ...within } = options;
+      checkWord('drained: unacknowledged', unacknowledged, 'allowed');
+      await this.#until('to be drained', within, async () => {
+        if (this.#isPublishing()) return { seen: 'the test is still publishing' };
+        return this.lookDrained(await this.#describe(), options);
+      });
+    };
+    return this.#parts.waits.add('drained', wait());
+  }
+
+  /** Waits until at least this many messages were acknowledged. Errors: timeout. */
+  acked(count: number, options: Within = {}): Promise<void> {
+    return this.#parts.waits.add('acked', this.#untilCount('acked', count, options));
+  }
+
+  /** Waits until at least this many messages await their acknowledgement. Errors: timeout. */
+  pending(count: number, options: Within = {}): Promise<void> {
+    return this.#parts.waits.add('pending', this.#untilCount('pending', count, options));
   }
 
   /** Waits for a leader and returns the name of its server. Errors: timeout. */
   leader(options: Within = {}): Promise<string> {
-    return this.#until('to have a leader', options, ({ leader }) =>
-      leader === null ? null : { value: leader },
-    );
+    return this.#untilLeader('to have a leader', null, options);
   }
 
-  /** Waits until a different server leads than at the time of the call. Errors: timeout. */
-  async newLeader(options: Within = {}): Promise<string> {
-    const before = await this.leader(options);
-    return this.#until(`to have another leader than ${before}`, options, ({ leader }) =>
-      leader === null || leader === before ? null : { value: leader },
-    );
+  /**
+   * Waits until another server leads, and returns its name. The old leader is the one that
+   * `leader()` returned before the latest fault, or else the present one. Errors: timeout.
+   */
+  newLeader(options: Within = {}): Promise<string> {
+    const wait = async (): Promise<string> => {
+      const known = this.#known;
+      const isBeforeFault = known !== null && known.faults < this.#parts.faults.count;
+      const old = isBeforeFault ? known.leader : await this.leader(options);
+      return this.#untilLeader(`to have another leader than ${old}`, old, options);
+    };
+    return this.#parts.waits.add('newLeader', wait());
   }
 
   /** Errors: originRefused, if the consumer does not exist; timeout. */
   async state(): Promise<ConsumerState> {
-    return stateOf(await this.#api.consumerInfo(this.stream, this.name));
+    return this.#stateOf(await this.#describe());
+  }
+
+  /** @internal */
+  async lookDrained(listed: ListedConsumer, { unacknowledged }: DrainOptions): Promise<Look<void>> {
+    const state = await this.#stateOf(listed);
+    if (state.waiting > 0 || state.pending > 0) return { seen: textOf(state) };
+    // A new leader of the consumer may not have all messages yet. The stream's leader has.
+    const next = await this.#undelivered(listed.info);
+    if (next !== null) return { seen: `${textOf(state)}, though seq ${next} was not delivered` };
+    if (unacknowledged === 'allowed') return MET;
+    const { outcome, text } = await auditConsumer(listed, this.#parts);
+    if (outcome === 'passed') return MET;
+    if (text !== this.#finding.text) this.#finding = { text, sinceMs: Date.now() };
+    // A client replaces an ordered consumer as soon as it notices a missing message.
+    const mayBeReplaced = objectOf(listed.info['config'])['ack_policy'] === 'none';
+    if (mayBeReplaced || Date.now() - this.#finding.sinceMs < FINAL_AFTER_MS) return { seen: text };
+    const hint = "If that is intended, pass { unacknowledged: 'allowed' }";
+    throw outcome === 'failed'
+      ? new LockstepError('checkFailed', `${this.#title}: ${text}. ${hint}`)
+      : new LockstepError('undecided', `${this.#title}: cannot decide: ${text}. ${hint}`);
+  }
+
+  get #title(): string {
+    return `consumer ${this.name} of ${this.stream}`;
+  }
+
+  async #describe(): Promise<ListedConsumer> {
+    const { stream, name } = this;
+    const info = await this.#parts.client.ask((admin) => admin.consumerInfo(stream, name));
+    return { stream, name, info };
+  }
+
+  async #stateOf(listed: ListedConsumer): Promise<ConsumerState> {
+    const { info } = listed;
+    return {
+      leader: leaderIn(info, this.#parts.servers),
+      waiting: numberOf(info['num_pending']),
+      pending: numberOf(info['num_ack_pending']),
+      acked: await countAcked(listed, this.#parts),
+      floor: numberOf(objectOf(info['ack_floor'])['stream_seq']),
+    };
   }
 
   /** The stream's next message for this consumer; null: there is none. */
-  async #undelivered({ config, delivered }: Json): Promise<number | null> {
-    const { filter_subject: filter, filter_subjects: filters } = config as Filters;
-    const after = Number((delivered as Json | undefined)?.['stream_seq'] ?? 0);
-    for (const subject of filters ?? [filter ?? '']) {
-      const all = subject === '' ? '>' : subject;
-      const next = await this.#api.messageFrom(this.stream, after + 1, all);
+  async #undelivered(info: Json): Promise<number | null> {
+    const { client } = this.#parts;
+    const from = numberOf(objectOf(info['delivered'])['stream_seq']) + 1;
+    for (const filter of filtersOf(info)) {
+      const next = await client.ask((admin) => admin.messageFrom(this.stream, from, filter));
       if (next !== null) return next.seq;
     }
     return null;
   }
 
-  #until<T>(
-    what: string,
-    options: Within,
-    isMet: (state: ConsumerState) => { readonly value: T } | null,
-  ): Promise<T> {
-    return this.#whenever(what, options, async () => {
+  async #untilCount(field: 'acked' | 'pending', count: number, options: Within): Promise<void> {
+    parseCount(field, count, { min: 0 });
+    await this.#until(`to have ${counted(count, 'message')} ${field}`, options, async () => {
       const state = await this.state();
-      return isMet(state) ?? { seen: textOf(state) };
+      return state[field] >= count ? MET : { seen: textOf(state) };
     });
   }
 
-  #whenever<T>(what: string, options: Within, look: () => Promise<Look<T>>): Promise<T> {
-    return until(`consumer ${this.name} of ${this.stream} ${what}`, options, () =>
-      look().catch(seenOf),
-    );
+  #untilLeader(what: string, old: string | null, options: Within): Promise<string> {
+    return this.#until(what, options, async () => {
+      const state = await this.state();
+      const { leader } = state;
+      if (leader === null || leader === old) return { seen: textOf(state) };
+      this.#known = { leader, faults: this.#parts.faults.count };
+      return { value: leader };
+    });
   }
-}
 
-/**
- * Errors that do not end the wait: the consumer does not exist yet, or the servers are electing a
- * leader.
- */
-function seenOf(error: unknown): Look<never> {
-  const number = apiErrorOf(error);
-  if (number === API_ERROR.consumerNotFound) return { seen: 'there is no such consumer' };
-  if (number === API_ERROR.streamNotFound) return { seen: 'there is no such stream' };
-  if (error instanceof LockstepError && isTransient(error)) return { seen: error.message };
-  throw error;
-}
-
-export function stateOf(info: Json): ConsumerState {
-  const floor = objectOf(info['ack_floor']);
-  return {
-    leader: placementOf(info).leader,
-    waiting: Number(info['num_pending'] ?? 0),
-    pending: Number(info['num_ack_pending'] ?? 0),
-    acked: Number(floor['consumer_seq'] ?? 0),
-    floor: Number(floor['stream_seq'] ?? 0),
-  };
+  #until<T>(what: string, options: Within, look: () => Promise<Look<T>>): Promise<T> {
+    return until(`${this.#title} ${what}`, options, () => look().catch(seenInError));
+  }
 }
 
 function textOf({ waiting, pending, acked, leader }: ConsumerState): string {
   const lead = leader === null ? 'no leader' : `leader ${leader}`;
-  const counts = `${grouped(acked)} acknowledged, ${grouped(pending)} in hand`;
+  const counts = `${grouped(acked)} acknowledged, ${grouped(pending)} pending`;
   return `${counts}, ${grouped(waiting)} not delivered, ${lead}`;
 }

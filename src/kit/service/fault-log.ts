@@ -9,7 +9,7 @@ import type { FaultMark } from '../received/fault-marks.js';
 /** For each stream, the last sequence that a consumer had acknowledged. */
 export type Floors = ReadonlyMap<string, number>;
 
-export interface Strike {
+export interface Injection {
   readonly fault: string;
   /** The name of a server, service or stream. */
   readonly on: string;
@@ -17,7 +17,7 @@ export interface Strike {
   readonly detail?: string;
 }
 
-interface Struck extends Strike {
+interface LoggedFault extends Injection {
   readonly atMs: number;
   readonly floors: Floors;
   healedMs: number | null;
@@ -44,21 +44,25 @@ const LASTING: ReadonlySet<string> = new Set(['freeze', 'cut', 'delay', 'loss'])
 export class FaultLog {
   /** When the test began, in milliseconds since 1970. */
   readonly zeroMs = Date.now();
-  readonly #struck: Struck[] = [];
+  readonly #faults: LoggedFault[] = [];
   readonly #processes: TimedEvent[] = [];
 
   /**
    * @param floors  for a fault of a service: it is located by what the service had processed, not
    * by what was published
    */
-  add(strike: Strike, floors: Floors = NO_FLOORS, atMs = Date.now()): void {
-    this.#struck.push({ ...strike, atMs, floors, healedMs: null });
+  add(injection: Injection, floors: Floors = NO_FLOORS, atMs = Date.now()): void {
+    this.#faults.push({ ...injection, atMs, floors, healedMs: null });
   }
+
+  get count(): number {
+ return this.#faults.length;
+}
 
   /** Ends the faults of this kind. */
   healed(fault: string, on: string): void {
-    for (const struck of this.#struck) {
-      if (struck.fault === fault && struck.on === on) struck.healedMs ??= Date.now();
+    for (const logged of this.#faults) {
+      if (logged.fault === fault && logged.on === on) logged.healedMs ??= Date.now();
     }
   }
 
@@ -70,43 +74,43 @@ export class FaultLog {
 
   /** One line for each fault, in order. */
   lines(): string[] {
-    return this.#struck.map((struck) => this.#textOf(struck));
+    return this.#faults.map((logged) => this.#textOf(logged));
   }
 
   /** @param messages  those of the stream, in rising order */
   marks(stream: string, messages: readonly Stored[]): FaultMark[] {
-    return this.#struck.map((struck) => {
-      const { atMs, floors } = struck;
+    return this.#faults.map((logged) => {
+      const { atMs, floors } = logged;
       const before = messages.findLast((message) => message.atMs <= atMs);
-      return { text: this.#textOf(struck), seq: floors.get(stream) ?? before?.seq ?? 0 };
+      return { text: this.#textOf(logged), seq: floors.get(stream) ?? before?.seq ?? 0 };
     });
   }
 
   /** The last fault that this text names, in milliseconds since the test began; null: none. */
   timeOfFaultIn(text: string): number | null {
-    const named = this.#struck.findLast((struck) => text.includes(this.#textOf(struck)));
+    const named = this.#faults.findLast((logged) => text.includes(this.#textOf(logged)));
     return named === undefined ? null : named.atMs - this.zeroMs;
   }
 
   /** The first fault between two times since the test began; null: none. */
   firstBetween(fromMs: number, toMs: number): number | null {
-    const times = this.#struck.map(({ atMs }) => atMs - this.zeroMs);
+    const times = this.#faults.map(({ atMs }) => atMs - this.zeroMs);
     return times.find((ms) => ms >= fromMs && ms <= toMs) ?? null;
   }
 
   /** Everything so far, in order. Lasting faults end now if nothing healed them. */
   events(): TimedEvent[] {
-    const faults = this.#struck.flatMap(({ fault, on, atMs, healedMs }, at): TimedEvent[] => {
+    const faults = this.#faults.flatMap(({ fault, on, atMs, healedMs }, at): TimedEvent[] => {
       const common = { kind: 'fault', id: `${at + 1}`, fault, slot: on } as const;
-      const struck = { atMs: atMs - this.zeroMs, body: { ...common, state: 'installed' } } as const;
-      if (!LASTING.has(fault)) return [struck];
+      const logged = { atMs: atMs - this.zeroMs, body: { ...common, state: 'installed' } } as const;
+      if (!LASTING.has(fault)) return [logged];
       const endMs = (healedMs ?? Date.now()) - this.zeroMs;
-      return [struck, { atMs: endMs, body: { ...common, state: 'healed' } }];
+      return [logged, { atMs: endMs, body: { ...common, state: 'healed' } }];
     });
     return [...this.#processes, ...faults].sort((one, other) => one.atMs - other.atMs);
   }
 
-  #textOf({ fault, on, detail = '', atMs }: Struck): string {
+  #textOf({ fault, on, detail = '', atMs }: LoggedFault): string {
     return `the ${fault} of ${on}${detail} at ${duration(atMs - this.zeroMs)}`;
   }
 }

@@ -24,6 +24,11 @@ export class Healings {
     await heal();
   };
 
+  /** Whether a fault with a duration is not over yet. */
+  get isPending(): boolean {
+    return this.#going.size > 0 || [...this.#open.values()].some((timer) => timer !== null);
+  }
+
   /** Called before the fault begins, so that wrong options leave no fault. Errors: usage. */
   add(where: string, options: Lasting, heal: Heal): void {
     checkKeys(where, options, ['for']);

@@ -19,11 +19,14 @@ export interface RunPlace {
   readonly log: string;
 }
 
+/** With this trap the shell outlives SIGTERM until its command ends, and passes on the exit code. */
+const WAIT_ON_SIGTERM = `trap 'exit $?' TERM; `;
+
 /** Errors: usage. */
 export function run(program: Command | ServiceFunction, place: RunPlace): Running {
   const { urls, env, cwd, log } = place;
   if (isCommand(program)) {
-    const [file, ...args] = typeof program === 'string' ? ['/bin/sh', '-c', program] : program;
+    const [file, ...args] = typeof program === 'string' ? ['/bin/sh', '-c', WAIT_ON_SIGTERM + program] : program;
     if (file === undefined || program === '') throw refusal('service', program, 'a command');
     const folder = cwd === undefined ? {} : { cwd };
     return new OwnedProcess(file, args, log, { env, withChildren: true, ...folder });

@@ -2,40 +2,45 @@
  * One test's share of the servers: an account without streams, its own services, and faults.
  * Closing it ends the services, heals the faults and deletes the streams.
  */
+import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { rmSync, statSync } from 'node:fs';
-import { LockstepError } from '../../base/errors.js';
-import { closingOnError, disposeAll } from '../../io/closing.js';
+import { getOrInsert } from '../../base/collections.js';
+import { LockstepError, ruleError } from '../../base/errors.js';
+import { disposeAll } from '../../io/closing.js';
+import { refusal } from '../../io/usage-errors.js';
 import type { Settings } from '../../nats/connect/settings.js';
-import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { withRetries } from '../../nats/jetstream/retry.js';
+import { isStreamName } from '../../nats/connect/subjects.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { makeFolder } from '../../nats/servers/folder.js';
-import type { NatsServer } from '../../nats/servers/server.js';
-import { isStreamName } from '../../nats/connect/subjects.js';
-import { refusal } from '../../io/usage-errors.js';
-import type { User } from './admission.js';
+import { Waits } from '../cluster/pending-calls.js';
 import { keysOf, objectsOf } from './buckets.js';
-import { stateOf } from './consumer.js';
-import { FaultLog, type Floors } from './fault-log.js';
-import { ClientProxies } from './client-proxies.js';
-import { Healings, type Heal, type Lasting } from './healings.js';
-import type { Command, ServiceFunction } from './program.js';
-import { untilRouted } from './routes.js';
+import type { Consumer } from './consumer.js';
+import { FaultLog } from './fault-log.js';
+import { Healings, type Lasting } from './healings.js';
+import { KitClient, type Partitions } from './kit-client.js';
 import { nameOf } from './launch.js';
+import type { Command, ServiceFunction } from './program.js';
+import type { User } from './proxy/admission.js';
+import { ClientObserver } from './proxy/client-observer.js';
+import { ClientProxies } from './proxy/client-proxies.js';
+import { Traffic } from './proxy/traffic.js';
+import { sendRequest, type Reply, type RequestOptions } from './request.js';
+import { ArmedFault } from './search/armed-fault.js';
+import { checkArmOptions, checkPoint, type ArmOptions, type FaultPoint } from './search/fault-point.js';
+import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
 import { checkService, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
-import { Stream, type StreamParts } from './stream.js';
+import { settle, type SettleOptions, type Settling } from './settle.js';
+import { readHeld } from './stream-contents.js';
+import { Stream } from './stream.js';
+import { quietAfterTest, type TestParts } from './test-parts.js';
 
 /** With the server's own field names, such as `max_age` and `num_replicas`. */
 export type StreamConfig = Readonly<Record<string, unknown>> & {
   readonly name: string;
   readonly subjects?: readonly string[];
 };
-
-/** A server's name, such as `n1`, or the result of `leader()` or a service's `server()`. */
-export type ServerName = string | null | Promise<string>;
 
 /**
  * The servers and an account on them.
@@ -44,9 +49,12 @@ export type ServerName = string | null | Promise<string>;
  */
 export interface Place {
   readonly cluster: NatsCluster;
+  readonly partitions: Partitions;
   /** The user for clients without credentials; null: clients need their own. */
   readonly user: User | null;
   readonly settings: Settings;
+  /** Called once the account has no streams. */
+  readonly release: () => void;
 }
 
 export interface Log {
@@ -56,57 +64,74 @@ export interface Log {
   readonly from: number;
 }
 
-interface StageParts extends StreamParts {
-  readonly cluster: NatsCluster;
-  readonly user: User | null;
+/** Real nats-servers for one test, with its own streams, services and faults. */
+export class NatsFixture implements AsyncDisposable {
+  /** @internal */
+  readonly parts: TestParts;
+  /** @internal */
+  readonly services: Service[] = [];
+  readonly #place: Place;
   /** For clients in the test's own process. */
-  readonly gates: ClientProxies;
-  readonly onClosed: () => void;
-}
-
-export class Stage implements AsyncDisposable {
-  readonly #parts: StageParts;
-  readonly #healings = new Healings();
-  readonly #services: Service[] = [];
+  readonly #proxies: ClientProxies;
+  readonly #servers: ServerFaults;
   readonly #streams = new Map<string, Stream>();
+  /** The names that services have taken. */
+  readonly #names = new Set<string>();
   readonly #serverLogs: readonly Log[];
-  /** Functions that start a killed server. */
-  readonly #restarts: ReadonlyMap<NatsServer, Heal>;
-  /** The folder for the services' logs; null: not created yet. */
+  readonly #over = new AbortController();
+  /** Holds the logs of the services, and `dir`; null: not created yet. */
   #folder: string | null = null;
-  #isOver = false;
+  #armed: ArmedFault | null = null;
+  /** Calls of `request` that are not over. */
+  #requesting = 0;
 
-  private constructor(parts: StageParts) {
-    this.#parts = parts;
-    this.#serverLogs = parts.cluster.servers.map(({ name, logFile: path }) => {
+  private constructor(place: Place, traffic: Traffic, proxies: ClientProxies) {
+    const { cluster, settings, partitions } = place;
+    this.#place = place;
+    this.#proxies = proxies;
+    this.parts = {
+      servers: cluster.servers.map(({ name }) => name),
+      client: new KitClient(cluster.servers, settings, partitions),
+      traffic,
+      faults: new FaultLog(),
+      healings: new Healings(),
+      waits: new Waits(),
+      signal: this.#over.signal,
+      beforeSend: async (position) => {
+        if (this.services.length > 0) traffic.sentByTest++;
+        await this.#armed?.beforeSend(position);
+      },
+      isUnderFault: () => this.#armed !== null && this.#armed.state !== 'armed',
+    };
+    this.parts.waits.tell();
+    this.#servers = new ServerFaults(cluster, partitions, this.parts);
+    this.#serverLogs = cluster.servers.map(({ name, logFile: path }) => {
       return { name, path, from: statSync(path).size };
     });
-    this.#restarts = new Map(
-      parts.cluster.servers.map((server) => [server, () => this.#start(server)]),
-    );
-    for (const server of parts.cluster.servers) this.#record(server, 'ready');
   }
 
-  /**
-   * @param onClosed  called once the account has no streams
-   *
-   * @internal
-   */
-  static async open({ cluster, user, settings }: Place, onClosed: () => void): Promise<Stage> {
-    const gates = await ClientProxies.open(cluster, user);
-    const admin = await closingOnError(gates, () => JetStreamAdmin.open(settings));
-    const faults = new FaultLog();
-    return new Stage({ cluster, user, gates, admin, faults, onClosed });
+  /** @internal */
+  static async open(place: Place): Promise<NatsFixture> {
+    const traffic = new Traffic();
+    const proxies = await ClientProxies.open(place, new ClientObserver(traffic, null));
+    return new NatsFixture(place, traffic, proxies);
   }
 
-  /** The URLs of all servers, for clients in the test itself. No credentials are needed. */
+  /** The URLs of all servers, for clients in the test itself. A service gets URLs of its own. */
   get urls(): readonly string[] {
-    return this.#parts.gates.urls;
+    return this.#proxies.urls;
   }
 
   /** The names of the servers: n1, n2, … */
   get servers(): readonly string[] {
-    return this.#parts.cluster.servers.map(({ name }) => name);
+    return this.parts.servers;
+  }
+
+  /** A folder for the data of services. It starts empty, and is removed after the test or trial. */
+  get dir(): string {
+    const dir = this.#pathOf('data');
+    mkdirSync(dir, { recursive: true });
+    return dir;
   }
 
   /**
@@ -120,25 +145,22 @@ export class Stage implements AsyncDisposable {
     if (typeof name !== 'string' || !isStreamName(name)) {
       throw refusal('stream: name', name, 'the name of a stream, such as ORDERS');
     }
-    const { admin, cluster } = this.#parts;
-    if (typeof config !== 'string') {
-      const num_replicas = cluster.servers.length;
-      await placed(() => admin.createStream({ num_replicas, storage: 'file', ...config }));
-    }
-    // One object for each stream: it knows what the test published, and numbers the messages.
-    const stream = this.#streams.get(name) ?? new Stream(name, this.#parts, subjectsIn(config));
-    this.#streams.set(name, stream);
-    return stream;
+    if (typeof config === 'string') return this.#stream(name);
+    const whole = { num_replicas: this.servers.length, storage: 'file', ...config };
+    await placed(() => this.parts.client.ask((admin) => admin.createStream(whole)));
+    return this.#stream(name, subjectsIn(config));
   }
 
   /** The values of a service's KV bucket, by key. */
   async bucket(name: string): Promise<Record<string, string>> {
-    return keysOf(name, await this.stream(`KV_${name}`));
+    const stream = await this.stream(`KV_${name}`);
+    return keysOf(name, await readHeld(stream.name, this.parts.client));
   }
 
   /** The contents of a service's object store, by name. */
   async objects(name: string): Promise<Record<string, Uint8Array>> {
-    return objectsOf(name, await this.stream(`OBJ_${name}`));
+    const stream = await this.stream(`OBJ_${name}`);
+    return objectsOf(name, await readHeld(stream.name, this.parts.client));
   }
 
   /**
@@ -146,93 +168,95 @@ export class Stage implements AsyncDisposable {
    *
    * Errors: usage; workerExited, if it ends at once; timeout, if it is not ready in time.
    */
-  async service(
-    program: Command | ServiceFunction,
-    options: ServiceOptions = {},
-  ): Promise<Service> {
+  async service(program: Command | ServiceFunction, options: ServiceOptions = {}): Promise<Service> {
     checkService(options);
-    this.#refuseOver();
-    const { cluster, user, faults } = this.#parts;
-    const wanted = options.name ?? nameOf(program);
-    const gates = await ClientProxies.open(cluster, user);
-    // From here to the list of services without a pause: a name belongs to one service.
-    const namesakes = this.#services.filter(({ name }) => name.replace(/-\d+$/, '') === wanted);
-    const name = namesakes.length === 0 ? wanted : `${wanted}-${namesakes.length + 1}`;
-    this.#folder ??= makeFolder();
-    const service = new Service(program, options, {
-      name,
-      gates,
-      log: join(this.#folder, `${name}.log`),
-      healings: this.#healings,
-      faults,
-      onFault: async (strike) => {
-        const atMs = Date.now();
-        faults.add(strike, await this.#floors(), atMs);
-      },
-    });
-    this.#services.push(service);
+    const { parts } = this;
+    const group = options.name ?? nameOf(program);
+    let name = group;
+    for (let nth = 2; this.#names.has(name); nth++) name = `${group}-${nth}`;
+    this.#names.add(name);
+    const logFile = this.#pathOf(`${name}.log`);
+    const proxies = await ClientProxies.open(this.#place, new ClientObserver(parts.traffic, name));
+    const service = new Service(program, options, { name, group, proxies, logFile, parts });
+    this.services.push(service);
     // The test ended in the meantime, so nothing else closes it.
-    if (this.#isOver) await service[Symbol.asyncDispose]();
+    if (parts.signal.aborted) await service[Symbol.asyncDispose]();
     await service.start();
     return service;
   }
 
-  /** Crashes a server with SIGKILL. With `for` it starts again after that time. */
-  async kill(name: ServerName, options: Lasting = {}): Promise<void> {
-    const server = await this.#server(name);
-    refuseDead(server);
-    this.#healings.add('kill', options, this.#restarts.get(server)!);
-    await server.kill();
-    this.#parts.faults.healed('freeze', server.name);
-    this.#parts.faults.add({ fault: 'kill', on: server.name });
-    this.#record(server, 'ended');
-  }
-
-  /** Starts a server that was killed. */
-  async start(name: ServerName): Promise<void> {
-    await this.#healings.heal(this.#restarts.get(await this.#server(name))!);
-  }
-
-  /** Freezes a server. It does not respond, but its connections stay open. */
-  async freeze(name: ServerName, options: Lasting = {}): Promise<void> {
-    const server = await this.#server(name);
-    refuseDead(server);
-    this.#healings.begin('freeze', options, () => {
-      const release = server.freeze();
-      return () => {
-        release();
-        if (!server.isFrozen) this.#parts.faults.healed('freeze', server.name);
-      };
-    });
-    this.#parts.faults.add({ fault: 'freeze', on: server.name });
-  }
-
-  /** Ends all freezes of a server. Otherwise it continues when the last of them is over. */
-  async thaw(name: ServerName): Promise<void> {
-    const server = await this.#server(name);
-    server.thaw();
-    this.#parts.faults.healed('freeze', server.name);
+  /**
+   * Sends a request until a service replies, for 60 s by default. Text and bytes are sent unchanged,
+   * any other body as JSON. Errors: usage; timeout.
+   */
+  request(subject: string, body: unknown = '', options: RequestOptions = {}): Promise<Reply> {
+    this.#requesting++;
+    const reply = sendRequest(this.parts, { subject, body }, options);
+    return quietAfterTest(this.parts.signal, reply.finally(() => this.#requesting--));
   }
 
   /**
-   * Cuts a server off from all others. Clients still reach it. Returns a function that ends this.
+   * Waits until the faults with a duration are over, the test has sent everything, the services are
+   * connected and quiet, and all consumers are drained.
+   *
+   * Errors: timeout, with what is missing; workerExited; those of a consumer's `drained`.
    */
-  async partition(name: ServerName, options: Lasting = {}): Promise<() => Promise<void>> {
-    const { cluster, faults } = this.#parts;
-    const server = await this.#server(name);
-    const others = cluster.servers.filter((other) => other !== server);
-    if (others.length === 0) {
-      throw new LockstepError('usage', `cut: ${server.name} has no other server; cut the service`);
-    }
-    const heal = this.#healings.begin('cut', options, () => {
-      const joins = others.map((other) => cluster.cut(server.name, other.name));
-      return () => {
-        for (const join of joins) join();
-        faults.healed('cut', server.name);
-      };
-    });
-    faults.add({ fault: 'cut', on: server.name });
-    return heal;
+  settled(options: SettleOptions = {}): Promise<void> {
+    const test: Settling = {
+      parts: this.parts,
+      services: this.services,
+      busyWith: () => this.#busyWith(),
+      consumer: ({ stream, name }) => this.#stream(stream).consumer(name),
+    };
+    return this.parts.waits.add('settled', settle(test, options));
+  }
+
+  /**
+   * Injects one fault of the search when its point is reached, and restarts the service afterwards.
+   * Call it at the top of a test. The test fails if the point is never reached. Errors: usage.
+   */
+  arm(point: FaultPoint, options: ArmOptions = {}): void {
+    checkPoint(point);
+    checkArmOptions('arm', options);
+    if (this.#armed !== null) throw ruleError('arm', 'this test has an armed fault already');
+    const { parts, services } = this;
+    const stream = (name: string): Stream => this.#stream(name);
+    this.#armed = new ArmedFault(point, options, { parts, services, stream, servers: this.#servers });
+  }
+
+  /** Crashes a server with SIGKILL. With `for` it starts again after that time. */
+  kill(name: ServerName, options: Lasting = {}): Promise<void> {
+    return this.#servers.kill(name, options);
+  }
+
+  /** Shuts a server down gracefully. With `for` it starts again after that time. */
+  stop(name: ServerName, options: ServerStop = {}): Promise<void> {
+    return this.#servers.stop(name, options);
+  }
+
+  /** Starts a server that was killed or stopped. */
+  start(name: ServerName): Promise<void> {
+    return this.#servers.start(name);
+  }
+
+  /** Restarts one server after the other through lame-duck mode, as an upgrade does. */
+  rollingRestart(): Promise<void> {
+    return this.#servers.rollingRestart();
+  }
+
+  /** Freezes a server. It does not respond, but its connections stay open. */
+  freeze(name: ServerName, options: Lasting = {}): Promise<void> {
+    return this.#servers.freeze(name, options);
+  }
+
+  /** Ends all freezes of a server. Otherwise it continues when the last of them is over. */
+  thaw(name: ServerName): Promise<void> {
+    return this.#servers.thaw(name);
+  }
+
+  /** Cuts a server off from all others. Clients still reach it. Returns a function that ends this. */
+  partition(name: ServerName, options: Lasting = {}): Promise<() => Promise<void>> {
+    return this.#servers.partition(name, options);
   }
 
   /** Another name for `partition`. */
@@ -240,114 +264,103 @@ export class Stage implements AsyncDisposable {
     return this.partition(name, options);
   }
 
-  /** Makes the leader of a stream hand over to another server. */
-  async stepDown(stream: Stream): Promise<void> {
-    await this.#parts.admin.stepDown(stream.name, null);
-    this.#parts.faults.add({ fault: 'step-down', on: stream.name, detail: "'s leader" });
+  /**
+   * Makes the leader of a stream or a consumer step down, and waits until another server leads.
+   * Errors: usage, if it has only one replica; timeout.
+   */
+  stepDown(of: Stream | Consumer): Promise<void> {
+    return this.#servers.stepDown(of);
   }
 
   /** The faults so far: `the kill of n2 at 1.2 s`. */
   get faults(): readonly string[] {
-    return this.#parts.faults.lines();
-  }
-
-  /**
-   * The events so far, for the report of a failed test.
-   *
-   * @internal
-   */
-  get course(): FaultLog {
-    return this.#parts.faults;
+    return this.parts.faults.lines();
   }
 
   /** The logs of the services, and of the servers since the test began. */
   get logs(): readonly Log[] {
-    const ofServices = this.#services.map(({ name, logFile }) => ({
-      name,
-      path: logFile,
-      from: 0,
-    }));
-    return [...ofServices, ...this.#serverLogs];
+    const own = this.services.map(({ name, logFile: path }) => ({ name, path, from: 0 }));
+    return [...own, ...this.#serverLogs];
+  }
+
+  /** Services that ended by themselves, unless a failed call of the test has reported it. */
+  get died(): readonly string[] {
+    return this.services.flatMap(({ diedUnseen }) => diedUnseen ?? []);
+  }
+
+  /** @internal */
+  get armed(): ArmedFault | null {
+    return this.#armed;
   }
 
   /**
-   * Services that ended by themselves, unless a failed call of the test has already reported it.
+   * The name of the test's account; null: the user's configuration determines it.
+   *
+   * @internal
    */
-  get died(): readonly string[] {
-    return this.#services.flatMap(({ diedUnseen }) => diedUnseen ?? []);
+  get account(): string | null {
+    return this.#place.user?.user ?? null;
+  }
+
+  /**
+   * What fails a test whose function has returned without an error.
+   *
+   * @internal
+   */
+  get problems(): LockstepError[] {
+    return [
+      this.died.map((text) => new LockstepError('workerExited', text)),
+      this.parts.waits.forgotten().map((text) => new LockstepError('usage', text)),
+      this.#armed?.problem ?? [],
+    ].flat();
   }
 
   /** Errors: harness, if the servers could not be healed. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const { gates, admin, onClosed } = this.#parts;
-    this.#isOver = true;
+    const { client, healings, signal } = this.parts;
+    if (signal.aborted) return;
+    this.#over.abort();
     try {
-      await disposeAll(this.#services);
-      const problems = await this.#healings.all();
+      await disposeAll(this.services);
+      await this.#armed?.injection;
+      const problems = await healings.all();
       if (problems.length > 0) throw new LockstepError('harness', problems.join('; '));
-      await this.#parts.cluster.ready();
-      await untilRouted(this.#parts.cluster.servers);
-      await this.#deleteStreams();
-      onClosed();
+      await this.#servers.untilJoined();
+      const names = await client.askPatiently((admin) => admin.streamNames());
+      await Promise.all(names.map((name) => client.askPatiently((admin) => admin.deleteStream(name))));
+      this.#place.release();
     } finally {
-      await disposeAll([gates, admin]);
+      await disposeAll([this.#proxies, client]);
       if (this.#folder !== null) rmSync(this.#folder, { recursive: true, force: true });
     }
   }
 
-  async #deleteStreams(): Promise<void> {
-    const { admin } = this.#parts;
-    const names = await withRetries(() => admin.streamNames());
-    await Promise.all(names.map((name) => withRetries(() => admin.deleteStream(name))));
+  /** There is one object for each stream, because it numbers the messages of the test. */
+  #stream(name: string, subjects: readonly string[] | null = null): Stream {
+    return getOrInsert(this.#streams, name, () => new Stream(name, this.parts, subjects));
   }
 
-  async #start(server: NatsServer): Promise<void> {
-    if (server.pid !== null && !server.isInTransition) return;
-    this.#record(server, 'starting');
-    await server.restart();
-    this.#record(server, 'ready');
+  /** Errors: usage, if the test is over. */
+  #pathOf(name: string): string {
+    if (this.parts.signal.aborted) throw ruleError('nats', 'the test is over');
+    this.#folder ??= makeFolder();
+    return join(this.#folder, name);
   }
 
-  #record({ name }: NatsServer, state: 'starting' | 'ready' | 'ended'): void {
-    this.#parts.faults.process({ slot: name, what: 'server', state });
-  }
-
-  async #server(name: ServerName): Promise<NatsServer> {
-    const wanted = await name;
-    this.#refuseOver();
-    if (wanted !== null && this.servers.includes(wanted)) return this.#parts.cluster.server(wanted);
-    throw refusal('server', wanted, `one of ${this.servers.join(', ')}`);
-  }
-
-  /** A test that timed out may go on. Its faults would strike the next test. Errors: usage. */
-  #refuseOver(): void {
-    if (this.#isOver) throw new LockstepError('usage', 'nats: the test is over');
-  }
-
-  /** The progress of all consumers, if the servers answer at once. */
-  async #floors(): Promise<Floors> {
-    const floors = new Map<string, number>();
-    try {
-      for (const stream of await this.#parts.admin.streamNames()) {
-        const consumers = await this.#parts.admin.consumers(stream);
-        const acked = consumers.map((info) => stateOf(info).floor);
-        if (acked.length > 0) floors.set(stream, Math.max(...acked));
-      }
-    } catch {
-      // Without an answer, the fault is located by the time of the messages.
+  /** Errors: that of an armed fault. */
+  #busyWith(): string | null {
+    const error = this.#armed?.error ?? null;
+    if (error !== null) throw error;
+    if (this.#armed?.state === 'injecting' || this.parts.healings.isPending) {
+      return 'a fault is not over';
     }
-    return floors;
+    const isPublishing = [...this.#streams.values()].some((stream) => stream.isPublishing);
+    return isPublishing || this.#requesting > 0 ? 'the test is still sending' : null;
   }
 }
 
 /** The subjects that a configuration names, or the server's default; null: the server knows. */
-function subjectsIn(config: StreamConfig | string): readonly string[] | null {
-  if (typeof config === 'string') return null;
+function subjectsIn(config: StreamConfig): readonly string[] | null {
   const isCopy = config['mirror'] !== undefined || config['sources'] !== undefined;
   return config.subjects ?? (isCopy ? null : [config.name]);
-}
-
-/** Errors: usage. */
-function refuseDead({ name, pid }: NatsServer): void {
-  if (pid === null) throw new LockstepError('usage', `${name} is not running`);
 }

@@ -6,7 +6,7 @@ import { appendFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { LockstepError } from '../../base/errors.js';
 import { workerFile, workerFlags } from '../../io/workers.js';
-import { STOP_WITHIN_MS } from '../../nats/servers/owned-process.js';
+import { STOP_WITHIN_MS, type Shutdown } from '../../nats/servers/owned-process.js';
 import { poll, settlesWithin } from '../../io/waits.js';
 import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
 
@@ -18,6 +18,7 @@ export class OwnedThread {
   /** Resolves when the thread has ended. */
   readonly gone: Promise<void>;
   #reason: string | null = null;
+  #code: number | null = null;
   #isEndedByUs = false;
 
   /** @param log  file to which the output is appended, including the error that ends the thread */
@@ -40,6 +41,7 @@ export class OwnedThread {
     });
     this.gone = new Promise((resolve) => {
       this.#worker.once('exit', (code) => {
+ this.#code = code;
         this.#reason ??= `ended with code ${code}`;
         resolve();
       });
@@ -76,15 +78,18 @@ export class OwnedThread {
   }
 
   /** Resolves when the thread has ended. If it does not end in time, it is killed. */
-  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  async end(signal: 'SIGTERM' | 'SIGKILL', withinMs = STOP_WITHIN_MS): Promise<Shutdown> {
+ let isInTime = true;
     this.#isEndedByUs ||= this.#reason === null;
     if (signal === 'SIGTERM') {
       this.thaw();
       this.#order('stop');
-      await settlesWithin(STOP_WITHIN_MS, this.gone);
+      isInTime = await settlesWithin(withinMs, this.gone);
     }
     await this.#worker.terminate();
     await this.gone;
+ if (!isInTime) return 'late';
+ return this.#code === 0 ? 'clean' : 'failed';
   }
 
   #order(order: ThreadOrder): void {

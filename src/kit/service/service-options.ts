@@ -1,9 +1,10 @@
 /** The options of a service, and what is wrong with them. */
 import { existsSync } from 'node:fs';
+import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { Within } from './until.js';
 
-type Variables = Readonly<Record<string, string>>;
+type Variables = Readonly<Record<string, string | undefined>>;
 
 export interface ServiceOptions extends Within {
   /**
@@ -22,6 +23,13 @@ export interface ServiceOptions extends Within {
    * once it is connected to a server.
    */
   readonly ready?: string | RegExp | (() => boolean | Promise<boolean>);
+  /**
+   * Whether the service is restarted when it exits by itself. Otherwise that fails the test.
+   * Default: only after a fault of the search or of `nats.arm()`.
+   */
+  readonly supervised?: boolean;
+  /** The time between SIGTERM and SIGKILL. Default 5s. */
+  readonly stopWithin?: string;
 }
 
 /** The name is that of a file, too. */
@@ -29,8 +37,10 @@ const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,99}$/u;
 
 /** Errors: usage. */
 export function checkService(options: ServiceOptions): void {
-  checkKeys('service', options, ['name', 'env', 'cwd', 'ready', 'within']);
-  const { name, cwd, ready } = options;
+  checkKeys('service', options, ['name', 'env', 'cwd', 'ready', 'within', 'supervised', 'stopWithin']);
+  const { name, cwd, ready, supervised = false, stopWithin } = options;
+  if (typeof supervised !== 'boolean') throw refusal('service: supervised', supervised, 'true or false');
+  if (stopWithin !== undefined) parsePositiveDuration('service: stopWithin', stopWithin);
   if (name !== undefined && !NAME.test(name)) {
     throw refusal('service: name', name, 'a name of letters, digits, spaces, dots and dashes');
   }

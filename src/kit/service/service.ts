@@ -1,27 +1,30 @@
 /**
- * A user's service in a test: a process or a thread that the test can start, kill, freeze and cut
- * off like a server. It has its own connection to the servers. Its log is kept if the test fails.
+ * A user's service in a test: a process or a thread that the test can start, kill, freeze and
+ * partition like a server. It reaches the servers through proxies of its own.
  */
-import { LockstepError } from '../../base/errors.js';
+import { checkWord, LockstepError, ruleError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
-import { textIn } from '../../io/directory.js';
+import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { poll } from '../../io/waits.js';
 import { Holds } from '../../nats/servers/holds.js';
 import type { Way } from '../../nats/servers/route-proxy.js';
-import { checkKeys } from '../../io/usage-errors.js';
-import type { FaultLog, Strike } from './fault-log.js';
-import type { ClientProxies } from './client-proxies.js';
-import type { Healings, Lasting } from './healings.js';
-import { lastWords } from './log-tail.js';
-import { loseAtRandom } from './packet-loss.js';
-import type { Command, ServiceFunction } from './program.js';
+import type { Lasting } from './healings.js';
 import { run, type Running } from './launch.js';
+import type { Command, ServiceFunction } from './program.js';
+import type { ClientProxies } from './proxy/client-proxies.js';
+import { loseAtRandom } from './proxy/packet-loss.js';
+import { logTail, ServiceLog } from './service-log.js';
 import type { ServiceOptions } from './service-options.js';
-import { until, type Look, type Within } from './until.js';
+import type { TestParts } from './test-parts.js';
+import { MET, until, type Look, type Within } from './until.js';
 
 export interface ServiceCut extends Lasting {
-  /** Holds back only what the service sends, including acknowledgements. It still receives. */
-  readonly oneWay?: boolean;
+  /**
+   * Holds back only one direction: what the service sends (`'outgoing'` or true), or what it
+   * receives (`'incoming'`).
+   */
+  readonly oneWay?: boolean | 'outgoing' | 'incoming';
 }
 
 export interface ServiceLoss extends Lasting {
@@ -31,108 +34,138 @@ export interface ServiceLoss extends Lasting {
   readonly seed?: number;
 }
 
+export interface StopOptions {
+  /** The time between SIGTERM and SIGKILL. Default: the service's `stopWithin`. */
+  readonly within?: string;
+  /** Accepts a shutdown that exits with an error or has to be killed. */
+  readonly unclean?: 'allowed';
+}
+
 /** @internal */
 export interface ServicePlace {
   readonly name: string;
-  readonly gates: ClientProxies;
-  /** The path of its log. */
-  readonly log: string;
-  readonly healings: Healings;
-  readonly faults: FaultLog;
-  /** Called when a fault of the test struck the service. */
-  readonly onFault: (strike: Strike) => Promise<void>;
+  /** The name without the number that tells instances apart. */
+  readonly group: string;
+  readonly proxies: ClientProxies;
+  readonly logFile: string;
+  readonly parts: TestParts;
 }
 
+const WAYS = new Map<unknown, readonly Way[]>([
+  [false, ['there', 'back']],
+  [true, ['there']],
+  ['outgoing', ['there']],
+  ['incoming', ['back']],
+]);
+/** A service may say that it is ready shortly before it connects. */
+const FIRST_CONNECTION = { withinMs: 3_000, everyMs: 10 };
+/** The pause before a restart doubles with each exit. */
+const RESTART_MIN_MS = 100;
+const RESTART_MAX_MS = 2_000;
+
+/** A program under test, started with `nats.service()`. */
 export class Service implements AsyncDisposable {
   readonly name: string;
+  /** @internal */
+  readonly group: string;
+  /** @internal */
+  readonly proxies: ClientProxies;
+  /** @internal */
+  readonly output: ServiceLog;
   readonly #program: Command | ServiceFunction;
   readonly #options: ServiceOptions;
-  readonly #place: ServicePlace;
+  readonly #parts: TestParts;
   readonly #freezes = new Holds(() => {
     this.#current?.thaw();
-    this.#place.faults.healed('freeze', this.name);
+    this.#parts.faults.healed('freeze', this.name);
   });
   #current: Running | null = null;
-  /** The size of the log written by earlier runs of this service, in characters. */
-  #logFrom = 0;
+  /** `up` includes the pause before an automatic restart. */
+  #state: 'up' | 'stopped' | 'died' = 'stopped';
+  #restart: NodeJS.Timeout | undefined;
+  #exits = 0;
+  /** The size of the log when the test started the service, and when the present process began. */
+  #startOffset = 0;
+  #processOffset = 0;
+  #wasReady = false;
   /** Whether an error has already reported that the process ended. */
   #isReported = false;
-  #isClosed = false;
 
   /** @internal */
   constructor(program: Command | ServiceFunction, options: ServiceOptions, place: ServicePlace) {
     this.name = place.name;
+    this.group = place.group;
+    this.proxies = place.proxies;
+    this.output = new ServiceLog(place.logFile);
     this.#program = program;
     this.#options = options;
-    this.#place = place;
+    this.#parts = place.parts;
   }
 
   /**
    * Starts the service and waits until it is ready. Errors: usage, if it is running or its test is
-   * over; timeout; harness.
+   * over; timeout; workerExited.
    */
   async start(options: Within = {}): Promise<void> {
-    if (this.#isClosed) throw new LockstepError('usage', `${this.name}: the test is over`);
+    if (this.#parts.signal.aborted) throw ruleError(this.name, 'the test is over');
     if (this.#current?.ended === null) {
       throw new LockstepError('usage', `${this.name} is running: kill it or stop it first`);
     }
-    this.#isReported = false;
-    this.#logFrom = textIn(this.logFile).length;
-    const { cwd } = this.#options;
-    const { urls } = this.#place.gates;
-    this.#current = run(this.#program, { cwd, urls, log: this.logFile, env: this.#env(urls) });
-    this.#record('starting');
-    void this.#recordEnd(this.#current);
+    this.#launch();
+    this.#startOffset = this.#processOffset;
     await this.ready(options);
-    this.#record('ready');
   }
 
   /** Errors: timeout, with what is missing; workerExited, if the process ended. */
   ready(options: Within = {}): Promise<void> {
     const { within } = this.#options;
     const given = within === undefined ? options : { within, ...options };
-    return until(`${this.name} to be ready`, given, () => this.#look());
+    const wait = until(`${this.name} to be ready`, given, () => this.#lookReady());
+    return this.#parts.waits.add('ready', wait);
   }
 
-  /** Waits until the log since the last start contains this text. Errors: timeout; workerExited. */
+  /** Waits until `log` contains this text. Errors: timeout; workerExited. */
   logged(text: string | RegExp, options: Within = {}): Promise<void> {
     const what = typeof text === 'string' ? `"${plain(text)}"` : String(text);
-    return until(`${this.name} to log ${what}`, options, () => {
-      if (isIn(text, this.log)) return Promise.resolve({ value: undefined });
-      this.#checkRunning();
-      return Promise.resolve({ seen: lastWords(this.log) });
+    const wait = until(`${this.name} to log ${what}`, options, () => {
+      if (isIn(text, this.log)) return MET;
+      this.#checkUp();
+      return { seen: this.#tail };
     });
+    return this.#parts.waits.add('logged', wait);
+  }
+
+  /** Kills the service and all its processes with SIGKILL. Resolves when they have ended. */
+  async kill(): Promise<void> {
+    await this.#kill(this.#takeDown());
   }
 
   /**
-   * Kills the service and everything that it started, like `kill -9`. Resolves when the process is
-   * gone.
+   * Sends SIGTERM to all processes of the service, or aborts the signal of a thread, and waits until
+   * they have ended. Errors: checkFailed, if the service exits with an error or has to be killed.
    */
-  async kill(): Promise<void> {
-    const server = this.server();
-    await this.#running.end('SIGKILL');
-    this.#place.gates.dropHeld();
-    await this.#struck('kill', server === null ? '' : ` on ${server}`);
+  async stop(options: StopOptions = {}): Promise<void> {
+    checkKeys('stop', options, ['within', 'unclean']);
+    checkWord('stop: unclean', options.unclean, 'allowed');
+    if (options.within !== undefined) parsePositiveDuration('stop: within', options.within);
+    await this.#stop(this.#takeDown(), options);
   }
 
-  /** Ends the service with SIGTERM, a thread with its signal, and kills it after 5 s. */
-  async stop(): Promise<void> {
-    await this.#running.end('SIGTERM');
-    await this.#struck('stop');
-  }
-
-  /** Stops the service and starts it again, like a deployment. */
-  async restart(options: Within = {}): Promise<void> {
-    await this.stop();
-    await this.start(options);
+  /** Stops the service and starts it again, like a deployment. `within` limits the start. */
+  async restart(options: Within & Pick<StopOptions, 'unclean'> = {}): Promise<void> {
+    checkKeys('restart', options, ['within', 'unclean']);
+    const { unclean, ...within } = options;
+    await this.stop(unclean === undefined ? {} : { unclean });
+    await this.start(within);
   }
 
   /** Freezes the service. It does not respond, but its connections stay open. */
   async freeze(options: Lasting = {}): Promise<void> {
-    const running = this.#running;
-    this.#place.healings.begin('freeze', options, () => this.#freezes.acquire());
+    const running = this.#current;
+    if (running?.ended !== null) throw this.#notRunning('usage');
+    this.#parts.healings.begin('freeze', options, () => this.#freezes.acquire());
     await running.freeze();
-    await this.#struck('freeze');
+    this.#recordFault('freeze');
   }
 
   /** Ends all freezes. Otherwise the service continues when the last of them is over. */
@@ -145,8 +178,9 @@ export class Service implements AsyncDisposable {
    * Returns a function that ends this.
    */
   async partition({ oneWay = false, ...options }: ServiceCut = {}): Promise<() => Promise<void>> {
-    const ways: readonly Way[] = oneWay ? ['there'] : ['there', 'back'];
-    return this.#lasting('cut', options, () => this.#place.gates.hold(ways));
+    const ways = WAYS.get(oneWay);
+    if (ways === undefined) throw refusal('oneWay', oneWay, "'outgoing', 'incoming' or a boolean");
+    return this.#lasting('cut', options, () => this.proxies.hold(ways));
   }
 
   /** Another name for `partition`. */
@@ -160,7 +194,7 @@ export class Service implements AsyncDisposable {
    */
   async delay(by: string, options: Lasting = {}): Promise<() => Promise<void>> {
     const ms = parsePositiveDuration('delay', by);
-    return this.#lasting('delay', options, () => this.#place.gates.delay(ms), ` by ${by}`);
+    return this.#lasting('delay', options, () => this.proxies.delay(ms), ` by ${by}`);
   }
 
   /**
@@ -173,36 +207,44 @@ export class Service implements AsyncDisposable {
     const everyMs = parsePositiveDuration('lose: every', every);
     const plan = { everyMs, seed: parseCount('lose: seed', seed, { min: 0 }) };
     const onBreak = (nth: number): void => {
-      void this.#struck('break', ` (number ${nth}, seed ${seed})`);
+      this.#recordFault('break', ` (number ${nth}, seed ${seed})`);
     };
-    return this.#lasting('loss', lasting, () => loseAtRandom(this.#place.gates, plan, onBreak));
+    return this.#lasting('loss', lasting, () => loseAtRandom(this.proxies, plan, onBreak));
   }
 
-  /** Resets its connections once. A client then reconnects. */
+  /** Resets its connections once. If it is reconnecting, this waits until it has one. */
   async disconnect(): Promise<void> {
-    this.#place.gates.reject()();
-    await this.#struck('disconnect');
+    if (this.server() === null) {
+      await this.#untilProxied('disconnect');
+      await until(`${this.name} to have a connection`, {}, () => {
+        this.#checkUp();
+        return this.server() === null ? { seen: this.#tail } : MET;
+      });
+    }
+    this.proxies.reject()();
+    this.#recordFault('disconnect');
   }
 
   /** The server to which the service is connected; null: none. */
   server(): string | null {
-    return this.#place.gates.connected[0] ?? null;
+    return this.proxies.connected[0] ?? null;
   }
 
-  /** The output of the service since its last start. */
+  /** The output of the service since the test last started it. */
   get log(): string {
-    return textIn(this.logFile).slice(this.#logFrom);
+    return this.output.textFrom(this.#startOffset);
   }
 
   get logFile(): string {
-    return this.#place.log;
+    return this.output.path;
   }
 
-  /** Why the service ended by itself; null: it did not. */
+  /** Why the service ended by itself; null: it did not, or it is restarted. */
   get died(): string | null {
     const current = this.#current;
     if (typeof current?.ended !== 'string' || current.isEndedByUs) return null;
-    return `${this.name} ${current.ended}; ${lastWords(this.log)}`;
+    if (this.#state !== 'died' && this.#isSupervised) return null;
+    return `${this.name} ${current.ended}; ${this.#tail}`;
   }
 
   /** As `died`, but null if a failed call of the test has already reported it. */
@@ -210,14 +252,105 @@ export class Service implements AsyncDisposable {
     return this.#isReported ? null : this.died;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#isClosed = true;
-    await this.#current?.end('SIGKILL');
-    await this.#place.gates[Symbol.asyncDispose]();
+  /** How often the service ended by itself and was restarted. */
+  get exits(): number {
+    return this.#exits;
   }
 
-  #struck(fault: string, detail = ''): Promise<void> {
-    return this.#place.onFault({ fault, on: this.name, detail });
+  /**
+   * Ends the process for an armed fault, waits until the next one is ready, and returns when the old
+   * one ended. The signal is sent at once, and after SIGKILL no further frame of the process passes.
+   *
+   * @internal
+   */
+  async interrupt(signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
+    const running = this.#current!;
+    const ending = signal === 'SIGKILL' ? this.#kill(running) : this.#stop(running, {});
+    if (signal === 'SIGKILL') this.proxies.observer.closeConnections();
+    await ending;
+    const endedMs = Date.now();
+    if (this.#state === 'up') await this.ready();
+    return endedMs;
+  }
+
+  /** @internal */
+  async lookSettled(): Promise<Look<void>> {
+    if (this.#state === 'stopped' || (this.#state === 'died' && this.#isReported)) return MET;
+    if (!this.#wasReady || this.#current?.ended !== null) {
+      const look = await this.#lookReady();
+      if ('seen' in look) return look;
+    }
+    const { hasConnected, awaited } = this.proxies.observer;
+    if (hasConnected && this.server() === null) return { seen: `not connected, ${this.#tail}` };
+    return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#state === 'up') this.#state = 'stopped';
+    clearTimeout(this.#restart);
+    await this.#current?.end('SIGKILL');
+    this.output[Symbol.dispose]();
+    await this.proxies[Symbol.asyncDispose]();
+  }
+
+  #launch(): void {
+    const { cwd } = this.#options;
+    const { urls, observer } = this.proxies;
+    clearTimeout(this.#restart);
+    observer.onRestart();
+    this.#processOffset = this.output.size;
+    const running = run(this.#program, { cwd, urls, log: this.logFile, env: this.#env(urls) });
+    this.#current = running;
+    this.#state = 'up';
+    this.#isReported = false;
+    this.#wasReady = false;
+    this.#recordState('starting');
+    void running.gone.then(() => this.#onEnded(running));
+  }
+
+  #onEnded(running: Running): void {
+    const { isEndedByUs, ended } = running;
+    this.#freezes.releaseAll();
+    this.#recordState('ended', isEndedByUs ? undefined : (ended ?? undefined));
+    if (this.#state !== 'up' || running !== this.#current) return;
+    if (!isEndedByUs && !this.#isSupervised) {
+      this.#state = 'died';
+      return;
+    }
+    const pauseMs = isEndedByUs ? 0 : RESTART_MIN_MS * 2 ** this.#exits++;
+    this.#restart = setTimeout(() => this.#launch(), Math.min(pauseMs, RESTART_MAX_MS));
+  }
+
+  get #isSupervised(): boolean {
+    return this.#options.supervised ?? this.#parts.isUnderFault();
+  }
+
+  /** Returns the process, which is not restarted once it ends. Errors: usage. */
+  #takeDown(): Running {
+    if (this.#state !== 'up' && this.#current?.ended !== null) throw this.#notRunning('usage');
+    this.#state = 'stopped';
+    clearTimeout(this.#restart);
+    return this.#current!;
+  }
+
+  async #kill(running: Running): Promise<void> {
+    const server = this.server();
+    const ending = running.end('SIGKILL');
+    this.#recordFault('kill', server === null ? '' : ` on ${server}`);
+    await ending;
+    this.proxies.dropHeld();
+  }
+
+  async #stop(running: Running, options: StopOptions): Promise<void> {
+    const { within = this.#options.stopWithin ?? '5s', unclean } = options;
+    this.#recordFault('stop');
+    const ending = await running.end('SIGTERM', parsePositiveDuration('within', within));
+    if (ending === 'clean' || unclean === 'allowed') return;
+    const how =
+      ending === 'late'
+        ? `was still running ${within} after SIGTERM, and was killed`
+        : `${running.ended ?? 'failed'} during its shutdown`;
+    throw new LockstepError('checkFailed', `${this.name} ${how}; ${this.#tail}`);
   }
 
   /**
@@ -231,7 +364,8 @@ export class Service implements AsyncDisposable {
     begin: () => () => void,
     detail = '',
   ): Promise<() => Promise<void>> {
-    const { healings, faults } = this.#place;
+    const { healings, faults } = this.#parts;
+    if (!this.proxies.observer.hasConnected) await this.#untilProxied(fault);
     const heal = healings.begin(fault, options, () => {
       const end = begin();
       return () => {
@@ -239,49 +373,67 @@ export class Service implements AsyncDisposable {
         faults.healed(fault, this.name);
       };
     });
-    await this.#struck(fault, detail);
+    this.#recordFault(fault, detail);
     return heal;
   }
 
-  #record(state: 'starting' | 'ready' | 'ended', reason?: string): void {
+  /** A network fault would have no effect on a service that bypasses its proxies. Errors: usage. */
+  async #untilProxied(fault: string): Promise<void> {
+    if (await poll(FIRST_CONNECTION, () => this.proxies.observer.hasConnected)) return;
+    const fix = 'let it read NATS_URL, or pass env: (urls) => ({ BROKER: urls.join() })';
+    throw ruleError(fault, `${this.name} has never connected through its own URLs: ${fix}`);
+  }
+
+  #recordFault(fault: string, detail = ''): void {
+    this.#parts.faults.add({ fault, on: this.name, detail }, this.#parts.traffic.lastAcked);
+  }
+
+  #recordState(state: 'starting' | 'ready' | 'ended', reason?: string): void {
     const event = { slot: this.name, what: 'service', state } as const;
-    this.#place.faults.process(reason === undefined ? event : { ...event, reason });
+    this.#parts.faults.process(reason === undefined ? event : { ...event, reason });
   }
 
-  async #recordEnd(running: Running): Promise<void> {
-    await running.gone;
-    this.#freezes.releaseAll();
-    this.#record('ended', running.isEndedByUs ? undefined : (running.ended ?? undefined));
-  }
-
-  get #running(): Running {
-    if (this.#current?.ended === null) return this.#current;
-    throw new LockstepError('usage', this.died ?? `${this.name} is not running`);
-  }
-
-  async #look(): Promise<Look<void>> {
-    this.#checkRunning();
-    const { ready } = this.#options;
+  async #lookReady(): Promise<Look<void>> {
+    this.#checkUp();
+    const current = this.#current!;
+    if (current.ended !== null) return { seen: `it ${current.ended}, ${this.#tail}` };
     const server = this.server();
-    if (ready === undefined && server !== null) return { value: undefined };
-    if (typeof ready === 'function' && (await ready())) return { value: undefined };
-    if (isIn(ready, this.log)) return { value: undefined };
-    const connected = server === null ? 'not connected to a server' : `connected to ${server}`;
-    return { seen: `${connected}, ${lastWords(this.log)}` };
+    const { ready = () => server !== null } = this.#options;
+    const isReady =
+      typeof ready === 'function'
+        ? await ready()
+        : isIn(ready, this.output.textFrom(this.#processOffset));
+    if (!isReady) {
+      return { seen: `${server === null ? 'not connected to a server' : `connected to ${server}`}, ${this.#tail}` };
+    }
+    if (!this.#wasReady) this.#recordState('ready');
+    this.#wasReady = true;
+    return MET;
   }
 
   /** Errors: workerExited. */
-  #checkRunning(): void {
-    if (this.#current?.ended === null) return;
+  #checkUp(): void {
+    if (this.#current?.ended === null || (this.#state === 'up' && this.died === null)) return;
     this.#isReported = true;
-    throw new LockstepError('workerExited', this.died ?? `${this.name} is not running`);
+    throw this.#notRunning('workerExited');
+  }
+
+  #notRunning(code: 'usage' | 'workerExited'): LockstepError {
+    return new LockstepError(code, this.died ?? `${this.name} is not running`);
+  }
+
+  get #tail(): string {
+    const tail = logTail(this.#parts.traffic.redact(this.log));
+    if (!this.proxies.observer.wasRefused) return tail;
+    return `a server refused its credentials (define its user in natsOptions.config), and ${tail}`;
   }
 
   #env(urls: readonly string[]): NodeJS.ProcessEnv {
     const { env = {} } = this.#options;
-    const outer = Object.entries(process.env).filter(([name]) => !name.startsWith('VITEST'));
+    const outer = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_TEST_)/.test(name));
     const own = typeof env === 'function' ? env(urls) : env;
-    return { ...Object.fromEntries(outer), NATS_URL: urls.join(','), ...own };
+    // Python buffers output to a file, so a line such as "ready" would not appear.
+    return { PYTHONUNBUFFERED: '1', ...Object.fromEntries(outer), NATS_URL: urls.join(','), ...own };
   }
 }
 

@@ -11,9 +11,10 @@ import { CLUSTER_SIZES, NatsCluster } from '../../nats/servers/cluster.js';
 import { findServer } from '../../nats/servers/server.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import { Accounts } from './accounts.js';
-import type { User } from './admission.js';
+import type { User } from './proxy/admission.js';
+import type { Partitions } from './kit-client.js';
 import { untilRouted } from './routes.js';
-import { Stage } from './nats-fixture.js';
+import { NatsFixture } from './nats-fixture.js';
 
 /** The options for the servers of a suite. */
 export interface NatsOptions {
@@ -30,12 +31,15 @@ export interface NatsOptions {
 
 /** A request is repeated after this time, because its server may have been killed. */
 const ANSWER_WITHIN_MS = 1_000;
+/** By default a server in lame-duck mode waits 10 s before it closes its first client. */
+const SHORT_LAME_DUCK = 'lame_duck_grace_period: "1s"\n';
 
 export class SharedServers implements AsyncDisposable {
   readonly #cluster: NatsCluster;
   /** Null: the user's configuration determines who may connect. */
   readonly #accounts: Accounts | null;
   readonly #login: Login;
+  readonly #partitions: Partitions = new Set();
   /** Whether a test is using the single account of the user's configuration. */
   #isTaken = false;
 
@@ -53,9 +57,9 @@ export class SharedServers implements AsyncDisposable {
       throw usageError('natsOptions.servers', servers, `one of ${CLUSTER_SIZES.join(', ')}`);
     }
     const lack = lacksServer(process.env);
-    if (lack !== null) throw new LockstepError('usage', lack);
+    if (lack !== null) throw new LockstepError('usage', `${lack}; \`npx lockstep nats install\` installs one`);
     const accounts = configFile === undefined ? new Accounts() : null;
-    const config = accounts === null ? { configFile } : { config: accounts.config };
+    const config = accounts === null ? { configFile } : { config: accounts.config + SHORT_LAME_DUCK };
     const given = { servers, binary: findServer(process.env)!, noAdvertise: true, ...config };
     const cluster = await NatsCluster.start(given).catch((error: unknown) => {
       throw ofOption(error);
@@ -69,7 +73,7 @@ export class SharedServers implements AsyncDisposable {
   }
 
   /** Opens an account for one test. Closing it heals the servers. */
-  async stage(): Promise<Stage> {
+  async openFixture(): Promise<NatsFixture> {
     const accounts = this.#accounts;
     if (accounts === null && this.#isTaken) {
       const text = 'natsOptions.config: one test at a time can use these servers';
@@ -78,13 +82,14 @@ export class SharedServers implements AsyncDisposable {
     const user = accounts?.take() ?? null;
     const settings = this.#settingsOf(user);
     this.#isTaken = true;
-    const giveBack = (): void => {
+    const release = (): void => {
       this.#isTaken = false;
       if (user !== null) accounts?.give(user);
     };
-    return Stage.open({ cluster: this.#cluster, user, settings }, giveBack).catch(
+    const place = { cluster: this.#cluster, partitions: this.#partitions, user, settings, release };
+    return NatsFixture.open(place).catch(
       (error: unknown) => {
-        giveBack();
+        release();
         throw error;
       },
     );

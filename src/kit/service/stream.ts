@@ -4,19 +4,21 @@
  * id.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LockstepError } from '../../base/errors.js';
+import { getOrInsert } from '../../base/collections.js';
+import { checkWord, LockstepError } from '../../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../../base/units.js';
-import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { hasNoResponders, isTransient } from '../../nats/jetstream/requests.js';
-import { withRetries } from '../../nats/jetstream/retry.js';
 import { publishOnce } from '../../nats/jetstream/publish.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { FaultMark } from '../received/fault-marks.js';
 import { matches } from '../../verify/selection.js';
 import { Consumer } from './consumer.js';
-import type { FaultLog } from './fault-log.js';
-import { byName, StreamMessage } from './messages.js';
-import { until, type Within } from './until.js';
+import { leaderIn } from './leaders.js';
+import { byName, bytesOf, checkSubject, StreamMessage } from './messages.js';
+import { sequencesText } from './records.js';
+import { readContents, type StreamContents } from './stream-contents.js';
+import { quietAfterTest, type Position, type TestParts } from './test-parts.js';
+import { seenInError, until, type Look, type Within } from './until.js';
 
 /** A message for `publish`. */
 export interface NewMessage {
@@ -33,25 +35,22 @@ export interface PublishOptions extends Within {
   readonly every?: string;
 }
 
-/** @internal */
-export interface StreamParts {
-  readonly admin: JetStreamAdmin;
-  readonly faults: FaultLog;
+export interface MessagesOptions {
+  /** Leaves out the messages that lockstep cannot know, instead of failing. */
+  readonly missing?: 'allowed';
 }
 
 const ANSWER_WITHIN_MS = 1_000;
 const RETRY_MS = 50;
-const READS_AT_A_TIME = 64;
-const ENCODER = new TextEncoder();
-/** Words with dots between them. A wildcard is a word of its own. */
-const SUBJECT = /^(?!(.*\.)?[*>](\.|$))[^\s.]+(\.[^\s.]+)*$/;
+/** A full stream answers with the same status and error number as one that is unavailable. */
+const STREAM_FULL = /maximum (messages|bytes).* exceeded/;
 
+/** A JetStream stream of a test. */
 export class Stream {
   readonly name: string;
-  readonly #parts: StreamParts;
+  readonly #parts: TestParts;
   readonly #subjects: readonly string[] | null;
-  /** Messages whose storage was acknowledged to this test, by sequence. */
-  readonly #published = new Map<number, StreamMessage>();
+  readonly #consumers = new Map<string, Consumer>();
   #sent = 0;
   /** Calls of `publish` that are not over. */
   #publishing = 0;
@@ -61,7 +60,7 @@ export class Stream {
    *
    * @internal
    */
-  constructor(name: string, parts: StreamParts, subjects: readonly string[] | null = null) {
+  constructor(name: string, parts: TestParts, subjects: readonly string[] | null = null) {
     this.name = name;
     this.#parts = parts;
     this.#subjects = subjects;
@@ -72,10 +71,61 @@ export class Stream {
    *
    * Errors: usage; originRefused; timeout, if a message is not answered within 30 s.
    */
-  async publish(
+  publish(
     messages: NewMessage | Iterable<NewMessage>,
     options: PublishOptions = {},
   ): Promise<void> {
+return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
+}
+
+  /** Whether the test still publishes, so that a comparison would lack messages. */
+  get isPublishing(): boolean {
+    return this.#publishing > 0;
+  }
+
+  /** A consumer of this stream. The test or a service may create it. */
+  consumer(name: string): Consumer {
+    const create = (): Consumer => new Consumer(this.name, name, this.#parts, () => this.isPublishing);
+ return getOrInsert(this.#consumers, name, create);
+  }
+
+  /** Waits for a leader and returns the name of its server. Errors: timeout. */
+  leader(options: Within = {}): Promise<string> {
+    const { client, servers } = this.#parts;
+    const look = async (): Promise<Look<string>> => {
+      const leader = leaderIn(await client.ask((admin) => admin.streamInfo(this.name)), servers);
+      return leader === null ? { seen: 'no leader' } : { value: leader };
+    };
+    return until(`${this.name} to have a leader`, options, () => look().catch(seenInError));
+  }
+
+  /**
+   * Returns every message that any client has stored, in order. That includes those that the stream
+   * has since removed, as a work queue does.
+   *
+   * Errors: undecided, if the stream removed a message that lockstep never saw, or was created again.
+   */
+  async messages(options: MessagesOptions = {}): Promise<StreamMessage[]> {
+    checkKeys('messages', options, ['missing']);
+    checkWord('messages: missing', options.missing, 'allowed');
+    const { messages, unknown, conflict } = await this.contents();
+    if (options.missing === 'allowed' || (unknown.count === 0 && conflict === null)) return messages;
+    const reason = conflict ?? `${this.name} removed ${sequencesText(unknown)} before lockstep saw them`;
+    const hint = "For the known messages alone, pass { missing: 'allowed' }";
+    throw new LockstepError('undecided', `messages: cannot decide: ${reason}. ${hint}`);
+  }
+
+  /** @internal */
+  contents(): Promise<StreamContents> {
+    return readContents(this.name, this.#parts);
+  }
+
+  /** The faults of the test, each with the last message before it. */
+  faults(messages: readonly StreamMessage[]): readonly FaultMark[] {
+    return this.#parts.faults.marks(this.name, messages);
+  }
+
+  async #publish(messages: NewMessage | Iterable<NewMessage>, options: PublishOptions): Promise<void> {
     checkKeys('publish', options, ['within', 'every']);
     const { within = '30s', every } = options;
     const withinMs = parsePositiveDuration('within', within);
@@ -86,7 +136,9 @@ export class Stream {
     const list = Symbol.iterator in messages ? messages : [messages];
     this.#publishing++;
     try {
+      let index = 0;
       for (const message of list) {
+        await this.#parts.beforeSend(positionIn(list, index++));
         await this.#store(message, withinMs);
         if (pauseMs > 0) await sleep(pauseMs);
       }
@@ -95,77 +147,25 @@ export class Stream {
     }
   }
 
-  /** Whether the test still publishes, so that a comparison would lack messages. */
-  get isPublishing(): boolean {
-    return this.#publishing > 0;
-  }
-
-  /** A consumer of this stream. The test or a service may create it. */
-  consumer(name: string): Consumer {
-    return new Consumer(this.name, name, this.#parts.admin);
-  }
-
-  /** Waits for a leader and returns the name of its server. Errors: timeout. */
-  leader(options: Within = {}): Promise<string> {
-    return until(`${this.name} to have a leader`, options, async () => {
-      try {
-        const { leader } = await this.#parts.admin.placement(this.name);
-        return leader === null ? { seen: 'no leader' } : { value: leader };
-      } catch (error) {
-        if (isTransient(error)) return { seen: (error as Error).message };
-        throw error;
-      }
-    });
-  }
-
-  /**
-   * Returns what was published, in the stream's order: all messages that the stream holds, and
-   * those that this test published and the stream has since removed, as a work queue does.
-   */
-  async messages(): Promise<StreamMessage[]> {
-    const { admin } = this.#parts;
-    const found = new Map(this.#published);
-    const { first, last } = await withRetries(() => admin.stream(this.name));
-    for (let from = Math.max(1, first); from <= last; from += READS_AT_A_TIME) {
-      const length = Math.min(READS_AT_A_TIME, last - from + 1);
-      const seqs = Array.from({ length }, (_, at) => from + at);
-      const read = seqs.map((seq) => withRetries(() => admin.messageAt(this.name, seq)));
-      for (const stored of await Promise.all(read)) {
-        if (stored !== null) found.set(stored.seq, StreamMessage.of(stored));
-      }
-    }
-    return [...found.values()].sort((one, other) => one.seq - other.seq);
-  }
-
-  /** The faults of the test, each with the last message before it. */
-  faults(messages: readonly StreamMessage[]): readonly FaultMark[] {
-    return this.#parts.faults.marks(this.name, messages);
-  }
-
   async #store(message: NewMessage, withinMs: number): Promise<void> {
     checkKeys('publish', message, ['subject', 'body', 'id', 'headers']);
     const { subject, body = '', id = `${this.name}-${this.#sent + 1}`, headers = {} } = message;
-    if (typeof subject !== 'string' || !SUBJECT.test(subject)) {
-      throw refusal('publish: subject', subject, 'a subject: no spaces and no wildcards');
-    }
+    checkSubject('publish: subject', subject);
+    const { client, traffic } = this.#parts;
     this.#sent++;
     const payload = bytesOf(body);
     const lastTry = performance.now() + withinMs;
     const sent = { subject, payload, headers: { 'Nats-Msg-Id': id, ...headers } };
     for (;;) {
       try {
-        const { connection } = this.#parts.admin;
-        const { stream, seq } = await publishOnce(connection, sent, ANSWER_WITHIN_MS);
+        const { stream, seq, isDuplicate } = await client.ask(({ connection }) => publishOnce(connection, sent, ANSWER_WITHIN_MS));
         if (stream !== this.name) throw this.#foreign(subject, `${stream} stores it`);
-        const known = { seq, subject, body: payload, atMs: Date.now() };
-        // A second message with an id of the test is not stored: the first one counts.
-        if (!this.#published.has(seq)) {
-          const named = byName(Object.entries(sent.headers));
-          this.#published.set(seq, new StreamMessage({ ...known, headers: named }));
-        }
+        const named = byName(Object.entries(sent.headers));
+        const stored = { seq, subject, body: payload, headers: named, atMs: Date.now() };
+        traffic.stream(stream).add(new StreamMessage(stored), isDuplicate ? 'retry' : 'publisher');
         return;
       } catch (error) {
-        if (!isTransient(error)) throw error;
+        if (!isTransient(error) || STREAM_FULL.test((error as Error).message)) throw error;
         if (hasNoResponders(error)) this.#refuseUnknown(subject);
         if (performance.now() > lastTry) throw this.#unanswered(id, withinMs, error);
         await sleep(RETRY_MS);
@@ -191,7 +191,8 @@ export class Stream {
   }
 }
 
-function bytesOf(body: unknown): Uint8Array {
-  if (body instanceof Uint8Array) return body;
-  return ENCODER.encode(typeof body === 'string' ? body : JSON.stringify(body));
+/** Any message of a generator may be its last. */
+function positionIn(list: Iterable<NewMessage>, index: number): Position {
+  if (!Array.isArray(list) || list.length === 1) return 'single';
+  return index === list.length - 1 ? 'last' : 'early';
 }

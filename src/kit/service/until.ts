@@ -6,6 +6,8 @@ import { LockstepError } from '../../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../../base/units.js';
 import { poll } from '../../io/waits.js';
 import { checkKeys } from '../../io/usage-errors.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
 
 export interface Within {
   /** Default 30s. */
@@ -18,16 +20,28 @@ const LOOK_EVERY_MS = 10;
 /** The result of one check: the awaited value, or a description of the current state. */
 export type Look<T> = { readonly value: T } | { readonly seen: string };
 
+export const MET: Look<void> = { value: undefined };
+
 /** Errors: timeout, usage. @param what  as in `waited 30s for ORDERS to have a leader` */
 export async function until<T>(
   what: string,
   options: Within,
-  look: () => Promise<Look<T>>,
+  look: () => Look<T> | Promise<Look<T>>,
+ everyMs = LOOK_EVERY_MS,
 ): Promise<T> {
   checkKeys(what, options, ['within']);
   const withinMs = parsePositiveDuration('within', options.within ?? WITHIN_DEFAULT);
-  const found = await poll({ withinMs, everyMs: LOOK_EVERY_MS }, look, (seen) => 'value' in seen);
+  const found = await poll({ withinMs, everyMs }, look, (seen) => 'value' in seen);
   if ('value' in found) return found.value;
   const text = `waited ${formatDuration(withinMs)} for ${what}; last seen: ${found.seen}`;
   throw new LockstepError('timeout', text);
+}
+
+/** A wait goes on while something does not exist yet or has no leader. Other errors are thrown. */
+export function seenInError(error: unknown): Look<never> {
+  const number = apiErrorOf(error);
+  if (number === API_ERROR.consumerNotFound) return { seen: 'there is no such consumer' };
+  if (number === API_ERROR.streamNotFound) return { seen: 'there is no such stream' };
+  if (error instanceof LockstepError && isTransient(error)) return { seen: error.message };
+  throw error;
 }

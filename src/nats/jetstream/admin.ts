@@ -57,6 +57,16 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     await this.request(`STREAM.LEADER.STEPDOWN.${stream}`, wish);
   }
 
+  async stepDownConsumer(stream: string, consumer: string): Promise<void> {
+    await this.request(`CONSUMER.LEADER.STEPDOWN.${stream}.${consumer}`);
+  }
+
+  /** Names of consumers, including those without a leader. First page only. */
+  async consumerNames(stream: string): Promise<string[]> {
+    const { consumers } = await this.request(`CONSUMER.NAMES.${stream}`);
+    return Array.isArray(consumers) ? consumers.map(String) : [];
+  }
+
   /** Makes JetStream's meta leader step down. The connection must belong to the system account. */
   async stepDownMeta(): Promise<void> {
     await this.request('META.LEADER.STEPDOWN');

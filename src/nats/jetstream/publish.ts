@@ -13,6 +13,8 @@ export interface PublishedText {
 export interface Stored {
   readonly stream: string;
   readonly seq: number;
+  /** Set if the stream already had a message with this id, and stored nothing. */
+  readonly isDuplicate?: true;
 }
 
 /** Errors: originRefused; timeout, after which the message may be stored or not. */
@@ -26,8 +28,8 @@ export async function publishOnce(
     .request(subject, payload, options)
     .then((message) => message.json())
     .catch((error: unknown) => Promise.reject(failureOf(subject, error)));
-  const { stream, seq } = checked(subject, answer);
-  return { stream: String(stream), seq: Number(seq) };
+  const { stream, seq, duplicate } = checked(subject, answer);
+  return { stream: String(stream), seq: Number(seq), ...(duplicate === true && { isDuplicate: true }) };
 }
 
 /**

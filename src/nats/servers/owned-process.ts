@@ -6,11 +6,19 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { attempt } from '../../base/errors.js';
-import { settlesWithin } from '../../io/waits.js';
+import { poll, settlesWithin } from '../../io/waits.js';
+import { watchGroup } from './process-group.js';
 
 export const STOP_WITHIN_MS = 5_000;
 /** Reads until the pipe closes, then kills the process. */
 const WATCH = 'read -r _; kill -KILL "$1"';
+
+const GROUP_EVERY_MS = 10;
+/** The exit code with which a shell reports SIGTERM. */
+const TERMINATED = 143;
+
+/** How a program took the request to end: it did, it exited with an error, or it had to be killed. */
+export type Shutdown = 'clean' | 'failed' | 'late';
 
 export interface ProcessOptions {
   /** Default: lockstep's own environment. */
@@ -30,6 +38,9 @@ export class OwnedProcess {
   readonly gone: Promise<void>;
   #reason: string | null = null;
   #code: number | null = null;
+  #isCleanExit = false;
+  /** How long its children may outlive it. This is above 0 only during a graceful shutdown. */
+  #graceMs = 0;
   #frozen = false;
   #isEndedByUs = false;
   readonly #withChildren: boolean;
@@ -62,7 +73,13 @@ export class OwnedProcess {
       });
       this.#process.once('exit', (code, signal) => {
         this.#code = code;
-        end(`ended with ${signal ?? `code ${code ?? 0}`}`);
+        this.#isCleanExit = signal === 'SIGTERM' || code === 0 || code === TERMINATED;
+        const reason = `ended with ${signal ?? `code ${code ?? 0}`}`;
+        if (!withChildren || this.#graceMs === 0) return end(reason);
+        // A wrapper such as `npm start` or `go run` ends at once, while its child still shuts down.
+        const isRunning = watchGroup(this.pid);
+        const grace = { withinMs: this.#graceMs, everyMs: GROUP_EVERY_MS };
+        void poll(grace, () => !isRunning()).then(() => end(reason));
       });
     });
   }
@@ -114,13 +131,17 @@ export class OwnedProcess {
   }
 
   /** Resolves when the process has ended. If it does not end in time, it is killed. */
-  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  async end(signal: NodeJS.Signals, withinMs = STOP_WITHIN_MS): Promise<Shutdown> {
+    this.#graceMs = signal === 'SIGKILL' ? 0 : withinMs;
     this.#isEndedByUs ||= this.#reason === null;
     this.signal(signal);
     // A frozen process receives other signals only once it continues.
     if (this.#frozen && signal !== 'SIGKILL') this.thaw();
-    if (!(await settlesWithin(STOP_WITHIN_MS, this.gone))) this.signal('SIGKILL');
+    const isInTime = await settlesWithin(withinMs, this.gone);
+    if (!isInTime) this.signal('SIGKILL');
     await this.gone;
+    if (!isInTime) return 'late';
+    return this.#isCleanExit ? 'clean' : 'failed';
   }
 }
 

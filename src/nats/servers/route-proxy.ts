@@ -10,6 +10,12 @@ import type { Duplex } from 'node:stream';
 /** Direction of bytes: from the server that connected, or to it. */
 export type Way = 'there' | 'back';
 
+/** Streams through which the bytes of one connection pass. They may read and change them. */
+export interface Tap extends Readonly<Record<Way, Duplex>> {
+  /** @param unsent  bytes on their way there that a cut has held back until the end */
+  close(unsent: Buffer | null): void;
+}
+
 export class RouteProxy implements AsyncDisposable {
   readonly #listener: Server;
   readonly #target: () => number | null;
@@ -17,11 +23,11 @@ export class RouteProxy implements AsyncDisposable {
   /** How many cuts hold each direction, and how many reject. Overlapping cuts end one by one. */
   readonly #held = { there: 0, back: 0 };
   #rejecting = 0;
-  readonly #change: (() => Duplex) | null;
+  readonly #openTap: (() => Tap) | null;
 
-  private constructor(target: () => number | null, change: (() => Duplex) | null) {
+  private constructor(target: () => number | null, openTap: (() => Tap) | null) {
     this.#target = target;
-    this.#change = change;
+    this.#openTap = openTap;
     this.#listener = createServer({ noDelay: true }, (socket) => {
       this.#accept(socket);
     });
@@ -29,13 +35,13 @@ export class RouteProxy implements AsyncDisposable {
 
   /**
    * @param target  loopback port on which the other server accepts routes now; null: it is down
-   * @param change  makes a stream that changes the bytes of a connection on their way there
+   * @param openTap  called for each connection
    */
   static async open(
     target: () => number | null,
-    change: (() => Duplex) | null = null,
+    openTap: (() => Tap) | null = null,
   ): Promise<RouteProxy> {
-    const proxy = new RouteProxy(target, change);
+    const proxy = new RouteProxy(target, openTap);
     proxy.#listener.listen(0, '127.0.0.1');
     await once(proxy.#listener, 'listening');
     return proxy;
@@ -96,7 +102,7 @@ export class RouteProxy implements AsyncDisposable {
     const passage = new Passage(near, (ended) => this.#passages.delete(ended));
     this.#passages.add(passage);
     // Opening a connection needs packets in both directions.
-    if (this.#held.there === 0 && this.#held.back === 0) passage.connect(port, this.#change);
+    if (this.#held.there === 0 && this.#held.back === 0) passage.connect(port, this.#openTap);
     else passage.starve();
   }
 }
@@ -107,10 +113,7 @@ class Passage {
   readonly #onEnd: (ended: Passage) => void;
   /** Null: the connection was never made, because it was attempted during a cut. */
   #far: Socket | null = null;
-  /**
-   * Receives the bytes of the near side: the far side, or a stream that changes them on their way.
-   */
-  #way: Duplex | null = null;
+  #tap: Tap | null = null;
   #open = { there: true, back: true };
 
   constructor(near: Socket, onEnd: (ended: Passage) => void) {
@@ -123,13 +126,14 @@ class Passage {
     return this.#far?.readyState === 'open' && this.#near.readyState === 'open';
   }
 
-  connect(port: number, change: (() => Duplex) | null): void {
+  connect(port: number, openTap: (() => Tap) | null): void {
     this.#far = connect({ port, host: '127.0.0.1', noDelay: true });
     this.#follow(this.#far);
-    this.#way = change?.() ?? this.#far;
-    if (this.#way !== this.#far) this.#way.pipe(this.#far);
-    this.#near.pipe(this.#way);
-    this.#far.pipe(this.#near);
+    this.#tap = openTap?.() ?? null;
+    this.#tap?.there.pipe(this.#far);
+    this.#tap?.back.pipe(this.#near);
+    this.#near.pipe(this.#tap?.there ?? this.#far);
+    this.#far.pipe(this.#tap?.back ?? this.#near);
   }
 
   /** Never reaches the other side. The server that connected finds out by itself. */
@@ -147,12 +151,13 @@ class Passage {
     }
     const before = this.#open;
     this.#open = open;
-    if (open.there !== before.there) turn(this.#near, this.#way!, open.there);
-    if (open.back !== before.back) turn(this.#far, this.#near, open.back);
+    if (open.there !== before.there) turn(this.#near, this.#tap?.there ?? this.#far, open.there);
+    if (open.back !== before.back) turn(this.#far, this.#tap?.back ?? this.#near, open.back);
     this.#endTogether();
   }
 
   reset(): void {
+    this.#tap?.close(this.#open.there ? null : (this.#near.read() as Buffer | null));
     abort(this.#near);
     if (this.#far !== null) abort(this.#far);
   }
@@ -170,7 +175,9 @@ class Passage {
     const far = this.#far;
     if (this.#near.destroyed && this.#open.there) far?.destroy();
     if (far?.destroyed === true && this.#open.back) this.#near.destroy();
-    if (this.#near.destroyed && far?.destroyed !== false) this.#onEnd(this);
+    if (!this.#near.destroyed || far?.destroyed === false) return;
+    this.#tap?.close(null);
+    this.#onEnd(this);
   }
 }
 

@@ -40,6 +40,8 @@ export interface ServerOptions {
 }
 
 const START_WITHIN_MS = 20_000;
+/** More than the server's default `lame_duck_duration` of two minutes. */
+const LAME_DUCK_WITHIN_MS = 150_000;
 const VERSION_WITHIN_MS = 10_000;
 const RELOAD = { withinMs: 10_000, everyMs: 5 };
 const ANSWER_WITHIN_MS = 5_000;
@@ -192,6 +194,11 @@ export class NatsServer implements AsyncDisposable {
   /** Like an operator's stop: the server saves its state. Resolves when the process has ended. */
   stop(): Promise<void> {
     return this.#enqueue(() => this.#end('SIGTERM'));
+  }
+
+  /** The server hands over its leaderships, warns and closes its clients, and then exits. */
+  stopAsLameDuck(): Promise<void> {
+    return this.#enqueue(() => this.#end('SIGUSR2', LAME_DUCK_WITHIN_MS));
   }
 
   /**
@@ -348,12 +355,12 @@ export class NatsServer implements AsyncDisposable {
     writeFileSync(this.configPath, `${lines.join('\n')}\n`);
   }
 
-  async #end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  async #end(signal: NodeJS.Signals, withinMs?: number): Promise<void> {
     const server = this.#process;
     this.#process = null;
     if (this.#ports !== null) this.#ports = { ...this.#ports, route: null };
     this.#freezes.releaseAll();
-    await server?.end(signal);
+    await server?.end(signal, withinMs);
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Admission, admitted } from '../../../../src/kit/service/admission.js';
+import { Admission, admitted } from '../../../../src/kit/service/proxy/admission.js';
 
 const USER = { user: 't1', pass: 'secret' };
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FaultLog } from '../../../../src/kit/service/fault-log.js';
 import { Healings } from '../../../../src/kit/service/healings.js';
 import { lastWords } from '../../../../src/kit/service/log-tail.js';
-import { loseAtRandom } from '../../../../src/kit/service/packet-loss.js';
+import { loseAtRandom } from '../../../../src/kit/service/proxy/packet-loss.js';
 import { nameOf } from '../../../../src/kit/service/launch.js';
 import { untilRouted } from '../../../../src/kit/service/routes.js';
 import { checkService } from '../../../../src/kit/service/service-options.js';

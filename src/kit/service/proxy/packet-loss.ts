@@ -2,8 +2,8 @@
  * Loss on a service's connection. TCP repeats lost packets, so a program sees loss in one form
  * only: for a while nothing arrives, then the connection breaks with all that was sent since.
  */
-import { createPrng } from '../../base/prng.js';
-import { passes } from '../../io/waits.js';
+import { createPrng } from '../../../base/prng.js';
+import { passes } from '../../../io/waits.js';
 import type { ClientProxies } from './client-proxies.js';
 
 export interface LossPlan {
@@ -19,7 +19,7 @@ export interface LossPlan {
  * @param onBreak  called after each break, with its number
  */
 export function loseAtRandom(
-  gates: Pick<ClientProxies, 'hold' | 'reject'>,
+  proxies: Pick<ClientProxies, 'hold' | 'reject'>,
   { everyMs, seed }: LossPlan,
   onBreak: (nth: number) => void,
 ): () => void {
@@ -28,9 +28,9 @@ export function loseAtRandom(
   const half = Math.ceil(everyMs / 2);
   const breakAgain = async (): Promise<void> => {
     for (let nth = 1; await passes(prng.between('flows', half, 2 * half), end.signal); nth++) {
-      const release = gates.hold(['there', 'back']);
+      const release = proxies.hold(['there', 'back']);
       const isBroken = await passes(prng.between('silent', 0, half), end.signal);
-      if (isBroken) gates.reject()();
+      if (isBroken) proxies.reject()();
       release();
       if (isBroken) onBreak(nth);
     }

@@ -2,16 +2,19 @@
  * The connection of one client to the servers. Each server has a listener, which admits the client
  * to the account of its test. The client's connections can be counted, cut and reset here.
  */
-import { disposeAll } from '../../io/closing.js';
-import type { NatsCluster } from '../../nats/servers/cluster.js';
-import { RouteProxy, type Way } from '../../nats/servers/route-proxy.js';
-import { Admission, type User } from './admission.js';
+import { disposeAll } from '../../../io/closing.js';
+import type { NatsCluster } from '../../../nats/servers/cluster.js';
+import { RouteProxy, type Way } from '../../../nats/servers/route-proxy.js';
+import type { User } from './admission.js';
+import type { ClientObserver } from './client-observer.js';
+import { Connection } from './connection.js';
 
 interface Delay {
   readonly ms: number;
 }
 
 export class ClientProxies implements AsyncDisposable {
+  readonly observer: ClientObserver;
   /** By the name of the server. */
   readonly #proxies: ReadonlyMap<string, RouteProxy>;
   /** Functions that end the active cuts. */
@@ -19,22 +22,27 @@ export class ClientProxies implements AsyncDisposable {
 
   readonly #delays: Set<Delay>;
 
-  private constructor(proxies: ReadonlyMap<string, RouteProxy>, delays: Set<Delay>) {
+  private constructor(proxies: ReadonlyMap<string, RouteProxy>, delays: Set<Delay>, observer: ClientObserver) {
+ this.observer = observer;
     this.#proxies = proxies;
     this.#delays = delays;
   }
 
-  /** @param user  the user for clients without credentials; null: they are not admitted */
-  static async open({ servers }: NatsCluster, user: User | null): Promise<ClientProxies> {
+  /** Clients without credentials connect as `user`. If that is null, they are not admitted. */
+  static async open({ cluster, user }: { readonly cluster: NatsCluster; readonly user: User | null }, observer: ClientObserver): Promise<ClientProxies> {
     const delays = new Set<Delay>();
-    const delayMs = (): number => Math.max(0, ...[...delays].map(({ ms }) => ms));
-    const change = (): Admission => new Admission(user, delayMs);
+    const delayMs = (): number => [...delays].reduce((most, { ms }) => Math.max(most, ms), 0);
+    const openTap = (): Connection => {
+      const connection = new Connection(observer, user, delayMs);
+      observer.onOpen(connection);
+      return connection;
+    };
     const proxies = new Map<string, RouteProxy>();
-    for (const server of servers) {
+    for (const server of cluster.servers) {
       const portOf = (): number | null => (server.pid === null ? null : server.port);
-      proxies.set(server.name, await RouteProxy.open(portOf, change));
+      proxies.set(server.name, await RouteProxy.open(portOf, openTap));
     }
-    return new ClientProxies(proxies, delays);
+    return new ClientProxies(proxies, delays, observer);
   }
 
   get urls(): string[] {

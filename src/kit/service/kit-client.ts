@@ -1,0 +1,86 @@
+/** lockstep's own connection in a test. It leaves a server that is down, frozen or partitioned. */
+import { LockstepError } from '../../base/errors.js';
+import type { Json } from '../../base/json.js';
+import type { Settings } from '../../nats/connect/settings.js';
+import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
+import type { NatsServer } from '../../nats/servers/server.js';
+
+/** The partitions in effect. All tests on the same servers share this set. */
+export type Partitions = Set<{ readonly server: NatsServer }>;
+
+interface Link {
+  readonly server: NatsServer;
+  readonly pid: number | null;
+  readonly admin: Promise<JetStreamAdmin>;
+}
+
+export class KitClient implements AsyncDisposable {
+  readonly #servers: readonly NatsServer[];
+  readonly #settings: Settings;
+  readonly #partitions: Partitions;
+  #link: Link | null = null;
+  #isClosed = false;
+
+  constructor(servers: readonly NatsServer[], settings: Settings, partitions: Partitions) {
+    this.#servers = servers;
+    this.#settings = settings;
+    this.#partitions = partitions;
+  }
+
+  /** Errors: those of the request; timeout, if no server can be reached; usage, once closed. */
+  async ask<T>(request: (admin: JetStreamAdmin) => Promise<T>): Promise<T> {
+    if (this.#isClosed) throw new LockstepError('usage', 'nats: the test is over');
+    return request(await this.#connect());
+  }
+
+  /** As `ask`, but it tries again while the servers elect a leader. */
+  askPatiently<T>(request: (admin: JetStreamAdmin) => Promise<T>): Promise<T> {
+    return withRetries(() => this.ask(request));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
+    await close(this.#link);
+  }
+
+  #connect(): Promise<JetStreamAdmin> {
+    const up = this.#servers.filter(({ isUp, isInTransition }) => isUp && !isInTransition);
+    const isolated = Array.from(this.#partitions, ({ server }) => server);
+    const joined = up.filter((server) => !isolated.includes(server));
+    const usable = joined.length > 0 ? joined : up;
+    const old = this.#link;
+    if (old !== null && usable.includes(old.server) && old.pid === old.server.pid) return old.admin;
+    const [server] = usable;
+    if (server === undefined) throw new LockstepError('timeout', 'no server is running');
+    void close(old);
+    const admin = JetStreamAdmin.open({ ...this.#settings, servers: [server.url] });
+    this.#link = { server, pid: server.pid, admin };
+    admin.catch(() => {
+      if (this.#link?.admin === admin) this.#link = null;
+    });
+    return admin;
+  }
+}
+
+async function close(link: Link | null): Promise<void> {
+  const admin = await link?.admin.catch(() => null);
+  await admin?.[Symbol.asyncDispose]();
+}
+
+export interface ListedConsumer {
+  readonly stream: string;
+  readonly name: string;
+  readonly info: Json;
+}
+
+/** Every consumer in the account. It asks each one, because a list omits those without a leader. */
+export async function listConsumers(admin: JetStreamAdmin): Promise<ListedConsumer[]> {
+  const consumers: ListedConsumer[] = [];
+  for (const stream of await admin.streamNames()) {
+    for (const name of await admin.consumerNames(stream)) {
+      consumers.push({ stream, name, info: await admin.consumerInfo(stream, name) });
+    }
+  }
+  return consumers;
+}

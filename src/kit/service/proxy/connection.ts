@@ -1,0 +1,85 @@
+/** One client connection through a proxy. It shows each message to an observer before it passes. */
+import { Transform } from 'node:stream';
+import type { Tap } from '../../../nats/servers/route-proxy.js';
+import { admit, secretsIn, type User } from './admission.js';
+import { DelayLine } from './delay-line.js';
+import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from './protocol.js';
+
+export interface ConnectionObserver {
+  /** Returns whether the message passes. */
+  onMessage(frame: MessageFrame, connection: Connection): boolean;
+  onSecret(secret: string): void;
+  onLoginRefused(): void;
+  /** The connection cannot be read, because it uses TLS. */
+  onOpaque(): void;
+  onClose(connection: Connection): void;
+}
+
+export class Connection implements Tap {
+  readonly there: Transform;
+  readonly back: Transform;
+  /** The subjects of the client's subscriptions, by their ids. */
+  readonly subscriptions = new Map<string, string>();
+  readonly #observer: ConnectionObserver;
+  readonly #user: User | null;
+  readonly #sent = new FrameReader();
+  #isOpen = true;
+
+  /**
+   * @param user  null: clients without credentials are not admitted
+   * @param delayMs  how long each chunk from the client is delayed
+   */
+  constructor(observer: ConnectionObserver, user: User | null, delayMs: () => number) {
+    this.#observer = observer;
+    this.#user = user;
+    const delayed = new DelayLine(delayMs);
+    const received = new FrameReader();
+    this.there = new Transform({
+      transform: (chunk: Buffer, _, done) => {
+        delayed.send(chunk, (late) => this.#forward(this.#sent.read(late), this.there), done);
+      },
+      flush: (done) => delayed.end(done),
+    });
+    this.back = new Transform({
+      transform: (chunk: Buffer, _, done) => {
+        this.#forward(received.read(chunk), this.back);
+        done();
+      },
+    });
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** No later message passes in either direction. The observer still sees those that are lost. */
+  close(unsent: Buffer | null = null): void {
+    this.#isOpen = false;
+    this.#observer.onClose(this);
+    if (unsent !== null) for (const frame of this.#sent.read(unsent)) this.#inspect(frame);
+  }
+
+  #forward(frames: readonly Frame[], to: Transform): void {
+    const passing = frames.flatMap((frame) => this.#inspect(frame) ?? []);
+    if (passing.length > 0) to.push(Buffer.concat(passing));
+  }
+
+  /** Returns the bytes to forward; null: none. */
+  #inspect(frame: Frame): Buffer | null {
+    if (frame.kind === 'control') return this.#inspectControl(frame);
+    if (frame.kind === 'message') return this.#observer.onMessage(frame, this) ? frame.bytes : null;
+    this.#observer.onOpaque();
+    return frame.bytes;
+  }
+
+  #inspectControl({ operation, args, bytes }: ControlFrame): Buffer {
+    const [first = ''] = args;
+    if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
+    if (operation === 'UNSUB') this.subscriptions.delete(first);
+    if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
+    if (operation !== 'CONNECT') return bytes;
+    const line = bytes.toString();
+    for (const secret of secretsIn(line)) this.#observer.onSecret(secret);
+    return this.#user === null ? bytes : Buffer.from(admit(line, this.#user));
+  }
+}

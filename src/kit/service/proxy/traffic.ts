@@ -1,0 +1,109 @@
+/** What the proxies of one test have seen. The waits, the search and the report rely on it. */
+import { getOrInsert } from '../../../base/collections.js';
+import { StreamRecord } from '../records.js';
+import type { AckKind, MessageFrame } from './protocol.js';
+
+/** What a service receives: from a consumer, with a reply subject, or without one. */
+export const INPUTS: readonly StepKind[] = ['delivery', 'request', 'message'];
+/** What shows that a service has done some work. */
+export const OUTPUTS: readonly StepKind[] = ['ack', 'publish', 'reply'];
+
+export type StepKind =
+  'delivery' | 'request' | 'message' | 'publish' | 'publishAck' | 'reply' | AckKind;
+
+/** A frame that belongs to the work of a service. It holds no body and no headers. */
+export interface Step {
+  readonly service: string;
+  readonly kind: StepKind;
+  /** The same for all steps about one message: `seq 4 of ORDERS`. */
+  readonly label: string;
+  /** For a reply or a publish acknowledgement, the subject of the message that it answers. */
+  readonly subject: string;
+  /** The subject to which the service has subscribed, with its wildcards. */
+  readonly subscription?: string;
+  readonly stream?: string;
+  readonly consumer?: string;
+  readonly seq?: number;
+  readonly attempt?: number;
+}
+
+export interface TimedStep extends Step {
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  readonly isLost: boolean;
+}
+
+/** A message with a reply subject, until its response passes. */
+export interface OpenRequest {
+  readonly sender: object;
+  readonly frame: MessageFrame;
+  readonly label: string;
+  readonly sentMs: number;
+  /** False if the response does not come from a stream, whatever it looks like. */
+  mayBeStored: boolean;
+}
+
+const STEPS_MAX = 100_000;
+const ENTRIES_MAX = 65_536;
+
+export class Traffic {
+  /** The first steps of the services, in order. */
+  readonly steps: TimedStep[] = [];
+  /** By reply subject. */
+  readonly requests = new Map<string, OpenRequest>();
+  /** Whether some connection could not be read, so that the records are incomplete. */
+  isOpaque = false;
+  /** The test's own messages since its first service started, and the replies that it got. */
+  sentByTest = 0;
+  replies = 0;
+  /** Sees each step before it passes, and returns whether it does. */
+  intercept: (step: Step) => boolean = () => true;
+  readonly #streams = new Map<string, StreamRecord>();
+  readonly #secrets = new Set<string>();
+  #lastActivity = { atMs: Date.now(), text: 'the test began' };
+
+  get lastActivity(): { readonly atMs: number; readonly text: string } {
+    return this.#lastActivity;
+  }
+
+  /** For each stream that has one, the highest sequence that a client has acknowledged. */
+  get lastAcked(): Map<string, number> {
+    const lasts = Array.from(this.#streams, ([name, { consumers }]) => {
+      return [name, consumers.reduce((last, { acked }) => Math.max(last, acked.last), 0)] as const;
+    });
+    return new Map(lasts.filter(([, last]) => last > 0));
+  }
+
+  stream(name: string): StreamRecord {
+    return getOrInsert(this.#streams, name, () => new StreamRecord());
+  }
+
+  /** Records a step, and returns whether it passes. On a closed connection it is lost. */
+  pass(step: Step, isOpen: boolean): boolean {
+    const atMs = Date.now();
+    const passes = isOpen && this.intercept(step);
+    if (this.steps.length < STEPS_MAX) this.steps.push({ ...step, atMs, isLost: !passes });
+    this.noteActivity(`${step.service} worked on ${step.label}`);
+    return passes;
+  }
+
+  noteActivity(text: string): void {
+    this.#lastActivity = { atMs: Date.now(), text };
+  }
+
+  addSecret(secret: string): void {
+    this.#secrets.add(secret);
+  }
+
+  /** Removes the credentials of all CONNECT frames from a text, such as the log of a service. */
+  redact(text: string): string {
+    return [...this.#secrets].reduce((rest, secret) => rest.replaceAll(secret, '[redacted]'), text);
+  }
+}
+
+/** Sets an entry. A full map forgets the older half of its entries. */
+export function setBounded<T>(map: Map<string, T>, key: string, value: T): void {
+  map.set(key, value);
+  if (map.size <= ENTRIES_MAX) return;
+  for (const old of [...map.keys()].slice(0, ENTRIES_MAX / 2)) map.delete(old);
+}

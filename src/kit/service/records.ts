@@ -1,0 +1,102 @@
+/**
+ * What a stream has stored and what clients have acknowledged, as seen from outside the servers.
+ * The record keeps a message after the stream has removed it.
+ */
+import { getOrInsert } from '../../base/collections.js';
+import { groupedRange } from '../../base/text.js';
+import { IntervalSet } from '../../core/stream/intervals.js';
+import type { StreamMessage } from './messages.js';
+import type { AckKind } from './proxy/protocol.js';
+
+/**
+ * How a message became known: the stream returned it, the stream confirmed it to its publisher, or
+ * the stream called it a duplicate of a message that may have had another body.
+ */
+type Source = 'stream' | 'publisher' | 'retry';
+
+/** The limit for one stream. Later messages are known only while the stream holds them. */
+const BYTES_MAX = 512 * 1_048_576;
+/** An estimate of the memory that a message needs without its body. */
+const OVERHEAD_BYTES = 300;
+const RANGES_SHOWN = 5;
+
+export class StreamRecord {
+  /** Sequences that were given to two messages, as after a stream was created again. */
+  readonly reused = new IntervalSet();
+  readonly #entries = new Map<number, { message: StreamMessage; source: Source }>();
+  readonly #confirmed = new IntervalSet();
+  readonly #consumers = new Map<string, ConsumerRecord>();
+  #bytes = 0;
+  #last = 0;
+
+  /** The highest sequence that was seen. */
+  get last(): number {
+    return this.#last;
+  }
+
+  get messages(): StreamMessage[] {
+    return Array.from(this.#entries.values(), ({ message }) => message);
+  }
+
+  get consumers(): ConsumerRecord[] {
+    return [...this.#consumers.values()];
+  }
+
+  consumer(name: string): ConsumerRecord {
+    return getOrInsert(this.#consumers, name, () => new ConsumerRecord());
+  }
+
+  add(message: StreamMessage, source: Source): void {
+    const { seq, body } = message;
+    this.#last = Math.max(this.#last, seq);
+    if (source === 'publisher') {
+      if (this.#confirmed.has(seq)) this.reused.add(seq, seq);
+      this.#confirmed.add(seq, seq);
+    }
+    const known = this.#entries.get(seq);
+    if (known === undefined) {
+      this.#bytes += body.length + OVERHEAD_BYTES;
+      if (this.#bytes > BYTES_MAX) return;
+    } else if (source === 'retry') {
+      return;
+    } else if (known.source !== 'retry') {
+      if (Buffer.compare(known.message.body, body) !== 0) this.reused.add(seq, seq);
+      // The stream's version counts, because a stream can change the subject and the headers.
+      if (source !== 'stream') return;
+    }
+    this.#entries.set(seq, { message, source });
+  }
+}
+
+interface Holder {
+  readonly isOpen: boolean;
+}
+
+export class ConsumerRecord {
+  readonly delivered = new IntervalSet();
+  readonly acked = new IntervalSet();
+  /** The connection that received each message, until the client acknowledges or terminates it. */
+  readonly #holders = new Map<number, Holder>();
+
+  addDelivery(seq: number, to: Holder): void {
+    this.delivered.add(seq, seq);
+    this.#holders.set(seq, to);
+  }
+
+  addAck(seq: number, kind: AckKind): void {
+    if (kind === 'ack') this.acked.add(seq, seq);
+    if (kind !== 'nak') this.#holders.delete(seq);
+  }
+
+  /** Whether a connected client is working on the message, or has chosen when it comes again. */
+  isHeld(seq: number): boolean {
+    return this.#holders.get(seq)?.isOpen === true;
+  }
+}
+
+/** `seq 1 to 7, 9`. */
+export function sequencesText(seqs: IntervalSet): string {
+  const ranges = seqs.ranges();
+  const more = ranges.length > RANGES_SHOWN ? ' and more' : '';
+  return `seq ${ranges.slice(0, RANGES_SHOWN).map(groupedRange).join(', ')}${more}`;
+}

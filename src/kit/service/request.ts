@@ -1,0 +1,63 @@
+/** Sends a request to a service, as a client with retries does. */
+import { LockstepError } from '../../base/errors.js';
+import { parsePositiveDuration } from '../../base/units.js';
+import { checkKeys } from '../../io/usage-errors.js';
+import { headersOf } from '../../nats/jetstream/publish.js';
+import { failureOf, hasNoResponders } from '../../nats/jetstream/requests.js';
+import { byName, bytesOf, checkSubject } from './messages.js';
+import type { TestParts } from './test-parts.js';
+import { seenInError, until, type Look, type Within } from './until.js';
+
+export interface RequestOptions extends Within {
+  readonly headers?: Readonly<Record<string, string>>;
+  /** How long each attempt waits for the reply. Default 1s. */
+  readonly timeout?: string;
+  /**
+   * False: an attempt that times out is an error. A request that had no responders is still sent
+   * again, because no service has received it. Default true.
+   */
+  readonly retry?: boolean;
+}
+
+/** The reply of a service. */
+export interface Reply {
+  readonly body: Uint8Array;
+  readonly text: string;
+  /** By name in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  json(): unknown;
+}
+
+/** @internal */
+export async function sendRequest(
+  { client, traffic, beforeSend }: TestParts,
+  { subject, body }: { readonly subject: string; readonly body: unknown },
+  options: RequestOptions,
+): Promise<Reply> {
+  checkKeys('request', options, ['within', 'headers', 'timeout', 'retry']);
+  checkSubject('request: subject', subject);
+  const { within = '60s', headers, timeout = '1s', retry = true } = options;
+  const attempt = {
+    timeout: parsePositiveDuration('request: timeout', timeout),
+    ...(headers && { headers: headersOf(Object.entries(headers)) }),
+  };
+  const payload = bytesOf(body);
+  const look = (): Promise<Look<Reply | null>> =>
+    client.ask(async ({ connection }) => {
+      try {
+        const reply = await connection.request(subject, payload, attempt);
+        traffic.replies++;
+        const pairs = [...(reply.headers ?? [])].map(([name, all]) => [name, all.at(-1)!] as const);
+        const json = (): unknown => reply.json();
+        return { value: { body: reply.data, text: reply.string(), headers: byName(pairs), json } };
+      } catch (error) {
+        const failure = failureOf(subject, error);
+        const seen = seenInError(failure);
+        return retry || hasNoResponders(failure) ? seen : { value: null };
+      }
+    });
+  await beforeSend('single');
+  const reply = await until(`a reply on ${subject}`, { within }, () => look().catch(seenInError));
+  if (reply !== null) return reply;
+  throw new LockstepError('timeout', `the request on ${subject} got no reply within ${timeout}`);
+}

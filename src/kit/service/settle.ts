@@ -1,0 +1,103 @@
+/** The wait until the faults are over and the services have finished their work. */
+import { decideOn } from '../../base/decision.js';
+import { checkWord } from '../../base/errors.js';
+import { numberOf, objectOf } from '../../base/json.js';
+import { plain } from '../../base/one-line.js';
+import { parsePositiveDuration } from '../../base/units.js';
+import { checkKeys, refusal } from '../../io/usage-errors.js';
+import type { Consumer, DrainOptions } from './consumer.js';
+import { listConsumers, type ListedConsumer } from './kit-client.js';
+import type { Service } from './service.js';
+import type { TestParts } from './test-parts.js';
+import { MET, seenInError, until, type Look } from './until.js';
+
+export interface SettleOptions extends DrainOptions {
+  /** Default 60s. */
+  readonly within?: string;
+  /**
+   * How long the services must have sent and received nothing. Choose more than the longest pause
+   * in their work. Default 300ms.
+   */
+  readonly quiet?: string;
+  /** The names of consumers that need not be drained, such as one for dead letters. */
+  readonly ignore?: readonly string[];
+}
+
+/** @internal */
+export interface Settling {
+  readonly parts: TestParts;
+  readonly services: readonly Service[];
+  /** What the test itself is still doing; null: nothing. */
+  readonly busyWith: () => string | null;
+  readonly consumer: (listed: ListedConsumer) => Consumer;
+}
+
+const LOOK_EVERY_MS = 50;
+
+/** @internal */
+export async function settle(test: Settling, options: SettleOptions): Promise<void> {
+  checkKeys('settled', options, ['within', 'quiet', 'ignore', 'unacknowledged']);
+  const { within = '60s', quiet = '300ms', ignore = [], unacknowledged } = options;
+  checkWord('settled: unacknowledged', unacknowledged, 'allowed');
+  if (!Array.isArray(ignore)) throw refusal('settled: ignore', ignore, 'a list of consumer names');
+  const quietMs = parsePositiveDuration('settled: quiet', quiet);
+  const { traffic } = test.parts;
+  let busyMs = Date.now();
+  const look = async (): Promise<Look<void>> => {
+    const busy = test.busyWith() ?? (await unreadyService(test.services));
+    if (busy !== null) {
+      busyMs = Date.now();
+      return { seen: busy };
+    }
+    const activity = traffic.lastActivity;
+    const active = { seen: plain(activity.text) };
+    if (Date.now() - Math.max(busyMs, activity.atMs) < quietMs) return active;
+    const found = await lookAtConsumers(test, options).catch(seenInError);
+    return traffic.lastActivity === activity && test.busyWith() === null ? found : active;
+  };
+  await until('everything to settle', { within }, look, LOOK_EVERY_MS);
+}
+
+async function unreadyService(services: readonly Service[]): Promise<string | null> {
+  for (const service of services) {
+    const look = await service.lookSettled();
+    if ('seen' in look) return `${service.name}: ${look.seen}`;
+  }
+  return null;
+}
+
+async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<Look<void>> {
+  const { ignore = [] } = options;
+  const { client, traffic } = test.parts;
+  const all = await client.ask(listConsumers);
+  const subscribed = test.services.flatMap(({ proxies }) => proxies.observer.consuming);
+  // A process that has ended leaves its ephemeral consumers behind for a while.
+  const required = new Set(all.filter((each) => isDurable(each) || hasReader(each)));
+  for (const { stream, consumer } of subscribed) {
+    const ofStream = all.filter((each) => each.stream === stream);
+    const own = ofStream.find(({ name }) => name === consumer);
+    const isReplaced = ofStream.some((each) => !isDurable(each) && hasReader(each));
+    if (isReplaced || ignore.includes(consumer)) continue;
+    if (own === undefined) {
+      return { seen: `a service waits on consumer ${plain(consumer)} of ${stream}, which is gone` };
+    }
+    required.add(own);
+  }
+  const checked = [...required].filter(({ name }) => !ignore.includes(name));
+  for (const listed of checked) {
+    const look = await test.consumer(listed).lookDrained(listed, options);
+    if ('seen' in look) return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
+  }
+  const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
+  const examined = used.length + traffic.steps.length + traffic.replies;
+  const { outcome } = decideOn([{ unit: 'signs of work', required: 1, examined, violations: 0 }]);
+  return outcome === 'passed' ? MET : { seen: 'no service was seen to receive or send a message' };
+}
+
+function isDurable({ info }: ListedConsumer): boolean {
+  return objectOf(info['config'])['durable_name'] !== undefined;
+}
+
+function hasReader({ info }: ListedConsumer): boolean {
+  return info['push_bound'] === true || numberOf(info['num_waiting']) > 0;
+}

@@ -1,0 +1,78 @@
+/** Reads what a stream holds, and joins it with the record of what the stream has removed. */
+import { numberOf, objectOf, type Json } from '../../base/json.js';
+import { IntervalSet } from '../../core/stream/intervals.js';
+import type { SeqRange } from '../../core/stream/types.js';
+import { describe } from '../../nats/jetstream/descriptions.js';
+import type { KitClient } from './kit-client.js';
+import { StreamMessage } from './messages.js';
+import { sequencesText } from './records.js';
+import type { TestParts } from './test-parts.js';
+
+export interface StreamContents {
+  /** Every known message that the stream has ever stored, in order. */
+  readonly messages: StreamMessage[];
+  /** Sequences that the stream removed before lockstep saw their messages. */
+  readonly unknown: IntervalSet;
+  /** Why the stream contradicts the record; null: it does not. */
+  readonly conflict: string | null;
+}
+
+const READS_AT_A_TIME = 64;
+
+export async function readContents(
+  name: string,
+  { client, traffic }: TestParts,
+): Promise<StreamContents> {
+  const record = traffic.stream(name);
+  const recordedLast = record.last;
+  const info = await client.askPatiently((admin) => admin.streamInfo(name));
+  const state = describe(info);
+  const held = await readRange(name, client, state);
+  for (const message of held) record.add(message, 'stream');
+  const bySeq = new Map([...record.messages, ...held].map((message) => [message.seq, message]));
+  const messages = [...bySeq.values()]
+    .filter(({ seq }) => seq <= state.last)
+    .sort((one, other) => one.seq - other.seq);
+  const known = new IntervalSet();
+  for (const { seq } of messages) known.add(seq, seq);
+  // A filtered mirror skips sequences by design.
+  const unknown = state.isFiltered ? new IntervalSet() : assignedSequences(info).without(known);
+  const replaced = IntervalSet.span(state.last + 1, recordedLast);
+  for (const { first, last } of record.reused) replaced.add(first, last);
+  const conflict = `${name} was created again or has lost data: it once stored other messages as ${sequencesText(replaced)}`;
+  return { messages, unknown, conflict: replaced.count === 0 ? null : conflict };
+}
+
+/** All sequences that the stream has given to messages. */
+export function assignedSequences(streamInfo: Json): IntervalSet {
+  const { first_seq: first, mirror } = objectOf(streamInfo['config']);
+  const start = Math.max(1, numberOf(first), numberOf(objectOf(mirror)['opt_start_seq']));
+  return IntervalSet.span(start, describe(streamInfo).last);
+}
+
+/** The messages that a stream holds at present. */
+export async function readHeld(name: string, client: KitClient): Promise<StreamMessage[]> {
+  return readRange(name, client, await client.askPatiently((admin) => admin.stream(name)));
+}
+
+/** Each request skips a gap. The requests at a time double while they find distinct messages. */
+async function readRange(
+  name: string,
+  client: KitClient,
+  { first, last }: SeqRange,
+): Promise<StreamMessage[]> {
+  const messages: StreamMessage[] = [];
+  for (let next = Math.max(1, first), width = 1; next <= last;) {
+    const seqs = Array.from({ length: Math.min(width, last - next + 1) }, (_, at) => next + at);
+    const reads = seqs.map((seq) => client.askPatiently((admin) => admin.messageFrom(name, seq)));
+    const before = messages.length;
+    for (const stored of await Promise.all(reads)) {
+      if (stored === null || stored.seq > last) return messages;
+      if (stored.seq < next) continue;
+      messages.push(StreamMessage.of(stored));
+      next = stored.seq + 1;
+    }
+    width = Math.min(READS_AT_A_TIME, 2 * (messages.length - before));
+  }
+  return messages;
+}

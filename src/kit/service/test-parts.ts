@@ -1,0 +1,34 @@
+/** What the streams, consumers and services of one test share. */
+import type { Waits } from '../cluster/pending-calls.js';
+import type { FaultLog } from './fault-log.js';
+import type { Healings } from './healings.js';
+import type { KitClient } from './kit-client.js';
+import type { Traffic } from './proxy/traffic.js';
+
+/** Where a message of the test stands in its call: before others, after them, or alone. */
+export type Position = 'early' | 'last' | 'single';
+
+export interface TestParts {
+  /** The names of the servers. */
+  readonly servers: readonly string[];
+  readonly client: KitClient;
+  readonly traffic: Traffic;
+  readonly faults: FaultLog;
+  readonly healings: Healings;
+  readonly waits: Waits;
+  /** Aborted when the test is over. */
+  readonly signal: AbortSignal;
+  /** Awaited before the test sends a message, so that an armed fault can hold it back. */
+  readonly beforeSend: (position: Position) => Promise<void>;
+  /** Whether an armed fault has been injected. */
+  readonly isUnderFault: () => boolean;
+}
+
+/** Work that outlives a failed test ends with an error. That must not be an unhandled rejection. */
+export function quietAfterTest<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
+  const result: Promise<T> = work.catch((error: unknown) => {
+    if (signal.aborted) result.catch(() => undefined);
+    throw error;
+  });
+  return result;
+}
