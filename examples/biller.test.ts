@@ -12,7 +12,7 @@ test('each order has one invoice, in the order of its customer', async ({ nats }
     retention: 'workqueue',
   });
   const invoices = await nats.stream({ name: 'INVOICES', subjects: ['invoices.*'] });
-  await nats.service(`node ${import.meta.dirname}/biller.js`);
+  await nats.service(['node', `${import.meta.dirname}/biller.js`]);
 
   const consumer = orders.consumer('biller');
   const publishing = orders.publish(messages);

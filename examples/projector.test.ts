@@ -15,7 +15,7 @@ test('the projector counts each order once', async ({ nats }) => {
   const DATABASE = join(mkdtempSync(join(tmpdir(), 'projector-')), 'totals.db');
 
   const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders.*'] });
-  const projector = await nats.service(`node ${import.meta.dirname}/projector.js`, {
+  const projector = await nats.service(['node', `${import.meta.dirname}/projector.js`], {
     env: { DATABASE },
     ready: 'ready',
   });

@@ -4,7 +4,7 @@ import { expect, recordHistory, test } from 'lockstep/vitest';
 
 test('an order that was answered is stored', async ({ nats }) => {
   const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
-  const shop = await nats.service(`node ${import.meta.dirname}/shop.js`, { ready: 'open' });
+  const shop = await nats.service(['node', `${import.meta.dirname}/shop.js`], { ready: 'open' });
   const client = await connect({ servers: [...nats.urls], maxReconnectAttempts: -1 });
   const history = recordHistory();
 

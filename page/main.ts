@@ -9,6 +9,7 @@ import { legend } from './legend.js';
 import { faultList, markList } from './lists.js';
 import { slider, state } from './cursor.js';
 import './style.css';
+import { trace } from './trace.js';
 import { View } from './view.js';
 
 const report = JSON.parse(document.getElementById('story')!.textContent) as ReportData;
@@ -16,4 +17,12 @@ const view = new View(report);
 const main = el('main', {}, head(view));
 document.body.append(main);
 const details = el('div', { class: 'details' }, state(view), faultList(view));
-main.append(legend(report), lanes(view), slider(view), details, charts(view), markList(view));
+main.append(
+  legend(report),
+  lanes(view),
+  slider(view),
+  details,
+  trace(view),
+  charts(view),
+  markList(view),
+);

@@ -3,6 +3,8 @@
  * by the user and stays where it is.
  */
 
+/** Holds a folder for each failed test. */
+export const ARTIFACTS_DIR = '.lockstep';
 export const EVENTS_FILE = 'events.ndjson';
 export const SUMMARY_FILE = 'summary.json';
 /** The results of a benchmark. */

@@ -85,6 +85,25 @@ export type RunEventBody =
       readonly isWrong: boolean;
       readonly excludesWrong: boolean;
     }
+  /** A frame of the NATS protocol passed the proxy of a service, or was lost there. */
+  | {
+      readonly kind: 'frame';
+      readonly slot: string;
+      readonly frame: string;
+      readonly message: string;
+      readonly attempt: number | null;
+      readonly isLost: boolean;
+      readonly isSuspect: boolean;
+    }
+  /** A service wrote a line. */
+  | { readonly kind: 'log'; readonly slot: string; readonly text: string }
+  /** A server of a test became the leader of a stream or a consumer. */
+  | {
+      readonly kind: 'leader';
+      readonly slot: string;
+      readonly stream: string;
+      readonly consumer: string | null;
+    }
   /** The last event of a test of a service. */
   | { readonly kind: 'failure'; readonly text: string; readonly replay: string }
   /** The last event of a run. */

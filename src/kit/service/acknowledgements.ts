@@ -34,7 +34,8 @@ export async function auditConsumer(consumer: ListedConsumer, parts: TestParts):
       seqs,
     );
   const all = assignedSequences(streamInfo);
-  const isPlain = withoutAck(all).count === 0 && record.reused.count === 0 && record.last <= all.last;
+  const isPlain =
+    withoutAck(all).count === 0 && record.reused.count === 0 && record.last <= all.last;
   const { required, unknown, conflict } = isPlain
     ? { required: all, unknown: new IntervalSet(), conflict: null }
     : await requiredOf(consumer, parts);
@@ -75,7 +76,8 @@ async function auditCounters(consumer: ListedConsumer, parts: TestParts): Promis
   const text =
     violations > 0
       ? `${undelivered} never delivered, ${givenUp} given up`
-      : (conflict ?? 'TLS hides the acknowledgements, and with max_deliver 1 no counter shows them');
+      : (conflict ??
+        'TLS hides the acknowledgements, and with max_deliver 1 no counter shows them');
   return { outcome, text };
 }
 

@@ -5,6 +5,7 @@
 import { duration } from '../../base/duration-text.js';
 import type { RunEventBody } from '../../run/events.js';
 import type { FaultMark } from '../received/fault-marks.js';
+import { timestamp } from './clock.js';
 
 /** For each stream, the last sequence that a consumer had acknowledged. */
 export type Floors = ReadonlyMap<string, number>;
@@ -51,24 +52,24 @@ export class FaultLog {
    * @param floors  for a fault of a service: it is located by what the service had processed, not
    * by what was published
    */
-  add(injection: Injection, floors: Floors = NO_FLOORS, atMs = Date.now()): void {
+  add(injection: Injection, floors: Floors = NO_FLOORS, atMs = timestamp()): void {
     this.#faults.push({ ...injection, atMs, floors, healedMs: null });
   }
 
   get count(): number {
- return this.#faults.length;
-}
+    return this.#faults.length;
+  }
 
   /** Ends the faults of this kind. */
   healed(fault: string, on: string): void {
     for (const logged of this.#faults) {
-      if (logged.fault === fault && logged.on === on) logged.healedMs ??= Date.now();
+      if (logged.fault === fault && logged.on === on) logged.healedMs ??= timestamp();
     }
   }
 
   /** Records that a server or service started, got ready or ended. */
   process(event: Omit<ProcessEvent, 'kind'>): void {
-    const atMs = Date.now() - this.zeroMs;
+    const atMs = timestamp() - this.zeroMs;
     this.#processes.push({ atMs, body: { kind: 'process', ...event } });
   }
 
@@ -104,7 +105,7 @@ export class FaultLog {
       const common = { kind: 'fault', id: `${at + 1}`, fault, slot: on } as const;
       const logged = { atMs: atMs - this.zeroMs, body: { ...common, state: 'installed' } } as const;
       if (!LASTING.has(fault)) return [logged];
-      const endMs = (healedMs ?? Date.now()) - this.zeroMs;
+      const endMs = (healedMs ?? timestamp()) - this.zeroMs;
       return [logged, { atMs: endMs, body: { ...common, state: 'healed' } }];
     });
     return [...this.#processes, ...faults].sort((one, other) => one.atMs - other.atMs);

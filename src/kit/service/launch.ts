@@ -26,7 +26,8 @@ const WAIT_ON_SIGTERM = `trap 'exit $?' TERM; `;
 export function run(program: Command | ServiceFunction, place: RunPlace): Running {
   const { urls, env, cwd, log } = place;
   if (isCommand(program)) {
-    const [file, ...args] = typeof program === 'string' ? ['/bin/sh', '-c', WAIT_ON_SIGTERM + program] : program;
+    const [file, ...args] =
+      typeof program === 'string' ? ['/bin/sh', '-c', WAIT_ON_SIGTERM + program] : program;
     if (file === undefined || program === '') throw refusal('service', program, 'a command');
     const folder = cwd === undefined ? {} : { cwd };
     return new OwnedProcess(file, args, log, { env, withChildren: true, ...folder });

@@ -27,7 +27,12 @@ import { ClientProxies } from './proxy/client-proxies.js';
 import { Traffic } from './proxy/traffic.js';
 import { sendRequest, type Reply, type RequestOptions } from './request.js';
 import { ArmedFault } from './search/armed-fault.js';
-import { checkArmOptions, checkPoint, type ArmOptions, type FaultPoint } from './search/fault-point.js';
+import {
+  checkArmOptions,
+  checkPoint,
+  type ArmOptions,
+  type FaultPoint,
+} from './search/fault-point.js';
 import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
 import { checkService, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
@@ -168,7 +173,10 @@ export class NatsFixture implements AsyncDisposable {
    *
    * Errors: usage; workerExited, if it ends at once; timeout, if it is not ready in time.
    */
-  async service(program: Command | ServiceFunction, options: ServiceOptions = {}): Promise<Service> {
+  async service(
+    program: Command | ServiceFunction,
+    options: ServiceOptions = {},
+  ): Promise<Service> {
     checkService(options);
     const { parts } = this;
     const group = options.name ?? nameOf(program);
@@ -192,7 +200,10 @@ export class NatsFixture implements AsyncDisposable {
   request(subject: string, body: unknown = '', options: RequestOptions = {}): Promise<Reply> {
     this.#requesting++;
     const reply = sendRequest(this.parts, { subject, body }, options);
-    return quietAfterTest(this.parts.signal, reply.finally(() => this.#requesting--));
+    return quietAfterTest(
+      this.parts.signal,
+      reply.finally(() => this.#requesting--),
+    );
   }
 
   /**
@@ -221,7 +232,12 @@ export class NatsFixture implements AsyncDisposable {
     if (this.#armed !== null) throw ruleError('arm', 'this test has an armed fault already');
     const { parts, services } = this;
     const stream = (name: string): Stream => this.#stream(name);
-    this.#armed = new ArmedFault(point, options, { parts, services, stream, servers: this.#servers });
+    this.#armed = new ArmedFault(point, options, {
+      parts,
+      services,
+      stream,
+      servers: this.#servers,
+    });
   }
 
   /** Crashes a server with SIGKILL. With `for` it starts again after that time. */
@@ -327,7 +343,9 @@ export class NatsFixture implements AsyncDisposable {
       if (problems.length > 0) throw new LockstepError('harness', problems.join('; '));
       await this.#servers.untilJoined();
       const names = await client.askPatiently((admin) => admin.streamNames());
-      await Promise.all(names.map((name) => client.askPatiently((admin) => admin.deleteStream(name))));
+      await Promise.all(
+        names.map((name) => client.askPatiently((admin) => admin.deleteStream(name))),
+      );
       this.#place.release();
     } finally {
       await disposeAll([this.#proxies, client]);

@@ -41,7 +41,7 @@ export class OwnedThread {
     });
     this.gone = new Promise((resolve) => {
       this.#worker.once('exit', (code) => {
- this.#code = code;
+        this.#code = code;
         this.#reason ??= `ended with code ${code}`;
         resolve();
       });
@@ -79,7 +79,7 @@ export class OwnedThread {
 
   /** Resolves when the thread has ended. If it does not end in time, it is killed. */
   async end(signal: 'SIGTERM' | 'SIGKILL', withinMs = STOP_WITHIN_MS): Promise<Shutdown> {
- let isInTime = true;
+    let isInTime = true;
     this.#isEndedByUs ||= this.#reason === null;
     if (signal === 'SIGTERM') {
       this.thaw();
@@ -88,8 +88,8 @@ export class OwnedThread {
     }
     await this.#worker.terminate();
     await this.gone;
- if (!isInTime) return 'late';
- return this.#code === 0 ? 'clean' : 'failed';
+    if (!isInTime) return 'late';
+    return this.#code === 0 ? 'clean' : 'failed';
   }
 
   #order(order: ThreadOrder): void {

@@ -109,7 +109,9 @@ export class ServerFaults {
     }
     const { name } = of;
     const isStream = of instanceof Stream;
-    const group = isStream ? { stream: name, consumer: null } : { stream: of.stream, consumer: name };
+    const group = isStream
+      ? { stream: name, consumer: null }
+      : { stream: of.stream, consumer: name };
     const old = await of.leader();
     const atMs = Date.now();
     await moveLeader(this.#parts.client, group, old);

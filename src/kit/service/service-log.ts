@@ -2,13 +2,14 @@
 import { readFileSync, statSync } from 'node:fs';
 import { attempt } from '../../base/errors.js';
 import { inOneLine } from '../../base/one-line.js';
+import { timestamp } from './clock.js';
 
 const SHOWN_MAX = 400;
 /** Lines of a crash that hide its message: stack frames, and the version that Node adds. */
 const FRAME = /^\s+at |^Node\.js v\d/;
 
 /** The service writes to its file directly, so that a kill loses no line. Its size gives the times. */
-const SAMPLE_EVERY_MS = 5;
+const SAMPLE_EVERY_MS = 20;
 const SAMPLES_MAX = 100_000;
 const LINES_MAX = 100_000;
 const LINE_FEED = 0x0a;
@@ -22,7 +23,7 @@ export interface LogLine {
 export class ServiceLog implements Disposable {
   readonly path: string;
   readonly #samples: { readonly size: number; readonly atMs: number }[] = [];
-  readonly #timer = setInterval(() => this.#sample(), SAMPLE_EVERY_MS).unref();
+  readonly #timer = setInterval(() => this.sample(), SAMPLE_EVERY_MS).unref();
 
   constructor(path: string) {
     this.path = path;
@@ -39,7 +40,7 @@ export class ServiceLog implements Disposable {
 
   /** The first lines, each with the time by which it had been written. */
   lines(): LogLine[] {
-    this.#sample();
+    this.sample();
     const bytes = this.#read();
     const lines: LogLine[] = [];
     let from = 0;
@@ -53,19 +54,19 @@ export class ServiceLog implements Disposable {
     return lines;
   }
 
+  /** Notes the time of the lines that have appeared since the last call. */
+  sample(): void {
+    const { size } = this;
+    if (size === this.#samples.at(-1)?.size || this.#samples.length === SAMPLES_MAX) return;
+    this.#samples.push({ size, atMs: timestamp() });
+  }
+
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
   }
 
   #read(): Buffer {
     return attempt(() => readFileSync(this.path)) ?? Buffer.alloc(0);
-  }
-
-  #sample(): void {
-    const stats = statSync(this.path, { throwIfNoEntry: false });
-    if (stats === undefined || stats.size === this.#samples.at(-1)?.size) return;
-    if (this.#samples.length === SAMPLES_MAX) return;
-    this.#samples.push({ size: stats.size, atMs: Math.floor(stats.mtimeMs) });
   }
 }
 

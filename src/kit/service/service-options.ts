@@ -37,9 +37,18 @@ const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,99}$/u;
 
 /** Errors: usage. */
 export function checkService(options: ServiceOptions): void {
-  checkKeys('service', options, ['name', 'env', 'cwd', 'ready', 'within', 'supervised', 'stopWithin']);
+  checkKeys('service', options, [
+    'name',
+    'env',
+    'cwd',
+    'ready',
+    'within',
+    'supervised',
+    'stopWithin',
+  ]);
   const { name, cwd, ready, supervised = false, stopWithin } = options;
-  if (typeof supervised !== 'boolean') throw refusal('service: supervised', supervised, 'true or false');
+  if (typeof supervised !== 'boolean')
+    throw refusal('service: supervised', supervised, 'true or false');
   if (stopWithin !== undefined) parsePositiveDuration('service: stopWithin', stopWithin);
   if (name !== undefined && !NAME.test(name)) {
     throw refusal('service: name', name, 'a name of letters, digits, spaces, dots and dashes');

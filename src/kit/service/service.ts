@@ -100,6 +100,7 @@ export class Service implements AsyncDisposable {
     this.#program = program;
     this.#options = options;
     this.#parts = place.parts;
+    this.#parts.traffic.logs.set(this.name, this.output);
   }
 
   /**
@@ -404,7 +405,9 @@ export class Service implements AsyncDisposable {
         ? await ready()
         : isIn(ready, this.output.textFrom(this.#processOffset));
     if (!isReady) {
-      return { seen: `${server === null ? 'not connected to a server' : `connected to ${server}`}, ${this.#tail}` };
+      return {
+        seen: `${server === null ? 'not connected to a server' : `connected to ${server}`}, ${this.#tail}`,
+      };
     }
     if (!this.#wasReady) this.#recordState('ready');
     this.#wasReady = true;
@@ -430,10 +433,17 @@ export class Service implements AsyncDisposable {
 
   #env(urls: readonly string[]): NodeJS.ProcessEnv {
     const { env = {} } = this.#options;
-    const outer = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_TEST_)/.test(name));
+    const outer = Object.entries(process.env).filter(
+      ([name]) => !/^(VITEST|NODE_TEST_)/.test(name),
+    );
     const own = typeof env === 'function' ? env(urls) : env;
     // Python buffers output to a file, so a line such as "ready" would not appear.
-    return { PYTHONUNBUFFERED: '1', ...Object.fromEntries(outer), NATS_URL: urls.join(','), ...own };
+    return {
+      PYTHONUNBUFFERED: '1',
+      ...Object.fromEntries(outer),
+      NATS_URL: urls.join(','),
+      ...own,
+    };
   }
 }
 

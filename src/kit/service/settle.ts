@@ -86,7 +86,8 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
   const checked = [...required].filter(({ name }) => !ignore.includes(name));
   for (const listed of checked) {
     const look = await test.consumer(listed).lookDrained(listed, options);
-    if ('seen' in look) return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
+    if ('seen' in look)
+      return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
   }
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;

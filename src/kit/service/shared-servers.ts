@@ -57,9 +57,11 @@ export class SharedServers implements AsyncDisposable {
       throw usageError('natsOptions.servers', servers, `one of ${CLUSTER_SIZES.join(', ')}`);
     }
     const lack = lacksServer(process.env);
-    if (lack !== null) throw new LockstepError('usage', `${lack}; \`npx lockstep nats install\` installs one`);
+    if (lack !== null)
+      throw new LockstepError('usage', `${lack}; \`npx lockstep nats install\` installs one`);
     const accounts = configFile === undefined ? new Accounts() : null;
-    const config = accounts === null ? { configFile } : { config: accounts.config + SHORT_LAME_DUCK };
+    const config =
+      accounts === null ? { configFile } : { config: accounts.config + SHORT_LAME_DUCK };
     const given = { servers, binary: findServer(process.env)!, noAdvertise: true, ...config };
     const cluster = await NatsCluster.start(given).catch((error: unknown) => {
       throw ofOption(error);
@@ -87,12 +89,10 @@ export class SharedServers implements AsyncDisposable {
       if (user !== null) accounts?.give(user);
     };
     const place = { cluster: this.#cluster, partitions: this.#partitions, user, settings, release };
-    return NatsFixture.open(place).catch(
-      (error: unknown) => {
-        release();
-        throw error;
-      },
-    );
+    return NatsFixture.open(place).catch((error: unknown) => {
+      release();
+      throw error;
+    });
   }
 
   /** Errors: usage. */

@@ -75,8 +75,8 @@ export class Stream {
     messages: NewMessage | Iterable<NewMessage>,
     options: PublishOptions = {},
   ): Promise<void> {
-return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
-}
+    return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
+  }
 
   /** Whether the test still publishes, so that a comparison would lack messages. */
   get isPublishing(): boolean {
@@ -85,8 +85,9 @@ return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
 
   /** A consumer of this stream. The test or a service may create it. */
   consumer(name: string): Consumer {
-    const create = (): Consumer => new Consumer(this.name, name, this.#parts, () => this.isPublishing);
- return getOrInsert(this.#consumers, name, create);
+    const create = (): Consumer =>
+      new Consumer(this.name, name, this.#parts, () => this.isPublishing);
+    return getOrInsert(this.#consumers, name, create);
   }
 
   /** Waits for a leader and returns the name of its server. Errors: timeout. */
@@ -109,8 +110,10 @@ return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
     checkKeys('messages', options, ['missing']);
     checkWord('messages: missing', options.missing, 'allowed');
     const { messages, unknown, conflict } = await this.contents();
-    if (options.missing === 'allowed' || (unknown.count === 0 && conflict === null)) return messages;
-    const reason = conflict ?? `${this.name} removed ${sequencesText(unknown)} before lockstep saw them`;
+    if (options.missing === 'allowed' || (unknown.count === 0 && conflict === null))
+      return messages;
+    const reason =
+      conflict ?? `${this.name} removed ${sequencesText(unknown)} before lockstep saw them`;
     const hint = "For the known messages alone, pass { missing: 'allowed' }";
     throw new LockstepError('undecided', `messages: cannot decide: ${reason}. ${hint}`);
   }
@@ -125,7 +128,10 @@ return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
     return this.#parts.faults.marks(this.name, messages);
   }
 
-  async #publish(messages: NewMessage | Iterable<NewMessage>, options: PublishOptions): Promise<void> {
+  async #publish(
+    messages: NewMessage | Iterable<NewMessage>,
+    options: PublishOptions,
+  ): Promise<void> {
     checkKeys('publish', options, ['within', 'every']);
     const { within = '30s', every } = options;
     const withinMs = parsePositiveDuration('within', within);
@@ -158,7 +164,9 @@ return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
     const sent = { subject, payload, headers: { 'Nats-Msg-Id': id, ...headers } };
     for (;;) {
       try {
-        const { stream, seq, isDuplicate } = await client.ask(({ connection }) => publishOnce(connection, sent, ANSWER_WITHIN_MS));
+        const { stream, seq, isDuplicate } = await client.ask(({ connection }) =>
+          publishOnce(connection, sent, ANSWER_WITHIN_MS),
+        );
         if (stream !== this.name) throw this.#foreign(subject, `${stream} stores it`);
         const named = byName(Object.entries(sent.headers));
         const stored = { seq, subject, body: payload, headers: named, atMs: Date.now() };

@@ -27,7 +27,7 @@ export async function until<T>(
   what: string,
   options: Within,
   look: () => Look<T> | Promise<Look<T>>,
- everyMs = LOOK_EVERY_MS,
+  everyMs = LOOK_EVERY_MS,
 ): Promise<T> {
   checkKeys(what, options, ['within']);
   const withinMs = parsePositiveDuration('within', options.within ?? WITHIN_DEFAULT);

@@ -11,10 +11,8 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
 import { EventLog } from '../../report/event-log.js';
 import { settlesWithin } from '../../io/waits.js';
-import { renderPage } from '../../report/html/document.js';
-import { ReportBuilder } from '../../report/html/report-builder.js';
 import type { TimedEvent } from '../service/fault-log.js';
-import { encodeEvent } from '../../run/events.js';
+import { writeEvents, type LogFile } from '../service/timeline.js';
 import type { ClusterObserver } from '../cluster/observer.js';
 import { recordRun, type FailedRun } from './artifacts.js';
 import { atMost, REMARKS_MAX } from './lines.js';
@@ -35,7 +33,7 @@ const HOOK_MS = 60_000;
 const followed = new WeakMap<Cluster, Evidence>();
 
 /** @param message  of the test's error */
-type Course = (message: string) => readonly TimedEvent[];
+type EventsOf = (message: string) => readonly TimedEvent[];
 
 export class Evidence implements ClusterObserver {
   readonly #folder: TestFolder;
@@ -44,7 +42,7 @@ export class Evidence implements ClusterObserver {
   #page: string | null = null;
   readonly #logs: string[] = [];
   /** The events of a test without a cluster, which are written if it fails. */
-  #course: Course | null = null;
+  #eventsOf: EventsOf | null = null;
 
   private constructor(folder: TestFolder) {
     this.#folder = folder;
@@ -69,15 +67,13 @@ export class Evidence implements ClusterObserver {
     return [...this.#events, ...page, ...this.#logs];
   }
 
-  /** Keeps a log file beside the events. */
-  keep(name: string, log: Uint8Array): void {
-    const path = this.#folder.output?.write(name, log);
-    if (typeof path === 'string') this.#logs.push(path);
-  }
-
-  /** Called before the servers of a failed test are closed. */
-  tells(course: Course): void {
-    this.#course = course;
+  /** Keeps the logs of a failed service test. Its events are written once its error is known. */
+  keep(logs: readonly LogFile[], eventsOf: EventsOf): void {
+    this.#eventsOf = eventsOf;
+    for (const { file, text } of logs) {
+      const path = this.#folder.output?.write(file, text);
+      if (typeof path === 'string') this.#logs.push(path);
+    }
   }
 
   get #events(): string[] {
@@ -87,23 +83,13 @@ export class Evidence implements ClusterObserver {
 
   /** Writes the HTML report of all events so far. */
   writePage(message = ''): void {
-    const course = this.#course;
+    const { output } = this.#folder;
+    const eventsOf = this.#eventsOf;
     const page =
-      course === null
+      eventsOf === null
         ? this.#log?.writePage()
-        : this.#folder.output?.write(PAGE_FILE, () => this.#write(course(message)));
+        : output?.write(PAGE_FILE, () => writeEvents(output, eventsOf(message)));
     this.#page = page ?? null;
-  }
-
-  /** Returns their HTML report. */
-  #write(events: readonly TimedEvent[]): string {
-    const file = this.#folder.output?.file(EVENTS_FILE);
-    const teller = new ReportBuilder();
-    for (const { atMs, body } of events) {
-      file?.write(`${encodeEvent(atMs, body)}\n`);
-      teller.take({ ...body, at: atMs });
-    }
-    return renderPage(teller.story());
   }
 
   /** Lines with the paths of the files, or the reason why files are missing. */
@@ -194,6 +180,7 @@ export async function eventLines(cluster: Cluster, task: Task | undefined): Prom
 
 function linesOf({ driver, seed, replay }: FailedRun, evidence: Evidence): string[] {
   // The seed repeats the faults and their order. Nothing repeats the moments of real servers.
-  const moments = driver === 'nats' ? '; each run has other moments' : '';
+  const moments =
+    driver === 'nats' ? '; timing on real servers varies, so a replay may differ' : '';
   return [`on ${driver}, seed ${seed}${moments}`, `replay: ${replay}`, ...evidence.lines];
 }

@@ -8,19 +8,18 @@ import { expect, test as base, vi, type TestAPI, type TestContext } from 'vitest
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { startObserved, type Cluster } from '../cluster/cluster.js';
-import { Waits } from '../cluster/pending-calls.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
 import { DRIVERS_EVERYWHERE, lacking } from '../../drivers/drivers.js';
-import { checkKeys } from '../../io/usage-errors.js';
+import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { NatsOptions } from '../service/shared-servers.js';
-import type { Stage } from '../service/nats-fixture.js';
+import type { NatsFixture } from '../service/nats-fixture.js';
+import type { SearchedTest, SearchOptions } from '../service/search/search.js';
 import { askedOf } from './environment.js';
 import { follow, followsCluster } from './evidence.js';
 import { notHeld } from './run-checks.js';
 import { forgottenIn, watch } from './unawaited.js';
-import { Histories } from './histories.js';
 import { atMost, FOUND_MAX } from './lines.js';
-import { courseOf, keepLogs, ServerPool } from './nats.js';
+import { lendFixture, runSearch, ServerPool } from './nats.js';
 import { testFile, type Check } from './scenario.js';
 import { compared, groupOf, seeded, turnOf, whyNot } from './seeds.js';
 import { failWith, planSweep, sweepTest, type SweepOptions, type SweepScenario } from './sweep.js';
@@ -31,15 +30,12 @@ export { expect };
 export { recordHistory } from './histories.js';
 export type { RecordedHistory, RecorderOptions } from '../history/recorder.js';
 export type { ReceivedMessage, ReceivedOptions } from '../received/received.js';
-export type { Command, ServiceContext, ServiceFunction } from '../service/program.js';
-export type { ServiceOptions } from '../service/service-options.js';
-export type { Service } from '../service/service.js';
-export type { NatsOptions } from '../service/shared-servers.js';
-export type { Stage } from '../service/nats-fixture.js';
-export type { NewMessage, Stream } from '../service/stream.js';
-export type { StreamMessage } from '../service/messages.js';
+export type * from '../service/types.js';
 export type { Elected } from './run-checks.js';
 export type { SweepOptions, SweepScenario } from './sweep.js';
+
+/** Another name for `NatsFixture`. */
+export type Stage = NatsFixture;
 
 export interface ScenarioOptions {
   /**
@@ -64,7 +60,7 @@ export interface Fixtures {
    * Real servers for your own service. The tests of a file share them, but each test has its own
    * streams, services and faults.
    */
-  readonly nats: Stage;
+  readonly nats: NatsFixture;
 }
 
 const TIMEOUT_DEFAULT = '2m';
@@ -118,24 +114,8 @@ const clustered = base.extend<Shared>({
   nats: async ({ natsPool, natsOptions, task, skip, onTestFinished }, use) => {
     skipIfNeeded({ task, skip }, 'nats');
     const followed = await follow({ task, onTestFinished }, 'nats', asked.seed ?? 1);
-    const { run } = followed;
-    const servers = await natsPool.get(natsOptions);
-    let against: readonly string[] = [];
-    {
-      await using stage = await servers.stage();
-      if (followed.isOver) return;
-      watch(task, new Waits());
-      using histories = new Histories(stage.course.zeroMs);
-      await use(stage);
-      const problems = [...stage.died, ...forgottenIn(task)];
-      const hasFailed = task.result?.state === 'fail';
-      if (hasFailed || problems.length > 0) {
-        followed.remarks.push(...keepLogs(stage, followed.evidence));
-        followed.evidence.tells(courseOf({ name: task.name, ...run }, stage.course, histories));
-      }
-      if (!hasFailed) against = problems;
-    }
-    // Only here: a second error, from the end of the stage, would hide this one.
+    const against = await lendFixture(await natsPool.get(natsOptions), task, followed, use);
+    // Only after the fixture has closed: an error from its end would hide this one.
     if (against.length > 0) failWith(atMost(against, FOUND_MAX));
   },
 }) as unknown as TestAPI<Fixtures>;
@@ -247,12 +227,28 @@ function sweptTest(name: string, of: SweepScenario, options: SweepOptions = {}):
   base(name, { timeout: plan.timeoutMs }, (context) => sweepTest(plan, context));
 }
 
-/** vitest's own `test`, extended with `cluster`, `clusterOptions`, `scenario` and `sweep`. */
+/**
+ * Runs a test of a service without a fault, and then under each fault that applies to it. It fails
+ * if there is no nats-server. Each trial has a time limit, so the test as a whole has none.
+ */
+function faultsTest(name: string, body: SearchedTest, options: SearchOptions = {}): void {
+  if (typeof body !== 'function')
+    throw refusal('test.faults', body, "the test's function; options come after it");
+  const seed = asked.seed ?? parseCount('test.faults: seed', options.seed ?? 1, { min: 0 });
+  clustered(name, { timeout: 0 }, async ({ natsOptions, task, signal, onTestFinished }) => {
+    const followed = await follow({ task, onTestFinished }, 'nats', seed);
+    await runSearch(body, options, { natsOptions, task, signal }, followed);
+  });
+}
+
+/** vitest's own `test`, extended with fixtures and with `faults`, `scenario` and `sweep`. */
 export const test: TestAPI<Fixtures> & {
+  readonly faults: typeof faultsTest;
   readonly scenario: typeof scenarioTests;
   readonly sweep: typeof sweptTest;
 } = timed(
   Object.assign(seeded(Object.assign(clustered, { override: overridden }), asked), {
+    faults: faultsTest,
     scenario: scenarioTests,
     sweep: sweptTest,
   }),

@@ -2,18 +2,20 @@
  * Real servers for tests of a user's own service. They start once per file, and each test has its
  * own account. A test that fails keeps the logs of its services and servers.
  */
-import { readFileSync } from 'node:fs';
-import { stripVTControlCharacters } from 'node:util';
-import { toErrorData } from '../../base/errors.js';
-import { version } from '../../io/version.js';
+import type { TestContext } from 'vitest';
+import { joinLines } from '../../base/text.js';
 import { disposeAll } from '../../io/closing.js';
 import { askOnce } from '../../nats/jetstream/retry.js';
-import type { FaultLog, TimedEvent } from '../service/fault-log.js';
+import type { NatsFixture } from '../service/nats-fixture.js';
+import { SearchError } from '../service/search/report.js';
+import { Search, type SearchedTest, type SearchOptions } from '../service/search/search.js';
 import { SharedServers, type NatsOptions } from '../service/shared-servers.js';
-import type { Stage } from '../service/nats-fixture.js';
-import type { FailedRun } from './artifacts.js';
-import type { Evidence } from './evidence.js';
-import type { Histories } from './histories.js';
+import { captureTimeline, type Timeline } from '../service/timeline.js';
+import type { Followed } from './evidence.js';
+import { Histories } from './histories.js';
+import { watch } from './unawaited.js';
+
+type Task = TestContext['task'];
 
 /** The servers of a file, by the options they were started with. */
 export class ServerPool implements AsyncDisposable {
@@ -31,9 +33,6 @@ export class ServerPool implements AsyncDisposable {
   }
 }
 
-/** The size of the kept end of a log, in bytes. */
-const LOG_MAX = 10 * 1_048_576;
-
 /** The number of faults that an error lists. */
 const FAULTS_MAX = 8;
 
@@ -43,50 +42,69 @@ function faultsText(faults: readonly string[]): string {
   return `faults: ${earlier > 0 ? `${earlier} earlier; ` : ''}${last}`;
 }
 
-/** Keeps the logs of a failed test and returns additional lines for its error. */
-export function keepLogs(stage: Stage, evidence: Evidence): string[] {
-  const problems = stage.logs.flatMap(({ name, path, from }) => {
-    try {
-      evidence.keep(`log-${name}.txt`, readFileSync(path).subarray(from).subarray(-LOG_MAX));
-      return [];
-    } catch (error) {
-      return [`logs: ${name}: ${toErrorData(error).message}`];
-    }
-  });
-  const { faults, died } = stage;
-  return [...(faults.length === 0 ? [] : [faultsText(faults)]), ...died, ...problems];
+/** Runs an ordinary test. Returns the problems that fail it, unless it has failed by itself. */
+export async function lendFixture(
+  servers: SharedServers,
+  task: Task,
+  followed: Followed,
+  use: (nats: NatsFixture) => Promise<void>,
+): Promise<readonly string[]> {
+  await using nats = await servers.openFixture();
+  if (followed.isOver) return [];
+  watch(task, nats.parts.waits);
+  using histories = new Histories(nats.parts.faults.zeroMs);
+  await use(nats);
+  const problems = nats.problems.map(({ message }) => message);
+  const hasFailed = task.result?.state === 'fail';
+  if (!hasFailed && problems.length === 0) return [];
+  if (nats.faults.length > 0) followed.remarks.push(faultsText(nats.faults));
+  for (const line of nats.died) followed.remarks.push(line);
+  keepTimeline(task, followed, captureTimeline(nats), histories);
+  return hasFailed ? [] : problems;
 }
 
-/**
- * The events of a failed test until this call: what happened to its servers and services, the
- * operations of its clients, and what was wrong. A wrong state is shown at the fault that its error
- * names, a wrong answer at the first fault that can explain it.
- */
-export function courseOf(
-  { name, seed, replay }: FailedRun & { readonly name: string },
-  log: FaultLog,
-  histories: Histories,
-): (message: string) => readonly TimedEvent[] {
-  const run = { kind: 'run', name, driver: 'nats', seed, version: version() } as const;
-  const answers = histories.wrongAnswers().map(({ fromMs, toMs, text }) => {
-    return violation(log.firstBetween(fromMs, toMs) ?? toMs, 'answer', text);
-  });
-  const happened = [...log.events(), ...histories.events(), ...answers];
-  const endMs = Date.now() - log.zeroMs;
-  return (message) => {
-    const text = stripVTControlCharacters(message);
-    const states = text.split('\n').flatMap((line) => {
-      const atMs = log.timeOfFaultIn(line);
-      return atMs === null ? [] : violation(atMs, 'state', line.trim());
-    });
-    return [
-      { atMs: 0, body: run },
-      ...[...happened, ...states].sort((one, other) => one.atMs - other.atMs),
-      { atMs: endMs, body: { kind: 'failure', text, replay } },
-    ];
+/** Runs a search as one test, and prints the points of a pass. Errors: SearchError; usage. */
+export async function runSearch(
+  test: SearchedTest,
+  options: SearchOptions,
+  {
+    task,
+    signal,
+    natsOptions,
+  }: Pick<TestContext, 'task' | 'signal'> & { natsOptions: NatsOptions },
+  followed: Followed,
+): Promise<void> {
+  const histories = new WeakMap<NatsFixture, Histories>();
+  const trial: SearchedTest = async ({ nats }) => {
+    const own = new Histories(nats.parts.faults.zeroMs);
+    histories.set(nats, own);
+    nats.parts.signal.addEventListener('abort', () => own[Symbol.dispose]());
+    watch(task, nats.parts.waits);
+    const errorsBefore = task.result?.errors?.length ?? 0;
+    await test({ nats });
+    // `expect.soft` records its error and throws nothing.
+    const [soft] = task.result?.errors?.splice(errorsBefore) ?? [];
+    if (soft !== undefined) throw new Error(soft.message);
   };
+  const search = new Search(
+    trial,
+    { ...options, seed: followed.run.seed },
+    { natsOptions, signal },
+  );
+  const { report, failure } = await search.run();
+  if (report.verdict === 'ok') {
+    console.log(joinLines(report.lines));
+    return;
+  }
+  if (failure !== null) keepTimeline(task, followed, failure.timeline, histories.get(failure.nats));
+  throw new SearchError(report, failure?.error);
 }
 
-function violation(atMs: number, property: string, text: string): TimedEvent {
-  return { atMs, body: { kind: 'violation', property, slot: null, seq: null, text } };
+function keepTimeline(
+  { name }: Task,
+  { run, evidence }: Followed,
+  timeline: Timeline,
+  histories: Histories | undefined,
+): void {
+  evidence.keep(timeline.logs, (message) => timeline.events({ name, ...run }, message, histories));
 }

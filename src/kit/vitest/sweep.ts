@@ -31,7 +31,8 @@ import type { Asked } from './environment.js';
 import { indented } from './lines.js';
 import { replayOf } from './replay.js';
 import { addLines, nextErrorOf, withoutStack } from './test-error.js';
-import { ARTIFACTS_DIR, TestFolder } from './test-folder.js';
+import { ARTIFACTS_DIR } from '../../io/layout.js';
+import { TestFolder } from './test-folder.js';
 
 /**
  * The path of a scenario file, a scenario, or `drawn`: clusters, loads and faults drawn at random.

@@ -7,11 +7,10 @@ import { join } from 'node:path';
 import type { TestContext } from 'vitest';
 import { toErrorData } from '../../base/errors.js';
 import { removeIfEmpty } from '../../io/directory.js';
+import { ARTIFACTS_DIR } from '../../io/layout.js';
 import { OutputFolder } from '../../io/output-folder.js';
 
 type Task = TestContext['task'];
-
-export const ARTIFACTS_DIR = '.lockstep';
 
 /** The maximum length of a title. A file name may have 255 bytes, and a letter takes up to four. */
 const LETTERS_MAX = 55;

@@ -29,7 +29,11 @@ export async function publishOnce(
     .then((message) => message.json())
     .catch((error: unknown) => Promise.reject(failureOf(subject, error)));
   const { stream, seq, duplicate } = checked(subject, answer);
-  return { stream: String(stream), seq: Number(seq), ...(duplicate === true && { isDuplicate: true }) };
+  return {
+    stream: String(stream),
+    seq: Number(seq),
+    ...(duplicate === true && { isDuplicate: true }),
+  };
 }
 
 /**

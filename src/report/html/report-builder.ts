@@ -12,6 +12,7 @@ import { LaneBuilder } from './lanes.js';
 import { isFinding, Marks } from './marks.js';
 import { OperationBars } from './operations.js';
 import { focusOn, locateStall, Pauses } from './stall.js';
+import { Trace } from './trace.js';
 import type {
   FaultBand,
   Focus,
@@ -39,6 +40,7 @@ export class ReportBuilder {
   readonly #calls = new OperationBars(this.#axis);
   readonly #skips: BucketSeries<Skips> = this.#axis.series(joinedSkips);
   readonly #pauses = new Pauses();
+  readonly #trace = new Trace();
   #run: Json = {};
   #plan: Json = {};
   #end: Json = {};
@@ -99,6 +101,7 @@ export class ReportBuilder {
       faults,
       marks,
       operations: this.#calls.all(originMs),
+      trace: this.#trace.rows().map(shifted),
       skips: skips.map(shifted),
       gaps,
     };
@@ -141,7 +144,12 @@ export class ReportBuilder {
 
   #addEvent(kind: string, atMs: number, event: Json): boolean {
     const slot = textOf(event['slot']);
+    this.#trace.add(atMs, event);
     switch (kind) {
+      case 'frame':
+      case 'log':
+      case 'leader':
+        return true;
       case 'role':
         this.#laneOf(slot).addRole(atMs, event);
         return true;

@@ -130,6 +130,18 @@ export interface Gaps {
   readonly sequences: number;
 }
 
+/** An event of a service test. `suspect` is a frame of a message that the failure is about. */
+export interface TraceRow {
+  readonly atMs: number;
+  readonly kind: 'frame' | 'suspect' | 'log' | 'leader' | 'process' | 'fault';
+  readonly who: string;
+  /** The label of a frame's message. */
+  readonly message: string;
+  readonly text: string;
+  /** How many events before it are left out. */
+  readonly omitted: number;
+}
+
 export interface ReportData {
   readonly name: string;
   readonly driver: string;
@@ -147,6 +159,7 @@ export interface ReportData {
   readonly faults: readonly FaultBand[];
   readonly marks: readonly Mark[];
   readonly operations: readonly Operations[];
+  readonly trace: readonly TraceRow[];
   /** Null unless the verdict is `stalled`. */
   readonly stall: Stall | null;
   readonly focus: Focus | null;

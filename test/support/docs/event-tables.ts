@@ -201,6 +201,22 @@ const OF_TESTS = {
       reason: 'why it ended by itself',
     },
   },
+  frame: {
+    about: 'a service received or sent a frame of the NATS protocol',
+    fields: {
+      frame:
+        '`delivery`, `ack`, `nak`, `term`, `request`, `reply`, `message`, `publish` or `publishAck`',
+      message: 'a label that all frames about one message share',
+      attempt: 'the number of the delivery, or null',
+      isLost: 'whether a fault kept the frame from arriving',
+      isSuspect: 'whether the error names the message, or the fault was injected at it',
+    },
+  },
+  log: { about: 'a service wrote a line', fields: { text: '' } },
+  leader: {
+    about: 'a server became the leader of a stream or consumer',
+    fields: { stream: '', consumer: 'its name, or null for the stream itself' },
+  },
   operation: {
     about: 'a client called the service: a call of a recorded history',
     fields: {

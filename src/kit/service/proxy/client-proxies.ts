@@ -22,14 +22,21 @@ export class ClientProxies implements AsyncDisposable {
 
   readonly #delays: Set<Delay>;
 
-  private constructor(proxies: ReadonlyMap<string, RouteProxy>, delays: Set<Delay>, observer: ClientObserver) {
- this.observer = observer;
+  private constructor(
+    proxies: ReadonlyMap<string, RouteProxy>,
+    delays: Set<Delay>,
+    observer: ClientObserver,
+  ) {
+    this.observer = observer;
     this.#proxies = proxies;
     this.#delays = delays;
   }
 
   /** Clients without credentials connect as `user`. If that is null, they are not admitted. */
-  static async open({ cluster, user }: { readonly cluster: NatsCluster; readonly user: User | null }, observer: ClientObserver): Promise<ClientProxies> {
+  static async open(
+    { cluster, user }: { readonly cluster: NatsCluster; readonly user: User | null },
+    observer: ClientObserver,
+  ): Promise<ClientProxies> {
     const delays = new Set<Delay>();
     const delayMs = (): number => [...delays].reduce((most, { ms }) => Math.max(most, ms), 0);
     const openTap = (): Connection => {

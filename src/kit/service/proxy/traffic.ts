@@ -1,5 +1,6 @@
 /** What the proxies of one test have seen. The waits, the search and the report rely on it. */
 import { getOrInsert } from '../../../base/collections.js';
+import { timestamp } from '../clock.js';
 import { StreamRecord } from '../records.js';
 import type { AckKind, MessageFrame } from './protocol.js';
 
@@ -51,6 +52,8 @@ export class Traffic {
   readonly steps: TimedStep[] = [];
   /** By reply subject. */
   readonly requests = new Map<string, OpenRequest>();
+  /** By service. A log is sampled before each step, so that its lines and the steps keep order. */
+  readonly logs = new Map<string, { sample(): void }>();
   /** Whether some connection could not be read, so that the records are incomplete. */
   isOpaque = false;
   /** The test's own messages since its first service started, and the replies that it got. */
@@ -80,7 +83,8 @@ export class Traffic {
 
   /** Records a step, and returns whether it passes. On a closed connection it is lost. */
   pass(step: Step, isOpen: boolean): boolean {
-    const atMs = Date.now();
+    this.logs.get(step.service)?.sample();
+    const atMs = timestamp();
     const passes = isOpen && this.intercept(step);
     if (this.steps.length < STEPS_MAX) this.steps.push({ ...step, atMs, isLost: !passes });
     this.noteActivity(`${step.service} worked on ${step.label}`);

@@ -7,7 +7,15 @@ import { matches } from '../../../verify/selection.js';
 import { INPUTS, OUTPUTS, type Step } from '../proxy/traffic.js';
 import type { Position, TestParts } from '../test-parts.js';
 import { redeliverEarly } from './early-redelivery.js';
-import { FRAME_FAULTS, isStepDown, pointText, triggerOf, type ArmOptions, type FaultPoint, type FaultTrigger } from './fault-point.js';
+import {
+  FRAME_FAULTS,
+  isStepDown,
+  pointText,
+  triggerOf,
+  type ArmOptions,
+  type FaultPoint,
+  type FaultTrigger,
+} from './fault-point.js';
 import { inject, type FaultTarget } from './inject.js';
 
 /** The test's last message waits for the point until the services have been idle for this long. */

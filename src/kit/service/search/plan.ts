@@ -8,7 +8,12 @@ import { isReplicated } from '../leaders.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { TimedStep } from '../proxy/traffic.js';
 import { isTriggeredBy } from './armed-fault.js';
-import { FRAME_FAULTS, type FaultPoint, type FaultTrigger, type ServiceFault } from './fault-point.js';
+import {
+  FRAME_FAULTS,
+  type FaultPoint,
+  type FaultTrigger,
+  type ServiceFault,
+} from './fault-point.js';
 import type { OmittedFault } from './report.js';
 
 /** What the trial without a fault has shown. */
@@ -87,7 +92,11 @@ export async function observeBaseline(nats: NatsFixture): Promise<Baseline> {
 }
 
 /** Every quick point is tried once before any is tried again. */
-export function planSearch(baseline: Baseline, faults: readonly ServiceFault[], seed: number): SearchPlan {
+export function planSearch(
+  baseline: Baseline,
+  faults: readonly ServiceFault[],
+  seed: number,
+): SearchPlan {
   const prng = createPrng(seed);
   const rounds: { readonly round: number; readonly point: FaultPoint }[] = [];
   const omitted: OmittedFault[] = [];
@@ -99,7 +108,9 @@ export function planSearch(baseline: Baseline, faults: readonly ServiceFault[], 
       const first = Math.min(NTH_MAX, Math.ceil(count / 3));
       for (let round = 0; round < (TRIES[fault] ?? 1); round++) {
         const moment =
-          fault === 'randomKill' ? randomMoment(site, baseline, prng) : { nth: Math.min(count, first + round) };
+          fault === 'randomKill'
+            ? randomMoment(site, baseline, prng)
+            : { nth: Math.min(count, first + round) };
         const point = { fault, ...where, ...moment };
         rounds.push({ round: SLOW.includes(fault) ? Number.MAX_SAFE_INTEGER : round, point });
       }
@@ -114,11 +125,15 @@ function sitesOf(fault: ServiceFault, baseline: Baseline): Site[] {
   const trigger = FRAME_FAULTS[fault]?.at;
   if (trigger !== undefined) return services.flatMap((each) => frameSites(each, trigger, baseline));
   const ofEach = services.flatMap((service) => workSite(service, baseline));
-  const ofAny = ofEach.slice(0, 1).map(({ where: { service: _, ...where }, count }) => ({ where, count }));
+  const ofAny = ofEach
+    .slice(0, 1)
+    .map(({ where: { service: _, ...where }, count }) => ({ where, count }));
   const onStreams = (has: 'isReplicated' | 'hasReplicatedConsumer'): Site[] =>
     baseline.streams
       .filter((stream) => stream[has])
-      .flatMap(({ name }) => ofAny.map(({ where, count }) => ({ where: { ...where, stream: name }, count })));
+      .flatMap(({ name }) =>
+        ofAny.map(({ where, count }) => ({ where: { ...where, stream: name }, count })),
+      );
   switch (fault) {
     case 'sigterm':
       return services.flatMap((service) => {
@@ -144,7 +159,9 @@ function frameSites(service: string, trigger: FaultTrigger, baseline: Baseline):
     const where = { service, ...sourceOf(step, baseline) };
     getOrInsert(sites, JSON.stringify(where), () => ({ where, count: 0 })).count++;
   }
-  return sites.size > SITES_MAX ? [{ where: { service }, count: steps.length }] : [...sites.values()];
+  return sites.size > SITES_MAX
+    ? [{ where: { service }, count: steps.length }]
+    : [...sites.values()];
 }
 
 /** A name for the step's stream or subjects that is the same in the next trial. */
@@ -173,7 +190,11 @@ function stepsOf(service: string, trigger: FaultTrigger, { services }: Baseline)
 }
 
 /** A moment between frames, such as one between two writes to a database. */
-function randomMoment({ where, count }: Site, { services }: Baseline, prng: Prng): Pick<FaultPoint, 'nth' | 'delay'> {
+function randomMoment(
+  { where, count }: Site,
+  { services }: Baseline,
+  prng: Prng,
+): Pick<FaultPoint, 'nth' | 'delay'> {
   const steps = services.get(where.service!)!;
   const workMs = (steps.at(-1)?.atMs ?? 0) - (steps[0]?.atMs ?? 0);
   const delayMaxMs = Math.min(RANDOM_DELAY_MAX_MS, 1 + Math.ceil((2 * workMs) / count));
@@ -186,7 +207,9 @@ function omissionOf(fault: ServiceFault, baseline: Baseline): OmittedFault {
   const trigger = FRAME_FAULTS[fault]?.at;
   const absent = (reason: string): OmittedFault => ({ fault, cause: 'notApplicable', reason });
   if (trigger !== undefined) {
-    return isOpaque ? { fault, cause: 'hidden', reason: 'TLS hides the frames' } : absent(ABSENT[trigger]);
+    return isOpaque
+      ? { fault, cause: 'hidden', reason: 'TLS hides the frames' }
+      : absent(ABSENT[trigger]);
   }
   if ([...services.keys()].every((service) => workSite(service, baseline).length === 0)) {
     return absent(ABSENT[isOpaque ? 'test' : 'receive']);

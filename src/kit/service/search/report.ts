@@ -70,15 +70,22 @@ export class SearchError extends Error {
 export function passLines(trials: readonly Trial[], elapsedMs: number): string[] {
   const rows = trials.flatMap(({ point, reached, recoveryMs, exits }) => {
     if (point === null || !reached) return [];
-    const recovery = recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`;
+    const recovery =
+      recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`;
     const exited = exits === 0 ? '' : `, exited ${counted(exits, 'time')}`;
     return [['', printable(pointText(point)), recovery + exited]];
   });
-  return [`passed at ${counted(rows.length, 'fault point')} in ${duration(elapsedMs)}`, ...table(rows)];
+  return [
+    `passed at ${counted(rows.length, 'fault point')} in ${duration(elapsedMs)}`,
+    ...table(rows),
+  ];
 }
 
 /** @internal */
-export function omissionLines(omitted: readonly OmittedFault[], unconnected: readonly string[]): string[] {
+export function omissionLines(
+  omitted: readonly OmittedFault[],
+  unconnected: readonly string[],
+): string[] {
   const byReason = new Map<string, string[]>();
   for (const { fault, cause, reason } of omitted) {
     const head = `${cause === 'hidden' ? 'not tested' : 'not applicable'}, because ${reason}`;
@@ -91,10 +98,14 @@ export function omissionLines(omitted: readonly OmittedFault[], unconnected: rea
 }
 
 /** @internal */
-export function failureHead({ outcome, reached }: Trial, { point, repeats, failedAgain }: SearchFailure): string {
+export function failureHead(
+  { outcome, reached }: Trial,
+  { point, repeats, failedAgain }: SearchFailure,
+): string {
   const verb = outcome === 'failed' ? 'failed' : 'did not pass';
   if (point === null) return `${verb} without any fault`;
   const place = `${reached ? 'at' : 'before it reached'} ${printable(pointText(point))}`;
-  const again = repeats === 0 ? '' : `, and again in ${failedAgain} of ${counted(repeats, 'repeat')}`;
+  const again =
+    repeats === 0 ? '' : `, and again in ${failedAgain} of ${counted(repeats, 'repeat')}`;
   return `${verb} ${place}${again}`;
 }

@@ -10,9 +10,25 @@ import { reportOn } from '../../check-report.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import { SharedServers, type NatsOptions } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
-import { ARM_OPTIONS, checkArmOptions, checkChoice, pinLine, SERVICE_FAULTS, type ArmOptions, type FaultPoint, type ServiceFault } from './fault-point.js';
+import {
+  ARM_OPTIONS,
+  checkArmOptions,
+  checkChoice,
+  pinLine,
+  SERVICE_FAULTS,
+  type ArmOptions,
+  type FaultPoint,
+  type ServiceFault,
+} from './fault-point.js';
 import { observeBaseline, planSearch, type Baseline, type SearchPlan } from './plan.js';
-import { failureHead, omissionLines, passLines, type SearchFailure, type SearchReport, type Trial } from './report.js';
+import {
+  failureHead,
+  omissionLines,
+  passLines,
+  type SearchFailure,
+  type SearchReport,
+  type Trial,
+} from './report.js';
 
 /** The argument of a searched test. */
 export interface TrialContext {
@@ -89,7 +105,14 @@ export class Search {
   constructor(test: SearchedTest, options: SearchOptions, host: SearchHost) {
     if (typeof test !== 'function') throw refusal('search', test, "the test's function");
     checkKeys('search', options, SEARCH_OPTIONS);
-    const { only = SERVICE_FAULTS, except = [], repeats = 3, seed = 1, trialTimeout = '4m', ...armOptions } = options;
+    const {
+      only = SERVICE_FAULTS,
+      except = [],
+      repeats = 3,
+      seed = 1,
+      trialTimeout = '4m',
+      ...armOptions
+    } = options;
     checkFaults('search: only', only);
     checkFaults('search: except', except);
     checkArmOptions('search', armOptions);
@@ -110,7 +133,8 @@ export class Search {
     await using servers = await SharedServers.start(this.#host.natsOptions);
     let last = await this.#runTrial(servers, null);
     this.#trials.push(last.trial);
-    const plan = this.#baseline === null ? null : planSearch(this.#baseline, this.#faults, this.#seed);
+    const plan =
+      this.#baseline === null ? null : planSearch(this.#baseline, this.#faults, this.#seed);
     for (const point of plan?.points ?? []) {
       if (last.failure !== null) break;
       last = await this.#runTrial(servers, point);
@@ -161,7 +185,10 @@ export class Search {
     const running = unlessAborted(Promise.resolve(this.#test({ nats })), this.#host.signal);
     if (!(await settlesWithin(parsePositiveDuration('trialTimeout', limit), running))) {
       const waits = nats.parts.waits.unfinished();
-      throw new LockstepError('timeout', [`the trial took more than ${limit}`, ...waits].join('; '));
+      throw new LockstepError(
+        'timeout',
+        [`the trial took more than ${limit}`, ...waits].join('; '),
+      );
     }
     await running;
     const [problem] = nats.problems;
@@ -174,7 +201,10 @@ export class Search {
     const decision = decide(plan, trials);
     const lines = explain(decision, () => {
       if (failure !== null) return failureLines(last, failure);
-      const head = decision.outcome === 'passed' ? passLines(trials, Date.now() - this.#beganMs) : ['cannot decide: no fault applies to this test'];
+      const head =
+        decision.outcome === 'passed'
+          ? passLines(trials, Date.now() - this.#beganMs)
+          : ['cannot decide: no fault applies to this test'];
       return [...head, ...omissionLines(omitted, this.#baseline?.unconnected ?? [])];
     });
     return { ...reportOn(decision, () => lines), lines, trials, omitted, failure };
@@ -194,7 +224,9 @@ function decide(plan: SearchPlan | null, trials: readonly Trial[]): Decision {
 
 function outcomeOf(error: unknown): Trial['outcome'] {
   const isUndecided =
-    error instanceof LockstepError ? UNDECIDED.includes(error.code) : /^\w+: cannot decide/.test(toErrorData(error).message);
+    error instanceof LockstepError
+      ? UNDECIDED.includes(error.code)
+      : /^\w+: cannot decide/.test(toErrorData(error).message);
   return isUndecided ? 'undecided' : 'failed';
 }
 

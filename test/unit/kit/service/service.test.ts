@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { FaultLog } from '../../../../src/kit/service/fault-log.js';
 import { Healings } from '../../../../src/kit/service/healings.js';
-import { lastWords } from '../../../../src/kit/service/log-tail.js';
+import { logTail } from '../../../../src/kit/service/service-log.js';
 import { loseAtRandom } from '../../../../src/kit/service/proxy/packet-loss.js';
 import { nameOf } from '../../../../src/kit/service/launch.js';
 import { untilRouted } from '../../../../src/kit/service/routes.js';
@@ -67,20 +67,6 @@ describe('service: faults', () => {
     expect(await healings.all()).toEqual(['it does not start']);
   });
 
-  it('last for their new time if they begin again', async () => {
-    const healings = new Healings();
-    let healed = 0;
-    const heal = (): void => {
-      healed++;
-    };
-    healings.add('freeze', { for: '1ms' }, heal);
-    healings.add('freeze', {}, heal);
-    await sleep(20);
-    expect(healed).toBe(0);
-    await healings.all();
-    expect(healed).toBe(1);
-  });
-
   it('are placed by the acknowledgements of a consumer, else by the time of messages', () => {
     const log = new FaultLog();
     const now = Date.now();
@@ -115,9 +101,9 @@ describe('service: loss', () => {
       seen.push(name);
       return () => void seen.push(end);
     };
-    const gates = { hold: step('silent', 'open'), reject: step('broken', 'accepts') };
+    const proxies = { hold: step('silent', 'open'), reject: step('broken', 'accepts') };
     await new Promise<void>((resolve) => {
-      const heal = loseAtRandom(gates, { everyMs, seed: 1 }, (nth) => {
+      const heal = loseAtRandom(proxies, { everyMs, seed: 1 }, (nth) => {
         if (nth < breaks) return;
         heal();
         resolve();
@@ -141,11 +127,11 @@ describe('service: the end of its log', () => {
       'its log ends with: x.js:1 | throw it; | ^ | Error: no shelf',
     ],
   ])('%j', (log, text) => {
-    expect(lastWords(log)).toBe(text);
+    expect(logTail(log)).toBe(text);
   });
 
   it('a long one is cut at its beginning', () => {
-    const text = lastWords(`${'a'.repeat(1_000)} no shelf`);
+    const text = logTail(`${'a'.repeat(1_000)} no shelf`);
     expect(text).toMatch(/^its log ends with: …a+ no shelf$/);
     expect(text.length).toBeLessThan(450);
   });

@@ -1,8 +1,15 @@
 import { expect, it } from 'vitest';
+import { Traffic } from '../../../../src/kit/service/proxy/traffic.js';
 import { Stream } from '../../../../src/kit/service/stream.js';
 
 function streamThat(request: () => Promise<unknown>, subjects: string[] | null): Stream {
-  return new Stream('ORDERS', { admin: { connection: { request } } } as never, subjects);
+  const parts = {
+    client: { ask: (use: (admin: object) => unknown) => use({ connection: { request } }) },
+    traffic: new Traffic(),
+    signal: new AbortController().signal,
+    beforeSend: () => undefined,
+  };
+  return new Stream('ORDERS', parts as never, subjects);
 }
 const nobody = (): Promise<never> => Promise.reject(Object.assign(new Error(), { code: '503' }));
 const message = { subject: 'order.ann' };

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checkSet } from '../../../../src/kit/history/set.js';
 import { FaultLog, type TimedEvent } from '../../../../src/kit/service/fault-log.js';
 import { Histories, recordHistory } from '../../../../src/kit/vitest/histories.js';
-import { courseOf } from '../../../../src/kit/vitest/nats.js';
+import { Timeline } from '../../../../src/kit/service/timeline.js';
 
 const run = { name: 'a test', driver: 'nats', seed: 1, replay: 'npx vitest run a' };
 
@@ -13,14 +13,18 @@ function violations(events: readonly TimedEvent[]): unknown[] {
   );
 }
 
-describe('vitest: the course of a test', () => {
+describe('vitest: the timeline of a test', () => {
   it('a wrong state is placed at the fault that its error names', () => {
     const log = new FaultLog();
     using histories = new Histories(log.zeroMs);
     log.add({ fault: 'kill', on: 'n1' }, undefined, log.zeroMs + 1_000);
     log.add({ fault: 'kill', on: 'shop', detail: ' on n2' }, undefined, log.zeroMs + 2_000);
     const line = 'as if seq 7 was lost, after the kill of shop on n2 at 2 s';
-    const events = courseOf(run, log, histories)(`toMatchFold: failed\n  ${line}\n  a: 1`);
+    const events = new Timeline(log).events(
+      run,
+      `toMatchFold: failed\n  ${line}\n  a: 1`,
+      histories,
+    );
     expect(violations(events)).toEqual([[2_000, 'state', line]]);
     expect(events.at(-1)!.body).toMatchObject({ kind: 'failure', replay: run.replay });
   });
@@ -38,10 +42,10 @@ describe('vitest: the course of a test', () => {
     while (Date.now() < before + 2);
     await history.call('read', 'orders', () => []);
     Histories.checked(history, checkSet(history));
-    const events = courseOf(run, log, histories)('failed');
+    const events = new Timeline(log).events(run, 'failed', histories);
     const kill = events.findLast(({ body }) => body.kind === 'fault')!;
     const text = 'key "orders": 1 is not in this read, but was in the set';
-    expect(violations(events)).toEqual([[kill.atMs, 'answer', text]]);
+    expect(violations(events)).toEqual([[Math.round(kill.atMs), 'answer', text]]);
     const calls = events.flatMap(({ body }) => (body.kind === 'operation' ? [body] : []));
     expect(calls.map((call) => [call.text, call.tookMs === null, call.isWrong])).toEqual([
       ['add 1', false, false],

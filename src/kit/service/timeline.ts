@@ -1,0 +1,190 @@
+/** What happened in a failed test, on one clock: faults, messages, log lines and leaders. */
+import { readFileSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+import { toErrorData } from '../../base/errors.js';
+import { duration, printable } from '../../base/text.js';
+import { EVENTS_FILE } from '../../io/layout.js';
+import type { OutputFolder } from '../../io/output-folder.js';
+import { version } from '../../io/version.js';
+import { renderPage } from '../../report/html/document.js';
+import { ReportBuilder } from '../../report/html/report-builder.js';
+import { actionText } from '../../report/html/trace.js';
+import { encodeEvent } from '../../run/events.js';
+import { timestamp } from './clock.js';
+import type { FaultLog, TimedEvent } from './fault-log.js';
+import type { Log, NatsFixture } from './nats-fixture.js';
+import type { Step, TimedStep } from './proxy/traffic.js';
+
+export interface LogFile {
+  readonly file: string;
+  readonly text: string;
+}
+
+export interface Observations {
+  readonly steps?: readonly TimedStep[];
+  /** The step at which an armed fault was injected. */
+  readonly trigger?: Step | null;
+  /** Log lines and changes of leaders. */
+  readonly context?: readonly TimedEvent[];
+  readonly logs?: readonly LogFile[];
+}
+
+/** The calls of recorded histories, in milliseconds since the test began. */
+export interface Calls {
+  events(): TimedEvent[];
+  wrongAnswers(): readonly { fromMs: number; toMs: number; text: string }[];
+}
+
+interface TestRun {
+  readonly name: string;
+  readonly seed: number;
+  readonly replay: string;
+}
+
+/** The size of the kept end of a log, in bytes. */
+const LOG_MAX = 10 * 1_048_576;
+const SUMMARY_MAX = 8;
+/** Only the new leader logs this. Upstream: jetstream_cluster.go, process…LeaderChange. */
+const NEW_LEADER = /(\d{4}\/\d\d\/\d\d [\d:.]+) \[INF\] .* new \w+ leader for '(.*)'/g;
+
+/** Call it before the fixture closes, which removes the logs. */
+export function captureTimeline(nats: NatsFixture): Timeline {
+  const { faults, traffic } = nats.parts;
+  const logs = nats.logs.map((log) => ({ name: log.name, text: readLog(log) }));
+  const lines = nats.services.flatMap(({ name: slot, output }) =>
+    output.lines().map(({ atMs, text }): TimedEvent => {
+      return {
+        atMs,
+        body: { kind: 'log', slot, text: traffic.redact(stripVTControlCharacters(text)) },
+      };
+    }),
+  );
+  const leaders = logs
+    .filter(({ name }) => nats.servers.includes(name))
+    .flatMap(({ name, text }) => leadersIn(name, text, nats.account));
+  return new Timeline(faults, {
+    steps: [...traffic.steps],
+    trigger: nats.armed?.step ?? null,
+    context: [...lines, ...leaders]
+      .map(({ atMs, body }) => ({ atMs: atMs - faults.zeroMs, body }))
+      .filter(({ atMs }) => atMs >= 0 && atMs <= timestamp() - faults.zeroMs),
+    logs: logs.map(({ name, text }) => ({ file: `log-${name}.txt`, text: traffic.redact(text) })),
+  });
+}
+
+function readLog({ path, from }: Log): string {
+  try {
+    return readFileSync(path).subarray(from).subarray(-LOG_MAX).toString();
+  } catch (error) {
+    return `This log cannot be read: ${toErrorData(error).message}\n`;
+  }
+}
+
+function leadersIn(slot: string, log: string, account: string | null): TimedEvent[] {
+  return [...log.matchAll(NEW_LEADER)].flatMap(([, time = '', path = '']) => {
+    const [owner, stream = '', consumer = null] = path.split(' > ');
+    if (account !== null && owner !== account) return [];
+    const atMs = Date.parse(time.replaceAll('/', '-').replace(' ', 'T'));
+    return { atMs, body: { kind: 'leader', slot, stream, consumer } };
+  });
+}
+
+export class Timeline {
+  readonly logs: readonly LogFile[];
+  readonly #faults: FaultLog;
+  readonly #steps: readonly TimedStep[];
+  readonly #trigger: Step | null;
+  readonly #events: readonly TimedEvent[];
+  readonly #endMs: number;
+
+  constructor(faults: FaultLog, observed: Observations = {}) {
+    const { steps = [], trigger = null, context = [], logs = [] } = observed;
+    this.logs = logs;
+    this.#faults = faults;
+    this.#steps = steps;
+    this.#trigger = trigger;
+    this.#events = [...faults.events(), ...context];
+    this.#endMs = timestamp() - faults.zeroMs;
+  }
+
+  /** What happened to the message in question, with the faults in between. Empty if there is none. */
+  summary(error: string): string[] {
+    const [label] = this.#suspects(error);
+    if (label === undefined) return [];
+    const steps = this.#steps
+      .filter((step) => step.label === label)
+      .map((step) => {
+        const action = actionText(step.kind, step.attempt ?? null, step.isLost);
+        return { atMs: step.atMs - this.#faults.zeroMs, text: `${step.service} ${action}` };
+      });
+    const faults = this.#events.flatMap(({ atMs, body }) =>
+      body.kind === 'fault' && body.state === 'installed'
+        ? { atMs, text: `${body.fault} of ${body.slot ?? ''}` }
+        : [],
+    );
+    const rows = inOrder([...steps, ...faults]).slice(0, SUMMARY_MAX);
+    const lines = rows.map(
+      ({ atMs, text }) => `  at ${duration(atMs, atMs < 1_000 ? 0 : 3)}: ${text}`,
+    );
+    return [`what happened to ${label}:`, ...lines].map(printable);
+  }
+
+  /**
+   * The events of the report. A wrong state is shown at the fault that its error names, and a wrong
+   * response at the first fault that can explain it.
+   */
+  events({ name, seed, replay }: TestRun, error: string, calls?: Calls): TimedEvent[] {
+    const faults = this.#faults;
+    const text = stripVTControlCharacters(error);
+    const answers = (calls?.wrongAnswers() ?? []).map((wrong) => {
+      const atMs = faults.firstBetween(wrong.fromMs, wrong.toMs) ?? wrong.toMs;
+      return violation(atMs, 'answer', wrong.text);
+    });
+    const states = text.split('\n').flatMap((line) => {
+      const atMs = faults.timeOfFaultIn(line);
+      return atMs === null ? [] : violation(atMs, 'state', line.replace(/^[\s|]+/, ''));
+    });
+    const suspects = this.#suspects(text);
+    const frames = this.#steps.map((step): TimedEvent => {
+      const { service: slot, kind: frame, label: message, attempt = null, isLost } = step;
+      const about = { frame, message, attempt, isLost, isSuspect: suspects.has(message) };
+      return { atMs: step.atMs - faults.zeroMs, body: { kind: 'frame', slot, ...about } };
+    });
+    return [
+      { atMs: 0, body: { kind: 'run', name, driver: 'nats', seed, version: version() } },
+      ...inOrder([this.#events, frames, calls?.events() ?? [], answers, states].flat()),
+      { atMs: this.#endMs, body: { kind: 'failure', text, replay } },
+    ];
+  }
+
+  /** The labels of the messages that the error names, and then of the one that met the fault. */
+  #suspects(error: string): Set<string> {
+    const named = Array.from(error.matchAll(/\bseq (\d+(?:,\d{3})*)/g), ([, seq = '']) =>
+      Number(seq.replaceAll(',', '')),
+    );
+    const deliveries = named
+      .slice(0, SUMMARY_MAX)
+      .flatMap((seq) => this.#steps.filter((step) => step.kind === 'delivery' && step.seq === seq));
+    return new Set([...deliveries, this.#trigger].flatMap((step) => step?.label ?? []));
+  }
+}
+
+/** Writes the events into the folder, and returns their HTML report. */
+export function writeEvents(folder: OutputFolder, events: readonly TimedEvent[]): string {
+  const file = folder.file(EVENTS_FILE);
+  const builder = new ReportBuilder();
+  for (const { atMs, body } of events) {
+    const at = Number(atMs.toFixed(3));
+    file.write(`${encodeEvent(at, body)}\n`);
+    builder.take({ ...body, at });
+  }
+  return renderPage(builder.story());
+}
+
+function inOrder<T extends { readonly atMs: number }>(events: T[]): T[] {
+  return events.sort((one, other) => one.atMs - other.atMs);
+}
+
+function violation(atMs: number, property: string, text: string): TimedEvent {
+  return { atMs, body: { kind: 'violation', property, slot: null, seq: null, text } };
+}

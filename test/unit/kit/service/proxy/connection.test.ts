@@ -1,0 +1,71 @@
+import { text } from 'node:stream/consumers';
+import { describe, expect, it } from 'vitest';
+import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+
+const USER = { user: 't1', pass: 'secret' };
+const PUBLISH_ACK = '{"stream":"S","seq":4}';
+
+function open(traffic = new Traffic(), delayMs = (): number => 0): Connection {
+  return new Connection(new ClientObserver(traffic, 'worker'), USER, delayMs);
+}
+
+/** What reaches the server. */
+function send(chunks: readonly string[], { there } = open()): Promise<string> {
+  for (const chunk of chunks) there.write(chunk);
+  return text(there.end());
+}
+
+const frame = (line: string, body: string): string => `${line} ${body.length}\r\n${body}\r\n`;
+
+describe('a client connection', () => {
+  it('gets the credentials of the test if it has none, and nothing else changes', async () => {
+    const rest = `PING\r\n${frame('PUB a', 'CONNECT {"a":"b"}')}`;
+    const sent = `CONNECT {"jwt":null,"user":""}\r\n${rest}`;
+    const expected = `CONNECT {"jwt":null,"user":"t1","pass":"secret"}\r\n${rest}`;
+    expect(await send([sent])).toBe(expected);
+    expect(await send(Array.from(sent))).toBe(expected);
+  });
+
+  it.each([
+    'CONNECT {"user":"me","pass":"mine"}\r\n',
+    'CONNECT {"auth_token":"x"}\r\n',
+    'CONNECT {"jwt":"x","sig":"y"}\r\n',
+    'CONNECT {"verbose":\r\n',
+    '\x16\x03\x01CONNECT {}\r\n',
+  ])('passes unchanged: %j', async (sent) => {
+    expect(await send([sent])).toBe(sent);
+  });
+
+  it('keeps the order of delayed bytes, also when the delay ends in between', async () => {
+    const delays = [20, 5];
+    const connection = open(new Traffic(), () => delays.shift() ?? 0);
+    expect(await send(Array.from('PING\r\n'), connection)).toBe('PING\r\n');
+  });
+
+  it('lets no message pass after a kill, not even one of the same chunk', async () => {
+    const traffic = new Traffic();
+    const connection = open(traffic);
+    traffic.intercept = () => {
+      connection.close();
+      return true;
+    };
+    const acks = [1, 2].map((seq) => frame(`PUB $JS.ACK.S.c.1.${seq}.${seq}.0.0`, '+ACK'));
+    expect(await send([acks.join('')], connection)).toBe(acks[0]);
+    expect(traffic.steps.map(({ isLost }) => isLost)).toEqual([false, true]);
+    expect(traffic.stream('S').consumer('c').acked.ranges()).toEqual([{ first: 1, last: 1 }]);
+  });
+
+  it.each([
+    ['a stream confirms it', false, ['tea']],
+    ['a service passes on the confirmation of another message', true, []],
+  ])('records a publish as stored only if it is: %s', (_, isRelayed, stored) => {
+    const traffic = new Traffic();
+    const client = open(traffic);
+    client.there.write(frame('PUB orders _INBOX.1', 'tea'));
+    if (isRelayed) open(traffic).there.write(frame('PUB _INBOX.1', PUBLISH_ACK));
+    client.back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
+    expect(traffic.stream('S').messages.map((message) => message.text)).toEqual(stored);
+  });
+});
