@@ -5,6 +5,14 @@ import { join, resolve } from 'node:path';
 import { connect, type NatsConnection } from 'nats';
 import { afterAll, describe } from 'vitest';
 import { expect, test, type Stage } from '../../../../src/kit/vitest/index.js';
+import {
+  consume,
+  doneBy,
+  JOBS,
+  jobs,
+  openClient,
+  startWorker,
+} from '../../../support/nats/services.js';
 
 /** Answers `hello` on a subject of its own, and says when it listens. */
 const GREETER = [
@@ -145,6 +153,52 @@ describe('nats: a service', () => {
   });
 });
 
+describe('nats: on one server', () => {
+  test.override('natsOptions', { servers: 1 });
+
+  test('a network fault is refused if the service bypasses its proxies', async ({ nats }) => {
+    await nats.stream(JOBS);
+    const worker = await startWorker(nats, { NATS_URL: nats.urls.join() });
+    const faults = [worker.cut(), worker.delay('1s'), worker.lose(), worker.disconnect()];
+    for (const result of await Promise.allSettled(faults)) {
+      expect(result).toMatchObject({ reason: { code: 'usage' } });
+    }
+    expect(nats.faults).toEqual([]);
+  });
+
+  test('a restart shows that a service deletes its consumer when it stops', async ({ nats }) => {
+    await (await nats.stream(JOBS)).publish(jobs(2));
+    const worker = await startWorker(nats, { MODE: 'deletes its consumer' });
+    await nats.settled();
+    await worker.restart();
+    await nats.settled();
+    expect(doneBy(worker)).toEqual([1, 2]);
+  });
+
+  test('a refused login names the option that defines users', async ({ nats }) => {
+    const starting = startWorker(nats, { CONNECT: '{"user":"shop","pass":"open-sesame"}' });
+    await expect(starting).rejects.toThrow('natsOptions.config');
+  });
+
+  test('a full stream refuses a message at once', async ({ nats }) => {
+    const full = await nats.stream({ ...JOBS, max_msgs: 1, discard: 'new' });
+    await expect(full.publish(jobs(2))).rejects.toMatchObject({ code: 'originRefused' });
+  });
+
+  test('a bucket with many replaced values is read with few requests', async ({ nats }) => {
+    const client = await openClient(nats);
+    const bucket = await client.jetstream().views.kv('B');
+    await bucket.put('config', '1');
+    for (let at = 0; at < 1_000; at++) client.publish('$KV.B.counter', String(at));
+    await bucket.put('counter', 'last');
+    const reads = client.subscribe('$JS.API.STREAM.MSG.GET.KV_B', { callback: () => undefined });
+    await client.flush();
+    expect(await nats.bucket('B')).toEqual({ config: '1', counter: 'last' });
+    await client.flush();
+    expect(reads.getReceived()).toBeLessThan(10);
+  });
+});
+
 describe('nats: the buckets of a service', () => {
   test('keys and objects that are there, and none that were removed', async ({ nats }) => {
     const large = new Uint8Array(300_000).map((_, at) => at % 251);
@@ -192,6 +246,22 @@ describe('nats: servers with a configuration of the user', () => {
     expect((await (await client.jetstreamManager()).streams.info('ORDERS')).state.messages).toBe(1);
     await client.close();
   });
+
+  test('with TLS, drained() still notices a message that was given up', async ({ nats }) => {
+    const tls = { caFile: cert!, certFile: cert!, keyFile: key! };
+    const own = { tls, user: 'shop', pass: 'of the shop' };
+    const stream = await nats.stream(JOBS);
+    await stream.publish(jobs(1));
+    const consumer = await consume(
+      nats,
+      (job) => (job.seq === 2 ? job.nak() : job.ack()),
+      { max_deliver: 2 },
+      own,
+    );
+    await consumer.drained();
+    await stream.publish(jobs(2));
+    await expect(consumer.drained()).rejects.toMatchObject({ code: 'checkFailed' });
+  });
 });
 
 describe('nats: servers', () => {
@@ -215,6 +285,13 @@ describe('nats: servers', () => {
     await expect(orders.publish(unwritable)).rejects.toThrow('"orders.*" is not a subject');
     await expect(nats.kill('n9')).rejects.toThrow('"n9" is not one of n1, n2, n3');
     await expect(nats.kill(null)).rejects.toThrow('is not one of n1, n2, n3');
+  });
+
+  test('the kit works while its own server is partitioned', async ({ nats }) => {
+    const stream = await nats.stream(JOBS);
+    await nats.partition('n1');
+    await stream.publish(jobs(1), { within: '90s' });
+    expect(await stream.messages()).toHaveLength(1);
   });
 
   test('the next test has all servers again', async ({ nats }) => {

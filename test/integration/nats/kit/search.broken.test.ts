@@ -1,0 +1,227 @@
+/** The search and the fixture as plain functions. Each test has its own servers, and mostly waits. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { runInNewContext } from 'node:vm';
+import { afterAll, describe, expect, it } from 'vitest';
+import {
+  SearchError,
+  searchFaults,
+  withNats,
+  type RunnerOptions,
+  type SearchedTest,
+  type SearchOptions,
+  type SearchReport,
+  type SettleOptions,
+} from '../../../../src/index.js';
+import { brokenSystems, outcomeOfReport } from '../../../support/broken-systems.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { doneBy, JOBS, jobs, startWorker } from '../../../support/nats/services.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'lockstep-search-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function onOneServer(): RunnerOptions & { outDir: string } {
+  return { natsOptions: { servers: 1 }, outDir: mkdtempSync(join(folder, 'out-')) };
+}
+
+async function search(
+  test: SearchedTest,
+  options: SearchOptions & RunnerOptions,
+): Promise<SearchReport> {
+  try {
+    const report = await searchFaults(test, { ...onOneServer(), repeats: 0, ...options });
+    expect(report.verdict).toBe('ok');
+    return report;
+  } catch (error) {
+    if (error instanceof SearchError) return error.report;
+    throw error;
+  }
+}
+
+/** @param underFault  for the trials after the first */
+function eachJobIsDone(
+  env: Record<string, string> = {},
+  underFault: SettleOptions = {},
+): SearchedTest {
+  let trials = 0;
+  return async ({ nats }) => {
+    const stream = await nats.stream(JOBS);
+    const worker = await startWorker(nats, env);
+    await stream.publish(jobs(4));
+    await nats.settled(trials++ === 0 ? {} : underFault);
+    expect(new Set(doneBy(worker))).toEqual(new Set([1, 2, 3, 4]));
+  };
+}
+
+function noRequestIsDropped(MODE: string): SearchedTest {
+  return async ({ nats }) => {
+    await nats.stream(JOBS);
+    await startWorker(nats, { MODE });
+    const reply = await nats.request('ask', '', { retry: false, timeout: '5s' }).catch(() => null);
+    await nats.settled();
+    expect(reply?.text).toBe('ok');
+  };
+}
+
+const eachJobHasOneResult: SearchedTest = async ({ nats }) => {
+  const stream = await nats.stream(JOBS);
+  const results = await nats.stream({ name: 'RESULTS', subjects: ['results'] });
+  await startWorker(nats, { MODE: 'publishes without an id' });
+  await stream.publish(jobs(2));
+  await nats.settled();
+  expect(await results.messages()).toHaveLength(2);
+};
+
+function writeConfig(name: string, text: string): string {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+onServers('the search', () => {
+  describe.concurrent('side by side', () => {
+    brokenSystems('searchFaults', {
+      undecidable: {
+        'a worker stops consuming after a lame-duck warning': async () => {
+          const test = eachJobIsDone({ MODE: 'stops at lame duck' }, { within: '1s' });
+          const report = await search(test, { only: ['rollingRestart'] });
+          expect(report.trials.map(({ reached }) => reached)).toEqual([false, true]);
+          return outcomeOfReport(report);
+        },
+        'a point of the first trial is not reached again': async () => {
+          const trials = [eachJobIsDone(), () => Promise.resolve()];
+          return outcomeOfReport(
+            await search((context) => trials.shift()!(context), { only: ['killBeforeAck'] }),
+          );
+        },
+      },
+      correct: {
+        'requests in flight are answered after SIGTERM': async () =>
+          outcomeOfReport(await search(noRequestIsDropped(''), { only: ['sigterm'] })),
+        'a worker exits during a partition and relies on its supervisor': async () => {
+          const test = eachJobIsDone({ MODE: 'exits when disconnected' });
+          const report = await search(test, {
+            only: ['partition', 'killAfterReply'],
+            partitionFor: '300ms',
+          });
+          expect(report.trials[1]).toMatchObject({ reached: true, recoveryMs: expect.any(Number) });
+          expect(report.trials[1]!.exits).toBeGreaterThan(0);
+          expect(report.omitted).toMatchObject([
+            { fault: 'killAfterReply', cause: 'notApplicable' },
+          ]);
+          return outcomeOfReport(report);
+        },
+        'TLS hides some points': async () => {
+          const [cert = '', key = ''] = ['cert', 'key'].map((name) =>
+            resolve(`test/fixtures/tls/${name}.pem`),
+          );
+          const config = writeConfig(
+            'tls.conf',
+            `tls { cert_file: "${cert}", key_file: "${key}" }`,
+          );
+          const test = eachJobIsDone({ CONNECT: JSON.stringify({ tls: { caFile: cert } }) });
+          const natsOptions = { servers: 1, config, login: { tlsCa: cert } };
+          const report = await search(test, { natsOptions, only: ['killBeforeAck', 'sigterm'] });
+          expect(report.omitted).toMatchObject([{ fault: 'killBeforeAck', cause: 'hidden' }]);
+          return outcomeOfReport(report);
+        },
+      },
+      broken: {
+        'SIGTERM drops requests in flight': async () =>
+          outcomeOfReport(
+            await search(noRequestIsDropped('drops requests'), { only: ['sigterm'] }),
+          ),
+        'a publish is retried without an id, and the pinned line fails too': async () => {
+          const report = await search(eachJobHasOneResult, {
+            only: ['losePublishAck'],
+            repeats: 1,
+          });
+          expect(report.failure).toMatchObject({ repeats: 1, failedAgain: 1 });
+          const pinned = withNats((context) => {
+            runInNewContext(report.failure!.pin!, { ...context });
+            return eachJobHasOneResult(context);
+          }, onOneServer());
+          await expect(pinned).rejects.toMatchObject({ name: 'AssertionError' });
+          return outcomeOfReport(report);
+        },
+        'the recovery takes longer than the limit': async () =>
+          outcomeOfReport(
+            await search(eachJobIsDone(), { only: ['killBeforeAck'], recoverWithin: '1ms' }),
+          ),
+      },
+      nothingHappened: {
+        'the test starts no service': async () =>
+          outcomeOfReport(await search(({ nats }) => nats.stream(JOBS), {})),
+        'the test never ends': async () =>
+          outcomeOfReport(
+            await search(() => new Promise(() => undefined), { trialTimeout: '50ms' }),
+          ),
+      },
+    });
+
+    it('the report follows the message in question, and has no credentials', async () => {
+      const login = { user: 'shop', password: 'open-sesame' };
+      const config = writeConfig('users.conf', `authorization ${JSON.stringify(login)}\n`);
+      const { outDir } = onOneServer();
+      const failing = withNats(
+        async ({ nats }) => {
+          nats.arm({ fault: 'killBeforeAck' });
+          const stream = await nats.stream(JOBS);
+          await startWorker(nats, {
+            CONNECT: JSON.stringify({ user: 'shop', pass: login.password }),
+          });
+          await stream.publish(jobs(1));
+          await nats.settled();
+          throw new Error('counted twice');
+        },
+        { outDir, natsOptions: { config, login } },
+      );
+      await expect(failing).rejects.toThrow(
+        `counted twice\nreport: ${join(outDir, 'report.html')}`,
+      );
+      const read = (name: string): string => readFileSync(join(outDir, name), 'utf8');
+      expect(readdirSync(outDir).filter((name) => read(name).includes(login.password))).toEqual([]);
+      const events = read('events.ndjson')
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line) as Record<string, unknown>);
+      expect(
+        events.filter(
+          ({ kind, text, isSuspect }) =>
+            isSuspect === true || kind === 'fault' || text === 'done 1',
+        ),
+      ).toMatchObject([
+        { frame: 'delivery', attempt: 1 },
+        { kind: 'log' },
+        { frame: 'ack', isLost: true },
+        { fault: 'kill' },
+        { frame: 'delivery', attempt: 2 },
+        { kind: 'log' },
+        { frame: 'ack', isLost: false },
+      ]);
+      expect(events).toContainEqual(
+        expect.objectContaining({ kind: 'leader', consumer: 'worker' }),
+      );
+    });
+
+    it('a wait that nobody awaits fails the test', async () => {
+      const forgetful = withNats(async ({ nats }) => {
+        void (await nats.stream(JOBS)).consumer('nobody').drained();
+      }, onOneServer());
+      await expect(forgetful).rejects.toMatchObject({ code: 'usage' });
+    });
+  });
+
+  it.each([
+    { only: ['sigtem'] },
+    { only: 'sigterm' },
+    { only: [] },
+    { repeats: -1 },
+    { redelivery: 'soon' },
+    { faults: [] },
+  ])('refuses %j', async (options) => {
+    await expect(searchFaults(eachJobIsDone(), options as never)).rejects.toMatchObject({
+      code: 'usage',
+    });
+  });
+});
