@@ -110,7 +110,7 @@ export function planSearch(
         const moment =
           fault === 'randomKill'
             ? randomMoment(site, baseline, prng)
-            : { nth: Math.min(count, first + round) };
+            : { nth: Math.max(1, Math.min(count - 1, first + round)) };
         const point = { fault, ...where, ...moment };
         rounds.push({ round: SLOW.includes(fault) ? Number.MAX_SAFE_INTEGER : round, point });
       }
