@@ -390,6 +390,7 @@ export class Service implements AsyncDisposable {
   }
 
   #recordState(state: 'starting' | 'ready' | 'ended', reason?: string): void {
+    this.output.sample();
     const event = { slot: this.name, what: 'service', state } as const;
     this.#parts.faults.process(reason === undefined ? event : { ...event, reason });
   }

@@ -262,7 +262,9 @@ describe('on one server', () => {
     const client = await openClient(nats);
     let count = 0;
     client.subscribe('ask', {
-      callback: (_, each) => void (++count >= repliesFrom && each.respond()),
+      callback: (_, each) => {
+        if (++count >= repliesFrom) each.respond();
+      },
     });
     await client.flush();
     return outcomeOfWait(nats.request('ask', '', { timeout: '200ms', ...options }));
