@@ -39,7 +39,8 @@ export function shapeOf(text: string): string[] {
 export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'README.md': {
     'npm ci && npm start': 'CI runs both; test/e2e/docs/readme.test.ts compares the names',
-    'toMatchFold: failed': 'test/e2e/examples/services.test.ts',
+    'import { readFileSync }': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',
+    'SearchError: failed': 'test/e2e/examples/search.test.ts',
     'held: nothing lost': 'test/e2e/docs/commands.test.ts',
     'npm i -D vitest git+': "test/tools/package/installed.ts; the address is the reader's",
     "import { expect, test } from 'lockstep/vitest'": 'test/e2e/examples/examples.test.ts',
@@ -81,8 +82,9 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'lockstep run --origin nats://host': "needs the reader's server",
   },
   'docs/service.md': {
-    'import { ': 'test/unit/docs/tables.test.ts: it is examples/projector.test.ts',
-    'toMatchFold: failed': 'test/e2e/examples/services.test.ts',
+    'import { ': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',
+    'SearchError: failed': 'test/e2e/examples/search.test.ts',
+    'passed at ': 'examples/checkout.test.ts prints it',
   },
   'docs/start.md': {
     'npm install --save-dev': "test/tools/package/installed.ts; the addresses are the reader's",

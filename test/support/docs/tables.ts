@@ -53,9 +53,10 @@ const TABLES: readonly Table[] = [
 
 /** Test files that a page shows as they are. */
 const EXAMPLES = [
+  ['README.md', 'checkout'],
   ['README.md', 'mid-skip'],
   ['docs/testing.md', 'refused-skips'],
-  ['docs/service.md', 'projector'],
+  ['docs/service.md', 'checkout'],
 ] as const;
 
 export const PARTS: readonly Part[] = [
