@@ -32,7 +32,7 @@ export function shapeShift(shape: Shape, member: number, members: number): numbe
 }
 
 /** Every pair of members, in both directions. */
-export function pairs(members: number): Cut[] {
+function pairs(members: number): Cut[] {
   const all = Array.from({ length: members }, (_, at) => at);
   return all.flatMap((from) => all.filter((to) => to !== from).map((to) => [from, to] as const));
 }
