@@ -4,7 +4,7 @@ import type { Parting } from '../run/driver-diff.js';
 import type { RunSummary } from '../run/types.js';
 import { duration, grouped, joinLines, printable, table } from '../base/text.js';
 
-const HEAD = ['', 'verdict', 'last', 'messages', 'elections', 'stall', 'took', 'faults'];
+const HEAD = ['', 'verdict', 'last', 'messages', 'elections', 'pause', 'took', 'faults'];
 const RIGHT = new Set([2, 3, 4, 5, 6]);
 
 /** Which runs were compared, and where they differ. */

@@ -4,7 +4,7 @@
  */
 import type { Difference, FaultSummary, RunSummary } from '../run/types.js';
 import { verdictLines } from './run-verdict.js';
-import { messagesText, stallText, type RunExtras } from './terminal.js';
+import { messagesText, stallText, type RunExtras, STATUS_WORDS } from './terminal.js';
 import { duration, grouped, joinLines, listed, printable, section } from '../base/text.js';
 
 /** How many lines each part shows. The rest is counted. */
@@ -31,7 +31,7 @@ export function renderResult(summary: RunSummary, extras: ResultExtras): string 
       `${messagesText(summary, extras.comparedInMs)}${ofReplicas(replicas.map(({ id }) => id))}`,
     ]),
     ...section('differ', few(extras.differences.map(differenceText), 'differences')),
-    ...section('stall', [stallText(stallMs, extras)]),
+    ...section('progress', [stallText(stallMs, extras)]),
     ...section('details', [extras.look]),
   ].map((line, at) => (at === 0 ? line : `  ${line}`));
   return joinLines([...lines, replay]);
@@ -55,13 +55,13 @@ function faultText(fault: FaultSummary): string {
   const what = `${kind} ${printable(fault.target)}`;
   const at = atMs === null ? '' : ` at ${duration(atMs)}`;
   const why = reason === undefined ? '' : `: ${printable(reason)}`;
-  if (status !== 'installed') return `${what}${at} ${status}${why}`;
+  if (status !== 'installed') return `${what}${at} ${STATUS_WORDS[status]}${why}`;
   if (newLeaderMs !== null) return `${what}${at}, new leader after ${duration(newLeaderMs)}`;
   return `${what}${at}${caughtUpMs === null ? '' : `, caught up after ${duration(caughtUpMs)}`}`;
 }
 
 function ofReplicas(ids: readonly string[]): string {
-  return ids.length === 0 ? '; no replica was judged' : ` on ${listed(ids)}`;
+  return ids.length === 0 ? '; no replica was compared' : ` on ${listed(ids)}`;
 }
 
 function differenceText({ replica, kind, seq, text }: Difference): string {

@@ -15,9 +15,9 @@ const MEANINGS: Readonly<Record<Verdict, string>> = {
   held: 'nothing lost, no stall',
   violated: 'safety was broken',
   harness: 'lockstep failed, which says nothing about the cluster',
-  stalled: 'the mirror stood still longer than allowed',
+  stalled: 'the cluster made no progress for longer than allowed',
   inconclusive: 'the run proves nothing',
-  uncovered: 'what was demanded did not happen',
+  uncovered: 'a required fault was not triggered',
 };
 
 /**

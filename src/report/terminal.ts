@@ -4,12 +4,20 @@
  * if the caller, who knows the terminal, asks for it.
  */
 import { beyondLimit } from '../base/duration-text.js';
-import type { Difference, FaultSummary, Reason, RunSummary } from '../run/types.js';
+import type { Difference, FaultSummary, Reason, RunSummary, FaultStatus } from '../run/types.js';
 import type { RunTimeline } from '../run/timeline.js';
 import { verdictLines } from './run-verdict.js';
 import { counted, duration, grouped, joinLines, listed, printable, table } from '../base/text.js';
 
 const MOMENTS_SHOWN = 12;
+
+/** The status of a fault in JSON, and its words for people. */
+export const STATUS_WORDS: Readonly<Record<FaultStatus, string>> = {
+  installed: 'injected',
+  skipped: 'skipped',
+  indeterminate: 'outcome unknown',
+  uncovered: 'not triggered',
+};
 
 export interface RunExtras {
   /** The scenario's name. */
@@ -18,6 +26,7 @@ export interface RunExtras {
   readonly differences: readonly Difference[];
   /** Start of the longest stall, in milliseconds since the first delivery; null: there was none. */
   readonly stallFromMs: number | null;
+  /** Infinity: pauses had no limit. */
   readonly stallAtMostMs: number;
   /** How long the comparison took; it does not count in the rate. Null: nothing was compared. */
   readonly comparedInMs: number | null;
@@ -35,7 +44,7 @@ export function renderRun(summary: RunSummary, timeline: RunTimeline, extras: Ru
   return joinLines([
     ...heading(summary, extras),
     ...section('leaders', leaderLines(timeline)),
-    ...section('moments', momentLines(timeline)),
+    ...section('events', momentLines(timeline)),
     ...section('faults', faultLines(summary.faults)),
     ...section('state', stateLines(summary)),
     '',
@@ -51,7 +60,7 @@ function heading(summary: RunSummary, extras: RunExtras): string[] {
   const size = counted(replicas.length, 'replica');
   return [
     `scenario: ${printable(extras.name)}`,
-    `on ${driver}, seed ${seed}, ${size} judged, skip ${skip.encoding}, ${duration(elapsedMs)}`,
+    `on ${driver}, seed ${seed}, ${size} compared, skip ${skip.encoding}, ${duration(elapsedMs)}`,
   ];
 }
 
@@ -85,7 +94,7 @@ function faultLines(faults: readonly FaultSummary[]): string[] {
   const rows = faults.map((fault) => [
     fault.kind,
     printable(fault.target),
-    fault.status,
+    STATUS_WORDS[fault.status],
     timeCell(fault.atMs),
     timeCell(fault.newLeaderMs),
     timeCell(fault.firstMessageMs),
@@ -120,7 +129,7 @@ function countLines(summary: RunSummary, extras: RunExtras): string[] {
     ['skipped', skipText(summary)],
     ['elections', `${leadership.elections}, last term ${leadership.lastTerm}`],
     ['mirror', mirrorText(summary)],
-    ['stall', stallText(summary.stallMs, extras)],
+    ['progress', stallText(summary.stallMs, extras)],
     ['rate', rateText(rate)],
   ];
   const { tailGap } = origin;
@@ -144,20 +153,21 @@ export function messagesText(
   return [`${grouped(messages.ok)} ok`, ...wrong, compared].join(', ');
 }
 
-/** `320 ms (limit 2 s), from 936 ms on`. */
+/** `longest pause 320 ms (limit 2 s), starting at 936 ms`. */
 export function stallText(
   ms: number,
   { stallAtMostMs, stallFromMs }: Pick<RunExtras, 'stallAtMostMs' | 'stallFromMs'>,
 ): string {
   const isBeyond = ms > stallAtMostMs;
-  const within = `${duration(ms)} (limit ${duration(stallAtMostMs)})`;
-  return `${isBeyond ? beyondLimit(ms, stallAtMostMs) : within}${sinceText(stallFromMs)}`;
+  const limit = Number.isFinite(stallAtMostMs) ? ` (limit ${duration(stallAtMostMs)})` : '';
+  const pause = isBeyond ? beyondLimit(ms, stallAtMostMs) : `${duration(ms)}${limit}`;
+  return `longest pause ${pause}${sinceText(stallFromMs)}`;
 }
 
-/** Times count from the first delivery, and the first message may be owed since before it. */
+/** Times count from the first delivery, and the first message may be due since before it. */
 function sinceText(fromMs: number | null): string {
   if (fromMs === null) return '';
-  return fromMs < 0 ? ', from the start on' : `, from ${duration(fromMs)} on`;
+  return fromMs < 0 ? ', at the start' : `, starting at ${duration(fromMs)}`;
 }
 
 function skipText({ skip, driver }: RunSummary): string {
@@ -173,7 +183,8 @@ function skipText({ skip, driver }: RunSummary): string {
 }
 
 function mirrorText({ mirror, driver }: RunSummary): string {
-  const counts = Object.entries<number | null>(mirror);
+  const { openings: consumers, ...others } = mirror;
+  const counts = Object.entries<number | null>({ consumers, ...others });
   const seen = counts.flatMap(([what, count]) => (count === null ? [] : [`${what} ${count}`]));
   const unseen = counts.flatMap(([what, count]) => (count === null ? [what] : []));
   const rest = unseen.length === 0 ? [] : [`${listed(unseen)} not seen on ${driver}`];

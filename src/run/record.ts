@@ -19,7 +19,7 @@ import { getOrInsert } from '../base/collections.js';
 import { decideOn, type Evidence } from '../base/decision.js';
 import { decide, examined } from './decide.js';
 import type { SeedFailure } from './seed-report.js';
-import type { HealPlan, OptInKey } from '../scenario/sim-block.js';
+import { type HealPlan, type OptInKey, isEnforced } from '../scenario/sim-block.js';
 import { factsOf } from '../scenario/faults/catalog.js';
 
 /** A property that the driver checks during the run, and where it does not hold. */
@@ -73,8 +73,8 @@ export class RunRecord {
   readonly #leaderOfTerm = new Map<number, Slot>();
   /** The highest sequence that each replica was seen to store, unless its disk was wiped since. */
   readonly #onDisk = new Map<Slot, number>();
-  /** Null unless the driver heals the run. */
-  readonly #heal: HealPlan | null;
+  /** Undefined unless the driver heals the run. */
+  readonly #heal: HealPlan | undefined;
   /** Whether pauses, recoveries and the effects of faults are followed. */
   readonly #measures: boolean;
   #servedMs: number | null = null;
@@ -93,7 +93,7 @@ export class RunRecord {
 
   constructor(plan: Plan, driver: Driver, options: RecordOptions = {}) {
     const { resumes = false, heals = false, measures = true } = options;
-    this.#heal = heals ? plan.heal! : null;
+    this.#heal = heals ? plan.heal : undefined;
     this.#held = resumes ? null : { last: 0, messages: 0 };
     this.#plan = plan;
     this.#driver = driver;
@@ -109,7 +109,7 @@ export class RunRecord {
 
   /** The defaults of these keys do not apply to a healed run, in which anything may break. */
   enforces(key: OptInKey): boolean {
-    return this.#heal === null || this.#heal.enforced?.includes(key) === true;
+    return isEnforced(key, this.#heal);
   }
 
   get harnessFailed(): boolean {
@@ -134,7 +134,9 @@ export class RunRecord {
   /** The driver ended the run, because of a finding or at a limit. */
   stoppedBy(failure: SeedFailure): void {
     this.#isCutShort ||= failure.verdict === 'inconclusive';
-    this.#fail(failure);
+    if (failure.verdict !== 'violated') this.#fail(failure);
+    else if (!this.#isViolated(failure.property))
+      this.#violated({ ...failure, slot: null, seq: null });
   }
 
   /** The leader when the run was over; null: there was none that a majority could follow. */
@@ -207,8 +209,8 @@ export class RunRecord {
     const { origin } = cluster;
     const atMs = cluster.now();
     this.#endedMs = atMs;
-    // A leader that has lost its majority may not have noticed yet.
-    this.#leader = this.liveness.hasMajority ? cluster.leader() : null;
+    const leader = cluster.leader();
+    this.#leader = this.liveness.canLead(leader) ? leader : null;
     this.#originLast = origin.last;
     this.#originMessages = origin.messages;
     const paceMs = rate === null ? 0 : 1000 / rate;
@@ -238,8 +240,9 @@ export class RunRecord {
   }
 
   isCaughtUp(living: readonly Slot[], last: number): boolean {
-    const isReached = living.every((slot) => this.liveness.lastOf(slot) >= last);
-    return this.#held !== null && living.length > 0 && isReached;
+    const atEnd = living.filter((slot) => this.liveness.lastOf(slot) >= last);
+    const required = this.#held === null ? null : Math.max(1, living.length);
+    return decideOn([examined('replicas', atEnd.length, required)]).outcome === 'passed';
   }
 
   get isChangingMembers(): boolean {
@@ -394,6 +397,10 @@ export class RunRecord {
     this.#fail({ verdict: 'violated', property, text });
   }
 
+  #isViolated(property: string): boolean {
+    return this.#violations.some((each) => each.property === property);
+  }
+
   #fail(failure: SeedFailure): void {
     const { verdict, property, text } = failure;
     this.#failures.push(failure);
@@ -403,12 +410,12 @@ export class RunRecord {
   /** Checks that a term has one leader. The simulator has reported a second one already. */
   #elected(slot: Slot, term: number, atMs: number): void {
     const first = getOrInsert(this.#leaderOfTerm, term, () => slot);
-    if (first !== slot && !this.#violations.some(({ property }) => property === ELECTION_SAFETY)) {
+    if (first !== slot && !this.#isViolated(ELECTION_SAFETY)) {
       const text = `${first} and ${slot} both led in term ${term}`;
       this.#violated({ property: ELECTION_SAFETY, slot, seq: null, text });
     }
     // As in any other run, pauses count from the first election.
-    if (this.#heal !== null && this.#measures) this.liveness.served(atMs, slot);
+    if (this.#heal !== undefined && this.#measures) this.liveness.served(atMs, slot);
     // The condition that stopped the old leader's mirror may not stop the new leader's.
     this.#setCondition(null, atMs);
   }

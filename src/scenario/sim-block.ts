@@ -272,3 +272,8 @@ export function checkFates(
     throw usageError(`${where}.fates[${at}].link`, fate.link, `between members of ${slots.length}`);
   });
 }
+
+/** @param heal  not given: the run is not healed, so every key applies */
+export function isEnforced(key: OptInKey, heal: HealPlan | undefined): boolean {
+  return heal === undefined || heal.enforced?.includes(key) === true;
+}

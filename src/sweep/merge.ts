@@ -85,6 +85,7 @@ const summarySchema = z.strictObject({
     )
     .optional(),
   ended: ends,
+  unfinished: z.array(count).optional(),
   asked: askedSchema,
   scaling: z.array(z.strictObject({ cores: count, seedsPerSecond: figure })).optional(),
 });
@@ -116,6 +117,7 @@ export function mergeShards(paths: readonly string[], read: ReadFile): SweepSumm
   const failed = shards
     .flatMap((shard) => shard.failed)
     .sort((one, other) => one.seed - other.seed);
+  const unfinished = shards.flatMap((shard) => shard.unfinished ?? []);
   const reasons = [...shards, ...failed, ...missedGates(gates), ...unmetFaults(faults)];
   return {
     schema: 1,
@@ -127,6 +129,7 @@ export function mergeShards(paths: readonly string[], read: ReadFile): SweepSumm
     gates,
     ...(faults.length === 0 ? {} : { faults }),
     ended: ENDS.find((end) => shards.some(({ ended }) => ended === end))!,
+    ...(unfinished.length > 0 && { unfinished }),
     asked: { ...shards[0]!.asked, shard: null },
     shards: shards.map(shardOf),
   };

@@ -77,7 +77,7 @@ export async function playSweep(
   // as the failure of a seed.
   if (subject.kind === 'scenario') await loaded(subject.plan);
   const abort = new AbortController();
-  let ended: SweepEnd = 'seeds';
+  let ended = 'seeds' as SweepEnd;
   const end = (by: SweepEnd): void => {
     if (!abort.signal.aborted) ended = by;
     abort.abort();
@@ -94,7 +94,7 @@ export async function playSweep(
   const summary = (by: SweepEnd): SweepSummary =>
     tally.summary(performance.now() - startedAt, by, asked);
   try {
-    await sweep({
+    const unfinished = await sweep({
       subject,
       shared,
       // A thread without a seed would only load the simulator.
@@ -110,9 +110,12 @@ export async function playSweep(
         return enough === null;
       },
     });
+    return {
+      ...summary(ended),
+      ...(ended === 'timeLimit' && unfinished.length > 0 && { unfinished }),
+    };
   } finally {
     if (limit !== null) clearTimeout(limit);
     signal?.removeEventListener('abort', interrupt);
   }
-  return summary(ended);
 }

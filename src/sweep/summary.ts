@@ -59,6 +59,8 @@ export interface SweepSummary {
   /** The faults of a scenario without `expect.covered`; not given: there are none. */
   readonly faults?: readonly SweptFault[];
   readonly ended: SweepEnd;
+  /** Seeds that were running at the time limit. The verdict says nothing about them. */
+  readonly unfinished?: readonly number[];
   readonly asked: SweepAsked;
   /** The shards of a merged summary, in order. */
   readonly shards?: readonly ShardSummary[];

@@ -22,8 +22,11 @@ export interface SweepOptions extends SeedPoolOptions {
 /** How many seeds are played in one order and, on another thread, in reverse. */
 const SEEDS_A_ROW = 4;
 
-/** Resolves when all seeds are played, `onReport` returned false, or the signal was aborted. */
-export async function sweep(options: SweepOptions): Promise<void> {
+/**
+ * Resolves when all seeds have run, `onReport` returned false, or the signal was aborted. Returns
+ * the seeds that were started and given up.
+ */
+export async function sweep(options: SweepOptions): Promise<number[]> {
   const { cores, signal, checkDeterminism = false } = options;
   const ending = new AbortController();
   const end = (): void => ending.abort();
@@ -36,16 +39,19 @@ export async function sweep(options: SweepOptions): Promise<void> {
   await using other = checkDeterminism ? new SeedPool(one.threads, options) : null;
   const rows = rowsOf(options.seeds, other === null ? 1 : SEEDS_A_ROW);
   const ordered = new Ordered(options.onReport);
+  const running = new Set<readonly number[]>();
   let next = 0;
   const feed = async (): Promise<void> => {
     while (!ending.signal.aborted) {
       const row = rows.next();
       if (row.done === true) return;
       const at = next++;
+      running.add(row.value);
       const reports = await (other === null
         ? one.play(row.value)
         : playTwice(row.value, one, other));
       if (ending.signal.aborted) return;
+      running.delete(row.value);
       if (!ordered.done(at, reports)) end();
     }
   };
@@ -55,6 +61,7 @@ export async function sweep(options: SweepOptions): Promise<void> {
   try {
     if (!ending.signal.aborted) await Promise.race([feeds, ended]);
     ordered.rest();
+    return [...running].flat();
   } finally {
     signal?.removeEventListener('abort', end);
     end();

@@ -36,7 +36,8 @@ export function addSweepCommand(program: Command): void {
       'demand a cell, such as leader:skipping:kill (repeatable)',
       collect,
     )
-    .option('--coverage', 'print how often each fault fell in each phase')
+    .option('--details', 'print the coverage by role and phase, and the faults by kind')
+    .option('--coverage', 'print how often each fault was injected in each phase')
     .option('--keep-going', 'continue after a failed seed')
     .addOption(
       new Option('--conditions <which>', 'links and disks of a scenario; default: calm').choices([

@@ -10,6 +10,7 @@ import { jsonLine, printable } from '../../base/text.js';
 import { partings, verdictOfAll } from '../../run/driver-diff.js';
 import { hasColor } from '../output-flags.js';
 import type { RunFlags } from './plan.js';
+import { isEnforced } from '../../scenario/sim-block.js';
 
 export function printRun(plan: Plan, flags: RunFlags, result: PlayResult): void {
   if (flags.json === true) {
@@ -17,10 +18,13 @@ export function printRun(plan: Plan, flags: RunFlags, result: PlayResult): void 
     return;
   }
   const { summary, timeline, ...found } = result;
+  const heal = summary.driver === 'sim' ? plan.heal : undefined;
   const extras = {
     ...found,
     name: plan.name,
-    stallAtMostMs: plan.expect.stallAtMostMs[summary.driver],
+    stallAtMostMs: isEnforced('stallAtMost', heal)
+      ? plan.expect.stallAtMostMs[summary.driver]
+      : Infinity,
     color: hasColor(flags, process.stdout, process.env),
   };
   const isBrief = flags.quiet === true;

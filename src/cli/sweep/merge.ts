@@ -10,6 +10,7 @@ import type { SummaryFlags } from '../output-flags.js';
 import { SweepFiles } from './files.js';
 
 export interface MergeFlags extends SummaryFlags {
+  readonly details?: boolean;
   readonly coverage?: boolean;
 }
 

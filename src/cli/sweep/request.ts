@@ -28,6 +28,7 @@ export interface SweepFlags extends SummaryFlags, ConnectionFlags {
   readonly timeLimit?: string;
   readonly untilPlateau?: string;
   readonly mustHit?: readonly string[];
+  readonly details?: boolean;
   readonly coverage?: boolean;
   readonly keepGoing?: boolean;
   readonly conditions?: 'calm' | 'drawn';

@@ -9,7 +9,7 @@ import type { MadeOriginPlan, Plan } from '../../scenario/types.js';
 import type { SimWorld } from './world.js';
 
 const COMMANDS_PER_STEP = 100;
-const BASE_STEPS = 2_000_000;
+const BASE_STEPS = 500_000;
 /** What each replica adds to the default budget. */
 const STEPS_PER = { message: 50, skippedSequence: 0.2, virtualMs: 2 };
 

@@ -161,6 +161,11 @@ export class Cluster implements AsyncDisposable {
     return this.#parts.running.place?.mirror ?? null;
   }
 
+  /** The safety properties that were broken so far. Messages are compared only by `verify`. */
+  get violations(): PlayResult['violations'] {
+    return this.#parts.record.violations();
+  }
+
   /** The origin's deliveries and gaps so far. */
   get ledger(): TestLedger {
     return testLedger(this.#parts.running.ledger, () => this.#parts.struck.marks());
@@ -231,7 +236,10 @@ export class Cluster implements AsyncDisposable {
     });
   }
 
-  /** Waits for a leader and does not open the origin. Errors: timeout. */
+  /**
+   * Waits for a leader that runs and reaches a majority. It does not open the origin. Errors:
+   * timeout.
+   */
   elected(options: WaitOptions = {}): Promise<Slot> {
     return this.waits.add('elected', this.#elected(options));
   }
@@ -241,7 +249,7 @@ export class Cluster implements AsyncDisposable {
     const withinMs = parsePositiveDuration('within', within);
     await this.#until('a leader', withinMs, {
       isOpen: false,
-      isMet: () => this.leader() !== null,
+      isMet: () => this.#parts.record.liveness.canLead(this.leader()),
       seen: () => this.#living(({ role, term }) => `${role} in term ${term}`),
     });
     return this.leader()!;

@@ -16,7 +16,6 @@ import type { NatsFixture } from '../service/nats-fixture.js';
 import type { SearchedTest, SearchOptions } from '../service/search/search.js';
 import { askedOf } from './environment.js';
 import { follow, followsCluster } from './evidence.js';
-import { notHeld } from './run-checks.js';
 import { forgottenIn, watch } from './unawaited.js';
 import { atMost, FOUND_MAX } from './lines.js';
 import { lendFixture, runSearch, ServerPool } from './nats.js';
@@ -129,13 +128,11 @@ const CLOSED = 'inconclusive: the test closed its cluster, so nobody judged what
 async function unasked(cluster: Cluster, { expect: expected }: ClusterOptions): Promise<string[]> {
   if (cluster.isJudged) return [];
   if (expected === undefined) {
-    return cluster.events.flatMap((event) =>
-      event.kind === 'violation' ? `violated: ${event.property}: ${event.text}` : [],
-    );
+    return cluster.violations.map(({ property, text }) => `violated: ${property}: ${text}`);
   }
   if (cluster.isOver) return [CLOSED];
-  const { against, unknown } = notHeld(await cluster.verify());
-  return [...against, ...unknown];
+  const { reasons } = await cluster.verify();
+  return reasons.map(({ verdict, text }) => `${verdict}: ${text}`);
 }
 
 /**

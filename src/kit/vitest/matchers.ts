@@ -16,15 +16,16 @@ import type { StreamMessage } from '../service/messages.js';
 import type { Stream } from '../service/stream.js';
 import type { ReceivedOptions } from '../received/received.js';
 import {
-  brokenInvariants,
-  electionFaults,
-  lateRecoveries,
-  losses,
-  mirrorFaults,
-  notHeld,
-  type Answer,
+  checkInvariants,
+  checkElections,
+  checkRecovery,
+  checkNothingLost,
+  checkMirror,
+  checkHeld,
+  type RunCheck,
   type Elected,
 } from './run-checks.js';
+import { explain } from '../../base/decision.js';
 
 /**
  * A cluster is judged first, so its matchers return promises. The type states this, so that the
@@ -36,13 +37,13 @@ declare module 'vitest' {
   // The shape of vitest's own declaration, which it is merged with.
   // eslint-disable-next-line @typescript-eslint/no-explicit-any
   interface Matchers<T = any> {
-    /** The verdict is `held`: nothing lost, no stall, and everything that was demanded happened. */
+    /** The verdict is `held`: nothing lost, no stall, and everything that was required happened. */
     toHaveHeld: () => Judged<T>;
     /**
      * No Raft property was broken, as far as the driver observes them; sim observes all of them.
      */
     toHoldRaftInvariants: () => Judged<T>;
-    /** Every living replica holds every delivered message. */
+    /** Every living replica holds every delivered message, and no restart lost data. */
     toHaveLostNothing: () => Judged<T>;
     /** Every living replica equals the origin: content, order, gaps and last sequence. */
     toMirrorExactly: () => Judged<T>;
@@ -76,14 +77,15 @@ declare module 'vitest' {
 const AGAINST_MAX = 6;
 const OTHERS_MAX = 3;
 
-type Question<A extends unknown[]> = (result: PlayResult, ...asked: A) => Answer;
+type Question<A extends unknown[]> = (result: PlayResult, ...asked: A) => RunCheck;
 
 function matcher<A extends unknown[]>(name: string, question: Question<A>) {
   return function (this: MatcherState, received: unknown, ...asked: A): MatcherResult {
     if (received instanceof Cluster) {
       const judged = received.verify().then(async (result) => {
         const found = question(result, ...asked);
-        const kept = passes(found) ? [] : await eventLines(received, this.task);
+        const kept =
+          found.decision.outcome === 'passed' ? [] : await eventLines(received, this.task);
         return answer(name, result, found, kept);
       });
       return awaitable(name, this.task, judged);
@@ -95,24 +97,22 @@ function matcher<A extends unknown[]>(name: string, question: Question<A>) {
   };
 }
 
-function passes({ against, unknown }: Answer): boolean {
-  return against.length === 0 && unknown.length === 0;
-}
-
 function answer(
   name: string,
   result: PlayResult,
-  found: Answer,
+  found: RunCheck,
   kept: readonly string[] = [],
 ): Awaited<MatcherResult> {
   const text = (how: string, lines: readonly string[]): string =>
     [`${name}: ${how}`, ...linesOf(result, lines), ...kept].join('\n');
-  const { against, unknown } = found;
-  if (against.length > 0) {
-    return { pass: false, message: () => text('failed', [...against, ...unknown]) };
+  const { decision, describe } = found;
+  if (decision.outcome === 'failed') {
+    return { pass: false, message: () => text('failed', explain(decision, describe)) };
   }
   // Thrown, so that the matcher also fails with `not`: the answer is unknown.
-  if (unknown.length > 0) throw new Error(text('cannot decide', unknown));
+  if (decision.outcome === 'undecided') {
+    throw new Error(text('cannot decide', explain(decision, describe)));
+  }
   return { pass: true, message: () => text('it does', []) };
 }
 
@@ -135,12 +135,12 @@ function isResult(received: unknown): received is PlayResult {
 }
 
 expect.extend({
-  toHaveHeld: matcher('toHaveHeld', notHeld),
-  toHoldRaftInvariants: matcher('toHoldRaftInvariants', brokenInvariants),
-  toHaveLostNothing: matcher('toHaveLostNothing', losses),
-  toMirrorExactly: matcher('toMirrorExactly', mirrorFaults),
-  toRecoverWithin: matcher('toRecoverWithin', lateRecoveries),
-  toHaveElected: matcher('toHaveElected', electionFaults),
+  toHaveHeld: matcher('toHaveHeld', checkHeld),
+  toHoldRaftInvariants: matcher('toHoldRaftInvariants', checkInvariants),
+  toHaveLostNothing: matcher('toHaveLostNothing', checkNothingLost),
+  toMirrorExactly: matcher('toMirrorExactly', checkMirror),
+  toRecoverWithin: matcher('toRecoverWithin', checkRecovery),
+  toHaveElected: matcher('toHaveElected', checkElections),
   toMatchLedger,
   toMatchFold,
 });

@@ -1,7 +1,6 @@
 /**
- * The checks behind the matchers, one function each. An answer has two lists of lines: `against`
- * are failures, with property, replica and sequence. `unknown` are reasons why something could not
- * be checked, and thus neither passed nor failed.
+ * The checks behind the matchers of runs, one function each. A check decides on the numbers of a
+ * result. Its lines are written afterwards, and only if it did not pass.
  */
 import type { Slot } from '../../base/member.js';
 import { parsePositiveDuration } from '../../base/units.js';
@@ -9,8 +8,14 @@ import { beyondLimit } from '../../base/duration-text.js';
 import { counted, grouped } from '../../base/text.js';
 import type { PlayResult } from '../../run/run.js';
 import { checkKeys } from '../../io/usage-errors.js';
-import type { LeaderSpan } from '../../run/timeline.js';
-import type { Reason } from '../../run/types.js';
+import type { Reason, DifferenceKind, RunSummary } from '../../run/types.js';
+import { decideOn, type Decision, type Evidence } from '../../base/decision.js';
+import { examined } from '../../run/decide.js';
+import type { Violation } from '../../run/record.js';
+
+const WRONG = ['lost', 'duplicated', 'reordered', 'corrupt', 'phantom'] as const;
+/** The origin's message is gone if a gap or other content has its place. */
+const LOSSES = ['lost', 'duplicated', 'corrupt'] as const;
 
 /** The expected elections. Without any field: there is a leader at the end. */
 export interface Elected {
@@ -21,127 +26,149 @@ export interface Elected {
   readonly atLeast?: number;
 }
 
-export interface Answer {
-  readonly against: readonly string[];
-  /** The checks that were not possible, and why. */
-  readonly unknown: readonly string[];
+export interface RunCheck {
+  readonly decision: Decision;
+  /** What was found, with property, replica and sequence, and what could not be checked. */
+  readonly describe: () => readonly string[];
 }
 
 /** Checks the overall verdict of the run. */
-export function notHeld({ summary, reasons }: PlayResult): Answer {
-  const lines = summary.verdict === 'held' ? [] : reasons.map(textOf);
-  const isKnown = summary.verdict === 'violated' || summary.verdict === 'stalled';
-  return isKnown ? { against: lines, unknown: [] } : { against: [], unknown: lines };
-}
-
-/**
- * Checks Raft's properties, as far as the driver observes them: sim observes all, every driver
- * observes elections.
- */
-export function brokenInvariants(result: PlayResult): Answer {
-  const { violations, timeline } = result;
-  const found = violations.map(({ property, slot, seq, text }) => {
-    const where = [slot === null ? '' : ` on ${slot}`, seq === null ? '' : ` at ${grouped(seq)}`];
-    return `${property}${where.join('')}: ${text}`;
-  });
-  const against = [...found, ...doubleLeaders(timeline.leaders)];
-  return { against, unknown: unfinished(result) };
-}
-
-function doubleLeaders(leaders: readonly LeaderSpan[]): string[] {
-  const byTerm = new Map<number, Slot>();
-  return leaders.flatMap(({ slot, term }) => {
-    const other = byTerm.get(term) ?? slot;
-    byTerm.set(term, other);
-    return other === slot ? [] : [`election safety on ${slot}: ${other} led in term ${term}, too`];
-  });
-}
-
-/** Finds messages that a replica should hold and does not. */
-export function losses(result: PlayResult): Answer {
-  const { messages, verdict } = result.summary;
-  const lost = messages.lost === 0 ? [] : [`${counted(messages.lost, 'message')} lost`];
-  // In a run that held, a replica that ended before the origin was allowed to, so it lost nothing.
-  const behind = verdict === 'held' ? [] : behindLines(result);
+export function checkHeld({ summary: { verdict }, reasons }: PlayResult): RunCheck {
+  const violations = Number(verdict === 'violated' || verdict === 'stalled');
   return {
-    against: [...lost, ...differencesOf(result, ['lost'])],
-    unknown: [...uncompared(result), ...behind],
+    decision: decideOn([{ ...examined('runs', Number(verdict === 'held'), 1), violations }]),
+    describe: () => reasons.map(textOf),
+  };
+}
+
+/** Checks Raft's properties, as far as the driver observes them. That takes an election. */
+export function checkInvariants(result: PlayResult): RunCheck {
+  const { violations } = result;
+  const elections = result.timeline.leaders.length;
+  return {
+    decision: decideOn([
+      { ...examined('elections', elections, 1), violations: violations.length },
+      finishedRun(result),
+    ]),
+    describe: () => [
+      ...violations.map(violationText),
+      ...unfinished(result),
+      ...(elections === 0 ? ['no leader was elected'] : []),
+    ],
   };
 }
 
 /**
- * Finds every difference between a replica and the origin: content, order, gaps, and how far it
- * came.
+ * Checks that no message is missing or overwritten, and that no restart lost data, even if the
+ * mirror fetched it again.
  */
-export function mirrorFaults(result: PlayResult): Answer {
-  const { messages } = result.summary;
-  const counts = Object.entries(messages)
-    .filter(([kind, count]) => kind !== 'ok' && kind !== 'unknown' && count > 0)
-    .map(([kind, count]) => `${counted(count, 'message')} ${kind}`);
-  const found = [...counts, ...differencesOf(result)];
-  const unknown = uncompared(result);
-  const behind = behindLines(result);
+export function checkNothingLost(result: PlayResult): RunCheck {
+  const { messages, replicas, verdict } = result.summary;
+  const forgotten = result.violations.filter(({ property }) => property.endsWith('durability'));
+  const violations = LOSSES.reduce((sum, kind) => sum + messages[kind], forgotten.length);
+  // In a run that held, a replica that ended before the origin was allowed to, so it lost nothing.
+  const mayLag = verdict === 'held' && replicas.some(({ last }) => last > 0);
+  return {
+    decision: decideOn([
+      ...comparison(result, violations),
+      ...(mayLag ? [] : [replicasAtEnd(result)]),
+    ]),
+    describe: () => [
+      ...differenceLines(result, LOSSES),
+      ...forgotten.map(violationText),
+      ...uncompared(result),
+      ...(mayLag ? [] : behindLines(result)),
+    ],
+  };
+}
+
+/** Checks that every replica equals the origin: content, order, gaps and last sequence. */
+export function checkMirror(result: PlayResult): RunCheck {
+  const { summary, differences, cutShort } = result;
+  const wrong = WRONG.reduce((sum, kind) => sum + summary.messages[kind], 0);
   // If the run ended early or the machine was too busy, the replicas might have caught up later.
-  const isKnown = !result.cutShort && excusesOf(result).length === 0;
-  return isKnown
-    ? { against: [...found, ...behind], unknown }
-    : { against: found, unknown: [...unknown, ...behind] };
+  const isFinal = !cutShort && !mayBeDelayed(result);
+  return {
+    decision: decideOn([
+      ...comparison(result, Math.max(wrong, differences.length)),
+      { ...replicasAtEnd(result), violations: isFinal ? behind(result).length : 0 },
+    ]),
+    describe: () => [
+      ...differenceLines(result, [...WRONG, 'state']),
+      ...uncompared(result),
+      ...behindLines(result),
+    ],
+  };
 }
 
-/**
- * Finds recoveries that took longer than `within`: the longest stall, and each fault until all
- * members had caught up.
- */
-export function lateRecoveries(result: PlayResult, within: string): Answer {
-  const { stallMs, faults, origin, replicas } = result.summary;
-  const mostMs = parsePositiveDuration('toRecoverWithin', within);
-  const fallen = faults.filter(({ status }) => status === 'installed');
-  const isComplete = replicas.every(({ last }) => last >= origin.last);
-  const late = fallen.flatMap(({ kind, target, newLeaderMs, firstMessageMs, caughtUpMs }) => {
+/** Checks the longest pause, the recovery from each fault, and that the cluster works at the end. */
+export function checkRecovery(result: PlayResult, within: string): RunCheck {
+  const limitMs = parsePositiveDuration('toRecoverWithin', within);
+  const { summary, leader, mirror, unledMs } = result;
+  const injected = summary.faults.filter(({ status }) => status === 'installed');
+  const isComplete = behind(result).length === 0;
+  const late = injected.flatMap(({ kind, target, newLeaderMs, firstMessageMs, caughtUpMs }) => {
     // A fault near the end may leave nothing to catch up with.
-    if (caughtUpMs === null && !isComplete) return [`${kind} on ${target}: never caught up`];
-    const took = Math.max(firstMessageMs ?? 0, caughtUpMs ?? 0);
-    const [what, ms] = took > mostMs ? ['caught up', took] : ['a new leader', newLeaderMs ?? 0];
-    return ms > mostMs ? [`${kind} on ${target}: ${what} after ${beyondLimit(ms, mostMs)}`] : [];
+    const took = Math.max(firstMessageMs ?? 0, caughtUpMs ?? (isComplete ? 0 : Infinity));
+    const [what, ms] = took > limitMs ? ['caught up', took] : ['a new leader', newLeaderMs ?? 0];
+    return ms > limitMs ? [{ fault: `${kind} on ${target}`, what, ms }] : [];
   });
-  const { leader, unledMs } = result;
-  const isUnled = unledMs > mostMs && late.length === 0;
-  const ended = [
-    ...(isUnled ? [`nobody led for ${beyondLimit(unledMs, mostMs)}`] : []),
-    ...(leader === null ? [UNLED] : []),
-    ...(result.mirror === 'running' ? [] : [`the mirror is ${result.mirror}`]),
-  ];
-  const stall = stallMs > mostMs ? [`no progress for ${beyondLimit(stallMs, mostMs)}`] : [];
-  // If the machine was too busy or the run was interrupted, that may explain the delay.
-  const excuses = excusesOf(result);
-  if (excuses.length > 0)
-    return { against: [], unknown: [...excuses, ...stall, ...ended, ...late] };
-  if (fallen.length === 0) return { against: [], unknown: [NOTHING_FELL] };
-  return { against: [...stall, ...ended, ...late], unknown: uncompared(result) };
+  const isStalled = summary.stallMs > limitMs;
+  const isUnled = unledMs > limitMs && late.length === 0;
+  const ofCluster = [isStalled, isUnled, leader === null, mirror !== 'running'].filter(Boolean);
+  const timed = mayBeDelayed(result) ? 0 : injected.length;
+  const violations = timed === 0 ? 0 : ofCluster.length + late.length;
+  return {
+    decision: decideOn([
+      { ...examined('recoveries', timed, 1), violations },
+      ...comparison(result, 0),
+    ]),
+    describe: () => [
+      ...reasonsOf(result, 'harness'),
+      ...reasonsOf(result, 'inconclusive'),
+      ...(injected.length === 0
+        ? ['no fault was injected: there was nothing to recover from']
+        : []),
+      ...(isStalled ? [`no progress for ${beyondLimit(summary.stallMs, limitMs)}`] : []),
+      ...(isUnled ? [`nobody led for ${beyondLimit(unledMs, limitMs)}`] : []),
+      ...(leader === null ? ['no leader had a majority at the end'] : []),
+      ...(mirror === 'running' ? [] : [`the mirror is ${mirror}`]),
+      ...late.map(({ fault, what, ms }) =>
+        ms === Infinity
+          ? `${fault}: never ${what}`
+          : `${fault}: ${what} after ${beyondLimit(ms, limitMs)}`,
+      ),
+      ...(mayBeDelayed(result) ? [] : uncompared(result)),
+    ],
+  };
 }
 
-/** Finds elections that differ from the expected ones. */
-export function electionFaults(result: PlayResult, expected: Elected = {}): Answer {
+/** Checks who was elected, and how often. */
+export function checkElections(result: PlayResult, expected: Elected = {}): RunCheck {
   checkKeys('toHaveElected', expected, ['leader', 'times', 'atLeast']);
   const { leader, times, atLeast = times ?? 1 } = expected;
   const { leaders } = result.timeline;
-  const told = leaders.map(({ slot, term }) => `${slot} in term ${term}`).join(', ') || 'nobody';
-  const lines = [`elected: ${told}; expected: ${expectationOf(expected)}`];
   // Every cluster elects a leader at its start, so one election alone proves nothing.
   const isPlain = (leader ?? expected.atLeast ?? times) === undefined;
-  const isUnled = isPlain && result.leader === null;
   const isTooOften = times !== undefined && leaders.length > times;
   const isMet =
     leaders.length >= atLeast &&
-    !isTooOften &&
-    !isUnled &&
+    !(isPlain && result.leader === null) &&
     (leader === undefined || leaders.some(({ slot }) => slot === leader));
-  const open = unfinished(result);
+  const violations = Number(isTooOften || (!isMet && isFinished(result)));
   // An election that was seen counts, whatever happened later in the run.
-  if (isMet) return { against: [], unknown: times === undefined ? [] : open };
-  return open.length === 0 || isTooOften
-    ? { against: lines, unknown: [] }
-    : { against: [], unknown: [...open, ...lines] };
+  const needsEnd = !isMet || times !== undefined;
+  return {
+    decision: decideOn([
+      { ...examined('elections', leaders.length, atLeast), violations },
+      ...(needsEnd ? [finishedRun(result)] : []),
+    ]),
+    describe: () => {
+      const seen =
+        leaders.map(({ slot, term }) => `${slot} in term ${term}`).join(', ') || 'nobody';
+      return [...unfinished(result), `elected: ${seen}; expected: ${expectationOf(expected)}`];
+    },
+  };
 }
 
 function expectationOf({ leader, times, atLeast }: Elected): string {
@@ -154,19 +181,68 @@ function expectationOf({ leader, times, atLeast }: Elected): string {
   return [...(leader === undefined ? [] : [leader]), ...often].join(', ') || 'a leader at the end';
 }
 
-const UNLED = 'nobody led at the end';
-const NOTHING_FELL = 'no fault was installed: there was nothing to recover from';
+// Evidence.
 
-function differencesOf({ differences }: PlayResult, kinds?: readonly string[]): string[] {
-  return differences
-    .filter(({ kind }) => kinds?.includes(kind) ?? true)
-    .map(({ kind, replica, seq, text }) => `${kind} at ${grouped(seq)} on ${replica}: ${text}`);
+function isFinished({ cutShort, comparedInMs, reasons }: PlayResult): boolean {
+  return (
+    !cutShort && comparedInMs !== null && reasons.every(({ verdict }) => verdict !== 'harness')
+  );
 }
 
-function behindLines({ summary: { origin, replicas } }: PlayResult): string[] {
-  return replicas
-    .filter(({ last }) => last < origin.last)
-    .map(({ id, last }) => `behind on ${id}: ends at ${grouped(last)} of ${grouped(origin.last)}`);
+function finishedRun(result: PlayResult): Evidence {
+  return examined('finished runs', Number(isFinished(result)), 1);
+}
+
+/** The run finished, and every message of at least one replica was compared. */
+function comparison(result: PlayResult, violations: number): Evidence[] {
+  const { replicas, messages } = result.summary;
+  return [
+    finishedRun(result),
+    examined('replicas', replicas.length, 1),
+    { ...examined('messages', messages.ok, messages.ok + messages.unknown), violations },
+  ];
+}
+
+function replicasAtEnd(result: PlayResult): Evidence {
+  const { length } = result.summary.replicas;
+  return examined('complete replicas', length - behind(result).length, length);
+}
+
+function behind({ summary: { origin, replicas } }: PlayResult): RunSummary['replicas'] {
+  return replicas.filter(({ last }) => last < origin.last);
+}
+
+/** Whether the machine, a limit or lockstep itself may be the cause of a delay. */
+function mayBeDelayed({ reasons }: PlayResult): boolean {
+  return reasons.some(({ verdict }) => verdict === 'harness' || verdict === 'inconclusive');
+}
+
+// Descriptions.
+
+function violationText({ property, slot, seq, text }: Violation): string {
+  const where = [slot === null ? '' : ` on ${slot}`, seq === null ? '' : ` at ${grouped(seq)}`];
+  return `${property}${where.join('')}: ${text}`;
+}
+
+function differenceLines(
+  { summary: { messages }, differences }: PlayResult,
+  kinds: readonly DifferenceKind[],
+): string[] {
+  return [
+    ...WRONG.filter((kind) => kinds.includes(kind) && messages[kind] > 0).map(
+      (kind) => `${counted(messages[kind], 'message')} ${kind}`,
+    ),
+    ...differences
+      .filter(({ kind }) => kinds.includes(kind))
+      .map(({ kind, replica, seq, text }) => `${kind} at ${grouped(seq)} on ${replica}: ${text}`),
+  ];
+}
+
+function behindLines(result: PlayResult): string[] {
+  const end = grouped(result.summary.origin.last);
+  return behind(result).map(
+    ({ id, last }) => `behind on ${id}: ends at ${grouped(last)} of ${end}`,
+  );
 }
 
 /** Why the outcome of the run is unknown; empty if the run reached its end. */
@@ -187,11 +263,6 @@ function uncompared(result: PlayResult): string[] {
     ...(isNothing ? ['no replica was compared'] : []),
     ...(unknown > 0 ? [`${counted(unknown, 'message')} not compared`] : []),
   ];
-}
-
-/** Problems of the machine or the harness, which may explain delays. */
-function excusesOf(result: PlayResult): string[] {
-  return [...reasonsOf(result, 'harness'), ...reasonsOf(result, 'inconclusive')];
 }
 
 function reasonsOf({ reasons }: PlayResult, verdict: Reason['verdict']): string[] {

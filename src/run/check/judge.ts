@@ -225,7 +225,7 @@ async function judgeContents(comparison: Comparison, copy: CopyView): Promise<vo
   );
   let misplaced: Misplaced[] = [];
   for (const range of rangesOfBlocks(doubtful, BLOCKS_A_READ)) {
-    misplaced.push(...(await judgeRange(comparison, copy, range)));
+    for (const message of await judgeRange(comparison, copy, range)) misplaced.push(message);
     if (misplaced.length < comparison.misplacedMax) continue;
     await place(comparison, copy, misplaced);
     misplaced = [];

@@ -19,6 +19,8 @@ import type { FaultAction, FaultPlan, Plan } from '../../scenario/types.js';
 
 /** Time beyond the limit before a run stops waiting for what is owed. */
 const GRACE_MS = 3_000;
+/** A busy machine gets up to this many times as long. */
+const BUSY_FACTOR = 4;
 
 /** The origin's last sequence, and its time between two messages. */
 export interface Target {
@@ -171,6 +173,11 @@ export class Liveness {
     return !this.#availability.isOut(slot);
   }
 
+  /** A leader that is frozen, or has lost its majority, may not have noticed yet. */
+  canLead(leader: Slot | null): boolean {
+    return leader !== null && this.hasMajority && this.takesPart(leader);
+  }
+
   /** Whether new messages of the origin can reach the mirror, as far as this driver shows it. */
   get isOpen(): boolean {
     return this.#openings.isOpen;
@@ -193,7 +200,8 @@ export class Liveness {
       return this.isChanging;
     }
     this.#changeSinceMs ??= nowMs;
-    if (nowMs - this.#changeSinceMs <= this.#limitMs + GRACE_MS) return true;
+    const span = { fromMs: this.#changeSinceMs, toMs: nowMs };
+    if (!this.#isOverdue(nowMs - span.fromMs, span)) return true;
     this.#endWaitForChange(nowMs);
     return false;
   }
@@ -217,19 +225,28 @@ export class Liveness {
     const sinceMs = this.#clock.lastProgressMs();
     if (sinceMs === null) return false;
     if (!this.hasMajority) return !this.#availability.isChanging && nowMs - sinceMs > GRACE_MS;
-    const mostMs = this.#limitMs + GRACE_MS;
     if (!this.isReached(last) && !this.#stopped.isOpen) {
-      return this.#progressMs({ fromMs: sinceMs, toMs: nowMs }) > mostMs;
+      const span = { fromMs: sinceMs, toMs: nowMs };
+      return this.#isOverdue(this.#progressMs(span), span);
     }
     const debts = this.#standings.open(nowMs);
-    return debts.length > 0 && debts.every(({ ms }) => ms > mostMs);
+    return debts.length > 0 && debts.every((debt) => this.#isOverdue(debt.ms, debt));
   }
 
   /** Whether a leader or an opening, owed since then, has had more time than its limit. */
   isServiceOverdue(sinceMs: number, nowMs: number): boolean {
     const span = { fromMs: sinceMs, toMs: nowMs };
     const ms = this.isOpen ? this.#leaderMs(span) : this.#progressMs(span);
-    return ms > this.#limitMs + GRACE_MS;
+    return this.#isOverdue(ms, span);
+  }
+
+  /**
+   * Whether to stop waiting after `ms` of this span. The wait grows by as much as threads were late,
+   * or a little lateness would excuse a cluster that hangs permanently.
+   */
+  #isOverdue(ms: number, span: Span): boolean {
+    const mostMs = this.#limitMs + GRACE_MS;
+    return ms > mostMs && (ms > mostMs * BUSY_FACTOR || ms - this.lateMs(span) > mostMs);
   }
 
   // Questions at the end.
@@ -264,7 +281,7 @@ export class Liveness {
     const times = this.#leaderless.all.map(
       ({ fromMs, toMs }) => Math.min(toMs, this.#overMs) - fromMs,
     );
-    return Math.max(0, ...times);
+    return times.reduce((longest, ms) => Math.max(longest, ms), 0);
   }
 
   reason(delay: Delay): Reason {

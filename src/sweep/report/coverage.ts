@@ -1,5 +1,5 @@
 /**
- * The coverage of a sweep as text for people. For each role and phase: how many faults fell there,
+ * The coverage of a sweep as text for people. For each role and phase: how many faults were injected there,
  * and which kinds have not yet. On request the whole matrix: how often each kind fell in each
  * phase.
  */
@@ -19,7 +19,7 @@ type ByPhase = Map<string, ByKind>;
 
 /** One line for a gate that no fault matched. */
 export function missedText({ mustHit, nearest }: Gate): string {
-  if (nearest === null) return `${mustHit} was not met; no fault fell at all`;
+  if (nearest === null) return `${mustHit} was not met; no fault was injected`;
   const { cell, times } = nearest;
   const often = times === 1 ? 'once' : `${grouped(times)} times`;
   return `${mustHit} was not met; nearest is ${cell}, met ${often}`;
@@ -32,7 +32,7 @@ export function missedFaults(
   const missed = faults.filter(({ seeds }) => seeds === 0);
   return missed.map(({ id, kind, reason }) => {
     const name = printable(`${kind} (${id})`);
-    return { name, text: `${name} happened in no seed: ${printable(reason ?? 'not played')}` };
+    return { name, text: `${name} happened in no seed: ${printable(reason ?? 'not run')}` };
   });
 }
 

@@ -13,13 +13,15 @@ const ENDED: Readonly<Record<SweepEnd, string | null>> = {
 };
 
 export interface SweepDetail {
+  /** Shows the coverage by role and phase, and the faults by kind. */
+  readonly details?: boolean | undefined;
   /** Shows the coverage as a matrix, with every cell. */
   readonly coverage?: boolean | undefined;
   /** Shows only the result: what failed, and the verdict. */
   readonly quiet?: boolean | undefined;
 }
 
-export function renderSweep(summary: SweepSummary, { coverage, quiet }: SweepDetail = {}): string {
+export function renderSweep(summary: SweepSummary, detail: SweepDetail = {}): string {
   const failed = summary.failed.flatMap(({ seed, property, text, replay }) => [
     `seed ${seed}  ${property}: ${printable(text)}`,
     `  replay: ${printable(replay)}`,
@@ -30,31 +32,40 @@ export function renderSweep(summary: SweepSummary, { coverage, quiet }: SweepDet
     ENDED[summary.ended],
   ].filter((part) => part !== null);
   const missed = summary.gates.filter(({ times }) => times === 0).map(missedText);
-  const seen = quiet === true ? missed : seenLines(summary, coverage === true);
+  const seen = detail.quiet === true ? missed : seenLines(summary, detail);
   return `${[...failed, ...seen, `${summary.verdict}: ${said.join(', ')}`].join('\n')}\n`;
 }
 
-function seenLines(summary: SweepSummary, isWhole: boolean): string[] {
+function seenLines(
+  summary: SweepSummary,
+  { details = false, coverage = false }: SweepDetail,
+): string[] {
+  const isDetailed = details || coverage;
   const { wallSeconds, seedsPerSecond, simulatedSeconds, timesRealTime } = summary;
   const rows = [
-    ...countRows(summary),
+    ...countRows(summary, isDetailed),
     [
       'time',
       `${duration(wallSeconds * 1_000)}, ${grouped(seedsPerSecond)} seeds/s; ` +
         `${grouped(simulatedSeconds)} virtual seconds, ${grouped(timesRealTime)} x real time`,
     ],
+    ...unfinishedRows(summary),
     ...scalingRows(summary),
     ...(summary.shards ?? []).map(({ shard, seeds, verdict, ended }) => [
       `shard ${shard}`,
       [`${counted(seeds, 'seed')}, ${verdict}`, ENDED[ended]].filter(Boolean).join(', '),
     ]),
   ];
-  const seen = isWhole ? coverageMatrix(summary.coverage) : coverageTable(summary.coverage);
+  if (!isDetailed) return table(rows);
+  const seen = coverage ? coverageMatrix(summary.coverage) : coverageTable(summary.coverage);
   return [...withBlank(seen), ...table(rows), ''];
 }
 
-/** How many faults of each kind fell, and which other cells were hit. */
-function countRows({ coverage, gates, faults: demanded }: SweepSummary): string[][] {
+/** How many faults were injected, and which other cells were hit. */
+function countRows(
+  { coverage, gates, faults: required }: SweepSummary,
+  isDetailed: boolean,
+): string[][] {
   const faults = new Map<string, number>();
   const also = new Map<string, number>();
   for (const [name, count] of Object.entries(coverage)) {
@@ -62,15 +73,23 @@ function countRows({ coverage, gates, faults: demanded }: SweepSummary): string[
     if (cell === null) also.set(name, count);
     else if (!isInstant(cell)) faults.set(cell.kind, (faults.get(cell.kind) ?? 0) + count);
   }
+  const cells = counted(Object.keys(coverage).length, 'cell');
+  const total = [...faults.values()].reduce((sum, count) => sum + count, 0);
+  const injected = isDetailed
+    ? listed(faults)
+    : `${grouped(total)} injected, of ${counted(faults.size, 'kind')}`;
   return [
-    ['faults', listed(faults) || 'none'],
-    ...(also.size === 0 ? [] : [['also', listed(also)]]),
-    ['cells', grouped(Object.keys(coverage).length)],
+    ['faults', total === 0 ? 'none' : injected],
+    ...(isDetailed && also.size > 0 ? [['also', listed(also)]] : []),
+    [
+      'coverage',
+      isDetailed ? cells : `${cells} of role, phase and fault; --details shows the table`,
+    ],
     ...gates.map((gate) => [
       'must hit',
       gate.times === 0 ? missedText(gate) : `${gate.mustHit} ${grouped(gate.times)}`,
     ]),
-    ...missedFaults(demanded).map(({ text }) => ['uncovered', text]),
+    ...missedFaults(required).map(({ text }) => ['uncovered', text]),
   ];
 }
 
@@ -80,6 +99,12 @@ function listed(counts: ReadonlyMap<string, number>): string {
 
 function withBlank(lines: readonly string[]): readonly string[] {
   return lines.length === 0 || lines.at(-1) === '' ? lines : [...lines, ''];
+}
+
+function unfinishedRows({ unfinished = [] }: SweepSummary): string[][] {
+  if (unfinished.length === 0) return [];
+  const seeds = `${unfinished.length === 1 ? 'seed' : 'seeds'} ${unfinished.join(', ')}`;
+  return [['unfinished', `${seeds}: still running at the time limit, and not counted`]];
 }
 
 function scalingRows({ scaling = [] }: SweepSummary): string[][] {

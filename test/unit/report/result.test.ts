@@ -14,7 +14,7 @@ it('the verdict comes first, the replay last, and missed faults before installed
     '  faults    kill leader uncovered: waited 30 s for skipped >= 90000; last seen 25,000',
     '            stepDown r1 at 210 ms, new leader after 4 ms',
     '  messages  100,001 ok, compared in 61 ms on r1, r2 and r3',
-    '  stall     12.3 ms (limit 2 s), from 210 ms on',
+    '  progress  longest pause 12.3 ms (limit 2 s), starting at 210 ms',
     '  details   out/report.html',
     'replay: lockstep replay run.json',
     '',
@@ -51,7 +51,7 @@ it('many reasons, faults and differences are counted after the first three', () 
 
 it('reports that no replica was compared', () => {
   expect(shown({ replicas: [] }, { comparedInMs: null })).toContain(
-    '  messages  100,001 ok, not compared; no replica was judged',
+    '  messages  100,001 ok, not compared; no replica was compared',
   );
 });
 

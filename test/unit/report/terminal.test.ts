@@ -15,13 +15,13 @@ test('report: terminal: a value that the driver cannot see -> marked as such, no
   const lines = renderRun(blind, timeline, extras).split('\n');
   expect(lines.filter((line) => /^(skipped|mirror) /.test(line))).toEqual([
     'skipped    not seen on nats',
-    'mirror     openings 2, rollbacks and retries not seen on nats',
+    'mirror     consumers 2, rollbacks and retries not seen on nats',
   ]);
 });
 
 test('report: terminal: a stall from before the first delivery -> no negative time', () => {
   expect(stallText(4, { stallAtMostMs: 2_000, stallFromMs: -3.7 })).toBe(
-    '4 ms (limit 2 s), from the start on',
+    '4 ms (limit 2 s), at the start',
   );
 });
 
@@ -44,13 +44,13 @@ test('report: terminal: virtual time, one batch -> no time of comparing, and no 
 test('report: terminal: a run that held -> everything, in this order', () => {
   expect(renderRun(summary, timeline, extras).split('\n')).toEqual([
     'scenario: step-down in the middle of a skip',
-    'on threads, seed 1, 3 replicas judged, skip entries, 2.8 s',
+    'on threads, seed 1, 3 replicas compared, skip entries, 2.8 s',
     '',
     'leaders',
     '  r1  term 1  from 0 ms    to 210 ms',
     '  r2  term 2  from 214 ms  to the end',
     '',
-    'moments',
+    'events',
     '  210 ms  r1  refused skips 50001 to 60000: transferring',
     '   1.3 s  r2  retry 1 in 5 ticks: silence',
     '',
@@ -70,8 +70,8 @@ test('report: terminal: a run that held -> everything, in this order', () => {
     'messages   100,001 ok, compared in 61 ms',
     'skipped    25,000 sequences in 3 batches, largest 10,000, 1 refused',
     'elections  2, last term 2',
-    'mirror     openings 2, rollbacks 1, retries 1',
-    'stall      12.3 ms (limit 2 s), from 210 ms on',
+    'mirror     consumers 2, rollbacks 1, retries 1',
+    'progress   longest pause 12.3 ms (limit 2 s), starting at 210 ms',
     'rate       1,200,000 messages/s, 1,500,000 sequences/s',
     '',
     'held: nothing lost, no stall; 1 of 2 faults did not happen',
@@ -122,7 +122,7 @@ test('report: terminal: a violation in few words -> differences and reasons, esc
   );
   expect(shown.split('\n')).toEqual([
     'scenario: tabs\\x09and \\x1b[31mred',
-    'on threads, seed 1, 1 replica judged, skip entries, 2.8 s',
+    'on threads, seed 1, 1 replica compared, skip entries, 2.8 s',
     '',
     'state',
     '          first     last  messages  deleted  digest',
@@ -132,8 +132,8 @@ test('report: terminal: a violation in few words -> differences and reasons, esc
     'messages   5 ok, 1,234 lost, 2 unknown, not compared',
     'skipped    25,000 sequences in 3 batches, largest 10,000, 1 refused',
     'elections  2, last term 2',
-    'mirror     openings 2, rollbacks 1, retries 1',
-    'stall      0 ms (limit 2 s)',
+    'mirror     consumers 2, rollbacks 1, retries 1',
+    'progress   longest pause 0 ms (limit 2 s)',
     'rate       1,200,000 messages/s, 1,500,000 sequences/s',
     'tail gap   7 to 9 cannot be reached',
     '',
@@ -152,7 +152,7 @@ test('report: terminal: a violation in few words -> differences and reasons, esc
 test('report: terminal: more moments than fit -> the first twelve, the rest counted', () => {
   const moments = Array.from({ length: 15 }, (_, at) => ({ atMs: at, who: 'r1', text: `m${at}` }));
   const shown = renderRun(summary, { leaders: [], moments, omitted: 4 }, extras).split('\n');
-  const from = shown.indexOf('moments');
+  const from = shown.indexOf('events');
   expect(shown.slice(from + 1, shown.indexOf('faults') - 1)).toEqual([
     ...moments.slice(0, 12).map(({ atMs, text }) => `  ${`${atMs} ms`.padStart(5)}  r1  ${text}`),
     '  and 7 more; --out-dir keeps all',

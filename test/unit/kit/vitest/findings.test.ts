@@ -167,7 +167,9 @@ describe('vitest: matchers', () => {
     const open = { faults: [{ ...fault!, caughtUpMs: null, firstMessageMs: null }] };
     expect(summed(open)).toRecoverWithin('1s');
     const unled = { ...summed(open), leader: null };
-    expect(textOf(() => expect(unled).toRecoverWithin('1s'))).toContain('nobody led at the end\n');
+    expect(textOf(() => expect(unled).toRecoverWithin('1s'))).toContain(
+      'no leader had a majority at the end\n',
+    );
     const late = summed({ faults: [{ ...open.faults[0]!, target: 'r2', newLeaderMs: 5_000 }] });
     expect(textOf(() => expect(late).toRecoverWithin('1s'))).toContain(
       '  stepDown on r2: a new leader after 5 s (limit 1 s)\n',
@@ -208,7 +210,7 @@ describe('vitest: matchers', () => {
     ['too busy', BUSY, 'toHaveHeld, toRecoverWithin', '  inconclusive: machine too busy\n'],
     ['stalled', BEHIND, 'toHaveLostNothing', '  behind on r1: ends at 400 of 501\n'],
     ['busy and behind', BEHIND_BUSY, BEHIND_COPIES, '  behind on r1: ends at 400 of 501\n'],
-    ['no fault', summed({ faults: [] }), 'toRecoverWithin', '  no fault was installed'],
+    ['no fault', summed({ faults: [] }), 'toRecoverWithin', '  no fault was injected'],
     ['uncovered', UNCOVERED, 'toHaveHeld', '  uncovered: kill never happened\n'],
     ['nobody left', summed({ replicas: [] }), COPIES, '  no replica was compared\n'],
     [

@@ -294,3 +294,18 @@ describe('a member that no fault ended', () => {
     expect(played.summary.replicas.map(({ id }) => id)).toEqual(['r1', 'r2']);
   });
 });
+
+it.each([
+  [200, 'stalled'],
+  [1_000, 'inconclusive'],
+])(
+  'a permanent hang beside a thread that is %i ms late each second is %s',
+  async (byMs, verdict) => {
+    const late = Array.from({ length: 100 }, (_, second): Step => [
+      second * 1_000,
+      (puppet) => puppet.emit({ kind: 'late', who: 'r2', atMs: puppet.now(), byMs }),
+    ]);
+    const plan = planOf({ expect: { stallAtMost: '20s' } });
+    expect((await playOn(plan, { steps: [BEGIN, ...late] })).summary.verdict).toBe(verdict);
+  },
+);

@@ -59,6 +59,6 @@ describe('verdict: coverage', () => {
       'leader:skipping:kill was not met; nearest is leader:idle:kill, met once',
     );
     const [none] = judgeGates(['leader:skipping:kill'], { 'torn write dropped': 1 });
-    expect(missedText(none!)).toBe('leader:skipping:kill was not met; no fault fell at all');
+    expect(missedText(none!)).toBe('leader:skipping:kill was not met; no fault was injected');
   });
 });

@@ -22,14 +22,23 @@ const SEEN = [
 ];
 
 describe('report: sweep: terminal', () => {
+  it('has a few lines without --details, and names the seeds that did not finish', () => {
+    const lines = renderSweep({ ...HELD, unfinished: [17] })
+      .trimEnd()
+      .split('\n');
+    const labels = lines.map((line) => line.split(' ')[0]);
+    expect(labels).toEqual(['faults', 'coverage', 'time', 'unfinished', 'held:']);
+    expect(lines[3]).toContain('seed 17');
+  });
+
   it('failed seeds, faults by kind, cells, time, verdict', () => {
-    expect(renderSweep(summaryOf()).split('\n')).toEqual([
+    expect(renderSweep(summaryOf(), { details: true }).split('\n')).toEqual([
       'seed 2  log matching: r1 <&> r2',
       '  replay: lockstep sweep --seeds 1 --seed 2',
       ...SEEN,
-      'faults  freeze 1, kill 3',
-      'cells   2',
-      'time    2 s, 1.5 seeds/s; 4 virtual seconds, 2 x real time',
+      'faults    freeze 1, kill 3',
+      'coverage  2 cells',
+      'time      2 s, 1.5 seeds/s; 4 virtual seconds, 2 x real time',
       '',
       'violated: 3 seeds, 1 failed',
       '',
@@ -52,13 +61,13 @@ describe('report: sweep: terminal', () => {
       },
     ];
     expect(
-      renderSweep({ ...HELD, coverage, gates })
+      renderSweep({ ...HELD, coverage, gates }, { details: true })
         .split('\n')
         .slice(-9, -3),
     ).toEqual([
       'faults    kill 1,001',
       'also      excused: no quorum is left 2',
-      'cells     4',
+      'coverage  4 cells',
       'must hit  *:idle:kill 1',
       'must hit  leader:idle:kill was not met; nearest is cluster:idle:kill, met once',
       'time      2 s, 1.5 seeds/s; 4 virtual seconds, 2 x real time',

@@ -1,0 +1,92 @@
+/** The commands that give a verdict, against builds with a planted bug. */
+import type { RunSummary, Scenario } from '../../../src/index.js';
+import { expect } from 'vitest';
+import { brokenSystems, outcomeOfCommand, type Outcome } from '../../support/broken-systems.js';
+import { lockstep, lockstepHere, type Ended } from '../../support/cli.js';
+import { jsonFile, scenarioPath } from '../../support/scenario/files.js';
+
+type Bug = 'flipped-bit' | 'forgetful-journal';
+
+const SLOTS = ['r1', 'r2', 'r3'];
+const ALL_RESTARTED: Partial<Scenario> = {
+  beyondQuorum: true,
+  faults: SLOTS.map((kill) => ({ kill, when: { applied: 5 }, restartAfter: '100ms' })),
+  expect: { stallAtMost: '30s' },
+};
+const ALL_WIPED: Partial<Scenario> = {
+  beyondQuorum: true,
+  faults: SLOTS.map((wipe) => ({ wipe, at: '300ms', restartAfter: '100ms' })),
+};
+const NO_MAJORITY: Partial<Scenario> = {
+  beyondQuorum: true,
+  faults: [
+    { kill: 'r1', at: '10ms' },
+    { kill: 'r2', at: '10ms' },
+  ],
+  sim: { healAfter: '1s' },
+};
+
+function execute(command: string, fields: Partial<Scenario>, bug?: Bug): Promise<Ended> {
+  const words = [...command.split(' '), scenarioPath(fields)];
+  if (bug === undefined) return lockstepHere(words);
+  const { href } = new URL(`../../support/run/bugs/${bug}.mjs`, import.meta.url);
+  return lockstep(words, undefined, { NODE_OPTIONS: `--import ${href}` });
+}
+
+function outcomeOf(command: string, fields: Partial<Scenario>, bug?: Bug): () => Promise<Outcome> {
+  return async () => outcomeOfCommand(await execute(command, fields, bug));
+}
+
+function simulated(command: string): Parameters<typeof brokenSystems<object>>[1] {
+  return {
+    correct: { 'all replicas restart': outcomeOf(command, ALL_RESTARTED) },
+    broken: { 'all replicas flip the same bit': outcomeOf(command, {}, 'flipped-bit') },
+    nothingHappened: { 'no majority ever runs': outcomeOf(command, NO_MAJORITY) },
+    undecidable: { 'every disk is wiped': outcomeOf(command, ALL_WIPED) },
+  };
+}
+
+brokenSystems('lockstep run', simulated('run --on sim'));
+brokenSystems('lockstep sweep', simulated('sweep --seeds 1'));
+brokenSystems('lockstep replay', simulated('replay'));
+
+/** The restart itself has to fail the run, whatever follows from it. */
+async function forgetful(driver: string): Promise<Outcome> {
+  const fields = { ...ALL_RESTARTED, timeLimit: '30s' };
+  const ended = await execute(`run --json --on ${driver}`, fields, 'forgetful-journal');
+  expect((JSON.parse(ended.stdout) as RunSummary).reasons[0]?.text).toContain('durability:');
+  return outcomeOfCommand(ended);
+}
+
+brokenSystems('lockstep run', {
+  correct: { 'all threads restart': outcomeOf('run', ALL_RESTARTED) },
+  broken: {
+    'threads forget their journals': () => forgetful('threads'),
+    'simulated replicas forget their journals': () => forgetful('sim'),
+  },
+  nothingHappened: { 'the time limit comes first': outcomeOf('run --on sim --time-limit 1ms', {}) },
+});
+
+let shard: Promise<Ended> | undefined;
+
+/** Merges a real first shard with a second one that differs from it in these fields. */
+function merged(change: object): () => Promise<Outcome> {
+  return async () => {
+    shard ??= execute('sweep --seeds 4 --shard 1/2 --cores 1 --json', {});
+    const first = JSON.parse((await shard).stdout) as { asked: object };
+    const second = { ...first, asked: { ...first.asked, shard: '2/2' }, ...change };
+    return outcomeOfCommand(await lockstepHere(['merge', jsonFile(first), jsonFile(second)]));
+  };
+}
+
+const failed = [{ seed: 2, verdict: 'violated', property: 'log matching', text: '', replay: '' }];
+
+brokenSystems('lockstep merge', {
+  correct: { 'both shards ran their seeds': merged({}) },
+  broken: {
+    'a shard is violated': merged({ verdict: 'violated', failed }),
+    'a shard says held and lists a failed seed': merged({ failed }),
+  },
+  nothingHappened: { 'a shard says held and ran no seed': merged({ seeds: 0 }) },
+  undecidable: { 'a shard says held and lacks a seed': merged({ seeds: 1 }) },
+});
