@@ -350,6 +350,7 @@ export class ThreadCluster implements RunningCluster {
   // Watching.
 
   #reported(replica: ReplicaHandle, report: ReplicaReport): void {
+    if (report.kind === 'forgot') return this.#forgot(replica, report.loss);
     if (report.kind === 'diskFailed') return this.#diskFailed(report.cause);
     if (report.kind === 'journal') {
       this.#acknowledged?.recordJournal(replica.member, report.position);
@@ -412,6 +413,18 @@ export class ThreadCluster implements RunningCluster {
         atMs,
       });
     }
+  }
+
+  #forgot({ slot }: ReplicaHandle, loss: string): void {
+    const text = `${slot} restarted without ${loss}`;
+    this.#onEvent({
+      kind: 'violation',
+      property: 'durability',
+      slot,
+      seq: null,
+      text,
+      atMs: this.now(),
+    });
   }
 
   #diskFailed(cause: string): void {

@@ -52,6 +52,8 @@ export interface ReplicaStart {
   readonly reports: MessagePort;
   /** Null: the journal is in memory. */
   readonly journal: JournalPlace | null;
+  /** Memory of this replica's DurabilityRecord. */
+  readonly durability: SharedArrayBuffer;
   /** How many threads of replicas the run started before this one. */
   readonly ordinal: number;
 }
@@ -144,6 +146,8 @@ export interface ProgressMark {
 
 export type ReplicaReport =
   | { readonly kind: 'journal'; readonly position: JournalPosition }
+  /** The replica restarted without something that it had acknowledged. */
+  | { readonly kind: 'forgot'; readonly loss: string }
   /** The real disk failed, and no fault did it. */
   | { readonly kind: 'diskFailed'; readonly cause: string }
   | {

@@ -25,6 +25,7 @@ import type { FaultOrder, ReplicaControl, ReplicaStart } from './protocol.js';
 import { answer } from './reply.js';
 import { Reporter } from './reporter.js';
 import { SegmentTable } from './segments.js';
+import { DurabilityRecord } from '../../run/check/durability.js';
 
 export class ReplicaWorker implements ReplicaControl {
   readonly #hasher: Hasher;
@@ -116,6 +117,7 @@ class RunningReplica {
   readonly #inbox: PortInbox;
   readonly #journal: MemberJournal;
   readonly #table = new SegmentTable();
+  readonly #durability: DurabilityRecord;
   readonly #start: ReplicaStart;
   readonly #clock: HostClock;
   #ticker: NodeJS.Timeout;
@@ -125,6 +127,7 @@ class RunningReplica {
     const { members, member } = start;
     const conditions = new SharedConditions(REPLICAS_MAX, start.conditions);
     this.#start = start;
+    this.#durability = new DurabilityRecord(start.durability);
     const prng = createPrng(start.seed).fork(start.slot);
     const from = positionOf(start.slot);
     this.#clock = new HostClock(conditions, from);
@@ -174,6 +177,8 @@ class RunningReplica {
       },
       this.#io(),
     );
+    const loss = this.#durability.lossIn(this.host.replica.log);
+    if (loss !== null) this.#reporter.forgot(loss);
     this.#ticker = this.#turnAtTick();
   }
 
@@ -225,6 +230,7 @@ class RunningReplica {
         this.#journal.write(write);
       },
       send: (message) => {
+        this.#durability.sent(message);
         const exit = this.#peers.get(message.to);
         if (exit === undefined) return;
         const { link, edge } = exit;
@@ -237,6 +243,7 @@ class RunningReplica {
         else edge.pass(() => link.sendCommand(command));
       },
       report: (event) => {
+        if (event.kind === 'apply') this.#durability.applied(event.index);
         this.#reporter.event(event);
       },
       recover: () => this.#recover(),

@@ -106,6 +106,10 @@ export class Reporter {
     this.#send(host, true);
   }
 
+  forgot(loss: string): void {
+    this.#post({ kind: 'forgot', loss });
+  }
+
   close(): void {
     this.#port.close();
   }

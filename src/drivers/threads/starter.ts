@@ -3,7 +3,7 @@
  * back from their journals. A later one gets new ports to all others, which keep running.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { foundersOf } from '../../base/member.js';
+import { foundersOf, type Member } from '../../base/member.js';
 import type { Arm } from '../../run/faults/state-triggers.js';
 import type { Plan } from '../../scenario/types.js';
 import type { ControlledWorker } from './control.js';
@@ -11,6 +11,8 @@ import type { Journals } from './journals.js';
 import type { PeerPort } from './mesh.js';
 import type { OriginControl, ReplicaControl, ReplicaReport, ReplicaStart } from './protocol.js';
 import type { ReplicaHandle } from './replica-handle.js';
+import { DurabilityRecord } from '../../run/check/durability.js';
+import { getOrInsert } from '../../base/collections.js';
 
 /** For a thread that still has to load. A busy machine takes long to load all of them. */
 const START_DEADLINE_MS = 60_000;
@@ -29,6 +31,7 @@ export interface StarterOptions {
 
 export class Starter implements Disposable {
   readonly #options: StarterOptions;
+  readonly #durability = new Map<Member, SharedArrayBuffer>();
   readonly #reportPorts: MessagePort[] = [];
 
   constructor(options: StarterOptions) {
@@ -64,6 +67,7 @@ export class Starter implements Disposable {
       arms: arms(),
       reports: port2,
       journal: journals?.placeOf(member) ?? null,
+      durability: getOrInsert(this.#durability, member, () => DurabilityRecord.allocate()),
       ordinal: this.#reportPorts.length - 1,
     };
     const transfer = [port2, origin, ...peers.map(({ port }) => port)];
