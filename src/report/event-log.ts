@@ -40,6 +40,7 @@ export interface LoggedEnd {
   readonly summary: PlayResult['summary'] | DrawnSummary;
   readonly reasons: PlayResult['reasons'];
   readonly differences: PlayResult['differences'];
+  readonly stallFromMs?: PlayResult['stallFromMs'];
 }
 
 /** The end of a drawn run. */
@@ -80,12 +81,13 @@ export class EventLog {
     if (body !== null) this.#write(event.atMs, body);
   };
 
-  ended({ summary, reasons, differences }: LoggedEnd): void {
+  ended({ summary, reasons, differences, stallFromMs = null }: LoggedEnd): void {
     if (this.#isEnded) return;
     for (const { kind, replica, seq, text } of differences) {
       this.#write(this.#lastMs, { kind: 'violation', property: kind, slot: replica, seq, text });
     }
-    this.#write(this.#lastMs, { kind: 'summary', summary, reasons });
+    const stall = summary.verdict === 'stalled' && stallFromMs !== null && { stallFromMs };
+    this.#write(this.#lastMs, { kind: 'summary', summary, reasons, ...stall });
     this.#isEnded = true;
   }
 

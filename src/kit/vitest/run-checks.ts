@@ -65,7 +65,9 @@ export function checkInvariants(result: PlayResult): RunCheck {
 export function checkNothingLost(result: PlayResult): RunCheck {
   const { messages, replicas, verdict } = result.summary;
   const forgotten = result.violations.filter(({ property }) => property.endsWith('durability'));
-  const violations = LOSSES.reduce((sum, kind) => sum + messages[kind], forgotten.length);
+  const lost = LOSSES.reduce((sum, kind) => sum + messages[kind], 0);
+  const listed = result.differences.filter(({ kind }) => LOSSES.some((loss) => loss === kind));
+  const violations = Math.max(lost, listed.length) + forgotten.length;
   // In a run that held, a replica that ended before the origin was allowed to, so it lost nothing.
   const mayLag = verdict === 'held' && replicas.some(({ last }) => last > 0);
   return {

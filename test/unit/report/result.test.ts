@@ -11,7 +11,7 @@ it('the verdict comes first, the replay last, and missed faults before installed
   expect(shown({})).toEqual([
     'held: nothing lost, no stall; 1 of 2 faults did not happen',
     '  scenario  step-down in the middle of a skip, on threads, seed 1, 2.8 s',
-    '  faults    kill leader uncovered: waited 30 s for skipped >= 90000; last seen 25,000',
+    '  faults    kill leader not triggered: waited 30 s for skipped >= 90000; last seen 25,000',
     '            stepDown r1 at 210 ms, new leader after 4 ms',
     '  messages  100,001 ok, compared in 61 ms on r1, r2 and r3',
     '  progress  longest pause 12.3 ms (limit 2 s), starting at 210 ms',

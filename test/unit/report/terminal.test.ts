@@ -21,7 +21,7 @@ test('report: terminal: a value that the driver cannot see -> marked as such, no
 
 test('report: terminal: a stall from before the first delivery -> no negative time', () => {
   expect(stallText(4, { stallAtMostMs: 2_000, stallFromMs: -3.7 })).toBe(
-    '4 ms (limit 2 s), at the start',
+    'longest pause 4 ms (limit 2 s), at the start',
   );
 });
 
@@ -55,9 +55,9 @@ test('report: terminal: a run that held -> everything, in this order', () => {
     '   1.3 s  r2  retry 1 in 5 ticks: silence',
     '',
     'faults',
-    '                                   at  new leader  first message  caught up',
-    '  stepDown  r1      installed  210 ms        4 ms           9 ms      80 ms',
-    '  kill      leader  uncovered       -           -              -          -  ' +
+    '                                       at  new leader  first message  caught up',
+    '  stepDown  r1      injected       210 ms        4 ms           9 ms      80 ms',
+    '  kill      leader  not triggered       -           -              -          -  ' +
       'waited 30 s for skipped >= 90000; last seen 25,000',
     '',
     'state',

@@ -246,6 +246,7 @@ describe('play: verdicts', () => {
           ...STUCK,
           [20, (puppet) => puppet.emit({ kind: 'late', who: 'r3', atMs: 3_900, byMs: 1_320 })],
           [30, (puppet) => puppet.emit({ kind: 'late', who: 'r2', atMs: 5_900, byMs: 1_690 })],
+          [5_000, (puppet) => puppet.hold(LAST)],
         ],
       },
       'inconclusive',
@@ -261,7 +262,7 @@ describe('play: verdicts', () => {
         ],
       },
       'stalled',
-      ['stalled: no progress for 33 s (limit 30 s)'],
+      ['stalled: no progress for 33.1 s (limit 30 s)'],
     ],
     [
       'a host that was late before the stall',
@@ -290,6 +291,7 @@ describe('play: verdicts', () => {
           BEGIN,
           [5, (puppet) => puppet.hold(LAST, ['r1', 'r2'])],
           [30, (puppet) => puppet.emit({ kind: 'late', who: 'origin', atMs: 5_900, byMs: 3_800 })],
+          [5_000, (puppet) => puppet.hold(LAST)],
         ],
       },
       'inconclusive',
@@ -622,11 +624,11 @@ describe('play: verdicts', () => {
       {
         steps: [
           ...STUCK,
-          [30, (puppet) => puppet.emit({ kind: 'late', who: 'main', atMs: 5_900, byMs: 3_800 })],
+          [30, (puppet) => puppet.emit({ kind: 'late', who: 'main', atMs: 21_000, byMs: 19_000 })],
         ],
       },
       'inconclusive',
-      ['inconclusive: machine too busy: main late by 3.8 s'],
+      ['inconclusive: machine too busy: main late by 19.0 s'],
     ],
     [
       'the mirror that must diverge has no leader',
@@ -654,6 +656,7 @@ describe('play: verdicts', () => {
         steps: [
           ...STUCK,
           [15_000, (puppet) => puppet.emit({ kind: 'late', who: 'r2', atMs: 15_900, byMs: 3_900 })],
+          [15_005, (puppet) => puppet.hold(LAST)],
         ],
       },
       'inconclusive',

@@ -114,7 +114,7 @@ describe('verdict: sweep: summary', () => {
     ];
     expect(asked(null, one, [null, 'later'])).toEqual(['uncovered', missed]);
     expect(asked('1/2', one, [null, 'later'])).toEqual(['held', missed]);
-    expect(asked(null, [])).toEqual(['held', undefined]);
+    expect(asked(null, [], [])).toEqual(['held', undefined]);
   });
 
   it('seeds since the last new cell', () => {

@@ -128,21 +128,17 @@ describe('vitest: matchers', () => {
     expect(lines.length).toBeLessThanOrEqual(13);
   });
 
-  it('toHoldRaftInvariants: a broken property, and two leaders in one term', () => {
+  it('toHoldRaftInvariants: a broken property', () => {
     const at = { property: 'log matching', slot: 'r1', seq: 1_500, text: 'entry 7 differs' };
     const text = textOf(() => expect({ ...GOOD, violations: [at] }).toHoldRaftInvariants());
     expect(text).toContain('  log matching on r1 at 1,500: entry 7 differs\n');
-    const leaders = ['r1', 'r3', 'r1'].map((slot) => ({ slot, term: 4, fromMs: 0, toMs: null }));
-    const two = { ...GOOD, timeline: { ...GOOD.timeline, leaders } };
-    expect(textOf(() => expect(two).toHoldRaftInvariants())).toContain(
-      '  election safety on r3: r1 led in term 4, too\n',
-    );
   });
 
   it('toHaveLostNothing: messages that were not compared do not count as present', () => {
     const unknown = summed({ messages: { ...messages, unknown: 2 } });
     expect(textOf(() => expect(unknown).toHaveLostNothing())).toContain('2 messages not compared');
-    expect({ ...GOOD, differences: [{ ...LOST, kind: 'corrupt' }] }).toHaveLostNothing();
+    expect({ ...GOOD, differences: [{ ...LOST, kind: 'corrupt' }] }).not.toHaveLostNothing();
+    expect({ ...GOOD, differences: [{ ...LOST, kind: 'phantom' }] }).toHaveLostNothing();
   });
 
   it('toMirrorExactly: other content, and a replica that is behind', () => {

@@ -121,17 +121,20 @@ describe('report: sweep: terminal', () => {
       { cores: 1, seedsPerSecond: 2 },
       { cores: 4, seedsPerSecond: 5 },
     ];
-    const text = renderSweep({
-      ...HELD,
-      verdict: 'inconclusive',
-      ended: 'signal',
-      coverage: {},
-      shards,
-      scaling,
-    });
+    const text = renderSweep(
+      {
+        ...HELD,
+        verdict: 'inconclusive',
+        ended: 'signal',
+        coverage: {},
+        shards,
+        scaling,
+      },
+      { details: true },
+    );
     expect(text.split('\n')).toEqual([
       'faults     none',
-      'cells      0',
+      'coverage   0 cells',
       'time       2 s, 1.5 seeds/s; 4 virtual seconds, 2 x real time',
       'scaling    2 seeds/s on 1 core, 5 on 4: 2.5 times',
       'shard 1/2  2 seeds, held',
