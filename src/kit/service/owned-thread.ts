@@ -88,7 +88,7 @@ export class OwnedThread {
     }
     await this.#worker.terminate();
     await this.gone;
-    if (!isInTime) return 'late';
+    if (!isInTime) return 'killed';
     return this.#code === 0 ? 'clean' : 'failed';
   }
 

@@ -28,7 +28,7 @@ export interface ServiceOptions extends Within {
    * Default: only after a fault of the search or of `nats.arm()`.
    */
   readonly supervised?: boolean;
-  /** The time between SIGTERM and SIGKILL. Default 5s. */
+  /** A shutdown that takes longer fails the test. In a search the default is 5s. */
   readonly stopWithin?: string;
 }
 

@@ -35,10 +35,15 @@ export interface ServiceLoss extends Lasting {
 }
 
 export interface StopOptions {
-  /** The time between SIGTERM and SIGKILL. Default: the service's `stopWithin`. */
+  /** Kills the service and fails if it still runs after this time. Default: its `stopWithin`. */
   readonly within?: string;
   /** Accepts a shutdown that exits with an error or has to be killed. */
   readonly unclean?: 'allowed';
+}
+
+export interface StopResult {
+  /** `failed`: the service exited with an error. `killed`: it did not exit in time. */
+  readonly shutdown: 'clean' | 'failed' | 'killed';
 }
 
 /** @internal */
@@ -57,6 +62,7 @@ const WAYS = new Map<unknown, readonly Way[]>([
   ['outgoing', ['there']],
   ['incoming', ['back']],
 ]);
+const STOP_WITHIN = '5s';
 /** A service may say that it is ready shortly before it connects. */
 const FIRST_CONNECTION = { withinMs: 3_000, everyMs: 10 };
 /** The pause before a restart doubles with each exit. */
@@ -143,13 +149,15 @@ export class Service implements AsyncDisposable {
 
   /**
    * Sends SIGTERM to all processes of the service, or aborts the signal of a thread, and waits until
-   * they have ended. Errors: checkFailed, if the service exits with an error or has to be killed.
+   * they have ended. Without a time limit it kills them after 5 s, and says so in its result.
+   *
+   * Errors: checkFailed, if the service exits with an error or exceeds a given time limit.
    */
-  async stop(options: StopOptions = {}): Promise<void> {
+  async stop(options: StopOptions = {}): Promise<StopResult> {
     checkKeys('stop', options, ['within', 'unclean']);
     checkWord('stop: unclean', options.unclean, 'allowed');
     if (options.within !== undefined) parsePositiveDuration('stop: within', options.within);
-    await this.#stop(this.#takeDown(), options);
+    return this.#stop(this.#takeDown(), options);
   }
 
   /** Stops the service and starts it again, like a deployment. `within` limits the start. */
@@ -266,7 +274,8 @@ export class Service implements AsyncDisposable {
    */
   async interrupt(signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
     const running = this.#current!;
-    const ending = signal === 'SIGKILL' ? this.#kill(running) : this.#stop(running, {});
+    const { stopWithin: within = STOP_WITHIN } = this.#options;
+    const ending = signal === 'SIGKILL' ? this.#kill(running) : this.#stop(running, { within });
     if (signal === 'SIGKILL') this.proxies.observer.closeConnections();
     await ending;
     const endedMs = Date.now();
@@ -342,15 +351,18 @@ export class Service implements AsyncDisposable {
     this.proxies.dropHeld();
   }
 
-  async #stop(running: Running, options: StopOptions): Promise<void> {
-    const { within = this.#options.stopWithin ?? '5s', unclean } = options;
+  async #stop(running: Running, options: StopOptions): Promise<StopResult> {
+    const { within: limit = this.#options.stopWithin, unclean } = options;
+    const within = limit ?? STOP_WITHIN;
     this.#recordFault('stop');
-    const ending = await running.end('SIGTERM', parsePositiveDuration('within', within));
-    if (ending === 'clean' || unclean === 'allowed') return;
-    const how =
-      ending === 'late'
-        ? `was still running ${within} after SIGTERM, and was killed`
-        : `${running.ended ?? 'failed'} during its shutdown`;
+    const shutdown = await running.end('SIGTERM', parsePositiveDuration('within', within));
+    const isKilled = shutdown === 'killed';
+    if (isKilled) this.#recordFault('kill', ` (still running ${within} after SIGTERM)`);
+    const isWrong = isKilled ? limit !== undefined : shutdown === 'failed';
+    if (!isWrong || unclean === 'allowed') return { shutdown };
+    const how = isKilled
+      ? `was still running ${within} after SIGTERM, and was killed`
+      : `${running.ended ?? 'failed'} during its shutdown`;
     throw new LockstepError('checkFailed', `${this.name} ${how}; ${this.#tail}`);
   }
 

@@ -10,7 +10,7 @@ export type { OmittedFault, SearchFailure, SearchReport, Trial } from './search/
 export type { SearchedTest, SearchOptions, TrialContext } from './search/search.js';
 export type { ServerName, ServerStop } from './server-faults.js';
 export type { ServiceOptions } from './service-options.js';
-export type { Service, ServiceCut, ServiceLoss, StopOptions } from './service.js';
+export type { Service, ServiceCut, ServiceLoss, StopOptions, StopResult } from './service.js';
 export type { SettleOptions } from './settle.js';
 export type { NatsOptions } from './shared-servers.js';
 export type { MessagesOptions, NewMessage, PublishOptions, Stream } from './stream.js';

@@ -18,7 +18,7 @@ const GROUP_EVERY_MS = 10;
 const TERMINATED = 143;
 
 /** How a program took the request to end: it did, it exited with an error, or it had to be killed. */
-export type Shutdown = 'clean' | 'failed' | 'late';
+export type Shutdown = 'clean' | 'failed' | 'killed';
 
 export interface ProcessOptions {
   /** Default: lockstep's own environment. */
@@ -140,7 +140,7 @@ export class OwnedProcess {
     const isInTime = await settlesWithin(withinMs, this.gone);
     if (!isInTime) this.signal('SIGKILL');
     await this.gone;
-    if (!isInTime) return 'late';
+    if (!isInTime) return 'killed';
     return this.#isCleanExit ? 'clean' : 'failed';
   }
 }

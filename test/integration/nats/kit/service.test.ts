@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { connect, type NatsConnection } from 'nats';
 import { afterAll, describe } from 'vitest';
-import { expect, test, type Stage } from '../../../../src/kit/vitest/index.js';
+import { expect, test, type Service, type Stage } from '../../../../src/kit/vitest/index.js';
 import {
   consume,
   doneBy,
@@ -173,6 +173,20 @@ describe('nats: on one server', () => {
     await worker.restart();
     await nats.settled();
     expect(doneBy(worker)).toEqual([1, 2]);
+  });
+
+  test('stop() says that it had to kill a service, and fails only with a limit', async ({
+    nats,
+  }) => {
+    const start = (): Promise<Service> =>
+      nats.service("trap '' TERM; echo ready; sleep 600", { ready: 'ready' });
+    const stops = [{}, { within: '10ms', unclean: 'allowed' } as const].map(async (options) =>
+      (await start()).stop(options),
+    );
+    expect(await Promise.all(stops)).toEqual([{ shutdown: 'killed' }, { shutdown: 'killed' }]);
+    await expect((await start()).stop({ within: '10ms' })).rejects.toMatchObject({
+      code: 'checkFailed',
+    });
   });
 
   test('a refused login names the option that defines users', async ({ nats }) => {
