@@ -4,7 +4,7 @@ export { EXIT_USAGE, LockstepError, type ErrorCode, type ErrorData } from './bas
 export { loadHasher, type Hasher } from './base/hasher.js';
 export { checkCounter, type CounterOptions } from './kit/history/counter.js';
 export { checkUniqueIds } from './kit/history/ids.js';
-export type { Limits as HistoryLimits } from './kit/history/linearizable.js';
+export type { Limits as HistoryLimits } from './kit/history/budget.js';
 export type { History, Operation, OperationKind } from './kit/history/operation.js';
 export { checkQueue, type QueueOptions } from './kit/history/queue.js';
 export {

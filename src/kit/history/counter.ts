@@ -1,27 +1,41 @@
 /** A counter for each key. */
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import { checkParts, LIMITS, type Limits, type Model } from './linearizable.js';
-import { callsOf, isAnswered, type History } from './operation.js';
-import { aboutKey, unlessUnread, type HistoryReport } from './report.js';
+import { Budget, LIMITS, type Limits } from './budget.js';
+import { checkPartitions, type Model } from './linearizable.js';
+import { aboutKey, callsOf, isAnswered, type History } from './operation.js';
+import { decideHistory, type HistoryReport } from './report.js';
+import { isRead, requireChange, requireFinalReads, requireSome } from './requirements.js';
 import type { Step } from './search.js';
 
+/** The options of `checkCounter`. */
 export interface CounterOptions extends Limits {
   /** The initial value of each counter; default 0. */
   readonly initial?: number;
 }
 
-/** Whether each answer is the sum of the additions before it. `add` without a value adds 1. */
+/** Whether each read returns the sum of the additions before it. `add` without a value adds 1. */
 export function checkCounter(history: History, options: CounterOptions = {}): HistoryReport {
   checkKeys('checkCounter', options, ['initial', ...LIMITS]);
-  const model = counterModel(wholeNumber(options.initial ?? 0, 'checkCounter: initial'));
-  const byKey = callsOf('counter', history);
-  const parts = Array.from(byKey, ([key, calls]) => ({
+  const initial = wholeNumber(options.initial ?? 0, 'checkCounter: initial');
+  const model = counterModel(initial);
+  const all = callsOf('counter', history);
+  const partitions = Array.from(all.byKey, ([key, calls]) => ({
     about: aboutKey(key),
     calls,
     model,
     isSum: true,
   }));
-  return unlessUnread(checkParts(parts, options), byKey);
+  const { violations, searched } = checkPartitions(partitions, new Budget(options));
+  return decideHistory(all, violations, [
+    requireSome(all, 'successful reads', isRead),
+    requireChange(
+      all,
+      options.initial,
+      (call) => !isRead(call) || call.operation.answer !== initial,
+    ),
+    searched,
+    requireFinalReads(all),
+  ]);
 }
 
 function counterModel(initial: number): Model {
@@ -30,19 +44,15 @@ function counterModel(initial: number): Model {
     const steps = calls.map((call): Step => {
       const { at, operation, invoked, returned } = call;
       const { kind, value = 1, answer } = operation;
-      const times = { invoked, returned };
       if (kind === 'read') {
         const read = wholeNumber(answer, `history[${at}].answer`);
         const apply = (state: number): number | null => (state === read ? state : null);
-        return { ...times, type: 'read', effect: '', apply };
+        return { invoked, returned, type: 'read', effect: '', apply };
       }
       const by = wholeNumber(value, `history[${at}].value`);
-      return { ...times, type: 'add', effect: `add ${by}`, apply: (state) => state + by };
+      return { invoked, returned, type: 'add', effect: `add ${by}`, apply: (state) => state + by };
     });
-    return {
-      subject: { steps, initial, neededUntil: () => -Infinity },
-      stateText: String,
-    };
+    return { steps, initial, neededUntil: () => -Infinity, stateText: String };
   };
 }
 

@@ -1,174 +1,195 @@
-/** Checks each object of a history by itself, and makes the explanation of a wrong answer small. */
+/** Checks each object of a history by itself, and finds a small explanation of a wrong response. */
+import { sumOf } from '../../base/collections.js';
 import { plain } from '../../base/one-line.js';
-import { Budget } from './budget.js';
 import { counted } from '../../base/text.js';
+import type { Budget } from './budget.js';
 import { isAnswered, type Call } from './operation.js';
-import {
-  OK,
-  shortAnswer,
-  unknown,
-  violated,
-  type Explanation,
-  type HistoryReport,
-  type Violation,
-} from './report.js';
-import { search, type Step, type Subject } from './search.js';
+import { shortAnswer, type Explanation, type Violation } from './report.js';
+import { isRead, type Requirement } from './requirements.js';
+import { search, type Outcome, type Problem, type Step } from './search.js';
 
-export interface Limits {
-  /** Orders that may be tried, over all keys. Default 50 million. */
-  readonly steps?: number;
-  /** The caller's clock: true once its time is over. By default steps alone are a limit. */
-  readonly isOver?: () => boolean;
-}
+/**
+ * Turns the calls on one object into a search problem. `stateText` is null for a state that stands
+ * for several values.
+ *
+ * @param probed  given if a read of any value will be added: the changes that it must tell apart
+ */
+export type Model = (
+  calls: readonly Call[],
+  probed?: readonly Call[],
+) => Problem & { readonly stateText: (state: number) => string | null };
 
-export const LIMITS = ['steps', 'isOver'] as const satisfies (keyof Limits)[];
-
-/** A subject of the search, and its states as text. */
-export interface Modelled {
-  readonly subject: Subject;
-  readonly stateText: (state: number) => string;
-}
-
-/** Makes a subject of calls on one object, without those that no answer depends on. */
-export type Model = (calls: readonly Call[]) => Modelled;
-
-const STEPS = 50_000_000;
-/** Steps for making the explanation of a violation smaller. */
-const EXPLAINING = 10_000_000;
-const STATES_SHOWN = 5;
-/** Operations shown before a wrong answer, whether they matter or not. */
-const AROUND = 6;
-
-/** One object of a history. */
-export interface Part {
+/** The calls on one object. Objects are independent, so each is searched by itself. */
+export interface Partition {
   /** For people, as `aboutKey` names it. */
   readonly about: string;
   readonly calls: readonly Call[];
   readonly model: Model;
-  /** Every answer depends on all changes before it, so none can be left out of an explanation. */
+  /** Every response depends on all changes before it, so an explanation can leave out none. */
   readonly isSum?: boolean;
-  /** Explains a wrong answer, if the answer and the possible states are not enough. */
+  /** Explains a wrong response, if the response and the possible states are not enough. */
   readonly wrongText?: (call: Call) => string;
   readonly answerText?: (call: Call) => string;
 }
 
-/** Checks the smallest parts first, so that one that is too hard does not use up the limit. */
-export function checkParts(parts: readonly Part[], limits: Limits): HistoryReport {
-  const { steps = STEPS, isOver = () => false } = limits;
-  const budget = new Budget(steps, isOver);
+/** Steps for each of the three parts of an explanation. */
+const EXPLANATION_STEPS = 10_000_000;
+const STATES_SHOWN = 5;
+/** Operations shown before a wrong response, whether they matter or not. */
+const AROUND = 6;
+
+/** Checks the smallest partitions first, so that one that is too hard does not use up the budget. */
+export function checkPartitions(
+  partitions: readonly Partition[],
+  budget: Budget,
+): { violations: Violation[]; searched: Requirement } {
   const violations: Violation[] = [];
   const undecided: string[] = [];
-  for (const part of parts.toSorted((one, other) => one.calls.length - other.calls.length)) {
-    const outcome = search(part.model(part.calls).subject, budget);
+  let examined = 0;
+  for (const partition of partitions.toSorted(
+    (one, other) => one.calls.length - other.calls.length,
+  )) {
+    const { about, calls, model } = partition;
+    const outcome = search(() => model(calls), budget);
     if (outcome.verdict === 'unknown') {
-      undecided.push(
-        `${part.about}: ${outcome.reason} (${counted(part.calls.length, 'operation')})`,
-      );
-    } else if (outcome.verdict === 'violated') {
-      violations.push({ about: part.about, explain: () => explain(part, isOver) });
+      undecided.push(`${about}: ${outcome.reason} (${counted(calls.length, 'operation')})`);
+      continue;
     }
+    examined += calls.length;
+    if (outcome.verdict === 'violated')
+      violations.push({ about, explain: () => explainViolation(partition, budget) });
   }
-  if (violations.length > 0) return violated(violations);
-  return undecided.length === 0 ? OK : unknown(...undecided);
+  const required = sumOf(partitions, ({ calls }) => calls.length);
+  return {
+    violations,
+    searched: { unit: 'searched operations', required, examined, describe: () => undecided },
+  };
+}
+
+/** When a budget runs out, the explanation stays true, but is longer or less precise. */
+function explainViolation(partition: Partition, limits: Budget): Explanation {
+  const budget = (): Budget => limits.withSteps(EXPLANATION_STEPS);
+  const { calls, wrong, isShortest } = shortestPrefix(partition, budget());
+  const text = isShortest
+    ? (partition.wrongText?.(wrong) ??
+      textAgainst(wrong, possibleStates(partition, calls, wrong, budget())))
+    : 'no order explains the responses up to this one; an earlier one may be the wrong one';
+  return {
+    text,
+    wrong,
+    calls: partition.isSum === true ? [wrong] : minimize(partition, calls, wrong, budget()),
+    around: partition.calls
+      .filter(({ invoked }) => invoked <= wrong.returned)
+      .sort((one, other) => one.invoked - other.invoked)
+      .slice(-AROUND),
+    answerText: partition.answerText,
+  };
 }
 
 /**
- * The search looks ahead, so it may give up before the wrong answer. The shortest beginning of the
- * history without an order ends with that answer.
+ * The search looks ahead, so it may stop before the wrong response. The shortest prefix of the
+ * history that is not linearizable ends with that response.
  */
-function explain(part: Part, isOver: () => boolean): Explanation {
-  const budget = new Budget(EXPLAINING, isOver);
-  const isWrong = (calls: readonly Call[]): boolean => {
-    return search(part.model(calls).subject, budget).verdict === 'violated';
-  };
-  const answered = part.calls
+function shortestPrefix(
+  { calls, model }: Partition,
+  budget: Budget,
+): { calls: Call[]; wrong: Call; isShortest: boolean } {
+  const answered = calls
     .filter(isAnswered)
     .sort((one, other) => one.returned - other.returned || one.invoked - other.invoked);
-  const before = (count: number): Call[] => beginning(part.calls, answered.slice(0, count));
+  const prefix = (count: number): Call[] => {
+    const begun = calls.filter(({ invoked }) => invoked <= answered[count - 1]!.returned);
+    return keepResponses(begun, answered.slice(0, count));
+  };
   let right = 0;
   let tooLong = answered.length;
   while (tooLong - right > 1) {
     const middle = (right + tooLong) >>> 1;
-    if (isWrong(before(middle))) tooLong = middle;
+    const { verdict } = search(() => model(prefix(middle)), budget);
+    if (verdict === 'unknown') break;
+    if (verdict === 'violated') tooLong = middle;
     else right = middle;
   }
-  const wrong = answered[tooLong - 1]!;
-  const calls = before(tooLong);
-  const states = budget.isSpent ? [] : possibleStates(part, calls, wrong, budget);
-  const text = part.wrongText?.(wrong) ?? textAgainst(wrong, states);
   return {
-    text: budget.isSpent ? 'no order explains the answers until this one' : text,
-    wrong,
-    calls: part.isSum === true ? [wrong] : smallest(calls, wrong, isWrong),
-    around: part.calls
-      .filter(({ invoked }) => invoked <= wrong.returned)
-      .sort((one, other) => one.invoked - other.invoked)
-      .slice(-AROUND),
-    answerText: part.answerText,
+    calls: prefix(tooLong),
+    wrong: answered[tooLong - 1]!,
+    isShortest: tooLong - right === 1,
   };
 }
 
-/** The history until the last of these answers. Calls without one of them are still in progress. */
-function beginning(calls: readonly Call[], answered: readonly Call[]): Call[] {
-  const known = new Set(answered);
-  const end = answered.at(-1)?.returned ?? -Infinity;
-  return calls.flatMap((call) => {
-    if (known.has(call)) return [call];
-    return call.invoked <= end ? [{ ...call, returned: Infinity }] : [];
-  });
+/** Removes the responses of all other calls, which may then take effect at any time, or never. */
+function keepResponses(calls: readonly Call[], kept: readonly Call[]): Call[] {
+  const known = new Set(kept);
+  return calls.map((call) => (known.has(call) ? call : { ...call, returned: Infinity }));
 }
 
-/** The states in which the object can have been while this call was in progress, as text. */
-function possibleStates(part: Part, calls: readonly Call[], wrong: Call, budget: Budget): string[] {
+/** The states that the object can have had during this call; empty if the budget runs out. */
+function possibleStates(
+  { model }: Partition,
+  calls: readonly Call[],
+  wrong: Call,
+  budget: Budget,
+): string[] {
+  if (budget.exhaustedBy() !== null) return [];
   const others = calls.filter((call) => call !== wrong);
-  const { subject, stateText } = part.model(others);
-  const isOk = (accepts: (state: number) => boolean): boolean => {
+  const changes = others.filter((call) => !isRead(call));
+  const problem = model(others, [
+    ...changes
+      .filter(isAnswered)
+      .sort((one, other) => one.returned - other.returned)
+      .slice(-STATES_SHOWN),
+    ...changes.filter((call) => !isAnswered(call)).slice(-STATES_SHOWN),
+  ]);
+  const probe = (accepts: (state: number) => boolean): Outcome['verdict'] => {
     const { invoked, returned } = wrong;
     const apply = (state: number): number | null => (accepts(state) ? state : null);
     const read: Step = { invoked, returned, type: 'read', effect: '', apply };
-    return search({ ...subject, steps: [...subject.steps, read] }, budget).verdict === 'ok';
+    return search(() => ({ ...problem, steps: [...problem.steps, read] }), budget).verdict;
   };
-  const met = new Set<number>();
-  isOk((state) => {
-    met.add(state);
+  const reached = new Set<number>();
+  const collect = (state: number): boolean => {
+    reached.add(state);
     return false;
-  });
-  // The search met some of them in orders that later answers exclude.
-  const possible: string[] = [];
-  for (const state of met) {
+  };
+  if (probe(collect) === 'unknown') return [];
+  // The search reached some of them in orders that later responses exclude.
+  const possible: (string | null)[] = [];
+  for (const state of reached) {
     if (possible.length > STATES_SHOWN) break;
-    if (isOk((other) => other === state)) possible.push(plain(stateText(state)));
+    const verdict = probe((other) => other === state);
+    if (verdict === 'unknown') return [];
+    if (verdict === 'ok') possible.push(problem.stateText(state));
   }
-  return possible.length > STATES_SHOWN ? [...possible.slice(0, -1), 'others'] : possible;
+  const shown = possible
+    .filter((text) => text !== null)
+    .slice(0, STATES_SHOWN)
+    .map(plain);
+  return shown.length < possible.length ? [...shown, 'others'] : shown;
 }
 
 function textAgainst(wrong: Call, possible: readonly string[]): string {
-  const instead = possible.length === 0 ? '' : `, possible: ${possible.join(' or ')}`;
-  return `this ${wrong.operation.kind} answered ${shortAnswer(wrong)}${instead}`;
+  const { kind } = wrong.operation;
+  const instead = `, ${kind === 'cas' ? 'but the value was' : 'possible:'} ${possible.join(' or ')}`;
+  return `this ${kind} returned ${shortAnswer(wrong)}${possible.length === 0 ? '' : instead}`;
 }
 
-/**
- * Leaves out what the violation does not need. A read is dropped; of a change only its answer is:
- * it may have happened at any time, or never. The remaining calls contradict each other.
- */
-function smallest(
+/** Leaves out the responses that the violation does not need. The rest contradict each other. */
+function minimize(
+  { model }: Partition,
   calls: readonly Call[],
   wrong: Call,
-  isWrong: (calls: readonly Call[]) => boolean,
+  budget: Budget,
 ): readonly Call[] {
   // Reads are left out first: changes explain more.
-  const isRead = ({ operation }: Call): boolean => operation.kind === 'read';
   const answered = calls.filter(isAnswered);
   let needed = [...answered.filter(isRead), ...answered.filter((call) => !isRead(call))];
   for (let size = needed.length; size > 1;) {
     size = Math.ceil(size / 2);
     for (let from = 0; from < needed.length;) {
       const kept = needed.filter((call, at) => call === wrong || at < from || at >= from + size);
-      const strict = new Set(kept);
-      const loose = calls.map((call) =>
-        strict.has(call) ? call : { ...call, returned: Infinity },
-      );
-      if (kept.length < needed.length && isWrong(loose)) needed = kept;
+      const { verdict } = search(() => model(keepResponses(calls, kept)), budget, calls.length);
+      if (verdict === 'unknown') return needed;
+      if (verdict === 'violated' && kept.length < needed.length) needed = kept;
       else from += size;
     }
   }

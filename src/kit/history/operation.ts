@@ -5,6 +5,7 @@
  */
 import { getOrInsert } from '../../base/collections.js';
 import { LockstepError, ruleError } from '../../base/errors.js';
+import { plain } from '../../base/one-line.js';
 import { refusal } from '../../io/usage-errors.js';
 
 /** The names of the operations of each kind of object. */
@@ -17,47 +18,74 @@ export const KINDS = {
 } as const;
 
 export type ObjectName = keyof typeof KINDS;
+/** The name of an operation, such as `read` or `enqueue`. */
 export type OperationKind = (typeof KINDS)[ObjectName][number];
 
+/** One call of a client on a service, and its response. */
 export interface Operation {
   readonly kind: OperationKind;
   /** The object that it was called on. Objects of different keys are independent. */
   readonly key: string;
   /** The client's argument: the value to write, the element to add. */
   readonly value?: unknown;
-  /** Milliseconds of one clock, at the call and at the answer. */
+  /** Milliseconds of one clock, at the call and at the response. */
   readonly invoked: number;
-  /** Missing or null: no answer came. It took effect at any time after the call, or never. */
+  /** Missing or null: no response came. It took effect at any time after the call, or never. */
   readonly returned?: number | null;
+  /** The value that the service returned. */
   readonly answer?: unknown;
-  /** Why no answer came. */
+  /** Why no response came. */
   readonly error?: string;
+  /** The client is still waiting for the response. A history with such a call does not pass. */
+  readonly inProgress?: boolean;
 }
 
+/** The calls that a recorder left out because they provably did not happen. */
+export interface RefusedCalls {
+  readonly calls: number;
+  /** How many of them were not reads. */
+  readonly changes: number;
+  readonly firstError: string | null;
+}
+
+export const NONE_REFUSED: RefusedCalls = { calls: 0, changes: 0, firstError: null };
+
 /** A list of operations, or a recorder that has one. */
-export type History = readonly Operation[] | { readonly operations: readonly Operation[] };
+export type History =
+  | readonly Operation[]
+  | { readonly operations: readonly Operation[]; readonly refused?: RefusedCalls };
 
 /** An operation with checked times, and its place in the history. */
 export interface Call {
   readonly at: number;
   readonly operation: Operation;
   readonly invoked: number;
-  /** Infinity: no answer came. */
+  /** Infinity: no response came. */
   readonly returned: number;
 }
 
 /** Lists and objects inside each other. An object that contains itself has more. */
 const DEPTH_MAX = 100;
 
-/** The calls of each key, in the order of the history. Errors: usage, with the place. */
-export function callsOf(name: ObjectName, history: History): Map<string, Call[]> {
-  const operations = 'operations' in history ? history.operations : history;
+/** A history whose operations are valid, in their order. */
+export interface Calls {
+  readonly all: readonly Call[];
+  readonly byKey: ReadonlyMap<string, readonly Call[]>;
+  readonly refused: RefusedCalls;
+}
+
+/** Errors: usage, with the place. */
+export function callsOf(name: ObjectName, history: History): Calls {
+  const { operations, refused = NONE_REFUSED } =
+    'operations' in history ? history : { operations: history };
+  const all = Array.from(operations, (operation, at) => checkedCall(name, operation, at));
   const byKey = new Map<string, Call[]>();
-  for (const [at, operation] of operations.entries()) {
-    const call = checkedCall(name, operation, at);
-    getOrInsert(byKey, operation.key, () => []).push(call);
-  }
-  return byKey;
+  for (const call of all) getOrInsert(byKey, call.operation.key, () => []).push(call);
+  return { all, byKey, refused };
+}
+
+export function aboutKey(key: string): string {
+  return `key "${plain(key)}"`;
 }
 
 function checkedCall(name: ObjectName, operation: Operation, at: number): Call {
@@ -122,13 +150,15 @@ function printed(data: unknown): string {
   if (typeof data !== 'object' || data === null) return String(data);
   if (data instanceof Uint8Array) return `bytes ${Buffer.from(data).toString('base64')}`;
   if (Array.isArray(data)) return `[${data.map(printed).join(', ')}]`;
-  const fields = Object.entries(data).map(([name, field]) => `${name}: ${printed(field)}`);
+  const fields = Object.entries(data).map(
+    ([name, field]) => `${/^\w+$/.test(name) ? name : JSON.stringify(name)}: ${printed(field)}`,
+  );
   return `{${fields.join(', ')}}`;
 }
 
 /**
  * A copy of a value as plain data, which later changes of the value do not reach. Fields are sorted
- * and missing ones left out; sets and maps become lists.
+ * and missing ones left out; sets and maps become sorted lists.
  *
  * Errors: usage, for a value without data to compare, such as a function or a response of `fetch`.
  */
@@ -145,8 +175,9 @@ export function dataOf(value: unknown, where: string, depth = 0): unknown {
   }
   const inner = (each: unknown): unknown => dataOf(each, where, depth + 1);
   if (value instanceof Uint8Array) return Uint8Array.from(value);
-  if (Array.isArray(value) || value instanceof Set || value instanceof Map) {
-    return Array.from(value as Iterable<unknown>, inner);
+  if (Array.isArray(value)) return Array.from(value, inner);
+  if (value instanceof Set || value instanceof Map) {
+    return Array.from(value as Iterable<unknown>, inner).sort(compareData);
   }
   if (hasJson(value)) return inner(value.toJSON());
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
@@ -156,6 +187,13 @@ export function dataOf(value: unknown, where: string, depth = 0): unknown {
   }
   fields.sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(fields.map(([name, field]) => [name, inner(field)]));
+}
+
+/** Finite numbers come first and by their values, everything else by its text. */
+function compareData(one: unknown, other: unknown): number {
+  const rankOf = (data: unknown): number => (Number.isFinite(data) ? (data as number) : Infinity);
+  if (rankOf(one) !== rankOf(other)) return rankOf(one) - rankOf(other);
+  return printed(one) < printed(other) ? -1 : 1;
 }
 
 function hasJson(value: object): value is { toJSON: () => unknown } {

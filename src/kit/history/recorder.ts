@@ -1,10 +1,18 @@
-/** Takes the history of operations while a test calls a service. */
-import { LockstepError } from '../../base/errors.js';
+/** Records the history of operations while a test calls a service. */
+import { checkWord, LockstepError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { parseCount } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import { dataOf, textOf, type Operation, type OperationKind } from './operation.js';
+import {
+  dataOf,
+  NONE_REFUSED,
+  textOf,
+  type Operation,
+  type OperationKind,
+  type RefusedCalls,
+} from './operation.js';
 
+/** The options of `recordHistory`. */
 export interface RecorderOptions {
   /**
    * True for an error that proves that the operation did not happen, such as a refused connection
@@ -13,16 +21,22 @@ export interface RecorderOptions {
   readonly didNotHappen?: (error: unknown) => boolean;
   /** How many operations are recorded; one more is refused. Default 100,000. */
   readonly operationsMax?: number;
+  /**
+   * `allowed`: a call that is still in progress at a check counts as one without a response. By
+   * default the check cannot decide then, because the usual cause is a missing `await`.
+   */
+  readonly inProgress?: 'allowed';
 }
 
 /** Calls a service and returns the answer of the operation. */
 export type Action<T> = () => T | PromiseLike<T>;
 
+/** Records the calls of clients on a service, for the history checks and their matchers. */
 export interface RecordedHistory {
   /** Operations so far, in the order of their calls. Those in progress have no answer. */
   readonly operations: readonly Operation[];
   /**
-   * Calls the service and records the operation.
+   * Calls the service and records the operation. A failed assertion in the action is thrown.
    *
    * @returns the answer; undefined when the action failed, since a test under faults goes on then
    */
@@ -52,6 +66,8 @@ type Entry = { -readonly [K in keyof Operation]: Operation[K] };
 
 /** @internal */
 export class Recorder implements RecordedHistory {
+  refused: RefusedCalls = NONE_REFUSED;
+  readonly #allowsInProgress: boolean;
   readonly #didNotHappen: (error: unknown) => boolean;
   readonly #operationsMax: number;
   readonly #entries = new Set<Entry>();
@@ -62,7 +78,9 @@ export class Recorder implements RecordedHistory {
   /** @param elapsedMs  the time that the recorder's clock shows at its start */
   constructor(options: RecorderOptions, elapsedMs = 0) {
     this.#startMs = performance.now() - elapsedMs;
-    checkKeys('recordHistory', options, ['didNotHappen', 'operationsMax']);
+    checkKeys('recordHistory', options, ['didNotHappen', 'operationsMax', 'inProgress']);
+    checkWord('recordHistory: inProgress', options.inProgress, 'allowed');
+    this.#allowsInProgress = options.inProgress === 'allowed';
     const { didNotHappen = () => false, operationsMax = OPERATIONS_MAX } = options;
     this.#didNotHappen = didNotHappen;
     this.#operationsMax = parseCount('recordHistory: operationsMax', operationsMax, { min: 1 });
@@ -80,19 +98,23 @@ export class Recorder implements RecordedHistory {
     const action = rest.at(-1);
     if (typeof action !== 'function') throw refusal('history.call', action, 'a function to call');
     if (this.#entries.size >= this.#operationsMax) {
-      throw full(`${this.#operationsMax} operations`, 'check them and start another history');
+      throw limitError(`${this.#operationsMax} operations`, 'check them and start another history');
     }
     const entry: Entry = { kind, key, invoked: 0 };
     if (rest.length === 2) entry.value = this.#copyOf(rest[0], 'history.call: value');
     entry.invoked = this.#now();
+    if (!this.#allowsInProgress) entry.inProgress = true;
     this.#entries.add(entry);
     let answer: T;
     try {
       answer = await (action as Action<T>)();
     } catch (error) {
-      if (this.#didNotHappen(error)) this.#entries.delete(entry);
-      else entry.error = plain(error instanceof Error ? error.message : String(error));
+      entry.error = plain(error instanceof Error ? error.message : String(error));
+      if (isAssertionError(error)) throw error;
+      if (this.#didNotHappen(error)) this.#leaveOut(entry, entry.error);
       return undefined;
+    } finally {
+      delete entry.inProgress;
     }
     if (answer instanceof Response && !answer.ok) {
       // `fetch` does not fail then, but the service did not confirm the operation either.
@@ -105,10 +127,20 @@ export class Recorder implements RecordedHistory {
     return answer;
   }
 
+  #leaveOut(entry: Entry, error: string): void {
+    this.#entries.delete(entry);
+    const { calls, changes, firstError } = this.refused;
+    this.refused = {
+      calls: calls + 1,
+      changes: changes + Number(entry.kind !== 'read'),
+      firstError: firstError ?? error,
+    };
+  }
+
   #copyOf(value: unknown, where: string): unknown {
     const copy = dataOf(value, where);
     this.#textSize += textOf(copy, where).length;
-    if (this.#textSize > TEXT_MAX) throw full('256 MiB of values', 'record ids or digests');
+    if (this.#textSize > TEXT_MAX) throw limitError('256 MiB of values', 'record ids or digests');
     return copy;
   }
 
@@ -119,6 +151,13 @@ export class Recorder implements RecordedHistory {
   }
 }
 
-function full(limit: string, instead: string): LockstepError {
+/** The errors of node:assert, chai, jest and vitest, including those of custom matchers. */
+function isAssertionError(error: unknown): boolean {
+  return /AssertionError$|^JestExtendError$/.test(
+    (error as object | null)?.constructor?.name ?? '',
+  );
+}
+
+function limitError(limit: string, instead: string): LockstepError {
   return new LockstepError('overrun', `history.call: the limit is ${limit}: ${instead}`);
 }

@@ -1,7 +1,9 @@
 /** A register for each key: what a KV bucket, a row or a cache entry is to its clients. */
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import { checkParts, LIMITS, type Limits } from './linearizable.js';
+import { Budget, LIMITS, type Limits } from './budget.js';
+import { checkPartitions } from './linearizable.js';
 import {
+  aboutKey,
   answerOf,
   argumentOf,
   callsOf,
@@ -11,9 +13,11 @@ import {
   type Call,
   type History,
 } from './operation.js';
-import { aboutKey, unanswered, unlessUnread, type HistoryReport } from './report.js';
+import { decideHistory, type HistoryReport } from './report.js';
+import { isRead, requireChange, requireFinalReads, requireSome } from './requirements.js';
 import { valueModel, type Effect } from './values.js';
 
+/** The options of `checkRegister`. */
 export interface RegisterOptions extends Limits {
   /** The value of each key before its first write; default nothing: null or undefined. */
   readonly initial?: unknown;
@@ -22,14 +26,26 @@ export interface RegisterOptions extends Limits {
 /** Whether the history is linearizable: reads, writes, deletes and compare-and-set of each key. */
 export function checkRegister(history: History, options: RegisterOptions = {}): HistoryReport {
   checkKeys('checkRegister', options, ['initial', ...LIMITS]);
-  const model = valueModel(textOf(options.initial, 'checkRegister: initial'), effectOf);
-  const byKey = callsOf('register', history);
-  const parts = Array.from(byKey, ([key, calls]) => ({ about: aboutKey(key), calls, model }));
-  const calls = parts.flatMap((part) => part.calls);
-  const isChecked = calls.some((call) => {
-    return isAnswered(call) && (call.operation.kind === 'read' || call.operation.kind === 'cas');
-  });
-  return isChecked ? unlessUnread(checkParts(parts, options), byKey) : unanswered('read', calls);
+  const initial = textOf(options.initial, 'checkRegister: initial');
+  const model = valueModel(initial, effectOf);
+  const all = callsOf('register', history);
+  const partitions = Array.from(all.byKey, ([key, calls]) => ({
+    about: aboutKey(key),
+    calls,
+    model,
+  }));
+  const { violations, searched } = checkPartitions(partitions, new Budget(options));
+  const provesChange = (call: Call): boolean => {
+    const { kind } = call.operation;
+    if (kind === 'read') return answerOf(call) !== initial;
+    return kind === 'delete' ? initial !== NOTHING : !isRead(call);
+  };
+  return decideHistory(all, violations, [
+    requireSome(all, 'successful reads', isRead),
+    requireChange(all, options.initial, provesChange),
+    searched,
+    requireFinalReads(all),
+  ]);
 }
 
 function effectOf(call: Call): Effect {

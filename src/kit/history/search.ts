@@ -1,10 +1,10 @@
 /**
  * Decides whether operations on one object can be put into an order in which each takes effect
- * between its call and its answer, and each answer is right (linearizability).
+ * between its call and its response, and each response is right (linearizability).
  *
  * The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", 1993) with
  * Lowe's improvements ("Testing for linearizability", 2017): an operation takes effect as late as
- * possible, when an answer needs it, and a situation that was reached before is not searched again.
+ * possible, when a response needs it, and a configuration that was reached before is not searched again.
  * The problem is NP-complete, so there is a budget.
  */
 import { Exhausted, type Budget } from './budget.js';
@@ -12,16 +12,16 @@ import { Exhausted, type Budget } from './budget.js';
 /** An operation as the search sees it. States are numbers, which the object gives out. */
 export interface Step {
   readonly invoked: number;
-  /** Infinity: no answer came. */
+  /** Infinity: no response came. */
   readonly returned: number;
-  /** The state after it; null: its answer is wrong in this state. */
+  /** The state after it; null: its response is wrong in this state. */
   readonly apply: (state: number) => number | null;
   /** Steps that do the same have the same effect: any of them can stand for another. */
   readonly effect: string;
   /**
    * - `read`: it never changes the state.
    * - `write`: it sets the state whatever that was.
-   * - `unseen`: a write whose value no answer depends on. It fits right before any write.
+   * - `unseen`: a write whose value no response depends on. It fits right before any write.
    * - `add`: it changes the state in the same way before and after any other change.
    * - `update`: any other change.
    */
@@ -29,7 +29,7 @@ export interface Step {
 }
 
 /** One object: its operations, and what its states mean to them. */
-export interface Subject {
+export interface Problem {
   readonly steps: readonly Step[];
   readonly initial: number;
   /**
@@ -44,69 +44,79 @@ export type Outcome =
   | { readonly verdict: 'unknown'; readonly reason: string };
 
 /** One way in which everything answered so far can have happened. Sets are bits of slots. */
-interface Situation {
+interface Configuration {
   readonly state: number;
   /** Changes in progress that took effect already. */
   readonly placed: bigint;
   /** Reads in progress that took effect already. More are better. */
   readonly read: bigint;
-  /** Steps without an answer that took effect. Fewer are better. */
+  /** Steps without a response that took effect. Fewer are better. */
   readonly spent: bigint;
 }
 
-export function search(subject: Subject, budget: Budget): Outcome {
+/** Building a problem costs about this many steps for each call. */
+const STEPS_TO_BUILD = 10;
+
+/**
+ * @param build  not called if the budget is already exhausted
+ * @param calls  how many calls `build` reads, if that is to be charged to the budget
+ */
+export function search(build: () => Problem, budget: Budget, calls = 0): Outcome {
+  const reason = budget.exhaustedBy();
+  if (reason !== null) return { verdict: 'unknown', reason };
   try {
-    return new Search(subject, budget).run();
+    budget.spend(calls * STEPS_TO_BUILD);
+    return new Search(build(), budget).run();
   } catch (error) {
     if (error instanceof Exhausted) return { verdict: 'unknown', reason: error.message };
     throw error;
   }
 }
 
-interface Begun {
+interface Pending {
   readonly step: Step;
   readonly bit: bigint;
 }
 
 class Search {
-  readonly #subject: Subject;
+  readonly #problem: Problem;
   readonly #budget: Budget;
   readonly #answered = new Slots();
   readonly #unanswered = new Slots();
   /** Reads in progress. */
-  readonly #reads = new Map<Step, Begun>();
+  readonly #reads = new Map<Step, Pending>();
   /** Changes in progress by their effect, the first one to return in front. */
-  readonly #changes = new Map<string, Begun[]>();
+  readonly #changes = new Map<string, Pending[]>();
   #unseen = 0n;
   #allRead = 0n;
-  #situations: Situations;
+  #configurations: Configurations;
 
-  constructor(subject: Subject, budget: Budget) {
-    this.#subject = subject;
+  constructor(problem: Problem, budget: Budget) {
+    this.#problem = problem;
     this.#budget = budget;
-    this.#situations = new Situations(budget);
-    this.#situations.add({ state: subject.initial, placed: 0n, read: 0n, spent: 0n });
+    this.#configurations = new Configurations(budget);
+    this.#configurations.add({ state: problem.initial, placed: 0n, read: 0n, spent: 0n });
   }
 
   run(): Outcome {
-    const { steps } = this.#subject;
+    const { steps } = this.#problem;
     for (const { at, ms, isReturn } of eventsOf(steps)) {
       const step = steps[at]!;
       if (!isReturn) {
         this.#begin(step);
         continue;
       }
-      this.#situations = this.#end(step, ms);
-      if (this.#situations.size === 0) return { verdict: 'violated' };
+      this.#configurations = this.#end(step, ms);
+      if (this.#configurations.size === 0) return { verdict: 'violated' };
     }
     return { verdict: 'ok' };
   }
 
   #begin(step: Step): void {
     const bit = (step.returned === Infinity ? this.#unanswered : this.#answered).take();
-    const begun = { step, bit };
+    const pending = { step, bit };
     if (step.type === 'read') {
-      this.#reads.set(step, begun);
+      this.#reads.set(step, pending);
       this.#allRead |= bit;
       return;
     }
@@ -114,32 +124,32 @@ class Search {
     const alike = this.#changes.get(step.effect) ?? [];
     this.#budget.spend(alike.length);
     const later = alike.findIndex((other) => other.step.returned > step.returned);
-    alike.splice(later === -1 ? alike.length : later, 0, begun);
+    alike.splice(later === -1 ? alike.length : later, 0, pending);
     this.#changes.set(step.effect, alike);
   }
 
-  /** All situations in which this step took effect. */
-  #end(step: Step, now: number): Situations {
-    const { bit } = this.#over(step);
-    const kept = new Situations(this.#budget);
-    const seen = new Situations(this.#budget);
-    // Situations with fewer steps come first: they are the better ones.
-    const queue: Situation[] = [];
-    const reach = (situation: Situation): void => {
-      const complete = this.#withReads(situation);
+  /** All configurations in which this step took effect. */
+  #end(step: Step, now: number): Configurations {
+    const { bit } = this.#pendingOf(step);
+    const kept = new Configurations(this.#budget);
+    const seen = new Configurations(this.#budget);
+    // Configurations with fewer steps come first: they are the better ones.
+    const queue: Configuration[] = [];
+    const reach = (configuration: Configuration): void => {
+      const complete = this.#withReads(configuration);
       if (seen.add(complete)) queue.push(complete);
     };
-    for (const situation of this.#situations.all()) reach(situation);
-    for (const situation of queue) {
-      const { placed, read } = situation;
+    for (const configuration of this.#configurations.all()) reach(configuration);
+    for (const configuration of queue) {
+      const { placed, read } = configuration;
       if (((placed | read) & bit) !== 0n) {
-        kept.add({ ...situation, placed: placed & ~bit, read: read & ~bit });
+        kept.add({ ...configuration, placed: placed & ~bit, read: read & ~bit });
         continue;
       }
-      // Without a read in progress, other additions can wait for the next answer.
+      // Without a read in progress, other additions can wait for the next response.
       const isAlone = step.type === 'add' && read === this.#allRead;
-      for (const next of isAlone ? [{ step, bit }] : this.#next(situation)) {
-        const after = this.#after(situation, next, now);
+      for (const next of isAlone ? [{ step, bit }] : this.#next(configuration)) {
+        const after = this.#after(configuration, next, now);
         if (after !== null) reach(after);
       }
     }
@@ -147,13 +157,13 @@ class Search {
     return kept;
   }
 
-  #over(step: Step): Begun {
-    const begun = this.#reads.get(step);
-    return begun ?? this.#changes.get(step.effect)!.find((each) => each.step === step)!;
+  #pendingOf(step: Step): Pending {
+    const pending = this.#reads.get(step);
+    return pending ?? this.#changes.get(step.effect)!.find((each) => each.step === step)!;
   }
 
   #forget(step: Step, bit: bigint): void {
-    this.#answered.give(bit);
+    this.#answered.release(bit);
     this.#unseen &= ~bit;
     this.#allRead &= ~bit;
     if (this.#reads.delete(step)) return;
@@ -164,7 +174,7 @@ class Search {
   }
 
   /** The changes that can take effect next, one of each effect. */
-  *#next({ placed, spent }: Situation): Iterable<Begun> {
+  *#next({ placed, spent }: Configuration): Iterable<Pending> {
     for (const alike of this.#changes.values()) {
       const at = alike.findIndex(({ step, bit }) => {
         return ((step.returned === Infinity ? spent : placed) & bit) === 0n;
@@ -174,34 +184,34 @@ class Search {
     }
   }
 
-  #after(situation: Situation, { step, bit }: Begun, now: number): Situation | null {
-    const { state, placed, spent } = situation;
+  #after(configuration: Configuration, { step, bit }: Pending, now: number): Configuration | null {
+    const { state, placed, spent } = configuration;
     const after = step.apply(state);
-    if (after === null || (after !== state && this.#subject.neededUntil(state) > now)) return null;
+    if (after === null || (after !== state && this.#problem.neededUntil(state) > now)) return null;
     const unseen = step.type === 'write' || step.type === 'unseen' ? this.#unseen : 0n;
     if (step.returned !== Infinity) {
-      return { ...situation, state: after, placed: placed | bit | unseen };
+      return { ...configuration, state: after, placed: placed | bit | unseen };
     }
     // Without an effect it may as well not have happened.
     if (after === state) return null;
-    return { ...situation, state: after, placed: placed | unseen, spent: spent | bit };
+    return { ...configuration, state: after, placed: placed | unseen, spent: spent | bit };
   }
 
-  /** A read whose answer is right at this moment takes effect: waiting would gain nothing. */
-  #withReads(situation: Situation): Situation {
-    let { read } = situation;
+  /** A read whose response is right at this moment takes effect: waiting would gain nothing. */
+  #withReads(configuration: Configuration): Configuration {
+    let { read } = configuration;
     this.#budget.spend(this.#reads.size);
     for (const { step, bit } of this.#reads.values()) {
-      if ((read & bit) === 0n && step.apply(situation.state) !== null) read |= bit;
+      if ((read & bit) === 0n && step.apply(configuration.state) !== null) read |= bit;
     }
-    return read === situation.read ? situation : { ...situation, read };
+    return read === configuration.read ? configuration : { ...configuration, read };
   }
 }
 
-/** Situations of which none is worse than another in every respect. */
-class Situations {
+/** Configurations of which none is worse than another in every respect. */
+class Configurations {
   readonly #budget: Budget;
-  readonly #alike = new Map<bigint, Map<number, Situation[]>>();
+  readonly #alike = new Map<bigint, Map<number, Configuration[]>>();
   size = 0;
 
   constructor(budget: Budget) {
@@ -209,29 +219,30 @@ class Situations {
   }
 
   /** False if there is one that is as good. */
-  add(situation: Situation): boolean {
-    const { placed, state } = situation;
+  add(configuration: Configuration): boolean {
+    const { placed, state } = configuration;
     let states = this.#alike.get(placed);
-    if (states === undefined) this.#alike.set(placed, (states = new Map<number, Situation[]>()));
+    if (states === undefined)
+      this.#alike.set(placed, (states = new Map<number, Configuration[]>()));
     const others = states.get(state) ?? [];
     this.#budget.spend(others.length + 1);
-    if (others.some((other) => isAsGood(other, situation))) return false;
-    const left = others.filter((other) => !isAsGood(situation, other));
-    left.push(situation);
+    if (others.some((other) => dominates(other, configuration))) return false;
+    const left = others.filter((other) => !dominates(configuration, other));
+    left.push(configuration);
     states.set(state, left);
     this.size += left.length - others.length;
     this.#budget.hold(this.size);
     return true;
   }
 
-  *all(): Iterable<Situation> {
+  *all(): Iterable<Configuration> {
     for (const states of this.#alike.values()) {
-      for (const situations of states.values()) yield* situations;
+      for (const configurations of states.values()) yield* configurations;
     }
   }
 }
 
-function isAsGood(one: Situation, other: Situation): boolean {
+function dominates(one: Configuration, other: Configuration): boolean {
   return (one.spent & ~other.spent) === 0n && (other.read & ~one.read) === 0n;
 }
 
@@ -244,20 +255,20 @@ class Slots {
     return this.#free.pop() ?? 1n << BigInt(this.#count++);
   }
 
-  give(bit: bigint): void {
+  release(bit: bigint): void {
     this.#free.push(bit);
   }
 }
 
-interface Moment {
+interface StepEvent {
   readonly at: number;
   readonly ms: number;
   readonly isReturn: boolean;
 }
 
-/** Calls and answers in time. At the same time calls come first: such steps are concurrent. */
-function eventsOf(steps: readonly Step[]): Moment[] {
-  const events = steps.flatMap(({ invoked, returned }, at): Moment[] => {
+/** Calls and responses in time. At the same time calls come first: such steps are concurrent. */
+function eventsOf(steps: readonly Step[]): StepEvent[] {
+  const events = steps.flatMap(({ invoked, returned }, at): StepEvent[] => {
     const call = { at, ms: invoked, isReturn: false };
     return returned === Infinity ? [call] : [call, { at, ms: returned, isReturn: true }];
   });

@@ -1,12 +1,14 @@
 /**
  * A set for each key. Each of its elements is an object by itself that is there or not, so a long
- * history of large answers is checked in a time that grows with the answers.
+ * history of large responses is checked in a time that grows with the responses.
  */
 import { getOrInsert } from '../../base/collections.js';
 import { plain } from '../../base/one-line.js';
 import { checkKeys } from '../../io/usage-errors.js';
-import { checkParts, LIMITS, type Limits, type Part } from './linearizable.js';
+import { Budget, LIMITS, type Limits } from './budget.js';
+import { checkPartitions, type Partition } from './linearizable.js';
 import {
+  aboutKey,
   argumentOf,
   callsOf,
   isAnswered,
@@ -14,42 +16,54 @@ import {
   type Call,
   type History,
 } from './operation.js';
-import {
-  aboutKey,
-  unanswered,
-  unlessUnread,
-  violated,
-  type Explanation,
-  type HistoryReport,
-  type Violation,
-} from './report.js';
+import { decideHistory, type Explanation, type HistoryReport, type Violation } from './report.js';
+import { isRead, requireChange, requireFinalReads, requireSome } from './requirements.js';
 import { valueModel, type Effect } from './values.js';
 
 /**
- * Whether each read answers the elements that were added and not removed, each once. Order does not
+ * Whether each read returns the elements that were added and not removed, each once. Order does not
  * matter.
  */
 export function checkSet(history: History, options: Limits = {}): HistoryReport {
   checkKeys('checkSet', options, LIMITS);
-  const byKey = callsOf('set', history);
+  const all = callsOf('set', history);
+  const budget = new Budget(options);
   const repeated: Violation[] = [];
-  const parts: Part[] = [];
-  let hasRead = false;
-  for (const [key, calls] of byKey) {
+  const partitions: Partition[] = [];
+  const reads = requireSome(all, 'successful reads', isRead);
+  let examined = 0;
+  for (const [key, calls] of all.byKey) {
     const elements = new Elements(calls);
     for (const read of readsOf(calls)) {
-      hasRead = true;
-      const twice = elements.learn(read);
+      if (budget.exhaustedBy() !== null) break;
+      examined++;
+      const twice = elements.addRead(read);
       if (twice === null) continue;
       const text = `this read has ${plain(twice)} more than once`;
       const explain = (): Explanation => ({ text, calls: [read], wrong: read });
       repeated.push({ about: aboutKey(key), explain });
     }
-    parts.push(...elements.parts(key));
+    for (const partition of elements.partitions(key)) {
+      partitions.push(partition);
+      // The search of this partition then reports the limit.
+      if (budget.exhaustedBy() !== null) break;
+    }
   }
-  if (repeated.length > 0) return violated(repeated);
-  if (!hasRead) return unanswered('read', Array.from(byKey.values()).flat());
-  return unlessUnread(checkParts(parts, options), byKey);
+  if (repeated.length > 0) return decideHistory(all, repeated, []);
+  const { violations, searched } = checkPartitions(partitions, budget);
+  const provesChange = ({ operation: { kind, answer } }: Call): boolean =>
+    kind === 'read'
+      ? answer instanceof Set
+        ? answer.size > 0
+        : Array.isArray(answer) && answer.length > 0
+      : kind === 'add';
+  return decideHistory(all, violations, [
+    reads,
+    requireChange(all, undefined, provesChange),
+    { unit: 'reads', required: reads.examined, examined, describe: () => [budget.exhaustedBy()!] },
+    searched,
+    requireFinalReads(all),
+  ]);
 }
 
 /** Answered reads, the last one first. */
@@ -82,7 +96,7 @@ class Elements {
   }
 
   /** Reads come from the last one to the first. Returns an element that is in it more than once. */
-  learn(read: Call): string | null {
+  addRead(read: Call): string | null {
     const members = new Set<string>();
     for (const member of membersOf(read)) {
       if (members.has(member)) return member;
@@ -103,7 +117,7 @@ class Elements {
     return null;
   }
 
-  *parts(key: string): Iterable<Part> {
+  *partitions(key: string): Iterable<Partition> {
     for (const [member, element] of this.#elements) {
       const holding = new Set(element.with);
       const has = (call: Call): string => (holding.has(call) ? 'with' : 'without');

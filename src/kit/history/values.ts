@@ -1,4 +1,12 @@
-/** Objects that hold one value, as the search sees them. */
+/**
+ * Objects that hold one value, as the search sees them. Two facts keep the search small:
+ *
+ * - Values that no operation reads or expects cannot be told apart, so they are one state, and
+ *   their writes can stand for each other.
+ * - If a value was read and only one operation writes it, that operation took effect before the
+ *   read returned, even if it got no response itself.
+ */
+import { getOrInsert } from '../../base/collections.js';
 import type { Model } from './linearizable.js';
 import { isAnswered, type Call } from './operation.js';
 import type { Step } from './search.js';
@@ -10,105 +18,132 @@ export type Effect =
       readonly does: 'cas';
       readonly from: string;
       readonly to: string;
-      /** Null: no answer came. */
+      /** Null: no response came. */
       readonly isDone: boolean | null;
     };
 
+/** The state of all values that no operation reads or expects. */
+const UNSEEN = 0;
+
+interface Value {
+  readonly text: string | null;
+  state: number;
+  /** How many operations can have written it. Being the initial value counts as one. */
+  writers: number;
+  /** Of the calls that found this value: when the first one returned, and the last one began. */
+  firstFound: number;
+  lastFound: number;
+}
+
 /** An object that holds one value: `initial` before its first write. */
 export function valueModel(initial: string, effectOf: (call: Call) => Effect): Model {
-  return (calls) => {
-    const effects = calls.map((call) => ({ call, effect: effectOf(call) }));
-    const values = new Values(initial);
-    for (const { call, effect } of effects) if (mayMatter(call, effect)) values.learn(call, effect);
-    const relevant = effects.filter(({ call, effect }) => {
-      if (!mayMatter(call, effect)) return false;
-      return isAnswered(call) || effect.does !== 'write' || values.isSeen(effect.value);
-    });
-    const steps = relevant.map(({ call, effect }) => valueStep(call, effect, values));
+  return (calls, probed) => {
+    // A read without a response changes nothing and shows nothing.
+    const effects = calls
+      .map((call) => ({ call, effect: effectOf(call) }))
+      .filter(({ call, effect }) => effect.does !== 'read' || isAnswered(call));
+    const values = new Values(probed !== undefined);
+    const first = values.distinguish(initial);
+    first.writers++;
+    for (const { call, effect } of effects) values.record(call, effect);
+    for (const effect of probed?.map(effectOf) ?? [])
+      values.distinguish(effect.does === 'cas' ? effect.to : effect.value);
     return {
-      subject: { steps, initial: 0, neededUntil: (state) => values.neededUntil(state) },
-      stateText: (state) => values.texts[state]!,
+      steps: effects
+        .map(({ call, effect }) => values.stepOf(call, effect))
+        .filter(({ type, returned }) => type !== 'unseen' || returned !== Infinity),
+      initial: first.state,
+      neededUntil: (state) => values.neededUntil(state),
+      stateText: (state) => values.byState[state]!.text,
     };
   };
 }
 
-/** A read without an answer changes nothing and shows nothing. */
-function mayMatter(call: Call, { does }: Effect): boolean {
-  return does !== 'read' || isAnswered(call);
-}
-
-/** All values that an object can have, each with a number, and who wrote and read them. */
 class Values {
-  readonly texts: string[] = [];
-  readonly #numbers = new Map<string, number>();
-  /** How many operations can have set each value. */
-  readonly #writers: number[] = [];
-  /** The last call that was answered with each value. */
-  readonly #lastRead: number[] = [];
-  #hasCas = false;
+  readonly byState = [newValue(null)];
+  readonly #byText = new Map<string, Value>();
+  /** A compare-and-set that failed is explained by any other value, even by an unseen one. */
+  #unseenMatters: boolean;
 
-  constructor(initial: string) {
-    this.#writers[this.numberOf(initial)]!++;
+  constructor(unseenMatters: boolean) {
+    this.#unseenMatters = unseenMatters;
   }
 
-  numberOf(value: string): number {
-    let number = this.#numbers.get(value);
-    if (number !== undefined) return number;
-    number = this.texts.push(value) - 1;
-    this.#numbers.set(value, number);
-    this.#writers.push(0);
-    this.#lastRead.push(-Infinity);
-    return number;
+  /** Gives a value its own state. */
+  distinguish(text: string): Value {
+    const value = this.#valueOf(text);
+    if (value.state === UNSEEN) value.state = this.byState.push(value) - 1;
+    return value;
   }
 
-  learn({ invoked }: Call, effect: Effect): void {
-    if (effect.does === 'write') this.#writers[this.numberOf(effect.value)]!++;
-    if (effect.does === 'read') this.#read(effect.value, invoked);
+  record(call: Call, effect: Effect): void {
+    if (effect.does === 'write') this.#valueOf(effect.value).writers++;
+    if (effect.does === 'read') this.#recordFound(effect.value, call);
     if (effect.does !== 'cas') return;
-    this.#hasCas = true;
-    if (effect.isDone === true) this.#read(effect.from, invoked);
-    if (effect.isDone !== false) this.#writers[this.numberOf(effect.to)]!++;
-  }
-
-  /** Whether an answer depends on this value. A failed cas depends on every value. */
-  isSeen(value: string): boolean {
-    return this.#hasCas || this.#lastRead[this.numberOf(value)]! > -Infinity;
+    this.distinguish(effect.from);
+    if (effect.isDone === true) this.#recordFound(effect.from, call);
+    if (effect.isDone === false) this.#unseenMatters = true;
+    else this.#valueOf(effect.to).writers++;
   }
 
   neededUntil(state: number): number {
-    return this.#writers[state]! > 1 ? -Infinity : this.#lastRead[state]!;
+    const { writers, lastFound } = this.byState[state]!;
+    return writers > 1 ? -Infinity : lastFound;
   }
 
-  #read(value: string, invoked: number): void {
-    const number = this.numberOf(value);
-    this.#lastRead[number] = Math.max(this.#lastRead[number]!, invoked);
+  stepOf(call: Call, effect: Effect): Step {
+    const { invoked } = call;
+    if (effect.does === 'read') {
+      const found = this.#valueOf(effect.value).state;
+      return readStep(call, (state) => (state === found ? state : null));
+    }
+    if (effect.does !== 'cas') {
+      const value = this.#valueOf(effect.value);
+      const to = value.state;
+      const type = to === UNSEEN && !this.#unseenMatters ? 'unseen' : 'write';
+      return {
+        invoked,
+        returned: writtenBy(call, value),
+        type,
+        effect: `write ${to}`,
+        apply: () => to,
+      };
+    }
+    const from = this.#valueOf(effect.from).state;
+    if (effect.isDone === false) return readStep(call, (state) => (state === from ? null : state));
+    const value = this.#valueOf(effect.to);
+    const to = value.state;
+    // Without a response it may also have failed, which is the same as never taking effect.
+    const apply: Step['apply'] = (state) => (state === from ? to : null);
+    return {
+      invoked,
+      returned: writtenBy(call, value),
+      type: 'update',
+      effect: `cas ${from} ${to}`,
+      apply,
+    };
+  }
+
+  #valueOf(text: string): Value {
+    return getOrInsert(this.#byText, text, () => newValue(text));
+  }
+
+  #recordFound(text: string, { invoked, returned }: Call): void {
+    const value = this.distinguish(text);
+    value.firstFound = Math.min(value.firstFound, returned);
+    value.lastFound = Math.max(value.lastFound, invoked);
   }
 }
 
-function valueStep({ invoked, returned }: Call, effect: Effect, values: Values): Step {
-  const times = { invoked, returned };
-  if (effect.does !== 'cas') {
-    const { does, value } = effect;
-    const number = values.numberOf(value);
-    if (does === 'read') {
-      const apply = (state: number): number | null => (state === number ? state : null);
-      return { ...times, type: 'read', effect: '', apply };
-    }
-    const type = values.isSeen(value) ? 'write' : 'unseen';
-    return { ...times, type, effect: `write ${number}`, apply: () => number };
-  }
-  const { isDone } = effect;
-  const from = values.numberOf(effect.from);
-  const to = values.numberOf(effect.to);
-  if (isDone === false) {
-    const apply = (state: number): number | null => (state === from ? null : state);
-    return { ...times, type: 'read', effect: '', apply };
-  }
-  const otherwise = (state: number): number | null => (isDone === null ? state : null);
-  return {
-    ...times,
-    type: 'update',
-    effect: `cas ${from} ${to} ${isDone}`,
-    apply: (state) => (state === from ? to : otherwise(state)),
-  };
+function newValue(text: string | null): Value {
+  return { text, state: UNSEEN, writers: 0, firstFound: Infinity, lastFound: -Infinity };
+}
+
+function readStep({ invoked, returned }: Call, apply: Step['apply']): Step {
+  return { invoked, returned, type: 'read', effect: '', apply };
+}
+
+/** The latest time at which this call can have written the value. */
+function writtenBy({ invoked, returned }: Call, { writers, firstFound }: Value): number {
+  return writers === 1 ? Math.max(invoked, Math.min(returned, firstFound)) : returned;
 }

@@ -7,7 +7,7 @@ import { isObject } from '../../base/json.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkCounter, type CounterOptions } from '../history/counter.js';
 import { checkUniqueIds } from '../history/ids.js';
-import type { Limits } from '../history/linearizable.js';
+import type { Limits } from '../history/budget.js';
 import type { History } from '../history/operation.js';
 import { checkQueue, type QueueOptions } from '../history/queue.js';
 import { checkRegister, type RegisterOptions } from '../history/register.js';
@@ -54,14 +54,14 @@ function matcher<O extends object>(name: string, check: Checker<O>) {
 }
 
 const HEADS: Readonly<Record<HistoryReport['verdict'], string>> = {
-  ok: 'every answer can be right',
+  ok: 'expected a violation, but found none',
   violated: 'failed',
-  unknown: 'not decided',
+  unknown: 'cannot decide',
 };
 
 function historyOf(name: string, received: unknown): History {
   const operations = isObject(received) ? received['operations'] : received;
-  if (Array.isArray(operations)) return operations as History;
+  if (Array.isArray(operations)) return received as History;
   throw refusal(name, received, 'a history: recordHistory() or a list of operations');
 }
 
