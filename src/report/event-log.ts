@@ -59,7 +59,7 @@ export function drawnEnd(
 
 export class EventLog {
   readonly folder: OutputFolder;
-  readonly #teller = new ReportBuilder();
+  readonly #builder = new ReportBuilder();
   readonly #name: string;
   readonly #run: LoggedRun;
   #isBegun = false;
@@ -93,7 +93,7 @@ export class EventLog {
 
   /** Writes the HTML report of all events so far. Returns its path; null: it was not written. */
   writePage(): string | null {
-    return this.folder.write(pageFileOf(this.#name), () => renderPage(this.#teller.story()));
+    return this.folder.write(pageFileOf(this.#name), () => renderPage(this.#builder.build()));
   }
 
   #begin(): void {
@@ -106,6 +106,6 @@ export class EventLog {
   #write(atMs: number, body: RunEventBody): void {
     if (!this.#isBegun) this.#begin();
     this.folder.file(this.#name).write(`${encodeEvent(atMs, body)}\n`);
-    this.#teller.take({ ...body, at: atMs });
+    this.#builder.take({ ...body, at: atMs });
   }
 }

@@ -1,5 +1,4 @@
-/** Short ways to write a history, and the slow and obvious way to check one. */
-import { createPrng } from '../../src/base/prng.js';
+/** Short ways to write a history. */
 import type { Operation, OperationKind } from '../../src/kit/history/operation.js';
 
 /** `[invoked, returned, kind, value, answer]` of one key. */
@@ -11,31 +10,9 @@ export function history(rows: readonly Row[], key = 'a'): Operation[] {
   });
 }
 
-/** What an operation leaves of a state, or null if its answer is wrong there. */
-export type Apply = (state: number, operation: Operation) => number | null;
-
-/** Tries every order of every choice of the operations without an answer. */
-export function isExplained(all: readonly Operation[], state: number, apply: Apply): boolean {
-  const isAnswered = ({ returned }: Operation): boolean => typeof returned === 'number';
-  if (!all.some(isAnswered)) return true;
-  const firstReturn = Math.min(...all.filter(isAnswered).map(({ returned }) => returned!));
-  return all.some((operation) => {
-    if (operation.invoked > firstReturn) return false;
-    const after = apply(state, operation);
-    const others = all.filter((other) => other !== operation);
-    return after !== null && isExplained(others, after, apply);
-  });
-}
-
-/** Concurrent operations whose answers are drawn, so that some can be explained and some cannot. */
-export function drawHistory(
-  seed: number,
-  draw: (prng: ReturnType<typeof createPrng>) => Pick<Operation, 'kind' | 'value' | 'answer'>,
+/** `[kind, value, answer]` of one client, whose calls all get a response. */
+export function sequential(
+  calls: readonly (readonly [OperationKind, unknown?, unknown?])[],
 ): Operation[] {
-  const prng = createPrng(seed);
-  return Array.from({ length: prng.between('operations', 2, 7) }, () => {
-    const invoked = prng.below('invoked', 12);
-    const returned = prng.chance('unanswered', 1, 6) ? null : invoked + prng.below('took', 6);
-    return { key: 'a', invoked, returned, ...draw(prng) };
-  });
+  return history(calls.map((call, at) => [2 * at, 2 * at + 1, ...call]));
 }

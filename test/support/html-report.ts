@@ -11,7 +11,7 @@ export const at = (ms: number, kind: string, fields: Event = {}): Event => {
 export function reportOf(events: readonly Event[]): ReportData {
   const builder = new ReportBuilder();
   for (const event of events) builder.take(event);
-  return builder.story();
+  return builder.build();
 }
 
 /** r1 leads, is killed at 2 s, r2 leads after it and lost message 5. Times begin at 1,000,000. */

@@ -178,7 +178,7 @@ export function writeEvents(folder: OutputFolder, events: readonly TimedEvent[])
     file.write(`${encodeEvent(at, body)}\n`);
     builder.take({ ...body, at });
   }
-  return renderPage(builder.story());
+  return renderPage(builder.build());
 }
 
 function inOrder<T extends { readonly atMs: number }>(events: T[]): T[] {

@@ -60,7 +60,7 @@ export async function readReport(input: AsyncIterable<string>, name: string): Pr
     if (!isEvent(event)) broken = { number, text: text.slice(0, HEAD) };
     else if (builder.take(event)) events++;
   }
-  if (events > 0) return builder.story();
+  if (events > 0) return builder.build();
   if (broken !== null) throw usageError(name, broken.text, 'a file of events');
   const what = isEmpty ? 'is empty' : 'has no event that this release knows';
   throw new LockstepError('usage', `${name}: ${what}`);

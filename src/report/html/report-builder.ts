@@ -63,7 +63,7 @@ export class ReportBuilder {
     return true;
   }
 
-  story(): ReportData {
+  build(): ReportData {
     const originMs = this.#firstDeliveryMs ?? 0;
     const summary = objectOf(this.#end['summary']);
     const { widthMs, used } = this.#axis;

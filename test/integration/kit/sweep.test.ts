@@ -43,7 +43,7 @@ describe('vitest: test.sweep', () => {
     expect(path).toMatch(/-[0-9a-f]{8}\/replay-stalled-1$/);
     expect(lines.slice(-3)).toEqual([
       "LOCKSTEP_SEED=1 LOCKSTEP_ON=sim npx vitest run test/integration/kit/sweep.test.ts -t '^vitest: " +
-        'test\\.sweep a failing scenario: the reason, the seed, the shrunk case, commands and files$' +
+        'test\\.sweep( >)? a failing scenario: the reason, the seed, the shrunk case, commands and files$' +
         "'",
       `replay: node dist/src/cli/main.js replay ${path}.yaml`,
       `artifacts in .lockstep: ${path}.yaml, ${path}.ndjson`,

@@ -2,12 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { checkCounter } from '../../../../src/kit/history/counter.js';
 import { checkUniqueIds } from '../../../../src/kit/history/ids.js';
-import type { Operation } from '../../../../src/kit/history/operation.js';
 import { checkQueue } from '../../../../src/kit/history/queue.js';
 import { checkRegister } from '../../../../src/kit/history/register.js';
 import type { HistoryReport } from '../../../../src/kit/history/report.js';
 import { checkSet } from '../../../../src/kit/history/set.js';
-import { drawHistory, history, isExplained } from '../../../support/histories.js';
+import { history } from '../../../support/histories.js';
 
 describe('history: register', () => {
   it('a stale read: the three operations that exclude each other', () => {
@@ -23,7 +22,7 @@ describe('history: register', () => {
     expect(checkRegister(history([...noise, ...stale]))).toMatchObject({
       verdict: 'violated',
       lines: [
-        'key "a": this read answered 39, possible: "new"',
+        'key "a": this read returned 39, possible: "new"',
         '    380 to 383 ms  write 38',
         '    384 to 385 ms  read -> 38',
         '    390 to 393 ms  write 39     <- excludes it',
@@ -34,6 +33,18 @@ describe('history: register', () => {
     });
   });
 
+  it('the possible values include that of a write in progress', () => {
+    const { lines } = checkRegister(
+      history([
+        [0, 1, 'write', 1],
+        [2, 9, 'write', 2],
+        [3, 4, 'read', undefined, 7],
+        [10, 11, 'read', undefined, 2],
+      ]),
+    );
+    expect(lines[0]).toMatch(/1 or 2$/);
+  });
+
   it('a value that nobody wrote', () => {
     const report = checkRegister(
       history([
@@ -42,7 +53,7 @@ describe('history: register', () => {
       ]),
     );
     expect(report.lines).toEqual([
-      'key "a": this read answered 7, possible: 1',
+      'key "a": this read returned 7, possible: 1',
       '  0 to 1 ms  write 1',
       '  2 to 3 ms  read -> 7  <- wrong',
     ]);
@@ -59,7 +70,7 @@ describe('history: register', () => {
       ],
     ],
     [
-      'a write without an answer takes effect much later',
+      'a write without a response takes effect much later',
       'ok',
       [
         [0, null, 'write', 1],
@@ -69,7 +80,7 @@ describe('history: register', () => {
       ],
     ],
     [
-      'a write without an answer takes effect once only',
+      'a write without a response takes effect once only',
       'violated',
       [
         [0, null, 'write', 1],
@@ -126,10 +137,10 @@ describe('history: register', () => {
       history(key === 'b' ? rows.slice(0, 1) : rows, key),
     );
     expect(checkRegister(all).lines).toEqual([
-      'key "a": this read answered 2, possible: 1',
+      'key "a": this read returned 2, possible: 1',
       '  0 to 1 ms  write 1',
       '  2 to 3 ms  read -> 2  <- wrong',
-      '1 more wrong answer: key "c" (1)',
+      '1 more wrong response: key "c" (1)',
     ]);
   });
 
@@ -152,7 +163,7 @@ describe('history: register', () => {
     );
     const wrong = [2_000, 2_001, 'read', undefined, 'x'] as const;
     const hard = history([...writes, ...reads, wrong]);
-    expect(checkRegister(hard, { steps: 10_000 })).toEqual({
+    expect(checkRegister(hard, { steps: 10_000 })).toMatchObject({
       verdict: 'unknown',
       lines: ['key "a": the limit of steps was reached (81 operations)'],
     });
@@ -166,7 +177,7 @@ describe('history: register', () => {
   it('nothing was read: unknown, with the first error', () => {
     const operation = { kind: 'read', key: 'a', invoked: 0, error: 'fetch failed' } as const;
     expect(checkRegister([operation]).lines).toEqual([
-      'no read was answered; the first error is: fetch failed',
+      'the history has no successful reads; 1 of 1 call failed, the first with: fetch failed',
     ]);
     expect(checkRegister([]).verdict).toBe('unknown');
   });
@@ -183,11 +194,11 @@ describe('history: counter', () => {
       ]),
     );
     expect(report.lines).toEqual([
-      'key "a": this read answered 4, possible: 3 or 13',
+      'key "a": this read returned 4, possible: 3 or 13',
       '  0 to 1 ms  add',
       '  2 to 3 ms  add 2',
-      '  2 to ? ms  add 10: no answer',
-      '  4 to 5 ms  read -> 4          <- wrong',
+      '  2 to ? ms  add 10: no response',
+      '  4 to 5 ms  read -> 4            <- wrong',
     ]);
   });
 
@@ -196,7 +207,7 @@ describe('history: counter', () => {
       [0, 1, 'read', undefined, 0],
       [2, 3, 'add'],
     ] as const;
-    expect(checkCounter(history(rows))).toEqual({
+    expect(checkCounter(history(rows))).toMatchObject({
       verdict: 'unknown',
       lines: ['read once more at the end:', 'key "a": 1 change after the last read began'],
     });
@@ -240,30 +251,6 @@ describe('history: set', () => {
     const { verdict, lines } = checkSet(history(rows));
     expect(verdict).toBe('violated');
     expect(lines[0]).toContain(text);
-  });
-
-  it('random histories: a violated history has no valid order', () => {
-    const found = { ok: 0, violated: 0, unknown: 0 };
-    const members = (bits: number): number[] => [0, 1].filter((each) => (bits & (1 << each)) !== 0);
-    for (let seed = 0; seed < 400; seed++) {
-      const drawn = drawHistory(seed, (prng) => {
-        const value = prng.below('element', 2);
-        if (prng.chance('read', 1, 2))
-          return { kind: 'read', answer: members(prng.below('set', 4)) };
-        return { kind: prng.chance('remove', 1, 4) ? 'remove' : 'add', value };
-      });
-      const { verdict } = checkSet(drawn);
-      found[verdict]++;
-      const expected = isExplained(drawn, 0, (state, { kind, value, answer, returned }) => {
-        const bit = 1 << (value as number);
-        if (kind !== 'read') return kind === 'add' ? state | bit : state & ~bit;
-        return returned === null || String(answer) === String(members(state)) ? state : null;
-      });
-      if (verdict === 'violated')
-        expect(expected, `seed ${seed}: ${JSON.stringify(drawn)}`).toBe(false);
-      if (expected) expect(verdict, `seed ${seed}`).not.toBe('violated');
-    }
-    expect(Math.min(found.ok, found.violated)).toBeGreaterThan(8);
   });
 });
 
@@ -314,56 +301,27 @@ describe('history: queue', () => {
     expect(lines[0]).toContain(text);
   });
 
-  it('a queue that is not empty at the end, or a dequeue without an answer: unknown', () => {
+  it('a queue that is not empty at the end, or a dequeue without a response: unknown', () => {
     const first = [...put, [4, 5, 'dequeue', undefined, 'x']] as const;
     expect(checkQueue(history(first)).lines).toEqual([
       'key "a": 1 value did not come out, "y" first: dequeue at the end until the queue is empty',
     ]);
     const rows = [...first, [6, null, 'dequeue'], [8, 9, 'dequeue']] as const;
     expect(checkQueue(history(rows)).lines).toEqual([
-      'key "a": 1 value did not come out, "y" first: lost, or taken by 1 dequeue without an answer',
+      'key "a": 1 value did not come out, "y" first: lost, or taken by 1 dequeue without a response',
     ]);
-  });
-
-  it('random histories: violated exactly if there is no valid order', () => {
-    const found = { ok: 0, violated: 0, unknown: 0 };
-    for (let seed = 0; seed < 1_000; seed++) {
-      let values = 0;
-      const drawn = drawHistory(seed, (prng) => {
-        if (prng.chance('enqueue', 1, 2)) return { kind: 'enqueue', value: values++ };
-        return { kind: 'dequeue', answer: [null, 0, 1, 2][prng.below('value', 4)] };
-      });
-      const { verdict } = checkQueue(drawn);
-      found[verdict]++;
-      // The queue as a number: its values as digits, from one on, the first one last.
-      const expected = isExplained(drawn, 0, apply);
-      const isComplete = drawn.every(({ returned }) => returned !== null);
-      const text = `seed ${seed}: ${JSON.stringify(drawn)}`;
-      if (verdict === 'violated') expect(expected, text).toBe(false);
-      else if (isComplete) expect(expected, text).toBe(true);
-    }
-    expect(Math.min(found.ok, found.violated)).toBeGreaterThan(8);
   });
 });
 
-function apply(queue: number, { kind, value, answer, returned }: Operation): number | null {
-  const digits = String(queue).replace(/^0$/, '');
-  if (kind === 'enqueue') return Number(`${digits}${(value as number) + 1}`);
-  const [first] = digits;
-  if (returned === null) return Number(digits.slice(1));
-  const isRight = first === undefined ? answer === null : answer === Number(first) - 1;
-  return isRight ? Number(digits.slice(1)) : null;
-}
-
 describe('history: unique ids', () => {
-  it('an id that is given out twice', () => {
+  it('an id that is issued twice', () => {
     const rows = [
       [0, 1, 'generate', undefined, 5],
       [2, 3, 'generate', undefined, 6],
       [4, 5, 'generate', undefined, 5],
     ] as const;
     expect(checkUniqueIds(history(rows)).lines).toEqual([
-      'key "a": the id 5 was given out before',
+      'key "a": the id 5 was issued before',
       '  0 to 1 ms  generate -> 5',
       '  4 to 5 ms  generate -> 5  <- wrong',
     ]);

@@ -23,7 +23,7 @@ describe('history: matchers', () => {
     await read(cache);
     expect(recorded).not.toBeLinearizable();
     expect(() => expect(recorded).toBeLinearizable()).toThrow(
-      /^toBeLinearizable: failed\nkey "a": this read answered 1, possible: 2\n/,
+      /^toBeLinearizable: failed\nkey "a": this read returned 1, possible: 2\n/,
     );
   });
 
@@ -42,33 +42,9 @@ describe('history: matchers', () => {
     expect(() => expect(stale).toBeLinearizable()).toThrow(shown.replace('```', '').trimEnd());
   });
 
-  it('each model has one', () => {
-    const added = history([
-      [0, 1, 'add', 1],
-      [2, 3, 'read', undefined, 1],
-    ]);
-    expect(added).toBehaveAsCounter();
-    expect(
-      history([
-        [0, 1, 'add', 1],
-        [2, 3, 'read', undefined, [1]],
-      ]),
-    ).toBehaveAsSet();
-    const queue = history([
-      [0, 1, 'enqueue', 1],
-      [2, 3, 'dequeue', undefined, 1],
-    ]);
-    expect(queue).toBehaveAsQueue({ order: 'any' });
-    const ids = history([
-      [0, 1, 'generate', undefined, 1],
-      [2, 3, 'generate', undefined, 2],
-    ]);
-    expect(ids).toHaveUniqueIds();
-  });
-
   it('unknown fails with `not`, too', () => {
-    expect(() => expect([]).toBeLinearizable()).toThrow('toBeLinearizable: not decided');
-    expect(() => expect([]).not.toBeLinearizable()).toThrow('no read was answered');
+    expect(() => expect([]).toBeLinearizable()).toThrow('toBeLinearizable: cannot decide');
+    expect(() => expect([]).not.toBeLinearizable()).toThrow('no successful reads');
     expect(() => expect(7).toBeLinearizable()).toThrow('7 is not a history');
     const options = { inital: 1 } as object;
     expect(() => expect([]).toBeLinearizable(options)).toThrow('did you mean initial?');

@@ -28,7 +28,7 @@ describe('history: recorder', () => {
       },
       { ...times, kind: 'read', key: 'a', answer: 3, returned: expect.any(Number) as number },
       { ...times, kind: 'write', key: 'a', value: 5, error: 'timed out' },
-      { ...times, kind: 'write', key: 'a', value: 6 },
+      { ...times, kind: 'write', key: 'a', value: 6, inProgress: true },
     ]);
     const [first, second] = history.operations;
     expect(first!.returned).toBeLessThan(second!.invoked);
@@ -40,6 +40,11 @@ describe('history: recorder', () => {
     expect(await history.call('write', 'a', 1, () => answer)).toBe(answer);
     const [operation] = history.operations;
     expect([operation!.returned, operation!.error]).toEqual([undefined, 'HTTP 503']);
+  });
+
+  it('throws a failed assertion of an action', async () => {
+    const call = recordHistory().call('read', 'a', () => expect(1).toBe(2));
+    await expect(call).rejects.toMatchObject({ name: 'AssertionError' });
   });
 
   it('is bounded, and refuses values that it cannot compare', async () => {

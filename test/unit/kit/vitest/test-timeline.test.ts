@@ -49,7 +49,7 @@ describe('vitest: the timeline of a test', () => {
     const calls = events.flatMap(({ body }) => (body.kind === 'operation' ? [body] : []));
     expect(calls.map((call) => [call.text, call.tookMs === null, call.isWrong])).toEqual([
       ['add 1', false, false],
-      ['add 2: no answer (late)', true, false],
+      ['add 2: no response (late)', true, false],
       ['read -> []', false, true],
     ]);
   });
