@@ -15,7 +15,7 @@ export {
 export { checkRegister, type RegisterOptions } from './kit/history/register.js';
 export type { HistoryReport } from './kit/history/report.js';
 export { checkSet } from './kit/history/set.js';
-export type { CheckReport } from './kit/check-report.js';
+export type { CheckReport } from './base/check-report.js';
 export { checkFold, type Fold, type FoldOptions } from './kit/received/fold.js';
 export { checkLedger, type Ledger } from './kit/received/ledger.js';
 export type { ReceivedMessage, ReceivedOptions } from './kit/received/received.js';

@@ -12,7 +12,7 @@ import {
 import { isPage, renderPage } from '../report/html/document.js';
 import { printable } from '../base/text.js';
 import { BENCH_FILE, EVENTS_FILE, pageFileOf, PAGE_FILE, SUMMARY_FILE } from '../io/layout.js';
-import { readReport } from '../report/html/read.js';
+import { readReport } from '../report/read-events.js';
 import type { ReportData } from '../report/html/types.js';
 import { encodingOf } from '../io/decoding.js';
 import { cannotRead, shownPath, STANDARD_INPUT } from '../io/source.js';

@@ -2,7 +2,7 @@
 import { decideOn } from '../../base/decision.js';
 import { plain } from '../../base/one-line.js';
 import { counted, table } from '../../base/text.js';
-import { reportOn, type CheckReport } from '../check-report.js';
+import { reportOn, type CheckReport } from '../../base/check-report.js';
 import {
   answerOf,
   argumentOf,

@@ -10,7 +10,7 @@ import { ruleError } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { rangeText } from '../../core/stream/ranges.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import { reportOn, type CheckReport } from '../check-report.js';
+import { reportOn, type CheckReport } from '../../base/check-report.js';
 import type { StreamMessage } from '../service/messages.js';
 import type { Stream } from '../service/stream.js';
 import { faultNear, type FaultMark } from './fault-marks.js';

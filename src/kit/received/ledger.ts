@@ -4,7 +4,7 @@ import { checkWord } from '../../base/errors.js';
 import { loadHasher } from '../../base/hasher.js';
 import { grouped } from '../../base/text.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import { reportOn, type CheckReport } from '../check-report.js';
+import { reportOn, type CheckReport } from '../../base/check-report.js';
 import type { Stream } from '../service/stream.js';
 import { isStream, publishedIn, reportIfIncomplete } from './published.js';
 import {

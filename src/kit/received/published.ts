@@ -2,7 +2,7 @@
 import { decideOn } from '../../base/decision.js';
 import { countOf, rangeText } from '../../core/stream/ranges.js';
 import type { SeqRange } from '../../core/stream/types.js';
-import { reportOn, type CheckReport } from '../check-report.js';
+import { reportOn, type CheckReport } from '../../base/check-report.js';
 import type { StreamMessage } from '../service/messages.js';
 import type { Stream } from '../service/stream.js';
 import type { FaultMark } from './fault-marks.js';

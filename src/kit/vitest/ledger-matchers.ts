@@ -1,7 +1,7 @@
 /** `checkLedger` and `checkFold` as matchers. If a check cannot decide, `not` fails as well. */
 import { isDeepStrictEqual, types } from 'node:util';
 import type { MatcherResult, MatcherState } from 'vitest';
-import type { CheckReport } from '../check-report.js';
+import type { CheckReport } from '../../base/check-report.js';
 import { checkFold, type Fold } from '../received/fold.js';
 import { checkLedger, validateArguments, type Ledger } from '../received/ledger.js';
 import type { ReceivedOptions } from '../received/received.js';

@@ -164,7 +164,7 @@ it.each([
       ({ kind, value }) => kind === 'dequeue' || answered.some(({ answer }) => answer === value),
     );
   };
-  compare<{ queued: unknown[]; taken: unknown[] }>(
+  compare<{ queued: unknown[]; taken: readonly unknown[] }>(
     {
       initial: { queued: [], taken: [] },
       closing: [DEQUEUE, DEQUEUE, DEQUEUE],

@@ -9,7 +9,12 @@ export interface Block {
   readonly text: string;
 }
 
-export const MANUAL = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)];
+export const MANUAL = [
+  'README.md',
+  ...readdirSync('docs')
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `docs/${name}`),
+];
 
 export function blocksOf(page: string): Block[] {
   const found = readFileSync(page, 'utf8').matchAll(/^```\w*\n(.*?)^```/gms);

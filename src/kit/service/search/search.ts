@@ -6,7 +6,7 @@ import { printable } from '../../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
 import { checkKeys, refusal } from '../../../io/usage-errors.js';
 import { refuseIfEnded, settlesWithin, unlessAborted } from '../../../io/waits.js';
-import { reportOn } from '../../check-report.js';
+import { reportOn } from '../../../base/check-report.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import { SharedServers, type NatsOptions } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';

@@ -30,7 +30,9 @@ type Check = (calls: History, options?: object) => Promise<Outcome>;
 /** Gives the outcome on which a matcher and its checker agree. */
 function checkWith(matcher: keyof typeof CHECKERS): Check {
   return async (calls, options) => {
-    const outcome = await outcomeOfMatcher(calls, (is) => is[matcher](options));
+    const outcome = await outcomeOfMatcher(calls, (is) =>
+      is[matcher as 'toBeLinearizable'](options),
+    );
     expect(outcomeOfReport(CHECKERS[matcher](calls, options))).toBe(outcome);
     return outcome;
   };

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { renderPage } from '../../../../src/report/html/document.js';
-import { readReport } from '../../../../src/report/html/read.js';
+import { readReport } from '../../../../src/report/read-events.js';
 import {
   at,
   FROZEN,

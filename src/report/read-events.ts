@@ -1,11 +1,11 @@
 /** Reads the events of one run line by line, however many there are, into the data of its report. */
-import { attempt, LockstepError, ruleError, usageError } from '../../base/errors.js';
-import { objectOf, type Json } from '../../base/json.js';
-import { EVENTS_FILE } from '../../io/layout.js';
-import { EVENT_SCHEMA } from '../../run/events.js';
-import { numberOf } from './fields.js';
-import { ReportBuilder } from './report-builder.js';
-import type { ReportData } from './types.js';
+import { attempt, LockstepError, ruleError, usageError } from '../base/errors.js';
+import { objectOf, type Json } from '../base/json.js';
+import { EVENTS_FILE } from '../io/layout.js';
+import { EVENT_SCHEMA } from '../run/events.js';
+import { numberOf } from './html/fields.js';
+import { ReportBuilder } from './html/report-builder.js';
+import type { ReportData } from './html/types.js';
 
 const MIB = 1024 * 1024;
 const LINE_MIB_MAX = 64;

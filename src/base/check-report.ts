@@ -1,5 +1,5 @@
 /** The result that the checks of histories, folds and ledgers return to their callers. */
-import { explain, type Decision, type Evidence } from '../base/decision.js';
+import { explain, type Decision, type Evidence } from './decision.js';
 
 /** The result of a check. Only the verdict `ok` is a pass. */
 export interface CheckReport {
