@@ -1,6 +1,6 @@
 /** Entry points of a sweep's thread: plays the seed of a task, or shrinks a failed one. */
 import { loadHasher } from '../src/base/hasher.js';
-import { withPlanted } from '../src/sweep/canary.js';
+import { runCanary } from '../src/sweep/canary.js';
 import { playSeed, runSeed } from '../src/sweep/seeds.js';
 import type { SeedOutcome, SweepTask } from '../src/sweep/seed-pool.js';
 import type { ShrunkScenario } from '../src/sweep/shrink/scenario.js';
@@ -12,7 +12,7 @@ const hasher = await loadHasher();
 export default async function simulate({ subject, seed, traced }: SweepTask): Promise<SeedOutcome> {
   if (!traced) {
     const report = await runSeed(subject, seed, hasher);
-    return { report: await withPlanted(subject, report, hasher), trace: null };
+    return { report: await runCanary(subject, report, hasher), trace: null };
   }
   const trace = new Trace();
   const report = await playSeed(subject, seed, hasher, trace);

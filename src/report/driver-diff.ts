@@ -1,6 +1,6 @@
 /** Runs of one scenario on several drivers, side by side, and where they differ. */
 import type { DriverName } from '../scenario/types.js';
-import type { Parting } from '../run/driver-diff.js';
+import type { DriverDifference } from '../run/driver-diff.js';
 import type { RunSummary } from '../run/types.js';
 import { duration, grouped, joinLines, printable, table } from '../base/text.js';
 
@@ -9,7 +9,7 @@ const RIGHT = new Set([2, 3, 4, 5, 6]);
 
 /** Which runs were compared, and where they differ. */
 export interface Compared {
-  readonly found: readonly Parting[];
+  readonly found: readonly DriverDifference[];
   /** Drivers whose runs reached their end, in the order of the findings. */
   readonly compared: readonly DriverName[];
   /** Drivers that were not started, since a signal came first. */
@@ -21,14 +21,14 @@ export interface Compared {
  *
  * @param isBrief  prints the results only
  */
-export function renderPartings(
+export function renderDriverDiff(
   name: string,
   summaries: readonly RunSummary[],
   { found, compared, notPlayed }: Compared,
   isBrief = false,
 ): string {
   const drivers = summaries.map(({ driver }) => driver);
-  const differences = partingLines(compared, found);
+  const differences = differenceLines(compared, found);
   const results = [
     ...summaries.map(({ driver, verdict }) => `${driver}: ${verdict}`),
     ...notPlayed.map((driver) => `${driver}: not played`),
@@ -80,7 +80,7 @@ function between(values: readonly number[]): string {
   return least === most ? grouped(least) : `${grouped(least)}..${grouped(most)}`;
 }
 
-function partingLines(drivers: readonly string[], found: readonly Parting[]): string[] {
+function differenceLines(drivers: readonly string[], found: readonly DriverDifference[]): string[] {
   if (drivers.length < 2) return [];
   if (found.length === 0) return ['drivers agree', ''];
   return found.flatMap(({ what, found: texts }) => {

@@ -7,14 +7,14 @@ import { decide, examined } from './decide.js';
 import type { RunSummary, Verdict } from './types.js';
 
 /** A finding that differs between drivers. */
-export interface Parting {
+export interface DriverDifference {
   readonly what: 'verdict' | 'origin' | 'copies' | 'messages' | 'faults';
   /** The finding of each driver, in the order of the runs. */
   readonly found: readonly string[];
 }
 
 const FINDINGS: readonly {
-  readonly what: Parting['what'];
+  readonly what: DriverDifference['what'];
   readonly of: (summary: RunSummary) => string;
 }[] = [
   { what: 'verdict', of: verdictText },
@@ -25,7 +25,7 @@ const FINDINGS: readonly {
 ];
 
 /** The most important difference first; empty if all drivers agree. */
-export function partings(summaries: readonly RunSummary[]): Parting[] {
+export function partings(summaries: readonly RunSummary[]): DriverDifference[] {
   return FINDINGS.map(({ what, of }) => ({ what, found: summaries.map(of) })).filter(
     ({ found }) => new Set(found).size > 1,
   );

@@ -37,12 +37,12 @@ export function planOn(plan: Plan, driver: DriverName): Plan {
 }
 
 /** The plan without demands on single faults: a sweep judges all its seeds together. */
-export function withoutDemands(plan: Plan): Plan {
+export function withOptionalFaults(plan: Plan): Plan {
   return { ...plan, faults: plan.faults.map((fault) => ({ ...fault, optional: true })) };
 }
 
 /** The demanded faults that did not happen, each with what was last seen. */
-export function unmetDemands(
+export function untriggeredFaults(
   { expect: { covered } }: Plan,
   fates: readonly Fate[],
   driver: DriverName,

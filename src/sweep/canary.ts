@@ -11,7 +11,7 @@ import type { SeedReport } from '../run/seed-report.js';
 export const PLANTED_EVERY = 100;
 
 /** Returns the report, and whether the fault was found if the seed is one of those. */
-export async function withPlanted(
+export async function runCanary(
   subject: SweepSubject,
   report: SeedReport,
   hasher: Hasher,

@@ -3,7 +3,7 @@
  * time-outs, links and disks are drawn. A seed that fails is played again before it is reported.
  */
 import type { Hasher } from '../base/hasher.js';
-import { planOn, withoutDemands } from '../run/required-faults.js';
+import { planOn, withOptionalFaults } from '../run/required-faults.js';
 import { planScenario, withSeed } from '../scenario/parse.js';
 import { execute } from '../run/play.js';
 import type { Scenario } from '../scenario/schema.js';
@@ -13,7 +13,7 @@ import { simDriverWith } from '../drivers/sim/driver.js';
 import type { HealedPlan } from '../drivers/sim/healed/plan.js';
 import { drawSwarm } from '../drivers/sim/swarm/swarm.js';
 import type { SwarmFocus } from '../drivers/sim/swarm/focus.js';
-import { firstDifference, Trace, type Witness } from './trace.js';
+import { firstDifference, Trace, type RunObserver } from './trace.js';
 import {
   type SeedFailure,
   type SeedReport,
@@ -70,7 +70,7 @@ export function playSeed(
   subject: SweepSubject,
   seed: number,
   hasher: Hasher,
-  witness?: Witness,
+  witness?: RunObserver,
 ): Promise<SeedReport> {
   return playPlan(planOfSeed(subject, seed, witness?.onDraw), hasher, { witness, inSweep: true });
 }
@@ -93,7 +93,7 @@ export function noFile(path: string): never {
 }
 
 export interface SeedOptions {
-  readonly witness?: Partial<Witness> | undefined;
+  readonly witness?: Partial<RunObserver> | undefined;
   readonly signal?: AbortSignal | undefined;
   /** A required fault has to happen in only one seed, so the report lists what became of each. */
   readonly inSweep?: boolean;
@@ -117,7 +117,7 @@ export async function playPlan(
     onFault: (cell, id) => injected.push([cell, id]),
     onHealed: (cells) => (healedCells = cells),
   });
-  const { record, outcome } = await execute(required.length > 0 ? withoutDemands(plan) : plan, {
+  const { record, outcome } = await execute(required.length > 0 ? withOptionalFaults(plan) : plan, {
     driver,
     hasher,
     measures: required.length > 0 || witness?.onResult !== undefined,

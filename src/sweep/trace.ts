@@ -11,14 +11,14 @@ import type { Taps } from '../drivers/sim/observers.js';
 import type { SeedReport } from '../run/seed-report.js';
 
 /** Observes a run. */
-export interface Witness extends Taps {
+export interface RunObserver extends Taps {
   readonly onEvent: (event: ClusterEvent) => void;
   /** Receives the full result of the run. */
   readonly onResult?: (result: PlayResult) => void;
 }
 
 /** Digest of the events and the outcome of one seed. Draws are not part of it. */
-export class TraceDigest implements Witness {
+export class TraceDigest implements RunObserver {
   readonly #stream: ReturnType<Hasher['stream64']>;
   readonly #encoder = new TextEncoder();
 
@@ -40,7 +40,7 @@ export class TraceDigest implements Witness {
 }
 
 /** Every event of one seed with the draw before it: tab-separated, UTF-8. */
-export class Trace implements Witness {
+export class Trace implements RunObserver {
   readonly #lines: string[] = [];
   readonly #counts = new Map<string, number>();
   #label = '';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { PAGE_FILE } from '../../io/layout.js';
 import type { PlayResult } from '../../run/play.js';
 import type { DriverName, Plan } from '../../scenario/types.js';
-import { renderPartings } from '../../report/driver-diff.js';
+import { renderDriverDiff } from '../../report/driver-diff.js';
 import { renderResult } from '../../report/result.js';
 import { renderRun } from '../../report/terminal.js';
 import { jsonLine, printable } from '../../base/text.js';
@@ -45,7 +45,7 @@ function lookAt({ outDir }: RunFlags): string {
  * Compares the results of several drivers. Runs that were cut short are left out, because their
  * outcome is unknown.
  */
-export function printPartings(
+export function printDriverDiff(
   plan: Plan,
   { json, quiet }: RunFlags,
   results: readonly PlayResult[],
@@ -63,6 +63,6 @@ export function printPartings(
     return;
   }
   process.stdout.write(
-    renderPartings(plan.name, runs, { found: parts, compared, notPlayed }, quiet),
+    renderDriverDiff(plan.name, runs, { found: parts, compared, notPlayed }, quiet),
   );
 }

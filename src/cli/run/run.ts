@@ -13,7 +13,7 @@ import { driversOf } from './drivers.js';
 import { RunFolders } from './files.js';
 import { JournalFolder, resumed } from './journals.js';
 import { planOf, playedFile, type RunFlags } from './plan.js';
-import { printPartings, printRun } from './report.js';
+import { printDriverDiff, printRun } from './report.js';
 import { Signals } from '../signals.js';
 
 export async function run(scenario: string | undefined, flags: RunFlags): Promise<number> {
@@ -65,6 +65,6 @@ export async function run(scenario: string | undefined, flags: RunFlags): Promis
     junit.write(runJunit(plan.name, summaries, notPlayed));
   }
   if (drivers.length === 1) printRun(plan, flags, results[0]!);
-  else printPartings(plan, flags, results, notPlayed);
+  else printDriverDiff(plan, flags, results, notPlayed);
   return EXIT[verdictOfAll(summaries, notPlayed.length)];
 }

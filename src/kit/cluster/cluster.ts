@@ -14,28 +14,31 @@ import {
   type TargetText,
 } from '../../scenario/builder.js';
 import { planOn } from '../../run/required-faults.js';
-import type { ClusterEvent, MirrorPlace, RunningCluster } from '../../run/driver.js';
+import type { ClusterEvent, MirrorPlace, RunningCluster, StreamNames } from '../../run/driver.js';
 import { readInput } from '../../io/input-file.js';
 import { loaded } from '../../scenario/origins/module-origin.js';
 import { planAdded, planScenario } from '../../scenario/parse.js';
 import { RunRecord } from '../../run/record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from '../../run/run.js';
 import type { AddedFaultText } from '../../scenario/schema.js';
-import type { FaultKind, Plan } from '../../scenario/types.js';
+import type { FaultKind, Plan, FaultPlan } from '../../scenario/types.js';
 import type { FaultKinds } from '../../run/events.js';
 import { testLedger, type TestLedger } from '../received/test-ledger.js';
 import type { FaultSummary } from '../../run/types.js';
 import type { ClusterOptions, WholeScenario } from './cluster-options.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
 import { driverOf } from '../../drivers/drivers.js';
-import { fallsWithinMs, notInstalled } from './injected.js';
 import { MemberStates, type MemberState } from './members.js';
 import { unjudged, type ClusterObserver } from './observer.js';
-import { checkStreams } from './stream-names.js';
-import { StruckFaults } from './struck-faults.js';
 import { Waits, withinOf, type WaitOptions } from './pending-calls.js';
 import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
 import { RunLimits } from '../../run/limits.js';
+import { OVER_BUDGET } from '../../run/faults/budget.js';
+import { duration } from '../../base/duration-text.js';
+import type { FaultMark } from '../received/fault-marks.js';
+import { plain } from '../../base/one-line.js';
+import { isStreamName } from '../../nats/connect/subjects.js';
+import { checkKeys, refusal } from '../../io/usage-errors.js';
 
 /** `stepDown('leader')`: resolves once the fault is installed. */
 export type Strikes = {
@@ -70,7 +73,7 @@ export async function startObserved(
   const plan = planOn(await loaded(planScenario(text, 'startCluster', readInput)), driver.name);
   const record = new RunRecord(plan, driver);
   const members = new MemberStates(slotsOf(plan.replicas));
-  const struck = new StruckFaults(record, members);
+  const struck = new InjectedFaults(record, members);
   const events: ClusterEvent[] = [];
   const hasher = await loadHasher();
   const faults: FaultKinds = { get: (id) => record.faults.planOf(id).action.kind };
@@ -105,7 +108,7 @@ interface ClusterParts {
   readonly record: RunRecord;
   readonly members: MemberStates;
   readonly events: readonly ClusterEvent[];
-  readonly struck: StruckFaults;
+  readonly struck: InjectedFaults;
   readonly hasher: Hasher;
   readonly replay: string;
   readonly faults: FaultKinds;
@@ -208,7 +211,7 @@ export class Cluster implements AsyncDisposable {
     await adding;
     const what = `${fault.action.kind} (${fault.id})`;
     try {
-      await this.#until(what, fallsWithinMs(fault), {
+      await this.#until(what, injectionTimeoutMs(fault), {
         isMet: () => record.faults.isDecided(fault.id),
         seen: () => 'neither its time nor its target',
       });
@@ -400,4 +403,62 @@ interface Wait {
   readonly isMet: () => boolean;
   /** The state seen instead, for the timeout error. */
   readonly seen: () => string;
+}
+
+/**
+ * How long to wait for a fault after its time or state has come. Up to 10 s of this go to finding
+ * its target.
+ */
+const INJECTION_MS = 20_000;
+
+function injectionTimeoutMs({ trigger }: FaultPlan): number {
+  switch (trigger.kind) {
+    case 'state':
+      return trigger.withinMs + INJECTION_MS;
+    case 'time':
+      return trigger.atMs + INJECTION_MS;
+    case 'after':
+      return trigger.delayMs + INJECTION_MS;
+  }
+}
+
+function notInstalled(what: string, { status, reason = status }: FaultSummary): LockstepError {
+  const code =
+    reason === OVER_BUDGET ? 'overBudget' : status === 'skipped' ? 'unsupported' : 'timeout';
+  return new LockstepError(code, `${what} was ${status}: ${reason}`);
+}
+
+class InjectedFaults {
+  readonly #record: RunRecord;
+  readonly #members: MemberStates;
+  readonly #struck: { readonly id: string; readonly seq: number }[] = [];
+
+  constructor(record: RunRecord, members: MemberStates) {
+    this.#record = record;
+    this.#members = members;
+  }
+
+  add(event: ClusterEvent): void {
+    if (event.kind !== 'fault' || event.state !== 'installed') return;
+    this.#struck.push({ id: event.id, seq: this.#members.highest });
+  }
+
+  marks(): FaultMark[] {
+    return this.#struck.map(({ id, seq }) => {
+      const { kind, target, atMs } = this.#record.fault(id);
+      return { text: `the ${kind} of ${target} at ${duration(atMs ?? 0)}`, seq };
+    });
+  }
+}
+
+/** Errors: usage. */
+function checkStreams(streams: StreamNames): void {
+  checkKeys('streams', streams, ['origin', 'mirror']);
+  for (const [which, name] of Object.entries(streams) as [string, unknown][]) {
+    if (typeof name === 'string' && isStreamName(name)) continue;
+    throw refusal(`streams.${which}`, name, 'the name of a stream, such as ORDERS');
+  }
+  const { origin = 'ORIGIN', mirror = 'MIRROR' } = streams;
+  if (origin !== mirror) return;
+  throw new LockstepError('usage', `streams: two streams cannot both be called ${plain(origin)}`);
 }

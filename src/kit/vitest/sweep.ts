@@ -16,7 +16,7 @@ import { onSimulator, playSweep, type SweepRequest } from '../../sweep/run.js';
 import { version } from '../../io/version.js';
 import { missedFaults, missedText } from '../../sweep/report/coverage.js';
 import { counted, printable } from '../../base/text.js';
-import { withoutDemands } from '../../run/required-faults.js';
+import { withOptionalFaults } from '../../run/required-faults.js';
 import { readInput } from '../../io/input-file.js';
 import { scenarioSource } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/schema.js';
@@ -112,7 +112,7 @@ export function planSweep(of: SweepScenario, options: SweepOptions, asked: Asked
   const subject: SweepSubject =
     plan === null
       ? { kind: DRAWN, beyondQuorum, focus }
-      : { kind: 'scenario', plan: isReplay ? withoutDemands(plan) : plan };
+      : { kind: 'scenario', plan: isReplay ? withOptionalFaults(plan) : plan };
   const mustHit = checkMustHit('mustHit', options.mustHit ?? [], subject);
   return {
     shrinkMs,

@@ -8,7 +8,7 @@ import { RecoveryWatch, type Recovery } from '../liveness/recovery.js';
 import type { FaultStatus, FaultSummary, Reason } from '../types.js';
 import { PendingRestarts } from './pending-restarts.js';
 import { stateText } from './state-triggers.js';
-import { unmetDemands } from '../required-faults.js';
+import { untriggeredFaults } from '../required-faults.js';
 import { StepDowns } from './step-downs.js';
 import type { Driver, FaultEvent, MemberChange, RunningCluster } from '../driver.js';
 import { HoldBack } from './hold-back.js';
@@ -369,7 +369,7 @@ export class FaultTracker {
 
   /** The demanded faults that did not happen. */
   unmet(): Reason[] {
-    return unmetDemands(this.#plan, this.#faults, this.#driver.name);
+    return untriggeredFaults(this.#plan, this.#faults, this.#driver.name);
   }
 
   /** @param zeroMs  the time that becomes 0 in the summary */

@@ -4,7 +4,7 @@
  */
 import { Spans, type Span } from './spans.js';
 
-export class Openings {
+export class ConsumerOutages {
   readonly #closed = new Spans();
   /** Ids of the faults that cut members off from the origin. */
   readonly #parting = new Set<string>();

@@ -7,14 +7,13 @@ import { beyondLimit } from '../../base/duration-text.js';
 import { slotsOf, type Slot } from '../../base/member.js';
 import { Availability } from './availability.js';
 import { Busy, type Delay } from './busy.js';
-import { Openings } from './consumer-outages.js';
+import { ConsumerOutages } from './consumer-outages.js';
 import { coveredMs, Spans, type Span } from './spans.js';
 import { StallClock, type Stall } from './stall.js';
-import { ReplicaProgress, type Debt } from './replica-progress.js';
+import { ReplicaProgress, type Lag } from './replica-progress.js';
 import type { Reason } from '../types.js';
 import type { FaultEvent, MemberChange } from '../driver.js';
-import { keepsFromWork } from './hindrance.js';
-import { endsMember, factsOf, isLinkAction } from '../../scenario/faults/catalog.js';
+import { endsMember, factsOf, isLinkAction, durationMs } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultPlan, Plan } from '../../scenario/types.js';
 
 /** Time beyond the limit before a run stops waiting for what is owed. */
@@ -41,7 +40,7 @@ export class Liveness {
   /** Members that lead according to their own reports. */
   readonly #leading = new Set<Slot>();
   readonly #leaderless = new Spans();
-  readonly #openings = new Openings();
+  readonly #openings = new ConsumerOutages();
   /** When the mirror was stopped, as the scenario expects it to be. */
   readonly #stopped = new Spans();
   #isServed = false;
@@ -51,7 +50,7 @@ export class Liveness {
   /** The last sequence of the origin. */
   #last = 0;
   #stall: Stall = { ms: 0, fromMs: null, toMs: null };
-  #debts: readonly Debt[] = [];
+  #debts: readonly Lag[] = [];
   /** Times in which the mirror had no opening after everything was mirrored. */
   #closures: readonly (Span & { readonly ms: number })[] = [];
 
@@ -336,7 +335,7 @@ export class Liveness {
     });
   }
 
-  #debtDelay({ slot, last, ms, isOpen, fromMs, toMs }: Debt): Delay {
+  #debtDelay({ slot, last, ms, isOpen, fromMs, toMs }: Lag): Delay {
     const text = isOpen
       ? `${slot} ended at ${last}; the origin ends at ${this.#last}`
       : `${slot} was behind and made no progress for ${beyondLimit(ms, this.#limitMs)}`;
@@ -381,4 +380,18 @@ export class Liveness {
     const leads = [...this.#leading].some((slot) => !this.#availability.isOut(slot));
     this.#leaderless.turn(!leads, atMs);
   }
+}
+
+/** How many turns, writes and messages one step of a replica may take, each of them delayed. */
+const DELAYS_A_STEP = 10;
+/** If more than every other message is lost, answers may be missing for any length of time. */
+const LOSS_MOST_PER_MILLION = 500_000;
+
+/** @param limitMs  how long a lagging member may take to make progress */
+function keepsFromWork(action: FaultAction, limitMs: number): boolean {
+  if (durationMs(action) === 0) return false;
+  if (factsOf(action.kind).onlySlows !== true) return true;
+  if (!('trouble' in action)) return 'byMs' in action && action.byMs * DELAYS_A_STEP > limitMs;
+  const { delayMaxMs, lossPerMillion } = action.trouble;
+  return delayMaxMs * DELAYS_A_STEP > limitMs || lossPerMillion > LOSS_MOST_PER_MILLION;
 }

@@ -7,7 +7,7 @@ import type { Slot } from '../../base/member.js';
 import { coveredMs, type Span } from './spans.js';
 
 /** How long a replica was behind and stored nothing. */
-export interface Debt extends Span {
+export interface Lag extends Span {
   readonly slot: Slot;
   /** Without the time in which the replica was kept from its work. */
   readonly ms: number;
@@ -21,12 +21,12 @@ interface Standing {
   last: number;
   /** Since when the replica has owed progress; null: it owes none. */
   sinceMs: number | null;
-  longest: Debt | null;
+  longest: Lag | null;
 }
 
 export class ReplicaProgress {
   readonly #living = new Map<Slot, Standing>();
-  readonly #ended: Debt[] = [];
+  readonly #ended: Lag[] = [];
   readonly #heldTimes: (slot: Slot) => readonly Span[];
   #highest = 0;
 
@@ -71,7 +71,7 @@ export class ReplicaProgress {
   }
 
   /** The progress that living replicas owe now. */
-  open(nowMs: number): Debt[] {
+  open(nowMs: number): Lag[] {
     return [...this.#living].flatMap(([slot, standing]) => {
       const debt = this.#debt(slot, standing, nowMs);
       return debt === null ? [] : { ...debt, isOpen: true };
@@ -79,7 +79,7 @@ export class ReplicaProgress {
   }
 
   /** The longest debt of each life of each replica, and the debts that are still open. */
-  longest(nowMs: number): Debt[] {
+  longest(nowMs: number): Lag[] {
     const settled = [...this.#living.values()].flatMap(({ longest }) => longest ?? []);
     return [...this.#ended, ...settled, ...this.open(nowMs)];
   }
@@ -91,7 +91,7 @@ export class ReplicaProgress {
     if (debt !== null && debt.ms > mostMs) standing.longest = debt;
   }
 
-  #debt(slot: Slot, { last, sinceMs }: Standing, toMs: number): Debt | null {
+  #debt(slot: Slot, { last, sinceMs }: Standing, toMs: number): Lag | null {
     if (sinceMs === null) return null;
     const time = { fromMs: sinceMs, toMs };
     const ms = toMs - sinceMs - coveredMs(time, this.#heldTimes(slot));

@@ -26,9 +26,9 @@ export function planFault(
   const action = planAction(source, kind);
   const target = targetOf(where, fault, kind, slots);
   const id = fault.id ?? where;
-  const strokeId = (stroke: number): string => (stroke === 0 ? id : `${id}#${stroke + 1}`);
-  return planTriggers(source, { id, seed, strokeId }).map((trigger, stroke) => ({
-    id: strokeId(stroke),
+  const repetitionId = (stroke: number): string => (stroke === 0 ? id : `${id}#${stroke + 1}`);
+  return planTriggers(source, { id, seed, repetitionId }).map((trigger, stroke) => ({
+    id: repetitionId(stroke),
     action,
     target,
     trigger,

@@ -32,22 +32,22 @@ export interface FaultSource {
  * repetition counts from when the strike before it was decided.
  *
  * @param id  the fault's id; its times are drawn with it
- * @param strokeId  the id of a strike, by its number from 0; the next strike waits for it
+ * @param repetitionId  the id of a strike, by its number from 0; the next strike waits for it
  */
 export function planTriggers(
   source: FaultSource,
   options: {
     readonly id: string;
     readonly seed: number;
-    readonly strokeId: (stroke: number) => string;
+    readonly repetitionId: (stroke: number) => string;
   },
 ): Trigger[] {
   const { fault } = source;
   const triggers = [firstOf(source, options.id)];
-  const strokes = strokesOf(source);
+  const strokes = repetitionsOf(source);
   for (let stroke = 1; stroke < strokes; stroke++) {
     const { ms: delayMs, ...range } = timeOf(`${source.where}.every`, fault.every!, options.id);
-    const before = options.strokeId(stroke - 1);
+    const before = options.repetitionId(stroke - 1);
     triggers.push({ kind: 'after', fault: before, delayMs, settled: true, ...range });
   }
   return triggers.map(timeDrawer(options.seed));
@@ -73,7 +73,7 @@ function timeDrawer(seed: number): (trigger: Trigger) => Trigger {
   };
 }
 
-function strokesOf({ where, fault }: FaultSource): number {
+function repetitionsOf({ where, fault }: FaultSource): number {
   if (fault.every === undefined && fault.repeat === undefined) return 1;
   if (fault.every === undefined) {
     throw ruleError(`${where}.repeat`, 'it needs every, the time between two');

@@ -7,7 +7,7 @@ import { planOn } from '../../run/required-faults.js';
 import type { Plan } from '../../scenario/types.js';
 import { failsAlike } from '../shrink/explicit.js';
 import { playPlan } from '../seeds.js';
-import type { Witness } from '../trace.js';
+import type { RunObserver } from '../trace.js';
 import { Transcript, type ToldFault, type TranscriptLine } from './transcript.js';
 import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
 
@@ -51,7 +51,7 @@ export interface Replayable {
   readonly expected: Verdict | null;
   /** The failure that the file was written for, or null if nothing has to fail. */
   readonly failure: SeedFailure | null;
-  readonly play: (hasher: Hasher, witness: Witness, signal?: AbortSignal) => Promise<Played>;
+  readonly play: (hasher: Hasher, witness: RunObserver, signal?: AbortSignal) => Promise<Played>;
 }
 
 type Played = Pick<SeedReport, 'failure' | 'simulatedMs'>;

@@ -23,7 +23,8 @@ const NO_MAJORITY: Partial<Scenario> = {
     { kill: 'r1', at: '10ms' },
     { kill: 'r2', at: '10ms' },
   ],
-  sim: { healAfter: '1s' },
+  // In this model `at` counts from the start, so the kills come before the first election.
+  sim: { healAfter: '1s', faultModel: 'swarm' },
 };
 
 function execute(command: string, fields: Partial<Scenario>, bug?: Bug): Promise<Ended> {

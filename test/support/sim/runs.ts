@@ -10,7 +10,7 @@ import { simDriver } from '../../../src/drivers/sim/driver.js';
 import type { HealedPlan } from '../../../src/drivers/sim/healed/plan.js';
 import { drawnPlan, playPlan } from '../../../src/sweep/seeds.js';
 import { bodyOf, encodeEvent } from '../../../src/run/events.js';
-import type { Witness } from '../../../src/sweep/trace.js';
+import type { RunObserver } from '../../../src/sweep/trace.js';
 import type { SeedReport } from '../../../src/run/seed-report.js';
 import type { Taps } from '../../../src/drivers/sim/observers.js';
 
@@ -69,7 +69,7 @@ export interface HealedReport extends SeedReport {
 
 export async function playOf(
   plan: Plan,
-  options: { readonly onEvent?: Witness['onEvent']; readonly taps?: Taps | undefined } = {},
+  options: { readonly onEvent?: RunObserver['onEvent']; readonly taps?: Taps | undefined } = {},
 ): Promise<HealedReport> {
   const installed: Record<string, number> = {};
   const onEvent = (event: ClusterEvent): void => {

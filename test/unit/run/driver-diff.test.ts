@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { partings, verdictOfAll } from '../../../src/run/driver-diff.js';
 import type { RunSummary } from '../../../src/run/types.js';
-import { renderPartings } from '../../../src/report/driver-diff.js';
+import { renderDriverDiff } from '../../../src/report/driver-diff.js';
 
 const STATE = { first: 1, last: 21, messages: 11, deleted: 10 };
 
@@ -99,7 +99,7 @@ describe('side by side', () => {
     ];
     const found = partings(runs);
     const compared = ['sim', 'nats'] as const;
-    expect(renderPartings('a\u001b gap', runs, { found, compared, notPlayed: [] })).toBe(
+    expect(renderDriverDiff('a\u001b gap', runs, { found, compared, notPlayed: [] })).toBe(
       [
         'scenario: a\\x1b gap',
         'on sim, nats, seed 7',
@@ -125,10 +125,10 @@ describe('side by side', () => {
   it('an interrupted run is not compared; a run that never started is marked', () => {
     const runs = [summaryOf({}), summaryOf({ driver: 'threads', verdict: 'inconclusive' })];
     const unfinished = { found: [], compared: ['sim'], notPlayed: ['nats'] } as const;
-    expect(renderPartings('a gap', runs, unfinished, true)).toBe(
+    expect(renderDriverDiff('a gap', runs, unfinished, true)).toBe(
       'sim: held\nthreads: inconclusive\nnats: not played\n',
     );
-    expect(renderPartings('a gap', runs, unfinished)).toBe(
+    expect(renderDriverDiff('a gap', runs, unfinished)).toBe(
       [
         'scenario: a gap',
         'on sim, threads, seed 7',

@@ -5,8 +5,8 @@ import { driverOf, playersOf } from '../../../src/drivers/drivers.js';
 import { natsDriverOn } from '../../../src/drivers/nats/driver.js';
 import {
   planOn,
-  unmetDemands,
-  withoutDemands,
+  untriggeredFaults,
+  withOptionalFaults,
   type Fate,
 } from '../../../src/run/required-faults.js';
 import type { Driver } from '../../../src/run/driver.js';
@@ -27,7 +27,7 @@ function unmet(scenario: object, happened: readonly string[] = [], typedFrom?: n
     const isMet = happened.includes(fault.id);
     return { fault, status: isMet ? 'installed' : 'uncovered', reason: isMet ? null : 'late' };
   });
-  return unmetDemands(plan, fates, 'threads').map(({ text }) => text);
+  return untriggeredFaults(plan, fates, 'threads').map(({ text }) => text);
 }
 
 describe('demands', () => {
@@ -70,7 +70,7 @@ describe('demands', () => {
   });
 
   it('one seed of a sweep: kinds alone', () => {
-    const plan = withoutDemands(planOf({ faults: two }));
+    const plan = withOptionalFaults(planOf({ faults: two }));
     expect(plan.faults.map(({ optional }) => optional)).toEqual([true, true]);
   });
 });

@@ -1,14 +1,14 @@
 /** A known fault that shows whether a sweep still finds anything. */
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../../src/base/hasher.js';
-import { PLANTED_EVERY, withPlanted } from '../../../src/sweep/canary.js';
+import { PLANTED_EVERY, runCanary } from '../../../src/sweep/canary.js';
 import { playSeed, type SweepSubject } from '../../../src/sweep/seeds.js';
 
 const hasher = await loadHasher();
 
 async function plantedIn(subject: SweepSubject, seed: number): Promise<string | undefined> {
   const report = await playSeed(subject, seed, hasher);
-  return (await withPlanted(subject, report, hasher)).planted;
+  return (await runCanary(subject, report, hasher)).planted;
 }
 
 it.each([false, true])('drawn runs, beyond quorum %j: the first seed shows it', async (beyond) => {
