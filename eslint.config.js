@@ -53,6 +53,35 @@ const UNREPEATABLE = [
   },
 ];
 
+/**
+ * Each element of a spread argument takes a place on the stack, which overflows at about 120,000.
+ * Tuples of a fixed length are allowed, and so are rest parameters, which were arguments before.
+ */
+const noUnboundedSpread = {
+  meta: {
+    messages: { spread: 'A long list overflows the stack. Use maxOf, minOf, pushAll or a loop.' },
+  },
+  create(context) {
+    const { sourceCode } = context;
+    const { program, getTypeAtLocation } = sourceCode.parserServices;
+    const isFixed = (type) =>
+      type.isUnion()
+        ? type.types.every(isFixed)
+        : program.getTypeChecker().isTupleType(type) && !type.target.hasRestElement;
+    const isRestParameter = (node) =>
+      sourceCode
+        .getScope(node)
+        .references.find(({ identifier }) => identifier === node)
+        ?.resolved?.defs.some(({ type, rest }) => type === 'Parameter' && rest);
+    return {
+      ':matches(CallExpression, NewExpression) > SpreadElement'(node) {
+        if (isRestParameter(node.argument) || isFixed(getTypeAtLocation(node.argument))) return;
+        context.report({ node, messageId: 'spread' });
+      },
+    };
+  },
+};
+
 export default defineConfig(
   globalIgnores(['dist/', 'coverage/', 'out/', '.lockstep/']),
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
@@ -95,6 +124,11 @@ export default defineConfig(
       'no-warning-comments': 'error',
       eqeqeq: 'error',
     },
+  },
+  {
+    files: ['{src,workers}/**/*.ts'],
+    plugins: { lockstep: { rules: { 'no-unbounded-spread': noUnboundedSpread } } },
+    rules: { 'lockstep/no-unbounded-spread': 'error' },
   },
   { files: [...PURE, ...SEEDED], rules: { 'no-restricted-syntax': ['error', ...UNREPEATABLE] } },
   {

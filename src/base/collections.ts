@@ -11,6 +11,25 @@ export function sumOf<T>(items: readonly T[], amountOf: (item: T) => number): nu
   return items.reduce((sum, item) => sum + amountOf(item), 0);
 }
 
+/** `Math.max` for any number of values. Spreading them into the call can overflow the stack. */
+export function maxOf(values: Iterable<number>): number {
+  let max = -Infinity;
+  for (const value of values) max = Math.max(max, value);
+  return max;
+}
+
+/** `Math.min` for any number of values. */
+export function minOf(values: Iterable<number>): number {
+  let min = Infinity;
+  for (const value of values) min = Math.min(min, value);
+  return min;
+}
+
+/** `push` for any number of items. */
+export function pushAll<T>(list: T[], items: Iterable<NoInfer<T>>): void {
+  for (const item of items) list.push(item);
+}
+
 type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 
 /** The fields that are not undefined. */

@@ -31,7 +31,7 @@ export function encodeMembership({ version, voters, learners }: Membership): Uin
 }
 
 export function decodeMembership(bytes: Uint8Array): Membership {
-  return JSON.parse(String.fromCharCode(...bytes)) as Membership;
+  return JSON.parse(new TextDecoder().decode(bytes)) as Membership;
 }
 
 /** How many members may be lost permanently while a majority is left. */

@@ -3,6 +3,7 @@
  * whether or not the cluster answers, and each latency counts from that moment: a cluster that
  * stands still is charged for every message that it keeps waiting, not for one.
  */
+import { maxOf, minOf } from '../base/collections.js';
 import type { Slot } from '../base/member.js';
 import { Latencies } from './latencies.js';
 import type { Mark } from './measured-run.js';
@@ -113,8 +114,8 @@ function longestPause(
 function heldByAllMs({ marks, survivors, faultMs }: LoadedRun, owed: number): number | null {
   const times = survivors.map((slot) => {
     const reached = marks.filter((mark) => mark.slot === slot && mark.messages >= owed);
-    return Math.min(...reached.map(({ atMs }) => atMs));
+    return minOf(reached.map(({ atMs }) => atMs));
   });
-  const lastMs = Math.max(faultMs, ...times);
+  const lastMs = maxOf([faultMs, ...times]);
   return Number.isFinite(lastMs) ? lastMs : null;
 }

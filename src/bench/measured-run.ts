@@ -1,4 +1,5 @@
 /** Plays a plan and keeps what a benchmark reads off it: when how much was mirrored, by whom. */
+import { maxOf } from '../base/collections.js';
 import type { Hasher } from '../base/hasher.js';
 import type { Slot } from '../base/member.js';
 import type { ClusterEvent, Driver, KeptJournals, RunningCluster } from '../run/driver.js';
@@ -80,5 +81,5 @@ export function mirroredInMs(
   }
   const isWhole = result.summary.replicas.every(({ id }) => whole.has(id));
   if (zeroMs === null || whole.size === 0 || !isWhole) return null;
-  return Math.max(...whole.values()) - zeroMs;
+  return maxOf(whole.values()) - zeroMs;
 }

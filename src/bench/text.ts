@@ -1,4 +1,5 @@
 /** Figures as people read them, in lines of 80 columns. */
+import { maxOf, minOf } from '../base/collections.js';
 import { grouped, table } from '../base/text.js';
 import type { Measured } from './bench.js';
 import { chartHead, chartOf } from './chart.js';
@@ -39,7 +40,7 @@ export function figureLine(figure: Figure, label = figure.name): string {
 /** `81.7 to 90`, in the unit that the median is shown in. */
 export function spreadText({ unit, median, samples }: Figure): string {
   const { per } = shownUnit(median, unit);
-  return `${short(Math.min(...samples) / per)} to ${short(Math.max(...samples) / per)}`;
+  return `${short(minOf(samples) / per)} to ${short(maxOf(samples) / per)}`;
 }
 
 /** Above the rows of faults. */

@@ -1,6 +1,7 @@
 /** Works on directories and files that other processes may create and remove at any time. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { pushAll } from '../base/collections.js';
 import { attempt } from '../base/errors.js';
 
 const TRIES = 5;
@@ -22,7 +23,7 @@ export function makeDirectory(dir: string): string[] {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'EEXIST') return made;
       if (code !== 'ENOENT' || tries === TRIES || dirname(dir) === dir) throw error;
-      made.push(...makeDirectory(dirname(dir)));
+      pushAll(made, makeDirectory(dirname(dir)));
     }
   }
 }

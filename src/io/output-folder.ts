@@ -5,6 +5,7 @@
  */
 import { copyFileSync, lstatSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { maxOf } from '../base/collections.js';
 import { attempt, LockstepError, toErrorData } from '../base/errors.js';
 import { Claim } from './directory-lock.js';
 import { makeDirectory, removeIfEmpty, removeQuietly } from './directory.js';
@@ -57,7 +58,7 @@ export class OutputFolder implements Disposable {
     this.#options = options;
     this.#made = made;
     this.#claim = claim;
-    const last = Math.max(0, ...readdirSync(path).map((name) => nthOfEarlier(name) ?? 0));
+    const last = maxOf([0, ...readdirSync(path).map((name) => nthOfEarlier(name) ?? 0)]);
     this.#aside = join(path, earlierFolder(last + 1));
   }
 

@@ -39,7 +39,7 @@ import {
 } from '../io/source.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { DriverName, FaultPlan, Plan } from './types.js';
-import { defined } from '../base/collections.js';
+import { defined, maxOf } from '../base/collections.js';
 import { drawTimes } from './faults/triggers.js';
 
 export type { ReadFile, ScenarioSource, Where } from '../io/source.js';
@@ -242,7 +242,7 @@ function grownSize({ faults = [] }: Scenario, replicas: number): number | null {
     (sum, { repeat = 1 }) => sum + (Number(repeat) || REPLICAS_MAX),
     replicas,
   );
-  return Math.max(replicas, ...named, Math.min(counted, REPLICAS_MAX));
+  return maxOf([replicas, ...named, Math.min(counted, REPLICAS_MAX)]);
 }
 
 function logOf({ keep }: NonNullable<Scenario['log']>): NonNullable<Plan['log']> {

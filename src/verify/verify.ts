@@ -3,7 +3,7 @@
  * reads every difference again, and takes a second sample of the backlog. It publishes only
  * requests and replies for flow control, and changes only its own consumers.
  */
-import { sumOf } from '../base/collections.js';
+import { pushAll, sumOf } from '../base/collections.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../base/errors.js';
@@ -170,7 +170,7 @@ class Verification {
       } else {
         const { ended, sample, notes } = await readSome(tools, depth, this.#comparison);
         this.#sample = sample;
-        this.#notes.push(...notes);
+        pushAll(this.#notes, notes);
         this.#isRead = ended === 'ended';
       }
       if (!this.#isRead) this.#ended = 'it was interrupted';

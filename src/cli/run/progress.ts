@@ -2,6 +2,7 @@
  * Shows the progress of a run on stderr. On a terminal one line is redrawn: progress, time left,
  * rate, leader, faults, and how far each replica is behind the first. Notes stay above it.
  */
+import { maxOf } from '../../base/collections.js';
 import type { Slot } from '../../base/member.js';
 import { counted, grouped, listed, printable } from '../../base/text.js';
 import type { ClusterEvent } from '../../run/driver.js';
@@ -58,9 +59,9 @@ export class RunProgress extends StatusLine {
 
   /** The most important parts come first, because a narrow terminal cuts off the rest. */
   #parts(elapsedMs: number): string[] {
-    const furthest = Math.max(...this.#last.values());
+    const furthest = maxOf(this.#last.values());
     const done = this.#end === null ? null : furthest / this.#end;
-    const rate = (Math.max(...this.#messages.values()) * 1_000) / elapsedMs;
+    const rate = (maxOf(this.#messages.values()) * 1_000) / elapsedMs;
     const behind = [...this.#last]
       .filter(([slot, last]) => last < furthest && !this.#down.has(slot))
       .sort(([one], [other]) => (one < other ? -1 : 1))

@@ -33,6 +33,7 @@
  * Entries replace all earlier entries from the first new index on. Because of the salt, a message
  * that itself contains a journal is not mistaken for a write.
  */
+import { pushAll } from '../../base/collections.js';
 import { LockstepError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { decodeMembership, encodeMembership } from '../../base/membership.js';
@@ -198,7 +199,10 @@ export function readWrite(
     const commandsAt = CUT_HEAD_BYTES + view.getUint32(entryAt + 28, true);
     if (length < commandsAt) return null;
     const parts = [content.subarray(0, commandsAt), content.subarray(commandsAt)] as const;
-    body.push(...parts.filter((part) => part.length > 0));
+    pushAll(
+      body,
+      parts.filter((part) => part.length > 0),
+    );
     unchecked.push(() => readCut(view, entryAt, ...parts));
   }
   if (chained(body, BigInt(head.number), hasher) !== view.getBigUint64(8, true)) return null;

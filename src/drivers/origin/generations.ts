@@ -3,6 +3,7 @@
  * after it was deleted and made again (cases E5, #6206). A mirror is judged by the first one;
  * messages that a later one handed out are kept for the comparison.
  */
+import { pushAll } from '../../base/collections.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { PartDigests } from '../../core/stream/store.js';
 import type { SeqRange } from '../../core/stream/types.js';
@@ -58,7 +59,7 @@ export class OriginLives {
     const records = stream.content.partDigests(range);
     for (const { stream: other, delivered } of later) {
       for (const part of delivered.ranges(range.first, range.last)) {
-        records.push(...other.content.partDigests(part));
+        pushAll(records, other.content.partDigests(part));
       }
     }
     return later.length === 0 ? records : records.sort((one, two) => one.seq - two.seq);

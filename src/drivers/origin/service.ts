@@ -4,6 +4,7 @@
  * returns frames. The ledger hears of every delivery and every gap before they are handed over.
  * Upstream: nats-server consumer.go, a push consumer with ack none, flow control and heartbeats.
  */
+import { minOf } from '../../base/collections.js';
 import { ORIGIN_FRAME_MESSAGES_MAX, ORIGIN_HEARTBEAT_MS } from '../../base/limits.js';
 import type { Member } from '../../base/member.js';
 import { createPrng } from '../../base/prng.js';
@@ -279,7 +280,7 @@ export class OriginService implements OriginSource {
     const available = this.#available(seq, nowMs);
     if (available < 1) return false;
     const bounds = [ORIGIN_FRAME_MESSAGES_MAX, window.roomMessages, available];
-    const countMax = Math.min(...bounds, this.faults.frameMessagesMax(nowMs));
+    const countMax = minOf([...bounds, this.faults.frameMessagesMax(nowMs)]);
     const bytesMax = Math.min(FRAME_BYTES_MAX, window.roomBytes);
     const slice = stream.slice(seq, countMax, bytesMax)!;
     const { bytes, count, lastSeq } = slice;

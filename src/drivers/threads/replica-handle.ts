@@ -1,5 +1,6 @@
 /** The main thread's record of a replica's thread, and calls to threads that may not answer. */
 import type { WorkerOptions } from 'node:worker_threads';
+import { maxOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { slotOf, type Member, type Slot } from '../../base/member.js';
 import { workerFile } from '../../io/workers.js';
@@ -62,7 +63,7 @@ export function endingOf(
  */
 export function leaderOf(replicas: readonly ReplicaHandle[]): ReplicaHandle | null {
   const serving = replicas.filter((replica) => replica.alive && replica.serving);
-  const latest = Math.max(...serving.map(({ term }) => term));
+  const latest = maxOf(serving.map(({ term }) => term));
   return serving.find(({ term }) => term === latest) ?? null;
 }
 

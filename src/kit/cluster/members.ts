@@ -1,4 +1,5 @@
 /** Collects the state of each member from the events of a run. */
+import { maxOf } from '../../base/collections.js';
 import type { Slot } from '../../base/member.js';
 import type { Role } from '../../core/raft/types.js';
 import type { ClusterEvent } from '../../run/driver.js';
@@ -43,7 +44,7 @@ export class MemberStates {
 
   /** The last sequence that any member holds. */
   get highest(): number {
-    return Math.max(...[...this.#states.values()].map(({ last }) => last));
+    return maxOf([...this.#states.values()].map(({ last }) => last));
   }
 
   /** By slot. */

@@ -11,7 +11,7 @@ export function inOrder<const T>(...values: readonly [T, ...T[]]): fc.Arbitrary<
   return new InOrder(values);
 }
 
-class InOrder<T> extends fc.Arbitrary<T> {
+export class InOrder<T> extends fc.Arbitrary<T> {
   readonly #values: readonly T[];
   readonly #place: fc.Arbitrary<number>;
 

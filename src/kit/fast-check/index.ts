@@ -14,7 +14,7 @@ import { planScenario, scenarioSource } from '../../scenario/parse.js';
 import { DRIVERS, type FaultText, type Scenario } from '../../scenario/schema.js';
 import { checkKeys, nearest, refusal } from '../../io/usage-errors.js';
 import { DRAWN_KINDS, faultOf, whyNotDrawn, type DrawnKind, type FaultDraw } from './faults.js';
-import { inOrder } from './in-order.js';
+import { InOrder, inOrder } from './in-order.js';
 import { effectOf } from '../../drivers/nats/effects.js';
 import { whyReserved } from '../../run/faults/effect-table.js';
 import type { DriverName } from '../../scenario/types.js';
@@ -73,11 +73,10 @@ export function scenarioArbitrary(options: ScenarioArbitraryOptions = {}): fc.Ar
   });
   const most = parseCount('faultsMax', faultsMax, { min: 0, max: 100 });
   checkLeast(replicas, options.fields);
-  const [size, ...sizes] = replicas;
   return fc
     .record({
       seed: fc.integer({ min: 0, max: SEED_MAX }),
-      replicas: inOrder(size!, ...sizes),
+      replicas: new InOrder(replicas),
       skip: inOrder('entries', 'range'),
       messages: fc.integer({ min: 1, max: messagesMax }),
       size: fc.integer({ min: 0, max: 256 }),

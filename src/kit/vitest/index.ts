@@ -5,6 +5,7 @@
  * `test.override('clusterOptions', { on: 'sim', replicas: 5 })` configures the clusters of a suite.
  */
 import { expect, test as base, vi, type TestAPI, type TestContext } from 'vitest';
+import { pushAll } from '../../base/collections.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { startObserved, type Cluster } from '../cluster/cluster.js';
@@ -101,7 +102,7 @@ const clustered = base.extend<Shared>({
     await use(cluster);
     const forgotten = forgottenIn(task);
     if (task.result?.state === 'fail') {
-      followed.remarks.push(...forgotten, ...cluster.waits.unfinished());
+      pushAll(followed.remarks, [...forgotten, ...cluster.waits.unfinished()]);
       return;
     }
     const against = forgotten.length > 0 ? forgotten : await unasked(cluster, clusterOptions);

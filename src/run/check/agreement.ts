@@ -4,6 +4,7 @@
  * content, or has content that nobody kept. Each replica is compared with the one that came
  * furthest, so any two are compared up to where both have got.
  */
+import { maxOf } from '../../base/collections.js';
 import { DIGEST_BLOCK } from '../../base/limits.js';
 import type { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
@@ -15,7 +16,7 @@ export async function judgeAgreement(
   comparison: Comparison,
   copies: readonly CopyView[],
 ): Promise<void> {
-  const furthest = Math.max(...copies.map(lastOf));
+  const furthest = maxOf(copies.map(lastOf));
   const reference = copies.find((copy) => lastOf(copy) === furthest);
   if (reference === undefined) return;
   for (const copy of copies) {

@@ -3,6 +3,7 @@
  * so later changes to shared bytes cannot affect them. A message costs three hashes and 40 bytes,
  * in chunks of typed arrays that are never copied. A block costs one more pass over its bytes.
  */
+import { pushAll } from '../../base/collections.js';
 import type { Hasher, HashStream } from '../../base/hasher.js';
 import { blockOf } from '../../core/stream/digests.js';
 import { digestParts } from '../../core/stream/store.js';
@@ -89,7 +90,7 @@ export class ContentLedger {
   /** In ascending order. Several records share a sequence if it arrived with different content. */
   records({ first, last }: SeqRange): RecordDigest[] {
     const records: RecordDigest[] = [];
-    for (const [seq, late] of this.#late) if (seq >= first && seq <= last) records.push(...late);
+    for (const [seq, late] of this.#late) if (seq >= first && seq <= last) pushAll(records, late);
     for (let at = this.#rowFrom(first); at < this.#count; at++) {
       const record = this.#row(at);
       if (record.seq > last) break;

@@ -4,6 +4,7 @@
  * held at the fault. If the fault ends a member and starts it again, that member has to catch up,
  * too. Times are milliseconds since the fault.
  */
+import { maxOf, minOf } from '../../base/collections.js';
 import type { Slot } from '../../base/member.js';
 
 export interface Recovery {
@@ -55,7 +56,7 @@ export class RecoveryWatch {
    * or links of others
    */
   fault(atMs: number, slots: readonly Slot[], effect: Effect = {}): Recovery {
-    const level = Math.max(0, ...this.#last.values());
+    const level = maxOf([0, ...this.#last.values()]);
     const recovery = { newLeaderMs: null, firstMessageMs: null, caughtUpMs: null };
     const ofLeader = this.#leader !== null && slots.includes(this.#leader);
     const awaits = effect.returns === true ? (slots[0] ?? null) : null;
@@ -97,7 +98,7 @@ export class RecoveryWatch {
   progress(slot: Slot, atMs: number, last: number): void {
     if (this.#gone.has(slot)) return;
     this.#last.set(slot, Math.max(last, this.#last.get(slot) ?? 0));
-    const lowest = Math.min(...this.#last.values());
+    const lowest = minOf(this.#last.values());
     for (const watched of this.#watched) {
       const { recovery, level, effect, awaits } = watched;
       if (!hasLeader(watched, atMs)) continue;

@@ -2,6 +2,7 @@
  * Finds the links that a fault touches when it fires, in the same way on every driver. Members are
  * given by their position. The origin's position is the number of slots.
  */
+import { maxOf } from '../../base/collections.js';
 import type { Slot } from '../../base/member.js';
 import { cutsOfShape, SHAPE_MEMBERS_MIN, shapeShift, type Shape } from './topologies.js';
 import type { LinkAction, LinkSelection, Target } from '../types.js';
@@ -169,7 +170,7 @@ function unseenMost(
   unseenBy: (at: number) => readonly number[],
   leader: number,
 ): number[] {
-  const most = Math.max(...everyone.map((at) => unseenBy(at).length));
+  const most = maxOf(everyone.map((at) => unseenBy(at).length));
   const unseen = unseenBy(leader);
   const others = everyone.filter((at) => at !== leader && !unseen.includes(at));
   return [...unseen, ...others].slice(0, most);

@@ -4,7 +4,7 @@
  * phase.
  */
 import { faultCellOf, PHASES } from '../../base/coverage-cells.js';
-import { getOrInsert } from '../../base/collections.js';
+import { getOrInsert, maxOf } from '../../base/collections.js';
 import type { Gate } from '../coverage.js';
 import type { SweptFault } from '../swept-faults.js';
 import { grouped, printable, table } from '../../base/text.js';
@@ -54,7 +54,7 @@ export function coverageTable(cells: Cells): string[] {
 export function coverageMatrix(cells: Cells): string[] {
   return [...countsOf(cells)].flatMap(([role, phases]) => {
     const kinds = kindsOf(phases);
-    const widest = Math.max(role.length, ...kinds.map((kind) => kind.length));
+    const widest = maxOf([role.length, ...kinds.map((kind) => kind.length)]);
     return blocksOf([...phases.keys()], WIDTH - widest).flatMap((block) => {
       const rows = kinds.map((kind) => [
         kind,

@@ -3,6 +3,7 @@
  * Each candidate is simpler than the scenario that it was made from, so that reducing ends. Some
  * may be no valid scenario: every candidate is checked like a file before it is played.
  */
+import { maxOf } from '../../base/collections.js';
 import type { LinkConditions } from '../../scenario/sim-block.js';
 import {
   formatDuration,
@@ -126,7 +127,7 @@ function* earlierHealing(of: Scenario): Generator<Scenario> {
   const times = faultsIn(of).map(({ at = '0ms' }) => Math.ceil(parseDurations('at', at).maxMs));
   for (const ms of lower(
     Math.ceil(parseDuration('healAfter', healAfter)),
-    Math.max(0, ...times) + 1,
+    maxOf([0, ...times]) + 1,
   )) {
     yield { ...of, sim: { ...of.sim, healAfter: formatDuration(ms) } };
   }

@@ -4,6 +4,7 @@
  * between those only after a commit. They release what every member holds.
  * Raft paper, figure 2, rules for leaders.
  */
+import { minOf } from '../../../base/collections.js';
 import type { Member } from '../../../base/member.js';
 import { ofLife } from './invariant.js';
 import { isMajority } from './voters.js';
@@ -59,7 +60,7 @@ export const leaderKeepsPace = ofLife('leader keeps pace', (life, say) => {
       if (
         beatAt > workedAt &&
         released <
-          Math.min(commit, durableIndex, ...[...told.keys(), ...log.membership.learners].map(held))
+          minOf([commit, durableIndex, ...[...told.keys(), ...log.membership.learners].map(held)])
       ) {
         say(`${node.member} does not release entry ${released + 1}, which every member holds`);
       }

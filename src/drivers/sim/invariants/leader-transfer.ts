@@ -3,6 +3,7 @@
  * follower that holds most. It tells the target once, as soon as that holds the whole log, and
  * waits a full election time-out for it. Raft dissertation, section 3.10.
  */
+import { maxOf } from '../../../base/collections.js';
 import type { Member } from '../../../base/member.js';
 import { ofLife } from './invariant.js';
 import { votesWith } from './voters.js';
@@ -19,7 +20,7 @@ export const handsOver = ofLife('hands over', (life, say) => {
     const heard = members
       .map((member) => life.followers.of(member))
       .filter(({ answeredAt }) => node.ticks - answeredAt < run.transferTicks);
-    const most = Math.max(0, ...heard.map(({ acknowledged }) => acknowledged));
+    const most = maxOf([0, ...heard.map(({ acknowledged }) => acknowledged)]);
     return members.filter((member) => life.followers.of(member).holds >= most);
   };
   return {
