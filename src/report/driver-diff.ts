@@ -1,4 +1,5 @@
 /** Runs of one scenario on several drivers, side by side, and where they differ. */
+import { maxOf, minOf } from '../base/collections.js';
 import type { DriverName } from '../scenario/types.js';
 import type { DriverDifference } from '../run/driver-diff.js';
 import type { RunSummary } from '../run/types.js';
@@ -76,7 +77,7 @@ function rowOf(summary: RunSummary): string[] {
 /** The value that all replicas have, or the lowest and the highest. */
 function between(values: readonly number[]): string {
   if (values.length === 0) return '-';
-  const [least, most] = [Math.min(...values), Math.max(...values)];
+  const [least, most] = [minOf(values), maxOf(values)];
   return least === most ? grouped(least) : `${grouped(least)}..${grouped(most)}`;
 }
 

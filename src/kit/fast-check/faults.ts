@@ -8,7 +8,7 @@ import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
 import { ANSWER_FAULTS, DELIVERY_FAULTS, FALSEHOODS } from '../../scenario/faults/corruptions.js';
 import type { FaultText } from '../../scenario/schema.js';
 import type { DriverName, FaultKind } from '../../scenario/types.js';
-import { inOrder } from './in-order.js';
+import { InOrder, inOrder } from './in-order.js';
 
 const parts = fc.record({
   member: inOrder('leader', 'follower', 'follower:lagging', 'follower:ahead', 'any', 'r1'),
@@ -131,7 +131,7 @@ export function faultOf(
 ): fc.Arbitrary<FaultDraw> {
   return fc
     .record({
-      kind: inOrder(...kinds),
+      kind: new InOrder(kinds),
       parts,
       waits: inOrder(false, true),
       atMs: fc.nat({ max: 500 }),
