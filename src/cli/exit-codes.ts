@@ -104,7 +104,10 @@ export const WORKER_CODES: readonly ExitCode[] = [
     meaning: 'by a signal or by --idle; a range that it had is played again',
   },
   { code: EXIT.inconclusive, name: 'inconclusive', meaning: 'the server did not answer' },
-  { ...USAGE, meaning: 'a flag is wrong, or the sweeps need another version of lockstep' },
+  {
+    ...USAGE,
+    meaning: 'a flag is wrong, the server refuses the farm, or the sweeps need another version',
+  },
   HARNESS,
 ];
 

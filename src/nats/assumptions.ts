@@ -12,12 +12,17 @@ export const API_ERROR = {
   notEnabledForAccount: 10_039,
   /** Also returned if there is no such message. */
   deleteFailed: 10_057,
+  streamExists: 10_058,
   streamNotFound: 10_059,
   wrongLastSequence: 10_071,
+  notClustered: 10_074,
   notEnabled: 10_076,
   /** The stream stores every subject, including the one for deliveries. */
   deliverCycle: 10_081,
   workQueue: 10_098,
+  streamOffline: 10_118,
+  noTier: 10_120,
+  tooManyPending: 10_121,
   inactiveTooLong: 10_153,
 } as const;
 

@@ -4,7 +4,7 @@
  * the seeds that the thread played, and the other threads go on.
  */
 import { Piscina } from 'piscina';
-import { toErrorData } from '../base/errors.js';
+import { LockstepError, toErrorData } from '../base/errors.js';
 import { workerFile, workerFlags } from '../io/workers.js';
 import type { SweepSubject } from './seeds.js';
 import type { ShrunkScenario } from './shrink/scenario.js';
@@ -52,6 +52,10 @@ export class SeedPool implements AsyncDisposable {
   readonly #subject: SweepSubject;
   readonly #shared: CorePool | undefined;
   readonly #closing = new AbortController();
+  /** Tasks wait for a thread here and not in piscina, where their time limit would already run. */
+  readonly #waiting: (() => void)[] = [];
+  #tasks = 0;
+  #startedThreads = 0;
 
   /** Errors: harness, when the worker is not built. */
   constructor(threads: number, { subject, worker, heapMb = HEAP_MB, shared }: SeedPoolOptions) {
@@ -70,6 +74,12 @@ export class SeedPool implements AsyncDisposable {
     // These errors belong to no task: the late answer of a thread that was given up, or the end of
     // a thread that played nothing. Errors of a seed arrive with its task.
     this.#pool.on('error', () => undefined);
+    this.#pool.on('workerCreate', () => this.#startedThreads++);
+  }
+
+  /** Includes the threads that replaced others. */
+  get startedThreads(): number {
+    return this.#startedThreads;
   }
 
   /** Plays the seeds one after the other. */
@@ -86,8 +96,8 @@ export class SeedPool implements AsyncDisposable {
   async shrink(task: ShrinkTask): Promise<ShrunkScenario | null> {
     const { signal } = this.#closing;
     try {
-      const limit = AbortSignal.timeout(task.limitMs + TASK_LIMIT_MS);
-      return (await this.#pool.run(task, { name: 'shrink', signal: limit })) as ShrunkScenario;
+      const limitMs = task.limitMs + TASK_LIMIT_MS;
+      return (await this.#onThread('shrink', task, limitMs)) as ShrunkScenario;
     } catch (error) {
       if (signal.aborted) throw error;
       return null;
@@ -121,11 +131,32 @@ export class SeedPool implements AsyncDisposable {
     try {
       using _core = await this.#shared?.take(signal);
       const task = { subject: this.#subject, seed, traced };
-      const limit = AbortSignal.timeout(TASK_LIMIT_MS);
-      return (await this.#pool.run(task, { signal: limit })) as SeedOutcome;
+      return (await this.#onThread('default', task, TASK_LIMIT_MS)) as SeedOutcome;
     } catch (error) {
       if (signal.aborted) throw error;
       return toErrorData(error).message;
+    }
+  }
+
+  async #onThread(
+    name: 'default' | 'shrink',
+    task: SweepTask | ShrinkTask,
+    limitMs: number,
+  ): Promise<unknown> {
+    if (this.#tasks++ >= this.threads)
+      await new Promise<void>((start) => this.#waiting.push(start));
+    const limit = new AbortController();
+    const timer = setTimeout(() => limit.abort(), limitMs);
+    try {
+      this.#closing.signal.throwIfAborted();
+      return await this.#pool.run(task, { name, signal: limit.signal });
+    } catch (error) {
+      if (!limit.signal.aborted) throw error;
+      throw new LockstepError('harness', `it exceeded the time limit of ${limitMs / 1_000} s`);
+    } finally {
+      clearTimeout(timer);
+      this.#tasks--;
+      this.#waiting.shift()?.();
     }
   }
 }

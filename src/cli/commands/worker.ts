@@ -13,6 +13,7 @@ export function addWorkerCommand(program: Command): void {
     .option('--cores <n>', 'threads; default: all cores')
     .option('--idle <duration>', 'end after this long without work; default: never')
     .option('--list', 'print the progress of each sweep, and play nothing')
+    .option('--cancel <id>', 'remove a sweep that --list shows, with its results')
     .option('--json', 'print the list as JSON')
     .action(async (flags: WorkerFlags) => {
       const { worker } = await import('../sweep/worker.js');

@@ -55,6 +55,8 @@ export async function runFarm(
 ): Promise<number> {
   const { asked, subject, source } = request;
   const status = statusStream(flags);
+  const via = flags.via === undefined ? null : await import('./via.js');
+  await using queue = via && (await via.openQueueFor(subject, flags, later(signal)));
   using kept = await KeptReplays.open({
     dir: flags.keep!,
     scenario: subject.kind === 'drawn' ? null : subject.plan.name,
@@ -70,12 +72,8 @@ export async function runFarm(
   );
   const planted = { ...request, subject: { ...subject, plantedFrom: asked.first } };
   const played = await (async () => {
-    await using board =
-      flags.via === undefined
-        ? null
-        : await (await import('./via.js')).openBoard(flags, later(signal));
     using _ = new SweepProgress(status, tally, asked);
-    return await playFarm(planted, tally, board, { signal, onFailure: files.onFailure });
+    return await playFarm(planted, tally, queue, { signal, onFailure: files.onFailure });
   })();
   const { planted: found, failures } = tally;
   const summary = farmSummary(played, { kept: kept.list, planted: found, failures });

@@ -1,7 +1,8 @@
-/** Plays new seeds until the time is up, here or on the workers of a board. */
+/** Plays new seeds until the time is up, here or on the workers of a queue. */
 import { playSweep, type SweepEnding, type SweepRequest } from '../run.js';
 import type { WorkQueue } from './work-queue.js';
 import type { SweepEnd, SweepSummary } from '../summary.js';
+import { readBuild } from './build.js';
 import { FarmedSweep } from './sweep.js';
 import type { FarmTally } from './tally.js';
 
@@ -11,47 +12,49 @@ const ROUND_MS = 60_000;
 /** Seeds of the largest round. */
 const ROUND_MAX = 1_000_000;
 
-/** @param board  null: the seeds are played here */
+/** @param queue  null: the seeds are played here */
 export function playFarm(
   request: SweepRequest,
   tally: FarmTally,
-  board: WorkQueue | null,
+  queue: WorkQueue | null,
   ending: SweepEnding,
 ): Promise<SweepSummary> {
   const until = { ...ending, keepGoing: true };
-  if (board === null) return playSweep(request, tally, until);
-  return playRounds(request, tally, board, until);
+  if (queue === null) return playSweep(request, tally, until);
+  return playRounds(request, tally, queue, until);
 }
 
-/** A round is a sweep of its own on the board, and leaves nothing there. */
+/** A round is a sweep of its own in the queue, and leaves nothing there. */
 async function playRounds(
   { asked, subject }: SweepRequest,
   tally: FarmTally,
-  board: WorkQueue,
+  queue: WorkQueue,
   ending: SweepEnding,
 ): Promise<SweepSummary> {
   const startedAt = performance.now();
   const timeUp = AbortSignal.timeout(asked.timeLimitMs!);
   const signal = AbortSignal.any([timeUp, ...(ending.signal === undefined ? [] : [ending.signal])]);
+  const build = readBuild();
   let left = asked.seeds ?? Infinity;
   let next = asked.first;
   let seeds = Math.min(left, FIRST_ROUND);
   while (seeds > 0 && !signal.aborted) {
     const beganAt = performance.now();
-    const job = { subject, asked: { ...asked, first: next, seeds, timeLimitMs: null } };
-    const round = new FarmedSweep(job, board, signal);
-    await round.play(tally, ending);
+    const job = { build, subject, asked: { ...asked, first: next, seeds, timeLimitMs: null } };
+    const round = new FarmedSweep(job, queue, signal);
+    const { ended } = await round.play(tally, ending);
     try {
       await round.remove();
     } catch (error) {
       // After a signal there is little time to remove the round. The server does it in 30 days.
       if (ending.signal?.aborted !== true) throw error;
     }
+    if (ended === 'signal') break;
     left -= seeds;
     next += seeds;
     const perMs = seeds / (performance.now() - beganAt);
     seeds = Math.min(left, ROUND_MAX, Math.max(FIRST_ROUND, Math.round(perMs * ROUND_MS)));
   }
-  const ended: SweepEnd = !signal.aborted ? 'seeds' : timeUp.aborted ? 'timeLimit' : 'signal';
+  const ended: SweepEnd = left === 0 ? 'seeds' : timeUp.aborted ? 'timeLimit' : 'signal';
   return tally.summary(performance.now() - startedAt, ended, asked);
 }

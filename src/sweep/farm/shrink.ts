@@ -1,16 +1,19 @@
 /**
- * Failed seeds that workers shrink. The task and its outcome are objects of the board, because a
+ * Failed seeds that workers shrink. The task and its outcome are objects of the queue, because a
  * run may be larger than a message. Messages say that they are there.
  */
 import { deserialize, serialize } from 'node:v8';
+import { attempt } from '../../base/errors.js';
+import { objectOf } from '../../base/json.js';
 import type { WorkQueue } from './work-queue.js';
 import type { ShrunkScenario } from '../shrink/scenario.js';
 import type { ShrinkTask } from '../shrink/shrinker.js';
-import { digestOf } from './job.js';
-import { resultAt } from './results.js';
+import { digestOf } from './build.js';
+import { LOCAL_ORIGIN, type Refusal } from './job.js';
+import { waitForResult } from './results.js';
 
 export interface ShrinkPlace {
-  readonly board: WorkQueue;
+  readonly queue: WorkQueue;
   readonly group: string;
   readonly sweep: string;
   /** Stores what the workers of the sweep need, unless it is there. */
@@ -20,40 +23,45 @@ export interface ShrinkPlace {
 /**
  * Waits for a worker. Null: the run does not fail, or ended the worker's thread.
  *
- * Errors: those of the board.
+ * Errors: those of the queue.
  */
-export async function shrunkByWorker(
+export async function shrinkOnWorker(
   task: ShrinkTask,
-  { board, group, sweep, prepare }: ShrinkPlace,
+  { queue, group, sweep, prepare }: ShrinkPlace,
   signal: AbortSignal | undefined,
 ): Promise<ShrunkScenario | null> {
   const bytes = serialize(task);
   const topic = `${sweep}.shrink.${digestOf(bytes)}`;
   const ask = async (): Promise<void> => {
     const work = `${group}.${topic}`;
-    if ((await board.topics('work', work)).length > 0) return;
+    if ((await queue.topics('work', work)).length > 0) return;
     await prepare();
-    await board.store(topic, bytes);
-    await board.post('work', work);
+    await queue.store(topic, bytes);
+    await queue.post('work', work);
   };
-  if ((await board.read('results', topic)) === null) await ask();
-  await resultAt(board, topic, { ask }, signal);
-  const outcome = await board.load(outcomeOf(topic));
+  if ((await queue.read('results', topic)) === null) await ask();
+  await waitForResult(queue, topic, { ask }, signal);
+  const outcome = await queue.load(outcomeOf(topic));
   return outcome === null ? null : (deserialize(outcome) as ShrunkScenario);
 }
 
-/** The worker's part. `shrink` returns null as above. */
+/** The worker's part. `shrink` returns null as above. The caller posts a refusal. */
 export async function answerShrink(
-  board: WorkQueue,
+  queue: WorkQueue,
   topic: string,
   shrink: (task: ShrinkTask) => Promise<ShrunkScenario | null>,
-): Promise<void> {
-  const bytes = await board.load(topic);
+): Promise<Refusal | null> {
+  const bytes = await queue.load(topic);
   // The sweep ended in the meantime.
-  if (bytes === null) return;
-  const outcome = await shrink(deserialize(bytes) as ShrinkTask);
-  if (outcome !== null) await board.store(outcomeOf(topic), serialize(outcome));
-  await board.post('results', topic);
+  if (bytes === null) return null;
+  const task = attempt((): unknown => deserialize(bytes));
+  const { synthetic, ...others } = objectOf(objectOf(objectOf(task)['scenario'])['origin']);
+  if (synthetic === undefined || Object.values(others).some((each) => each !== undefined))
+    return LOCAL_ORIGIN;
+  const outcome = await shrink(task as ShrinkTask);
+  if (outcome !== null) await queue.store(outcomeOf(topic), serialize(outcome));
+  await queue.post('results', topic);
+  return null;
 }
 
 function outcomeOf(topic: string): string {

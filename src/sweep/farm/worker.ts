@@ -1,164 +1,222 @@
 /**
- * A worker takes ranges of seeds from the board, plays them, and acknowledges a range once its
+ * A worker takes ranges of seeds from the queue, runs them, and acknowledges a range once its
  * reports are stored. A range whose worker dies is handed to another one.
  */
 import { getOrInsert } from '../../base/collections.js';
 import { LockstepError } from '../../base/errors.js';
-import { unlessAborted } from '../../io/waits.js';
-import type { Taken, WorkQueue } from './work-queue.js';
+import { interrupted, unlessAborted } from '../../io/waits.js';
 import { SeedPool } from '../seed-pool.js';
-import { decodeJob, encodeReports, groupOf, seedsOfRange, type Job } from './job.js';
+import { groupOf, parseGroup, readBuild } from './build.js';
+import { decodeJob, encodeResult, seedsOfRange, type Job, type Refusal } from './job.js';
 import { answerShrink } from './shrink.js';
+import type { Taken, WorkQueue } from './work-queue.js';
 
 export interface WorkerOptions {
-  readonly board: WorkQueue;
-  /** Of lockstep: work of another version is left alone. */
+  readonly queue: WorkQueue;
+  /** Work for another version or build of lockstep is left alone. */
   readonly version: string;
-  /** Threads that play seeds. */
+  readonly build: string;
+  /** Threads that run seeds. */
   readonly cores: number;
   /** Ends after this long without work; null: never. */
   readonly idleMs: number | null;
   readonly signal: AbortSignal;
   /** Called with the number of seeds whose reports were just stored. */
   readonly onSeeds: (more: number) => void;
+  readonly onWarning: (text: string) => void;
 }
 
 const TAKE_WITHIN_MS = 1_000;
 /** An idle worker looks this often whether there is work that it may not have. */
 const LOOK_EVERY_MS = 10_000;
 
-/** Errors: usage, when all work is for another version; those of the board, but not interrupted. */
-export async function work(options: WorkerOptions): Promise<void> {
-  const { board, version, cores, signal } = options;
-  const group = groupOf(version);
-  await refuseOthers(board, group, version);
-  await board.join(group);
-  await using players = new Players(board, cores);
-  const idle = { sinceMs: performance.now(), busy: 0, lookedMs: performance.now() };
-  const isOver = (): boolean => {
-    const { idleMs } = options;
-    const idleForMs = performance.now() - idle.sinceMs;
-    return signal.aborted || (idle.busy === 0 && idleMs !== null && idleForMs >= idleMs);
-  };
-  const feed = async (): Promise<void> => {
-    while (!isOver()) {
-      const taken = await board.take(group, TAKE_WITHIN_MS);
-      if (taken === null) {
-        if (idle.busy > 0 || performance.now() - idle.lookedMs < LOOK_EVERY_MS) continue;
-        idle.lookedMs = performance.now();
-        await refuseOthers(board, group, version);
-        continue;
-      }
-      idle.busy++;
-      try {
-        await playRange(taken, players, options);
-      } finally {
-        idle.busy--;
-        idle.sinceMs = performance.now();
+export class FarmWorker implements AsyncDisposable {
+  readonly #options: WorkerOptions;
+  readonly #group: string;
+  readonly #jobs: OpenJobs;
+  #busy = 0;
+  #idleSinceMs = 0;
+  #lookedMs = 0;
+  #lastWarning = '';
+
+  constructor(options: WorkerOptions) {
+    this.#options = options;
+    this.#group = groupOf(options.version, options.build);
+    this.#jobs = new OpenJobs(options);
+  }
+
+  /**
+   * Errors: usage, if all work is for another version or lockstep was rebuilt; those of the queue,
+   * but not interrupted.
+   */
+  async run(): Promise<void> {
+    const { queue, cores, signal } = this.#options;
+    try {
+      await this.#reportForeignWork();
+      await queue.join(this.#group);
+      this.#idleSinceMs = performance.now();
+      // One more range than threads: its seeds run while the reports of another are stored.
+      await Promise.all(Array.from({ length: cores + 1 }, () => this.#takeUntilIdle()));
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#jobs.close();
+  }
+
+  async #takeUntilIdle(): Promise<void> {
+    const { queue, idleMs } = this.#options;
+    while (this.#busy > 0 || performance.now() - this.#idleSinceMs < (idleMs ?? Infinity)) {
+      const taken = await queue.take(this.#group, TAKE_WITHIN_MS);
+      if (taken !== null) await this.#complete(taken);
+      else if (this.#busy === 0 && performance.now() - this.#lookedMs >= LOOK_EVERY_MS) {
+        await this.#reportForeignWork();
       }
     }
-  };
-  try {
-    // One more range than threads: its seeds are played while reports of another are stored.
-    await Promise.all(Array.from({ length: cores + 1 }, feed));
-  } catch (error) {
-    if (!signal.aborted) throw error;
+  }
+
+  async #complete(taken: Taken): Promise<void> {
+    this.#busy++;
+    try {
+      const [, sweep = '', ...task] = taken.topic.split('.');
+      await this.#jobs.use(sweep, (opened) => this.#runTask(opened, sweep, task));
+      await taken.done();
+    } finally {
+      this.#busy--;
+      this.#idleSinceMs = performance.now();
+    }
+  }
+
+  /** @param task  the number of a range, or `shrink` and a digest */
+  async #runTask(opened: OpenJob | Refusal, sweep: string, task: readonly string[]): Promise<void> {
+    const { queue, signal, onSeeds } = this.#options;
+    const topic = [sweep, ...task].join('.');
+    const refuse = (refusal: Refusal): Promise<void> => {
+      this.#warn(`sweep ${sweep} is refused: ${refusal.refused}`);
+      return queue.post('results', topic, encodeResult(refusal));
+    };
+    if ('refused' in opened) return await refuse(opened);
+    const finish = async <T>(running: Promise<T>): Promise<T> => {
+      const result = await unlessAborted(running, signal);
+      this.#checkBuild(opened);
+      return result;
+    };
+    if (task[0] === 'shrink') {
+      const refusal = await answerShrink(queue, topic, (each) => finish(opened.pool.shrink(each)));
+      if (refusal !== null) await refuse(refusal);
+      return;
+    }
+    const reports = await finish(opened.pool.play(seedsOfRange(opened.job, Number(task[0]))));
+    // The sweep may have ended or been cancelled, and then nobody would remove the result.
+    if (!(await queue.has(sweep))) return;
+    await queue.post('results', topic, encodeResult(reports));
+    onSeeds(reports.length);
+  }
+
+  /** A new thread loads its code from disk, where another build may have replaced this one. */
+  #checkBuild(opened: OpenJob): void {
+    if (opened.checkedThreads === opened.pool.startedThreads) return;
+    if (readBuild() !== this.#options.build) {
+      throw new LockstepError(
+        'usage',
+        'worker: lockstep was rebuilt or upgraded; restart the worker',
+      );
+    }
+    opened.checkedThreads = opened.pool.startedThreads;
+  }
+
+  /** Builds of one version often share a server, so their work does not end this worker. */
+  async #reportForeignWork(): Promise<void> {
+    this.#lookedMs = performance.now();
+    const { queue, version, build } = this.#options;
+    const topics = await queue.topics('work', '>');
+    if (topics.length === 0 || topics.some((topic) => topic.startsWith(`${this.#group}.`))) return;
+    const waiting = topics.map((topic) => {
+      const [group = '', sweep = ''] = topic.split('.');
+      return { ...parseGroup(group), sweep };
+    });
+    const sameVersion = waiting.find((each) => groupOf(each.version, build) === this.#group);
+    if (sameVersion !== undefined) {
+      this.#warn(
+        `sweep ${sameVersion.sweep} waits for build ${sameVersion.build}; this is build ${build}`,
+      );
+      return;
+    }
+    const other = waiting[0]!;
+    const text = `the sweep needs workers of lockstep ${other.version}; this is ${version}`;
+    const advice = `install that version, or remove the sweep with --cancel ${other.sweep}`;
+    throw new LockstepError('usage', `worker: ${text}: ${advice}`);
+  }
+
+  #warn(text: string): void {
+    if (text !== this.#lastWarning) this.#options.onWarning(`worker: ${text}`);
+    this.#lastWarning = text;
   }
 }
 
-/** A sweep of another version waits for workers of its own. */
-async function refuseOthers(board: WorkQueue, group: string, version: string): Promise<void> {
-  const groups = new Set((await board.topics('work', '>')).map((topic) => topic.split('.')[0]!));
-  if (groups.size === 0 || groups.has(group)) return;
-  const others = [...groups].map((other) => other.replaceAll('_', '.')).join(', ');
-  const text = `the sweep needs workers of lockstep ${others}; this is ${version}`;
-  const remove = `nats stream purge LOCKSTEP_WORK --subject 'lockstep.work.${[...groups][0]}.>'`;
-  const advice = `install the version of the sweep, or remove it if it was abandoned: ${remove}`;
-  throw new LockstepError('usage', `worker: ${text}: ${advice}`);
-}
-
-async function playRange(taken: Taken, players: Players, options: WorkerOptions): Promise<void> {
-  const { board, signal, onSeeds } = options;
-  const [, sweep = '', range = '', shrink] = taken.topic.split('.');
-  const giveBack = (): void => taken.giveBack();
-  signal.addEventListener('abort', giveBack);
-  try {
-    using player = await players.of(sweep);
-    // The sweep ended in the meantime.
-    if (player === null) {
-      await taken.done();
-      return;
-    }
-    const { job, pool } = player;
-    if (shrink !== undefined) {
-      const topic = `${sweep}.${range}.${shrink}`;
-      await answerShrink(board, topic, (task) => unlessAborted(pool.shrink(task), signal));
-      await taken.done();
-      return;
-    }
-    const seeds = seedsOfRange(job, Number(range));
-    const reports = await unlessAborted(pool.play(seeds), signal);
-    await board.post('results', `${sweep}.${range}`, encodeReports(reports));
-    await taken.done();
-    onSeeds(seeds.length);
-  } catch (error) {
-    giveBack();
-    throw error;
-  } finally {
-    signal.removeEventListener('abort', giveBack);
-  }
-}
-
-interface Opened {
+interface OpenJob {
   readonly job: Job;
   readonly pool: SeedPool;
+  /** How many threads the pool had started when the build was last checked. */
+  checkedThreads: number;
 }
 
-type Player = Opened & Disposable;
-
-/** Threads for each sweep, with what it plays. */
-class Players implements AsyncDisposable {
-  readonly #board: WorkQueue;
-  readonly #cores: number;
-  readonly #opened = new Map<string, Promise<Opened | null>>();
-  readonly #users = new Map<string, number>();
-
-  constructor(board: WorkQueue, cores: number) {
-    this.#board = board;
-    this.#cores = cores;
-  }
-
+interface Entry {
   /** Null: the sweep is over. */
-  async of(sweep: string): Promise<Player | null> {
-    this.#use(sweep, 1);
-    const [, opened] = await Promise.all([this.#closeOthers(), this.#open(sweep)]);
-    if (opened === null) this.#opened.delete(sweep);
-    if (opened === null) this.#use(sweep, -1);
-    return opened && { ...opened, [Symbol.dispose]: () => this.#use(sweep, -1) };
+  readonly opening: Promise<OpenJob | Refusal | null>;
+  users: number;
+}
+
+/** The jobs in use, each with its threads. An unused one stays open until another is needed. */
+class OpenJobs {
+  readonly #options: WorkerOptions;
+  readonly #entries = new Map<string, Entry>();
+  #isClosed = false;
+
+  constructor(options: WorkerOptions) {
+    this.#options = options;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#users.clear();
-    await this.#closeOthers();
+  /** Does nothing if the sweep is over. */
+  async use(sweep: string, run: (opened: OpenJob | Refusal) => Promise<void>): Promise<void> {
+    const entry = getOrInsert(this.#entries, sweep, () => ({
+      opening: this.#open(sweep),
+      users: 0,
+    }));
+    entry.users++;
+    try {
+      const [opened] = await Promise.all([entry.opening, this.#closeUnused()]);
+      if (opened !== null) await run(opened);
+      else if (this.#entries.get(sweep) === entry) this.#entries.delete(sweep);
+    } finally {
+      entry.users--;
+    }
   }
 
-  #use(sweep: string, by: number): void {
-    this.#users.set(sweep, (this.#users.get(sweep) ?? 0) + by);
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.#closeUnused();
   }
 
-  /** Threads of sweeps that nobody plays at this moment. */
-  async #closeOthers(): Promise<void> {
-    const unused = [...this.#opened].filter(([sweep]) => (this.#users.get(sweep) ?? 0) === 0);
-    for (const [sweep] of unused) this.#opened.delete(sweep);
-    for (const [, opening] of unused) await (await opening)?.pool[Symbol.asyncDispose]();
+  async #closeUnused(): Promise<void> {
+    for (const [sweep, { opening, users }] of this.#entries) {
+      if (users > 0 && !this.#isClosed) continue;
+      this.#entries.delete(sweep);
+      // `use` reports the error.
+      const opened = await opening.catch(() => null);
+      if (opened !== null && 'pool' in opened) await opened.pool[Symbol.asyncDispose]();
+    }
   }
 
-  #open(sweep: string): Promise<Opened | null> {
-    return getOrInsert(this.#opened, sweep, async () => {
-      const bytes = await this.#board.load(sweep);
-      if (bytes === null) return null;
-      const job = decodeJob(bytes);
-      return { job, pool: new SeedPool(this.#cores, { subject: job.subject }) };
-    });
+  async #open(sweep: string): Promise<OpenJob | Refusal | null> {
+    const { queue, build, cores } = this.#options;
+    const bytes = await queue.load(sweep);
+    if (this.#isClosed) throw interrupted();
+    if (bytes === null) return null;
+    const job = decodeJob(bytes, build);
+    if ('refused' in job) return job;
+    return { job, pool: new SeedPool(cores, { subject: job.subject }), checkedThreads: -1 };
   }
 }

@@ -27,11 +27,16 @@ const ERRORS: Readonly<Record<keyof typeof API_ERROR, string>> = {
   noMessage: 'the stream holds no message at that sequence',
   notEnabledForAccount: 'the account has no JetStream',
   deleteFailed: 'a message cannot be deleted, or is not there',
+  streamExists: 'a stream of this name has another configuration',
   streamNotFound: 'there is no such stream',
   wrongLastSequence: 'a message expects another last sequence',
+  notClustered: 'a single server refuses replicas',
   notEnabled: 'the server has no JetStream',
   deliverCycle: 'the stream would store what a consumer delivers',
   workQueue: 'a work queue takes no consumer that does not acknowledge',
+  streamOffline: 'all servers of the stream are down',
+  noTier: 'the account has no limits for this number of replicas',
+  tooManyPending: '`max_ack_pending` exceeds a limit',
   inactiveTooLong: 'the stream grants a consumer less time without a listener',
 };
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { SweepOnBoard } from '../../../../src/sweep/farm/sweeps.js';
+import type { QueuedSweep } from '../../../../src/sweep/farm/sweeps.js';
 import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
 import { findServer } from '../../../../src/nats/servers/server.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
@@ -14,6 +14,12 @@ import type { SweepSummary } from '../../../../src/sweep/summary.js';
 import { lockstep } from '../../../support/cli.js';
 import { FROZEN_LEADER } from '../../../support/sweep/frozen-job.js';
 import { Client, onServer } from '../../../support/nats/server.js';
+
+const QUEUE = {
+  signal: new AbortController().signal,
+  createsStreams: true,
+  onWarning: () => undefined,
+};
 
 onServer('farm: a sweep over JetStream', () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-farm-'));
@@ -36,7 +42,7 @@ onServer('farm: a sweep over JetStream', () => {
     workers.push(spawn(process.execPath, [...words, '--cores', '1', '-q'], { stdio: 'ignore' }));
   }
 
-  async function onBoard(): Promise<readonly SweepOnBoard[]> {
+  async function queuedSweeps(): Promise<readonly QueuedSweep[]> {
     const { stdout } = await lockstep([
       'worker',
       '--via',
@@ -44,7 +50,7 @@ onServer('farm: a sweep over JetStream', () => {
       '--list',
       '--json',
     ]);
-    return JSON.parse(stdout) as SweepOnBoard[];
+    return JSON.parse(stdout) as QueuedSweep[];
   }
 
   it('left and taken up again, a worker killed, a leader stepped down: as the local sweep', async () => {
@@ -54,11 +60,11 @@ onServer('farm: a sweep over JetStream', () => {
     const via = [...words, '--via', cluster.urls.join(',')];
     const local = await lockstep(words);
     const left = await lockstep(via, (_, stderr) => stderr.includes('0 of 120 seeds'));
-    expect(left).toMatchObject({ code: 2, stderr: expect.stringContaining('takes this sweep up') });
-    expect(await onBoard()).toMatchObject([{ seeds: 120, ranges: 12, judged: 0, scenario }]);
+    expect(left).toMatchObject({ code: 2, stderr: expect.stringContaining('--cancel') });
+    expect(await queuedSweeps()).toMatchObject([{ seeds: 120, ranges: 12, judged: 0, scenario }]);
 
     for (let count = 0; count < 3; count++) startWorker();
-    await expect.poll(async () => (await onBoard())[0]?.judged).toBeGreaterThan(0);
+    await expect.poll(async () => (await queuedSweeps())[0]?.judged).toBeGreaterThan(0);
     const again = lockstep(via);
     workers[0]!.kill('SIGKILL');
     await using client = await Client.connect(cluster.servers[0]!);
@@ -69,10 +75,10 @@ onServer('farm: a sweep over JetStream', () => {
     expect(summary).toEqual(resultOf(local));
     expect(summary.seeds).toBe(120);
     expect(summary.failed.length).toBeGreaterThan(0);
-    expect(await onBoard()).toEqual([]);
+    expect(await queuedSweeps()).toEqual([]);
     await using objects = await WorkQueue.open(
       resolveSettings({ servers: cluster.urls }, {}),
-      new AbortController().signal,
+      QUEUE,
     );
     expect(await objects.list()).toEqual([]);
     const files = filesIn(out);
@@ -92,7 +98,7 @@ onServer('farm: a sweep over JetStream', () => {
     const [name] = readdirSync(join(dir, 'there'));
     const texts = ['here', 'there'].map((folder) => readFileSync(join(dir, folder, name!), 'utf8'));
     expect(texts[0]).toBe(texts[1]);
-    expect(await onBoard()).toEqual([]);
+    expect(await queuedSweeps()).toEqual([]);
   });
 
   it('a worker of another version is refused, with the version that it needs', async () => {
@@ -103,6 +109,26 @@ onServer('farm: a sweep over JetStream', () => {
     expect(stderr).toMatch(
       /^lockstep: worker: the sweep needs workers of lockstep 9\.8\.7; this is /,
     );
+    await client.ask('STREAM.PURGE.LOCKSTEP_WORK');
+  });
+
+  it('the server that leads the object store is killed: requests wait, and sweeps finish', async () => {
+    await using client = await Client.connect(cluster.servers[0]!);
+    const info = await client.ask('STREAM.INFO.OBJ_LOCKSTEP_SWEEPS');
+    const leader = cluster.server((info['cluster'] as { leader: string }).leader);
+    const servers = cluster.urls.filter((url) => url !== leader.url);
+    await using queue = await WorkQueue.open(resolveSettings({ servers }, {}), QUEUE);
+    await queue.store('object', Uint8Array.of(7));
+
+    await leader.kill();
+
+    startWorker();
+    const [loaded, swept] = await Promise.all([
+      queue.load('object'),
+      lockstep(['sweep', scenario, '--seeds', '1', '--via', servers.join(',')]),
+    ]);
+    expect(loaded).toEqual(Uint8Array.of(7));
+    expect(swept).toMatchObject({ code: 0 });
   });
 });
 
