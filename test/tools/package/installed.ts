@@ -6,7 +6,7 @@
  *   npm run installed -- tarball vitest@5 fast-check@5
  */
 import { cpSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { LockstepError } from '../../../src/base/errors.js';
 import { runProgram } from '../../support/program.js';
 import { withVersion } from './manifest.js';
@@ -25,9 +25,9 @@ const FOR_SERVICES = [
 ];
 
 function main([from = '', ...given]: readonly string[]): number {
-  const source = SOURCES.get(from);
+  const source = from.endsWith('.tgz') ? () => resolve(from) : SOURCES.get(from);
   if (source === undefined) {
-    const sources = [...SOURCES.keys()].join('|');
+    const sources = [...SOURCES.keys(), 'FILE.tgz'].join('|');
     throw new LockstepError('usage', `usage: installed ${sources} [PACKAGE@VERSION]...`);
   }
   const peers = given.length > 0 ? given : ['vitest', 'fast-check'].map(withVersion);

@@ -1,5 +1,5 @@
 /**
- * Tries the package as a new user would: `npm run packed`.
+ * Tries the package as a new user would: `npm run packed [-- --tarball FILE]`.
  *
  * 1. publint and are-the-types-wrong check the tarball.
  * 2. The manual's first tests compile under both module resolutions, and pass.
@@ -7,7 +7,7 @@
  *    fail, and the commands that they print must repeat the failure.
  */
 import { cpSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { applyEdit } from '../mutants/build.js';
 import { PULL_8152_MUTANTS } from '../mutants/pull-8152.js';
 import type { SwarmMutant } from '../mutants/types.js';
@@ -30,14 +30,14 @@ const RESOLUTIONS = [
 const VITEST = [process.execPath, 'node_modules/vitest/vitest.mjs', 'run'];
 
 function main(): number {
-  parseFlags({});
+  const flags = parseFlags({ tarball: { type: 'string' } });
   using project = new UserProject();
-  const tarball = project.pack();
+  const tarball = flags.tarball === undefined ? project.pack() : resolve(flags.tarball);
   project.install([withVersion('vitest'), tarball]);
   for (const linter of LINTERS) project.run(['npx', '--yes', ...linter, tarball]);
   for (const name of EXAMPLES) cpSync(join('examples', name), join(project.dir, name));
-  for (const flags of RESOLUTIONS) {
-    project.checkTypes(['--exactOptionalPropertyTypes', ...flags, ...EXAMPLES]);
+  for (const resolution of RESOLUTIONS) {
+    project.checkTypes(['--exactOptionalPropertyTypes', ...resolution, ...EXAMPLES]);
   }
   project.run(VITEST);
   console.log(`as packed: ${EXAMPLES.length} test files of the manual pass`);
