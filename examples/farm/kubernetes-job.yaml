@@ -1,6 +1,6 @@
 # Ten workers for `lockstep sweep --via nats://nats:4222`. They end after five minutes without work.
 # The image is yours: Node 22 and `npm install --global` of this package. All workers and the sweep
-# need the same version of lockstep.
+# need the same build of lockstep.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -98,11 +98,12 @@ export class WorkQueue implements AsyncDisposable {
     return queue;
   }
 
-  /** Hands unfinished work to other workers at once. */
+  /** Hands unfinished work to other workers. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing.abort();
     clearInterval(this.#keepAlive);
-    this.#replyToHeld('-NAK');
+    // Without a delay, a pull request of this very connection could get the work.
+    this.#replyToHeld(`-NAK ${JSON.stringify({ delay: nanos(RETRY_MS) })}`);
     if (this.#held.size > 0) await settlesWithin(CLOSE_MS, this.#connection.flush());
     await this.#connection.close();
   }
@@ -203,7 +204,7 @@ export class WorkQueue implements AsyncDisposable {
     await this.#askBucket((bucket) => bucket.delete(name));
   }
 
-  #replyToHeld(word: '+WPI' | '-NAK'): void {
+  #replyToHeld(word: string): void {
     if (this.#connection.isClosed()) return;
     for (const reply of this.#held) this.#connection.publish(reply, word);
   }
@@ -296,7 +297,7 @@ export class WorkQueue implements AsyncDisposable {
         if (needsStreams(failure)) await this.#createStreams();
         return await request(failure !== null);
       } catch (error) {
-        failure = whyGivenUp(this.#connection) ?? error;
+        failure = whyGivenUp(this.#connection) ?? fullStreamError(error) ?? error;
         throw failure;
       }
     };
@@ -324,6 +325,14 @@ export class WorkQueue implements AsyncDisposable {
       `${toErrorData(failure).message}; retrying for up to ${OUTAGE_MS / 60_000} minutes`,
     );
   }
+}
+
+/** A full stream answers with status 503, as a passing failure does. */
+function fullStreamError(error: unknown): LockstepError | null {
+  const { message } = toErrorData(error);
+  if (!/maximum (bytes|messages) exceeded|message too? large/.test(message)) return null;
+  const advice = "raise the stream's limit, cancel other sweeps, or give fewer seeds";
+  return new LockstepError('usage', `--via: ${message}; ${advice}`);
 }
 
 /** A stream without replicas is offline until its server returns. */

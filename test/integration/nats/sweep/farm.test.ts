@@ -127,7 +127,7 @@ onServer('farm: a sweep over JetStream', () => {
       queue.load('object'),
       lockstep(['sweep', scenario, '--seeds', '1', '--via', servers.join(',')]),
     ]);
-    expect(loaded).toEqual(Uint8Array.of(7));
+    expect([...loaded!]).toEqual([7]);
     expect(swept).toMatchObject({ code: 0 });
   });
 });
