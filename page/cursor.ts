@@ -2,7 +2,7 @@
 import type { Lane, Mark, ReportData } from '../src/report/html/types.js';
 import { button, el } from './dom.js';
 import type { View } from './view.js';
-import { faultName, number, roleName, time } from './words.js';
+import { counted, faultName, number, roleName, time } from './words.js';
 
 /** Calls of clients that are listed. */
 const CALLS_MAX = 8;
@@ -88,7 +88,7 @@ function nearOf({ faults, marks, operations, timesMs }: ReportData, atMs: number
 }
 
 export function textOf({ slot, text, count }: Mark): string {
-  const more = count === 1 ? '' : ` (and ${number(count - 1)} similar events)`;
+  const more = count === 1 ? '' : ` (and ${counted(count - 1, 'similar event')})`;
   return `${slot === '' ? '' : `${slot}: `}${text}${more}`;
 }
 

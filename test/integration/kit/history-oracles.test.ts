@@ -11,7 +11,7 @@ import {
   type Operation,
 } from '../../../src/index.js';
 
-const SEEDS = Number(process.env['LOCKSTEP_RUNS'] ?? 1_500);
+const SEEDS = Number(process.env['ORACLE_SEEDS'] ?? 1_500);
 
 type Request = Pick<Operation, 'kind' | 'value'>;
 
