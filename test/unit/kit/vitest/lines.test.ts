@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Operation } from '../../../../src/kit/history/operation.js';
 import type { StreamMessage } from '../../../../src/kit/service/messages.js';
-import { Stream } from '../../../../src/kit/service/stream.js';
+import type { Stream } from '../../../../src/kit/service/stream.js';
 import { FOUND_MAX } from '../../../../src/kit/vitest/lines.js';
 import '../../../../src/kit/vitest/history-matchers.js';
 import '../../../../src/kit/vitest/matchers.js';
@@ -64,9 +64,7 @@ it('toMatchFold: a function that does not return the state compares nothing', as
 });
 
 it('a stream to which the test still publishes is not compared', async () => {
-  const connection = { request: () => new Promise(() => undefined) };
-  const orders = new Stream('ORDERS', { admin: { connection } } as never);
-  void orders.publish({ subject: 'orders' });
+  const orders = { name: 'ORDERS', isPublishing: true, messages: () => [] } as unknown as Stream;
   const why = 'ORDERS: publish is not over: await it before the comparison';
   await expect(expect([]).toMatchLedger(orders)).rejects.toThrow(why);
   await expect(expect(0).toMatchFold(orders, (count: number) => count + 1, 0)).rejects.toThrow(why);
