@@ -32,7 +32,7 @@ const RESTRICTED = {
   'core/election': { types: ['core/raft'] },
   'core/journal': { types: ['core/raft'] },
   nats: { values: ['io', 'core/stream'] },
-  scenario: { values: ['io', 'nats'], types: ['core'] },
+  scenario: { values: ['io', 'core/journal', 'nats'], types: ['core'] },
   // The checks share no logic with the Raft and the mirror that they check.
   run: { values: ['io', 'core/stream', 'scenario'], types: ['core'] },
   'drivers/origin': { values: ['core/stream'], types: ['core/mirror', 'scenario', 'run'] },
@@ -41,7 +41,6 @@ const RESTRICTED = {
   'drivers/threads': { values: [...BELOW_DRIVERS, 'nats/connect'] },
   'drivers/nats': { values: [...BELOW_DRIVERS, 'nats'] },
   report: { values: ['io', 'run'], types: ['core/stream', 'scenario'] },
-  'report/html': {},
   verify: { values: ['io', 'core/stream', 'nats'] },
   'kit/history': { values: ['io'] },
 };

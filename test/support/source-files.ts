@@ -50,12 +50,6 @@ export function visit(node: ts.Node, each: (node: ts.Node) => void): void {
   });
 }
 
-/** `path:line` of a node. */
-export function placeOf(file: SourceFile, node: ts.Node): string {
-  const { line } = parse(file).getLineAndCharacterOfPosition(node.getStart());
-  return `${file.path}:${line + 1}`;
-}
-
 /** Imports, re-exports, import() calls and import types, in the order of the text; read once. */
 export function importsOf(file: SourceFile): readonly Import[] {
   const known = imported.get(file);
@@ -94,12 +88,6 @@ function isTypeOnly(node: ts.Node): boolean {
   return (
     ts.isImportDeclaration(node) && node.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword
   );
-}
-
-/** `src/core/raft/log.ts` -> `raft`; `src/index.ts` -> `index.ts`; `workers/replica.ts` -> `workers`. */
-export function folderOf(path: string): string {
-  const [root = '', below = ''] = path.split('/');
-  return root === 'src' ? below : root;
 }
 
 /** The source file that a relative specifier means: `./log.js` in src/raft -> `src/core/raft/log.ts`. */

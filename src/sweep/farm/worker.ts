@@ -97,7 +97,10 @@ export class FarmWorker implements AsyncDisposable {
       this.#warn(`sweep ${sweep} is refused: ${refusal.refused}`);
       return queue.post('results', topic, encodeResult(refusal));
     };
-    if ('refused' in opened) return await refuse(opened);
+    if ('refused' in opened) {
+      await refuse(opened);
+      return;
+    }
     const finish = async <T>(running: Promise<T>): Promise<T> => {
       const result = await unlessAborted(running, signal);
       this.#checkBuild(opened);
