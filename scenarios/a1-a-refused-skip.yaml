@@ -1,6 +1,6 @@
 # A1 (a), nats-server #8152. The skip of a gap was refused unnoticed. The mirror's cursor stayed
 # after the gap, so the next message did not follow the store.
-# Right: the cursor returns to 5, and the mirror asks again within the gate of 2 s.
+# Expected: the cursor returns to 5, and the mirror requests a new consumer within 2 s.
 # Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: the skip of a gap is refused

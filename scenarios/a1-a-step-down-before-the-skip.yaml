@@ -1,6 +1,6 @@
-# A1 (a), nats-server #8152. A leader that was deposed just before a gap still took its skip as
+# A1 (a), nats-server #8152. A leader that was deposed just before a gap still counted its skip as
 # done.
-# Right: the old leader skips nothing, and the new one asks from its own last sequence.
+# Expected: the old leader skips nothing, and the new one resumes from its own last sequence.
 # Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: a step-down right before a skip

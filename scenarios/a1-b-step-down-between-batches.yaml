@@ -1,7 +1,7 @@
 # A1 (b), nats-server #8152. A gap of 25,000 takes three batches. The leader stepped down after the
 # first, the others were refused, and the whole gap counted as skipped.
-# Right: the first batch is applied fully or not at all, and the next leader continues from its own
-# last sequence.
+# Expected: the first batch is applied fully or not at all, and the next leader continues from its
+# own last sequence.
 # Every replica ends with 1 to 25,006, 6 messages, 25,000 deleted.
 version: 1
 name: a step-down between two batches of a skip

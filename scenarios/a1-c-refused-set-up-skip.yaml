@@ -1,6 +1,6 @@
 # A1 (c), nats-server #8152. The mirror is at 5 and loses its consumer, and the origin is purged to
 # 500. The new consumer starts after 499, and the skip to there failed unnoticed.
-# Right: the set-up records the error, and the next attempt comes about 12 s later.
+# Expected: the set-up records the error, and the next attempt comes about 12 s later.
 # Every replica ends with 1 to 500, 6 messages, 494 deleted.
 version: 1
 name: the skip at set-up is refused

@@ -1,6 +1,6 @@
-# A2, nats-server #8045. One log entry for each sequence of a gap: a large gap took minutes.
-# Right: a gap of 999,999 is over within the 2 s that upstream's test allows; every replica ends with
-# 1 to 1,000,001, 2 messages, 999,999 deleted.
+# A2, nats-server #8045. Each sequence of a gap needed one log entry, so a large gap took minutes.
+# Expected: a gap of 999,999 is skipped within the 2 s that upstream's test allows; every replica
+# ends with 1 to 1,000,001, 2 messages, 999,999 deleted.
 version: 1
 name: a gap of a million, entry by entry
 origin: { synthetic: { messages: 1, gaps: [{ after: 1, count: 999999 }] } }

@@ -1,6 +1,6 @@
-# A3, nats-server #5543, upstream's stress values: 500,000 subjects that keep one message each, five of
-# them written twice at once, so that 1, 100,002, 200,003, 300,004 and 400,005 are gone.
-# Right: all five replicas end with 2 to 500,005, 500,000 messages, 4 deleted.
+# A3, nats-server #5543, upstream's stress values: 500,000 subjects that keep one message each, five
+# of them written twice at once, so that 1, 100,002, 200,003, 300,004 and 400,005 are gone.
+# Expected: all five replicas end with 2 to 500,005, 500,000 messages, 4 deleted.
 version: 1
 name: half a million messages without five
 replicas: 5

@@ -1,6 +1,6 @@
 # A5, nats-server #4249. A new mirror of an origin that starts at 1,000,000,000 skipped there one
 # sequence at a time, and exhausted processor and memory.
-# Right: an empty mirror jumps there within 1 s.
+# Expected: an empty mirror jumps there within 1 s.
 # Every replica ends with 1,000,000,000 to 1,000,000,999, 1,000 messages, none deleted.
 version: 1
 name: an origin that starts at a thousand million

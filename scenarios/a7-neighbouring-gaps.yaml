@@ -1,6 +1,6 @@
 # A7, nats-server #6111, #6213 and #7757. Ranges of deleted sequences were one too wide, covered all
 # later sequences, or were merged across the messages between them.
-# Right: the gaps 2, 4 to 5, 7 to 97 and 99 keep one message between each.
+# Expected: the gaps 2, 4 to 5, 7 to 97 and 99 keep one message between each.
 # Every replica ends with 1 to 100, 5 messages, 95 deleted.
 version: 1
 name: gaps with single messages between them

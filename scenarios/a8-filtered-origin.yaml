@@ -1,6 +1,6 @@
 # A8, nats-server #8327. Skips set the time of the last message to the present, so later times went
 # back. This origin looks filtered: twenty unwanted sequences follow each message.
-# Right: every message keeps its time from the origin.
+# Expected: every message keeps its time from the origin.
 # Every replica ends with 1 to 211, 11 messages, 200 deleted.
 version: 1
 name: twenty sequences skipped behind each message

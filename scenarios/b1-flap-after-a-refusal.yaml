@@ -1,6 +1,6 @@
 # B1, nats-server #8057. A proposal failed during a loss of leadership, but its sequence still
-# counted. Elected again, the same member proposed the next message one too high.
-# Right: a refused message moves nothing.
+# counted. Elected again, the same replica proposed the next message one too high.
+# Expected: a refused message moves nothing.
 # Every replica ends with 1 to 11, 11 messages, none deleted.
 version: 1
 name: a flap after a refused message

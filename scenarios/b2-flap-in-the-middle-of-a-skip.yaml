@@ -1,6 +1,6 @@
-# B2, nats-server #8370. A skip that began in one term kept proposing after its member had lost and
+# B2, nats-server #8370. A skip that began in one term kept proposing after its replica had lost and
 # regained leadership.
-# Right: the rest of the skip is refused for its old term, and the mirror starts again from the
+# Expected: the rest of the skip is refused for its old term, and the mirror starts again from the
 # store.
 # Every replica ends with 1 to 25,006, 6 messages, 25,000 deleted.
 version: 1

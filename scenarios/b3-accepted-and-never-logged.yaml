@@ -1,6 +1,7 @@
 # B3, nats-server #5666 and #7297. Proposals in a leader's queue survived its step-down, and the
 # former leader still appended them.
-# Right: proposals that reached no follower vanish, and the next leader asks from its own store.
+# Expected: proposals that reached no follower vanish, and the next leader resumes from its own
+# store.
 # Every replica ends with 1 to 20,001, 20,001 messages, none deleted.
 version: 1
 name: a step-down with proposals that reached nobody

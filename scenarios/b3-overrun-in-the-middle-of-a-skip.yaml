@@ -1,6 +1,6 @@
 # B3, nats-server #5666 and #7297. A leader that could not keep up stepped down with accepted
 # proposals in its queue. They vanished without an error.
-# Right: the leader is overrun between two batches of a skip. Its next batch is refused, and it
+# Expected: the leader is overrun between two batches of a skip. Its next batch is refused, and it
 # names no successor. The next leader continues from its own last sequence.
 # Every replica ends with 1 to 25,201, 201 messages, 25,000 deleted.
 version: 1

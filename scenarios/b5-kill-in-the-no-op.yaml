@@ -1,8 +1,8 @@
 # B5, nats-server #7460. A new leader announced itself before it had applied its log, so its mirror
 # started from an outdated store.
-# Right: the successor of a step-down is killed before it applies its no-op, so it never opens a
-# mirror. The next leader starts after the committed messages.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: the successor of a step-down is killed before it applies its no-op, so it never creates
+# a consumer. The next leader starts after the committed messages.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a kill of a leader in its no-op
 origin: { synthetic: { messages: 2000, rate: 4000 } }

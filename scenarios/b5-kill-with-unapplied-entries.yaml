@@ -1,8 +1,8 @@
 # B5, nats-server #7460. A new leader announced itself before it had applied its log, so its mirror
 # started from an outdated store.
-# Right: slow followers hold unapplied entries when the leader is killed. The next leader starts
+# Expected: slow followers hold unapplied entries when the leader is killed. The next leader starts
 # after the last of these entries.
-# Every living replica ends with 1 to 121, 121 messages, none deleted.
+# Every surviving replica ends with 1 to 121, 121 messages, none deleted.
 version: 1
 name: a kill while the followers are behind with applying
 origin: { synthetic: { messages: 120, rate: 500 } }

@@ -1,6 +1,6 @@
-# B7, nats-server #8290. A member whose disk refuses writes still voted and asked for votes.
-# Right: that member drops out, and the remaining three of five elect one leader in one term.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# B7, nats-server #8290. A replica whose disk refuses writes still voted and asked for votes.
+# Expected: that replica drops out, and the remaining three of five elect one leader in one term.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: an election with a broken disk
 replicas: 5

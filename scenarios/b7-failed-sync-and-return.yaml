@@ -1,6 +1,6 @@
-# B7, nats-server #8290. A member whose disk refuses writes still voted and asked for votes.
-# Right: the leader drops out when its sync fails. It comes back from its disk and has forgotten no
-# vote.
+# B7, nats-server #8290. A replica whose disk refuses writes still voted and asked for votes.
+# Expected: the leader drops out when its sync fails. It comes back from its disk and has forgotten
+# no vote.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a failed sync, and the member returns

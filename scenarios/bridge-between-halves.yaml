@@ -1,5 +1,5 @@
-# Only one member sees both halves of the cluster (Jepsen's bridge).
-# Right: one half and the bridge are a majority and continue.
+# Only one replica sees both halves of the cluster (Jepsen's bridge).
+# Expected: one half and the bridge are a majority and continue.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a bridge between two halves

@@ -1,6 +1,6 @@
 # C1, nats-server #5957, #5987, #6027 and #6073. A leader wrote entries that it never sent. The next
 # leader wrote other entries at the same indexes, and both versions stayed.
-# Right: when the old leader returns, its unsent entries are replaced.
+# Expected: when the old leader returns, its unsent entries are replaced.
 # Every replica ends with 1 to 4,001, 4,001 messages, none deleted.
 version: 1
 name: entries of a leader that sends nothing

@@ -1,6 +1,6 @@
 # C1, nats-server #5957, #5987, #6027 and #6073. A leader was killed with an entry that nobody else
 # had, and kept it when it came back.
-# Right: the leader is killed while it alone holds a batch. The next leader writes other entries
+# Expected: the leader is killed while it alone holds a batch. The next leader writes other entries
 # there. The old leader returns from its journal and drops its entry.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1

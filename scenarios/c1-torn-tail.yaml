@@ -1,7 +1,7 @@
 # C1, nats-server #5957, #5987, #6027 and #6073. Entries without a quorum must be truncated, and
 # matching entries must be kept.
-# Right: two of five members lose power during a write. They drop torn entries, keep whole ones, and
-# receive the rest.
+# Expected: two of five replicas lose power during a write. They drop torn entries, keep whole ones,
+# and receive the rest.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: two writes are torn

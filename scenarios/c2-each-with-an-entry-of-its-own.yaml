@@ -1,6 +1,6 @@
 # C2, nats-server #6944, #6951, #6072 and #7151. Leaders took turns. One caught the next up with
-# entries of an earlier term, and the answers counted as a majority.
-# Right: three leaders are cut off in turn, the first while it alone holds a batch. That entry is
+# entries of an earlier term, and the responses counted as a majority.
+# Expected: three leaders are cut off in turn, the first while it alone holds a batch. That entry is
 # never committed.
 # Every replica ends with 1 to 8,001, 8,001 messages, none deleted.
 version: 1

@@ -1,6 +1,6 @@
 # C2, nats-server #6944, #6951, #6072 and #7151. Leaders took turns. One caught the next up with
-# entries of an earlier term, and the answers counted as a majority.
-# Right: an entry of an earlier term commits only with an entry of the current term. No committed
+# entries of an earlier term, and the responses counted as a majority.
+# Expected: an entry of an earlier term commits only with an entry of the current term. No committed
 # entry is replaced.
 # Every replica ends with 1 to 10,001, 10,001 messages, none deleted.
 version: 1

@@ -1,6 +1,6 @@
 # C4, nats-server #7424 and #7209. A late or repeated append of an earlier catch-up truncated
 # acknowledged entries.
-# Right: a follower keeps the entries that it already has.
+# Expected: a follower keeps the entries that it already has.
 # Every replica ends with 1 to 4,505, 4,005 messages, 500 deleted.
 version: 1
 name: appends that come late, twice and out of order

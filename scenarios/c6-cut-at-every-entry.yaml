@@ -1,7 +1,7 @@
 # C6, nats-server #7620, #8321, #7095. A log that did not begin right after its snapshot was reset.
-# Right: no applied entry is kept, so every entry is a boundary. A member that returns continues
-# exactly after its last chunk.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: no applied entry is kept, so every entry is a boundary. A replica that returns continues
+# exactly after its last snapshot chunk.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a log that is cut at every entry
 replicas: 5

@@ -1,8 +1,8 @@
 # C7, nats-server #6456. Messages that followed the removal of a peer in one append were not
 # applied.
-# Right: two of five members are removed under load, the leader among them, and every message is
+# Expected: two of five replicas are removed under load, the leader among them, and every message is
 # applied.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: members are removed between messages
 replicas: 5

@@ -1,7 +1,8 @@
 # D1, nats-server #3516, #3567, #3596. A follower whose first sequence differed from that of the
 # snapshot was reset again and again.
-# Right: the stream begins at 5,001. A new member takes that first sequence from the leader's store.
-# Every living replica ends with 5,001 to 7,001, 2,001 messages, none deleted.
+# Expected: the stream begins at 5,001. A new replica takes that first sequence from the leader's
+# store.
+# Every surviving replica ends with 5,001 to 7,001, 2,001 messages, none deleted.
 version: 1
 name: a new member adopts a high first sequence
 replicas: 3

@@ -1,7 +1,7 @@
 # D10, nats-server #8265. A catch-up that exceeded a limit was counted as done.
-# Right: the disk fills during a catch-up. The member applies no chunk until there is room, then
-# takes the rest.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: the disk fills during a catch-up. The replica applies no snapshot chunk until there is
+# room, then takes the rest.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a full disk during a catch-up
 replicas: 5

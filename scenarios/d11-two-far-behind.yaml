@@ -1,6 +1,6 @@
 # D11, nats-server #8519 and #8523. Two followers came back far behind under sustained load. The
 # leader kept restarting their catch-up towards a moving end.
-# Right: the catch-up ends.
+# Expected: the catch-up ends.
 # Every replica ends with 1 to 40,001, 40,001 messages, none deleted.
 version: 1
 name: two followers catch up under load

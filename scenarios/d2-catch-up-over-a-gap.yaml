@@ -1,6 +1,6 @@
-# D2, nats-server #3348. A catch-up sent one skip for each message that nobody held.
-# Right: a member misses a gap of 50,000 and gets it as one range, though the leader changes.
-# Every living replica ends with 1 to 52,001, 2,001 messages, 50,000 deleted.
+# D2, nats-server #3348. A catch-up sent one skip for each deleted message.
+# Expected: a replica misses a gap of 50,000 and gets it as one range, though the leader changes.
+# Every surviving replica ends with 1 to 52,001, 2,001 messages, 50,000 deleted.
 version: 1
 name: a catch-up over a gap
 replicas: 5

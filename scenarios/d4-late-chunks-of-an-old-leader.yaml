@@ -1,7 +1,7 @@
 # D4, nats-server #6943. The end marker of a deposed leader ended a catch-up early.
-# Right: the leader changes during a catch-up while chunks come late, twice and out of order. A
-# chunk counts only if it continues the store.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: the leader changes during a catch-up while snapshot chunks arrive late, twice and out of
+# order. A chunk counts only if it continues the store.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: late chunks of an old leader
 replicas: 5

@@ -1,6 +1,7 @@
-# D5, nats-server #6459. A member that was stopped during a catch-up counted it as applied.
-# Right: the member is killed again while it takes chunks, and continues from the last durable one.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# D5, nats-server #6459. A replica that was stopped during a catch-up counted it as applied.
+# Expected: the replica is killed again while it receives a snapshot, and continues from the last
+# durable one.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a member is killed during its catch-up
 replicas: 5

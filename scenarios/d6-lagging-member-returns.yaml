@@ -1,7 +1,7 @@
-# D6, nats-server #5939, #5986 and #7293. One member lagged, the leader went away, and a third
-# member wiped its log because it could not catch up. Then the lagging member could lead.
-# Right: a lagging member never leads.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# D6, nats-server #5939, #5986 and #7293. One replica lagged, the leader went away, and a third
+# replica wiped its log because it could not catch up. Then the lagging replica could lead.
+# Expected: a lagging replica never leads.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: the leader goes as a member that was behind returns
 replicas: 5

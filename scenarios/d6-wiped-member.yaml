@@ -1,8 +1,8 @@
-# D6, nats-server #5939, #5986 and #7293. Members lost their raft state, and a member that lacked
+# D6, nats-server #5939, #5986 and #7293. Replicas lost their Raft state, and a replica that lacked
 # entries could then lead.
-# Right: one of five is wiped and no longer votes. When the leader is killed, the three complete
-# members elect one of themselves.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: one of five is wiped and no longer votes. When the leader is killed, the three complete
+# replicas elect one of themselves.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a wiped member has no voice
 replicas: 5

@@ -1,8 +1,8 @@
 # D7, nats-server #6053. A follower that stopped with a snapshot but without its data overwrote the
 # snapshot.
-# Right: a chunk and its cut are one write. Its sync fails, and after the restart the member has
-# both or neither.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: a snapshot chunk and its checkpoint are one write. Its sync fails, and after the restart
+# the replica has both or neither.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: the sync of a chunk fails
 replicas: 5

@@ -1,7 +1,7 @@
 # D9, nats-server #6216. A new leader served a catch-up before it had applied enough.
-# Right: the leader is killed during a catch-up. The next one sends only what it has applied, from
-# where the member stands.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: the leader is killed during a catch-up. The next one sends only what it has applied,
+# from where the replica stands.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a new leader continues a catch-up
 replicas: 5

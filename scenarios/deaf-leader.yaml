@@ -1,5 +1,5 @@
 # A leader that can send but not receive prevents an election for ever.
-# Right: no majority answers it, so it steps down and another member is elected.
+# Expected: no majority answers it, so it steps down and another replica is elected.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a leader that hears nobody

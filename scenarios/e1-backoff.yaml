@@ -1,6 +1,6 @@
 # E1, nats-server #4884, #5379, #6981, #7265, #8111 and #6454. Attempts to create the consumer came
 # in storms, or so rarely that a mirror stalled long after the origin was back.
-# Right: at most one attempt in 2 s, and each failure adds 10 s of waiting.
+# Expected: at most one attempt in 2 s, and each failure adds 10 s of waiting.
 # Every replica ends with 1 to 41, 41 messages, none deleted.
 version: 1
 name: two tries to make the consumer are refused

@@ -1,6 +1,6 @@
 # E2, nats-server #8356. The first request for a consumer was refused so late that a second one was
-# in flight. The mirror took the old refusal as the answer to the new request.
-# Right: the refusal is ignored, and the second consumer is used.
+# in flight. The mirror took the old refusal as the response to the new request.
+# Expected: the refusal is ignored, and the second consumer is used.
 # Every replica ends with 1 to 191, 91 messages, 100 deleted.
 version: 1
 name: a refusal comes after the next request

@@ -1,6 +1,6 @@
 # E3, nats-server #3041, #5366, #5389 and a report in #8323. The consumer vanished unnoticed and a
 # mirror stalled, in one report for 22 hours.
-# Right: the mirror notices after 10 to 20 s of silence.
+# Expected: the mirror notices after 10 to 20 s of silence.
 # Every replica ends with 1 to 41, 41 messages, none deleted.
 version: 1
 name: the origin forgets the consumer

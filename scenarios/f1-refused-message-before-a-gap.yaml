@@ -1,6 +1,6 @@
 # F1, derived from A3. The proposal of a message is lost, and later skips fill its place. The mirror
 # ends at the right sequence with one message missing.
-# Right: nothing overtakes the refused message.
+# Expected: nothing overtakes the refused message.
 # Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: the message before a gap is refused

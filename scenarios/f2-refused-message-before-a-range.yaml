@@ -1,6 +1,6 @@
 # F2, derived from A2. As F1, with one command for the whole gap. Every store refused that command,
 # and the stream was dead.
-# Right: nothing overtakes the refused message.
+# Expected: nothing overtakes the refused message.
 # Every replica ends with 1 to 16, 6 messages, 10 deleted.
 version: 1
 name: the message before a range is refused

@@ -1,6 +1,7 @@
 # F8, derived. A leader without a majority keeps accepting messages, so its cursor runs far ahead of
 # the commit. The others elect a new leader.
-# Right: the accepted entries are replaced, and the new leader asks from its own last sequence.
+# Expected: the accepted entries are replaced, and the new leader resumes from its own last
+# sequence.
 # Every replica ends with 1 to 29,001, 4,001 messages, 25,000 deleted.
 version: 1
 name: no majority for long, another leader after it

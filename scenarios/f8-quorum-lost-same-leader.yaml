@@ -1,6 +1,6 @@
 # F8, derived. A leader without a majority keeps accepting messages. It is cut off for less than an
 # election time-out, so it stays leader.
-# Right: every accepted message is committed exactly once.
+# Expected: every accepted message is committed exactly once.
 # Every replica ends with 1 to 26,001, 1,001 messages, 25,000 deleted.
 version: 1
 name: no majority for a moment, the same leader after it

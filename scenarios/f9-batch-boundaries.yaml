@@ -1,7 +1,7 @@
 # F9, derived from A1. Upstream sends a batch only once it exceeds 10,000, so a batch held one skip
 # too many.
-# Right: gaps of 9,999, 10,000, 10,001, 20,000 and 20,001 take 1, 1, 2, 2 and 3 batches of at most
-# 10,000.
+# Expected: gaps of 9,999, 10,000, 10,001, 20,000 and 20,001 take 1, 1, 2, 2 and 3 batches of at
+# most 10,000.
 # Every replica ends with 1 to 70,007, 6 messages, 70,001 deleted.
 version: 1
 name: gaps at the bounds of a batch

@@ -1,6 +1,6 @@
 # A cluster of one grows to seven under load.
-# Right: each new member catches up from the leader's store before it votes.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: each new replica catches up from the leader's store before it votes.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a cluster grows from one to seven
 replicas: 1

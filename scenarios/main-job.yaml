@@ -1,8 +1,8 @@
-# The main job: a gap of 25,000 is skipped in batches of at most 10,000. The leader steps down in
-# the middle of the gap, and the next leader freezes. 100 ms after it wakes, a replica is killed.
-# The last messages wait for the faults, so that each meets traffic on a slow machine too.
-# Right: nothing is lost.
-# Every living replica ends with 1 to 125,001, 100,001 messages, 25,000 deleted.
+# The demo: a gap of 25,000 is skipped in batches of at most 10,000. The leader steps down in the
+# middle of the gap, and the next leader freezes. 100 ms after it wakes, a replica is killed. The
+# last messages wait for the faults, so that each meets traffic on a slow machine too.
+# Expected: nothing is lost.
+# Every surviving replica ends with 1 to 125,001, 100,001 messages, 25,000 deleted.
 version: 1
 name: step-down in the middle of a skip
 replicas: 3

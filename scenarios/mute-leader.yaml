@@ -1,5 +1,5 @@
 # A leader can receive but not send.
-# Right: the others time out and elect a new leader, whose term reaches the old one.
+# Expected: the others time out and elect a new leader, whose term reaches the old one.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a leader that nobody hears

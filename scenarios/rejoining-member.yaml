@@ -1,5 +1,5 @@
-# A member returns from a long partition with a runaway term and deposes a healthy leader.
-# Right: pre-vote keeps its term unchanged, and the leader continues without a stall.
+# A replica returns from a long partition with a runaway term and deposes a healthy leader.
+# Expected: pre-vote keeps its term unchanged, and the leader continues without a stall.
 # Every replica ends with 1 to 4,001, 4,001 messages, none deleted.
 version: 1
 name: a member rejoins after many time-outs

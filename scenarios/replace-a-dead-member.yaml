@@ -1,6 +1,6 @@
 # The leader dies and is replaced under load.
-# Right: the others remove the dead member. A new one takes its slot, catches up and votes.
-# Every living replica ends with 1 to 2,001, 2,001 messages, none deleted.
+# Expected: the others remove the dead replica. A new one takes its name, catches up and votes.
+# Every surviving replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a dead member is replaced
 replicas: 3

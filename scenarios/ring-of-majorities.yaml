@@ -1,5 +1,5 @@
-# Every member sees a majority, and no two see the same one (Jepsen's majorities ring).
-# Right: the leader continues. Members that cannot hear it do not depose it.
+# Every replica sees a majority, and no two see the same one (Jepsen's majorities ring).
+# Expected: the leader continues. Replicas that cannot hear it do not depose it.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: a ring of majorities

@@ -1,6 +1,6 @@
-# A leader whose clock is slow sends heartbeats too seldom.
-# Right: it is replaced, and learns that from the next leader's term. Once its clock is right again,
-# it follows.
+# A leader whose clock is slow sends heartbeats too rarely.
+# Expected: it is replaced, and learns that from the next leader's term. Once its clock is right
+# again, it follows.
 # Every replica ends with 1 to 9, 9 messages, none deleted.
 version: 1
 name: the clock of a leader is slow

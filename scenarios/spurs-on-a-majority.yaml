@@ -1,7 +1,7 @@
-# Three of five members see each other, and the other two see one of the three each. Plain raft
-# keeps no leader, because members that cannot hear it campaign in ever later terms (Cloudflare's
+# Three of five replicas see each other, and the other two see one of the three each. Plain Raft
+# keeps no leader, because replicas that cannot hear it campaign in ever later terms (Cloudflare's
 # six-hour outage in 2020).
-# Right: with pre-vote and check-quorum, one of the three keeps leading.
+# Expected: with pre-vote and check-quorum, one of the three keeps leading.
 # Every replica ends with 1 to 2,001, 2,001 messages, none deleted.
 version: 1
 name: two members at the end of a spur

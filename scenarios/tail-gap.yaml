@@ -1,6 +1,6 @@
-# The origin deleted the last two of 10 messages. Its mirror rests at 8 with lag 0 and looks
+# The origin deleted the last two of 10 messages. Its mirror stays at 8 with lag 0 and looks
 # healthy: the gap shows only when a message follows.
-# Right: message 11 arrives, and the gap is skipped.
+# Expected: message 11 arrives, and the gap is skipped.
 # Every replica ends with 1 to 11, 9 messages, 2 deleted.
 version: 1
 name: a gap at the tail of the origin

@@ -21,14 +21,14 @@ export const ERRORS = {
     retry: 'never',
     outcomeKnown: true,
   },
-  notLeader: { meaning: 'this member does not lead', retry: 'elsewhere', outcomeKnown: true },
+  notLeader: { meaning: 'this replica is not the leader', retry: 'elsewhere', outcomeKnown: true },
   staleTerm: {
-    meaning: 'the proposal belongs to another leadership than the current one',
+    meaning: 'the proposal was made in another term',
     retry: 'never',
     outcomeKnown: true,
   },
   transferring: {
-    meaning: 'the leader is handing over and takes no proposals until that ends',
+    meaning: 'the leader rejects proposals during a leadership transfer',
     retry: 'later',
     outcomeKnown: true,
   },
@@ -38,7 +38,7 @@ export const ERRORS = {
     outcomeKnown: true,
   },
   writeFailed: {
-    meaning: 'a journal write failed; the member is out until it restarts',
+    meaning: 'a journal write failed; the replica is down until it restarts',
     retry: 'elsewhere',
     outcomeKnown: true,
   },
@@ -53,7 +53,7 @@ export const ERRORS = {
     outcomeKnown: true,
   },
   badRecord: {
-    meaning: 'bytes that should hold commands do not',
+    meaning: 'the commands of an entry cannot be decoded',
     retry: 'never',
     outcomeKnown: true,
   },
@@ -83,7 +83,7 @@ export const ERRORS = {
     outcomeKnown: false,
   },
   timeout: {
-    meaning: 'no answer before the deadline',
+    meaning: 'no response arrived before the deadline',
     retry: 'later',
     outcomeKnown: false,
   },

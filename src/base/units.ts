@@ -93,7 +93,7 @@ export function parseChance(where: string, value: unknown): number {
   }
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(String(value))?.[1];
   const meant = percent === undefined ? meantNumber(value) : `; did you mean ${+percent / 100}?`;
-  throw usageError(where, value, `a chance from 0 to 1${meant}`);
+  throw usageError(where, value, `a probability from 0 to 1${meant}`);
 }
 
 /** `1.5` -> a number within the bounds, rounded to thousandths. */

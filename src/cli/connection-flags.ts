@@ -56,13 +56,13 @@ export function addConnectionFlags(
     .option('--token <word>', 'better given as NATS_TOKEN')
     .option('--tlscert <file>', 'a client certificate (NATS_CERT)')
     .option('--tlskey <file>', 'its key (NATS_KEY)')
-    .option('--tlsca <file>', 'an authority to trust (NATS_CA)')
+    .option('--tlsca <file>', 'a certificate authority to trust (NATS_CA)')
     .option('--tlsfirst', 'start TLS before the server sends its first message')
     .addOption(new Option('--tls-first').hideHelp())
-    .option('--socks-proxy <none>', "leaves a context's proxy out (NATS_SOCKS_PROXY)")
+    .option('--socks-proxy <none>', "ignores the context's proxy (NATS_SOCKS_PROXY)")
     .option('--js-domain <name>', 'a JetStream domain')
     .addOption(new Option('--domain <name>').hideHelp())
     .option('--js-api-prefix <subject>', 'instead of $JS.API')
     .option('--inbox-prefix <subject>', 'instead of _INBOX')
-    .option('--timeout <duration>', 'of one request; default 5s (NATS_TIMEOUT)');
+    .option('--timeout <duration>', 'the timeout of a request; default 5s (NATS_TIMEOUT)');
 }

@@ -41,7 +41,11 @@ export const VERDICT_CODES: readonly ExitCode[] = [
     name: 'stalled',
     meaning: 'no progress for longer than allowed, or the mirror stopped permanently',
   },
-  { code: EXIT.uncovered, name: 'uncovered', meaning: 'a demanded fault or state never happened' },
+  {
+    code: EXIT.uncovered,
+    name: 'uncovered',
+    meaning: 'a required fault or state was not triggered',
+  },
   USAGE,
   HARNESS,
 ];
@@ -51,7 +55,7 @@ export const EXIT_SLOWER = 5;
 
 /** For benchmarks. */
 export const BENCH_CODES: readonly ExitCode[] = [
-  { code: EXIT.held, name: 'measured', meaning: 'every run held' },
+  { code: EXIT.held, name: 'measured', meaning: 'every run passed' },
   {
     code: EXIT.violated,
     name: 'violated',
@@ -62,7 +66,7 @@ export const BENCH_CODES: readonly ExitCode[] = [
     name: 'inconclusive',
     meaning: 'a signal ended it, or the machine was too busy to compare',
   },
-  { code: EXIT.stalled, name: 'stalled', meaning: 'a cluster did not go on after a fault' },
+  { code: EXIT.stalled, name: 'stalled', meaning: 'a cluster did not recover from a fault' },
   { code: EXIT_SLOWER, name: 'slower', meaning: 'than in the result that --compare names' },
   USAGE,
   HARNESS,
@@ -101,7 +105,7 @@ export const WORKER_CODES: readonly ExitCode[] = [
   {
     code: 0,
     name: 'ended',
-    meaning: 'by a signal or by --idle; a range that it had is played again',
+    meaning: 'by a signal or by --idle; its unfinished seeds are run again',
   },
   { code: EXIT.inconclusive, name: 'inconclusive', meaning: 'the server did not answer' },
   {

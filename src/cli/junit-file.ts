@@ -39,7 +39,7 @@ export function junitFile(flags: JunitFlags, others: OtherFiles = {}): OutputFil
     throw taken(junit, 'has the name of a file of --out-dir');
   }
   if (resume !== undefined && realPlace(resume) === place)
-    throw taken(junit, 'is that of --resume');
+    throw taken(junit, 'is the file of --resume');
   return checkedJunitFile(flags);
 }
 

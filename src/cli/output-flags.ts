@@ -16,10 +16,10 @@ export function addOutputFlags(command: Command): Command {
     .addOption(
       new Option(
         '--color <when>',
-        'default auto: asks NO_COLOR, FORCE_COLOR and the terminal',
+        'default auto: follows NO_COLOR, FORCE_COLOR and the terminal',
       ).choices(['auto', 'always', 'never']),
     )
-    .option('-q, --quiet', 'print the result alone: no progress, no notes, no tables');
+    .option('-q, --quiet', 'print only the result: no progress, no notes, no tables');
 }
 
 /** Flags of the commands that end with a summary. */

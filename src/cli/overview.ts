@@ -3,10 +3,10 @@ import { commandLine } from '../io/program.js';
 import { table } from '../base/text.js';
 
 const FIRST: readonly (readonly [words: string, what: string])[] = [
-  ['run', 'play the main job: a step-down, a freeze, a kill'],
-  ['run FILE', 'play your scenario'],
+  ['run', 'run the demo: a step-down, a freeze, a kill'],
+  ['run FILE', 'run your scenario'],
   ['init', 'write a scenario, a test and a CI workflow'],
-  ['sweep --seeds 100', 'play many drawn clusters and faults'],
+  ['sweep --seeds 100', 'simulate many random clusters and faults'],
   ['bench', 'measure throughput, and what a fault costs'],
   ['verify STREAM', 'compare a NATS mirror with its origin'],
   ['nats up', 'start real nats-servers for a while'],

@@ -43,11 +43,11 @@ export function scenarioFile(word: string): ScenarioFile {
   const isPackaged = names.includes(word);
   if (isFile(word)) {
     const other = `lockstep scenarios ${word} prints the one that comes with lockstep`;
-    return { path: word, note: isPackaged ? `playing your file ./${word}; ${other}` : null };
+    return { path: word, note: isPackaged ? `running your file ./${word}; ${other}` : null };
   }
   if (isPackaged) {
     const own = EXTENSIONS.map((extension) => `./${word}${extension}`).find(isFile);
-    const note = `playing the scenario ${word} that comes with lockstep; your file is ${own ?? ''}`;
+    const note = `running the scenario ${word} that comes with lockstep; your file is ${own ?? ''}`;
     return { path: packagedFile(word), note: own === undefined ? null : note };
   }
   // For other problems with the path, reading the file reports the error.

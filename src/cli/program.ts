@@ -22,7 +22,7 @@ import { addWorkerCommand } from './commands/worker.js';
 export function newProgram(): Command {
   const program = new Command('lockstep')
     .version(version(), '-V, --version', 'print the version')
-    .description('a cluster of raft replicas that mirrors a message stream, and tries to break it')
+    .description('fault injection for Raft replicas that mirror a stream, and for NATS JetStream')
     .exitOverride()
     .configureHelp({ optionDescription: describedOption })
     .configureOutput({ writeErr: () => undefined });

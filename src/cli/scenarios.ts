@@ -33,6 +33,6 @@ function listed(): { readonly name: string; readonly title: string }[] {
 
 function renderList(): string {
   const rows = table(listed().map(({ name, title }) => [name, title]));
-  const hint = 'lockstep run NAME plays one; lockstep scenarios NAME prints its file.';
+  const hint = 'lockstep run NAME runs one; lockstep scenarios NAME prints its file.';
   return joinLines([...rows, '', hint]);
 }

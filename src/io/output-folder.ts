@@ -207,7 +207,7 @@ async function claimed(option: string | null, dir: string): Promise<Claim> {
   const text =
     claim.pid === process.pid
       ? 'another part of this command writes there; name another folder'
-      : `in use by process ${claim.pid}; name another folder, or wait for its end`;
+      : `in use by process ${claim.pid}; name another folder, or wait until it exits`;
   throw new LockstepError('usage', `${placeOf(option, dir)}: ${text}`, { [IN_USE]: true });
 }
 

@@ -91,7 +91,7 @@ export function parseSource(
 ): ScenarioSource & { readonly doubtful: readonly DoubtfulNumber[] } {
   if (text.trim() === '') throw new LockstepError('usage', `${name}: is empty`);
   if (isDeep(text)) {
-    throw new LockstepError('usage', `${name}: not YAML of a scenario: nested too deeply`);
+    throw new LockstepError('usage', `${name}: not valid scenario YAML: nested too deeply`);
   }
   const counter = new LineCounter();
   const options = { lineCounter: counter, prettyErrors: false, logLevel: 'error' } as const;
@@ -104,7 +104,7 @@ export function parseSource(
     if (fault !== undefined && !isOfNumber) {
       const { line } = counter.linePos(fault.pos[0]);
       const why = fault.code === 'MULTIPLE_DOCS' ? 'a second document' : depthText(fault.message);
-      throw new LockstepError('usage', `${name}:${line}: not YAML of a scenario: ${plain(why)}`);
+      throw new LockstepError('usage', `${name}:${line}: not valid scenario YAML: ${plain(why)}`);
     }
     const where: Where = (path) => {
       const offset = offsetOf(document, path);
@@ -115,7 +115,7 @@ export function parseSource(
     return { raw, where, doubtful };
   } catch (error) {
     if (error instanceof LockstepError) throw error;
-    throw new LockstepError('usage', `${name}: not YAML of a scenario: ${reasonOf(error)}`);
+    throw new LockstepError('usage', `${name}: not valid scenario YAML: ${reasonOf(error)}`);
   }
 }
 

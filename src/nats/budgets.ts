@@ -32,7 +32,7 @@ export function budgetText(version: string): string {
   const seconds = ([least, most]: readonly [number, number]): string =>
     `${least / 1_000} to ${most / 1_000} s`;
   return (
-    `a lost consumer is noticed in ${seconds(lostConsumerMs)}, a try to elect takes ` +
+    `a lost consumer is noticed in ${seconds(lostConsumerMs)}, an election round takes ` +
     `${seconds(electionMs)}, the first message after a kill up to ${firstMessageMs / 1_000} s`
   );
 }

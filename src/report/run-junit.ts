@@ -8,7 +8,7 @@ const UNDECIDED: ReadonlySet<Verdict> = new Set(['inconclusive', 'harness']);
 const NOT_PLAYED: JunitProblem = {
   kind: 'error',
   type: 'inconclusive',
-  message: 'not played: a signal came first',
+  message: 'not run: interrupted by a signal',
 };
 
 /**

@@ -206,7 +206,7 @@ export function cannotAlone(
     return 'a cluster of one has raft only if the faults that it starts with add a replica';
   const takesPeers = needs === 'peers' || ('between' in action && action.between !== 'origin');
   if (takesPeers) return 'a cluster of one has no peers';
-  return needs === undefined ? null : 'a cluster of one has no raft and nobody to hand over to';
+  return needs === undefined ? null : 'a cluster of one has no raft and cannot transfer leadership';
 }
 
 export interface ServerPlace {

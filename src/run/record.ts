@@ -439,7 +439,7 @@ export class RunRecord {
     if (this.#condition?.slot === slot) this.#setCondition(null, atMs);
     this.#timeline.exit(slot, atMs, reason);
     if (fault) return;
-    const text = `${slot} ended, and no fault did it: ${reason}`;
+    const text = `${slot} crashed without an injected fault: ${reason}`;
     this.#add({ verdict: VERDICTS[blame ?? 'lockstep'], text });
     if (slot === 'origin') this.cutShort('the server of the origin ended before the run was over');
   }
@@ -539,7 +539,8 @@ export class RunRecord {
     const ended = this.mirror;
     if (ended === mirror) return [];
     const why = this.#condition === null ? '' : `: ${this.#condition.reason}`;
-    const meant = ended === 'running' ? '' : `; if it is meant: expect: { mirror: ${ended} }`;
+    const meant =
+      ended === 'running' ? '' : `; if that is intended, write expect: { mirror: ${ended} }`;
     const text = `the mirror is ${ended}, expected ${mirror}${why}${meant}`;
     const verdict = mirror === 'diverged' ? 'violated' : 'stalled';
     if (ended !== 'running') return [{ verdict, text }];
@@ -574,7 +575,7 @@ function contentReasons(judgement: Judgement, mismatches: number): Reason[] {
   }
   const { unknown } = judgement.counts;
   if (unknown > 0) {
-    const text = `${unknown} messages not compared: nobody kept what was handed out there`;
+    const text = `${unknown} messages not compared: there is no record of what was delivered there`;
     reasons.push({ verdict: 'inconclusive', text });
   }
   return reasons;

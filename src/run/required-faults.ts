@@ -55,9 +55,7 @@ export function untriggeredFaults(
       !hasHappened(fate) && (fate.fault.optional !== true || missing.has(kindOf(fate.fault))),
   );
   return [
-    ...absent.map(
-      (kind) => `${kind} is demanded, and no fault of the scenario is one on ${driver}`,
-    ),
+    ...absent.map((kind) => `${kind} is required, but the scenario has no such fault on ${driver}`),
     ...alike(unmet).map(unmetText),
   ].map((text) => ({ verdict: 'uncovered', text }));
 }

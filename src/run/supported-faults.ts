@@ -88,7 +88,7 @@ function checkPossible(written: readonly Written[], plan: Plan, players: Players
 
 function absent(kind: string): LockstepError {
   const where = 'expect.covered';
-  const text = `${kind} is demanded, and no fault is of that kind; add one, or leave the word out`;
+  const text = `${kind} is required, but no fault is of that kind; add one, or leave the word out`;
   return new LockstepError('usage', `${where}: ${text}`, { where });
 }
 
@@ -152,7 +152,7 @@ function whyNotReached(trigger: Trigger, { origin, faults }: Plan): string | nul
   const ends =
     state.kind === 'skipped'
       ? `the gaps of the origin have ${most} sequences`
-      : `the origin has ${most} messages, its sentinel counted`;
+      : `the origin has ${most} messages, including its sentinel`;
   return `it waits for ${stateText(state)}, and ${ends}`;
 }
 

@@ -96,7 +96,7 @@ function momentText(event: ReplicaEvent): string | null {
     case 'condition':
       return event.condition === 'running' ? null : `${event.condition}: ${event.reason}`;
     case 'catchUp':
-      return `takes chunks of the leader's store after sequence ${event.after}`;
+      return `receives the leader's snapshot after sequence ${event.after}`;
     case 'transfer':
       return `transfer to ${event.to} ${event.state}`;
     default:

@@ -17,7 +17,7 @@ export const count = z
 export const durations = z
   .string('a duration with its unit, such as 250ms, or a range of them')
   .regex(IN_ONE_LINE);
-export const chance = z.union([z.number(), line], 'a chance from 0 to 1');
+export const chance = z.union([z.number(), line], 'a probability from 0 to 1');
 export const size = z
   .union([z.number(), line], 'a size in bytes, such as 128 or 64KiB')
   .describe('bytes of payload: 128 or 64KiB; default 128');

@@ -68,7 +68,7 @@ export function scenarioSource(path: string, readFile: ReadFile): ScenarioSource
   const source = readSource(readText('scenario', path, readFile, SCENARIO_BYTES_MAX), name);
   const { raw } = source;
   if (typeof raw === 'object' && raw !== null && 'format' in raw && 'plan' in raw) {
-    throw new LockstepError('usage', `${name}: is a replay file; lockstep replay plays it`);
+    throw new LockstepError('usage', `${name}: is a replay file; lockstep replay runs it`);
   }
   return { ...source, raw: withOwnPaths(raw, path) };
 }

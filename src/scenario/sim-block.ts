@@ -30,10 +30,10 @@ export const timeMs = z
 export const linkSchema = z.strictObject({
   delayMinUs: timeUs,
   delayMaxUs: timeUs,
-  lossPerMille: perMille.describe('messages of 1,000 that get lost'),
-  duplicatePerMille: perMille.describe('that come twice'),
-  reorderPerMille: perMille.describe('that are overtaken'),
-  reorderMaxUs: timeUs.describe('the longest extra delay of one that is overtaken'),
+  lossPerMille: perMille.describe('dropped messages per 1,000'),
+  duplicatePerMille: perMille.describe('duplicated messages per 1,000'),
+  reorderPerMille: perMille.describe('reordered messages per 1,000'),
+  reorderMaxUs: timeUs.describe('the longest extra delay of a reordered message'),
 });
 /** The speed and reliability of a link. */
 export type LinkConditions = Readonly<z.infer<typeof linkSchema>>;
@@ -42,11 +42,13 @@ export type LinkConditions = Readonly<z.infer<typeof linkSchema>>;
 const conditionsSchema = z.strictObject({
   peers: linkSchema.exactOptional(),
   origin: linkSchema.exactOptional(),
-  control: linkSchema.exactOptional().describe('between the conductor and the members'),
+  control: linkSchema
+    .exactOptional()
+    .describe('the links between the election coordinator and the replicas'),
   writeMinUs: timeUs.exactOptional(),
   writeMaxUs: timeUs.exactOptional(),
-  turnUs: timeUs.exactOptional().describe('how long a turn of a host takes'),
-  driftPerMille: whole(0, 500).exactOptional().describe("how far a member's clock may be off"),
+  turnUs: timeUs.exactOptional().describe('the duration of an event-loop iteration'),
+  driftPerMille: whole(0, 500).exactOptional().describe("the maximum drift of a replica's clock"),
 });
 /** The speed and reliability of a simulation's links, disks, clocks and hosts. */
 export type Conditions = Readonly<Required<z.infer<typeof conditionsSchema>>>;
@@ -59,9 +61,9 @@ export const fateSchema = z.strictObject({
   link: z
     .string()
     .regex(/^(r[1-9]|origin|conductor) to (r[1-9]|origin|conductor)$/, 'a link such as r1 to r2'),
-  nth: whole(1).describe('of all messages that this link was given'),
+  nth: whole(1).describe('the position of the message among all messages on this link'),
   fate: z.enum(['lost', 'doubled', 'overtaken']),
-  byUs: timeUs.describe('extra delay of one that is overtaken, or of the second copy'),
+  byUs: timeUs.describe('extra delay of a reordered message, or of the second copy'),
 });
 /** The fate of a single message. With a delay of 0 a second copy keeps the order. */
 export type LinkFate = Readonly<z.infer<typeof fateSchema>>;
@@ -69,7 +71,7 @@ export type LinkFate = Readonly<z.infer<typeof fateSchema>>;
 export const tuningSchema = z.strictObject({
   preVote: z.boolean(),
   checkQuorum: z.boolean(),
-  beatsCommits: z.boolean().exactOptional().describe('a leader tells of each commit at once'),
+  beatsCommits: z.boolean().exactOptional().describe('the leader announces each commit at once'),
   limits: z.strictObject({
     heartbeatTicks: count.exactOptional(),
     electionTicksMin: count.exactOptional(),
@@ -132,11 +134,13 @@ export const simSchema = z
     conditions: z
       .union([z.enum(['calm', 'drawn']), conditionsSchema], 'calm, drawn or a mapping')
       .optional()
-      .describe('links, disks and clocks: fast and sound (default), drawn from the seed, or these'),
+      .describe(
+        'links, disks and clocks: fast and reliable (default), random (drawn), or these values',
+      ),
     timing: z
       .enum(TIMING_NAMES)
       .optional()
-      .describe('the constants of this server, and the stallAtMost of nats; default: its own'),
+      .describe('uses the timeouts of this server version, and the stallAtMost of the nats driver'),
     maxSteps: whole(1)
       .optional()
       .describe(
@@ -145,8 +149,8 @@ export const simSchema = z
     healAfter: duration
       .optional()
       .describe(
-        'until then anything may break, also more than the cluster tolerates; then the faults ' +
-          'end, and the members of core have to catch up',
+        'the length of the safety phase, in which all replicas may fail. Then the faults ' +
+          'end, and the replicas in core must catch up (the liveness phase)',
       ),
     faultModel: z
       .enum(FAULT_MODELS)
@@ -159,10 +163,10 @@ export const simSchema = z
       .array(text)
       .min(1)
       .optional()
-      .describe('healAfter: these members are healed, the others stay cut off; default all'),
+      .describe('healAfter: these replicas are healed, the others stay cut off; default all'),
     healedTo: healedSchema
       .optional()
-      .describe('healAfter: links and disks after healing; default: fast and sound'),
+      .describe('healAfter: links and disks after healing; default: fast and reliable'),
     restAfter: duration
       .optional()
       .describe('healAfter: the messages that load holds back come this long after healing'),
@@ -174,12 +178,14 @@ export const simSchema = z
     fates: z
       .array(fateSchema)
       .optional()
-      .describe('healAfter: single messages that are lost, doubled or overtaken'),
+      .describe('healAfter: single messages that are dropped, duplicated or reordered'),
     found: foundSchema
       .optional()
-      .describe('the failure that the file was written for; replay says if it does not come again'),
+      .describe(
+        'the failure that the file was written for; replay reports if it does not reproduce',
+      ),
   })
-  .describe('what only the simulator does; other drivers leave it out');
+  .describe('settings of the simulator, which other drivers ignore');
 
 type SimText = z.infer<typeof simSchema>;
 

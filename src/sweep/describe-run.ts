@@ -93,7 +93,7 @@ function linkText(link: LinkConditions): string {
     ...(duplicatePerMille === 0 ? [] : [`${duplicatePerMille} doubled`]),
     ...(reorderPerMille === 0
       ? []
-      : [`${reorderPerMille} overtaken by up to ${reorderMaxUs / 1_000} ms`]),
+      : [`${reorderPerMille} reordered by up to ${reorderMaxUs / 1_000} ms`]),
   ];
   const delay = `${delayMinUs / 1_000} to ${delayMaxUs / 1_000} ms`;
   return [delay, ...(fates.length === 0 ? ['nothing lost'] : fates)].join(', ');

@@ -122,7 +122,7 @@ export class SeedPool implements AsyncDisposable {
     // Plays the seed again on a fresh thread, to see whether this seed ended the worker or an
     // earlier one did.
     const again = await this.#try(seed, traced);
-    return lost(seed, typeof again === 'string' ? again : `${ended}, but not when played alone`);
+    return lost(seed, typeof again === 'string' ? again : `${ended}, but not when run alone`);
   }
 
   /** Returns the outcome or, if the worker ended, a text that says how. */

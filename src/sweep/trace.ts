@@ -84,7 +84,7 @@ export function firstDifference(one: Uint8Array, other: Uint8Array): string | nu
   const draws = draw === otherDraw ? draw : `${draw}, or ${otherDraw}`;
   const events = event === otherEvent ? event : `${event}, or ${otherEvent}`;
   const where = `event ${position + 1} is ${events}`;
-  return draws === '' ? where : `${where}; last draw before it: ${draws}`;
+  return draws === '' ? where : `${where}; last random number before it: ${draws}`;
 }
 
 function isEqual(one: Uint8Array, other: Uint8Array): boolean {

@@ -10,13 +10,13 @@ import type { MergeFlags } from '../sweep/merge.js';
 export function addMergeCommand(program: Command): void {
   const command = program
     .command('merge')
-    .description('one summary and one verdict from the shards of a sweep')
+    .description('combine the summaries of the shards of a sweep')
     .argument('<file...>', 'the summaries of all shards (JSON); - for standard input')
     .option('--details', 'print the coverage by role and phase, and the faults by kind')
     .option('--coverage', 'print how often each fault was injected in each phase')
-    .option('--json', 'print the summary alone')
-    .option('--junit <file>', 'write a JUnit report there')
-    .option('--out-dir <dir>', 'keep the summary there')
+    .option('--json', 'print only the summary')
+    .option('--junit <file>', 'write a JUnit report to this file')
+    .option('--out-dir <dir>', 'write the summary to this folder')
     .action(async (paths: string[], flags: MergeFlags) => {
       const { merge } = await import('../sweep/merge.js');
       process.exitCode = await merge(paths, flags);

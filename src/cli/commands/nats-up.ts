@@ -9,7 +9,7 @@ export function addNatsCommand(program: Command): void {
     .command('nats')
     .description('real nats-servers on this machine')
     .command('up')
-    .description('start a throw-away cluster with JetStream; Ctrl-C ends and removes it')
+    .description('start a throw-away cluster with JetStream; Ctrl-C stops and removes it')
     .option('--servers <n>', '1, 3 or 5', '3')
     .option('--for <duration>', 'stop after this long')
     .option('--config <file>', "lines for every server's configuration: accounts, users, TLS")

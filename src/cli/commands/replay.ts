@@ -8,19 +8,19 @@ import type { ReplayFlags } from '../sweep/replay.js';
 export function addReplayCommand(program: Command): void {
   const command = program
     .command('replay')
-    .description('play a file again, in virtual time, and print the last conversation')
+    .description('run a replay file in the simulator and print its last messages')
     .argument('<file>', 'what lockstep sweep --shrink wrote, or a scenario; - for standard input')
-    .option('--until <event>', 'end before this fault, fate or event number')
-    .option('--lines <n>', 'how many lines of the conversation to print, or all', '40')
-    .option('--json', 'print the summary alone')
-    .option('--out-dir <dir>', 'keep events.ndjson, transcript.txt and summary.json there')
+    .option('--until <event>', 'stop before this fault, message fault or event number')
+    .option('--lines <n>', 'how many lines of the transcript to print, or all', '40')
+    .option('--json', 'print only the summary')
+    .option('--out-dir <dir>', 'the folder for events.ndjson, transcript.txt and summary.json')
     .action(async (path: string, flags: ReplayFlags) => {
       const { replay } = await import('../sweep/replay.js');
       process.exitCode = await replay(path, flags);
     });
   const examples = [
     ['the last 40 lines before the failure', 'replay .lockstep/replay-catch-up-9.yaml'],
-    ['end before event 120, with every line', 'replay a.yaml --until 120 --lines all'],
+    ['stop before event 120, and print every line', 'replay a.yaml --until 120 --lines all'],
   ] as const;
   withHelp(addOutputFlags(command), examples, VERDICT_CODES);
 }

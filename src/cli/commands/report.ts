@@ -8,7 +8,10 @@ export function addReportCommand(program: Command): void {
     .command('report')
     .description('write the HTML report of a run from its events')
     .argument('<file>', 'events.ndjson or another file of events, or the folder of a run')
-    .option('--out <file>', 'write it there, - for standard output; default: beside the events')
+    .option(
+      '--out <file>',
+      'the output file, or - for standard output; default: next to the events',
+    )
     .action(async (path: string, { out }: { readonly out?: string }) => {
       const { report } = await import('../report.js');
       await report(path, out);

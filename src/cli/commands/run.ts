@@ -8,12 +8,9 @@ import { addOutputFlags } from '../output-flags.js';
 import type { RunFlags } from '../run/plan.js';
 
 const EXAMPLES: readonly Example[] = [
-  ['play the main job: a step-down in the middle of a skip, a freeze, a kill', 'run'],
-  [
-    'play a scenario of yours on worker threads, then in virtual time',
-    'run a.yaml --on threads,sim',
-  ],
-  ['play one that comes with lockstep', 'run tail-gap'],
+  ['run the demo: a step-down in the middle of a skip, a freeze, a kill', 'run'],
+  ['run your scenario on worker threads, then in the simulator', 'run a.yaml --on threads,sim'],
+  ['run a built-in scenario', 'run tail-gap'],
   [
     'step the leader down in the middle of a gap of 25,000',
     'run --origin synthetic:messages=1e5,gap=4e4+25000 --fault stepDown=leader,when=skipped:1e4',
@@ -24,7 +21,7 @@ const EXAMPLES: readonly Example[] = [
 export function addRunCommand(program: Command): void {
   const command = program
     .command('run')
-    .description('play a scenario once and judge what every replica ends with')
+    .description('run a scenario once and compare every replica with the origin')
     .argument(
       '[scenario]',
       'a YAML file, - for standard input, or a name that lockstep scenarios lists',
@@ -35,25 +32,31 @@ export function addRunCommand(program: Command): void {
       'synthetic:messages=1e6,gap=40000+25000, nats-gaps:FILE,info=FILE or nats://HOST/STREAM',
     )
     .option('--replicas <n>', '1, 3, 5 or 7')
-    .option('--skip <encoding>', 'entries or range')
+    .option('--skip <encoding>', 'how a gap is skipped: entries or range')
     .option('--fault <line>', 'stepDown=leader,when=skipped:10000 (repeatable)', collect)
     .option('--seed <n>', 'seed of timeouts and of the synthetic content')
-    .option('--election <mode>', 'conductor, timers or both')
-    .option('--time-scale <scale>', "of the mirror's constants; upstream is 1, default 0.05")
-    .option('--timing <server>', "on sim: a server's constants (nats-2.15), not lockstep's own")
-    .option('--time-limit <duration>', 'end the run after this long, inconclusive; default 10m')
+    .option(
+      '--election <mode>',
+      'what starts elections: conductor (the main thread), timers or both',
+    )
+    .option('--time-scale <scale>', "scales the mirror's timeouts; upstream is 1, default 0.05")
+    .option('--timing <server>', 'on sim: use the timeouts of a server (nats-2.15)')
+    .option('--time-limit <duration>', 'stop as inconclusive after this long; default 10m')
     .option('--beyond-quorum', 'allow faults beyond what the cluster tolerates')
     .option('--cluster [url]', 'on nats: an existing cluster; without a url that of -s')
     .option('--allow-faults', 'with --cluster: allow faults on it')
     .option('--cluster-name <name>', 'with --cluster: its name, which confirms --allow-faults')
-    .option('--details', 'print who led, what happened, and what each replica holds')
-    .option('--dir <dir>', 'on threads: keep the journals of the replicas there')
+    .option('--details', 'print the leaders, the events and the state of each replica')
+    .option('--dir <dir>', 'on threads: the folder for the journals of the replicas')
     .option('--resume', 'with --dir: continue from the journals of an earlier run')
-    .option('--replace <slots>', 'with --resume: give up these journals, as in r2')
+    .option(
+      '--replace <slots>',
+      'with --resume: discard the journals of these replicas, such as r2',
+    )
     .option('--sync <mode>', 'with --dir: always (default), 50ms or never')
-    .option('--json', 'print the summary alone')
-    .option('--junit <file>', 'write a JUnit report there')
-    .option('--out-dir <dir>', 'keep events, summary and HTML report there');
+    .option('--json', 'print only the summary')
+    .option('--junit <file>', 'write a JUnit report to this file')
+    .option('--out-dir <dir>', 'the folder for the events, the summary and the HTML report');
   withHelp(command, EXAMPLES, VERDICT_CODES);
   addOutputFlags(command);
   addConnectionFlags(command).action(async (scenario: string | undefined, flags: RunFlags) => {

@@ -8,14 +8,14 @@ export function addScenariosCommand(program: Command): void {
   const command = program
     .command('scenarios')
     .description('list the scenarios that come with lockstep, or print one')
-    .argument('[name]', 'print the file of this one, to begin one of your own with')
+    .argument('[name]', 'the scenario to print')
     .option('--json', 'print the list as one line of JSON')
     .action(async (name: string | undefined, flags: ScenariosFlags) => {
       const { scenarios } = await import('../scenarios.js');
       process.stdout.write(scenarios(name, flags));
     });
   const examples = [
-    ['begin a scenario of your own with one of lockstep', 'scenarios main-job > mine.yaml'],
+    ['start your own scenario from a built-in one', 'scenarios main-job > mine.yaml'],
   ] as const;
   withHelp(command, examples, PLAIN_CODES);
 }

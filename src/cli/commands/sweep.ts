@@ -10,30 +10,30 @@ import { addOutputFlags } from '../output-flags.js';
 import type { SweepFlags } from '../sweep/request.js';
 
 const EXAMPLES: readonly Example[] = [
-  ['a thousand drawn clusters and faults', 'sweep --seeds 1000'],
+  ['a thousand random clusters and faults', 'sweep --seeds 1000'],
   ['as many seeds of a scenario as fit into a minute', 'sweep a.yaml --time-limit 1m'],
-  ['make what failed small, and write replay files of it', 'sweep --seeds 1000 --shrink'],
+  ['shrink the failed seeds and write replay files', 'sweep --seeds 1000 --shrink'],
   ['the same on all machines that run lockstep worker', 'sweep --seeds 1e6 --via nats://host:4222'],
-  ['new seeds all night; what failed is checked first the next time', 'sweep --for 8h --keep farm'],
+  ['new seeds all night; the next sweep checks the failures first', 'sweep --for 8h --keep farm'],
   ['the third of sixteen shards, for CI', 'sweep --seeds 16000 --shard 3/16 --out-dir shard-3'],
 ];
 
 export function addSweepCommand(program: Command): void {
   const command = program
     .command('sweep')
-    .description('play many seeds in virtual time and check every invariant')
+    .description('run many seeds in the simulator and check every invariant')
     .argument(
       '[scenario]',
-      'as of lockstep run; without one, every seed draws a cluster and its faults',
+      'as for lockstep run; without one, each seed generates a cluster and its faults',
     )
     .option('--seeds <n>', 'how many seeds; or give --time-limit or --until-plateau')
-    .option('--seed <first>', 'the first one', '1')
+    .option('--seed <first>', 'the first seed', '1')
     .option('--cores <n>', 'threads; default: all cores')
-    .option('--time-limit <duration>', 'stop after this long; without --seeds, play as many as fit')
-    .option('--until-plateau <n>', 'end when this many seeds in a row showed nothing new')
+    .option('--time-limit <duration>', 'stop after this long; without --seeds, run as many as fit')
+    .option('--until-plateau <n>', 'stop when this many seeds in a row add no coverage')
     .option(
       '--must-hit <cell>',
-      'demand a cell, such as leader:skipping:kill (repeatable)',
+      'require a role:phase:fault, such as leader:skipping:kill (repeatable)',
       collect,
     )
     .option('--details', 'print the coverage by role and phase, and the faults by kind')
@@ -46,25 +46,24 @@ export function addSweepCommand(program: Command): void {
       ]),
     )
     .addOption(
-      new Option(
-        '--timing <server>',
-        "of a scenario: a server's constants, not lockstep's",
-      ).choices(TIMING_NAMES),
+      new Option('--timing <server>', 'with a scenario: use the timeouts of a server').choices(
+        TIMING_NAMES,
+      ),
     )
-    .option('--check-determinism', 'play every seed twice, in two threads and orders')
+    .option('--check-determinism', 'run every seed twice to check determinism')
     .option('--beyond-quorum', 'allow faults beyond what the cluster tolerates')
     .addOption(
-      new Option('--focus <what>', 'what all drawn runs lean to; default: drawn').choices(FOCUSES),
+      new Option('--focus <what>', 'the focus of generated runs; default: random').choices(FOCUSES),
     )
-    .option('--for <duration>', 'play new seeds for this long; needs --keep')
+    .option('--for <duration>', 'run new seeds for this long; needs --keep')
     .option('--keep <dir>', 'keep one replay of each broken property there, and check them first')
-    .option('--shard <i/n>', 'play one part of the seeds: 3/16 is the third of sixteen')
-    .option('--shrink', 'make the first failed seeds small and write replay files of them')
+    .option('--shard <i/n>', 'run one part of the seeds: 3/16 is the third of sixteen')
+    .option('--shrink', 'shrink the first failed seeds and write replay files')
     .option('--shrink-limit <duration>', 'time for each seed; default 30s')
     .option('--scaling', 'measure the same seeds on one core first')
-    .option('--json', 'print the summary alone')
-    .option('--junit <file>', 'write a JUnit report there')
-    .option('--out-dir <dir>', 'keep summary, events and replay files of failed seeds there')
+    .option('--json', 'print only the summary')
+    .option('--junit <file>', 'write a JUnit report to this file')
+    .option('--out-dir <dir>', 'the folder for the summary and the files of failed seeds')
     .action(async (scenario: string | undefined, flags: SweepFlags) => {
       const { sweep } = await import('../sweep/sweep.js');
       process.exitCode = await sweep(scenario, flags, command);

@@ -44,7 +44,7 @@ export function addVerifyCommand(program: Command): void {
     .addOption(new Option('--seed <location>').hideHelp())
     .option('--strict', 'exit 1 also for differences that are explained')
     .option('--watch <duration>', 'repeat the comparison after this long')
-    .option('--junit <file>', 'write a JUnit report there')
+    .option('--junit <file>', 'write a JUnit report to this file')
     .option('--dry-run', 'print the planned requests, and compare nothing')
     .option(
       '--permissions',

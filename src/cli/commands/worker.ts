@@ -9,10 +9,10 @@ import type { WorkerFlags } from '../sweep/worker.js';
 export function addWorkerCommand(program: Command): void {
   const command = program
     .command('worker')
-    .description('play seeds of sweeps that were started with --via, on any number of machines')
+    .description('run seeds of sweeps that were started with --via, on any number of machines')
     .option('--cores <n>', 'threads; default: all cores')
-    .option('--idle <duration>', 'end after this long without work; default: never')
-    .option('--list', 'print the progress of each sweep, and play nothing')
+    .option('--idle <duration>', 'exit after this long without work; default: never')
+    .option('--list', 'print the progress of each sweep, and run nothing')
     .option('--cancel <id>', 'remove a sweep that --list shows, with its results')
     .option('--json', 'print the list as JSON')
     .action(async (flags: WorkerFlags) => {

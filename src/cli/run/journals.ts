@@ -71,7 +71,7 @@ export class JournalFolder implements Disposable {
     }
     const replace = flags.replace?.split(',').map((slot) => slot.trim());
     if (replace !== undefined && !resume)
-      throw new LockstepError('usage', '--replace belongs to --resume');
+      throw new LockstepError('usage', '--replace requires --resume');
     if (dir === undefined) {
       if (!resume && flags.sync === undefined) return null;
       throw new LockstepError('usage', `${resume ? '--resume' : '--sync'} belongs to --dir`);
@@ -118,7 +118,7 @@ export function resumed(plan: Plan): Plan {
 /** A resumed run creates its origin again, so the origin must be reproducible. */
 function checkKeepable({ origin, faults }: Plan, drivers: readonly Driver[]): void {
   if (drivers.some(({ name }) => name !== 'threads')) {
-    throw new LockstepError('usage', '--dir belongs to --on threads: others keep no journals');
+    throw new LockstepError('usage', '--dir requires --on threads: others keep no journals');
   }
   if (origin.kind === 'nats') {
     const text = '--dir: a run of a live origin cannot be resumed; use a synthetic or rebuilt one';
@@ -150,7 +150,7 @@ function begin({ dir, resume }: KeptJournals, run: KeptRun): void {
     throw new LockstepError('usage', `--dir: ${dir} ${text}`);
   }
   if (!isSame(before, run)) {
-    throw new LockstepError('usage', `--resume: ${dir} is of another run: ${before.command}`);
+    throw new LockstepError('usage', `--resume: ${dir} belongs to another run: ${before.command}`);
   }
   const bounds = join(dir, ACKNOWLEDGED_FILE);
   if (before.acknowledged === true && !existsSync(bounds)) {

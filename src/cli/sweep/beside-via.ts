@@ -8,7 +8,7 @@ import type { SweepFlags } from './request.js';
 /** Flags of a sweep that only make sense on the machine that plays its seeds. */
 const LOCAL = {
   cores: 'give it to each lockstep worker',
-  timeLimit: 'end it with Ctrl-C; the same command takes it up again',
+  timeLimit: 'end it with Ctrl-C; the same command resumes it',
   untilPlateau: 'give --seeds alone',
   shard: 'the workers share the seeds already',
   scaling: 'it measures this machine',

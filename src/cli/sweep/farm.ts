@@ -29,9 +29,9 @@ const REMOVED_WITHIN_MS = 5_000;
 const OTHERS = {
   timeLimit: 'give --for alone',
   untilPlateau: 'give --for alone',
-  shard: 'each farm draws its own seeds',
+  shard: 'each farm chooses its own seeds',
   scaling: 'it is for a sweep of given seeds',
-  checkDeterminism: 'failed seeds are played again in any case',
+  checkDeterminism: 'failed seeds are run again in any case',
   shrink: 'shrink a kept seed with lockstep sweep --seeds 1 --seed N --shrink',
 } satisfies Partial<Record<keyof SweepFlags, string>>;
 
@@ -39,7 +39,8 @@ const OTHERS = {
 export function farmFlags(flags: SweepFlags, command: Command): SweepFlags {
   const { for: forText, keep } = flags;
   if (keep === undefined) throw ruleError('--for', 'give --keep DIR, the folder for failed runs');
-  if (forText === undefined) throw ruleError('--keep', 'give --for, how long new seeds are played');
+  if (forText === undefined)
+    throw ruleError('--keep', 'give --for, the time to spend on new seeds');
   refuseTyped(command, '--keep', OTHERS);
   parsePositiveDuration('--for', forText);
   const isDrawn = command.getOptionValueSource('seed') === 'default';

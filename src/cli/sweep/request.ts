@@ -73,7 +73,7 @@ export function sweepRequest(
     throw usageError('--seed', flags.seed, 'a first seed that leaves the last below 2^53');
   }
   if (flags.scaling === true && seeds === null) {
-    throw ruleError('--scaling', 'give --seeds, so that every number of cores plays the same ones');
+    throw ruleError('--scaling', 'give --seeds, so that every number of cores runs the same seeds');
   }
   const shard = flags.shard === undefined ? null : shardOf(flags.shard, seeds);
   const file = scenario === undefined ? null : scenarioFile(scenario);
@@ -120,10 +120,10 @@ function subjectOf(
 ): SweepSubject {
   const { conditions, timing, beyondQuorum, focus } = flags;
   if (source !== null) {
-    refuseGiven({ '--focus': focus }, ': only for drawn runs; a scenario says it all');
+    refuseGiven({ '--focus': focus }, ': only for generated runs; a scenario has its own settings');
     return { kind: 'scenario', plan: planOnSim(source, readFile) };
   }
-  const rule = ': only for a scenario file; drawn runs draw';
+  const rule = ': only for a scenario file; generated runs choose their own';
   refuseGiven({ '--conditions': conditions }, `${rule} theirs`);
   refuseGiven({ '--timing': timing }, `${rule} their time-outs`);
   return { kind: 'drawn', beyondQuorum: beyondQuorum === true, focus };

@@ -22,7 +22,7 @@ interface ResumeFlags {
 export function tokenIn({ resume, from, to }: ResumeFlags): ResumeToken | null {
   if (resume === undefined || !existsSync(resume)) return null;
   if (from !== undefined || to !== undefined) {
-    throw new LockstepError('usage', '--resume: the file says from where to where; leave them out');
+    throw new LockstepError('usage', '--resume: the file sets the range; leave them out');
   }
   return parseToken(`--resume: ${plain(resume)}`, readText('--resume', resume, readInput));
 }

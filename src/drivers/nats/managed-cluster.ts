@@ -63,7 +63,7 @@ export class ManagedCluster implements Deployment {
       `nats-server ${version}: ${budgetText(version)}`,
       ...(this.reportsConsumers
         ? []
-        : [`nats-server ${version} reports no opening: none is counted`]),
+        : [`nats-server ${version} does not report mirror consumers, so none is counted`]),
     ];
     this.placing = {
       origin: { num_replicas: 1, placement: { tags: ['origin'] } },

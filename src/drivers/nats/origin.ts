@@ -246,7 +246,7 @@ export class DrivenOrigin {
       if (this.#isOver) return;
       await withRetries(() => this.create());
     } catch (error) {
-      const text = `the origin could not be made again: ${toErrorData(error).message}`;
+      const text = `the origin could not be recreated: ${toErrorData(error).message}`;
       throw new LockstepError('harness', text);
     }
     this.#publish(0);

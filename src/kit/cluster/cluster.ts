@@ -317,7 +317,7 @@ export class Cluster implements AsyncDisposable {
     const { record, running } = this.#parts;
     try {
       if (this.#result !== null) return;
-      record.cutShort('the cluster was closed before it was judged');
+      record.cutShort('the cluster was closed before it was checked');
       this.#ended(unjudged(this.#parts));
     } finally {
       await running[Symbol.asyncDispose]();
@@ -339,7 +339,7 @@ export class Cluster implements AsyncDisposable {
       outcome = await this.#parts.run.compare(hasher);
     } catch (error) {
       if (this.#closed !== null) {
-        const text = 'the cluster was closed while it was judged: await expect(cluster)';
+        const text = 'the cluster was closed while it was being checked: await expect(cluster)';
         throw new LockstepError('usage', `${text}, or verify()`);
       }
       record.failed(error);
@@ -393,7 +393,7 @@ export class Cluster implements AsyncDisposable {
     const texts = this.states()
       .filter(({ alive }) => alive)
       .map((state) => `${state.slot} ${text(state)}`);
-    return texts.length === 0 ? 'no living member' : texts.join(', ');
+    return texts.length === 0 ? 'no running replica' : texts.join(', ');
   }
 }
 

@@ -120,7 +120,7 @@ const clustered = base.extend<Shared>({
   },
 }) as unknown as TestAPI<Fixtures>;
 
-const CLOSED = 'inconclusive: the test closed its cluster, so nobody judged what expect asks of it';
+const CLOSED = 'inconclusive: the test closed its cluster, so expect was not checked';
 
 /**
  * Problems of a cluster that the test itself did not judge, checked against the `expect` of its

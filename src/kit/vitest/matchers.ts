@@ -91,7 +91,7 @@ function matcher<A extends unknown[]>(name: string, question: Question<A>) {
       return awaitable(name, this.task, judged);
     }
     if (!isResult(received)) {
-      throw new TypeError(`${name} takes the result of a play, or a cluster`);
+      throw new TypeError(`${name} takes the result of a run, or a cluster`);
     }
     return answer(name, received, question(received, ...asked));
   };

@@ -132,7 +132,7 @@ export function checkRecovery(result: PlayResult, within: string): RunCheck {
         ? ['no fault was injected: there was nothing to recover from']
         : []),
       ...(isStalled ? [`no progress for ${beyondLimit(summary.stallMs, limitMs)}`] : []),
-      ...(isUnled ? [`nobody led for ${beyondLimit(unledMs, limitMs)}`] : []),
+      ...(isUnled ? [`no leader for ${beyondLimit(unledMs, limitMs)}`] : []),
       ...(leader === null ? ['no leader had a majority at the end'] : []),
       ...(mirror === 'running' ? [] : [`the mirror is ${mirror}`]),
       ...late.map(({ fault, what, ms }) =>

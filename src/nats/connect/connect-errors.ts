@@ -84,7 +84,7 @@ function refusalOfLogin({ login, token }: Settings): string {
     ...(token === null ? [] : ['a token']),
   ];
   return sent.length === 0
-    ? 'the server wants credentials: --creds, --nkey, --user and --password, or a context'
+    ? 'the server requires credentials: --creds, --nkey, --user and --password, or a context'
     : `the server refuses these credentials (${sent.join(' and ')})`;
 }
 
@@ -93,5 +93,5 @@ function refusalOfLogin({ login, token }: Settings): string {
  */
 function hintOf(settings: Settings): string {
   const isBare = tlsOf(settings) !== null && settings.tlsCert === null;
-  return isBare ? '; if it wants a certificate of its clients: --tlscert and --tlskey' : '';
+  return isBare ? '; if it requires a client certificate: --tlscert and --tlskey' : '';
 }

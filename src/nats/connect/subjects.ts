@@ -56,5 +56,5 @@ function isShort(text: string): boolean {
 }
 
 function refused(where: string, text: string, expected: string): Error {
-  return refusal(where, text, isShort(text) ? expected : `at most ${LENGTH_MAX} letters long`);
+  return refusal(where, text, isShort(text) ? expected : `at most ${LENGTH_MAX} characters long`);
 }

@@ -34,10 +34,10 @@ function agreeOnGaps(comparison: Comparison, reference: CopyView, copy: CopyView
   const { delivered, passedOver } = comparison.ledger;
   const either = delivered.intersect(passedOver).within(1, lastOf(copy));
   tell(comparison, copy.absent.without(reference.absent).intersect(either), copy, (range) => {
-    return `passed over ${rangeText(range)}, which ${reference.slot} holds`;
+    return `skipped ${rangeText(range)}, which ${reference.slot} holds`;
   });
   tell(comparison, reference.absent.without(copy.absent).intersect(either), copy, (range) => {
-    return `holds ${rangeText(range)}, which ${reference.slot} passed over`;
+    return `holds ${rangeText(range)}, which ${reference.slot} skipped`;
   });
 }
 
@@ -76,8 +76,10 @@ async function agreeOnContents(
       const { seq } = record;
       const content = contents.get(seq) ?? contentOf(record);
       if (content === contentOf(record) || differences.marks(seq)) continue;
-      const why = known.has(seq) ? 'both were handed out' : 'nobody kept what was handed out';
-      const text = `holds another message than ${reference.slot}; ${why}`;
+      const why = known.has(seq)
+        ? 'the origin delivered both'
+        : 'there is no record of what was delivered';
+      const text = `holds a different message from ${reference.slot}; ${why}`;
       differences.add({ kind: 'state', replica: copy.slot, seq, text });
     }
   }

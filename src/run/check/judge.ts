@@ -194,7 +194,7 @@ async function judgeAbsences(comparison: Comparison, copy: CopyView): Promise<vo
   }
   for (const range of lost) addLost(differences, copy, range);
   for (const range of owed.without(lost).within(1, copy.report.state.last)) {
-    const text = `passed over ${rangeText(range)}, which no opening did`;
+    const text = `skipped ${rangeText(range)}, which no consumer skipped`;
     differences.add({ kind: 'state', replica: copy.slot, seq: range.first, text });
   }
 }
@@ -254,10 +254,10 @@ async function place(
 function judgeBare(comparison: Comparison, copy: CopyView, bare: IntervalSet): void {
   const { ledger, differences } = comparison;
   for (const range of bare.without(ledger.passedOver)) {
-    differences.addRange('lost', copy.slot, range, 'counted as held; no message is there');
+    differences.addRange('lost', copy.slot, range, 'counted as stored, but no message is there');
   }
   for (const range of bare.intersect(ledger.passedOver)) {
-    const text = `${rangeText(range)}: neither a message nor passed over`;
+    const text = `${rangeText(range)}: neither a message nor skipped`;
     differences.add({ kind: 'state', replica: copy.slot, seq: range.first, text });
   }
 }
@@ -323,7 +323,7 @@ function phantomText(ledger: LedgerView, seq: number): string {
   const { first, last } = ledger.report.origin;
   if (seq > last) return `a message beyond the end of the origin, ${last}`;
   if (seq < first) return `a message before the first of the origin, ${first}`;
-  return 'a message that was never handed out';
+  return 'a message that was never delivered';
 }
 
 const PARTS = ['timestamp', 'subject', 'headers', 'payload'] as const;

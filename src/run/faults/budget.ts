@@ -93,7 +93,7 @@ export class FaultBudget {
 
   mend(slots: readonly number[]): void {
     for (const slot of slots) {
-      invariant(this.isBroken(slot), 'what is mended was broken');
+      invariant(this.isBroken(slot), 'a released fault was reserved');
       Atomics.sub(this.#words, 0, unit(slot));
     }
   }

@@ -40,7 +40,7 @@ export class StepDowns {
 
   event(slot: Slot, atMs: number, event: ReplicaEvent): void {
     if (event.kind === 'transfer' && event.state === 'abandoned') {
-      const reason = `${slot} abandoned its transfer to ${event.to} and went on to lead`;
+      const reason = `${slot} abandoned its transfer to ${event.to} and remained the leader`;
       this.#abandoned(slot, atMs, reason);
     }
     if (event.kind !== 'role') return;
@@ -55,7 +55,7 @@ export class StepDowns {
     this.#leading.delete(slot);
     this.#settle((each) => {
       if (!isStepDown(each, slot)) return false;
-      each.failed('uncovered', `${slot} ended before it had stepped down`);
+      each.failed('uncovered', `${slot} crashed before it stepped down`);
       return true;
     });
   }
@@ -65,7 +65,7 @@ export class StepDowns {
     this.#settle(({ deposes, slot, failed }) => {
       if (deposes === 'returns')
         failed('indeterminate', `nobody was elected after ${slot} was deposed`);
-      else failed('uncovered', `${slot} went on to lead`);
+      else failed('uncovered', `${slot} remained the leader`);
       return true;
     });
   }

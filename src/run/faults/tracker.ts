@@ -47,7 +47,7 @@ interface FaultRecord {
 
 /** A transfer times out if its successor is starved. This many in a row outlast the stall limit. */
 const REPEATS_MAX = 10;
-const TOO_LATE = 'the run was over before its time';
+const TOO_LATE = 'the run ended before the fault was due';
 
 export class FaultTracker {
   readonly pendingRestarts = new PendingRestarts();
@@ -228,7 +228,7 @@ export class FaultTracker {
         this.#failed(record, 'indeterminate', 'its member, the majority or the run ended first');
       }
       if (record.status !== 'installed' || hasHit(record, this.#faults, counted)) continue;
-      this.#failed(record, 'uncovered', 'armed, and nothing came that it could have struck');
+      this.#failed(record, 'uncovered', 'armed, but no traffic matched');
       record.decidedMs = nowMs;
     }
   }
@@ -451,7 +451,7 @@ function summaryOf(record: FaultRecord, zeroMs: number): FaultSummary {
 }
 
 function unmet(trigger: Exclude<Trigger, { kind: 'time' }>, seen: number, inTime: boolean): string {
-  if (trigger.kind === 'after') return `${trigger.fault} was not installed`;
+  if (trigger.kind === 'after') return `${trigger.fault} was not injected`;
   const waited = inTime ? `waited ${trigger.withinMs / 1000} s` : 'waited';
   if (trigger.state.kind === 'phase' && trigger.state.phase === 'snapshot') {
     return `${waited} for phase = snapshot; no member lacked more than log.keep`;

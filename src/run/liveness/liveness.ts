@@ -315,7 +315,7 @@ export class Liveness {
       .filter(({ ms }) => ms > this.#limitMs)
       .map(({ ms, ...span }) => {
         const took = beyondLimit(ms, this.#limitMs);
-        const text = `the mirror did not open its origin again for ${took}`;
+        const text = `the mirror did not recreate its consumer for ${took}`;
         return { text, ...span, overMs: ms - this.#limitMs };
       });
   }
@@ -327,7 +327,7 @@ export class Liveness {
       if (ms <= this.#limitMs) return [];
       return [
         {
-          text: `nobody led for ${beyondLimit(ms, this.#limitMs)}`,
+          text: `no leader for ${beyondLimit(ms, this.#limitMs)}`,
           ...span,
           overMs: ms - this.#limitMs,
         },

@@ -94,7 +94,7 @@ export interface KindFacts {
 
 const FOR = '500ms';
 const BETWEEN = 'peers (default), origin or all';
-const DOSE = { times: '1', rate: 'a chance from 0 to 1', for: FOR } as const;
+const DOSE = { times: '1', rate: 'a probability from 0 to 1', for: FOR } as const;
 /** A recreated origin is held in memory next to the first one. */
 const RECREATED_MAX = 1_000_000;
 
@@ -107,7 +107,7 @@ export const KINDS = {
     strikes: 'leader',
     about: 'Makes the leader step down, and transfer leadership unless `to` is `none`.',
     needs: 'raft',
-    takes: { to: 'best (default), none, or a slot' },
+    takes: { to: 'best (default), none, or a replica name' },
     plan: (given) => ({ to: successorOf(given) }),
     deposes: 'leaves',
   },

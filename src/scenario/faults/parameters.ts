@@ -44,7 +44,7 @@ export function successorOf({ where, value, fault, slots }: Given): Slot | 'best
   const { to = 'best' } = fault;
   if (to === 'best') return 'best';
   if (to === 'none') return null;
-  if (to === value) throw ruleError(`${where}.to`, `${to} cannot hand over to itself`);
+  if (to === value) throw ruleError(`${where}.to`, `${to} cannot transfer leadership to itself`);
   if (slots.includes(to)) return to;
   const words = ['best', 'none', ...slots];
   throw usageError(`${where}.to`, to, `one of ${words.join(', ')}${nearest(to, words)}`);
@@ -115,7 +115,7 @@ export function doseOf(given: Given): Dose {
   }
   const perMillion = parseChance(`${where}.rate`, fault.rate);
   if (perMillion > 0) return { perMillion, forMs: forOf(given) };
-  throw usageError(`${where}.rate`, fault.rate, 'a chance above zero');
+  throw usageError(`${where}.rate`, fault.rate, 'a probability above zero');
 }
 
 export function troubleOf({ where, fault }: Given): LinkTrouble {

@@ -143,5 +143,5 @@ function sidesOf(
     return { kind: 'sides', sides };
   }
   const found = sides.map((side) => side.join('+')).join('/');
-  throw usageError(where, found, 'two sides or more, no slot twice, such as r1+r2/r3');
+  throw usageError(where, found, 'two sides or more, no replica twice, such as r1+r2/r3');
 }

@@ -76,7 +76,7 @@ function timeDrawer(seed: number): (trigger: Trigger) => Trigger {
 function repetitionsOf({ where, fault }: FaultSource): number {
   if (fault.every === undefined && fault.repeat === undefined) return 1;
   if (fault.every === undefined) {
-    throw ruleError(`${where}.repeat`, 'it needs every, the time between two');
+    throw ruleError(`${where}.repeat`, 'it needs every, the time between repetitions');
   }
   if (fault.repeat === undefined) {
     throw ruleError(`${where}.every`, 'it needs repeat, how many times');

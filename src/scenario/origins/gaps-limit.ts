@@ -24,5 +24,5 @@ export function checkSimGaps({ origin }: Pick<Plan, 'origin'>): void {
   const count = boundsOf(origin).length / 2;
   if (count <= SIM_GAPS_MAX) return;
   const found = `${origin.name} has ${count} gaps, sim takes at most ${SIM_GAPS_MAX}`;
-  throw new LockstepError('usage', `${found}: play it on threads`);
+  throw new LockstepError('usage', `${found}: run it on threads`);
 }

@@ -167,7 +167,7 @@ function bounded(where: string, plan: MadeOriginPlan): MadeOriginPlan {
 /** For drivers that reach no network. Errors: usage, if the origin is a live one. */
 export function refuseLive(driver: DriverName, { origin }: Pick<Plan, 'origin'>): void {
   if (origin.kind !== 'nats') return;
-  const text = `a live origin (${origin.stream}) cannot be played on ${driver}; threads can`;
+  const text = `a live origin (${origin.stream}) cannot be used on ${driver}; threads can`;
   throw new LockstepError('usage', text);
 }
 

@@ -33,7 +33,7 @@ export function rebuildOrigin(info: NamedText, gaps: NamedText): RebuiltShape {
   let counted = 0;
   for (let at = 0; at < bounds.length; at += 2) counted += bounds[at + 1]! - bounds[at]! + 1;
   if (counted !== deleted) {
-    const expected = `the ${deleted} deleted sequences that ${info.path} tells of`;
+    const expected = `the ${deleted} deleted sequences that ${info.path} reports`;
     throw usageError(gaps.path, `${counted} sequences in gaps`, expected);
   }
   return { name, first, last, messages, bounds };

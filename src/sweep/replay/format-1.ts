@@ -53,7 +53,7 @@ function jsonOf(text: string): unknown {
     return parseJson(text);
   } catch (error) {
     const { message } = toErrorData(error);
-    const hint = text.trim() === '' ? '' : '; a scenario is played by lockstep run';
+    const hint = text.trim() === '' ? '' : '; use lockstep run for a scenario';
     throw new LockstepError('usage', `${message}${hint}`);
   }
 }

@@ -58,17 +58,17 @@ function messageWords(message: Message): string {
     case 'heartbeat':
       return `heartbeat, term ${term}, commit ${message.commit}`;
     case 'heartbeatReply':
-      return `heartbeat heard, term ${term}`;
+      return `heartbeat response, term ${term}`;
     case 'timeoutNow':
       return `campaign now, term ${term}`;
   }
 }
 
 function installWords({ term, chunk }: InstallRequest): string {
-  if (chunk === null) return `where does your store stand, term ${term}`;
+  if (chunk === null) return `snapshot probe, term ${term}`;
   const { index, after, commands } = chunk;
   const what = `${plural(commands.count, 'command')} after sequence ${after}`;
-  return `chunk of the store, term ${term}, up to ${index}/${chunk.term}: ${what}`;
+  return `snapshot chunk, term ${term}, up to ${index}/${chunk.term}: ${what}`;
 }
 
 /** Neighbours of one term and kind are joined: `6..8/2 of 30 commands`. */

@@ -175,12 +175,12 @@ function filedIn(folder: string, scenario: Scenario): Scenario {
 }
 
 function shrunkText({ scenario, events: { from, to }, candidates, end }: ShrunkScenario): string {
-  const all = isHealed(scenario) ? `${from} faults and fates` : counted(from, 'fault');
+  const all = isHealed(scenario) ? `${from} faults and message faults` : counted(from, 'fault');
   return `shrunk from ${all} to ${to} after ${candidates} candidates${LIMITS[end]}`;
 }
 
 const LIMITS = {
   minimal: '',
-  candidates: ', not to the end: too many candidates',
-  time: ', not to the end: its time was up',
+  candidates: ', stopped early: too many candidates',
+  time: ', stopped early: time limit reached',
 } as const;

@@ -96,7 +96,7 @@ function clusterWords(event: ClusterEvent, faults: ReadonlyMap<string, string>):
     case 'firstDelivery':
       return 'origin  first delivery';
     case 'handedOut':
-      return 'origin  everything handed out';
+      return 'origin  everything delivered';
     case 'late':
       return `${event.who}  late by ${event.byMs} ms`;
     case 'harness':

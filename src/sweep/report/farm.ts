@@ -19,7 +19,7 @@ export function renderFarm(summary: FarmSummary, detail: SweepDetail): string {
 /** The outcome of a kept replay in one line. */
 export function keptText({ file, failure, isNew }: KeptReplay): string {
   const where = printable(file);
-  if (failure === null) return `${where}: holds in this version`;
+  if (failure === null) return `${where}: passes in this version`;
   const what = printable(`${failure.property}: ${failure.text}`);
   return `${where}: ${isNew ? 'new' : 'still fails'}: ${what}`;
 }

@@ -22,7 +22,7 @@ export function junitOf(summary: SweepSummary): string {
   ];
   const isSaid = failed.some((seed) => seed.verdict === verdict);
   if (verdict !== 'held' && !isSaid && !(verdict === 'uncovered' && missed)) {
-    const message = `${verdict}: the sweep did not come to its end (${ended})`;
+    const message = `${verdict}: the sweep did not finish (${ended})`;
     cases.push(junitCase('to its end', { kind: 'error', type: verdict, message }));
   }
   const name = `lockstep sweep: ${asked.scenario ?? 'drawn runs'}`;

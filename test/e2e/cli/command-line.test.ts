@@ -76,7 +76,7 @@ const BAD: readonly (readonly [what: string, args: readonly string[], says: RegE
   [
     'a replay for a scenario',
     ['run', 'scenarios/found/credit-lost.json'],
-    /is a replay file; lockstep replay plays it/,
+    /is a replay file; lockstep replay runs it/,
   ],
   ['shared seeds without a number', ['sweep', '--via', 'nats://h'], /--via: give --seeds/],
   [

@@ -44,11 +44,11 @@ it('finds its planted fault, keeps the failures, and replays them first the next
 
 it.each([
   [['--for', '8h'], '--for: give --keep DIR, the folder for failed runs'],
-  [['--keep', 'x'], '--keep: give --for, how long new seeds are played'],
+  [['--keep', 'x'], '--keep: give --for, the time to spend on new seeds'],
   [['--for', 'x', '--keep', 'x'], /^--for: "x" is not /],
   [
     ['--for', '8h', '--keep', 'x', '--shard', '1/2'],
-    '--shard: not with --keep: each farm draws its own seeds',
+    '--shard: not with --keep: each farm chooses its own seeds',
   ],
 ])('%j: one line says what is wrong', async (words, line) => {
   const { code, stderr } = await lockstepHere(['sweep', ...words]);

@@ -47,7 +47,11 @@ const BAD: readonly (readonly [what: string, args: readonly string[], says: RegE
   ['unknown conditions', [HELD, '--seeds', '1', '--conditions', 'icy'], /icy/],
   ['timing of drawn runs', ['--seeds', '1', '--timing', 'nats-2.15'], /only for a scenario/],
   ['an unknown timing', [HELD, '--seeds', '1', '--timing', 'nats'], /choices are nats-2\.15/],
-  ['a focus of a scenario', [HELD, '--seeds', '1', '--focus', 'logs'], /--focus: only for drawn/],
+  [
+    'a focus of a scenario',
+    [HELD, '--seeds', '1', '--focus', 'logs'],
+    /--focus: only for generated/,
+  ],
   ['an unknown focus', ['--seeds', '1', '--focus', 'gaps'], /mixed, skips, elections, logs/],
   ['no cell', ['--seeds', '1', '--must-hit', 'kill'], /--must-hit: "kill" is not a role, a phase/],
   [

@@ -92,8 +92,7 @@ describe('sim: words: members that come back', () => {
       ],
     });
     expect(run.summary.faults.map(({ status }) => status)).toEqual(['uncovered', 'installed']);
-    const reason =
-      'failWrites (armed) was uncovered: armed, and nothing came that it could have struck';
+    const reason = 'failWrites (armed) was uncovered: armed, but no traffic matched';
     expect(told(run)).toMatchObject({ reasons: [reason], caughtUp: ['r1', 'r2', 'r3'] });
   });
 

@@ -113,7 +113,7 @@ describe('sim: sweep: a worker that ends is a fault of lockstep', () => {
       [32, undefined],
     ]);
     expect(reports[2]!.failure!.text).toMatch(
-      /^its worker ended: .*exit.*, but not when played alone$/,
+      /^its worker ended: .*exit.*, but not when run alone$/,
     );
   });
 });
@@ -143,7 +143,7 @@ describe('sim: sweep: determinism', () => {
           property: 'determinism',
           text:
             `not the same twice: event 2 is ${event(2)}, or ${event(1)}; ` +
-            `last draw before it: ${draw(2)}, or ${draw(1)}`,
+            `last random number before it: ${draw(2)}, or ${draw(1)}`,
         },
       },
     ]);

@@ -107,7 +107,7 @@ describe('threads: faults', () => {
     expect(summary.verdict).toBe('uncovered');
     expect(summary.faults.map(({ status }) => status)).toEqual(['skipped']);
     expect(reasons.map(({ text }) => text)).toEqual([
-      'stepDown (faults[0]) was skipped: a cluster of one has no raft and nobody to hand over to',
+      'stepDown (faults[0]) was skipped: a cluster of one has no raft and cannot transfer leadership',
     ]);
   });
 
@@ -116,7 +116,7 @@ describe('threads: faults', () => {
     expect(reasons).toEqual([
       {
         verdict: 'uncovered',
-        text: 'kill is demanded, and no fault of the scenario is one on threads',
+        text: 'kill is required, but the scenario has no such fault on threads',
       },
     ]);
   });

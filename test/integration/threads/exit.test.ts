@@ -34,7 +34,7 @@ it.each<[string, (event: ClusterEvent) => boolean]>([
   const { summary, reasons } = await playedWithout(isTime);
   expect([summary.verdict, reasons[0]]).toEqual([
     'harness',
-    { verdict: 'harness', text: 'r3 ended, and no fault did it: ended with code 1' },
+    { verdict: 'harness', text: 'r3 crashed without an injected fault: ended with code 1' },
   ]);
 });
 

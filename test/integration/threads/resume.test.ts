@@ -87,7 +87,7 @@ describe('resume', () => {
     ['the files of one member are gone', remove('r2.1/00000001.log')],
     ['all journals have lost their end', cutAll],
     ['all journals begin with zeros', zeroHeads],
-    ['a journal is of another run', putInR2(join(never, 'r2.1'))],
+    ['a journal belongs to another run', putInR2(join(never, 'r2.1'))],
     ['a journal is of another member', putInR2(join(always, 'r1.1'))],
     ['acknowledged.json is gone', remove('acknowledged.json')],
     ['acknowledged.json is damaged', (dir) => changeAcknowledged(dir, { journals: 1 })],

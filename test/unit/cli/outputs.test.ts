@@ -83,7 +83,7 @@ describe('outputs of a command', () => {
     const file = join(dir, 'token');
     const words = ['verify', 'M', '--depth', 'full', '--resume', file, '--junit', file];
     const { code, stderr } = await lockstepHere(words);
-    const why = 'is that of --resume; name another file';
+    const why = 'is the file of --resume; name another file';
     expect([code, stderr]).toEqual([64, `lockstep: --junit: ${file} ${why}\n`]);
   });
 

@@ -30,7 +30,7 @@ describe('cli: scenarios that come with lockstep', () => {
     expect(scenarioFile('main-job')).toEqual({
       path: 'main-job',
       note:
-        'playing your file ./main-job; ' +
+        'running your file ./main-job; ' +
         'lockstep scenarios main-job prints the one that comes with lockstep',
     });
   });
@@ -39,7 +39,7 @@ describe('cli: scenarios that come with lockstep', () => {
     writeFileSync(`main-job.${end}`, '');
     expect(scenarioFile('main-job')).toEqual({
       path: packagedFile('main-job'),
-      note: `playing the scenario main-job that comes with lockstep; your file is ./main-job.${end}`,
+      note: `running the scenario main-job that comes with lockstep; your file is ./main-job.${end}`,
     });
     expect(scenarioFile(`main-job.${end}`)).toEqual({ path: `main-job.${end}`, note: null });
   });

@@ -500,7 +500,7 @@ describe('play: verdicts', () => {
       'stalled',
       [
         'stalled: the mirror is diverged, expected running: as it must; ' +
-          'if it is meant: expect: { mirror: diverged }',
+          'if that is intended, write expect: { mirror: diverged }',
       ],
     ],
     [
@@ -721,7 +721,7 @@ describe('play: verdicts', () => {
       { expect: { covered: ['kill'] } },
       { steps: QUICK },
       'uncovered',
-      ['uncovered: kill is demanded, and no fault of the scenario is one on threads'],
+      ['uncovered: kill is required, but the scenario has no such fault on threads'],
     ],
     [
       'a fault that exists on another driver only is demanded there only',
@@ -789,20 +789,20 @@ describe('play: verdicts', () => {
       ['uncovered: stepDown (sd) was uncovered: waited 0.02 s for skipped >= 10; last seen 0'],
     ],
     [
-      'what it is relative to was not installed',
+      'what it is relative to was not injected',
       { faults: [skips, { kill: 'r1', after: 'sd' }], expect: { covered: ['kill'] } },
       { steps: QUICK },
       'uncovered',
-      ['uncovered: kill (faults[1]) was uncovered: sd was not installed'],
+      ['uncovered: kill (faults[1]) was uncovered: sd was not injected'],
     ],
     [
-      'the run was over before its time',
+      'the run ended before the fault was due',
       { faults: [{ ...kill, at: '1s' }], expect: { covered: ['kill'] }, timeLimit: '50ms' },
       { steps: STUCK },
       'inconclusive',
       [
         'inconclusive: the time limit of 50 ms was hit',
-        'uncovered: kill (faults[0]) was uncovered: the run was over before its time, after 50ms',
+        'uncovered: kill (faults[0]) was uncovered: the run ended before the fault was due, after 50ms',
       ],
     ],
     [
@@ -812,7 +812,7 @@ describe('play: verdicts', () => {
       'stalled',
       [
         'stalled: no progress for 5 s (limit 2 s)',
-        'uncovered: kill is demanded, and no fault of the scenario is one on threads',
+        'uncovered: kill is required, but the scenario has no such fault on threads',
       ],
     ],
   ];

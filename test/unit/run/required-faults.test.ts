@@ -65,7 +65,7 @@ describe('demands', () => {
   });
 
   it('a kind that no fault is of', () => {
-    const text = 'kill is demanded, and no fault of the scenario is one on threads';
+    const text = 'kill is required, but the scenario has no such fault on threads';
     expect(unmet({ expect: { covered: ['kill'] } })).toEqual([text]);
   });
 
@@ -134,7 +134,7 @@ describe('demands: impossible faults are refused', () => {
       { origin: GAP, faults: [{ stepDown: 'leader', when: { applied: 102 } }] },
       'threads',
       'stepDown cannot happen on threads: it waits for applied >= 102, and the origin has 101 ' +
-        'messages, its sentinel counted; change the fault, or leave it out',
+        'messages, including its sentinel; change the fault, or leave it out',
     ],
     [
       { replicas: 1, faults: [{ slow: 'follower', at: '1s' }] },
@@ -171,7 +171,7 @@ describe('demands: impossible faults are refused', () => {
 
   it('a kind that no fault is of', () => {
     expect(line({ faults: [KILL], expect: { covered: ['freeze'] } }, 'sim')).toBe(
-      'a.yaml: expect.covered: freeze is demanded, and no fault is of that kind; add one, or leave ' +
+      'a.yaml: expect.covered: freeze is required, but no fault is of that kind; add one, or leave ' +
         'the word out',
     );
   });

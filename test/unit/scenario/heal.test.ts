@@ -56,7 +56,7 @@ describe('scenario: healed', () => {
     [{ replicas: 10, ...healed({}) }, 'replicas: 10 is not a whole number from 1 to 9'],
     [
       { ...healed({}), faults: [{ kill: 'leader', when: { applied: 5 } }] },
-      'faults[0].when.applied: with sim.healAfter a fault waits for a time, a moment or another',
+      'faults[0].when.applied: with sim.healAfter a fault waits for a time, a failpoint (moment) or another',
     ],
     [
       { faults: [{ kill: 'leader', at: '1ms', when: { applied: 5 } }] },

@@ -248,23 +248,23 @@ describe('scenario: text that cannot be read', () => {
     [
       'no end',
       'a: 1\nb: [',
-      'chaos.yaml:2: not YAML of a scenario: Flow sequence in block collection ' +
+      'chaos.yaml:2: not valid scenario YAML: Flow sequence in block collection ' +
         'must be sufficiently indented and end with a ]',
     ],
     [
       'a key twice',
       `${HEAD}name: b`,
-      'chaos.yaml:4: not YAML of a scenario: Map keys must be unique',
+      'chaos.yaml:4: not valid scenario YAML: Map keys must be unique',
     ],
     [
       'two documents',
       `${HEAD}---\na: 1`,
-      'chaos.yaml:4: not YAML of a scenario: a second document',
+      'chaos.yaml:4: not valid scenario YAML: a second document',
     ],
     [
       'aliases that multiply',
       'a: &a [1,1,1,1,1,1,1,1,1]\nb: &b [*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b]\nd: [*c,*c,*c,*c]',
-      'chaos.yaml: not YAML of a scenario: ' +
+      'chaos.yaml: not valid scenario YAML: ' +
         'Excessive alias count indicates a resource exhaustion attack',
     ],
     [
@@ -318,7 +318,7 @@ describe('scenario: where it is wrong', () => {
     [
       'a check of several parts',
       'faults:\n  - { kill: leader, at: 1s }\n  - { kill: leader, at: 1s }',
-      '4: faults: kill strikes 2 of 3 replicas, and the cluster tolerates 1; beyondQuorum: true allows it',
+      '4: faults: kill affects 2 of 3 replicas, and the cluster tolerates 1; beyondQuorum: true allows it',
     ],
   ])('%s', (_title, text, message) => {
     expect(refusedText(HEAD + text)).toBe(`chaos.yaml:${message}`);
@@ -585,7 +585,7 @@ describe('scenario: slips that have one likely meaning', () => {
       'a:4: beyondQuorum: "true" is not true without quotes',
     );
     const deep = refused(() => parseScenario('['.repeat(60_000), 'a', NO_FILES));
-    expect(deep).toBe('a: not YAML of a scenario: nested too deeply');
+    expect(deep).toBe('a: not valid scenario YAML: nested too deeply');
     for (const opening of ['[', '{a: ', '- ', '? ']) {
       const text = `version: 1\nfaults: ${opening.repeat(900_000)}`;
       expect(refused(() => parseScenario(text, 'a', NO_FILES))).toMatch(/nested too deeply$/);

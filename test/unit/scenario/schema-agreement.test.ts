@@ -17,7 +17,7 @@ const UNSAYABLE = [
   /the id of another fault|another fault has the id|they wait for each other|unique/,
   /within the stream|gaps rise|a gap that ends|within the origin|at most .*: the origin ends/,
   /after the last message|at most 500h|a range such as|a rising range|above zero/,
-  /tolerates \d+|the \d+ replicas|no slot twice|hand over to itself/,
+  /tolerates \d+|the \d+ replicas|no replica twice|transfer leadership to itself/,
   /no such file|in all, from|deleted sequences that|a gap within|overlaps no other/,
 ];
 

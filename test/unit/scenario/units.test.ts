@@ -220,9 +220,9 @@ describe('units: fractions', () => {
       250_000, 20_000, 1_000_000, 0, 0,
     ]);
     expect(['0,02', '2%', '1.01'].map((text) => refused(() => parseChance('c', text)))).toEqual([
-      'c: "0,02" is not a chance from 0 to 1; did you mean 0.02?',
-      'c: "2%" is not a chance from 0 to 1; did you mean 0.02?',
-      'c: "1.01" is not a chance from 0 to 1',
+      'c: "0,02" is not a probability from 0 to 1; did you mean 0.02?',
+      'c: "2%" is not a probability from 0 to 1; did you mean 0.02?',
+      'c: "1.01" is not a probability from 0 to 1',
     ]);
   });
 });

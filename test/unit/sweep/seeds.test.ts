@@ -133,20 +133,20 @@ describe('sim: seeds: traces', () => {
 
   it('a missing event -> the event in its place, and the draw', () => {
     expect(firstDifference(trace([['a', 1], first, last]), trace([['a', 1], first]))).toBe(
-      `event 2 is {"atMs":2,"kind":"handedOut"}, or ${outcome}; last draw before it: a #1 = 1`,
+      `event 2 is {"atMs":2,"kind":"handedOut"}, or ${outcome}; last random number before it: a #1 = 1`,
     );
   });
 
   it('the same events after other draws differ too', () => {
     expect(firstDifference(trace([['a', 1], first]), trace([['a', 2], first]))).toBe(
-      'event 1 is {"atMs":1,"kind":"firstDelivery"}; last draw before it: a #1 = 1, or a #1 = 2',
+      'event 1 is {"atMs":1,"kind":"firstDelivery"}; last random number before it: a #1 = 1, or a #1 = 2',
     );
   });
 
   it('no draw before it', () => {
     expect(firstDifference(trace([first]), trace([last]))).toBe(
       'event 1 is {"atMs":1,"kind":"firstDelivery"}, or {"atMs":2,"kind":"handedOut"}; ' +
-        'last draw before it: none',
+        'last random number before it: none',
     );
   });
 

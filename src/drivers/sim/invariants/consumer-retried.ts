@@ -55,7 +55,7 @@ export const asksAgain = ofLife('asks again', (life, say) => {
       const waited = node.quietTicks - wait.sinceTick;
       if (waited <= wait.ticksMax) return;
       const most = `${wait.ticksMax} at most`;
-      say(`${node.member} leads and asks for no opening for ${waited} ticks, ${most}`);
+      say(`${node.member} leads and asks for no consumer for ${waited} ticks, ${most}`);
     },
   };
 });

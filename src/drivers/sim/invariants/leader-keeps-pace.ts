@@ -41,7 +41,7 @@ export const leaderKeepsPace = ofLife('leader keeps pace', (life, say) => {
       if (commit === last.beatCommit && ticks > committedAt) {
         const after = ticks - last.idleAt;
         if (after < run.limits.heartbeatTicks)
-          say(`${node.member} beats again after ${after} ticks`);
+          say(`${node.member} sends another heartbeat after ${after} ticks`);
         last.idleAt = ticks;
       }
       last.beatAt = beatAt = ticks;

@@ -45,7 +45,7 @@ export const handsOver = ofLife('hands over', (life, say) => {
     worked({ log }) {
       const to = life.transfer?.to;
       if (life.leads !== null && targets?.some((each) => each === to) === false) {
-        say(`${node.member} hands over to ${to ?? 'nobody'}, against its order`);
+        say(`${node.member} transfers leadership to ${to ?? 'nobody'}, against its order`);
       }
       targets = null;
       if (to === undefined || isSent || life.followers.of(to).acknowledged < log.lastIndex) return;

@@ -54,12 +54,14 @@ class LogBounds {
     for (const { index, commands } of cuts) {
       if (commands !== null) this.#base = index;
       else if (!this.#isCutDue(index) || this.#isCutDue(index - 1)) {
-        this.#say(`cuts its log at ${this.#cut} and next at ${index}, not at the set distance`);
+        this.#say(
+          `checkpoints its log at ${this.#cut} and next at ${index}, not at the set distance`,
+        );
       }
       this.#cut = index;
     }
     if (this.#life.run.hasRaft && applied > this.#cut && this.#isCutDue(applied)) {
-      this.#say(`applied entry ${applied} and writes no cut after ${this.#cut}`);
+      this.#say(`applied entry ${applied} and writes no checkpoint after ${this.#cut}`);
     }
     for (const { index, bytes } of entries) this.#add(index, bytes.length);
   }

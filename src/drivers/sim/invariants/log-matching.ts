@@ -15,7 +15,7 @@ export const logMatching = ofRun('log matching', ({ hasher }) => {
       if (twin === null || (twin.hash === hash && twin.termBefore === termBefore)) return;
       const where = `two logs hold an entry ${index} of term ${term}`;
       if (twin.hash !== hash) say(`${where} with different commands`);
-      else say(`${where} behind terms ${twin.termBefore} and ${termBefore}`);
+      else say(`${where} after terms ${twin.termBefore} and ${termBefore}`);
     },
   });
 });

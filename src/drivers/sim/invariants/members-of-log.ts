@@ -13,7 +13,7 @@ export const membersOfLog = ofLife('members of the log', ({ node, configs }, say
       if (commands !== null) return;
       const { version } = configs.of(node.disk.written, index);
       if ((membership?.version ?? 0) !== version)
-        say(`${node.member} cuts its log at ${index} with other members than it had there`);
+        say(`${node.member} checkpoints its log at ${index} with other members than it had there`);
     }
   },
   stands({ log: { membership, role } }) {

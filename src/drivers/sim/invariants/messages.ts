@@ -14,5 +14,5 @@ export function isOfLeader({ type, term }: Message, own: number): boolean {
 }
 
 export function openingText({ member, term, generation }: Opening): string {
-  return `${member}'s opening ${generation} of term ${term}`;
+  return `${member}'s consumer ${generation} of term ${term}`;
 }

@@ -60,7 +60,7 @@ export const mirrorWaits = ofLife('mirror waits', ({ node, run }, say) => {
       live = null;
       if ((cause !== 'silence' && cause !== 'createTimeout') || (cause === awaited && isOver()))
         return;
-      say(`${node.member} closes its opening for ${cause} after ${node.ticks - since} ticks`);
+      say(`${node.member} closes its consumer for ${cause} after ${node.ticks - since} ticks`);
     },
     advances() {
       if (failures > 0 && replica.openingPhase === 'receiving') failures = 0;

@@ -20,7 +20,7 @@ export const oneConsumer = ofRun('one consumer', () => {
       requested({ opening: { member, term } }) {
         const first = (askedBy[term] ??= member);
         if (first === member) return;
-        say(`${first} and ${member} both asked for an opening in term ${term}`);
+        say(`${first} and ${member} both asked for a consumer in term ${term}`);
       },
       closed: ({ opening }) => (left = opening),
       commanded({ type }) {

@@ -12,7 +12,7 @@ export const ownNoopFirst = ofLife('own no-op first', ({ run }, say) => {
     apply: ({ term }) => (applied = term),
     requested({ opening: { member, term } }) {
       if (applied >= term || !run.hasRaft) return;
-      say(`${member} asked for an opening in term ${term}, applied up to entries of ${applied}`);
+      say(`${member} asked for a consumer in term ${term}, applied up to entries of ${applied}`);
     },
   };
 });

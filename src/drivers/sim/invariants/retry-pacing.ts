@@ -38,7 +38,7 @@ export const retryPacing = ofLife('retry pacing', ({ node, run }, say) => {
     },
     requested() {
       const { member, clockMs } = node;
-      if (isInFlight) say(`${member} asked again while an opening was in flight`);
+      if (isInFlight) say(`${member} asked again while a consumer request was in flight`);
       if (failed !== null && clockMs < failed.untilMs) {
         const early = Math.round(failed.untilMs - clockMs);
         say(`${member} asked again ${early} ms early after ${failed.times} failed set-ups`);

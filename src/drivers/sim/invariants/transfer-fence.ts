@@ -12,7 +12,9 @@ export const transferFence = ofLife('transfer fence', (life, say) => {
   return {
     propose({ refused }) {
       if (refused !== null || life.transfer === null) return;
-      say(`${node.member} accepted a proposal while it hands over to ${life.transfer.to}`);
+      say(
+        `${node.member} accepted a proposal while it transfers leadership to ${life.transfer.to}`,
+      );
     },
     sent({ type, to, term }) {
       // A sender that stopped leading in the same turn may hold more entries by now.
@@ -21,14 +23,16 @@ export const transferFence = ofLife('transfer fence', (life, say) => {
       const last = log.lastIndex;
       // A member in a later term needs no order.
       if (target.term > term || target.termAt(last) === log.termAt(last)) return;
-      say(`${node.member} hands over to ${to}, which lacks its entry ${last}`);
+      say(`${node.member} transfers leadership to ${to}, which lacks its entry ${last}`);
     },
     stands() {
       if (life.transfer === null) return;
       const waited = node.quietTicks - life.transfer.sinceTick;
       if (waited <= run.transferTicks) return;
       const most = `${run.transferTicks} at most`;
-      say(`${node.member} hands over to ${life.transfer.to} for ${waited} ticks, ${most}`);
+      say(
+        `${node.member} transfers leadership to ${life.transfer.to} for ${waited} ticks, ${most}`,
+      );
     },
   };
 });

@@ -344,7 +344,7 @@ onServer('live origin: connections', () => {
       await refused(login('none')),
       await refused({ jsDomain: 'hub', ...login('full') }),
     ]).toEqual([
-      'usage: URL: the server wants credentials: --creds, --nkey, --user and --password, or a context',
+      'usage: URL: the server requires credentials: --creds, --nkey, --user and --password, or a context',
       'usage: URL: the server refuses these credentials (a user and a password)',
       'usage: URL: the server refuses these credentials (a token)',
       'usage: no permission to publish to $JS.API.STREAM.INFO.S',

@@ -103,7 +103,7 @@ onServer('live run: 200,000 messages', () => {
     const plan = planOf({ origin: { nats: { url: server.url, stream: 'ORDERS' } } });
     await expect(play(plan, { driver: simDriver, hasher, replay: '' })).rejects.toMatchObject({
       code: 'usage',
-      message: expect.stringContaining('cannot be played on sim'),
+      message: expect.stringContaining('cannot be used on sim'),
     });
   });
 });
@@ -184,7 +184,7 @@ onServer('live run: the command line', () => {
     ['a scheme', () => [`nat://alice:${SECRET}@h/S`], /did you mean nats\?/],
     ['an unknown context', () => ['nats:///S', '--context', 'prdo'], /context prdo not found/],
     ['two servers', () => ['nats://h/S', '-s', `nats://alice:${SECRET}@i`], /names its server/],
-    ['on sim', () => ['nats://h/S', '--on', 'sim'], /cannot be played on sim/],
+    ['on sim', () => ['nats://h/S', '--on', 'sim'], /cannot be used on sim/],
     ['flags for nobody', () => ['synthetic:messages=1', '--creds', 'x'], /belong to a live origin/],
     ['a password alone', () => ['nats:///S', '--password', SECRET], /without --user/],
   ])('%s: one line, exit 64, nothing written', async (title, args, says) => {

@@ -44,7 +44,9 @@ onServers('a server that ends by itself', () => {
     const { summary, reasons } = await playedWith('n4', 'SIGABRT');
     expect([summary.verdict, reasons[0]!.text]).toEqual([
       'violated',
-      expect.stringMatching('^origin ended, and no fault did it: nats-server n4 ended with code 2'),
+      expect.stringMatching(
+        '^origin crashed without an injected fault: nats-server n4 ended with code 2',
+      ),
     ]);
     expect(summary.replicas).toEqual([]);
   });

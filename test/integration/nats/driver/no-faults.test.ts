@@ -42,7 +42,9 @@ onServers('without a fault', () => {
       expect(result.reasons).toEqual([]);
       expectState(result, { first: 1_001, last: 1_201, messages: 201, deleted: 0 });
       const notes = result.events.flatMap((event) => (event.kind === 'note' ? [event.text] : []));
-      expect(notes).toContain('nats-server 2.9.10 reports no opening: none is counted');
+      expect(notes).toContain(
+        'nats-server 2.9.10 does not report mirror consumers, so none is counted',
+      );
     },
   );
 });

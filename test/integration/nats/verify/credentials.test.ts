@@ -133,7 +133,7 @@ onServer('lockstep verify: TLS and credentials', () => {
     [
       'nothing',
       ['--tlsca', CERT],
-      'the server wants credentials: --creds, --nkey, --user and --password, or a context',
+      'the server requires credentials: --creds, --nkey, --user and --password, or a context',
     ],
     [
       'an nkey that it does not know',
@@ -168,7 +168,7 @@ onServer('lockstep verify: TLS and credentials', () => {
   it('kept out without a word: no certificate of its own', async () => {
     const flags = ['--tlsca', CERT, '--creds', creds, '--timeout', '1s'];
     const why =
-      'no server answered within 1s; if it wants a certificate of its clients: --tlscert and --tlskey';
+      'no server answered within 1s; if it requires a client certificate: --tlscert and --tlskey';
     expect(await said(strict, flags)).toEqual([2, '', `lockstep: inconclusive: URL: ${why}\n`]);
   });
 });

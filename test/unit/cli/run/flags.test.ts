@@ -226,7 +226,7 @@ describe('flags: words of subjects', () => {
     ['inboxPrefix', 'a.>', '--inbox-prefix: "a.>" is not a prefix of subjects'],
     ['inboxPrefix', '*', '--inbox-prefix: "*" is not a prefix of subjects'],
     ['inboxPrefix', 'a..', '--inbox-prefix: "a.." is not a prefix of subjects'],
-    ['inboxPrefix', 'a'.repeat(256), 'is not at most 255 letters long'],
+    ['inboxPrefix', 'a'.repeat(256), 'is not at most 255 characters long'],
   ])('%s: %j is refused', (flag, text, message) => {
     expect(refusal({ origin: 'nats:///S', [flag]: text })).toContain(message);
   });

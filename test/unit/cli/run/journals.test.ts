@@ -27,10 +27,10 @@ describe('run --dir: refused', () => {
   it.each([
     [['--resume'], '--resume belongs to --dir'],
     [['--dir', '--resume'], '--dir: the folder is missing'],
-    [['--dir', 'x', '--replace', 'r2'], '--replace belongs to --resume'],
+    [['--dir', 'x', '--replace', 'r2'], '--replace requires --resume'],
     [['--sync', 'never'], '--sync belongs to --dir'],
     [['--dir', 'x', '--sync', 'often'], '--sync: "often" is not one of always, 50ms, never'],
-    [['--dir', 'x', '--on', 'sim'], '--dir belongs to --on threads'],
+    [['--dir', 'x', '--on', 'sim'], '--dir requires --on threads'],
     [['--dir', 'x', '--fault', 'originPurge=5,at=1ms'], '--dir: originPurge changes the origin'],
   ])('%j', async (flags, text) => {
     expect(await refusal(...SMALL, ...flags)).toContain(text);
@@ -49,7 +49,7 @@ describe('run --dir: refused', () => {
   });
 
   it.each([
-    ['another seed', { seed: 2 }, 'is of another run: lockstep run a.yaml'],
+    ['another seed', { seed: 2 }, 'belongs to another run: lockstep run a.yaml'],
     ['a later format', { format: 2 }, 'a later lockstep wrote it (format 2; this one reads 1)'],
     ['no run', { origin: null }, 'does not describe a run of lockstep'],
   ])('--resume: %s, and the file stays as it is', async (_, change, text) => {

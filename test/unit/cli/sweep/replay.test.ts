@@ -47,12 +47,12 @@ describe('cli: replay', () => {
       command: `${PROGRAM} replay ${path}`,
       paths: [path, join(dir, 'replay-catch-up-9.ndjson')],
       shrunk: expect.stringMatching(
-        /^shrunk from 1 faults and fates to 0 after \d+ candidates$/,
+        /^shrunk from 1 faults and message faults to 0 after \d+ candidates$/,
       ) as string,
     });
     const text = readFileSync(path, 'utf8');
     expect(text).toMatch(
-      /^# shrunk from 1 faults and fates to 0 after \d+ candidates\nversion: 1\n/,
+      /^# shrunk from 1 faults and message faults to 0 after \d+ candidates\nversion: 1\n/,
     );
     expect(parse(text)).toMatchObject({
       name: 'too large',
@@ -67,7 +67,7 @@ describe('cli: replay', () => {
       command: null,
       paths: [],
       shrunk:
-        'shrunk from 1 faults and fates to 1 after 0 candidates, not to the end: its time was up',
+        'shrunk from 1 faults and message faults to 1 after 0 candidates, stopped early: time limit reached',
     });
   });
 
@@ -192,7 +192,7 @@ describe('cli: replay', () => {
     [['replay', 'nofile.json'], /^lockstep: replay: nofile\.json: no such file\n$/],
     [['replay', 'package.json'], /^lockstep: package\.json: "name" is not a known key/],
     [['replay', path, '--until', 'x'], /^lockstep: --until: "x" is not an event of this run: 1 to/],
-    [['replay', 'docs/start.md'], /^lockstep: docs\/start\.md:\d+: not YAML of a scenario: /],
+    [['replay', 'docs/start.md'], /^lockstep: docs\/start\.md:\d+: not valid scenario YAML: /],
     [['merge', 'nofile.json'], /^lockstep: merge: nofile\.json: no such file\n$/],
     [
       ['verify', 'M', '--depth', 'full', '--resume', '.'],

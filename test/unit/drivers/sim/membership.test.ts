@@ -29,7 +29,7 @@ describe('sim: membership', () => {
     expect(stepsOf(run)).toEqual(['r3.1 leaving', 'r3.2 joined', 'r3.1 replaced', 'r3.2 voter']);
     expect(endOf(run)).toBe('held: r1 r3');
     const moments = run.timeline.moments.map(({ who, text }) => `${who} ${text}`);
-    expect(moments).toContain("r3 takes chunks of the leader's store after sequence 0");
+    expect(moments).toContain("r3 receives the leader's snapshot after sequence 0");
   });
 
   it('a replacement counts as down until it votes', async () => {

@@ -16,7 +16,7 @@ describe('sim: demanded faults', () => {
           { id: 'f', stepDown: 'r1', to: 'r2', at: '15ms' },
         ],
       },
-      'stepDown (f) was uncovered: r1 abandoned its transfer to r2.1 and went on to lead',
+      'stepDown (f) was uncovered: r1 abandoned its transfer to r2.1 and remained the leader',
     ],
     [
       'a step-down to the one that leads',
@@ -34,7 +34,7 @@ describe('sim: demanded faults', () => {
         origin: { synthetic: { messages: 1_000 } },
         faults: [{ id: 'f', kill: 'leader', at: '3s' }],
       },
-      'kill (f) was uncovered: the run was over before its time, after ',
+      'kill (f) was uncovered: the run ended before the fault was due, after ',
     ],
     [
       'a slot that never leads',
@@ -44,22 +44,22 @@ describe('sim: demanded faults', () => {
     [
       'a refusal to open that nobody asks for',
       { faults: [{ id: 'f', refuseOpening: true, at: '100ms' }] },
-      'refuseOpening (f) was uncovered: armed, and nothing came that it could have struck',
+      'refuseOpening (f) was uncovered: armed, but no traffic matched',
     ],
     [
       'a silence of an origin that has nothing more to give',
       { faults: [{ id: 'f', stallOrigin: true, when: { applied: 2_001 } }] },
-      'stallOrigin (f) was uncovered: armed, and nothing came that it could have struck',
+      'stallOrigin (f) was uncovered: armed, but no traffic matched',
     ],
     [
       'a slow disk that nothing is written to',
       { faults: [{ id: 'f', slowDisk: 'r2', when: { applied: 2_001 } }] },
-      'slowDisk (f) was uncovered: armed, and nothing came that it could have struck',
+      'slowDisk (f) was uncovered: armed, but no traffic matched',
     ],
     [
       'a chance that spares every message of its link',
       { faults: [{ id: 'f', link: 'isolate:r2', duplicate: 1e-6, at: '100ms', for: '10ms' }] },
-      'link (f) was uncovered: armed, and nothing came that it could have struck',
+      'link (f) was uncovered: armed, but no traffic matched',
     ],
   ])('%s', async (_, scenario, text) => {
     const { summary, reasons } = await playOnSim(planOf({ origin: LOAD, ...scenario }));

@@ -45,7 +45,7 @@ describe('scenarios on sim: faults that no other driver has', () => {
     expect(summary.faults).toMatchObject([{ kind: 'killAll', target: 'all', status: 'installed' }]);
     expect(events.filter(({ kind }) => kind === 'exit')).toHaveLength(3);
     expect(summary.verdict).toBe('held');
-    expect(() => planOf({ origin: ORIGIN, faults })).toThrow('killAll strikes 3 of 3 replicas');
+    expect(() => planOf({ origin: ORIGIN, faults })).toThrow('killAll affects 3 of 3 replicas');
   });
 });
 

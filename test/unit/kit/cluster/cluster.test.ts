@@ -54,7 +54,8 @@ describe('kit: cluster: slips', () => {
     const cluster = await startCluster({ on: 'threads', origin: SMALL });
     const judged = failure(cluster.verify());
     await cluster.close();
-    const text = 'the cluster was closed while it was judged: await expect(cluster), or verify()';
+    const text =
+      'the cluster was closed while it was being checked: await expect(cluster), or verify()';
     expect(await judged).toEqual(['usage', text]);
   });
 });
@@ -170,8 +171,7 @@ describe('kit: cluster: faults', () => {
     await cluster.caughtUp();
     await cluster.inject({ failPropose: 'leader', times: 3 });
     const { summary, reasons } = await cluster.verify();
-    const text =
-      'failPropose (faults[0]) was uncovered: armed, and nothing came that it could have struck';
+    const text = 'failPropose (faults[0]) was uncovered: armed, but no traffic matched';
     expect([summary.verdict, reasons]).toEqual(['uncovered', [{ verdict: 'uncovered', text }]]);
   });
 
@@ -233,7 +233,7 @@ describe('kit: cluster: faults', () => {
     await using cluster = await onSim({ replicas: 1 });
     expect(await failure(cluster.inject({ stepDown: 'leader' }))).toEqual([
       'unsupported',
-      'stepDown (faults[0]) was skipped: a cluster of one has no raft and nobody to hand over to',
+      'stepDown (faults[0]) was skipped: a cluster of one has no raft and cannot transfer leadership',
     ]);
   });
 

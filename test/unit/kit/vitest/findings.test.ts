@@ -173,7 +173,7 @@ describe('vitest: matchers', () => {
     const behind = replicas.map((state) => ({ ...state, last: 1 }));
     expect(summed({ ...open, replicas: behind })).not.toRecoverWithin('1s');
     expect(textOf(() => expect({ ...GOOD, unledMs: 2_000 }).toRecoverWithin('1s'))).toContain(
-      '  nobody led for 2 s (limit 1 s)\n',
+      '  no leader for 2 s (limit 1 s)\n',
     );
     const text = textOf(() => expect({ ...GOOD, mirror: 'diverged' }).toRecoverWithin('1s'));
     expect(text).toContain('the mirror is diverged\n');
@@ -294,6 +294,6 @@ describe('vitest: matchers', () => {
     const other = (): void => {
       expect({ summary: {} }).toHaveHeld();
     };
-    expect(textOf(other)).toBe('toHaveHeld takes the result of a play, or a cluster');
+    expect(textOf(other)).toBe('toHaveHeld takes the result of a run, or a cluster');
   });
 });

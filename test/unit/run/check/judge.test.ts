@@ -140,7 +140,7 @@ const FAULTS: readonly Fault[] = [
   {
     name: 'a message added inside the gap',
     odd: edited((all) => all.set(1550, message(1550))),
-    told: [['phantom', 1550, 'a message that was never handed out']],
+    told: [['phantom', 1550, 'a message that was never delivered']],
     counts: { phantom: 1 },
   },
   {
@@ -309,7 +309,7 @@ describe('judge: two outcomes allowed', () => {
         kind: 'state',
         replica: 'r2',
         seq: 1700,
-        text: 'passed over 1700 to 1702, which r1 holds',
+        text: 'skipped 1700 to 1702, which r1 holds',
       },
     ]);
     expect(judgement.counts).toEqual({ ...ALL_OK, ok: 2497 });
@@ -331,7 +331,7 @@ describe('judge: two outcomes allowed', () => {
         kind: 'state',
         replica: 'r2',
         seq: at,
-        text: 'holds another message than r1; both were handed out',
+        text: 'holds a different message from r1; the origin delivered both',
       },
     ]);
     expect(judgement.counts).toEqual(ALL_OK);
@@ -382,7 +382,7 @@ describe('judge: replicas that ended at different places', () => {
     const passedOver = edited((all) => all.delete(LAST));
     const copies = [cut(5), copyOf('r2', faithful), copyOf('r3', passedOver)];
     const { differences } = await judge({ ledger: either, copies, hasher });
-    const text = 'passed over 2600, which r2 holds';
+    const text = 'skipped 2600, which r2 holds';
     expect(differences).toEqual([{ kind: 'state', replica: 'r3', seq: LAST, text }]);
   });
 });
@@ -401,7 +401,7 @@ describe('judge: content that the ledger does not vouch for', () => {
       hasher,
     });
     expect(judgement.differences).toEqual([
-      { kind: 'phantom', replica: 'r1', seq: at, text: 'a message that was never handed out' },
+      { kind: 'phantom', replica: 'r1', seq: at, text: 'a message that was never delivered' },
     ]);
     expect(judgement.counts).toEqual({ ...ALL_OK, ok: 2499, phantom: 1 });
   });
@@ -415,7 +415,7 @@ describe('judge: content that the ledger does not vouch for', () => {
         kind: 'state',
         replica,
         seq: 1501,
-        text: 'passed over 1501 to 1600, which no opening did',
+        text: 'skipped 1501 to 1600, which no consumer skipped',
       })),
     );
   });
@@ -463,7 +463,7 @@ describe('judge: content that the ledger does not vouch for', () => {
           kind: 'state',
           replica: 'r2',
           seq: at,
-          text: 'holds another message than r1; nobody kept what was handed out',
+          text: 'holds a different message from r1; there is no record of what was delivered',
         },
       ]);
       expect(judgement.counts).toEqual({ ...ALL_OK, ok: 2499, unknown: 1 });

@@ -66,7 +66,7 @@ describe('budget: breaks', () => {
     budget.mend([1]);
     expect(() => {
       budget.mend([0]);
-    }).toThrow('what is mended was broken');
+    }).toThrow('a released fault was reserved');
     expect([budget.broken, budget.break([0]), budget.break([1])]).toEqual([0, true, false]);
   });
 

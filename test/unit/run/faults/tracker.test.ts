@@ -105,7 +105,7 @@ describe('fault book: a step-down', () => {
     const made = fallen();
     made.progress('r1', 6, 9);
     abandons(made, 400);
-    const reason = 'r1 abandoned its transfer to r2.1 and went on to lead';
+    const reason = 'r1 abandoned its transfer to r2.1 and remained the leader';
     expect(made.summary('d', 0)).toMatchObject({
       status: 'uncovered',
       reason,
@@ -129,10 +129,10 @@ describe('fault book: a step-down', () => {
     [
       'its leader ends first',
       (of: FaultTracker) => of.gone('r1'),
-      'ended before it had stepped down',
+      'crashed before it stepped down',
     ],
-    ['its leader goes on', () => undefined, 'went on to lead'],
-    ['what was reported of before', (of: FaultTracker) => follows(of, 4), 'went on to lead'],
+    ['its leader goes on', () => undefined, 'remained the leader'],
+    ['what was reported of before', (of: FaultTracker) => follows(of, 4), 'remained the leader'],
   ])('%s: it did not happen', (_, happens, why) => {
     const made = fallen();
     happens(made);
@@ -159,7 +159,7 @@ describe('fault book: strokes', () => {
     made.book.event(fell('a', 2, 'skipped'));
     expect(made.due(99)).toEqual([]);
     made.book.lastSeen(new Map(), 99);
-    expect(statuses(made.book)[1]).toBe('uncovered: a was not installed');
+    expect(statuses(made.book)[1]).toBe('uncovered: a was not injected');
   });
 });
 
@@ -215,9 +215,9 @@ describe('fault book: a run that ends first', () => {
     made.book.lastSeen(new Map(), 110);
     expect(statuses(made.book)).toEqual([
       'installed: ',
-      'uncovered: the run was over before its time',
-      'uncovered: the run was over before its time',
-      'uncovered: b was not installed',
+      'uncovered: the run ended before the fault was due',
+      'uncovered: the run ended before the fault was due',
+      'uncovered: b was not injected',
     ]);
   });
 });
@@ -272,7 +272,7 @@ describe('fault book: armed', () => {
     for (const { id } of faults) made.event(fell(id, 5));
     return made;
   };
-  const unmet = 'uncovered: armed, and nothing came that it could have struck';
+  const unmet = 'uncovered: armed, but no traffic matched';
 
   it('a fault that struck nothing by the end did not happen', () => {
     const made = installed();

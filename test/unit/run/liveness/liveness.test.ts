@@ -13,7 +13,7 @@ import {
 const LAST = 26;
 const BEGIN: Step = [0, (puppet) => puppet.firstDelivery()];
 const DONE: Step = [30, (puppet) => puppet.hold(LAST)];
-const UNOPENED = 'the mirror did not open its origin again for';
+const UNOPENED = 'the mirror did not recreate its consumer for';
 const SECOND = { synthetic: { messages: 20, size: 8, rate: 1 } };
 
 function reasonsOf({ reasons }: Played): string[] {
@@ -42,12 +42,12 @@ describe('owed: a leader', () => {
   ];
 
   it.each<[string, Step[], string[], number]>([
-    ['nobody leads any more', [], ['stalled: nobody led for 5 s (limit 2 s)'], 5_035],
+    ['nobody leads any more', [], ['stalled: no leader for 5 s (limit 2 s)'], 5_035],
     ['somebody leads again', [[1_500, (puppet) => puppet.lead('r2')]], [], 1_500],
     [
       'somebody leads again, too late',
       [[3_000, (puppet) => puppet.lead('r2')]],
-      ['stalled: nobody led for 3 s (limit 2 s)'],
+      ['stalled: no leader for 3 s (limit 2 s)'],
       3_000,
     ],
   ])('with everything mirrored: %s', async (_, more, reasons, endMs) => {
@@ -59,7 +59,7 @@ describe('owed: a leader', () => {
     const faults = [{ partition: 'isolate:r1', at: '20ms', for: '10s' }];
     const led = (...more: readonly Step[]): Promise<Played> =>
       playOn(planOf({ faults }), { steps: [BEGIN, DONE, ...more] });
-    expect(reasonsOf(await led())).toEqual(['stalled: nobody led for 5 s (limit 2 s)']);
+    expect(reasonsOf(await led())).toEqual(['stalled: no leader for 5 s (limit 2 s)']);
     const played = await led([1_000, (puppet) => puppet.lead('r2')]);
     expect([reasonsOf(played), played.summary.elapsedMs]).toEqual([[], 1_000]);
   });
@@ -81,7 +81,7 @@ describe('owed: a leader', () => {
     const run = (...steps: readonly Step[]): Promise<Played> =>
       playOn(planOf({ faults, beyondQuorum: true }), { steps: [BEGIN, DONE, ...steps] });
     expect(reasonsOf(await run([25, lose], back))).toEqual([
-      'stalled: nobody led for 5 s (limit 2 s)',
+      'stalled: no leader for 5 s (limit 2 s)',
     ]);
     const played = await run([25, lose], back, [8_300, (puppet) => puppet.lead('r2')]);
     expect([reasonsOf(played), played.summary.elapsedMs]).toEqual([[], 8_300]);
@@ -131,7 +131,7 @@ describe('owed: an opening, once a fault took it', () => {
       ],
       [
         'stalled: the mirror is diverged, expected running: another one; ' +
-          'if it is meant: expect: { mirror: diverged }',
+          'if that is intended, write expect: { mirror: diverged }',
       ],
       600,
     ],
@@ -289,7 +289,7 @@ describe('a member that no fault ended', () => {
     const played = await playOn(planOf(), { steps });
     expect([played.summary.verdict, reasonsOf(played)]).toEqual([
       verdict,
-      [`${verdict}: r3 ended, and no fault did it: code 2`],
+      [`${verdict}: r3 crashed without an injected fault: code 2`],
     ]);
     expect(played.summary.replicas.map(({ id }) => id)).toEqual(['r1', 'r2']);
   });

@@ -129,7 +129,7 @@ describe('actions: refused', () => {
   const selections =
     'one of isolate:TARGET, from:TARGET, to:TARGET, bridge:TARGET, spurs:TARGET, ' +
     'minority:with-leader, minority:without-leader, ring, bridge, spurs, all, sides such as r1/r2';
-  const sides = 'two sides or more, no slot twice, such as r1+r2/r3';
+  const sides = 'two sides or more, no replica twice, such as r1+r2/r3';
   it.each<[object, string]>([
     [{ flap: 'any' }, '.flap: "any" is not one of leader, r1, r2, r3'],
     [
@@ -161,8 +161,11 @@ describe('actions: refused', () => {
     ],
     [{ link: 'all' }, ': link needs latency, loss, duplicate or reorder'],
     [{ link: 'all', loss: 0 }, ': link needs latency, loss, duplicate or reorder'],
-    [{ link: 'all', loss: 1.1 }, '.loss: 1.1 is not a chance from 0 to 1'],
-    [{ link: 'all', loss: '5%' }, '.loss: "5%" is not a chance from 0 to 1; did you mean 0.05?'],
+    [{ link: 'all', loss: 1.1 }, '.loss: 1.1 is not a probability from 0 to 1'],
+    [
+      { link: 'all', loss: '5%' },
+      '.loss: "5%" is not a probability from 0 to 1; did you mean 0.05?',
+    ],
     [
       { link: 'all', latency: '5ms..1ms' },
       '.latency: "5ms..1ms" is not a duration, or a range such as 20ms..50ms',
@@ -197,7 +200,7 @@ describe('actions: refused', () => {
       '.restartAfter: "0ms" is not a duration above zero',
     ],
     [{ slow: 'leader', by: '0ms' }, '.by: "0ms" is not a duration above zero'],
-    [{ failPropose: 'leader', rate: 0 }, '.rate: 0 is not a chance above zero'],
+    [{ failPropose: 'leader', rate: 0 }, '.rate: 0 is not a probability above zero'],
     [{ failPropose: 'leader', rate: 0.1, times: 2 }, '.times: give either times or rate'],
     [{ failPropose: 'leader', for: '1s' }, '.for: it needs rate'],
     [
@@ -210,7 +213,10 @@ describe('actions: refused', () => {
       '.originDelete: 2001 is not within the origin, which ends at 2000',
     ],
     [{ originPurge: 2002 }, '.originPurge: 2002 is not at most 2001: the origin ends at 2000'],
-    [{ link: 'all', loss: '10%' }, '.loss: "10%" is not a chance from 0 to 1; did you mean 0.1?'],
+    [
+      { link: 'all', loss: '10%' },
+      '.loss: "10%" is not a probability from 0 to 1; did you mean 0.1?',
+    ],
     [{ originPurge: 1 }, '.originPurge: 1 is not a whole number from 2 to 2^53-1'],
     [{ originPurge: 'next:0' }, '.originPurge: "0" is not a whole number from 1 to 2^53-1'],
     [{ originExpire: 0 }, '.originExpire: 0 is not a whole number from 1 to 2^53-1'],

@@ -57,7 +57,7 @@ describe('faults: kinds, targets, parameters', () => {
     [
       'successor that steps down',
       { stepDown: 'r1', to: 'r1', ...AT },
-      '.to: r1 cannot hand over to itself',
+      '.to: r1 cannot transfer leadership to itself',
     ],
     [
       'parameter of another kind',
@@ -211,7 +211,7 @@ describe('faults: times against the load', () => {
     const { faults } = planOf({ faults: [sd({ at: '2s' })] });
     expect(faults.map(({ trigger }) => trigger)).toEqual([{ kind: 'time', atMs: 2_000 }]);
     expect(refusedPlan({ faults: [sd({ at: '2001ms' })] })).toBe(
-      'test: faults[0].at: strikes at 2001ms, after the last message, which comes at 2s',
+      'test: faults[0].at: is due at 2001ms, after the last message, which comes at 2s',
     );
   });
 
@@ -225,7 +225,7 @@ describe('faults: times against the load', () => {
     });
     expect(planOf(chain('500ms')).faults).toHaveLength(3);
     expect(refusedPlan(chain('501ms'))).toBe(
-      'test: faults[2].delay: strikes at 2001ms, after the last message, which comes at 2s',
+      'test: faults[2].delay: is due at 2001ms, after the last message, which comes at 2s',
     );
   });
 
@@ -252,37 +252,37 @@ describe('faults: budget', () => {
     [
       'two leaders of three',
       { faults: [kill('leader'), kill('leader')] },
-      'kill strikes 2 of 3 replicas, and the cluster tolerates 1',
+      'kill affects 2 of 3 replicas, and the cluster tolerates 1',
     ],
     [
       'two slots of three',
       { faults: [kill('r1'), kill('r3')] },
-      'kill strikes 2 of 3 replicas, and the cluster tolerates 1',
+      'kill affects 2 of 3 replicas, and the cluster tolerates 1',
     ],
     [
       'by role, whatever it is',
       { faults: [kill('leader'), kill('follower')] },
-      'kill strikes 2 of 3 replicas, and the cluster tolerates 1',
+      'kill affects 2 of 3 replicas, and the cluster tolerates 1',
     ],
     [
       'three of five',
       { replicas: 5, faults: [kill('r1'), kill('r2'), kill('r3')] },
-      'kill strikes 3 of 5 replicas, and the cluster tolerates 2',
+      'kill affects 3 of 5 replicas, and the cluster tolerates 2',
     ],
     [
       'one of one',
       { replicas: 1, faults: [kill('r1')] },
-      'kill strikes 1 of 1 replicas, and the cluster tolerates 0',
+      'kill affects 1 of 1 replicas, and the cluster tolerates 0',
     ],
     [
       'a freeze of one',
       { replicas: 1, faults: [{ freeze: 'r1', ...AT }] },
-      'freeze strikes 1 of 1 replicas, and the cluster tolerates 0',
+      'freeze affects 1 of 1 replicas, and the cluster tolerates 0',
     ],
     [
       'on one driver only',
       { faults: [kill('leader', { ...AT, on: ['sim'] }), kill('leader')] },
-      'kill strikes 2 of 3 replicas, and the cluster tolerates 1',
+      'kill affects 2 of 3 replicas, and the cluster tolerates 1',
     ],
   ])('%s', (_title, scenario, message) => {
     expect(refusedPlan(scenario)).toBe(`test: faults: ${message}${lifted}`);

@@ -61,7 +61,7 @@ describe('triggers: repeated', () => {
 
   it.each<[object, string]>([
     [{ every: '1s' }, '.every: it needs repeat, how many times'],
-    [{ repeat: 2 }, '.repeat: it needs every, the time between two'],
+    [{ repeat: 2 }, '.repeat: it needs every, the time between repetitions'],
     [{ every: '1s', repeat: 1 }, '.repeat: 1 is not a whole number from 2 to 1000'],
     [
       { every: 'soon', repeat: 2 },
@@ -70,7 +70,7 @@ describe('triggers: repeated', () => {
     [
       // The load of this one ends after 2 s.
       { every: '600ms', repeat: 3 },
-      '.every: strikes at 2200ms, after the last message, which comes at 2s',
+      '.every: is due at 2200ms, after the last message, which comes at 2s',
     ],
   ])('refused: %j', (again, message) => {
     const fault = { flap: 'leader', at: '1s', ...again };

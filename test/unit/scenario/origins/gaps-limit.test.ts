@@ -21,7 +21,7 @@ it('gaps: more than sim takes are refused before it starts; threads take them', 
   simDriver.check?.(fitting!);
   threadsDriver.check?.(beyond!);
   expect(() => simDriver.check?.(beyond!)).toThrow(
-    'ORDERS has 1000001 gaps, sim takes at most 1000000: play it on threads',
+    'ORDERS has 1000001 gaps, sim takes at most 1000000: run it on threads',
   );
 });
 

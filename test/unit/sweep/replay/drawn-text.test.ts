@@ -89,7 +89,7 @@ describe('cli: a drawn run', () => {
       '  bounds        batchCountMax 7, window 64 messages, 1,094 bytes',
     ]);
     expect(text[7]).toBe(
-      '  peers         0.03 to 0.09 ms, 5 of 1,000 lost, 10 overtaken by up to 0.5 ms',
+      '  peers         0.03 to 0.09 ms, 5 of 1,000 lost, 10 reordered by up to 0.5 ms',
     );
     expect(text.slice(-2)).toEqual([
       '  f1  20 ms   leader  flap                   when elected',

@@ -102,7 +102,7 @@ describe('sim: replay: the first format', () => {
 
   it('refused: no JSON', () => {
     expect(() => parseReplay('{', 'a.json')).toThrow(
-      /^a\.json: is not JSON \(.*\); a scenario is played by lockstep run$/,
+      /^a\.json: is not JSON \(.*\); use lockstep run for a scenario$/,
     );
   });
 });
@@ -180,7 +180,7 @@ describe('sim: replay: play', () => {
     has(/^fault sd, stepDown \(to null\) at r\d: installed$/);
     has(/^fault none, dropConsumer: (installed|skipped, .+)$/);
     // Signs of life that say nothing new are not told again.
-    expect(text.filter((line) => line.includes('heartbeat heard')).length).toBeLessThan(20);
+    expect(text.filter((line) => line.includes('heartbeat response')).length).toBeLessThan(20);
     const times = lines.map(({ atMs }) => atMs);
     expect(times).toEqual([...times].sort((a, b) => a - b));
   });

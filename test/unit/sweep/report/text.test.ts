@@ -183,7 +183,7 @@ describe('report: sweep: JUnit', () => {
       [
         '    <testcase classname="lockstep" name="3 other seeds from 1 on"/>',
         '    <testcase classname="lockstep" name="to its end">',
-        '      <error message="inconclusive: the sweep did not come to its end (timeLimit)" ' +
+        '      <error message="inconclusive: the sweep did not finish (timeLimit)" ' +
           'type="inconclusive"/>',
       ].join('\n'),
     );

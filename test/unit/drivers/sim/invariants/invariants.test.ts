@@ -129,7 +129,7 @@ describe('sim: invariants: raft', () => {
 
   it('transfer fence: a proposal is accepted before the transfer is over or given up', () => {
     const { r1, r2 } = watched(transferFence);
-    const text = 'r1.1 accepted a proposal while it hands over to r2.1';
+    const text = 'r1.1 accepted a proposal while it transfers leadership to r2.1';
     const after = (state: 'started' | 'sent' | 'abandoned'): Finding => {
       r1.on('reported', { kind: 'transfer', state, to: 'r2.1' });
       return r1.on('propose', { refused: null });
@@ -147,12 +147,14 @@ describe('sim: invariants: raft', () => {
     r1.at(7).on('reported', { kind: 'transfer', state: 'started', to: 'r2.1' });
     r1.at(30).on('reported', { kind: 'transfer', state: 'sent', to: 'r2.1' });
     expect(r1.at(47).on('stands')).toBeNull();
-    expect(r1.at(48).on('stands')).toBe('r1.1 hands over to r2.1 for 41 ticks, 40 at most');
+    expect(r1.at(48).on('stands')).toBe(
+      'r1.1 transfers leadership to r2.1 for 41 ticks, 40 at most',
+    );
     const ordered = (term: number, log: number[]): Finding => {
       r2.holds({ ...logOf(...log), term });
       return r1.holds(logOf(1, 3)).on('sent', { type: 'timeoutNow', to: 'r2.1', term: 3 });
     };
-    const lacks = 'r1.1 hands over to r2.1, which lacks its entry 2';
+    const lacks = 'r1.1 transfers leadership to r2.1, which lacks its entry 2';
     expect([ordered(3, [1, 3]), ordered(4, [1])]).toEqual([null, null]);
     expect([ordered(3, [1]), ordered(3, [1, 2])]).toEqual([lacks, lacks]);
     r1.becomes('follower', 4);
@@ -222,7 +224,7 @@ describe('sim: invariants: raft', () => {
       'two logs hold an entry 5 of term 2 with different commands',
     );
     expect(r2.on('logged', entry, 2)).toBe(
-      'two logs hold an entry 5 of term 2 behind terms 1 and 2',
+      'two logs hold an entry 5 of term 2 after terms 1 and 2',
     );
   });
 

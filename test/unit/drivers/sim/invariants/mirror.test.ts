@@ -21,7 +21,7 @@ describe('sim: invariants: mirror: requests', () => {
 
   it('asks again: a leader without an opening waits longer than gate and jitter', () => {
     const { r1 } = watched(asksAgain);
-    const late = 'r1.1 leads and asks for no opening for 16 ticks, 15 at most';
+    const late = 'r1.1 leads and asks for no consumer for 16 ticks, 15 at most';
     expect([serves(r1, 10), serves(r1, 25), serves(r1, 26)]).toEqual([null, null, late]);
     expect([r1.on('stands', { serving: false }), serves(r1, 40)]).toEqual([null, null]);
     r1.on('requested');
@@ -78,7 +78,9 @@ describe('sim: invariants: mirror: requests', () => {
   it('retry pacing: two requests of one incarnation are in flight', () => {
     const { r1 } = watched(retryPacing);
     expect([r1.on('requested'), r1.restarts().on('requested')]).toEqual([null, null]);
-    expect(r1.at(3_000).on('requested')).toBe('r1.1 asked again while an opening was in flight');
+    expect(r1.at(3_000).on('requested')).toBe(
+      'r1.1 asked again while a consumer request was in flight',
+    );
   });
 
   it('retry pacing: a request comes before the backoff of failed set-ups is over', () => {
@@ -104,7 +106,7 @@ describe('sim: invariants: mirror: requests', () => {
   it('own no-op first: an opening before an entry of the term was applied', () => {
     const { r1 } = watched(ownNoopFirst);
     const asked = (member = r1): Finding => member.on('requested', { opening: OPENING });
-    const early = 'r1.1 asked for an opening in term 3, applied up to entries of ';
+    const early = 'r1.1 asked for a consumer in term 3, applied up to entries of ';
     r1.on('apply', { term: 2 });
     expect(asked()).toBe(`${early}2`);
     r1.on('apply', { term: 3 });
@@ -117,13 +119,13 @@ describe('sim: invariants: mirror: requests', () => {
     expect(r1.on('requested', { opening: OPENING })).toBeNull();
     expect(r1.on('requested', { opening: { ...OPENING, generation: 3 } })).toBeNull();
     expect(r2.on('requested', { opening: { ...OPENING, member: 'r2.1' } })).toBe(
-      'r1.1 and r2.1 both asked for an opening in term 3',
+      'r1.1 and r2.1 both asked for a consumer in term 3',
     );
     for (const opening of [OPENING, { ...OPENING }, { ...OPENING, term: 4, generation: 1 }]) {
       expect(r1.on('served', { opening })).toBeNull();
     }
     expect(r1.on('served', { opening: OPENING })).toBe(
-      "the origin serves r1.1's opening 2 of term 3 although r1.1's opening 1 of term 4 is newer",
+      "the origin serves r1.1's consumer 2 of term 3 although r1.1's consumer 1 of term 4 is newer",
     );
   });
 
@@ -132,7 +134,7 @@ describe('sim: invariants: mirror: requests', () => {
     r1.on('closed', { opening: OPENING });
     expect(r2.on('stands')).toBeNull();
     expect(r1.on('stands')).toBe(
-      "the origin was not notified that r1.1's opening 2 of term 3 is closed",
+      "the origin was not notified that r1.1's consumer 2 of term 3 is closed",
     );
     r1.on('commanded', { type: 'close' });
     expect(r1.on('stands')).toBeNull();
@@ -252,7 +254,7 @@ describe('sim: invariants: mirror: own opening', () => {
     for (const frame of frames) r1.on('takesIn', frame);
     return r1;
   }
-  const text = "r1.1's opening 2 of term 3";
+  const text = "r1.1's consumer 2 of term 3";
 
   it('accepts an answer to an older opening, or an answer that starts too early', () => {
     expect(live().on('opened', { startSeq: 10 })).toBe(`${text} was not answered, and is open`);
