@@ -104,6 +104,7 @@ export const ERRORS = {
   },
 } as const satisfies Record<string, ErrorMeaning>;
 
+/** The `code` of a `LockstepError`, such as `usage` or `timeout`. */
 export type ErrorCode = keyof typeof ERRORS;
 
 export type ErrorDetail = Readonly<Record<string, string | number | boolean | null>>;
@@ -115,6 +116,7 @@ export interface ErrorData {
   readonly detail?: ErrorDetail;
 }
 
+/** The error that lockstep throws. Its `code` is stable between releases; its message is not. */
 export class LockstepError extends Error {
   override readonly name = 'LockstepError';
   readonly code: ErrorCode;

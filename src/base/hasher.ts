@@ -4,6 +4,7 @@
  */
 import xxhash from 'xxhash-wasm';
 
+/** Computes the 64-bit xxHash digests by which messages are compared. */
 export interface Hasher {
   /** The xxh64 of the bytes with this seed. */
   hash64(bytes: Uint8Array, seed?: bigint): bigint;
@@ -22,6 +23,7 @@ export interface HashStream {
  */
 const PIECE_BYTES = 63 * 1024;
 
+/** Loads the hash function that `play` needs. One hasher can serve any number of runs. */
 export async function loadHasher(): Promise<Hasher> {
   const api = await xxhash();
   const stream64 = (seed?: bigint): HashStream => {

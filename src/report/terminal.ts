@@ -35,7 +35,7 @@ export interface RunExtras {
   readonly isBrief?: boolean;
 }
 
-/** Lines end with a newline. Text of the user or of a stream is escaped. */
+/** Formats a run for a terminal. Lines end with a newline, and users' text is escaped. */
 export function renderRun(summary: RunSummary, timeline: RunTimeline, extras: RunExtras): string {
   if (extras.isBrief === true) {
     const lines = verdictLines(summary, extras);

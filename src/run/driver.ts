@@ -30,7 +30,7 @@ export interface MemberChange {
   readonly atMs: number;
 }
 
-/** Times are milliseconds of the driver's own clock (real or virtual). */
+/** An event of a run. Times are milliseconds of the driver's clock, real or virtual. */
 export type ClusterEvent =
   | MemberChange
   | {
@@ -128,6 +128,7 @@ export interface Healed {
 export type FaultEvent = Extract<ClusterEvent, { kind: 'fault' }>;
 export type FaultState = FaultEvent['state'];
 
+/** Starts the cluster of a plan: on worker threads, in the simulator, or on real servers. */
 export interface Driver {
   readonly name: DriverName;
   /** Null: this driver can inject the fault. Otherwise the reason why not. */
@@ -224,6 +225,7 @@ export interface MirrorPlace {
   readonly subject: string;
 }
 
+/** A cluster that a driver has started. Disposing of it stops every replica. */
 export interface RunningCluster extends AsyncDisposable {
   /** Milliseconds of the driver's clock. */
   now(): number;

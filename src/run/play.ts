@@ -15,8 +15,11 @@ import { RunLimits } from './limits.js';
 
 export type { PlayResult } from './run.js';
 
+/** The options of `play`. */
 export interface PlayOptions extends Pick<StartOptions, 'onServerFile'> {
+  /** What runs the cluster, such as `simDriver` or `threadsDriver`. */
   readonly driver: Driver;
+  /** The result of `loadHasher()`. */
   readonly hasher: Hasher;
   /** The command that replays this run. */
   readonly replay: string;
@@ -36,6 +39,8 @@ export interface PlayOptions extends Pick<StartOptions, 'onServerFile'> {
 const REAL_LIMIT_MS = 600_000;
 
 /**
+ * Runs a plan once on a driver, compares every replica with the origin, and returns the verdict.
+ *
  * Errors: usage, if the driver finds that the plan asks for something that does not exist; timeout,
  * if the cluster did not start in time; and any error of `onEvent`, once the cluster is closed.
  */

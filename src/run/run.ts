@@ -16,6 +16,7 @@ import type { RunRecord, Violation } from './record.js';
 import type { FaultPlan } from '../scenario/types.js';
 import type { RunLimits } from './limits.js';
 
+/** The result of a run: its summary, the reasons for its verdict, and its timeline. */
 export interface PlayResult {
   readonly summary: RunSummary;
   readonly reasons: readonly Reason[];

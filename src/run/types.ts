@@ -87,6 +87,7 @@ export interface LedgerReader {
 
 export type DifferenceKind = 'lost' | 'duplicated' | 'reordered' | 'corrupt' | 'phantom' | 'state';
 
+/** A sequence at which a replica differs from the origin or from another replica. */
 export interface Difference {
   readonly kind: DifferenceKind;
   readonly replica: Slot;
@@ -99,6 +100,11 @@ export type MessageCounts = Readonly<
   Record<'ok' | 'lost' | 'duplicated' | 'reordered' | 'corrupt' | 'phantom' | 'unknown', number>
 >;
 
+/**
+ * The outcome of a run. Only `held` is a pass. `violated`: a safety check failed. `stalled`: a
+ * pause exceeded its limit. `uncovered`: a required fault was not triggered. `inconclusive`: the
+ * run proves nothing. `harness`: lockstep itself failed.
+ */
 export type Verdict = 'held' | 'violated' | 'inconclusive' | 'stalled' | 'uncovered' | 'harness';
 
 /** Process exit codes. Bad usage exits with 64. */
@@ -113,6 +119,7 @@ export const EXIT: Readonly<Record<Verdict, number>> = {
 
 export type FaultStatus = 'installed' | 'skipped' | 'indeterminate' | 'uncovered';
 
+/** Whether and when a fault was injected, and how long the cluster took to recover. */
 export interface FaultSummary {
   readonly kind: FaultKind;
   readonly target: string;

@@ -14,6 +14,7 @@ import type { TimingName } from './timings.js';
 
 export type * from './faults/fault-parts.js';
 
+/** Where a scenario runs: on worker threads, in the simulator, or on real nats-servers. */
 export type DriverName = 'threads' | 'sim' | 'nats';
 export type ElectionMode = 'conductor' | 'timers' | 'both';
 
@@ -69,6 +70,7 @@ export interface LiveOriginPlan {
 
 /** Origins whose content lockstep serves itself. */
 export type MadeOriginPlan = SyntheticOriginPlan | RebuiltOriginPlan | OwnOriginPlan;
+/** The stream that a `Plan` mirrors: generated, read from a server, or supplied by a module. */
 export type OriginPlan = MadeOriginPlan | LiveOriginPlan | ModuleOriginPlan;
 
 export type StateTrigger =
@@ -170,6 +172,7 @@ export type ContentChange = {
   [K in FaultKind]: Kinds[K] extends { readonly changesContent: true } ? K : never;
 }[FaultKind];
 
+/** A validated fault of a `Plan`: its action, its target and its trigger. */
 export interface FaultPlan {
   readonly id: string;
   readonly action: FaultAction;
@@ -182,6 +185,7 @@ export interface FaultPlan {
   readonly optional?: true;
 }
 
+/** A validated scenario with its defaults filled in and its units parsed. `play` runs it. */
 export interface Plan {
   readonly name: string;
   readonly seed: number;

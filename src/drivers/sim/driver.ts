@@ -12,6 +12,7 @@ import type { Plan } from '../../scenario/types.js';
 /** Loaded on demand, and once: a sweep would resolve the module again for every seed. */
 let healedRun: Promise<typeof HealedRun> | undefined;
 
+/** Runs a cluster in the deterministic simulator: the same seed gives the same events. */
 export const simDriver: Driver = simDriverWith({});
 
 export interface SimDriverOptions extends SimOptions {

@@ -2,6 +2,7 @@
 import { cannotAlone, type Driver } from '../../run/driver.js';
 import { ONLY_ON, whyReserved } from '../../run/faults/effect-table.js';
 
+/** Runs each replica in a worker thread, in real time. */
 export const threadsDriver: Driver = {
   name: 'threads',
   cannot: (action, plan) => whyReserved(action.kind, 'threads') ?? cannotAlone(action, plan),

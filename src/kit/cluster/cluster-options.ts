@@ -6,7 +6,7 @@ import type { TestDriver } from '../../drivers/driver-names.js';
 
 /** The fields of a scenario, all optional, and the driver that runs it. */
 export interface ClusterOptions extends Partial<ScenarioFields> {
-  /** Default: threads. */
+  /** The driver that runs the cluster. Default: threads. */
   readonly on?: TestDriver;
   /** Shown in reports. */
   readonly name?: string;

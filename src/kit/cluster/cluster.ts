@@ -40,7 +40,7 @@ import { plain } from '../../base/one-line.js';
 import { isStreamName } from '../../nats/connect/subjects.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 
-/** `stepDown('leader')`: resolves once the fault is installed. */
+/** One method for each kind of fault. It resolves once the fault is injected. */
 export type Strikes = {
   readonly [K in FaultKind]: (
     target: TargetText<K>,

@@ -8,6 +8,7 @@ import { toErrorData } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { checkKeys } from '../../io/usage-errors.js';
 
+/** The time limit of a wait on a cluster. */
 export interface WaitOptions {
   /** A duration of the driver's clock; default 30s. */
   readonly within?: string;

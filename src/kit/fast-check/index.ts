@@ -22,6 +22,7 @@ import { factsOf } from '../../scenario/faults/catalog.js';
 
 export type { DrawnKind } from './faults.js';
 
+/** The options of `scenarioArbitrary`. */
 export interface ScenarioArbitraryOptions {
   /** Cluster sizes; default 1, 3 and 5. Shrinks towards the first. */
   readonly replicas?: readonly (1 | 3 | 5 | 7)[];

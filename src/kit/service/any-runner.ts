@@ -18,8 +18,9 @@ import {
 import { SharedServers, type NatsOptions } from './shared-servers.js';
 import { captureTimeline, writeEvents, type Timeline } from './timeline.js';
 
-/** What lockstep takes from vitest, and has to be told under another runner. */
+/** The options of `withNats` and `searchFaults`, for test runners other than vitest. */
 export interface RunnerOptions {
+  /** The number of servers and their configuration. */
   readonly natsOptions?: NatsOptions;
   /** The title of the report of a failure. */
   readonly name?: string;

@@ -23,6 +23,7 @@ export interface ConsumerState {
   readonly floor: number;
 }
 
+/** The options for waiting until a consumer has no messages left. */
 export interface DrainOptions extends Within {
   /**
    * Accepts messages that were never acknowledged: terminated ones, those that used up

@@ -3,6 +3,7 @@ import { toErrorData } from '../../base/errors.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
 
+/** The duration of a fault. */
 export interface Lasting {
   /** The fault ends after this time. Default: it lasts until the test heals it or ends. */
   readonly for?: string;

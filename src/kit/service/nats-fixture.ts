@@ -41,7 +41,7 @@ import { readHeld } from './stream-contents.js';
 import { Stream } from './stream.js';
 import { quietAfterTest, type TestParts } from './test-parts.js';
 
-/** With the server's own field names, such as `max_age` and `num_replicas`. */
+/** The configuration of a stream, with the server's field names, such as `max_age`. */
 export type StreamConfig = Readonly<Record<string, unknown>> & {
   readonly name: string;
   readonly subjects?: readonly string[];

@@ -8,7 +8,9 @@ import { byName, bytesOf, checkSubject } from './messages.js';
 import type { TestParts } from './test-parts.js';
 import { seenInError, until, type Look, type Within } from './until.js';
 
+/** The options of a request to a service. */
 export interface RequestOptions extends Within {
+  /** The NATS headers of the request. */
   readonly headers?: Readonly<Record<string, string>>;
   /** How long each attempt waits for the reply. Default 1s. */
   readonly timeout?: string;

@@ -15,6 +15,7 @@ import { MET, seenInError, until, type Look } from './until.js';
 /** A server's name, such as `n1`, or the result of `leader()` or a service's `server()`. */
 export type ServerName = string | null | Promise<string>;
 
+/** The options for stopping a server gracefully. */
 export interface ServerStop extends Lasting {
   /** The server first hands over its leaderships, warns its clients and closes them one by one. */
   readonly lameDuck?: boolean;

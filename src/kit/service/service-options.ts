@@ -6,6 +6,7 @@ import type { Within } from './until.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
+/** The options of `nats.service()`. */
 export interface ServiceOptions extends Within {
   /**
    * Used in errors and for the log's file name. Default: the name of the file that the command
@@ -17,6 +18,7 @@ export interface ServiceOptions extends Within {
    * servers, separated by commas, unless it is set here.
    */
   readonly env?: Variables | ((urls: readonly string[]) => Variables);
+  /** The working directory of the service. Default: that of the test. */
   readonly cwd?: string;
   /**
    * When the service is ready: its log contains this text, or the function returns true. Default:

@@ -19,6 +19,7 @@ import type { ServiceOptions } from './service-options.js';
 import type { TestParts } from './test-parts.js';
 import { MET, until, type Look, type Within } from './until.js';
 
+/** The options for a partition between a service and the servers. */
 export interface ServiceCut extends Lasting {
   /**
    * Holds back only one direction: what the service sends (`'outgoing'` or true), or what it
@@ -27,6 +28,7 @@ export interface ServiceCut extends Lasting {
   readonly oneWay?: boolean | 'outgoing' | 'incoming';
 }
 
+/** The options for packet loss on a service's connections. */
 export interface ServiceLoss extends Lasting {
   /** The mean time between two breaks of its connections. Default 1s. */
   readonly every?: string;
@@ -34,6 +36,7 @@ export interface ServiceLoss extends Lasting {
   readonly seed?: number;
 }
 
+/** The options for stopping a service gracefully. */
 export interface StopOptions {
   /** Kills the service and fails if it still runs after this time. Default: its `stopWithin`. */
   readonly within?: string;
@@ -41,6 +44,7 @@ export interface StopOptions {
   readonly unclean?: 'allowed';
 }
 
+/** How a service shut down. */
 export interface StopResult {
   /** `failed`: the service exited with an error. `killed`: it did not exit in time. */
   readonly shutdown: 'clean' | 'failed' | 'killed';

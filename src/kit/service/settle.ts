@@ -11,8 +11,9 @@ import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 import { MET, seenInError, until, type Look } from './until.js';
 
+/** The options of `nats.settled()`. */
 export interface SettleOptions extends DrainOptions {
-  /** Default 60s. */
+  /** How long to wait before failing. Default 60s. */
   readonly within?: string;
   /**
    * How long the services must have sent and received nothing. Choose more than the longest pause

@@ -30,11 +30,13 @@ export interface NewMessage {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/** The options for publishing to a stream. */
 export interface PublishOptions extends Within {
   /** Time between two messages. Default: none. */
   readonly every?: string;
 }
 
+/** The options for reading the messages of a stream. */
 export interface MessagesOptions {
   /** Leaves out the messages that lockstep cannot know, instead of failing. */
   readonly missing?: 'allowed';

@@ -9,8 +9,9 @@ import { checkKeys } from '../../io/usage-errors.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
 
+/** The time limit of a wait. */
 export interface Within {
-  /** Default 30s. */
+  /** How long to wait before failing. Default 30s. */
   readonly within?: string;
 }
 

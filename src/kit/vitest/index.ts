@@ -37,6 +37,7 @@ export type { SweepOptions, SweepScenario } from './sweep.js';
 /** Another name for `NatsFixture`. */
 export type Stage = NatsFixture;
 
+/** The options of `test.scenario`. */
 export interface ScenarioOptions {
   /**
    * The drivers, with one test for each; default: threads and sim. A test on nats skips if there is
@@ -49,6 +50,7 @@ export interface ScenarioOptions {
   readonly check?: Check;
 }
 
+/** The fixtures that lockstep adds to the context of a vitest test. */
 export interface Fixtures {
   /** The options for the cluster of each test. */
   readonly clusterOptions: ClusterOptions;

@@ -39,6 +39,7 @@ import { TestFolder } from './test-folder.js';
  */
 export type SweepScenario = string | Scenario;
 
+/** The options of `test.sweep`. */
 export interface SweepOptions {
   /** The number of seeds; default 100, or as many as fit into the time limit. */
   readonly seeds?: number;

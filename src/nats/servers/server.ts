@@ -25,6 +25,7 @@ import { keepFolder, makeFolder } from './folder.js';
 import { Holds } from './holds.js';
 import { OwnedProcess } from './owned-process.js';
 
+/** The options for starting a `NatsServer`. */
 export interface ServerOptions {
   /** Path of nats-server. */
   readonly binary: string;
@@ -32,8 +33,9 @@ export interface ServerOptions {
   readonly config?: string;
   /** Path of a user's file. If the server rejects it, that is a usage error. */
   readonly configFile?: string | undefined;
-  /** Default true. */
+  /** Whether JetStream is enabled. Default true. */
   readonly jetStream?: boolean;
+  /** Makes the server part of a cluster. By default it runs alone. */
   readonly membership?: Membership;
   /** Ends the start with the error `interrupted`. */
   readonly signal?: AbortSignal | undefined;
@@ -72,6 +74,7 @@ export async function versionOf(binary: string, signal?: AbortSignal): Promise<s
   throw new LockstepError('usage', text);
 }
 
+/** A nats-server process on the loopback interface, with its own temporary folder. */
 export class NatsServer implements AsyncDisposable {
   /** Holds the store, the configuration and the log. */
   readonly dir: string;

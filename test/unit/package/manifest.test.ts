@@ -4,7 +4,7 @@ import { manifest } from '../../tools/package/manifest.js';
 
 it('each command and export of package.json has a source', () => {
   const sources = [manifest.bin, ...Object.values(manifest.exports)]
-    .flatMap((targets) => Object.values(targets))
+    .flatMap((targets) => (typeof targets === 'string' ? targets : Object.values(targets)))
     .map((path) => path.replace('dist/', '').replace(/(\.d\.ts|\.js)$/, '.ts'));
   expect(sources).toContain('src/cli/main.ts');
   expect(sources.filter((path) => !existsSync(path))).toEqual([]);

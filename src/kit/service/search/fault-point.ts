@@ -46,6 +46,7 @@ export interface FaultPoint {
   readonly delay?: string;
 }
 
+/** The options of `nats.arm()`. */
 export interface ArmOptions {
   /**
    * When the server sends a message again whose delivery or acknowledgement the fault has lost:

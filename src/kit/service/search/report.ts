@@ -38,6 +38,7 @@ export interface SearchFailure {
   readonly failedAgain: number;
 }
 
+/** The result of a fault search. Only the verdict `ok` is a pass. */
 export interface SearchReport {
   /** `ok` only if at least one point applies, and every point was reached and passed. */
   readonly verdict: 'ok' | 'violated' | 'unknown';

@@ -39,6 +39,7 @@ export interface TrialContext {
 /** A test without faults. It runs once for each trial, and fails by throwing. */
 export type SearchedTest = (context: TrialContext) => Promise<unknown>;
 
+/** The options of a fault search. */
 export interface SearchOptions extends ArmOptions {
   /** Tries only these faults. Default: all. */
   readonly only?: readonly ServiceFault[];
