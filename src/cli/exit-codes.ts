@@ -101,6 +101,13 @@ export const SERVERS_CODES: readonly ExitCode[] = [
   },
 ];
 
+export const INSTALL_CODES: readonly ExitCode[] = [
+  { code: 0, name: 'installed', meaning: 'the server is in the cache' },
+  { ...USAGE, meaning: 'a flag is wrong, a tool is missing, or there is no such release' },
+  { ...HARNESS, meaning: 'the download, its checksum or the build failed' },
+  { code: 130, name: 'interrupted', meaning: 'by Ctrl-C; 143 after SIGTERM, 129 after SIGHUP' },
+];
+
 export const WORKER_CODES: readonly ExitCode[] = [
   {
     code: 0,

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { LockstepError, ruleError, toErrorData, usageError } from '../base/errors.js';
 import { plain } from '../base/one-line.js';
 import { parsePositiveDuration } from '../base/units.js';
+import { lacksServer } from '../drivers/nats/driver.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
 import { settlesWithin, unlessAborted } from '../io/waits.js';
 import { isNameable } from '../nats/servers/config.js';
@@ -34,8 +35,6 @@ interface UpRequest {
  * Included files are relative to the folder of the file, so a copy elsewhere would not find them.
  */
 const INCLUDES = /^\s*include\b/m;
-const HOW_TO_GET_ONE =
-  'go install github.com/nats-io/nats-server/v2@latest, or the nats-server package of your system';
 
 export async function natsUp(flags: UpFlags): Promise<number> {
   using copy = flags.config === undefined ? null : copyFor(flags.config);
@@ -119,17 +118,9 @@ function requestOf(flags: UpFlags, configFile: string | undefined): UpRequest {
     const rule = 'a nats-server reads no file with such a name';
     throw ruleError(`--config: ${plain(configFile)}`, rule);
   }
-  const binary = findServer(process.env);
-  if (binary !== null) return { servers, forMs, configFile, binary };
-  throw new LockstepError('usage', `${noServer(process.env)}; one comes with ${HOW_TO_GET_ONE}`);
-}
-
-function noServer(env: NodeJS.ProcessEnv): string {
-  const named = env['LOCKSTEP_NATS_SERVER'];
-  if (named === undefined || named === '') {
-    return 'no nats-server on the PATH, and LOCKSTEP_NATS_SERVER names none';
-  }
-  return `LOCKSTEP_NATS_SERVER: ${plain(named)} is not a program that can be run`;
+  const lack = lacksServer(process.env);
+  if (lack !== null) throw new LockstepError('usage', lack);
+  return { servers, forMs, configFile, binary: findServer(process.env)! };
 }
 
 function placesOf({ version, urls, servers }: NatsCluster): object {

@@ -7,7 +7,7 @@ import { PLAIN_CODES } from './exit-codes.js';
 import { withHelp } from './commands/help.js';
 import { addInitCommand } from './commands/init.js';
 import { addMergeCommand } from './commands/merge.js';
-import { addNatsCommand } from './commands/nats-up.js';
+import { addNatsCommand } from './commands/nats.js';
 import { refuseTwice } from './flag-rules.js';
 import { addReplayCommand } from './commands/replay.js';
 import { addReportCommand } from './commands/report.js';

@@ -32,6 +32,7 @@ const VARIABLES = {
   CHECK_DETERMINISM: { flag: '--check-determinism', read: switchIn },
   NATS_SERVER: { flag: null, read: (_name, text) => text },
   REQUIRE_NATS: { flag: null, read: switchIn },
+  DOWNLOAD_URL: { flag: '--download-url', read: (_name, text) => text },
 } satisfies Readonly<Record<string, Variable<unknown>>>;
 
 type Name = keyof typeof VARIABLES;

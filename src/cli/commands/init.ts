@@ -1,6 +1,6 @@
 /**
- * `lockstep init`: writes a scenario, a test and a CI workflow to start with. It overwrites no
- * file.
+ * `lockstep init`: writes a scenario, a service, their tests and a CI workflow to start with. It
+ * overwrites no file.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -11,48 +11,75 @@ import { packagePath } from '../../io/package.js';
 import { commandLine } from '../../io/program.js';
 import { table } from '../../base/text.js';
 import { PLAIN_CODES } from '../exit-codes.js';
+import { findPackageManager, type PackageManager } from '../package-manager.js';
 import { withHelp } from './help.js';
 
 interface StartFile {
-  /** The name in examples/project. */
-  readonly from: string;
   readonly path: string;
   readonly what: string;
+  readonly text: string;
 }
 
-const FILES: readonly StartFile[] = [
-  { from: 'lockstep.yaml', path: 'lockstep.yaml', what: 'a scenario' },
-  { from: 'lockstep.test.ts', path: 'lockstep.test.ts', what: 'a test for vitest' },
-  { from: 'workflow.yml', path: '.github/workflows/lockstep.yml', what: 'both on GitHub Actions' },
-];
+/** Later versions of the client need Node 22. */
+const PACKAGES = 'vitest @nats-io/transport-node@3.3 @nats-io/jetstream@3.3';
 
 export function addInitCommand(program: Command): void {
   const command = program
     .command('init')
-    .description('write a scenario, a test and a CI workflow; files that exist stay as they are')
+    .description('write a scenario, a service, their tests and a CI workflow; overwrites nothing')
     .action(() => {
-      const rows = FILES.map((file) => [written(file) ? 'wrote' : 'kept', file.path, file.what]);
-      process.stdout.write(`${[...table(rows), '', ...nextLines()].join('\n')}\n`);
+      const manager = findPackageManager();
+      const rows = startFiles(manager).map((file) => [writeNew(file), file.path, file.what]);
+      process.stdout.write(`${[...table(rows), '', ...nextLines(manager)].join('\n')}\n`);
     });
   withHelp(command, [['in the folder of package.json', 'init']], PLAIN_CODES);
 }
 
-/** False: the file exists already. Errors: usage. */
-function written({ from, path }: StartFile): boolean {
+function startFiles(manager: PackageManager): StartFile[] {
+  const copy = (path: string, what: string): StartFile => ({ path, what, text: template(path) });
+  return [
+    copy('lockstep.yaml', 'a scenario'),
+    copy('lockstep.test.ts', 'its test for vitest'),
+    {
+      path: '.github/workflows/lockstep.yml',
+      what: 'all tests on GitHub Actions',
+      text: workflowFor(manager),
+    },
+    copy('lockstep-service.mjs', 'a small service, to replace with yours'),
+    copy('lockstep-service.test.ts', 'its test under faults, on real servers'),
+    { path: '.lockstep/.gitignore', what: 'keeps reports out of git', text: '*\n!/.gitignore\n' },
+  ];
+}
+
+function template(name: string): string {
+  return readFileSync(packagePath(`examples/project/${name}`), 'utf8');
+}
+
+/** The template is the workflow for npm. */
+function workflowFor({ steps, exec }: PackageManager): string {
+  return template('workflow.yml')
+    .replace(/^( +- )run: npm ci$/m, steps.map((step) => `$1${step}`).join('\n'))
+    .replaceAll('run: npx ', `run: ${exec} `);
+}
+
+/** Errors: usage. */
+function writeNew({ path, text }: StartFile): 'wrote' | 'kept' {
   try {
     makeDirectory(dirname(path));
-    writeFileSync(path, readFileSync(packagePath(`examples/project/${from}`)), { flag: 'wx' });
-    return true;
+    writeFileSync(path, text, { flag: 'wx' });
+    return 'wrote';
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return 'kept';
     throw cannotWrite('init', path, error);
   }
 }
 
-function nextLines(): string[] {
+function nextLines({ add, exec }: PackageManager): string[] {
   return [
-    `play it:   ${commandLine(['run', 'lockstep.yaml'])}`,
-    'test it:   npx vitest run lockstep.test.ts',
-    'The test and the workflow need lockstep and vitest in package.json.',
+    `play it:       ${commandLine(['run', 'lockstep.yaml'])}`,
+    `add packages:  ${add} ${PACKAGES}`,
+    `get a server:  ${commandLine(['nats', 'install'])}`,
+    `test it:       ${exec} vitest run lockstep.test.ts lockstep-service.test.ts`,
+    'The tests and the workflow also need lockstep in package.json.',
   ];
 }

@@ -8,6 +8,8 @@ import type { Driver } from '../../run/driver.js';
 import { refuseLive } from '../../scenario/origins/origins.js';
 import type { Plan } from '../../scenario/types.js';
 import type { Environment } from '../../io/environment.js';
+import { lacksPosix } from '../../io/platform.js';
+import { commandLine } from '../../io/program.js';
 import { findServer } from '../../nats/servers/server.js';
 import { cannotOnServers, unseenOnServers } from './effects.js';
 import type { ExternalClusterOptions } from './external-cluster.js';
@@ -22,10 +24,13 @@ const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;
 
 /** Returns why no run on our own servers is possible here; null: one is. */
 export function lacksServer(env: Environment): string | null {
+  const unsupported = lacksPosix('starting a nats-server');
+  if (unsupported !== null) return unsupported;
   if (findServer(env) !== null) return null;
   const named = env['LOCKSTEP_NATS_SERVER'] ?? '';
   if (named !== '') return `LOCKSTEP_NATS_SERVER: ${named} is not a program`;
-  return 'there is no nats-server: put it on the PATH, or its path into LOCKSTEP_NATS_SERVER';
+  const install = commandLine(['nats', 'install']);
+  return `there is no nats-server: run \`${install}\`, put one on the PATH, or set LOCKSTEP_NATS_SERVER`;
 }
 
 /** Runs on servers that lockstep starts, and that end with the run. */

@@ -57,8 +57,7 @@ export class SharedServers implements AsyncDisposable {
       throw usageError('natsOptions.servers', servers, `one of ${CLUSTER_SIZES.join(', ')}`);
     }
     const lack = lacksServer(process.env);
-    if (lack !== null)
-      throw new LockstepError('usage', `${lack}; \`npx lockstep nats install\` installs one`);
+    if (lack !== null) throw new LockstepError('usage', lack);
     const accounts = configFile === undefined ? new Accounts() : null;
     const config =
       accounts === null ? { configFile } : { config: accounts.config + SHORT_LAME_DUCK };

@@ -6,6 +6,7 @@
  */
 import { expect, test as base, vi, type TestAPI, type TestContext } from 'vitest';
 import { pushAll } from '../../base/collections.js';
+import { printable } from '../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { startObserved, type Cluster } from '../cluster/cluster.js';
@@ -138,13 +139,24 @@ async function unasked(cluster: Cluster, { expect: expected }: ClusterOptions): 
   return reasons.map(({ verdict, text }) => `${verdict}: ${text}`);
 }
 
+const filesWithSkipNote = new WeakSet<object>();
+
 /**
  * Skips a test on nats if there is no nats-server, unless LOCKSTEP_REQUIRE_NATS is set, and a turn
  * of a seed that is not needed.
  */
 function skipIfNeeded({ task, skip }: Pick<TestContext, 'task' | 'skip'>, on: TestDriver): void {
   const lack = lacking(on, process.env);
-  skip(lack !== null && !asked.requireNats, lack ?? '');
+  if (lack !== null && !asked.requireNats) {
+    // vitest's default reporter shows no reason for a skip, and other reporters hide the console.
+    if (!filesWithSkipNote.has(task.file)) {
+      process.stderr.write(
+        `lockstep: tests on ${on} in ${printable(task.file.name)} are skipped: ${printable(lack)}\n`,
+      );
+    }
+    filesWithSkipNote.add(task.file);
+    skip(lack);
+  }
   const turn = turnOf(task);
   const why = whyNot(groupOf(turn), asked);
   skip(why !== null, why ?? '');

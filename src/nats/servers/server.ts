@@ -12,6 +12,7 @@ import { plain } from '../../base/one-line.js';
 import { textIn } from '../../io/directory.js';
 import type { Environment } from '../../io/environment.js';
 import { poll, refuseIfEnded } from '../../io/waits.js';
+import { BINARY, cacheFolder, CURRENT } from './cache.js';
 import {
   includeLine,
   JETSTREAM_ON,
@@ -51,12 +52,15 @@ const LOOK_EVERY_MS = 5;
 const LOG_SHOWN = 400;
 /** The first line of a crash, before its long stack trace. */
 const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
-/** The binary that LOCKSTEP_NATS_SERVER names, else the one on the PATH; null: there is none. */
+
+/** Looks at LOCKSTEP_NATS_SERVER, then on the PATH, then in the cache; null: there is none. */
 export function findServer(env: Environment): string | null {
   const named = env['LOCKSTEP_NATS_SERVER'];
   if (named !== undefined && named !== '') return isExecutable(named) ? named : null;
   const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  return folders.map((folder) => join(folder, 'nats-server')).find(isExecutable) ?? null;
+  const cache = cacheFolder(env);
+  if (cache !== null) folders.push(join(cache, CURRENT));
+  return folders.map((folder) => join(folder, BINARY)).find(isExecutable) ?? null;
 }
 
 /** `2.15.2`. Errors: usage, if the binary prints no version; interrupted. */

@@ -13,6 +13,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { onServers } from '../../support/nats/runs.js';
 
 const WORKFLOW = '.github/workflows/lockstep.yml';
 const run = promisify(execFile);
@@ -49,23 +50,70 @@ async function init(): Promise<string> {
   return stdout;
 }
 
+function workflowCommands(): string[] {
+  const { jobs } = parse(readFileSync(join(dir, WORKFLOW), 'utf8')) as Workflow;
+  return Object.values(jobs).flatMap(({ steps }) => steps.flatMap((step) => step.run ?? []));
+}
+
+async function shell(command: string, variables = {}): Promise<{ stdout: string; stderr: string }> {
+  const { VITEST: _, VITEST_MODE: __, ...env } = process.env;
+  return run('/bin/sh', ['-c', command], { cwd: dir, env: { ...env, ...variables } });
+}
+
+onServers('cli: init', () => {
+  it('writes a service that passes its test when an ack is lost', async () => {
+    await init();
+    const file = join(dir, 'lockstep-service.test.ts');
+    const narrowed = "{ only: ['killBeforeAck'] }, async (";
+    writeFileSync(file, readFileSync(file, 'utf8').replace('async (', narrowed));
+    expect((await shell(workflowCommands().at(-1)!)).stdout).toContain('1 passed');
+  });
+});
+
 describe('cli: init', () => {
-  it('writes three files; each command of the workflow passes', async () => {
-    expect(await init()).toMatch(/^wrote .*\nwrote .*\nwrote .*\n\nplay it: +npx lockstep run /);
-    const { jobs } = parse(readFileSync(join(dir, WORKFLOW), 'utf8')) as Workflow;
-    const commands = Object.values(jobs).flatMap(({ steps }) =>
-      steps.flatMap((step) => step.run ?? []),
-    );
+  it('writes a workflow whose commands for the scenario pass', async () => {
+    expect(await init()).toMatch(/^(wrote .*\n){6}\nplay it: +npx lockstep run /);
+    const commands = workflowCommands();
     expect(commands).toEqual([
       'npm ci',
       expect.stringMatching(/^npx lockstep run lockstep\.yaml /),
       expect.stringMatching(/^npx lockstep sweep lockstep\.yaml /),
       'npx vitest run lockstep.test.ts',
+      'npx lockstep nats install',
+      'npx vitest run lockstep-service.test.ts',
     ]);
-    const { VITEST: _, VITEST_MODE: __, ...env } = process.env;
-    // The packages are there already.
-    for (const command of commands.slice(1)) await run('sh', ['-c', command], { cwd: dir, env });
+    for (const command of commands.slice(1, 4)) await shell(command);
     expect(existsSync(join(dir, 'lockstep-out/run/events.ndjson'))).toBe(true);
+  });
+
+  it.each([
+    ['pnpm-lock.yaml', '', 'pnpm install --frozen-lockfile'],
+    ['yarn.lock', '', 'yarn install --frozen-lockfile'],
+    ['bun.lock', '', 'bun install --frozen-lockfile'],
+    ['package.json', '{ "packageManager": "yarn@4.5.0" }', 'yarn install --immutable'],
+  ])('takes the package manager from %s', async (file, text, install) => {
+    writeFileSync(join(dir, file), text);
+    await init();
+    expect(workflowCommands()).toContain(install);
+    expect(readFileSync(join(dir, WORKFLOW), 'utf8')).not.toMatch(/\bnp[mx]\b/);
+  });
+
+  it('without a server its test fails, and plain tests say once why they are skipped', async () => {
+    await init();
+    const plain =
+      "import { test } from 'lockstep/vitest'; for (const name of 'ab') test(name, ({ nats }) => {});";
+    writeFileSync(join(dir, 'plain.test.ts'), plain);
+    const bare = {
+      PATH: 'node_modules/.bin',
+      XDG_CACHE_HOME: resolve(dir),
+      LOCKSTEP_NATS_SERVER: '',
+      LOCKSTEP_REQUIRE_NATS: '',
+    };
+    const { stderr } = await shell('vitest run plain.test.ts', bare);
+    expect(stderr.match(/npx lockstep nats install/g)).toHaveLength(1);
+    await expect(shell('vitest run lockstep-service.test.ts', bare)).rejects.toMatchObject({
+      stderr: expect.stringContaining('npx lockstep nats install'),
+    });
   });
 
   it('overwrites nothing', async () => {

@@ -28,14 +28,14 @@ describe('nats up: refused', () => {
   });
 
   it('no server: how to get one', async () => {
-    const env = { PATH: '/nowhere', LOCKSTEP_NATS_SERVER: '' };
+    const env = { PATH: '/nowhere', LOCKSTEP_NATS_SERVER: '', XDG_CACHE_HOME: '/nowhere' };
     const { code, stdout, stderr } = await lockstep(['nats', 'up'], undefined, env);
     expect({ code, stdout, lines: stderr.split('\n').length }).toEqual({
       code: 64,
       stdout: '',
       lines: 2,
     });
-    expect(stderr).toMatch(/^lockstep: no nats-server on the PATH, .* go install github\.com/);
+    expect(stderr).toContain('nats install');
   });
 });
 

@@ -29,5 +29,5 @@ it('examples: without a server the search fails, and names the command that inst
   const bare = { PATH: '', LOCKSTEP_NATS_SERVER: '', LOCKSTEP_REQUIRE_NATS: '' };
   const home = { HOME: folder.path, XDG_CACHE_HOME: folder.path };
   const report = await folder.play({ ...bare, ...home }, ['checkout.test.ts']);
-  expect(failuresOf(report)).toEqual([expect.stringContaining('lockstep nats install')]);
+  expect(failuresOf(report)).toEqual([expect.stringContaining(' nats install')]);
 });
