@@ -10,7 +10,7 @@ test.faults('each order is booked once', async ({ nats }) => {
   await nats.service(command, { cwd: import.meta.dirname, env, ready: 'ready' });
 
   const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
-  for (const id of ids) await orders.publish('orders', id);
+  for (const id of ids) await orders.publish({ subject: 'orders', body: id });
   await nats.settled();
 
   expect(readFileSync(env.BOOKS, 'utf8').trim().split('\n').sort()).toEqual(ids);

@@ -8,6 +8,7 @@ import { installServer } from '../nats/servers/install.js';
 import { OFFICIAL_RELEASES } from '../nats/servers/release.js';
 import { findServer } from '../nats/servers/server.js';
 import { Signals } from './signals.js';
+import { warn } from './warn.js';
 
 export interface InstallFlags {
   readonly downloadUrl?: string;
@@ -27,7 +28,7 @@ export async function natsInstall(word: string, flags: InstallFlags): Promise<nu
   const cache = cacheFolder(process.env);
   if (cache === null) throw ruleError('XDG_CACHE_HOME', 'set it, or HOME, to an absolute path');
   const onCacheMiss = (): void => {
-    note(source === 'go' ? 'building with Go' : `downloading from ${source.host}`);
+    warn(source === 'go' ? 'building with Go' : `downloading from ${source.host}`);
   };
   using signals = new Signals();
   const signal = signals.asked;
@@ -53,9 +54,5 @@ function noteIfShadowed(binary: string): void {
   const used = findServer(process.env);
   if (used !== null && isSameFile(used, binary)) return;
   const remedy = `export LOCKSTEP_NATS_SERVER=${quoted(binary)}`;
-  note(`${used ?? 'LOCKSTEP_NATS_SERVER'} takes precedence; to use the cached server, ${remedy}`);
-}
-
-function note(text: string): void {
-  process.stderr.write(`lockstep: ${printable(text)}\n`);
+  warn(`${used ?? 'LOCKSTEP_NATS_SERVER'} takes precedence; to use the cached server, ${remedy}`);
 }

@@ -9,6 +9,7 @@ const FIRST: readonly (readonly [words: string, what: string])[] = [
   ['sweep --seeds 100', 'simulate many random clusters and faults'],
   ['bench', 'measure throughput, and what a fault costs'],
   ['verify STREAM', 'compare a NATS mirror with its origin'],
+  ['nats install', 'download a nats-server'],
   ['nats up', 'start real nats-servers for a while'],
 ];
 

@@ -10,6 +10,7 @@ import { jsonFile } from '../../base/text.js';
 import type { Claim } from '../../io/directory-lock.js';
 import { claimFolder } from '../../io/output-folder.js';
 import { cannotWrite, checkName, replaceFile } from '../../io/output-file.js';
+import { requirePosix } from '../../io/platform.js';
 import type { SyncMode } from '../../core/journal/types.js';
 import type { Driver, KeptJournals } from '../../run/driver.js';
 import { factsOf } from '../../scenario/faults/catalog.js';
@@ -76,6 +77,7 @@ export class JournalFolder implements Disposable {
       if (!resume && flags.sync === undefined) return null;
       throw new LockstepError('usage', `${resume ? '--resume' : '--sync'} belongs to --dir`);
     }
+    requirePosix('--dir');
     const kept = {
       dir,
       resume,

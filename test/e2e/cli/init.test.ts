@@ -64,8 +64,8 @@ onServers('cli: init', () => {
   it('writes a service that passes its test when an ack is lost', async () => {
     await init();
     const file = join(dir, 'lockstep-service.test.ts');
-    const narrowed = "{ only: ['killBeforeAck'] }, async (";
-    writeFileSync(file, readFileSync(file, 'utf8').replace('async (', narrowed));
+    const narrowed = "}, { only: ['killBeforeAck'] });";
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^\}\);/m, narrowed));
     expect((await shell(workflowCommands().at(-1)!)).stdout).toContain('1 passed');
   });
 });

@@ -12,7 +12,7 @@ function offered(line: string): string[] {
 describe('cli: completion', () => {
   it.each([
     ['re', ['replay', 'report']],
-    ['nats ', ['up', 'help']],
+    ['nats ', ['install', 'up', 'help']],
     ['run main', ['main-job']],
     ['sweep --seeds 5 tail', ['tail-gap']],
     ['run --on ', ['threads', 'sim', 'nats']],
