@@ -53,7 +53,7 @@ describe('sim: seeds: a scenario', () => {
       faults: [{ loseDeliveries: 'origin', times: 2, when: { applied: 201 } }],
     });
     const { faults, cells } = await runSeed(subject, 1, hasher);
-    expect(faults).toMatchObject([{ reason: expect.stringMatching(/^armed, and/) as string }]);
+    expect(faults).toMatchObject([{ reason: expect.stringMatching(/^armed, but/) as string }]);
     expect(cells).toEqual({});
   });
 
@@ -96,7 +96,9 @@ describe('sim: seeds: a failure is played again', () => {
     const drifting: Hasher = { ...hasher, hash64: (bytes) => hasher.hash64(bytes, ++calls) };
     const { failure } = await runSeed(scenario(UNCOVERED), 1, drifting);
     expect(failure).toMatchObject({ verdict: 'harness', property: 'determinism' });
-    expect(failure!.text).toMatch(/^not the same twice: event \d+ is \{.*\}, or \{.*\}; last draw/);
+    expect(failure!.text).toMatch(
+      /^not the same twice: event \d+ is \{.*\}, or \{.*\}; last random/,
+    );
   });
 });
 

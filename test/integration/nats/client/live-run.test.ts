@@ -178,7 +178,7 @@ onServer('live run: the command line', () => {
 
   it.concurrent.each<[string, () => string[], RegExp]>([
     ['wrong credentials', () => [`${url(`alice:${SECRET}x@`)}/SMALL`], /refuses these credentials/],
-    ['no credentials', () => [`${server.url}/SMALL`], /wants credentials/],
+    ['no credentials', () => [`${server.url}/SMALL`], /requires credentials/],
     ['a slip', () => [`${url(`alice:${SECRET}@`)}/SMAL`], /did you mean SMALL\?/],
     ['no stream', () => [url(`alice:${SECRET}@`)], /a url with a stream/],
     ['a scheme', () => [`nat://alice:${SECRET}@h/S`], /did you mean nats\?/],

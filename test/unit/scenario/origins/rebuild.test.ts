@@ -249,12 +249,12 @@ describe('rebuild: refused input', () => {
     [
       'too few',
       '[[7,8]]',
-      ': "2 sequences in gaps" is not the 4 deleted sequences that i.json tells of',
+      ': "2 sequences in gaps" is not the 4 deleted sequences that i.json reports',
     ],
     [
       'none although some are deleted',
       '{}',
-      ': "0 sequences in gaps" is not the 4 deleted sequences that i.json tells of',
+      ': "0 sequences in gaps" is not the 4 deleted sequences that i.json reports',
     ],
   ])('gaps: %s', (_title, gaps, message) => {
     expect(refusedPlan({ origin: NATS_GAPS }, files(INFO, gaps))).toBe(`test: g.json${message}`);
