@@ -56,6 +56,10 @@ interface Requirement {
   readonly otherwise: string;
 }
 
+/** The property that a server violates if it loses a stream or messages that it had stored. */
+export const STORED_IS_KEPT = 'what is stored is kept';
+/** The same for messages that the origin acknowledged. */
+export const ACKNOWLEDGED_IS_KEPT = 'what is acknowledged is kept';
 const ELECTION_SAFETY = 'election safety';
 
 export class RunRecord {

@@ -35,3 +35,6 @@ export type Cells = Readonly<Record<string, number>>;
 
 /** The property of a seed that was stopped because it took too many simulator steps. */
 export const STEP_BUDGET = 'step budget';
+
+/** The coverage cell of a run that held on its invariants alone: no replica had a message. */
+export const NOTHING_COMPARED = 'nothing compared';

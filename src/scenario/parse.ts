@@ -24,6 +24,7 @@ import {
 } from './checks.js';
 import { planFault } from './faults/parse.js';
 import { issueError } from './schema-errors.js';
+import { isObject } from '../base/json.js';
 import { takesWhole } from './json-schema.js';
 import { planOrigin } from './origins/origins.js';
 import { withOwnPaths } from './relative-paths.js';
@@ -84,7 +85,15 @@ function readSource(text: string, name: string): ScenarioSource {
       throw usageError(path, written, `a value: a comma ends it${meantNumber(written)}`);
     });
   }
-  return { raw, where };
+  return { raw: SHRUNK_HEADER.test(text) ? withSwarmDefault(raw) : raw, where };
+}
+
+/** The comment above a healed scenario that a sweep shrank. It may be the only mark that is left. */
+const SHRUNK_HEADER = /^# shrunk from \d+ faults and fates /m;
+
+function withSwarmDefault(raw: unknown): unknown {
+  if (!isObject(raw) || !isObject(raw['sim']) || !('healAfter' in raw['sim'])) return raw;
+  return { ...raw, sim: { faultModel: 'swarm', ...raw['sim'] } };
 }
 
 /** Facts about a plan that are not in its file. */
@@ -157,7 +166,7 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
   const replicas = parseReplicas(scenario.replicas ?? 3, sim?.healAfter !== undefined);
   const grown = grownSize(scenario, replicas);
   const slots = slotsOf(grown ?? replicas);
-  const heal = planHeal(sim, slots);
+  const heal = planHeal(scenario, slots);
   const seed = parseCount('seed', scenario.seed ?? 1, { min: 0 });
   const written: Written[] = [];
   const optionalBelow = expect?.covered === undefined ? 0 : (options.typedFrom ?? Infinity);
@@ -199,7 +208,7 @@ function planOf(scenario: Scenario, readFile: ReadFile, options: PlanOptions): P
     ...(sim?.conditions === 'drawn' && { conditions: 'drawn' }),
     ...(sim?.timing !== undefined && { timing: sim.timing }),
     ...(sim?.maxSteps !== undefined && { maxSteps: sim.maxSteps }),
-    ...(heal !== null && { heal: { ...heal, ...healedExpectations(scenario) } }),
+    ...(heal !== null && { heal: { ...heal, ...healedExpectations(scenario, heal) } }),
     ...(sim?.found !== undefined && { found: sim.found }),
     timeLimitMs:
       timeLimit === undefined
@@ -223,14 +232,17 @@ export function withSeed(plan: Plan, seed: number): Plan {
   return { ...plan, seed, faults: drawTimes(plan.faults, seed) };
 }
 
-function healedExpectations({
-  expect: { stallAtMost, mirror, covered, state } = {},
-  timeLimit,
-}: Scenario): Pick<HealPlan, 'enforced' | 'mayBeExempt'> {
+function healedExpectations(
+  { expect: { stallAtMost, mirror, covered, state } = {}, timeLimit }: Scenario,
+  { faultModel }: HealPlan,
+): Pick<HealPlan, 'enforced' | 'mayBeExempt'> {
   const onSim = typeof stallAtMost === 'object' ? stallAtMost.sim : stallAtMost;
   const enforced = Object.keys(defined({ stallAtMost: onSim, mirror, timeLimit })) as OptInKey[];
   const expectsNothing = covered?.length === 0 && (onSim ?? mirror ?? state) === undefined;
-  return { ...(enforced.length > 0 && { enforced }), ...(expectsNothing && { mayBeExempt: true }) };
+  return {
+    ...(enforced.length > 0 && { enforced }),
+    ...(expectsNothing && faultModel === 'swarm' && { mayBeExempt: true }),
+  };
 }
 
 /** How many slots the faults that add replicas may fill; null: no fault adds one. */

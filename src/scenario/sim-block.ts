@@ -157,7 +157,7 @@ export const simSchema = z
       .optional()
       .describe(
         'healAfter: standard, as on every driver, or swarm, as in generated runs; default standard, ' +
-          'but swarm in a file that a sweep wrote (it has found, or both tuning and load)',
+          'but swarm in a file that a sweep wrote (known by its name, its first comment or found)',
       ),
     core: z
       .array(text)
@@ -228,8 +228,13 @@ const OF_HEALING = [
   'fates',
 ] as const;
 
+interface NamedSim {
+  readonly name?: string | undefined;
+  readonly sim?: SimText | undefined;
+}
+
 /** Null: the run is not healed. Errors: usage. */
-export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): HealPlan | null {
+export function planHeal({ name, sim }: NamedSim, slots: readonly Slot[]): HealPlan | null {
   const { healAfter, core = slots, restAfter, conditions, tuning, load, fates = [] } = sim ?? {};
   if (healAfter === undefined) {
     const [without] = OF_HEALING.filter((key) => sim?.[key] !== undefined);
@@ -248,7 +253,7 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
   checkFates('sim', fates, slots);
   return {
     afterMs: parsePositiveDuration('sim.healAfter', healAfter),
-    faultModel: faultModelOf(sim!),
+    faultModel: faultModelOf({ name, sim }),
     core: core.map((slot) => slots.indexOf(slot)),
     restMs: restAfter === undefined ? 0 : parseDuration('sim.restAfter', restAfter),
     ...(typeof conditions === 'object' && { conditions }),
@@ -260,9 +265,16 @@ export function planHeal(sim: SimText | undefined, slots: readonly Slot[]): Heal
   };
 }
 
-/** Files that a sweep wrote without stating a model were found under `swarm`. */
-export function faultModelOf({ faultModel, found, tuning, load }: SimText): FaultModelName {
-  const isGenerated = found !== undefined || (tuning !== undefined && load !== undefined);
+/**
+ * Files that a sweep wrote without stating a model were found under `swarm`. Any one mark is enough:
+ * shrinking removes `tuning` and `load`, and users delete `found` once the bug is fixed.
+ */
+export function faultModelOf({ name = '', sim = {} }: NamedSim): FaultModelName {
+  const { faultModel, found, tuning, load } = sim;
+  const isGenerated =
+    /^drawn by seed \d/.test(name) ||
+    found !== undefined ||
+    (tuning !== undefined && load !== undefined);
   return faultModel ?? (isGenerated ? 'swarm' : 'standard');
 }
 

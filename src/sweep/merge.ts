@@ -15,6 +15,7 @@ import { decide } from '../run/decide.js';
 import {
   addCells,
   missedGates,
+  nothingCompared,
   ratesOf,
   sortedCells,
   type ShardSummary,
@@ -34,6 +35,7 @@ const ends = z.enum(['seeds', 'plateau', 'timeLimit', 'failure', 'signal']);
 const askedSchema = z.strictObject({
   version: z.string(),
   scenario: z.string().nullable(),
+  scenarioHash: z.string().exactOptional(),
   conditions: z.enum(['calm', 'drawn']),
   timing: z.enum(TIMING_NAMES).exactOptional(),
   beyondQuorum: z.boolean(),
@@ -85,7 +87,7 @@ const summarySchema = z.strictObject({
     )
     .optional(),
   ended: ends,
-  unfinished: z.array(count).optional(),
+  unfinished: z.array(count).exactOptional(),
   asked: askedSchema,
   scaling: z.array(z.strictObject({ cores: count, seedsPerSecond: figure })).optional(),
 });
@@ -99,7 +101,9 @@ const ENDS: readonly SweepEnd[] = ['signal', 'failure', 'timeLimit', 'plateau', 
 export function mergeShards(paths: readonly string[], read: ReadFile): SweepSummary {
   const files = paths.map((path) => shardFile(path, read));
   for (const file of files) agree(files[0]!, file);
+  checkSameScenario(files);
   const shards = inOrder(files);
+  const { scenarioHash: _hash, ...asked } = shards[0]!.asked;
   const cells = new Map<string, number>();
   const swept = new SweptFaults();
   for (const { coverage, faults = [] } of shards) {
@@ -118,7 +122,13 @@ export function mergeShards(paths: readonly string[], read: ReadFile): SweepSumm
     .flatMap((shard) => shard.failed)
     .sort((one, other) => one.seed - other.seed);
   const unfinished = shards.flatMap((shard) => shard.unfinished ?? []);
-  const reasons = [...shards, ...failed, ...missedGates(gates), ...unmetFaults(faults)];
+  const reasons = [
+    ...shards,
+    ...failed,
+    ...missedGates(gates),
+    ...unmetFaults(faults),
+    ...nothingCompared({ seeds, coverage }),
+  ];
   return {
     schema: 1,
     verdict: decide(reasons, shards.map(seedEvidence)),
@@ -130,7 +140,7 @@ export function mergeShards(paths: readonly string[], read: ReadFile): SweepSumm
     ...(faults.length === 0 ? {} : { faults }),
     ended: ENDS.find((end) => shards.some(({ ended }) => ended === end))!,
     ...(unfinished.length > 0 && { unfinished }),
-    asked: { ...shards[0]!.asked, shard: null },
+    asked: { ...asked, shard: null },
     shards: shards.map(shardOf),
   };
 }
@@ -165,10 +175,19 @@ function agree(one: ShardFile, other: ShardFile): void {
   const [wanted, found] = [asked(one), asked(other)];
   for (const key of Object.keys({ ...wanted, ...found })) {
     const value = found[key];
-    if (JSON.stringify(value) === JSON.stringify(wanted[key])) continue;
+    if (key === 'scenarioHash' || JSON.stringify(value) === JSON.stringify(wanted[key])) continue;
     const expected = `${JSON.stringify(wanted[key])} as in ${one.path}`;
     throw usageError(`${other.path}: asked.${key}`, value, expected);
   }
+}
+
+/** One path may hold different scenarios on two machines. Earlier releases wrote no hash. */
+function checkSameScenario(files: readonly ShardFile[]): void {
+  const [one, ...rest] = files.filter(({ asked }) => asked.scenarioHash !== undefined);
+  const other = rest.find(({ asked }) => asked.scenarioHash !== one!.asked.scenarioHash);
+  if (other === undefined) return;
+  const text = `its scenario differs from that of ${one!.path}; run all shards with the same file`;
+  throw new LockstepError('usage', `${other.path}: ${text}`);
 }
 
 /** Returns every shard exactly once, in order. */

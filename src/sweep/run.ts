@@ -19,6 +19,9 @@ import {
 } from './summary.js';
 import type { SeedReport } from '../run/seed-report.js';
 
+/** How long the seeds that are running at the time limit may still take. */
+const GRACE_MS = 10_000;
+
 export interface SweepRequest {
   readonly asked: SweepAsked;
   readonly subject: SweepSubject;
@@ -89,10 +92,17 @@ export async function playSweep(
   const interrupt = (): void => end('signal');
   signal?.addEventListener('abort', interrupt);
   if (signal?.aborted === true) interrupt();
-  const limit = timeLimitMs === null ? null : setTimeout(() => end('timeLimit'), timeLimitMs);
+  const draining = new AbortController();
+  const timeUp = (): void => {
+    // A sweep that was asked for more cannot hold, whatever its last seeds show.
+    if (seeds !== null || untilPlateau !== null) return end('timeLimit');
+    if (!abort.signal.aborted) ended = 'timeLimit';
+    draining.abort();
+  };
+  const limit = timeLimitMs === null ? null : setTimeout(timeUp, timeLimitMs);
   const startedAt = performance.now();
-  const summary = (by: SweepEnd): SweepSummary =>
-    tally.summary(performance.now() - startedAt, by, asked);
+  const summary = (by: SweepEnd, unfinished?: readonly number[]): SweepSummary =>
+    tally.summary(performance.now() - startedAt, by, asked, unfinished);
   try {
     const unfinished = await sweep({
       subject,
@@ -102,6 +112,7 @@ export async function playSweep(
       seeds: seedsOf(first, seeds, shard),
       checkDeterminism: asked.checkDeterminism,
       signal: abort.signal,
+      drain: { signal: draining.signal, graceMs: GRACE_MS },
       onReport: (report) => {
         tally.add(report);
         if (report.failure !== null) onFailure?.(() => summary('signal'));
@@ -110,10 +121,7 @@ export async function playSweep(
         return enough === null;
       },
     });
-    return {
-      ...summary(ended),
-      ...(ended === 'timeLimit' && unfinished.length > 0 && { unfinished }),
-    };
+    return summary(ended, ended === 'timeLimit' ? unfinished : []);
   } finally {
     if (limit !== null) clearTimeout(limit);
     signal?.removeEventListener('abort', interrupt);

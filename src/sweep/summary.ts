@@ -8,7 +8,13 @@ import { judgeGates, type Gate } from './coverage.js';
 import { decide, examined } from '../run/decide.js';
 import { SweptFaults, unmetFaults, type SweptFault } from './swept-faults.js';
 import type { Reason, Verdict } from '../run/types.js';
-import { type Cells, type SeedFailure, type SeedReport, STEP_BUDGET } from '../run/seed-report.js';
+import {
+  type Cells,
+  NOTHING_COMPARED,
+  type SeedFailure,
+  type SeedReport,
+  STEP_BUDGET,
+} from '../run/seed-report.js';
 import type { Evidence } from '../base/decision.js';
 
 /** The settings of a sweep. Shards of one sweep agree in everything but `shard`. */
@@ -16,6 +22,8 @@ export interface SweepAsked {
   readonly version: string;
   /** The file as it was given; null: drawn runs. */
   readonly scenario: string | null;
+  /** A shard's hash of the scenario's content, which may differ between machines. */
+  readonly scenarioHash?: string;
   readonly conditions: 'calm' | 'drawn';
   /** The server whose constants a scenario is played with; not given: lockstep's own. */
   readonly timing?: string;
@@ -59,7 +67,7 @@ export interface SweepSummary {
   /** The faults of a scenario without `expect.covered`; not given: there are none. */
   readonly faults?: readonly SweptFault[];
   readonly ended: SweepEnd;
-  /** Seeds that were running at the time limit. The verdict says nothing about them. */
+  /** Seeds that were given up after the time limit. They may hang, so the sweep does not hold. */
   readonly unfinished?: readonly number[];
   readonly asked: SweepAsked;
   /** The shards of a merged summary, in order. */
@@ -124,7 +132,12 @@ export class SweepTally {
     this.#withoutNewCell = this.#cells.size > known ? 0 : this.#withoutNewCell + 1;
   }
 
-  summary(wallMs: number, ended: SweepEnd, asked: SweepAsked): SweepSummary {
+  summary(
+    wallMs: number,
+    ended: SweepEnd,
+    asked: SweepAsked,
+    unfinished: readonly number[] = [],
+  ): SweepSummary {
     const coverage = sortedCells(this.#cells);
     const gates = judgeGates(asked.mustHit, coverage);
     const faults = this.#faults.list();
@@ -137,6 +150,8 @@ export class SweepTally {
         asked,
         gates,
         faults,
+        coverage,
+        unfinished,
       }),
       seeds: this.#seeds,
       failed: this.#failed,
@@ -145,18 +160,34 @@ export class SweepTally {
       gates,
       ...(faults.length === 0 ? {} : { faults }),
       ended,
+      ...(unfinished.length > 0 && { unfinished }),
       asked,
     };
   }
 }
 
-type SweepFacts = Pick<SweepSummary, 'failed' | 'seeds' | 'ended' | 'asked' | 'gates' | 'faults'>;
+type SweepFacts = Pick<
+  SweepSummary,
+  'failed' | 'seeds' | 'ended' | 'asked' | 'gates' | 'faults' | 'coverage' | 'unfinished'
+>;
 
 /** A shard is not judged by gates and faults: another shard may have hit what this one missed. */
 function sweepVerdict(facts: SweepFacts): Verdict {
   const { failed, asked, gates, faults = [] } = facts;
-  const uncovered = asked.shard === null ? [...missedGates(gates), ...unmetFaults(faults)] : [];
-  return decide([...failed, ...uncovered], [seedEvidence(facts)]);
+  const ofWhole = [...missedGates(gates), ...unmetFaults(faults), ...nothingCompared(facts)];
+  return decide([...failed, ...(asked.shard === null ? ofWhole : [])], [seedEvidence(facts)]);
+}
+
+/**
+ * The faults of one generated run may leave nothing to compare, and a single seed keeps the verdict
+ * of its run. If all of several seeds end like that, the cluster may not work at all.
+ */
+export function nothingCompared({
+  seeds,
+  coverage,
+}: Pick<SweepSummary, 'seeds' | 'coverage'>): Reason[] {
+  if (seeds < 2 || coverage[NOTHING_COMPARED] !== seeds) return [];
+  return [{ verdict: 'inconclusive', text: 'no seed left a message to compare' }];
 }
 
 /**
@@ -167,7 +198,9 @@ export function seedEvidence({
   seeds,
   ended,
   asked,
-}: Pick<SweepSummary, 'seeds' | 'ended' | 'asked'>): Evidence {
+  unfinished = [],
+}: Pick<SweepSummary, 'seeds' | 'ended' | 'asked' | 'unfinished'>): Evidence {
+  if (unfinished.length > 0) return examined('seeds', seeds, seeds + unfinished.length);
   if (ended === 'signal') return examined('seeds', seeds, null);
   if (ended === 'plateau') return examined('seeds', seeds, asked.untilPlateau);
   if (asked.seeds === null) return examined('seeds', seeds, asked.untilPlateau === null ? 1 : null);

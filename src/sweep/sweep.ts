@@ -15,19 +15,26 @@ export interface SweepOptions extends SeedPoolOptions {
   readonly checkDeterminism?: boolean;
   /** Starts no further seeds and gives up those under way. Finished seeds are still reported. */
   readonly signal?: AbortSignal;
+  /**
+   * Starts no further seeds, and gives those under way a grace period, which tells a seed that hangs
+   * from one that started late. If no seed has finished yet, the sweep ends at once.
+   */
+  readonly drain?: { readonly signal: AbortSignal; readonly graceMs: number };
   /** Returns false to end the sweep. */
   readonly onReport: (report: SeedReport) => boolean;
 }
 
 /** How many seeds are played in one order and, on another thread, in reverse. */
 const SEEDS_A_ROW = 4;
+/** The grace period is at least this many times as long as the slowest seed took. */
+const GRACE_FACTOR = 5;
 
 /**
  * Resolves when all seeds have run, `onReport` returned false, or the signal was aborted. Returns
  * the seeds that were started and given up.
  */
 export async function sweep(options: SweepOptions): Promise<number[]> {
-  const { cores, signal, checkDeterminism = false } = options;
+  const { cores, signal, drain, checkDeterminism = false } = options;
   const ending = new AbortController();
   const end = (): void => ending.abort();
   signal?.addEventListener('abort', end);
@@ -41,17 +48,26 @@ export async function sweep(options: SweepOptions): Promise<number[]> {
   const ordered = new Ordered(options.onReport);
   const running = new Set<readonly number[]>();
   let next = 0;
+  let slowestMs = 0;
+  let grace: NodeJS.Timeout | undefined;
+  const startGrace = (): void => {
+    if (slowestMs === 0) end();
+    else grace = setTimeout(end, Math.max(drain!.graceMs, GRACE_FACTOR * slowestMs));
+  };
+  drain?.signal.addEventListener('abort', startGrace, { signal: ending.signal });
   const feed = async (): Promise<void> => {
-    while (!ending.signal.aborted) {
+    while (!ending.signal.aborted && drain?.signal.aborted !== true) {
       const row = rows.next();
       if (row.done === true) return;
       const at = next++;
       running.add(row.value);
+      const startedAt = performance.now();
       const reports = await (other === null
         ? one.play(row.value)
         : playTwice(row.value, one, other));
       if (ending.signal.aborted) return;
       running.delete(row.value);
+      slowestMs = Math.max(slowestMs, performance.now() - startedAt);
       if (!ordered.done(at, reports)) end();
     }
   };
@@ -63,6 +79,7 @@ export async function sweep(options: SweepOptions): Promise<number[]> {
     ordered.rest();
     return [...running].flat();
   } finally {
+    clearTimeout(grace);
     signal?.removeEventListener('abort', end);
     end();
   }

@@ -1,4 +1,6 @@
 /** Checks all flags of a sweep before anything starts. */
+import { createHash } from 'node:crypto';
+import { basename } from 'node:path';
 import { ruleError, usageError } from '../../base/errors.js';
 import { isObject } from '../../base/json.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
@@ -97,6 +99,7 @@ export function sweepRequest(
     asked: {
       version: version(),
       scenario: scenario ?? null,
+      ...(shard !== null && valid !== null && { scenarioHash: hashOf(valid) }),
       conditions: subject.kind === 'drawn' ? 'drawn' : (subject.plan.conditions ?? 'calm'),
       ...timingOf(subject),
       beyondQuorum: flags.beyondQuorum === true,
@@ -127,6 +130,17 @@ function subjectOf(
   refuseGiven({ '--conditions': conditions }, `${rule} theirs`);
   refuseGiven({ '--timing': timing }, `${rule} their time-outs`);
   return { kind: 'drawn', beyondQuorum: beyondQuorum === true, focus };
+}
+
+/** Files of an origin count by their names, since their folder depends on the machine. */
+function hashOf(scenario: Scenario): string {
+  const text = JSON.stringify(scenario, (key, value: unknown) => {
+    if (typeof value === 'bigint') return String(value);
+    return typeof value === 'string' && ['file', 'info', 'path'].includes(key)
+      ? basename(value)
+      : value;
+  });
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
 function timingOf(subject: SweepSubject): Pick<SweepAsked, 'timing'> {

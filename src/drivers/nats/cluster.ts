@@ -10,6 +10,7 @@ import { slotsOf, type Slot } from '../../base/member.js';
 import { waitsForState } from '../../run/faults/state-triggers.js';
 import { FaultBudget } from '../../run/faults/budget.js';
 import type { ClusterEvent, RunningCluster, ServerPlace } from '../../run/driver.js';
+import { STORED_IS_KEPT } from '../../run/record.js';
 import { madeOrigin } from '../../scenario/origins/origins.js';
 import { Pauses } from '../../io/pauses.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
@@ -245,6 +246,8 @@ export class DrivenCluster implements RunningCluster {
     this.#watch(() => this.#lookAtOrigin());
     this.#watch(() => this.#lookForDead());
     for (const stream of [names.origin, names.mirror]) void this.#watchExistence(stream);
+    // A user's cluster may not permit the subscription.
+    if (this.#deployment.servers !== null) this.#watchDeletion();
     const until = this.now() + READY_WITHIN_MS;
     while (this.leader() === null || this.#isUnopened) {
       refuseIfEnded(signal);
@@ -315,12 +318,23 @@ export class DrivenCluster implements RunningCluster {
     }
   }
 
+  /** A mirror that is recreated between two polls fetches everything again and looks intact. */
+  #watchDeletion(): void {
+    const subject = `$JS.EVENT.ADVISORY.STREAM.DELETED.${this.#deployment.names.mirror}`;
+    this.#clients.admin.connection.subscribe(subject, {
+      callback: (error) => {
+        if (error !== null || this.#stopped.signal.aborted) return;
+        this.#reportLoss(null, `the servers deleted ${this.#mirrorText}`);
+      },
+    });
+  }
+
   get #mirrorText(): string {
     return `${this.#deployment.names.mirror}, which held ${counted(this.#origin.mirrored.messages, 'message')}`;
   }
 
   #reportLoss(slot: Slot | null, text: string): void {
-    const property = 'what is stored is kept';
+    const property = STORED_IS_KEPT;
     this.#onEvent({ kind: 'violation', property, slot, seq: null, text, atMs: this.now() });
   }
 

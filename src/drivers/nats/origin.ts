@@ -21,6 +21,7 @@ import { withRetries } from '../../nats/jetstream/retry.js';
 import { isAtLeast } from '../../nats/version.js';
 import { unlessApiError } from '../../nats/jetstream/requests.js';
 import { Pace } from '../origin/pace.js';
+import { ACKNOWLEDGED_IS_KEPT } from '../../run/record.js';
 import { MirrorRecord } from './mirror-record.js';
 import { Publisher } from './publisher.js';
 import { lastStored } from './stored.js';
@@ -328,7 +329,7 @@ export class DrivenOrigin {
       if (seq === undefined || seq > range.last) continue;
       onEvent({
         kind: 'violation',
-        property: 'what is acknowledged is kept',
+        property: ACKNOWLEDGED_IS_KEPT,
         slot: null,
         seq,
         text: `the origin has lost ${rangeText(range)}`,

@@ -11,7 +11,7 @@ import { checkKeys } from '../../io/usage-errors.js';
 import type { Reason, DifferenceKind, RunSummary } from '../../run/types.js';
 import { decideOn, type Decision, type Evidence } from '../../base/decision.js';
 import { examined } from '../../run/decide.js';
-import type { Violation } from '../../run/record.js';
+import { ACKNOWLEDGED_IS_KEPT, STORED_IS_KEPT, type Violation } from '../../run/record.js';
 
 const WRONG = ['lost', 'duplicated', 'reordered', 'corrupt', 'phantom'] as const;
 /** The origin's message is gone if a gap or other content has its place. */
@@ -64,7 +64,10 @@ export function checkInvariants(result: PlayResult): RunCheck {
  */
 export function checkNothingLost(result: PlayResult): RunCheck {
   const { messages, replicas, verdict } = result.summary;
-  const forgotten = result.violations.filter(({ property }) => property.endsWith('durability'));
+  const forgotten = result.violations.filter(
+    ({ property }) =>
+      property.endsWith('durability') || [STORED_IS_KEPT, ACKNOWLEDGED_IS_KEPT].includes(property),
+  );
   const lost = LOSSES.reduce((sum, kind) => sum + messages[kind], 0);
   const listed = result.differences.filter(({ kind }) => LOSSES.some((loss) => loss === kind));
   const violations = Math.max(lost, listed.length) + forgotten.length;

@@ -24,7 +24,12 @@ import { checkKeys } from '../../io/usage-errors.js';
 import { checkMustHit } from '../../sweep/must-hit.js';
 import type { SweepSubject } from '../../sweep/seeds.js';
 import type { SwarmFocus } from '../../drivers/sim/swarm/focus.js';
-import { SweepTally, type FailedSeed, type SweepSummary } from '../../sweep/summary.js';
+import {
+  nothingCompared,
+  SweepTally,
+  type FailedSeed,
+  type SweepSummary,
+} from '../../sweep/summary.js';
 import { recordRun } from './artifacts.js';
 import { SharedCores } from './cores.js';
 import type { Asked } from './environment.js';
@@ -219,7 +224,9 @@ function notHeldLines(summary: SweepSummary): string[] {
     .map((gate) => `uncovered: ${missedText(gate)}`);
   const absent = missedFaults(faults).map(({ text }) => `uncovered: ${text}`);
   const head = `${verdict}: ${counted(seeds, 'seed')}, ${failed.length} failed${why}`;
-  return [head, ...missed, ...absent];
+  const unfinished = (summary.unfinished ?? []).map((seed) => `unfinished: seed ${seed}`);
+  const empty = nothingCompared(summary).map(({ text }) => text);
+  return [head, ...missed, ...absent, ...unfinished, ...empty];
 }
 
 function sourceOf(of: SweepScenario): ReturnType<typeof scenarioSource> {

@@ -155,7 +155,7 @@ export function replayText(folder: string, failing: Scenario, failure: SeedFailu
 function withFound(scenario: Scenario, { verdict, property, text }: SeedFailure): Scenario {
   const found = { verdict, property, text: text.replaceAll(/\s+/g, ' ') };
   const { sim } = scenario;
-  const model = sim?.healAfter !== undefined && { faultModel: faultModelOf(sim) };
+  const model = sim?.healAfter !== undefined && { faultModel: faultModelOf(scenario) };
   return { ...scenario, sim: { ...sim, ...model, found } };
 }
 

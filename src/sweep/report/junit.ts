@@ -3,7 +3,7 @@
  * merged sweep, one per shard). So the report stays small for any number of seeds.
  */
 import type { Gate } from '../coverage.js';
-import type { FailedSeed, SweepSummary } from '../summary.js';
+import { nothingCompared, type FailedSeed, type SweepSummary } from '../summary.js';
 import { missedFaults, missedText } from './coverage.js';
 import { junitCase, renderJunit, type JunitCase, type JunitSuite } from '../../io/junit-suite.js';
 import { counted, printable } from '../../base/text.js';
@@ -22,7 +22,8 @@ export function junitOf(summary: SweepSummary): string {
   ];
   const isSaid = failed.some((seed) => seed.verdict === verdict);
   if (verdict !== 'held' && !isSaid && !(verdict === 'uncovered' && missed)) {
-    const message = `${verdict}: the sweep did not finish (${ended})`;
+    const why = nothingCompared(summary)[0]?.text ?? `the sweep did not finish (${ended})`;
+    const message = `${verdict}: ${why}`;
     cases.push(junitCase('to its end', { kind: 'error', type: verdict, message }));
   }
   const name = `lockstep sweep: ${asked.scenario ?? 'drawn runs'}`;

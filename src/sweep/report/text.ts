@@ -1,6 +1,6 @@
 /** A sweep for people: failed seeds first, then what was seen, then the verdict. */
 import { faultCellOf, isInstant } from '../../base/coverage-cells.js';
-import type { SweepEnd, SweepSummary } from '../summary.js';
+import { nothingCompared, type SweepEnd, type SweepSummary } from '../summary.js';
 import { coverageMatrix, coverageTable, missedFaults, missedText } from './coverage.js';
 import { counted, duration, grouped, printable, table } from '../../base/text.js';
 
@@ -30,9 +30,13 @@ export function renderSweep(summary: SweepSummary, detail: SweepDetail = {}): st
     counted(summary.seeds, 'seed'),
     `${grouped(summary.failed.length)} failed`,
     ENDED[summary.ended],
+    ...nothingCompared(summary).map(({ text }) => text),
   ].filter((part) => part !== null);
   const missed = summary.gates.filter(({ times }) => times === 0).map(missedText);
-  const seen = detail.quiet === true ? missed : seenLines(summary, detail);
+  const seen =
+    detail.quiet === true
+      ? [...missed, ...table(unfinishedRows(summary))]
+      : seenLines(summary, detail);
   return `${[...failed, ...seen, `${summary.verdict}: ${said.join(', ')}`].join('\n')}\n`;
 }
 
@@ -104,7 +108,7 @@ function withBlank(lines: readonly string[]): readonly string[] {
 function unfinishedRows({ unfinished = [] }: SweepSummary): string[][] {
   if (unfinished.length === 0) return [];
   const seeds = `${unfinished.length === 1 ? 'seed' : 'seeds'} ${unfinished.join(', ')}`;
-  return [['unfinished', `${seeds}: still running at the time limit, and not counted`]];
+  return [['unfinished', `${seeds}: still running after the time limit`]];
 }
 
 function scalingRows({ scaling = [] }: SweepSummary): string[][] {

@@ -1,5 +1,7 @@
 /** A fault meets traffic, counts and means the same, whatever else its scenario says. */
 import { describe, expect, it } from 'vitest';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import { noFile } from '../../../src/sweep/seeds.js';
 import { planOf, playOnSim, type Played } from '../../support/sim/runs.js';
 
 const origin = { synthetic: { messages: 500, rate: 500 } };
@@ -30,6 +32,19 @@ describe('healAfter', () => {
       'swarm',
       'standard',
     ]);
+  });
+
+  it.each([
+    ['name: drawn by seed 101', '', 'swarm'],
+    ['# shrunk from 3 faults and fates to 1 after 9 candidates\nname: mine', '', 'swarm'],
+    [
+      '# shrunk from 3 faults and fates to 1 after 9 candidates\nname: mine',
+      ', faultModel: standard',
+      'standard',
+    ],
+  ])('so does a shrunk replay whose found was deleted: %j%s', (head, more, model) => {
+    const text = `${head}\nversion: 1\norigin: ${JSON.stringify(origin)}\nsim: { healAfter: 1s${more} }`;
+    expect(parseScenario(text, 'replay.yaml', noFile).heal?.faultModel).toBe(model);
   });
 });
 

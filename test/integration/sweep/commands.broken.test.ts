@@ -1,11 +1,12 @@
 /** The commands that give a verdict, against builds with a planted bug. */
+import { copyFileSync } from 'node:fs';
 import type { RunSummary, Scenario } from '../../../src/index.js';
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import { brokenSystems, outcomeOfCommand, type Outcome } from '../../support/broken-systems.js';
 import { lockstep, lockstepHere, type Ended } from '../../support/cli.js';
 import { jsonFile, scenarioPath } from '../../support/scenario/files.js';
 
-type Bug = 'flipped-bit' | 'forgetful-journal';
+type Bug = 'flipped-bit' | 'forgetful-journal' | 'wrong-identity';
 
 const SLOTS = ['r1', 'r2', 'r3'];
 const ALL_RESTARTED: Partial<Scenario> = {
@@ -51,6 +52,36 @@ brokenSystems('lockstep run', simulated('run --on sim'));
 brokenSystems('lockstep sweep', simulated('sweep --seeds 1'));
 brokenSystems('lockstep replay', simulated('replay'));
 
+const HEALED = {
+  origin: { synthetic: { messages: 100, rate: 100 } },
+  faults: [{ kill: 'leader', at: '300ms', restartAfter: '100ms' }],
+  expect: { covered: [] },
+  sim: { healAfter: '1s' },
+} satisfies Partial<Scenario>;
+
+brokenSystems('lockstep sweep', {
+  correct: { 'healed runs catch up': outcomeOf('sweep --seeds 2 --cores 1', HEALED) },
+  broken: {
+    'the mirror claims that its origin was recreated': outcomeOf(
+      'sweep --seeds 1',
+      HEALED,
+      'wrong-identity',
+    ),
+  },
+  nothingHappened: {
+    'no seed stores a message': outcomeOf('sweep --seeds 2 --cores 1', {
+      ...HEALED,
+      ...NO_MAJORITY,
+    }),
+  },
+  undecidable: {
+    'a healed run that requires no fault loses every disk': outcomeOf(
+      'sweep --seeds 1',
+      { ...HEALED, ...ALL_WIPED },
+    ),
+  },
+});
+
 /** The restart itself has to fail the run, whatever follows from it. */
 async function forgetful(driver: string): Promise<Outcome> {
   const fields = { ...ALL_RESTARTED, timeLimit: '30s' };
@@ -89,5 +120,27 @@ brokenSystems('lockstep merge', {
     'a shard says held and lists a failed seed': merged({ failed }),
   },
   nothingHappened: { 'a shard says held and ran no seed': merged({ seeds: 0 }) },
-  undecidable: { 'a shard says held and lacks a seed': merged({ seeds: 1 }) },
+  undecidable: {
+    'a shard says held and lacks a seed': merged({ seeds: 1 }),
+    'a shard says held and gave up a seed': merged({ unfinished: [6] }),
+  },
+});
+
+it('merge refuses shards whose scenarios have one path and different content', async () => {
+  const path = scenarioPath({});
+  const sweepShard = async (part: string): Promise<string> => {
+    const { stdout } = await lockstepHere([
+      'sweep',
+      path,
+      '--seeds',
+      '2',
+      '--shard',
+      part,
+      '--json',
+    ]);
+    return jsonFile(JSON.parse(stdout) as object);
+  };
+  const first = await sweepShard('1/2');
+  copyFileSync(scenarioPath({ replicas: 1 }), path);
+  expect((await lockstepHere(['merge', first, await sweepShard('2/2')])).code).toBe(64);
 });

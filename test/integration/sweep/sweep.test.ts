@@ -149,3 +149,27 @@ describe('sim: sweep: determinism', () => {
     ]);
   });
 });
+
+describe('a sweep that is drained', () => {
+  it.each([
+    { seed: 2, graceMs: 60_000, reported: [1, 2], unfinished: [] },
+    { seed: 9999, graceMs: 1, reported: [1], unfinished: [9999] },
+  ])('gives up only a seed that hangs: $seed', async ({ seed, graceMs, ...expected }) => {
+    const timeUp = new AbortController();
+    function* seeds(): Generator<number> {
+      yield 1;
+      timeUp.abort();
+      yield* [seed, 3];
+    }
+    const reported: number[] = [];
+    const unfinished = await sweep({
+      subject: DRAWN,
+      cores: 1,
+      worker: worker('broken'),
+      seeds: seeds(),
+      drain: { signal: timeUp.signal, graceMs },
+      onReport: (report) => reported.push(report.seed) > 0,
+    });
+    expect({ reported, unfinished }).toEqual(expected);
+  });
+});

@@ -187,6 +187,9 @@ export class HealedOutcome {
   #diverges(): boolean {
     const copied = this.#world.leader()?.replica!.store.identity ?? null;
     if (copied === null) return false;
-    return !sameIdentity(copied, this.#world.origin.service.stream.content.identity);
+    const { content: first, service } = this.#world.origin;
+    const served = service.stream.content;
+    // The leader's word is not enough: the origin knows whether it was recreated.
+    return served !== first && !sameIdentity(copied, served.identity);
   }
 }

@@ -20,7 +20,7 @@ import { drawConditions } from '../swarm/swarm.js';
 import type { Taps } from '../observers.js';
 import { failureOf } from '../exceptions.js';
 import { SimWorld } from '../world.js';
-import type { SeedFailure, Cells } from '../../../run/seed-report.js';
+import { NOTHING_COMPARED, type SeedFailure, type Cells } from '../../../run/seed-report.js';
 import { StepBudget } from '../step-budget.js';
 
 interface HealedOptions extends HealOptions {
@@ -101,6 +101,8 @@ export async function playHealed(
   }
   faults.settle();
   count(world, faults, excuse);
+  const isEmpty = judgement?.replicas.every(({ messages }) => messages === 0) === true;
+  if (isEmpty && plan.heal.mayBeExempt === true) faults.coverage.met(NOTHING_COMPARED);
   const cluster = {
     now: () => world.nowMs,
     leader: () => world.leader()?.slot ?? null,

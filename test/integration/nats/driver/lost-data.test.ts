@@ -5,10 +5,14 @@ import { startCluster, type RunSummary } from '../../../../src/index.js';
 import { onServers } from '../../../support/nats/runs.js';
 
 /** The origin purges 1 to 10 once they are mirrored. Then the damage is done. */
-async function summaryAfter(damage: (streams: StreamAPI) => Promise<unknown>): Promise<RunSummary> {
+async function summaryAfter(
+  damage: (streams: StreamAPI) => Promise<unknown>,
+  purges = true,
+): Promise<RunSummary> {
   const origin = { synthetic: { messages: 40, rate: 20 } };
   await using cluster = await startCluster({ on: 'nats', replicas: 1, origin });
-  await cluster.inject({ originPurge: 11, when: { applied: 15 } });
+  if (purges) await cluster.inject({ originPurge: 11, when: { applied: 15 } });
+  else await cluster.caughtUp();
   const client = await connect({ servers: cluster.url! });
   try {
     await damage((await client.jetstreamManager()).streams);
@@ -27,6 +31,15 @@ onServers('lost data on servers', () => {
   it.concurrent('a mirror that forgets what its origin purged has lost it', async () => {
     const summary = await summaryAfter((streams) => streams.purge('MIRROR', { seq: 11 }));
     expect(summary).toMatchObject({ verdict: 'violated', messages: { ok: 31, lost: 10 } });
+  });
+
+  it.concurrent('a mirror that is recreated and fetches everything again was lost', async () => {
+    const { verdict } = await summaryAfter(async (streams) => {
+      const { config } = await streams.info('MIRROR');
+      await streams.delete('MIRROR');
+      await streams.add(config);
+    }, false);
+    expect(verdict).toBe('violated');
   });
 
   it.concurrent.each(['MIRROR', 'ORIGIN'])(

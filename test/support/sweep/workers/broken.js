@@ -1,8 +1,9 @@
-/** A worker of a sweep that ends on some seeds: 13 exits, 21 needs too much memory. */
+/** A worker of a sweep that ends on some seeds: 13 exits, 21 needs too much memory, 9999 hangs. */
 let played = 0;
 
 export default function play({ seed }) {
   if (seed === 13) process.exit(3);
+  if (seed === 9999) return new Promise(() => setInterval(() => undefined, 1_000));
   if (seed === 21) fill();
   // Only behind others: whoever plays it first does not end.
   if (seed === 31 && played > 0) process.exit(4);

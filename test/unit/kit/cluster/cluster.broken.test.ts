@@ -86,6 +86,17 @@ const SYSTEMS = {
       atMs: driver.now(),
     });
   }),
+  'a server loses the stream, which is fetched again': scripted((driver) => {
+    const property = 'what is stored is kept';
+    driver.emit({
+      kind: 'violation',
+      property,
+      slot: null,
+      seq: null,
+      text: '',
+      atMs: driver.now(),
+    });
+  }),
   'no leader is ever elected': () => playOn(planOf(), { leaderAtMs: null }),
   'the run is aborted before it starts': () =>
     playOn(planOf(), {}, { signal: AbortSignal.abort() }),
@@ -131,7 +142,11 @@ brokenSystems(
 );
 brokenSystems(
   'toHaveLostNothing',
-  matched((is) => is.toHaveLostNothing(), [...SKIPS, FORGETS], WIPED),
+  matched(
+    (is) => is.toHaveLostNothing(),
+    [...SKIPS, FORGETS, 'a server loses the stream, which is fetched again'],
+    WIPED,
+  ),
 );
 brokenSystems(
   'toMirrorExactly',
