@@ -28,10 +28,8 @@ export function checkCounter(history: History, options: CounterOptions = {}): Hi
   const { violations, searched } = checkPartitions(partitions, new Budget(options));
   return decideHistory(all, violations, [
     requireSome(all, 'successful reads', isRead),
-    requireChange(
-      all,
-      options.initial,
-      (call) => !isRead(call) || call.operation.answer !== initial,
+    requireChange(all, options.initial, (call) =>
+      isRead(call) ? call.operation.answer !== initial : call.operation.value !== 0,
     ),
     searched,
     requireFinalReads(all),

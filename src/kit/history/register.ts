@@ -36,15 +36,24 @@ export function checkRegister(history: History, options: RegisterOptions = {}): 
   }));
   const { violations, searched } = checkPartitions(partitions, new Budget(options));
   const provesChange = (call: Call): boolean => {
-    const { kind } = call.operation;
-    if (kind === 'read') return answerOf(call) !== initial;
-    return kind === 'delete' ? initial !== NOTHING : !isRead(call);
+    const effect = effectOf(call);
+    return effect.does === 'cas'
+      ? effect.isDone === true && effect.to !== initial
+      : effect.value !== initial;
+  };
+  // A compare-and-set that expects an impossible value fails whatever the service has lost.
+  const possible = new Set(
+    all.all.map(effectOf).map((each) => (each.does === 'cas' ? each.to : each.value)),
+  ).add(initial);
+  const showsValue = (call: Call): boolean => {
+    const effect = effectOf(call);
+    return isRead(call) && (effect.does !== 'cas' || possible.has(effect.from));
   };
   return decideHistory(all, violations, [
-    requireSome(all, 'successful reads', isRead),
+    requireSome(all, 'successful reads', showsValue),
     requireChange(all, options.initial, provesChange),
     searched,
-    requireFinalReads(all),
+    requireFinalReads(all, showsValue),
   ]);
 }
 

@@ -54,14 +54,14 @@ export function requireChange(
 }
 
 /** The loss of a change would go unnoticed if no read of its key follows it. */
-export function requireFinalReads({ byKey }: Calls): Requirement {
+export function requireFinalReads({ byKey }: Calls, showsValue = isRead): Requirement {
   const lines: string[] = [];
   let required = 0;
   let examined = 0;
   for (const [key, calls] of byKey) {
     const answered = calls.filter(isAnswered);
     const last = answered
-      .filter(isRead)
+      .filter(showsValue)
       .reduce((ms, { invoked }) => Math.max(ms, invoked), -Infinity);
     const changes = answered.filter((call) => !isRead(call));
     const late = changes.filter(({ returned }) => returned >= last).length;

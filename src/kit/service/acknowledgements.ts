@@ -105,10 +105,12 @@ export function filtersOf({ config }: Json): readonly string[] {
   return Array.isArray(several) ? several.map(textOf) : [textOf(one) || '>'];
 }
 
-function ackedIn({ delivered, acked }: ConsumerRecord, { config }: Json): IntervalSet {
+function ackedIn({ delivered, acked, refused }: ConsumerRecord, { config }: Json): IntervalSet {
   const policy = objectOf(config)['ack_policy'];
   if (policy === 'none') return delivered;
-  return policy === 'all' ? delivered.within(1, acked.last) : acked;
+  if (policy !== 'all') return acked;
+  // A later ack also makes the server forget a message that the client has refused.
+  return delivered.within(1, acked.last).without(refused.without(acked));
 }
 
 interface Required {
@@ -124,7 +126,9 @@ async function requiredOf(
   parts: TestParts,
 ): Promise<Required> {
   const { messages, unknown, conflict } = await readContents(stream, parts);
-  const start = startOf(info, messages);
+  const { delivered, creation } = parts.traffic.stream(stream).consumer(name);
+  // A consumer that is created again must not skip what its predecessor has left.
+  const start = Math.min(startOf(info, messages), creation?.start ?? Infinity);
   const filters = filtersOf(info);
   // In a bucket a new value replaces the old one by design.
   const isBucket = /^(KV|OBJ)_/.test(stream);
@@ -134,7 +138,6 @@ async function requiredOf(
     if (seq < start || (isBucket && newest.get(subject) !== seq)) continue;
     if (filters.some((filter) => matches(filter, subject))) required.add(seq, seq);
   }
-  const { delivered } = parts.traffic.stream(stream).consumer(name);
   for (const { first, last } of delivered) required.add(first, last);
   const possible = isBucket ? new IntervalSet() : unknown.without(IntervalSet.span(1, start - 1));
   return { required, unknown: possible, conflict };

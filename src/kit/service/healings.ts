@@ -1,4 +1,5 @@
 /** Ends faults after their time or at the end of the test, whichever comes first. */
+import { getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
@@ -13,6 +14,7 @@ export type Heal = () => void | Promise<void>;
 
 export class Healings {
   readonly #open = new Map<Heal, NodeJS.Timeout | null>();
+  readonly #freezes = new Map<object, Heal[]>();
   readonly #going = new Set<Promise<void>>();
   readonly #problems: string[] = [];
 
@@ -49,6 +51,16 @@ export class Healings {
     this.add(where, options, heal);
     undo = apply();
     return () => this.heal(heal);
+  }
+
+  /** As `begin`, for a fault that `endFreezes` ends early. */
+  beginFreeze(target: object, options: Lasting, apply: () => Heal): void {
+    getOrInsert(this.#freezes, target, () => []).push(this.begin('freeze', options, apply));
+  }
+
+  /** The target has thawed or ended, so nothing has to wait for the rest of their durations. */
+  endFreezes(target: object): void {
+    for (const end of this.#freezes.get(target)?.splice(0) ?? []) void end();
   }
 
   /** Ends all remaining faults and returns the problems that occurred. */

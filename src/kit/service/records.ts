@@ -3,6 +3,7 @@
  * The record keeps a message after the stream has removed it.
  */
 import { getOrInsert } from '../../base/collections.js';
+import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { StreamMessage } from './messages.js';
@@ -46,6 +47,13 @@ export class StreamRecord {
     return getOrInsert(this.#consumers, name, () => new ConsumerRecord());
   }
 
+  /** @param info  the server's response to a client that has created or updated a consumer */
+  addConsumer(name: string, info: Json, isOfService: boolean): void {
+    const consumer = this.consumer(name);
+    const start = consumer.creation?.start ?? this.#startOf(info);
+    consumer.creation = { name, info, isOfService, start };
+  }
+
   add(message: StreamMessage, source: Source): void {
     const { seq, body } = message;
     this.#last = Math.max(this.#last, seq);
@@ -66,6 +74,22 @@ export class StreamRecord {
     }
     this.#entries.set(seq, { message, source });
   }
+
+  #startOf({ config, delivered }: Json): number {
+    const { deliver_policy: policy, opt_start_seq: seq } = objectOf(config);
+    if (policy === 'all') return 1;
+    if (policy === 'by_start_sequence') return numberOf(seq);
+    if (policy !== 'new' && policy !== 'last') return Infinity;
+    return Math.max(this.#last, numberOf(objectOf(delivered)['stream_seq'])) + 1;
+  }
+}
+
+interface Creation {
+  readonly name: string;
+  readonly info: Json;
+  readonly isOfService: boolean;
+  /** The first consumer of this name had to deliver everything from here; Infinity: not known. */
+  readonly start: number;
 }
 
 interface Holder {
@@ -75,16 +99,22 @@ interface Holder {
 export class ConsumerRecord {
   readonly delivered = new IntervalSet();
   readonly acked = new IntervalSet();
+  /** Messages whose last delivery a client answered with a nak or a term. */
+  readonly refused = new IntervalSet();
+  /** Null: no proxy saw how the consumer was created. */
+  creation: Creation | null = null;
   /** The connection that received each message, until the client acknowledges or terminates it. */
   readonly #holders = new Map<number, Holder>();
 
   addDelivery(seq: number, to: Holder): void {
     this.delivered.add(seq, seq);
+    this.refused.remove(seq, seq);
     this.#holders.set(seq, to);
   }
 
   addAck(seq: number, kind: AckKind): void {
     if (kind === 'ack') this.acked.add(seq, seq);
+    else this.refused.add(seq, seq);
     if (kind !== 'nak') this.#holders.delete(seq);
   }
 

@@ -67,7 +67,7 @@ export class ServerFaults {
     const { healings, faults } = this.#parts;
     const server = await this.#find(name);
     refuseDead(server);
-    healings.begin('freeze', options, () => {
+    healings.beginFreeze(server, options, () => {
       const release = server.freeze();
       return () => {
         release();
@@ -80,6 +80,7 @@ export class ServerFaults {
   async thaw(name: ServerName): Promise<void> {
     const server = await this.#find(name);
     server.thaw();
+    this.#parts.healings.endFreezes(server);
     this.#parts.faults.healed('freeze', server.name);
   }
 
@@ -151,6 +152,7 @@ export class ServerFaults {
     healings.add(fault, options, this.#restarts.get(server)!);
     faults.add({ fault, on: server.name });
     await end(server);
+    healings.endFreezes(server);
     faults.healed('freeze', server.name);
     this.#recordState(server, 'ended');
   }

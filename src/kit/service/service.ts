@@ -87,6 +87,7 @@ export class Service implements AsyncDisposable {
   readonly #parts: TestParts;
   readonly #freezes = new Holds(() => {
     this.#current?.thaw();
+    this.#parts.healings.endFreezes(this);
     this.#parts.faults.healed('freeze', this.name);
   });
   #current: Running | null = null;
@@ -176,9 +177,15 @@ export class Service implements AsyncDisposable {
   async freeze(options: Lasting = {}): Promise<void> {
     const running = this.#current;
     if (running?.ended !== null) throw this.#notRunning('usage');
-    this.#parts.healings.begin('freeze', options, () => this.#freezes.acquire());
-    await running.freeze();
-    this.#recordFault('freeze');
+    this.#parts.healings.beginFreeze(this, options, () => this.#freezes.acquire());
+    // A thread freezes at its next turn, and a short freeze must not end before that.
+    const release = this.#freezes.acquire();
+    try {
+      await running.freeze();
+      this.#recordFault('freeze');
+    } finally {
+      release();
+    }
   }
 
   /** Ends all freezes. Otherwise the service continues when the last of them is over. */

@@ -5,6 +5,7 @@ import { numberOf, objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { auditConsumer } from './acknowledgements.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { listConsumers, type ListedConsumer } from './kit-client.js';
 import type { Service } from './service.js';
@@ -90,10 +91,39 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
     if ('seen' in look)
       return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
   }
+  const abandoned =
+    options.unacknowledged === 'allowed' ? [] : await findAbandoned([...required], test.parts);
+  for (const listed of abandoned.filter(({ name }) => !ignore.includes(name))) {
+    const { outcome, text } = await auditConsumer(listed, test.parts);
+    if (outcome === 'passed') continue;
+    return { seen: `nobody reads consumer ${plain(listed.name)} of ${listed.stream}: ${text}` };
+  }
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;
   const { outcome } = decideOn([{ unit: 'signs of work', required: 1, examined, violations: 0 }]);
   return outcome === 'passed' ? MET : { seen: 'no service was seen to receive or send a message' };
+}
+
+/**
+ * Consumers that may have left work behind: durable ones that were deleted, and the last one on
+ * which a service acknowledged messages of a stream that has no active consumer.
+ */
+async function findAbandoned(
+  active: readonly ListedConsumer[],
+  { client, traffic }: TestParts,
+): Promise<ListedConsumer[]> {
+  if (traffic.isOpaque) return [];
+  const streams = await client.ask((admin) => admin.streamNames());
+  return streams.flatMap((stream) => {
+    const names = active.filter((each) => each.stream === stream).map(({ name }) => name);
+    const used = traffic
+      .stream(stream)
+      .consumers.flatMap(({ creation, acked }) =>
+        creation === null || acked.count === 0 ? [] : { stream, ...creation },
+      );
+    const last = names.length === 0 ? used.findLast(({ isOfService }) => isOfService) : undefined;
+    return used.filter((each) => each === last || (isDurable(each) && !names.includes(each.name)));
+  });
 }
 
 function isDurable({ info }: ListedConsumer): boolean {

@@ -44,8 +44,6 @@ export interface MessagesOptions {
 
 const ANSWER_WITHIN_MS = 1_000;
 const RETRY_MS = 50;
-/** A full stream answers with the same status and error number as one that is unavailable. */
-const STREAM_FULL = /maximum (messages|bytes).* exceeded/;
 
 /** A JetStream stream of a test. */
 export class Stream {
@@ -175,7 +173,7 @@ export class Stream {
         traffic.stream(stream).add(new StreamMessage(stored), isDuplicate ? 'retry' : 'publisher');
         return;
       } catch (error) {
-        if (!isTransient(error) || STREAM_FULL.test((error as Error).message)) throw error;
+        if (!isTransient(error)) throw error;
         if (hasNoResponders(error)) this.#refuseUnknown(subject);
         if (performance.now() > lastTry) throw this.#unanswered(id, withinMs, error);
         await sleep(RETRY_MS);

@@ -27,6 +27,8 @@ export interface Observations {
   /** Log lines and changes of leaders. */
   readonly context?: readonly TimedEvent[];
   readonly logs?: readonly LogFile[];
+  /** Removes credentials from the error of the test. */
+  readonly redact?: (text: string) => string;
 }
 
 /** The calls of recorded histories, in milliseconds since the test began. */
@@ -64,6 +66,7 @@ export function captureTimeline(nats: NatsFixture): Timeline {
     .flatMap(({ name, text }) => leadersIn(name, text, nats.account));
   return new Timeline(faults, {
     steps: [...traffic.steps],
+    redact: (text) => traffic.redact(text),
     trigger: nats.armed?.step ?? null,
     context: [...lines, ...leaders]
       .map(({ atMs, body }) => ({ atMs: atMs - faults.zeroMs, body }))
@@ -96,10 +99,12 @@ export class Timeline {
   readonly #trigger: Step | null;
   readonly #events: readonly TimedEvent[];
   readonly #endMs: number;
+  readonly #redact: (text: string) => string;
 
   constructor(faults: FaultLog, observed: Observations = {}) {
     const { steps = [], trigger = null, context = [], logs = [] } = observed;
     this.logs = logs;
+    this.#redact = observed.redact ?? ((text) => text);
     this.#faults = faults;
     this.#steps = steps;
     this.#trigger = trigger;
@@ -135,7 +140,7 @@ export class Timeline {
    */
   events({ name, seed, replay }: TestRun, error: string, calls?: Calls): TimedEvent[] {
     const faults = this.#faults;
-    const text = stripVTControlCharacters(error);
+    const text = this.#redact(stripVTControlCharacters(error));
     const answers = (calls?.wrongAnswers() ?? []).map((wrong) => {
       const atMs = faults.firstBetween(wrong.fromMs, wrong.toMs) ?? wrong.toMs;
       return violation(atMs, 'answer', wrong.text);

@@ -65,9 +65,20 @@ export function hasNoResponders(error: unknown): boolean {
   return error instanceof LockstepError && error.detail?.['noResponders'] === true;
 }
 
+/**
+ * Whether a stream has no room for a message. Only the text tells: a store that is closing answers
+ * with the same status and error number, 503 and 10077.
+ */
+export function isStreamFull(error: unknown): boolean {
+  return (
+    error instanceof Error &&
+    /maximum (bytes|messages)( per subject)? exceeded|message too? large/.test(error.message)
+  );
+}
+
 /** Whether a retry may succeed: a leader may be moving, or a server starting. */
 export function isTransient(error: unknown): boolean {
-  if (!(error instanceof LockstepError)) return false;
+  if (!(error instanceof LockstepError) || isStreamFull(error)) return false;
   const { noResponders, status, apiError } = error.detail ?? {};
   if (apiError === API_ERROR.notEnabled || apiError === API_ERROR.notEnabledForAccount)
     return false;

@@ -22,6 +22,7 @@ import {
   checked,
   failureOf,
   hasNoResponders,
+  isStreamFull,
   isTransient,
   requestJson,
   unlessApiError,
@@ -327,10 +328,9 @@ export class WorkQueue implements AsyncDisposable {
   }
 }
 
-/** A full stream answers with status 503, as a passing failure does. */
 function fullStreamError(error: unknown): LockstepError | null {
+  if (!isStreamFull(error)) return null;
   const { message } = toErrorData(error);
-  if (!/maximum (bytes|messages) exceeded|message too? large/.test(message)) return null;
   const advice = "raise the stream's limit, cancel other sweeps, or give fewer seeds";
   return new LockstepError('usage', `--via: ${message}; ${advice}`);
 }

@@ -134,6 +134,11 @@ it('a counter', () => {
       apply: (sum, { kind, value }) => [kind === 'read' ? [sum, sum] : [sum + (value as number)]],
     },
     checkCounter,
+    (history) =>
+      history.some(
+        ({ kind, value, answer, returned }) =>
+          returned !== null && (kind === 'read' ? answer : value) !== 0,
+      ),
   );
 });
 

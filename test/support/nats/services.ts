@@ -25,6 +25,14 @@ export function startWorker(
   return nats.service('node worker.mjs', { ...IN_FIXTURES, env, ...options });
 }
 
+/** A service in a thread. It is ready when it has acknowledged `COUNT` jobs. */
+export function startReader(
+  nats: NatsFixture,
+  env: Readonly<Record<string, string>> = {},
+): Promise<Service> {
+  return nats.service({ module: `${IN_FIXTURES.cwd}/reader.mjs` }, { ready: 'ready', env });
+}
+
 /** The sequences that the worker has logged as done, with their repeats. */
 export function doneBy({ log }: Service): number[] {
   return Array.from(log.matchAll(/^done (\d+)$/gm), ([, seq]) => Number(seq));

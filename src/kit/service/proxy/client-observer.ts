@@ -1,7 +1,7 @@
 /** Interprets the frames of one client as steps of its work, and enters them in the records. */
 import { createHash } from 'node:crypto';
 import { attempt } from '../../../base/errors.js';
-import { objectOf } from '../../../base/json.js';
+import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
 import { byName, StreamMessage } from '../messages.js';
@@ -14,6 +14,7 @@ const RETRY_WITHIN_MS = 7_000;
 const SYSTEM_SUBJECT = /^\$(JS|SYS)\./;
 /** Requests that an idle client sends, too. */
 const POLL_SUBJECT = /^\$JS\..*\.(MSG\.NEXT|INFO)\./;
+const CREATE_SUBJECT = /^\$JS\..*\.CONSUMER\.(DURABLE\.)?CREATE\./;
 const STATUS = /^NATS\/1\.0 \d/;
 const INBOX = '_INBOX.';
 
@@ -27,6 +28,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #unanswered = new Map<string, number>();
   /** The last delivery to each subscription, by its subject, which outlasts a reconnect. */
   readonly #lastDeliveries = new Map<string, Delivery>();
+  /** The reply subjects of its polls and acks. With a custom inbox prefix nothing else marks them. */
+  readonly #inboxes = new Map<string, true>();
   #hasConnected = false;
   #wasRefused = false;
 
@@ -100,7 +103,8 @@ export class ClientObserver implements ConnectionObserver {
     }
     const request = this.#traffic.requests.get(subject);
     if (request?.sender === this) return this.#onResponse(frame, request, connection);
-    if (STATUS.test(headers) || subject.startsWith(INBOX) || SYSTEM_SUBJECT.test(subject)) {
+    const isInbox = subject.startsWith(INBOX) || this.#inboxes.has(subject);
+    if (STATUS.test(headers) || isInbox || SYSTEM_SUBJECT.test(subject)) {
       return connection.isOpen;
     }
     const kind = reply === null ? 'message' : 'request';
@@ -112,12 +116,14 @@ export class ClientObserver implements ConnectionObserver {
   #onSent(frame: MessageFrame, connection: Connection): boolean {
     const { subject, reply } = frame;
     const delivery = parseAckSubject(subject);
+    const isPoll = POLL_SUBJECT.test(subject);
+    if (reply !== null && (isPoll || delivery !== null)) setBounded(this.#inboxes, reply, true);
     if (delivery !== null) return this.#onAck(frame, delivery, connection);
     const answered = this.#traffic.requests.get(subject);
     if (answered !== undefined) answered.mayBeStored = false;
     const request = this.#received.get(subject);
     if (request !== undefined) return this.#pass({ ...request, kind: 'reply' }, connection);
-    if (POLL_SUBJECT.test(subject) || subject.startsWith(INBOX)) return connection.isOpen;
+    if (isPoll || subject.startsWith(INBOX)) return connection.isOpen;
     const isSystem = SYSTEM_SUBJECT.test(subject);
     const label = isSystem ? subject : labelOf(frame);
     if (reply !== null && connection.isOpen) {
@@ -155,6 +161,7 @@ export class ClientObserver implements ConnectionObserver {
     const { frame, label, sentMs, mayBeStored } = request;
     this.#traffic.requests.delete(response.subject);
     const parse = (): unknown => JSON.parse(response.payload.toString());
+    if (CREATE_SUBJECT.test(frame.subject)) this.#onConsumerCreated(objectOf(attempt(parse)));
     const { stream, seq, duplicate, val } = objectOf(mayBeStored ? attempt(parse) : null);
     let passes = connection.isOpen;
     if (typeof stream === 'string' && isSeq(seq) && seq > 0) {
@@ -167,6 +174,12 @@ export class ClientObserver implements ConnectionObserver {
     // After "no responders" a client usually tries again.
     if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#unanswered.delete(label);
     return passes;
+  }
+
+  #onConsumerCreated(info: Json): void {
+    const { stream_name: stream, name } = info;
+    if (typeof stream !== 'string' || typeof name !== 'string') return;
+    this.#traffic.stream(stream).addConsumer(name, info, this.#service !== null);
   }
 
   #pass(step: Omit<Step, 'service'>, { isOpen }: Connection): boolean {

@@ -1,5 +1,6 @@
 /** What the proxies of one test have seen. The waits, the search and the report rely on it. */
 import { getOrInsert } from '../../../base/collections.js';
+import { attempt } from '../../../base/errors.js';
 import { timestamp } from '../clock.js';
 import { StreamRecord } from '../records.js';
 import type { AckKind, MessageFrame } from './protocol.js';
@@ -96,12 +97,17 @@ export class Traffic {
   }
 
   addSecret(secret: string): void {
-    this.#secrets.add(secret);
+    // A log may hold it inside JSON or a URL.
+    const inUrl = attempt(() => encodeURIComponent(secret)) ?? secret;
+    this.#secrets.add(secret).add(JSON.stringify(secret).slice(1, -1)).add(inUrl);
   }
 
   /** Removes the credentials of all CONNECT frames from a text, such as the log of a service. */
   redact(text: string): string {
-    return [...this.#secrets].reduce((rest, secret) => rest.replaceAll(secret, '[redacted]'), text);
+    // One secret may contain another.
+    return [...this.#secrets]
+      .sort((one, other) => other.length - one.length)
+      .reduce((rest, secret) => rest.replaceAll(secret, '[redacted]'), text);
   }
 }
 

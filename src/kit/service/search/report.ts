@@ -8,7 +8,10 @@ import { pointText, type FaultPoint, type ServiceFault } from './fault-point.js'
 export interface Trial {
   /** Null: the first trial, which has no fault. */
   readonly point: FaultPoint | null;
-  /** `undecided`: a wait timed out, a check lacked evidence, or the point was not reached. */
+  /**
+   * `undecided`: a wait timed out, a check lacked evidence, the point was not reached, or no work
+   * followed an outage.
+   */
   readonly outcome: 'passed' | 'failed' | 'undecided';
   /** Whether the point was reached. */
   readonly reached: boolean;
@@ -79,6 +82,23 @@ export function passLines(trials: readonly Trial[], elapsedMs: number): string[]
   return [
     `passed at ${counted(rows.length, 'fault point')} in ${duration(elapsedMs)}`,
     ...table(rows),
+  ];
+}
+
+/**
+ * Why a search does not pass although the test threw no error.
+ *
+ * @internal
+ */
+export function undecidedLines(trials: readonly Trial[]): string[] {
+  const idle = trials.flatMap(({ point, outcome }) =>
+    outcome === 'undecided' ? (point ?? []) : [],
+  );
+  if (idle.length === 0) return ['cannot decide: no fault applies to this test'];
+  return [
+    'cannot decide: the service may have stopped working, because no work was seen after',
+    ...idle.map((point) => `  ${printable(pointText(point))}`),
+    "send it more work after nats.settled() and settle again, or pass { laterWork: 'optional' }",
   ];
 }
 

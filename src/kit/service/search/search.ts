@@ -1,7 +1,7 @@
 /** Runs a test without a fault, and then once for each fault point, until a trial does not pass. */
 import { stripVTControlCharacters } from 'node:util';
 import { decideOn, explain, type Decision } from '../../../base/decision.js';
-import { LockstepError, ruleError, toErrorData } from '../../../base/errors.js';
+import { checkWord, LockstepError, ruleError, toErrorData } from '../../../base/errors.js';
 import { printable } from '../../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
 import { checkKeys, refusal } from '../../../io/usage-errors.js';
@@ -25,6 +25,7 @@ import {
   failureHead,
   omissionLines,
   passLines,
+  undecidedLines,
   type SearchFailure,
   type SearchReport,
   type Trial,
@@ -51,6 +52,8 @@ export interface SearchOptions extends ArmOptions {
   readonly seed?: number;
   /** The time limit of each trial. Default 4m. */
   readonly trialTimeout?: string;
+  /** Accepts a step-down, a partition or a restart of servers after which a service got no work. */
+  readonly laterWork?: 'optional';
 }
 
 /**
@@ -82,10 +85,26 @@ export interface SearchResult {
 }
 
 /** @internal */
-export const SEARCH_OPTIONS = ['only', 'except', 'repeats', 'seed', 'trialTimeout', ...ARM_OPTIONS];
+export const SEARCH_OPTIONS = [
+  'only',
+  'except',
+  'repeats',
+  'seed',
+  'trialTimeout',
+  'laterWork',
+  ...ARM_OPTIONS,
+];
 
 const REPEATS_WITHIN_MS = 20_000;
 const ERROR_LINES_MAX = 12;
+/** These faults test whether a service goes on working, which only later work can show. */
+const OUTAGES: readonly ServiceFault[] = [
+  'streamStepDown',
+  'consumerStepDown',
+  'partition',
+  'serverRestart',
+  'rollingRestart',
+];
 /** Errors that prove nothing about the service. */
 const UNDECIDED = ['timeout', 'undecided', 'harness'];
 
@@ -97,6 +116,7 @@ export class Search {
   readonly #repeats: number;
   readonly #seed: number;
   readonly #trialTimeout: string;
+  readonly #needsLaterWork: boolean;
   readonly #armOptions: ArmOptions;
   readonly #trials: Trial[] = [];
   readonly #beganMs = Date.now();
@@ -112,12 +132,15 @@ export class Search {
       repeats = 3,
       seed = 1,
       trialTimeout = '4m',
+      laterWork,
       ...armOptions
     } = options;
     checkFaults('search: only', only);
     checkFaults('search: except', except);
     checkArmOptions('search', armOptions);
     parsePositiveDuration('search: trialTimeout', trialTimeout);
+    checkWord('search: laterWork', laterWork, 'optional');
+    this.#needsLaterWork = laterWork === undefined;
     this.#test = test;
     this.#host = host;
     this.#faults = SERVICE_FAULTS.filter((each) => only.includes(each) && !except.includes(each));
@@ -150,8 +173,8 @@ export class Search {
     let repeats = 0;
     let failedAgain = 0;
     for (; reached && repeats < this.#repeats && Date.now() < untilMs; repeats++) {
-      const { trial } = await this.#runTrial(servers, point);
-      if (trial.reached && trial.outcome !== 'passed') failedAgain++;
+      const { trial, failure } = await this.#runTrial(servers, point);
+      if (trial.reached && failure !== null) failedAgain++;
     }
     return { point, pin: point && pinLine(point, this.#armOptions), repeats, failedAgain };
   }
@@ -170,15 +193,22 @@ export class Search {
       // If the injection went wrong, the test's own error is only a consequence.
       failure = { error: nats.armed?.error ?? thrown, nats, timeline: captureTimeline(nats) };
     }
+    const withoutFailure = this.#lacksLaterWork(point, nats) ? 'undecided' : 'passed';
     const trial = {
       point,
-      outcome: failure === null ? 'passed' : outcomeOf(failure.error),
+      outcome: failure === null ? withoutFailure : outcomeOf(failure.error),
       reached: nats.parts.isUnderFault(),
       recoveryMs: nats.armed?.recoveryMs ?? null,
       exits: nats.services.reduce((sum, { exits }) => sum + exits, 0),
       elapsedMs: Date.now() - fromMs,
     } as const;
     return { trial, failure };
+  }
+
+  /** With TLS no work can be seen, and only the test's own checks show it. */
+  #lacksLaterWork(point: FaultPoint | null, { armed, parts }: NatsFixture): boolean {
+    if (point === null || !this.#needsLaterWork || parts.traffic.isOpaque) return false;
+    return OUTAGES.includes(point.fault) && armed?.recoveryMs === null;
   }
 
   async #runTest(nats: NatsFixture): Promise<void> {
@@ -205,7 +235,7 @@ export class Search {
       const head =
         decision.outcome === 'passed'
           ? passLines(trials, Date.now() - this.#beganMs)
-          : ['cannot decide: no fault applies to this test'];
+          : undecidedLines(trials);
       return [...head, ...omissionLines(omitted, this.#baseline?.unconnected ?? [])];
     });
     return { ...reportOn(decision, () => lines), lines, trials, omitted, failure };
@@ -232,8 +262,8 @@ function outcomeOf(error: unknown): Trial['outcome'] {
 }
 
 function failureLines(run: TrialRun, failure: SearchFailure): string[] {
-  const { error, timeline } = run.failure!;
-  const message = stripVTControlCharacters(toErrorData(error).message);
+  const { error, timeline, nats } = run.failure!;
+  const message = nats.parts.traffic.redact(stripVTControlCharacters(toErrorData(error).message));
   const indent = (line: string): string => `  | ${printable(line)}`;
   return [
     failureHead(run.trial, failure),

@@ -2,6 +2,7 @@ import { connect } from 'nats';
 import { expect, test } from '../../../../src/kit/vitest/index.js';
 import { findServer, NatsServer } from '../../../../src/nats/servers/server.js';
 import { onServers } from '../../../support/nats/runs.js';
+import { JOBS, startReader, startWorker } from '../../../support/nats/services.js';
 
 onServers('faults that overlap on one server', () => {
   test.override('natsOptions', { servers: 1 });
@@ -14,6 +15,31 @@ onServers('faults that overlap on one server', () => {
     await new Promise((resolve) => setTimeout(resolve, 100));
     await client.flush().finally(() => client.close());
     expect(performance.now() - startMs).toBeGreaterThan(500);
+  });
+
+  for (const [kind, start] of Object.entries({ process: startWorker, thread: startReader })) {
+    test(`a service in a ${kind} continues after the last of its freezes`, async ({ nats }) => {
+      await nats.stream(JOBS);
+      const service = await start(nats);
+      for (let round = 0; round < 20; round++) await service.freeze({ for: '1ms' });
+      await Promise.all([service.freeze({ for: '1h' }), service.freeze({ for: '1ms' })]);
+      const unanswered = nats.request('ask', '', { retry: false, timeout: '600ms' });
+      await expect(unanswered).rejects.toMatchObject({ code: 'timeout' });
+      service.thaw();
+      await nats.request('ask');
+      await nats.settled({ within: '10s' });
+    });
+  }
+
+  test('a fault of a server that the test ends early is over', async ({ nats }) => {
+    await nats.stream(JOBS);
+    await startWorker(nats);
+    await nats.freeze('n1', { for: '1h' });
+    await nats.thaw('n1');
+    await nats.kill('n1', { for: '1h' });
+    await nats.start('n1');
+    await nats.request('ask');
+    await nats.settled({ within: '10s' });
   });
 
   test('restarts queue, and a freeze ends with its process', async () => {

@@ -54,6 +54,16 @@ function eachJobIsDone(
   };
 }
 
+function jobsComeFirst(MODE: string): SearchedTest {
+  return async ({ nats }) => {
+    const stream = await nats.stream(JOBS);
+    await startWorker(nats, { MODE });
+    await stream.publish(jobs(1));
+    // The only ack races with the fault.
+    await nats.settled({ ignore: ['worker'] });
+  };
+}
+
 function noRequestIsDropped(MODE: string): SearchedTest {
   return async ({ nats }) => {
     await nats.stream(JOBS);
@@ -88,6 +98,12 @@ onServers('the search', () => {
           expect(report.trials.map(({ reached }) => reached)).toEqual([false, true]);
           return outcomeOfReport(report);
         },
+        'a worker stops consuming, but has had all its jobs before': async () => {
+          const test = jobsComeFirst('stops at lame duck');
+          const report = await search(test, { only: ['rollingRestart'] });
+          expect(report.trials[1]).toMatchObject({ reached: true, recoveryMs: null });
+          return outcomeOfReport(report);
+        },
         'a point of the first trial is not reached again': async () => {
           const trials = [eachJobIsDone(), () => Promise.resolve()];
           return outcomeOfReport(
@@ -111,6 +127,10 @@ onServers('the search', () => {
           ]);
           return outcomeOfReport(report);
         },
+        'no work follows the fault, and the test says so': async () =>
+          outcomeOfReport(
+            await search(jobsComeFirst(''), { only: ['rollingRestart'], laterWork: 'optional' }),
+          ),
         'TLS hides some points': async () => {
           const [cert = '', key = ''] = ['cert', 'key'].map((name) =>
             resolve(`test/fixtures/tls/${name}.pem`),
@@ -202,6 +222,26 @@ onServers('the search', () => {
       expect(events).toContainEqual(
         expect.objectContaining({ kind: 'leader', consumer: 'worker' }),
       );
+    });
+
+    it('a password stays out of the report if an error quotes it or a log encodes it', async () => {
+      const login = { user: 'shop', password: 'sesame/"1' };
+      const config = writeConfig('quoted.conf', `authorization ${JSON.stringify(login)}\n`);
+      const { outDir } = onOneServer();
+      const { lines } = await search(
+        async ({ nats }) => {
+          await nats.stream(JOBS);
+          const name = encodeURIComponent(login.password);
+          await startWorker(nats, {
+            CONNECT: JSON.stringify({ user: 'shop', pass: login.password, name }),
+          });
+          throw new Error(`quoted ${login.password}`);
+        },
+        { outDir, natsOptions: { servers: 1, config, login } },
+      );
+      const leaks = (name: string): boolean => readFileSync(join(outDir, name)).includes('sesame');
+      expect(readdirSync(outDir).filter(leaks)).toEqual([]);
+      expect(lines.join()).toContain('quoted [redacted]');
     });
 
     it('a wait that nobody awaits fails the test', async () => {

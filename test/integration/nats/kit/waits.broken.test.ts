@@ -21,6 +21,7 @@ import {
   JOBS,
   jobs,
   openClient,
+  startReader,
   startWorker,
 } from '../../../support/nats/services.js';
 
@@ -41,6 +42,31 @@ async function fourJobs(
 ): Promise<Consumer> {
   await (await nats.stream({ ...JOBS, ...stream })).publish(jobs(4));
   return consume(nats, work, consumer);
+}
+
+const FROM_NOW = { deliver_policy: DeliverPolicy.New };
+
+async function addWorker(nats: NatsFixture, config: Partial<ConsumerConfig>): Promise<void> {
+  const { consumers } = await (await openClient(nats)).jetstreamManager();
+  await consumers.add('JOBS', {
+    durable_name: 'worker',
+    ack_policy: AckPolicy.Explicit,
+    ...config,
+  });
+}
+
+/** A client acknowledges some of four jobs, and deletes its durable consumer. */
+async function leaveAfter(nats: NatsFixture, count: number): Promise<void> {
+  await (await nats.stream(JOBS)).publish(jobs(4));
+  await addWorker(nats, {});
+  const consumer = await (await openClient(nats)).jetstream().consumers.get('JOBS', 'worker');
+  for (let done = 0; done < count; done++) await (await consumer.next())!.ackAck();
+  await consumer.delete();
+}
+
+async function resumeAt(nats: NatsFixture, seq: number): Promise<Consumer> {
+  await leaveAfter(nats, 2);
+  return consume(nats, ack, { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq: seq });
 }
 
 async function absentConsumer(nats: NatsFixture): Promise<Consumer> {
@@ -95,6 +121,14 @@ describe('on one server', () => {
           await (await nats.stream('JOBS')).publish({ subject: 'jobs.b' });
           return outcomeOfWait(consumer.drained());
         },
+        'the consumer is created again where it stopped': async ({ nats }) =>
+          outcomeOfWait((await resumeAt(nats, 3)).drained()),
+        'a consumer of new jobs leaves out the old ones': async ({ nats }) => {
+          const stream = await filledByClient(nats, { max_msgs: 2 }, false);
+          const consumer = await consume(nats, ack, FROM_NOW);
+          await stream.publish(jobs(2));
+          return outcomeOfWait(consumer.drained());
+        },
         'a poison message is given up on purpose': async ({ nats }) => {
           const consumer = await fourJobs(nats, refuseSecond, { max_deliver: 2 });
           return outcomeOfWait(consumer.drained({ unacknowledged: 'allowed' }));
@@ -112,6 +146,23 @@ describe('on one server', () => {
           const drained = (await fourJobs(nats, refuseSecond, { max_deliver: 2 })).drained();
           await expect(drained).rejects.toThrow(/\bseq 2:/);
           return outcomeOfWait(drained, ['checkFailed']);
+        },
+        'an ack for all jobs covers one that was to come again': async ({ nats }) => {
+          const putOffSecond = (job: JsMsg): void => (job.seq === 2 ? job.nak(60_000) : job.ack());
+          const consumer = await fourJobs(nats, putOffSecond, { ack_policy: AckPolicy.All });
+          return outcomeOfWait(consumer.drained(BRIEFLY));
+        },
+        'the consumer is created again one job too far': async ({ nats }) =>
+          outcomeOfWait((await resumeAt(nats, 4)).drained(BRIEFLY)),
+        'the consumer is created again for new jobs only': async ({ nats }) => {
+          await leaveAfter(nats, 2);
+          return outcomeOfWait((await consume(nats, ack, FROM_NOW)).drained(BRIEFLY));
+        },
+        'a limit removes the first jobs of a consumer of new ones': async ({ nats }) => {
+          const stream = await nats.stream({ ...JOBS, max_msgs: 1 });
+          await addWorker(nats, FROM_NOW);
+          await stream.publish(jobs(4));
+          return outcomeOfWait((await consume(nats, ack, FROM_NOW)).drained(BRIEFLY));
         },
         'each job is terminated': async ({ nats }) =>
           outcomeOfWait((await fourJobs(nats, (job) => job.term())).drained(BRIEFLY)),
@@ -288,6 +339,16 @@ describe('on one server', () => {
     'NatsFixture.settled',
     {
       correct: {
+        'a service with its own inbox prefix polls the state of a stream': async ({ nats }) => {
+          await (await nats.stream(JOBS)).publish(jobs(4));
+          await startReader(nats, { COUNT: '4', POLLS: 'yes' });
+          return outcomeOfWait(nats.settled({ within: '10s' }));
+        },
+        'a durable consumer is deleted after its last job': async ({ nats }) => {
+          await leaveAfter(nats, 4);
+          await startReader(nats, { COUNT: '4' });
+          return outcomeOfWait(nats.settled());
+        },
         'a partition ends, and the worker catches up': async ({ nats }) => {
           const stream = await nats.stream(JOBS);
           const worker = await startWorker(nats);
@@ -299,6 +360,23 @@ describe('on one server', () => {
         },
       },
       broken: {
+        'a service stops reading its ephemeral consumer': async ({ nats }) => {
+          await (await nats.stream(JOBS)).publish(jobs(4));
+          await startReader(nats, { COUNT: '2' });
+          return outcomeOfWait(nats.settled(SOON));
+        },
+        'a durable consumer is deleted with jobs left': async ({ nats }) => {
+          await leaveAfter(nats, 2);
+          await startReader(nats, { COUNT: '4' });
+          return outcomeOfWait(nats.settled(SOON));
+        },
+        'a durable consumer is deleted before its first ack': async ({ nats }) => {
+          await (await fourJobs(nats, ignore)).pending(4);
+          const { consumers } = await (await openClient(nats)).jetstreamManager();
+          await consumers.delete('JOBS', 'worker');
+          await startReader(nats, { COUNT: '4' });
+          return outcomeOfWait(nats.settled(SOON));
+        },
         'a job is given up': async ({ nats }) => {
           await fourJobs(nats, refuseSecond, { max_deliver: 2 });
           return outcomeOfWait(nats.settled(SOON));

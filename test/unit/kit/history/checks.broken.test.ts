@@ -112,7 +112,23 @@ brokenSystems(['checkRegister', 'toBeLinearizable'], {
       ),
   },
   nothingHappened: idleServices(register, 'write', 'read', null),
-  undecidable: { 'a call that nobody awaited': () => withOpenCall() },
+  undecidable: {
+    'a call that nobody awaited': () => withOpenCall(),
+    'each write stores the initial value': () =>
+      register(
+        sequential([
+          ['write', _],
+          ['read', _, null],
+        ]),
+      ),
+    'only a compare-and-set that cannot succeed follows the write': () =>
+      register(
+        sequential([
+          ['write', 1],
+          ['cas', [5, 6], false],
+        ]),
+      ),
+  },
 });
 
 const counter = checkWith('toBehaveAsCounter');
@@ -137,6 +153,15 @@ brokenSystems(['checkCounter', 'toBehaveAsCounter'], {
       ),
   },
   nothingHappened: idleServices(counter, 'add', 'read', 0),
+  undecidable: {
+    'only zero is added': () =>
+      counter(
+        sequential([
+          ['add', 0],
+          ['read', _, 0],
+        ]),
+      ),
+  },
 });
 
 const set = checkWith('toBehaveAsSet');
