@@ -96,7 +96,8 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
   for (const listed of abandoned.filter(({ name }) => !ignore.includes(name))) {
     const { outcome, text } = await auditConsumer(listed, test.parts);
     if (outcome === 'passed') continue;
-    return { seen: `nobody reads consumer ${plain(listed.name)} of ${listed.stream}: ${text}` };
+    const title = `consumer ${plain(listed.name)} of ${listed.stream}`;
+    return { seen: `nobody reads ${title}: ${text}. If that is intended, name it in \`ignore\`` };
   }
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;
@@ -118,10 +119,13 @@ async function findAbandoned(
     const names = active.filter((each) => each.stream === stream).map(({ name }) => name);
     const used = traffic
       .stream(stream)
-      .consumers.flatMap(({ creation, acked }) =>
-        creation === null || acked.count === 0 ? [] : { stream, ...creation },
+      .consumers.flatMap(({ creation, acked, delivered }) =>
+        creation === null || delivered.count === 0 ? [] : { stream, acked, ...creation },
       );
-    const last = names.length === 0 ? used.findLast(({ isOfService }) => isOfService) : undefined;
+    const last =
+      names.length === 0
+        ? used.findLast(({ isOfService, acked }) => isOfService && acked.count > 0)
+        : undefined;
     return used.filter((each) => each === last || (isDurable(each) && !names.includes(each.name)));
   });
 }

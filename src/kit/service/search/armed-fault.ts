@@ -10,6 +10,7 @@ import { redeliverEarly } from './early-redelivery.js';
 import {
   FRAME_FAULTS,
   isStepDown,
+  OUTAGES,
   pointText,
   triggerOf,
   type ArmOptions,
@@ -114,13 +115,19 @@ export class ArmedFault {
     if (service === undefined) return;
     if (triggerOf(this.#point) === 'test') {
       if (this.#isDue()) this.#injection = this.#inject(service.name);
-    } else if (position === 'last') {
+    } else if (position === 'last' || (position === 'single' && this.#mayOutrunOutage())) {
       const { traffic } = this.#parts;
       const fromMs = Date.now();
       const idleMs = (): number => Date.now() - Math.max(fromMs, traffic.lastActivity.atMs);
       await poll(FOR_THE_POINT, () => this.#state !== 'armed' || idleMs() > IDLE_MS);
     }
     if (position !== 'early') await this.#injection;
+  }
+
+  /** A test that sends one message at a time may finish before the service has received any. */
+  #mayOutrunOutage(): boolean {
+    const { fault, nth = 1 } = this.#point;
+    return OUTAGES.includes(fault) && this.#parts.traffic.sentByTest === nth + 1;
   }
 
   #intercept(step: Step): boolean {

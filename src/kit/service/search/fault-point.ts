@@ -24,6 +24,15 @@ export const SERVICE_FAULTS = [
 /** A fault of the search. Later releases may add more. */
 export type ServiceFault = (typeof SERVICE_FAULTS)[number];
 
+/** These faults test whether a service goes on working, which only later work can show. */
+export const OUTAGES: readonly ServiceFault[] = [
+  'streamStepDown',
+  'consumerStepDown',
+  'partition',
+  'serverRestart',
+  'rollingRestart',
+];
+
 const TRIGGERS = ['receive', 'ack', 'publish', 'publishAck', 'reply', 'test'] as const;
 
 /** What a service does at a point. `test` is a message that the test itself is about to send. */

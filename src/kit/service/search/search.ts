@@ -14,6 +14,7 @@ import {
   ARM_OPTIONS,
   checkArmOptions,
   checkChoice,
+  OUTAGES,
   pinLine,
   SERVICE_FAULTS,
   type ArmOptions,
@@ -97,14 +98,6 @@ export const SEARCH_OPTIONS = [
 
 const REPEATS_WITHIN_MS = 20_000;
 const ERROR_LINES_MAX = 12;
-/** These faults test whether a service goes on working, which only later work can show. */
-const OUTAGES: readonly ServiceFault[] = [
-  'streamStepDown',
-  'consumerStepDown',
-  'partition',
-  'serverRestart',
-  'rollingRestart',
-];
 /** Errors that prove nothing about the service. */
 const UNDECIDED = ['timeout', 'undecided', 'harness'];
 
