@@ -133,6 +133,9 @@ function statusOf(
   mirror: StreamFacts,
 ): BacklogStatus {
   const { pending, originLast, mirrorLast } = second ?? first;
+  // The origin removed what was pending, and the mirror took none of it.
+  if (second !== null && first.pending !== 0 && mirrorLast === first.mirrorLast && pending === 0)
+    return 'stopped';
   if (pending === 0) {
     // With a filter, a gap looks the same as messages that the mirror does not select.
     const { isAll } = new Selection(mirror.mirror);

@@ -1,10 +1,11 @@
 /** Turns all findings into one result and its report. */
-import { decideOn, type Decision, type Evidence } from '../base/decision.js';
+import { decideOn, explain, type Decision, type Evidence } from '../base/decision.js';
 import { LISTED_RANGES_MAX } from '../base/limits.js';
 import { counted, grouped } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import { claimOf, type Reading } from './claims.js';
 import type { MirrorComparison } from './comparison.js';
+import { explainInLine } from './explain.js';
 import type { DifferenceKind, Explanation, Found } from './findings.js';
 import { nextStep } from './next-step.js';
 import { isOlderThanOrigin, configNotes } from './config-notes.js';
@@ -50,7 +51,7 @@ export function reportOf(conclusion: Conclusion): VerifyReport {
     schema: 1 as const,
     ...(mirror.mirror === null ? { promoted: true as const } : {}),
     result,
-    reason: reasonOf(result, conclusion),
+    reason: explainInLine(decision, () => reasonOf(result, conclusion)),
     evidence: decision.evidence,
     origin: { ...sideReport(origin), exists: end.origin.exists },
     mirror: { ...sideReport(mirror), reported: mirror.reported },
@@ -61,7 +62,7 @@ export function reportOf(conclusion: Conclusion): VerifyReport {
       to: reading.reached,
       compared: comparison.compared,
       sampled: sampledOf(reading),
-      claim: claimOf(reading),
+      claim: explainInLine(decision, () => claimOf(reading)),
     },
     backlog,
     explained: explained.filter(({ kind }) => kind !== 'unknown'),
@@ -72,11 +73,11 @@ export function reportOf(conclusion: Conclusion): VerifyReport {
     }),
     examples: [...comparison.examples],
     objects: conclusion.objects,
-    notes: [...shiftNotes(conclusion), ...configNotes(end), ...notes],
+    notes: explain(decision, () => [...shiftNotes(conclusion), ...configNotes(end), ...notes]),
     replicas: { origin: origin.servers, mirror: mirror.servers },
     load,
   };
-  return { ...report, next: nextStep(report) };
+  return { ...report, next: explainInLine(report, () => nextStep(report)) };
 }
 
 /** The number of sequences drawn; null: every sequence was read. */
@@ -212,6 +213,7 @@ function isRangeEmpty({ start, reading, backlog }: Conclusion): boolean {
 }
 
 function behindReason({ status, messages }: BacklogReport): string {
+  if (messages === 0) return `${status}, and the origin has removed what was pending`;
   return `${status}, ${messages === null ? 'messages' : counted(messages, 'message')} pending`;
 }
 

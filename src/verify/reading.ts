@@ -138,7 +138,10 @@ export async function readSome(
   const sample =
     depth === 'state' ? spotSample(prng, scope, edges) : rangeSample(prng, scope, edges);
   const suspects = suspectsOf(facts, scope, comparison.selection.isAll);
-  const more = headOf(subtract(suspects, sample.ranges), SUSPECTS_MAX);
+  const unsampled = subtract(suspects, sample.ranges);
+  // What the mirror's limits removed from its head must not crowd out the gaps after it.
+  const head = span(1, facts.mirror.state.first_seq - 1);
+  const more = headOf([...subtract(unsampled, head), ...intersect(unsampled, head)], SUSPECTS_MAX);
   const read = [...sample.ranges, ...more].sort((one, other) => one.first - other.first);
   const ended = await readSingly(tools, read, comparison);
   return { ended, sample, notes: unreadNotes(subtract(suspects, read)) };

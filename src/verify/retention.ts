@@ -57,7 +57,7 @@ export function isBeforeStart(
  */
 export function expiryOf(
   message: StoredMessage,
-  { maxAgeMs, allowsTtl }: StreamFacts,
+  { maxAgeMs, allowsTtl, minTtlMs }: StreamFacts,
   now: bigint,
   isAtHead: boolean,
 ): 'expired' | 'ttl' | null {
@@ -65,13 +65,34 @@ export function expiryOf(
   // With `allowsTtl`, the older message may be one that never expires.
   if (maxAgeMs > 0 && (isAtHead || allowsTtl) && endOf(message, maxAgeMs) <= now + CLOCK_SLACK_NS)
     return 'expired';
-  return allowsTtl && isOverdue(message, now + CLOCK_SLACK_NS) ? 'ttl' : null;
+  return allowsTtl && isOverdue(message, now + CLOCK_SLACK_NS, minTtlMs) ? 'ttl' : null;
 }
 
 /** Whether the message's own time to live has passed. */
-export function isOverdue(message: StoredMessage, now: bigint): boolean {
-  const ttl = ttlMs(headerOf(message.headers, 'Nats-TTL'));
-  return ttl !== null && endOf(message, ttl) <= now;
+export function isOverdue(message: StoredMessage, now: bigint, minTtlMs = 0): boolean {
+  const ttl = ttlOf(message);
+  return ttl > 0 && endOf(message, Math.max(ttl, minTtlMs)) <= now;
+}
+
+/** Whether the stream rightly stored the copy with a longer `Nats-TTL` than its original has. */
+export function isTtlRaised(
+  original: StoredMessage,
+  copy: StoredMessage,
+  { minTtlMs }: StreamFacts,
+): boolean {
+  if (minTtlMs === 0) return false;
+  const ttl = ttlOf(original);
+  return ttl > 0 && ttl < minTtlMs && ttlOf(copy) === minTtlMs;
+}
+
+export function withoutTtl(message: StoredMessage): StoredMessage {
+  const text = Buffer.from(message.headers).toString('latin1');
+  return { ...message, headers: Buffer.from(text.replace(/^Nats-TTL:.*\r\n/m, ''), 'latin1') };
+}
+
+/** Zero: it has none. */
+function ttlOf({ headers }: StoredMessage): number {
+  return ttlMs(headerOf(headers, 'Nats-TTL')) ?? 0;
 }
 
 function endOf({ timestamp }: StoredMessage, lifeMs: number): bigint {

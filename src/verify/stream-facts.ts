@@ -78,6 +78,8 @@ export interface StreamFacts {
   readonly allowsRollup: boolean;
   readonly isSealed: boolean;
   readonly allowsTtl: boolean;
+  /** The server raises a shorter `Nats-TTL` to that of its delete markers; zero: it does not. */
+  readonly minTtlMs: number;
   /** Whether messages cannot be deleted or purged by hand. */
   readonly denyDeletes: boolean;
   readonly discardsNew: boolean;
@@ -127,6 +129,10 @@ export function streamFacts(answer: Json): StreamFacts {
     allowsRollup: config['allow_rollup_hdrs'] === true,
     isSealed: config['sealed'] === true,
     allowsTtl: config['allow_msg_ttl'] === true,
+    minTtlMs:
+      config['max_msgs_per_subject'] === 1
+        ? 0
+        : Math.floor(numberOf(config['subject_delete_marker_ttl']) / 1e9) * 1_000,
     denyDeletes: config['deny_delete'] === true && config['deny_purge'] === true,
     discardsNew: config['discard'] === 'new',
     maxMessages: numberOf(config['max_msgs']),

@@ -6,6 +6,7 @@ import { decideOn, type Decision, type Evidence } from '../../base/decision.js';
 import { grouped, listed } from '../../base/text.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { countOf, type Ranges } from '../../core/stream/ranges.js';
+import { explainInLine } from '../explain.js';
 import { wasRecreated } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';
@@ -71,7 +72,9 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
       from,
       to,
       compared: comparison.compared,
-      claim: claimed(read, result, replicas, { first: from, last: to }),
+      claim: explainInLine(decision, () =>
+        claimed(read, result, replicas, { first: from, last: to }),
+      ),
     },
     replicas,
     differences,
@@ -82,7 +85,7 @@ export function concludeReplicas(read: ReplicasRead): ReplicasReport {
     unconfirmed: [...unconfirmed],
     load: loadReport(loadOf(read.sources), read.calls),
   };
-  return { ...report, next: nextStepOfReplicas(report) };
+  return { ...report, next: explainInLine(report, () => nextStepOfReplicas(report)) };
 }
 
 /** The last sequence read from at least two replicas; below `from`: there is none. */

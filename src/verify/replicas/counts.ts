@@ -6,6 +6,7 @@
  */
 import { decideOn, type Evidence } from '../../base/decision.js';
 import { duration, listed } from '../../base/text.js';
+import { explainInLine } from '../explain.js';
 import { outlierStep } from '../next-step.js';
 import { countsOf } from '../server-notes.js';
 import type { StateFacts } from '../stream-facts.js';
@@ -94,16 +95,18 @@ export function concludeCounts(
     return {
       ...report,
       result: 'different',
-      reason: countsOf(copies).join('; '),
+      reason: explainInLine(report, () => countsOf(copies).join('; ')),
       claim: `${listed(late)} did not reach ${had}; ${UNSEEN}`,
-      next: outlierStep({ ...report, differences: [{ holding, lacking: [] }] }),
+      next: explainInLine(report, () =>
+        outlierStep({ ...report, differences: [{ holding, lacking: [] }] }),
+      ),
     };
   }
   if (outcome === 'undecided') {
     return {
       ...report,
       result: 'inconclusive',
-      reason: doubtsOf(stream, looks).join('; '),
+      reason: explainInLine(report, () => doubtsOf(stream, looks).join('; ')),
       claim: `no lasting difference was seen; ${UNSEEN}`,
       next: 'Run it again when all servers are up and fewer messages come and go.',
     };

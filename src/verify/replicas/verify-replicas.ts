@@ -7,6 +7,7 @@
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
+import { explainInLine } from '../explain.js';
 import { nextStep } from '../next-step.js';
 import { dryRun, SYSTEM_SUBJECT } from '../plan.js';
 import { differingParts } from '../record-compare.js';
@@ -115,7 +116,10 @@ function outcomeOf(
   const agreement = beside.every((report) => exitOf(report, false) === 0) ? 'agree' : 'open';
   return {
     result: worstOf(reports.map(({ result }) => result)),
-    mirror: mirror === null ? null : { ...mirror, next: nextStep(mirror, agreement) },
+    mirror:
+      mirror === null
+        ? null
+        : { ...mirror, next: explainInLine(mirror, () => nextStep(mirror, agreement)) },
     replicas,
     counts,
   };

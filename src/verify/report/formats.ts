@@ -1,4 +1,5 @@
 /** A verification in each format: text, JSON, one line for Nagios, metrics for Prometheus. */
+import { explainInLine } from '../explain.js';
 import type { CountsReport } from '../replicas/counts.js';
 import type { ReplicasReport } from '../replicas/report.js';
 import type { VerifyReport, VerifyResultKind } from '../result.js';
@@ -25,6 +26,18 @@ export type Verification = VerifyReport | SourcesOutcome | ReplicasOutcome;
 type Report = VerifyReport | ReplicasReport | CountsReport;
 
 export function formatVerify(outcome: Verification, format: VerifyFormat, strict: boolean): string {
+  const { result } = outcome;
+  const evidence = reportsOf(outcome).flatMap((report) => report.evidence);
+  const brief: Record<VerifyFormat, (reason: string) => string> = {
+    text: (reason) => printed([`${result}: ${reason}`]),
+    json: (reason) => jsonLine({ schema: 1, result, reason, evidence }),
+    nagios: (reason) => nagiosLine(nagiosExit(outcome, strict), `${result}: ${reason}`),
+    prometheus: () => `${sampleLine(['result', { result }, 1])}\n`,
+  };
+  return explainInLine({ evidence }, () => render(outcome, format, strict), brief[format]);
+}
+
+function render(outcome: Verification, format: VerifyFormat, strict: boolean): string {
   if (format === 'json') return jsonLine(jsonOf(outcome));
   const reports = reportsOf(outcome);
   if (format === 'prometheus') return prometheus(reports);

@@ -49,6 +49,8 @@ export interface Absent {
   readonly mayHaveBeenStored: boolean;
   /** Whether its copy can have been below the target's first message. */
   readonly isAtHead: boolean;
+  /** The limit on age that can have removed its copy; `unknown`: only in a restored target. */
+  readonly expiry: 'expired' | 'ttl' | 'unknown' | null;
 }
 
 /** The absent messages of a subject that wait for successors, and the count of all its messages. */
@@ -64,8 +66,14 @@ export class Absences {
   /** Messages that only `max_msgs` or `max_bytes` can explain, and the last of them. */
   readonly head = new IntervalSet();
   lastOfHead: Absent | null = null;
-  /** The ids of removed copies. They still make the target drop duplicates. */
-  readonly removedIds = new Set<string>();
+  /** How many copies are taken to have been below the target's first message, and the last one. */
+  readonly belowFirst: { count: number; withId: number; last: Absent | null } = {
+    count: 0,
+    withId: 0,
+    last: null,
+  };
+  /** The ids of removed copies, each with the latest time at which it can have been stored. */
+  readonly removedIds = new Map<string, bigint>();
   /** Copies that may have been stored, those that left room behind, and the bytes of that room. */
   readonly removed = { count: 0, freedMessages: 0, freedBytes: 0, largestAtHead: 0 };
   readonly #capacity: Capacity;
@@ -92,7 +100,7 @@ export class Absences {
     if (mayHaveBeenStored) {
       this.removed.count++;
       if (subject !== null) this.#supersede(subject);
-      if (this.#explainAtOnce(original, absent)) return;
+      if (this.#explainAtOnce(absent)) return;
     }
     const mayBeReplaced = mayHaveBeenStored && (maxPerSubject > 0 || allowsRollup);
     if (id === null && !mayBeReplaced) this.conclude(absent, false);
@@ -110,7 +118,8 @@ export class Absences {
       return;
     }
     this.#rememberId(absent);
-    if (explanation !== 'expired') this.removed.freedBytes += absent.bytes;
+    if (explanation === 'expired') this.#countBelowFirst(absent);
+    else this.removed.freedBytes += absent.bytes;
     if (explanation === 'ttl' || explanation === 'acknowledged') this.removed.freedMessages++;
   }
 
@@ -139,6 +148,17 @@ export class Absences {
     else comparison.reportMissing(seq, absent.originalSubject);
   }
 
+  /** Takes back the explanation of the last message in `belowFirst`. */
+  retractLast(isCertain: boolean): void {
+    const { comparison, pending } = this.check;
+    const { seq, expiry, isPassed, originalSubject } = this.belowFirst.last!;
+    if (expiry === 'expired') comparison.explained.tally(expiry, seq, seq, -1);
+    else this.head.remove(seq, seq);
+    if (!isCertain) comparison.explained.add('unknown', seq);
+    else if (isPassed) comparison.reportMissing(seq, originalSubject);
+    else pending.add(seq, seq);
+  }
+
   #describe(original: StoredMessage, gap: Gap): Absent {
     const {
       target: { facts },
@@ -159,6 +179,11 @@ export class Absences {
     const lowest = after.seq + this.#inGap + 1;
     const { first_seq, first_ts, messages } = facts.state;
     const renamedBytes = Buffer.byteLength(subject ?? originalSubject) - original.subject.length;
+    const earliest = timestamp > after.timestamp ? timestamp : after.timestamp;
+    const isAtHead =
+      mayHaveBeenStored &&
+      lowest < first_seq &&
+      (messages === 0 || timestamp <= nanosecondsOf(first_ts) + CLOCK_SLACK_NS);
     return {
       seq,
       gap,
@@ -166,23 +191,31 @@ export class Absences {
       subject,
       id: facts.duplicateWindowNs > 0n ? headerOf(headers, 'Nats-Msg-Id') : null,
       bytes: storedBytes(original, facts) + renamedBytes + sourceHeaderBytes(original, source),
-      earliest: timestamp > after.timestamp ? timestamp : after.timestamp,
+      earliest,
       lowest,
       isPassed,
       mayHaveBeenStored,
-      isAtHead:
-        mayHaveBeenStored &&
-        lowest < first_seq &&
-        (messages === 0 || timestamp <= nanosecondsOf(first_ts) + CLOCK_SLACK_NS),
+      isAtHead,
+      expiry: this.#expiryOf({ ...original, timestamp: earliest }, isAtHead),
     };
   }
 
+  /** A copy ages from its arrival, so it is older than the target only if that was restored. */
+  #expiryOf(copy: StoredMessage, isAtHead: boolean): Absent['expiry'] {
+    const { facts, now } = this.check.target;
+    const { created, state } = facts;
+    const expiry = expiryOf(copy, facts, now, isAtHead);
+    if (expiry === null || copy.timestamp >= created) return expiry;
+    const isRestored = state.messages > 0 && nanosecondsOf(state.first_ts) < created;
+    if (isRestored) return expiry;
+    return expiryOf({ ...copy, timestamp: created }, facts, now, isAtHead) ?? 'unknown';
+  }
+
   /** Applies the rules that need no other message. False: none of them explains this one. */
-  #explainAtOnce(original: StoredMessage, absent: Absent): boolean {
-    const { facts, now, isRolledUp } = this.check.target;
-    const { isAtHead, earliest, bytes } = absent;
-    const expiry = expiryOf({ ...original, timestamp: earliest }, facts, now, isAtHead);
-    if (expiry !== null) this.explain(absent, expiry);
+  #explainAtOnce(absent: Absent): boolean {
+    const { facts, isRolledUp } = this.check.target;
+    const { isAtHead, expiry, bytes } = absent;
+    if (expiry !== null && expiry !== 'unknown') this.explain(absent, expiry);
     else if (this.#acknowledgement(absent) === 'acknowledged') this.explain(absent, 'acknowledged');
     else if (isAtHead && isRolledUp) this.explain(absent, 'trimmed');
     else if (isAtHead && roomFor(bytes, facts) === 0) this.#addToHead(absent);
@@ -201,21 +234,30 @@ export class Absences {
     const { mirror, maxPerSubject } = this.check.mirror;
     if ((mirror?.consumer?.problem ?? null) !== null) return true;
     if (!absent.mayHaveBeenStored) return false;
+    if (absent.expiry === 'unknown') return true;
     return (absent.subject === null && maxPerSubject > 0) || this.#acknowledgement(absent) !== null;
   }
 
   #addToHead(absent: Absent): void {
     const { seq, bytes } = absent;
     this.head.add(seq, seq);
+    this.#countBelowFirst(absent);
     this.#rememberId(absent);
     this.removed.largestAtHead = Math.max(this.removed.largestAtHead, bytes);
     if (seq === this.head.last) this.lastOfHead = absent;
   }
 
-  #rememberId({ id }: Absent): void {
+  #countBelowFirst(absent: Absent): void {
+    this.belowFirst.count++;
+    if (absent.id !== null) this.belowFirst.withId++;
+    if (absent.seq > (this.belowFirst.last?.seq ?? 0)) this.belowFirst.last = absent;
+  }
+
+  #rememberId({ id, gap }: Absent): void {
     if (id === null || this.#capacity.ids === 0) return;
     this.#capacity.ids--;
-    this.removedIds.add(id);
+    const latest = gap.isTail ? this.check.target.now : gap.before.timestamp;
+    if (latest > (this.removedIds.get(id) ?? 0n)) this.removedIds.set(id, latest);
   }
 
   #defer(absent: Absent): void {

@@ -4,6 +4,7 @@
  */
 import { getOrInsert, sumOf } from '../../base/collections.js';
 import { numberOf } from '../../base/json.js';
+import { counted } from '../../base/text.js';
 import type { StoredMessage } from '../../core/stream/types.js';
 import { subjectOf } from '../../nats/jetstream/batches.js';
 import { nanosecondsOf } from '../../nats/jetstream/descriptions.js';
@@ -42,7 +43,10 @@ export async function judgeAcrossSources(
   candidates.sort((one, other) => Number(other.absent.isAtHead) - Number(one.absent.isAtHead));
   for (const { absent, of } of candidates) {
     const { id } = absent;
-    if (id !== null && all.some(({ removedIds }) => removedIds.has(id))) {
+    if (
+      id !== null &&
+      all.some(({ removedIds }) => isInWindow(absent, removedIds.get(id), target))
+    ) {
       of.explain(absent, 'deduplicated');
       continue;
     }
@@ -56,7 +60,41 @@ export async function judgeAcrossSources(
       (hasUnaccounted || all.some(hasExpiredByTtl));
     of.conclude(absent, !isComplete || mayBeDuplicate || mayBeReplaced);
   }
+  checkRoomBelowFirst(target, all);
   judgeHeads(target, all, unaccounted());
+}
+
+/** Whether a message can have arrived within the duplicate window of one stored at this time. */
+function isInWindow(
+  { earliest }: Absent,
+  storedAt: bigint | undefined,
+  { facts }: Target,
+): boolean {
+  return storedAt !== undefined && earliest <= storedAt + facts.duplicateWindowNs + CLOCK_SLACK_NS;
+}
+
+/**
+ * All sources share the sequences below the target's first message. If together they need more than
+ * there are, a copy lay higher, where the limits on size and age remove nothing.
+ */
+function checkRoomBelowFirst({ facts }: Target, all: readonly Absences[]): void {
+  const { retention, maxPerSubject, allowsRollup, allowsTtl, maxAgeMs, state, name } = facts;
+  const removesAnywhere = maxPerSubject > 0 || allowsRollup || (allowsTtl && maxAgeMs > 0);
+  if (retention !== 'limits' || removesAnywhere) return;
+  const excess = sumOf(all, ({ belowFirst }) => belowFirst.count) - (state.first_seq - 1);
+  if (excess <= 0) return;
+  const suspects = all.filter(
+    ({ belowFirst: { last } }) => last !== null && last.gap.before.removed >= state.first_seq,
+  );
+  // A message with an id may have been a duplicate, which takes no sequence.
+  const isProved = excess > sumOf(all, ({ belowFirst }) => belowFirst.withId);
+  for (const suspect of suspects) {
+    suspect.retractLast(isProved && suspects.length === 1);
+    if (!isProved) continue;
+    suspect.check.notes.push(
+      `${name} lacks ${counted(excess, 'message')} more than its limits removed`,
+    );
+  }
 }
 
 function candidatesOf(all: readonly Absences[]): Candidate[] {
@@ -119,12 +157,11 @@ async function search(target: Target, candidates: readonly Candidate[]): Promise
 function explainDuplicates(
   { seq, timestamp }: StoredMessage,
   candidates: readonly Candidate[],
-  { facts }: Target,
+  target: Target,
 ): void {
-  const windowEnd = timestamp + facts.duplicateWindowNs + CLOCK_SLACK_NS;
   for (const { absent, of } of candidates) {
     const isEarlier = absent.gap.isTail || seq < absent.gap.before.seq;
-    if (isEarlier && absent.earliest <= windowEnd && of.deferred.has(absent))
+    if (isEarlier && isInWindow(absent, timestamp, target) && of.deferred.has(absent))
       of.explain(absent, 'deduplicated');
   }
 }
@@ -172,6 +209,7 @@ function judgeHeads(target: Target, all: readonly Absences[], unaccounted: numbe
   const isAmbiguous = heads.length > 1 && lost < sumOf(heads, ({ head }) => head.count);
   for (const {
     head,
+    lastOfHead,
     check: { comparison, notes },
   } of heads) {
     if (isAmbiguous && suspect > 0 && lost > 0) {
@@ -182,7 +220,7 @@ function judgeHeads(target: Target, all: readonly Absences[], unaccounted: numbe
     for (const { first, last } of head.ranges().reverse()) {
       let seq = last;
       for (; seq >= first && suspect > 0; seq--, suspect--) {
-        if (lost-- > 0) comparison.reportMissing(seq, null);
+        if (lost-- > 0 && lastOfHead!.expiry !== 'unknown') comparison.reportMissing(seq, null);
         else comparison.explained.add('unknown', seq);
       }
       if (seq >= first) comparison.explained.tally('trimmed', first, seq);

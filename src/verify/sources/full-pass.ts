@@ -84,7 +84,7 @@ async function readTarget(
       await merge.check.attempt(() => merge.take(copy, header, position));
     }
     const differences = sumOf(merges, ({ check }) => check.comparison.differences.total);
-    progress({ next, from, to, differences, ...target.readOptions.load });
+    progress({ next: Math.min(next, to), from, to, differences, ...target.readOptions.load });
   }
   return count;
 }

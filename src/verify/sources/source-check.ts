@@ -7,6 +7,7 @@ import { UNKNOWN_BACKLOG } from '../backlog.js';
 import { MirrorComparison } from '../comparison.js';
 import { withConsumerRules } from '../feeding-consumer.js';
 import { factsUnlessAbsent, type Side } from '../resolve-streams.js';
+import { isTtlRaised, withoutTtl } from '../retention.js';
 import { absentStream, type StreamFacts } from '../stream-facts.js';
 import { statusOf, type Source, type SourceStatus } from './source-config.js';
 import { withoutSourceHeader, type SourceHeader } from './source-header.js';
@@ -93,6 +94,8 @@ export class SourceCheck {
     const { timestamp, subject, payload } = stored;
     const copy = { seq, timestamp, subject, headers: rest, payload };
     if (original === null) this.comparison.extra(0, copy);
+    else if (isTtlRaised(original, copy, this.mirror))
+      this.comparison.unlike(0, withoutTtl(withoutSourceHeader(original)), withoutTtl(copy));
     else this.comparison.unlike(0, withoutSourceHeader(original), copy);
     const { held } = this;
     if (held.count++ === 0) held.since = timestamp;

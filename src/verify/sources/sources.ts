@@ -4,6 +4,7 @@ import { ruleError, toErrorData } from '../../base/errors.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { stallAfterMs } from '../backlog.js';
 import { reportOf } from '../conclude.js';
+import { explainInLine } from '../explain.js';
 import { nextStepOfSource } from '../next-step.js';
 import { objectsOf, SEQUENCES_MAX } from '../objects.js';
 import type { VerifyRequest, VerifyTools } from '../request.js';
@@ -190,7 +191,7 @@ function sourceReport(check: SourceCheck, { depth, to, objects, load }: Reported
       isFull || !check.isActive
         ? report.coverage
         : { ...report.coverage, sampled: comparison.compared, claim: STATE_CLAIM },
-    next: nextStepOfSource(report),
+    next: explainInLine(report, () => nextStepOfSource(report)),
   };
 }
 

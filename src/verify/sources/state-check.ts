@@ -8,6 +8,7 @@ import { withRetries } from '../../nats/jetstream/retry.js';
 import { headerOf } from '../record-compare.js';
 import type { Side } from '../resolve-streams.js';
 import { isBeforeStart } from '../retention.js';
+import type { StreamFacts } from '../stream-facts.js';
 import { followTarget } from './catch-up.js';
 import type { SourceCheck } from './source-check.js';
 import { parseSourceHeader } from './source-header.js';
@@ -40,11 +41,25 @@ async function checkNewest(check: SourceCheck): Promise<void> {
   }
   if (newest === null || isBeforeStart(newest, mirror.mirror, check.reached === 0)) return;
   await compareWithCopy(check, newest);
-  if (check.reached >= newest.seq) return;
-  check.pending.add(check.reached + 1, newest.seq);
   const mayBeDuplicate =
     mirror.duplicateWindowNs > 0n && headerOf(newest.headers, 'Nats-Msg-Id') !== null;
-  check.mayArriveUnseen = mayBeDuplicate || !status.isExact;
+  if (check.reached < newest.seq) {
+    check.pending.add(check.reached + 1, newest.seq);
+    check.mayArriveUnseen = mayBeDuplicate || !status.isExact;
+  } else if (
+    status.seq >= newest.seq &&
+    check.held.count === 0 &&
+    wasEmptied(mirror) &&
+    !isBeforeStart(newest, mirror.mirror, true)
+  ) {
+    comparison.reportMissing(newest.seq, subjectOf(newest));
+  }
+}
+
+/** Only age and acknowledgements remove the last message of a stream. */
+function wasEmptied({ state, retention, maxAgeMs, allowsTtl }: StreamFacts): boolean {
+  const keepsLast = retention === 'limits' && maxAgeMs <= 0 && !allowsTtl;
+  return keepsLast && state.messages === 0 && state.last_seq > 0;
 }
 
 /** Looks for the copy where it usually is: last on its subject. */

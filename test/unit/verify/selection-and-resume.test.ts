@@ -113,6 +113,7 @@ describe('backlog', () => {
     ['caught up', sample(0, 100), null, sealed],
     ['pending', sample(5, 95), null, mirror],
     ['stopped', sample(5, 95), sample(9, 95, 104), mirror],
+    ['stopped', sample(5, 95), sample(0, 95), mirror],
     ['lagging', sample(5, 95), sample(6, 98, 104), mirror],
     ['keeps up', sample(5, 95), sample(4, 100, 104), mirror],
     ['caught up', sample(5, 95), sample(0, 104, 104), mirror],
