@@ -118,8 +118,8 @@ export class Absences {
       return;
     }
     this.#rememberId(absent);
-    if (explanation === 'expired') this.#countBelowFirst(absent);
-    else this.removed.freedBytes += absent.bytes;
+    if (explanation !== 'expired') this.removed.freedBytes += absent.bytes;
+    else if (!this.#mayBeReplacedHigher(absent)) this.#countBelowFirst(absent);
     if (explanation === 'ttl' || explanation === 'acknowledged') this.removed.freedMessages++;
   }
 
@@ -133,7 +133,7 @@ export class Absences {
     const { seq } = absent;
     this.#release(absent);
     if (absent.isAtHead && discardsOld(target.facts)) {
-      this.#addToHead(absent);
+      this.#addToHead(absent, isDoubtful);
       return;
     }
     if (absent.mayHaveBeenStored) {
@@ -218,7 +218,8 @@ export class Absences {
     if (expiry !== null && expiry !== 'unknown') this.explain(absent, expiry);
     else if (this.#acknowledgement(absent) === 'acknowledged') this.explain(absent, 'acknowledged');
     else if (isAtHead && isRolledUp) this.explain(absent, 'trimmed');
-    else if (isAtHead && roomFor(bytes, facts) === 0) this.#addToHead(absent);
+    else if (isAtHead && roomFor(bytes, facts) === 0 && !this.#mayBeReplacedHigher(absent))
+      this.#addToHead(absent, false);
     else return false;
     return true;
   }
@@ -238,10 +239,16 @@ export class Absences {
     return (absent.subject === null && maxPerSubject > 0) || this.#acknowledgement(absent) !== null;
   }
 
-  #addToHead(absent: Absent): void {
+  /** Whether its copy can have been above the target's first message until another replaced it. */
+  #mayBeReplacedHigher({ gap }: Absent): boolean {
+    const { maxPerSubject, allowsRollup, state } = this.check.target.facts;
+    return (maxPerSubject > 0 || allowsRollup) && gap.before.removed >= state.first_seq;
+  }
+
+  #addToHead(absent: Absent, isDoubtful: boolean): void {
     const { seq, bytes } = absent;
     this.head.add(seq, seq);
-    this.#countBelowFirst(absent);
+    if (!isDoubtful && absent.subject !== null) this.#countBelowFirst(absent);
     this.#rememberId(absent);
     this.removed.largestAtHead = Math.max(this.removed.largestAtHead, bytes);
     if (seq === this.head.last) this.lastOfHead = absent;

@@ -78,9 +78,9 @@ function isInWindow(
  * there are, a copy lay higher, where the limits on size and age remove nothing.
  */
 function checkRoomBelowFirst({ facts }: Target, all: readonly Absences[]): void {
-  const { retention, maxPerSubject, allowsRollup, allowsTtl, maxAgeMs, state, name } = facts;
-  const removesAnywhere = maxPerSubject > 0 || allowsRollup || (allowsTtl && maxAgeMs > 0);
-  if (retention !== 'limits' || removesAnywhere) return;
+  const { retention, allowsTtl, maxAgeMs, state, name } = facts;
+  // Behind a message that never expires, `max_age` removes messages too.
+  if (retention !== 'limits' || (allowsTtl && maxAgeMs > 0)) return;
   const excess = sumOf(all, ({ belowFirst }) => belowFirst.count) - (state.first_seq - 1);
   if (excess <= 0) return;
   const suspects = all.filter(

@@ -4,11 +4,11 @@
  */
 import type { StoredMessage } from '../../core/stream/types.js';
 import { contentSize, subjectOf } from '../../nats/jetstream/batches.js';
+import { nanosecondsOf } from '../../nats/jetstream/descriptions.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { headerOf } from '../record-compare.js';
+import { headerOf, isAskable } from '../record-compare.js';
 import type { Side } from '../resolve-streams.js';
-import { isBeforeStart } from '../retention.js';
-import type { StreamFacts } from '../stream-facts.js';
+import { CLOCK_SLACK_NS, isBeforeStart } from '../retention.js';
 import { followTarget } from './catch-up.js';
 import type { SourceCheck } from './source-check.js';
 import { parseSourceHeader } from './source-header.js';
@@ -40,38 +40,44 @@ async function checkNewest(check: SourceCheck): Promise<void> {
     if (found !== null && found.seq > (newest?.seq ?? 0)) newest = found;
   }
   if (newest === null || isBeforeStart(newest, mirror.mirror, check.reached === 0)) return;
-  await compareWithCopy(check, newest);
+  const isAbsent = await compareWithCopy(check, newest);
   const mayBeDuplicate =
     mirror.duplicateWindowNs > 0n && headerOf(newest.headers, 'Nats-Msg-Id') !== null;
   if (check.reached < newest.seq) {
     check.pending.add(check.reached + 1, newest.seq);
     check.mayArriveUnseen = mayBeDuplicate || !status.isExact;
-  } else if (
-    status.seq >= newest.seq &&
-    check.held.count === 0 &&
-    wasEmptied(mirror) &&
-    !isBeforeStart(newest, mirror.mirror, true)
-  ) {
-    comparison.reportMissing(newest.seq, subjectOf(newest));
+  } else if (isAbsent && !mayBeDuplicate && mustHold(check, newest)) {
+    // Limits may have removed the copy since the target was described.
+    await target.refresh();
+    if (mustHold(check, newest)) comparison.reportMissing(newest.seq, subjectOf(newest));
   }
 }
 
-/** Only age and acknowledgements remove the last message of a stream. */
-function wasEmptied({ state, retention, maxAgeMs, allowsTtl }: StreamFacts): boolean {
-  const keepsLast = retention === 'limits' && maxAgeMs <= 0 && !allowsTtl;
-  return keepsLast && state.messages === 0 && state.last_seq > 0;
+/** Whether the target must hold the copy of a message that arrived, or a successor on its subject. */
+function mustHold({ target, mirror: { mirror } }: SourceCheck, original: StoredMessage): boolean {
+  const { state, retention, maxAgeMs, allowsTtl } = target.facts;
+  const isSelected =
+    (mirror?.consumer?.problem ?? null) === null && !isBeforeStart(original, mirror, true);
+  if (!isSelected || retention !== 'limits' || allowsTtl) return false;
+  if (state.messages === 0) return maxAgeMs <= 0;
+  return (
+    state.first_seq <= 1 || original.timestamp > nanosecondsOf(state.first_ts) + CLOCK_SLACK_NS
+  );
 }
 
-/** Looks for the copy where it usually is: last on its subject. */
-async function compareWithCopy(check: SourceCheck, newest: StoredMessage): Promise<void> {
+/** Looks for the copy where it usually is: last on its subject. True: it is certainly absent. */
+async function compareWithCopy(check: SourceCheck, newest: StoredMessage): Promise<boolean> {
   const { comparison, target, source } = check;
   const subject = comparison.selection.rewritten(subjectOf(newest));
-  const copy = subject === null ? null : await fetchLast(target.side, subject, target);
-  const header = copy === null ? null : parseSourceHeader(copy.headers);
-  if (copy === null || header === null || !source.owns(header)) return;
+  if (subject === null) return false;
+  const copy = await fetchLast(target.side, subject, target);
+  if (copy === null) return isAskable(subject);
+  const header = parseSourceHeader(copy.headers);
+  if (header === null || !source.owns(header)) return false;
   if (header.seq === newest.seq) check.compare(newest, copy, header);
   if (copy.seq <= target.start.state.last_seq) check.checkEnd(header.seq);
   check.reached = Math.max(check.reached, header.seq);
+  return header.seq < newest.seq;
 }
 
 async function fetchLast(

@@ -353,7 +353,12 @@ describe('verify: claims', () => {
     const mirror = await report();
     const replicas = { result: 'inconclusive', reason: 'n3 was not read (offline)' };
     const lists = { differences: [], behind: [], explained: [], unconfirmed: [] };
-    const outcome = { result: 'inconclusive', mirror, replicas: { ...replicas, ...lists } };
+    const outcome = {
+      result: 'inconclusive',
+      mirror,
+      counts: null,
+      replicas: { ...replicas, ...lists },
+    };
     expect(JSON.parse(formatVerify(outcome as never, 'json', false))).toMatchObject({
       result: 'inconclusive',
       reason: 'n3 was not read (offline)',

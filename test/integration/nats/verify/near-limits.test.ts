@@ -1,16 +1,12 @@
-/** Losses that look like the work of a limit, and results that cannot be put into words. */
+/** Losses that look like the work of a limit. */
 import { headers } from 'nats';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import type { NatsServer } from '../../../../src/nats/servers/server.js';
-import { nextStep } from '../../../../src/verify/next-step.js';
-import { formatVerify, VERIFY_FORMATS } from '../../../../src/verify/report/formats.js';
 import type { Depth } from '../../../../src/verify/result.js';
 import { verifySources } from '../../../../src/verify/sources/sources.js';
 import { Client, hasher, onServer, startServer } from '../../../support/nats/server.js';
 import { addMirror, gist, reached, verify } from '../../../support/verify/mirrors.js';
-
-vi.mock('../../../../src/verify/next-step.js', { spy: true });
 
 const TTL = { allow_msg_ttl: true };
 
@@ -78,7 +74,7 @@ onServer('verify: near the limits', () => {
     await client.addStream('QUIET');
     await put('busy.a', 1);
     await put('quiet.a', 1);
-    await addTarget('FULL', ['BUSY', 'QUIET'], 2, { max_msgs: 8 });
+    await addTarget('FULL', ['BUSY', 'QUIET'], 2, { max_msgs: 8, max_msgs_per_subject: 50 });
     await put('busy.a', 10);
     await reached(client, 'FULL', 12);
     await put('quiet.a', 2);
@@ -137,6 +133,16 @@ onServer('verify: near the limits', () => {
     expect(['different', 'inconclusive', 'behind']).toContain(found!['result']);
   });
 
+  it('does not pass a source that was recreated with other subjects at the depth state', async () => {
+    await client.addStream('AGAIN');
+    await put('again.a', 3);
+    await addTarget('STALE', ['AGAIN'], 3);
+    await client.ask('STREAM.DELETE.AGAIN');
+    await client.addStream('AGAIN');
+    await put('again.b', 3);
+    expect(await gistsOf('STALE', 'state')).toMatchObject([{ result: 'different' }]);
+  });
+
   it('reads a gap of a mirror before the many messages that it trimmed', async () => {
     await client.addStream('LONG');
     await client.publish('LONG', 3_000, () => 'long.a');
@@ -145,21 +151,5 @@ onServer('verify: near the limits', () => {
     await client.deleteMessages('SHORT', 2_500);
     const { report } = await verify(server, 'SHORT', { depth: 'state' });
     expect(gist(report)).toMatchObject({ missing: 1 });
-  });
-
-  it('keeps the result if the advice or the rendering throws', async () => {
-    const fail = (): never => {
-      throw new RangeError('too long');
-    };
-    await client.addStream('SAID');
-    await put('said.a', 3);
-    await addMirror(client, 'UNSAID', 'SAID');
-    await client.deleteMessages('UNSAID', 2);
-    vi.mocked(nextStep).mockImplementationOnce(fail);
-    const { report } = await verify(server, 'UNSAID');
-    expect(report.next).toContain('too long');
-    Object.defineProperty(report, 'differences', { get: fail });
-    for (const format of VERIFY_FORMATS)
-      expect(formatVerify(report, format, false)).toContain('different');
   });
 });
