@@ -352,7 +352,7 @@ describe('verify: claims', () => {
   it('of a mirror with replicas: JSON has the reasons of both', async () => {
     const mirror = await report();
     const replicas = { result: 'inconclusive', reason: 'n3 was not read (offline)' };
-    const lists = { differences: [], behind: [], explained: [], unconfirmed: [] };
+    const lists = { evidence: [], differences: [], behind: [], explained: [], unconfirmed: [] };
     const outcome = {
       result: 'inconclusive',
       mirror,
