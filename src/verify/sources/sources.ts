@@ -42,7 +42,13 @@ export async function verifySources(
   const { stream, depth, bytesPerSecond, sysSettings } = request;
   await using access = await JetStreamAccess.open(request.settings, tools.signal);
   // The target is described first, so that each source then ends at or above its last copy.
-  const facts = await describeStream(access.api, stream);
+  const first = await describeStream(access.api, stream);
+  // Within one answer, a source's position can be ahead of the stream's last sequence. The messages
+  // in between would look lost, so the end of the reading comes from a later answer.
+  const facts =
+    depth === 'full'
+      ? { ...(await describeStream(access.api, stream)), sourceStates: first.sourceStates }
+      : first;
   const sources = chooseSources(facts, request);
   await using context = await openOriginContext(request, tools.signal);
   const target = new Target({ access, stream }, facts, bytesPerSecond, tools.clock);
