@@ -1,4 +1,8 @@
-/** lockstep as a library: read a scenario, play it on a driver, look at what came of it. */
+/**
+ * lockstep as a library: read a scenario, play it on a driver, look at what came of it.
+ *
+ * @module lockstep
+ */
 /// <reference lib="esnext.disposable" preserve="true" />
 export { EXIT_USAGE, LockstepError, type ErrorCode, type ErrorData } from './base/errors.js';
 export { loadHasher, type Hasher } from './base/hasher.js';

@@ -3,6 +3,8 @@
  *
  *     const holds = fc.asyncProperty(scenarioArbitrary(), async (drawn) => { … });
  *     await fc.assert(holds, { examples: pinnedScenarios('test/regressions') });
+ *
+ * @module lockstep/fast-check
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -3,6 +3,8 @@
  * scenario files, `test.sweep` for many seeds, and matchers.
  *
  * `test.override('clusterOptions', { on: 'sim', replicas: 5 })` configures the clusters of a suite.
+ *
+ * @module lockstep/vitest
  */
 import { expect, test as base, vi, type TestAPI, type TestContext } from 'vitest';
 import { pushAll } from '../../base/collections.js';

@@ -86,7 +86,7 @@ describe('docs: commands', () => {
 
   it('the fields of a run that heals are read', () => {
     const origin = 'origin: { synthetic: { messages: 1 } }';
-    const text = `version: 1\nname: a\n${origin}\n${blockOf('docs/scenarios.md', 'sim:')}`;
+    const text = `version: 1\nname: a\n${origin}\n${blockOf('docs/simulator.md', 'sim:')}`;
     expect(parseScenario(text, 'docs', () => '')).toMatchObject({ name: 'a' });
   });
 
@@ -102,7 +102,7 @@ describe('docs: commands', () => {
     const received = sent.filter(({ seq }) => seq < 812 || seq > 815);
     const faults = [{ text: 'the kill of r2 at 1.2 s', seq: 811 }];
     const { named } = await compareReceived(received, sent, await loadHasher(), {}, faults);
-    const [, shown] = blockOf('docs/testing.md', 'toMatchLedger: failed').split('\n');
+    const [, shown] = blockOf('docs/vitest.md', 'toMatchLedger: failed').split('\n');
     expect(named).toEqual([shown!.trim()]);
   });
 

@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest';
 const run = promisify(execFile);
 /** Commands of npm itself. */
 const NPM = ['ci', 'i', 'pack'];
-const PAGE = 'docs/testing.md';
-const EXAMPLE = /## The library\n\n```ts\n(.*?)```/s;
+const PAGE = 'docs/library.md';
+const EXAMPLE = /## Run a scenario\n\n```ts\n(.*?)```/s;
 
 describe('readme', () => {
   it('the library example runs as it stands and holds', async () => {

@@ -9,10 +9,11 @@ export interface Block {
   readonly text: string;
 }
 
+/** Leaves out the command reference, whose blocks are the output of `--help`. */
 export const MANUAL = [
   'README.md',
   ...readdirSync('docs')
-    .filter((name) => name.endsWith('.md'))
+    .filter((name) => name.endsWith('.md') && name !== 'commands.md')
     .map((name) => `docs/${name}`),
 ];
 
@@ -47,11 +48,10 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'import { readFileSync }': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',
     'SearchError: failed': 'test/e2e/examples/search.test.ts',
     'held: nothing lost': 'test/e2e/docs/commands.test.ts',
-    'npm i -D vitest git+': "test/tools/package/installed.ts; the address is the reader's",
-    "import { expect, test } from 'lockstep/vitest'": 'test/e2e/examples/examples.test.ts',
+    'npm pack': 'test/tools/package/installed.ts',
     '$ nats server check stream': 'test/integration/nats/verify/situations.test.ts',
   },
-  'docs/background.md': { '  main thread ': 'a picture' },
+  'docs/architecture.md': { '  main thread ': 'a picture' },
   'docs/faults.md': {
     '--fault partition=': 'test/e2e/docs/commands.test.ts',
     '$ lockstep run --fault reload': 'test/e2e/docs/commands.test.ts',
@@ -78,7 +78,6 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/scenarios.md': {
     'version: 1': 'test/unit/scenario/docs.test.ts',
-    'sim:': 'test/e2e/docs/commands.test.ts',
     'lockstep run --origin': 'test/e2e/docs/commands.test.ts',
   },
   'docs/servers.md': {
@@ -92,7 +91,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'passed at ': 'examples/checkout.test.ts prints it',
   },
   'docs/start.md': {
-    'npm install --save-dev': "test/tools/package/installed.ts; the addresses are the reader's",
+    'npm pack': 'test/tools/package/installed.ts',
     'version: 1': 'test/e2e/docs/start-page.test.ts',
     '$ npx lockstep run strict.yaml': 'test/e2e/docs/start-page.test.ts',
     'npx lockstep sweep strict.yaml': 'test/e2e/docs/commands.test.ts',
@@ -104,11 +103,17 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
       "needs the reader's server: test/integration/nats/sweep/farm.test.ts has its own",
     '   485.624  r2 -> r1  vote request': 'test/fixtures/transcripts',
   },
-  'docs/testing.md': {
+  'docs/simulator.md': { 'sim:': 'test/e2e/docs/commands.test.ts' },
+'docs/testing.md': {
+'import { expect, test }': 'test/e2e/examples/examples.test.ts',
     "import { fault, scenario } from 'lockstep'": 'test/e2e/examples/examples.test.ts',
-    'await expect(received).toMatchLedger': 'test/e2e/docs/commands.test.ts',
+    },
+'docs/vitest.md': {
+'await expect(received).toMatchLedger': 'test/e2e/docs/commands.test.ts',
     'toMatchLedger: failed': 'test/e2e/docs/commands.test.ts',
-    'import { fault, loadHasher': 'test/e2e/docs/readme.test.ts',
+    },
+'docs/library.md': {
+'import { fault, loadHasher': 'test/e2e/docs/readme.test.ts',
     'interface OwnOrigin': 'a type: examples/own-origin.test.ts plays one',
   },
 };

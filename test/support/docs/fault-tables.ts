@@ -1,4 +1,4 @@
-/** The tables of docs/faults.md: every kind of fault, and which drivers can play it. */
+/** The tables of docs/faults.md: every kind of fault, and which drivers support it. */
 import { effectOf } from '../../../src/drivers/nats/effects.js';
 import { type KindFacts, FAULT_KINDS, factsOf } from '../../../src/scenario/faults/catalog.js';
 import { MOMENTS } from '../../../src/scenario/faults/failpoints.js';
@@ -8,44 +8,18 @@ import type { Table } from './tables.js';
 
 const PAGE = 'docs/faults.md';
 const DRIVERS = ['sim', 'threads', 'nats'] as const;
-const TARGETS = { leader: 'leading', member: 'member' } as const;
-
-type Strikes = KindFacts['strikes'];
+const TARGETS: Readonly<Record<KindFacts['strikes'], string>> = {
+leader: '[leader](#replicas)', member: '[replica](#replicas)', membership: '[membership](#membership)', links: '[links](#links)', origin: '[origin](#the-origin)', all: 'cluster', meta: 'cluster' };
 
 export function faultTables(row: (...cells: readonly string[]) => string): readonly Table[] {
-  const of = (...strikes: readonly Strikes[]): FaultKind[] =>
-    FAULT_KINDS.filter((kind) => strikes.includes(factsOf(kind).strikes));
-  const rows = (kinds: readonly FaultKind[]): string[] =>
-    kinds.map((kind) =>
-      row(`\`${kind}\``, parametersOf(kind), factsOf(kind).about, ...support(kind)),
-    );
-  const columns = ['kind', 'parameters', 'what it does', ...DRIVERS];
-  return [
-    {
-      page: PAGE,
-      name: 'members',
-      columns: ['kind', 'target', 'parameters', 'what it does', ...DRIVERS],
-      rows: of('leader', 'member').map((kind) => {
-        const { strikes, about } = factsOf(kind);
-        const target = TARGETS[strikes as keyof typeof TARGETS];
-        return row(`\`${kind}\``, target, parametersOf(kind), about, ...support(kind));
-      }),
-    },
-    {
-      page: PAGE,
-      name: 'membership',
-      columns: ['kind', 'what it does', ...DRIVERS],
-      rows: of('membership').map((kind) =>
-        row(`\`${kind}\``, factsOf(kind).about, ...support(kind)),
-      ),
-    },
-    { page: PAGE, name: 'links', columns, rows: rows(of('links')) },
-    { page: PAGE, name: 'origin', columns, rows: rows(of('origin')) },
-    { page: PAGE, name: 'whole', columns, rows: rows(of('all', 'meta')) },
+  return [{
+page: PAGE, name: 'kinds', columns: ['kind', 'target', 'parameters', 'effect', ...DRIVERS],
+rows: FAULT_KINDS.map((kind) => { const { strikes, about } = factsOf(kind);
+return row(`\`${kind}\``, TARGETS[strikes], parametersOf(kind), about, ...support(kind)); }) },
     {
       page: PAGE,
       name: 'moments',
-      columns: ['moment', 'when it is reached'],
+      columns: ['failpoint', 'when it is reached'],
       rows: Object.entries(MOMENTS).map(([name, about]) => row(`\`${name}\``, about)),
     },
   ];

@@ -7,6 +7,7 @@ import { calibrationTable } from './calibration-table.js';
 import { eventTables } from './event-tables.js';
 import { faultTables } from './fault-tables.js';
 import { figureParts, figureTables } from './figure-tables.js';
+import { commandReference, referenceTables } from './references.js';
 
 export interface Part {
   readonly page: string;
@@ -32,7 +33,7 @@ const TABLES: readonly Table[] = [
     ),
   },
   {
-    page: 'docs/sweeps.md',
+    page: 'docs/simulator.md',
     name: 'phases',
     columns: ['role', 'phases; the first one that applies counts'],
     rows: Object.entries(PHASES).map(([role, phases]) =>
@@ -46,6 +47,7 @@ const TABLES: readonly Table[] = [
     rows: assumptionRows().map((cells) => row(...cells)),
   },
   ...faultTables(row),
+...referenceTables(row),
   ...eventTables(row),
   ...figureTables(row),
   calibrationTable(row),
@@ -54,7 +56,7 @@ const TABLES: readonly Table[] = [
 /** Test files that a page shows as they are. */
 const EXAMPLES = [
   ['README.md', 'checkout'],
-  ['README.md', 'mid-skip'],
+  ['docs/testing.md', 'mid-skip'],
   ['docs/testing.md', 'refused-skips'],
   ['docs/service.md', 'checkout'],
 ] as const;
@@ -65,6 +67,7 @@ export const PARTS: readonly Part[] = [
     return { page, name, text: lines.join('\n') };
   }),
   ...figureParts(),
+commandReference(),
   ...EXAMPLES.map(([page, name]) => {
     const code = readFileSync(`examples/${name}.test.ts`, 'utf8');
     return { page, name, text: `\`\`\`ts\n${code}\`\`\`` };

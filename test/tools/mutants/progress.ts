@@ -5,7 +5,7 @@ export const PROGRESS_MUTANTS: readonly SwarmMutant[] = [
   {
     id: 'W1',
     title: 'the conductor orders campaigns without a back-off',
-    source: 'docs/background.md',
+    source: 'docs/architecture.md',
     edits: [
       {
         file: 'src/core/election/conductor.js',

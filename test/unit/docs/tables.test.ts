@@ -1,4 +1,4 @@
-/** Tables and examples that are made from the code are up to date; `UPDATE=1` writes them. */
+/** Tables and examples that are made from the code are up to date; `npm run docs` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { PARTS, withPart } from '../../support/docs/tables.js';
