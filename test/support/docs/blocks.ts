@@ -104,16 +104,16 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     '   485.624  r2 -> r1  vote request': 'test/fixtures/transcripts',
   },
   'docs/simulator.md': { 'sim:': 'test/e2e/docs/commands.test.ts' },
-'docs/testing.md': {
-'import { expect, test }': 'test/e2e/examples/examples.test.ts',
+  'docs/testing.md': {
+    'import { expect, test }': 'test/e2e/examples/examples.test.ts',
     "import { fault, scenario } from 'lockstep'": 'test/e2e/examples/examples.test.ts',
-    },
-'docs/vitest.md': {
-'await expect(received).toMatchLedger': 'test/e2e/docs/commands.test.ts',
+  },
+  'docs/vitest.md': {
+    'await expect(received).toMatchLedger': 'test/e2e/docs/commands.test.ts',
     'toMatchLedger: failed': 'test/e2e/docs/commands.test.ts',
-    },
-'docs/library.md': {
-'import { fault, loadHasher': 'test/e2e/docs/readme.test.ts',
+  },
+  'docs/library.md': {
+    'import { fault, loadHasher': 'test/e2e/docs/readme.test.ts',
     'interface OwnOrigin': 'a type: examples/own-origin.test.ts plays one',
   },
 };

@@ -9,13 +9,26 @@ import type { Table } from './tables.js';
 const PAGE = 'docs/faults.md';
 const DRIVERS = ['sim', 'threads', 'nats'] as const;
 const TARGETS: Readonly<Record<KindFacts['strikes'], string>> = {
-leader: '[leader](#replicas)', member: '[replica](#replicas)', membership: '[membership](#membership)', links: '[links](#links)', origin: '[origin](#the-origin)', all: 'cluster', meta: 'cluster' };
+  leader: '[leader](#replicas)',
+  member: '[replica](#replicas)',
+  membership: '[membership](#membership)',
+  links: '[links](#links)',
+  origin: '[origin](#the-origin)',
+  all: 'cluster',
+  meta: 'cluster',
+};
 
 export function faultTables(row: (...cells: readonly string[]) => string): readonly Table[] {
-  return [{
-page: PAGE, name: 'kinds', columns: ['kind', 'target', 'parameters', 'effect', ...DRIVERS],
-rows: FAULT_KINDS.map((kind) => { const { strikes, about } = factsOf(kind);
-return row(`\`${kind}\``, TARGETS[strikes], parametersOf(kind), about, ...support(kind)); }) },
+  return [
+    {
+      page: PAGE,
+      name: 'kinds',
+      columns: ['kind', 'target', 'parameters', 'effect', ...DRIVERS],
+      rows: FAULT_KINDS.map((kind) => {
+        const { strikes, about } = factsOf(kind);
+        return row(`\`${kind}\``, TARGETS[strikes], parametersOf(kind), about, ...support(kind));
+      }),
+    },
     {
       page: PAGE,
       name: 'moments',

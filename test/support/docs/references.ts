@@ -21,10 +21,17 @@ interface Schema {
 export function commandReference(): Part {
   const commands = listCommands(newProgram(), 'lockstep');
   const index = commands.map(
-    ([name, command]) => `- [${name}](#${name.replaceAll(' ', '-')}): ${command.summary() || command.description()}`,
+    ([name, command]) =>
+      `- [${name}](#${name.replaceAll(' ', '-')}): ${command.summary() || command.description()}`,
   );
-  const sections = commands.map(([name, command]) => `## ${name}\n\n\`\`\`\n${renderHelp(command)}\`\`\``);
-  return { page: 'docs/commands.md', name: 'commands', text: [index.join('\n'), ...sections].join('\n\n') };
+  const sections = commands.map(
+    ([name, command]) => `## ${name}\n\n\`\`\`\n${renderHelp(command)}\`\`\``,
+  );
+  return {
+    page: 'docs/commands.md',
+    name: 'commands',
+    text: [index.join('\n'), ...sections].join('\n\n'),
+  };
 }
 
 function listCommands(command: Command, name: string): (readonly [string, Command])[] {
@@ -38,7 +45,10 @@ function listCommands(command: Command, name: string): (readonly [string, Comman
 
 function renderHelp(command: Command): string {
   let text = '';
-  command.configureOutput({ writeOut: (part) => (text += part), getOutHelpWidth: () => HELP_COLUMNS });
+  command.configureOutput({
+    writeOut: (part) => (text += part),
+    getOutHelpWidth: () => HELP_COLUMNS,
+  });
   command.outputHelp();
   return text.replaceAll(`  ${commandLine([])} `, '  lockstep ');
 }
@@ -49,7 +59,9 @@ export function referenceTables(row: (...cells: readonly string[]) => string): r
     page: 'docs/scenario-keys.md',
     name,
     columns: ['key', 'description'],
-    rows: keys.filter(([path]) => path.startsWith('sim.') === isSim).map(([path, text]) => row(`\`${path}\``, text)),
+    rows: keys
+      .filter(([path]) => path.startsWith('sim.') === isSim)
+      .map(([path, text]) => row(`\`${path}\``, text)),
   });
   return [
     keyTable('keys', false),
@@ -81,13 +93,17 @@ function listKeys(parent: Schema, prefix: string): (readonly [path: string, text
 
 /** The description of an invariant is the first paragraph of the comment that begins its file. */
 function listInvariants(): (readonly [property: string, text: string])[] {
-  const sources = readdirSync(INVARIANTS_FOLDER).map((file) => readFileSync(`${INVARIANTS_FOLDER}/${file}`, 'utf8'));
-  return INVARIANTS.map(({ property }) => property).sort().map((property) => {
-    const definition = new RegExp(`\\bof\\w+\\(\\s*['"]${property}['"]`);
-    const source = sources.find((text) => definition.test(text)) ?? '';
-    const comment = /^\/\*\*(.*?)(?:\*\/|\n \*\n)/s.exec(source)?.[1];
-    if (comment === undefined) throw new Error(`the invariant "${property}" has no description`);
-    const text = comment.replaceAll(/\n \* */g, ' ').trim();
-    return [property, text.replaceAll(/docs\/(\w+)\.md/g, '[$1]($1.md)')];
-  });
+  const sources = readdirSync(INVARIANTS_FOLDER).map((file) =>
+    readFileSync(`${INVARIANTS_FOLDER}/${file}`, 'utf8'),
+  );
+  return INVARIANTS.map(({ property }) => property)
+    .sort()
+    .map((property) => {
+      const definition = new RegExp(`\\bof\\w+\\(\\s*['"]${property}['"]`);
+      const source = sources.find((text) => definition.test(text)) ?? '';
+      const comment = /^\/\*\*(.*?)(?:\*\/|\n \*\n)/s.exec(source)?.[1];
+      if (comment === undefined) throw new Error(`the invariant "${property}" has no description`);
+      const text = comment.replaceAll(/\n \* */g, ' ').trim();
+      return [property, text.replaceAll(/docs\/(\w+)\.md/g, '[$1]($1.md)')];
+    });
 }

@@ -47,7 +47,7 @@ const TABLES: readonly Table[] = [
     rows: assumptionRows().map((cells) => row(...cells)),
   },
   ...faultTables(row),
-...referenceTables(row),
+  ...referenceTables(row),
   ...eventTables(row),
   ...figureTables(row),
   calibrationTable(row),
@@ -67,7 +67,7 @@ export const PARTS: readonly Part[] = [
     return { page, name, text: lines.join('\n') };
   }),
   ...figureParts(),
-commandReference(),
+  commandReference(),
   ...EXAMPLES.map(([page, name]) => {
     const code = readFileSync(`examples/${name}.test.ts`, 'utf8');
     return { page, name, text: `\`\`\`ts\n${code}\`\`\`` };
