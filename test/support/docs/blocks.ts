@@ -97,8 +97,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'npx lockstep sweep strict.yaml': 'test/e2e/docs/commands.test.ts',
   },
   'docs/sweeps.md': {
-    'lockstep sweep --seeds 5000':
-      'test/e2e/docs/commands.test.ts; test/unit/cli/sweep/replay.test.ts',
+    '$ npx lockstep sweep strict.yaml': 'test/e2e/docs/commands.test.ts',
     'lockstep worker --via':
       "needs the reader's server: test/integration/nats/sweep/farm.test.ts has its own",
     '   485.624  r2 -> r1  vote request': 'test/fixtures/transcripts',

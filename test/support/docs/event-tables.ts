@@ -21,7 +21,7 @@ const OF_THE_RUN = {
   run: {
     about: 'the first event',
     fields: {
-      name: 'of the scenario (`drawn` if the seed draws the whole run)',
+      name: 'of the scenario (`drawn` for a randomly generated run)',
       driver: '`threads`, `sim` or `nats`',
       seed: '',
       version: 'of lockstep',
@@ -36,12 +36,12 @@ const OF_THE_RUN = {
     },
   },
   fault: {
-    about: 'a fault changed its state. `slot` is the replica that it struck, null for the origin',
+    about: 'a fault changed its state. `slot` is the replica that it affected, null for the origin',
     fields: {
       id: 'as in the plan',
       fault: 'its kind',
       state:
-        '`requested`, `installed` (in force), `healed` (over), `skipped` (not injected) ' +
+        '`requested`, `installed` (injected), `healed` (over), `skipped` (not injected) ' +
         'or `indeterminate` (unknown)',
       reason: 'of the last two states',
     },
@@ -79,7 +79,7 @@ const OF_MEMBERS = {
     },
   },
   catchUp: {
-    about: "the replica begins to take chunks of the leader's store",
+    about: "the replica begins to receive a snapshot of the leader's store",
     fields: { after: 'its last sequence' },
   },
   membership: {
@@ -160,7 +160,7 @@ const OF_MEMBERS = {
     },
   },
   exit: {
-    about: 'a member ended. On nats `slot` can be `origin`',
+    about: 'a replica exited. On nats `slot` can be `origin`',
     fields: {
       fault: 'whether a fault of the scenario ended it',
       by: 'the id of that fault',

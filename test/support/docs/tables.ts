@@ -21,7 +21,7 @@ export interface Table extends Omit<Part, 'text'> {
   readonly rows: readonly string[];
 }
 
-const RETRY = { never: 'no', later: 'later', elsewhere: 'at another member' } as const;
+const RETRY = { never: 'no', later: 'later', elsewhere: 'at another replica' } as const;
 
 const TABLES: readonly Table[] = [
   {
