@@ -156,15 +156,18 @@ describe('docs: commands', () => {
   });
 
   it('docs/sweeps.md: a failed sweep prints what the page shows', async () => {
-const file = join(dir, 'swept.yaml');
-writeFileSync(file, blockOf('docs/start.md', 'version: 1'));
-const words = 'sweep strict.yaml --seeds 100 --shrink --cores 1';
-const { stdout } = await play('docs/sweeps.md', words, [['strict.yaml', `${file} --out-dir ${join(dir, 'shrunk')}`]]);
-const results = (text: string): string[] => shapeOf(text).filter((line) => /^(seed|faults|coverage|stalled)/.test(line));
-expect(results(stdout)).toEqual(results(blockOf('docs/sweeps.md', '$ npx')));
-});
+    const file = join(dir, 'swept.yaml');
+    writeFileSync(file, blockOf('docs/start.md', 'version: 1'));
+    const words = 'sweep strict.yaml --seeds 100 --shrink --cores 1';
+    const { stdout } = await play('docs/sweeps.md', words, [
+      ['strict.yaml', `${file} --out-dir ${join(dir, 'shrunk')}`],
+    ]);
+    const results = (text: string): string[] =>
+      shapeOf(text).filter((line) => /^(seed|faults|coverage|stalled)/.test(line));
+    expect(results(stdout)).toEqual(results(blockOf('docs/sweeps.md', '$ npx')));
+  });
 
-it('docs/journals.md: a run is resumed', async () => {
+  it('docs/journals.md: a run is resumed', async () => {
     const words = 'run --origin synthetic:messages=1e6,rate=100000 --dir journals';
     const smaller: [string, string][] = [
       ['1e6', '1e3'],
