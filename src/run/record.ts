@@ -302,7 +302,7 @@ export class RunRecord {
   #findings(judgement: Judgement | null): Reason[] {
     const found = [
       ...this.#reasons,
-      ...(judgement === null ? [] : contentReasons(judgement, this.#tally.mismatches)),
+      ...(judgement === null ? [] : contentReasons(judgement, this.#tally.mismatch)),
       ...(this.#endedMs === null ? [] : this.#livenessReasons(this.#endedMs)),
     ];
     return judgement === null ? found : [...found, ...this.#stateReasons(judgement, found)];
@@ -379,9 +379,8 @@ export class RunRecord {
     const found = this.#violations.map(({ property, slot, seq, text }) => {
       return { property, slot, seq, text };
     });
-    const { mismatches } = this.#tally;
-    if (mismatches === 0) return found;
-    const text = mismatchText(mismatches);
+    const text = this.#tally.mismatch;
+    if (text === null) return found;
     return [...found, { property: 'applied in place', slot: null, seq: null, text }];
   }
 
@@ -569,22 +568,16 @@ function withoutMajority(text: string): Reason {
   return { verdict: 'inconclusive', text: `${text}; no majority was left` };
 }
 
-function contentReasons(judgement: Judgement, mismatches: number): Reason[] {
+function contentReasons(judgement: Judgement, mismatch: string | null): Reason[] {
   const reasons: Reason[] = judgement.differences.map(({ kind, replica, seq, text }) => ({
     verdict: 'violated',
     text: `${kind} at ${seq} on ${replica}: ${text}`,
   }));
-  if (mismatches > 0) {
-    reasons.push({ verdict: 'violated', text: mismatchText(mismatches) });
-  }
+  if (mismatch !== null) reasons.push({ verdict: 'violated', text: mismatch });
   const { unknown } = judgement.counts;
   if (unknown > 0) {
     const text = `${unknown} messages not compared: there is no record of what was delivered there`;
     reasons.push({ verdict: 'inconclusive', text });
   }
   return reasons;
-}
-
-function mismatchText(mismatches: number): string {
-  return `${mismatches} committed commands did not follow the last sequence`;
 }

@@ -14,6 +14,9 @@ export class Tally {
   #batches = 0;
   #largestBatch = 0;
   #mismatches = 0;
+  /** A refused skip that no rollback has followed yet, and the first one that was taken for done. */
+  #refusedSkip: string | null = null;
+  #ignoredSkip: string | null = null;
   readonly #unseen: readonly Unseen[];
 
   /** @param unseen  what the driver does not report: its count is null, not 0 */
@@ -21,9 +24,12 @@ export class Tally {
     this.#unseen = unseen;
   }
 
-  /** Commands that a replica applied out of place. There should never be any. */
-  get mismatches(): number {
-    return this.#mismatches;
+  /** Describes the commands that replicas applied out of place. Null: there were none. */
+  get mismatch(): string | null {
+    if (this.#mismatches === 0) return null;
+    const text = `${this.#mismatches} committed commands did not follow the last sequence`;
+    if (this.#ignoredSkip === null) return text;
+    return `${text}: the leader went on although its skip of ${this.#ignoredSkip} was refused`;
   }
 
   add(event: ReplicaEvent): void {
@@ -37,6 +43,7 @@ export class Tally {
         return;
       case 'rollback':
         this.#rollbacks++;
+        this.#refusedSkip = null;
         return;
       case 'retry':
         if (event.inTicks !== null && event.cause !== 'leading') this.#retries++;
@@ -82,10 +89,13 @@ export class Tally {
 
   #proposal(event: Extract<ReplicaEvent, { kind: 'propose' }>): void {
     if (event.what === 'messages' || event.what === 'identity') return;
+    const skip = `${event.first}..${event.last} in term ${event.term}`;
     if (event.refused !== null) {
       this.#refused++;
+      this.#refusedSkip = skip;
       return;
     }
+    if (skip === this.#refusedSkip) this.#ignoredSkip ??= skip;
     this.#sequences += event.last - event.first + 1;
     this.#batches++;
     this.#largestBatch = Math.max(this.#largestBatch, event.count);

@@ -51,10 +51,10 @@ export class Leadership {
 
   /** Null: accepted. The error's code is the refusal's. */
   propose(proposal: Proposal): ErrorData | null {
-    const { what, count, bytes, first, last } = proposal;
+    const { what, count, first, last } = proposal;
     const term = this.#term;
     const isFirst = what === 'messages' && this.leadingGapEnd === Infinity;
-    const result = this.#ports.propose(term, { count, bytes }, what);
+    const result = this.#ports.propose(term, proposal);
     const refused = result.accepted ? null : refusal(result.code, proposal);
     this.#outbox.event({ kind: 'propose', what, term, first, last, count, refused });
     if (refused !== null) return refused;
@@ -68,6 +68,6 @@ export class Leadership {
   }
 }
 
-function refusal(code: ErrorData['code'], { what, first, last }: Proposal): ErrorData {
+export function refusal(code: ErrorData['code'], { what, first, last }: Proposal): ErrorData {
   return toErrorData(new LockstepError(code, `${what} ${first}..${last} refused: ${code}`));
 }

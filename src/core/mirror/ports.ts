@@ -28,7 +28,7 @@ export interface Proposal extends ProposalBatch {
 /** The store's readings are of applied state, never of what was only accepted. */
 export interface MirrorPorts {
   /** All or nothing. Accepted means queued and no more: it may vanish with the leadership. */
-  propose(term: number, batch: ProposalBatch, what: ProposalKind): ProposalResult;
+  propose(term: number, proposal: Proposal): ProposalResult;
   /** Bytes that a proposal may have now. Waiting for room is not a refusal. */
   room(): number;
   storeLast(): number;

@@ -3,7 +3,7 @@
  * leader as overrun. Faults add up, and none disarms another.
  */
 import type { Prng } from '../../base/prng.js';
-import type { ProposeFault, RefusalCode } from './types.js';
+import type { ProposeFault, Refusal, RefusalCode } from './types.js';
 
 const MILLION = 1_000_000;
 const CODES: readonly RefusalCode[] = ['overrun', 'writeFailed'];
@@ -11,7 +11,7 @@ const CODES: readonly RefusalCode[] = ['overrun', 'writeFailed'];
 export class ProposeFaults {
   readonly #prng: Prng;
   /** In the order in which they were armed. */
-  #next: { readonly code: RefusalCode; left: number }[] = [];
+  #next: (Refusal & { left: number })[] = [];
   #perMillion: Record<RefusalCode, number> = { overrun: 0, writeFailed: 0 };
   /** How many entries may wait to be applied; null: no limit. */
   #entriesMax: number | null = null;
@@ -25,7 +25,8 @@ export class ProposeFaults {
   arm(fault: ProposeFault): void {
     switch (fault.type) {
       case 'failPropose':
-        if (fault.count > 0) this.#next.push({ code: fault.code, left: fault.count });
+        if (fault.count > 0)
+          this.#next.push({ code: fault.code, isIgnored: fault.isIgnored, left: fault.count });
         break;
       case 'failByChance':
         this.#perMillion[fault.code] += fault.perMillion;
@@ -49,15 +50,16 @@ export class ProposeFaults {
     return true;
   }
 
-  /** The code that refuses the present proposal; null: it is not refused. */
-  take(): RefusalCode | null {
+  /** How the present proposal is refused; null: it is not. */
+  take(): Refusal | null {
     if (!this.#isArmed) return null;
     const next = this.#next[0];
     if (next !== undefined) {
       if (--next.left === 0) this.#next.shift();
-      return next.code;
+      return next;
     }
-    return CODES.find((code) => this.#chance(code)) ?? null;
+    const code = CODES.find((each) => this.#chance(each));
+    return code === undefined ? null : { code };
   }
 
   #chance(code: RefusalCode): boolean {

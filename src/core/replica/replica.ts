@@ -8,10 +8,12 @@ import { UNCOMMITTED_BYTES_MAX } from '../../base/limits.js';
 import type { Member } from '../../base/member.js';
 import { Pending } from '../../base/pending.js';
 import type { Prng } from '../../base/prng.js';
+import { refusal } from '../mirror/leadership.js';
 import { Mirror } from '../mirror/mirror.js';
+import type { Proposal, ProposalResult } from '../mirror/ports.js';
 import type { OpeningPhase, SkipEncoding, MirrorCursor, MirrorGate } from '../mirror/types.js';
 import { Raft, type RaftLimits } from '../raft/raft.js';
-import type { Batch, Entry, ProposeResult, RaftJournal } from '../raft/types.js';
+import type { Batch, Entry, RaftJournal } from '../raft/types.js';
 import { expectedOf, KIND_IDENTITY, recordKind, viewOf } from '../stream/layout.js';
 import type { Store } from '../stream/store.js';
 import type { ApplyOutcome } from '../stream/types.js';
@@ -20,7 +22,7 @@ import { DirectLog } from './direct.js';
 import type { CommandLog } from './log.js';
 import { Machine } from './state-machine.js';
 import { ProposeFaults } from './propose-faults.js';
-import type { Input, Ready, ReplicaEvent, ReplicaStatus } from './types.js';
+import type { Input, Ready, Refusal, ReplicaEvent, ReplicaStatus } from './types.js';
 
 /** Bounds of one replica; base/limits.ts says what each one bounds. */
 export interface ReplicaLimits extends RaftLimits, CutLimits {
@@ -281,9 +283,9 @@ export class Replica {
     };
   }
 
-  #propose(term: number, batch: Batch): ProposeResult | { accepted: false; code: 'mismatch' } {
-    const code = this.#proposeFaults.take();
-    if (code !== null) return { accepted: false, code };
+  #propose(term: number, batch: Proposal): ProposalResult {
+    const injected = this.#proposeFaults.take();
+    if (injected !== null) return this.#refuse(term, batch, injected);
     const isOverrun = this.#proposeFaults.takeOverrun(this.#log.lastIndex - this.applied);
     // Without raft there is no other member that could lead.
     if (isOverrun && this.#log.stepDown(null, 'overrun')) {
@@ -291,6 +293,23 @@ export class Replica {
     }
     if (this.#direct && !this.#follows(batch)) return { accepted: false, code: 'mismatch' };
     return this.#log.propose(term, batch);
+  }
+
+  /** An ignored refusal is reported here, because the mirror never learns of it. */
+  #refuse(term: number, proposal: Proposal, { code, isIgnored }: Refusal): ProposalResult {
+    const { what, first, last, count } = proposal;
+    if (isIgnored !== true || what === 'messages' || what === 'identity')
+      return { accepted: false, code };
+    this.#events.push({
+      kind: 'propose',
+      what,
+      term,
+      first,
+      last,
+      count,
+      refused: refusal(code, proposal),
+    });
+    return { accepted: true };
   }
 
   /**

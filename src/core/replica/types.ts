@@ -52,7 +52,7 @@ export type Input =
 /** Faults of what a member proposes. Two of them add up. */
 export type ProposeFault =
   /** Refuses the next `count` proposals, after any that are already armed. */
-  | { readonly type: 'failPropose'; readonly count: number; readonly code: RefusalCode }
+  | ({ readonly type: 'failPropose'; readonly count: number } & Refusal)
   /** Refuses each other proposal with this chance on top; a negative value takes it back. */
   | { readonly type: 'failByChance'; readonly perMillion: number; readonly code: RefusalCode }
   /** Ends all refusals, and the overrun of a leader. */
@@ -62,6 +62,12 @@ export type ProposeFault =
    * steps down (upstream: raft.go isLeaderOverrun).
    */
   | { readonly type: 'overrun'; readonly entries: number };
+
+export interface Refusal {
+  readonly code: RefusalCode;
+  /** The mirror is told that a refused skip was accepted, like nats-server before pull request 8152. */
+  readonly isIgnored?: boolean | undefined;
+}
 
 export type RefusalCode = 'overrun' | 'writeFailed';
 

@@ -93,8 +93,9 @@ const EFFECTS: { readonly [K in KindOn<'threads'>]: Effect<ActionOf<K>> } = {
   },
   overrun: { inside: ({ entries }, { host }) => host.input({ type: 'overrun', entries }) },
   failPropose: {
-    inside({ dose, code }, { host, later }): void {
-      if ('times' in dose) return host.input({ type: 'failPropose', count: dose.times, code });
+    inside({ dose, code, isIgnored }, { host, later }): void {
+      if ('times' in dose)
+        return host.input({ type: 'failPropose', count: dose.times, code, isIgnored });
       const { perMillion, forMs } = dose;
       host.input({ type: 'failByChance', perMillion, code });
       later(forMs, () => host.input({ type: 'failByChance', perMillion: -perMillion, code }));

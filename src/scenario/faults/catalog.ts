@@ -13,6 +13,7 @@ import {
   entriesOf,
   factorOf,
   forOf,
+  ignoredOf,
   linksOf,
   purgeOf,
   rangeOf,
@@ -132,9 +133,15 @@ export const KINDS = {
   // The code is never notLeader: a member gets that error only when it no longer leads.
   failPropose: {
     strikes: 'leader',
-    about: "Rejects the leader's proposals. Overlapping faults add up.",
-    takes: { ...DOSE, code: 'overrun (default) or writeFailed' },
-    plan: (given) => ({ dose: doseOf(given), code: codeOf(given) }),
+    about:
+      "Rejects the leader's proposals. Overlapping faults add up. With `onRefusedSkip: ignore` " +
+      'it takes a rejected skip for done, as nats-server did before pull request 8152.',
+    takes: {
+      ...DOSE,
+      code: 'overrun (default) or writeFailed',
+      onRefusedSkip: 'rollBack (default) or ignore',
+    },
+    plan: (given) => ({ dose: doseOf(given), code: codeOf(given), ...ignoredOf(given) }),
     keepsWorking: true,
     countedBy: 'member',
     onlySlows: true,

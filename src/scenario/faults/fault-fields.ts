@@ -30,6 +30,9 @@ export const PARAMETERS = {
   times: count.describe('how many proposals, requests or deliveries; or else: rate'),
   rate: chance.describe('the probability of each failure while the fault lasts, instead of times'),
   code: z.enum(['overrun', 'writeFailed']).describe('the error'),
+  onRefusedSkip: z
+    .enum(['rollBack', 'ignore'])
+    .describe('ignore: the leader goes on, as nats-server did before pull request 8152'),
   between: z
     .enum(['peers', 'origin', 'all'])
     .describe('links to other members, to the origin, or both'),

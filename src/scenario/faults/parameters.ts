@@ -71,6 +71,12 @@ export function entriesOf({ where, fault, takes }: Given): number {
   return parseCount(`${where}.entries`, fault.entries ?? takes.entries, { min: 0 });
 }
 
+export function ignoredOf({ where, fault }: Given): { readonly isIgnored?: true } {
+  if (fault.onRefusedSkip !== 'ignore') return {};
+  if (fault.rate === undefined) return { isIgnored: true };
+  throw ruleError(`${where}.onRefusedSkip`, 'ignore does not work with rate; give times instead');
+}
+
 export function codeOf({ fault }: Given): 'overrun' | 'writeFailed' {
   return fault.code ?? 'overrun';
 }

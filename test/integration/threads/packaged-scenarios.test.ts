@@ -1,15 +1,15 @@
 /** Each scenario file ends on threads exactly as it says, and all its faults take effect. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { FaultAction, Plan } from '../../../src/scenario/types.js';
 import { threadsDriver } from '../../../src/drivers/threads/driver.js';
 import { playPlanUntilFallen } from '../../support/threads/runs.js';
+import { passingScenarios } from '../../support/packaged.js';
 
 const read = (path: string): string => readFileSync(path, 'utf8');
 
-const plans = readdirSync('scenarios')
-  .filter((file) => file.endsWith('.yaml'))
+const plans = passingScenarios()
   .map((file) => ({ file, plan: parseScenario(read(`scenarios/${file}`), file, read) }))
   .filter(({ plan }) => plan.faults.every(({ action }) => isPlayable(action, plan)));
 

@@ -263,7 +263,7 @@ export class Stage {
 
   #ports(): MirrorPorts {
     return {
-      propose: (term, batch, what) => this.#propose(term, batch, what),
+      propose: (term, proposal) => this.#propose(term, proposal, proposal.what),
       room: () => this.room,
       storeLast: () => this.store.last,
       storeMessages: () => this.store.messages.size,

@@ -3,7 +3,7 @@ import type { SwarmMutant } from './types.js';
 
 const LEADERSHIP = 'src/core/raft/leadership.js';
 const MIRROR_LEADERSHIP = 'src/core/mirror/leadership.js';
-const PROPOSE = 'const result = this.#ports.propose(term, { count, bytes }, what);';
+const PROPOSE = 'const result = this.#ports.propose(term, proposal);';
 const OUT_OF_PLACE = ['applied in place', 'state machine safety', 'catch-up', 'mirror: lost'];
 
 export const CASE_MUTANTS: readonly SwarmMutant[] = [
@@ -18,11 +18,11 @@ export const CASE_MUTANTS: readonly SwarmMutant[] = [
         replace:
           'let result = { accepted: true };\n' +
           "        if (what !== 'messages') " +
-          'result = this.#ports.propose(term, { count, bytes }, what);\n' +
+          'result = this.#ports.propose(term, proposal);\n' +
           '        else {\n' +
           '            const late = this.late;\n' +
-          '            this.late = { count, bytes };\n' +
-          '            if (late !== undefined) result = this.#ports.propose(term, late, what);\n' +
+          '            this.late = proposal;\n' +
+          '            if (late !== undefined) result = this.#ports.propose(term, late);\n' +
           '        }',
       },
     ],
@@ -115,7 +115,7 @@ export const CASE_MUTANTS: readonly SwarmMutant[] = [
         replace:
           "const lose = what === 'messages' && first > 1 && first % 97 === 0;\n" +
           '        const result = lose ? { accepted: true } ' +
-          ': this.#ports.propose(term, { count, bytes }, what);',
+          ': this.#ports.propose(term, proposal);',
       },
       {
         file: 'src/core/stream/store.js',

@@ -16,6 +16,11 @@ export const CATCH_UP_MUTANTS: readonly SwarmMutant[] = [
         find: 'progress.caughtUp(index);',
         replace: 'progress.caughtUp(log.lastIndex);',
       },
+      {
+        file: 'src/core/raft/replication.js',
+        find: 'progress.accepted(progress.chunkIndex);',
+        replace: 'progress.accepted(log.lastIndex);',
+      },
     ],
     fires: [
       'log bounded',

@@ -48,7 +48,7 @@ describe('schema: for editors', () => {
       ...['.sim.conditions', '.sim.conditions.peers'],
       ...['.sim.conditions.origin', '.sim.conditions.control'],
       ...['', '.peers', '.origin', '.control'].map((part) => `.sim.healedTo${part}`),
-      ...['.sim.tuning', '.sim.tuning.limits', '.sim.tuning.window'],
+      ...['.sim.tuning', '.sim.tuning.limits', '.sim.tuning.window', '.sim.tuning.journal'],
       ...['.sim.load', '.sim.load.burst', '.sim.fates[]', '.sim.found'],
       '.expect',
       '.expect.stallAtMost',

@@ -61,9 +61,10 @@ const EFFECTS: { readonly [K in KindOn<'sim'>]: Effect<K> } = {
     countsAt((event) => event.kind === 'role' && event.cause === 'overrun');
     give(node, { type: 'overrun', entries });
   },
-  failPropose({ dose, code }, { node, give, undo, countsAt }): void {
+  failPropose({ dose, code, isIgnored }, { node, give, undo, countsAt }): void {
     countsAt((event) => event.kind === 'propose' && event.refused?.code === code);
-    if ('times' in dose) return give(node, { type: 'failPropose', count: dose.times, code });
+    if ('times' in dose)
+      return give(node, { type: 'failPropose', count: dose.times, code, isIgnored });
     const { perMillion } = dose;
     const { life } = node;
     give(node, { type: 'failByChance', perMillion, code });

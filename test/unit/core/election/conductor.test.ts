@@ -261,6 +261,26 @@ describe('conductor: phases', () => {
     ]);
   });
 
+  it('a campaign is under way: it is left alone, twice as long each time', () => {
+    const conductor = conductorOf();
+    const orderedAt: number[] = [];
+    let [candidate, term] = ['', 3];
+    for (let now = 0; orderedAt.length < 3; now += 5) {
+      tell(
+        conductor,
+        now,
+        THREE.map((member) =>
+          view(member, { term, role: member === candidate ? 'candidate' : 'follower' }),
+        ),
+      );
+      const [order] = conductor.tick(now);
+      if (order?.type !== 'campaign') continue;
+      [candidate, term] = [order.to, term + 1];
+      orderedAt.push(now);
+    }
+    expect(orderedAt).toEqual([10, 10 + 110 + 200, 320 + 110 + 400]);
+  });
+
   it('resting: after it everybody may be asked again', () => {
     const views = [view(A), view(B, { lastIndex: 12 })];
     expect(ordersUntil(conductorOf(), 490, views)).toEqual([

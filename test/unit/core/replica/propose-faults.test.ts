@@ -3,7 +3,7 @@ import { createPrng } from '../../../../src/base/prng.js';
 import { ProposeFaults } from '../../../../src/core/replica/propose-faults.js';
 
 function taken(faults: ProposeFaults, count: number): (string | null)[] {
-  return Array.from({ length: count }, () => faults.take());
+  return Array.from({ length: count }, () => faults.take()?.code ?? null);
 }
 
 describe('propose faults', () => {
