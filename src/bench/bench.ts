@@ -1,6 +1,7 @@
 /** Runs measurements again and again, and reports each once its last run is over. */
+import { Bench } from 'tinybench';
 import type { DriverName } from '../scenario/types.js';
-import { median } from './statistics.js';
+import { summarize } from './statistics.js';
 import { reportOf } from './through-faults.js';
 import type { FaultReport, Figure, Measurement, Problem, Sample } from './types.js';
 
@@ -31,13 +32,13 @@ export interface Measured {
  * machine for a while strikes a run of each and not every run of one. A signal ends it early: what
  * was measured by then is reported.
  */
-export async function measured(
+export async function measureGroups(
   groups: readonly (readonly Measurement[])[],
   options: BenchOptions,
 ): Promise<Measured[]> {
   const all: Measured[] = [];
   for (const group of groups) {
-    const samples = await samplesOf(group, options);
+    const samples = await takeSamples(group, options);
     for (const measurement of group) {
       const taken = samples.get(measurement) ?? [];
       if (taken.length === 0) continue;
@@ -49,26 +50,40 @@ export async function measured(
   return all;
 }
 
-async function samplesOf(
+/** One iteration of tinybench is one round, in which each measurement of the group runs once. */
+async function takeSamples(
   group: readonly Measurement[],
   { runs, signal, onRun, onInterim, onProblem }: BenchOptions,
 ): Promise<ReadonlyMap<Measurement, readonly Sample[]>> {
-  const samples = new Map<Measurement, readonly Sample[]>();
+  const samples = new Map(group.map((measurement) => [measurement, [] as Sample[]]));
   const isMixed = new Set(group.map(({ name }) => name)).size > 1;
-  for (let run = 1; run <= runs; run++) {
-    // Every second run goes through the group backwards.
+  /** 0 during the warm-up. */
+  let run = 0;
+  const take = async (measurement: Measurement): Promise<void> => {
+    if (run > 0) await onRun?.(measurement, run);
+    const sample = await measurement.take(Math.max(1, run), signal);
+    // A run that a signal ended shows nothing about the cluster. A warm-up counts only if it fails.
+    if (sample.problem === null ? run === 0 : signal.aborted) return;
+    samples.get(measurement)!.push(sample);
+    if (sample.problem !== null) onProblem?.(measurement, sample.problem);
+    const [figure] = isMixed ? figuresOf(measurement, [sample]) : [];
+    if (figure !== undefined) onInterim?.(figure, run);
+  };
+  const playRound = async (): Promise<void> => {
+    // Every second round goes through the group backwards.
     for (const measurement of run % 2 === 1 ? group : group.toReversed()) {
-      if (signal.aborted) return samples;
-      await onRun?.(measurement, run);
-      const sample = await measurement.take(run, signal);
-      // A run that a signal ended shows nothing about the cluster.
-      if (signal.aborted && sample.problem !== null) return samples;
-      samples.set(measurement, [...(samples.get(measurement) ?? []), sample]);
-      if (sample.problem !== null) onProblem?.(measurement, sample.problem);
-      const [figure] = isMixed ? figuresOf(measurement, [sample]) : [];
-      if (figure !== undefined) onInterim?.(figure, run);
+      if (!signal.aborted && (run > 0 || measurement.needsWarmUp === true)) await take(measurement);
     }
-  }
+  };
+  const warmUp = { warmup: runs > 1, warmupIterations: 1, warmupTime: 0 };
+  const bench = new Bench({ ...warmUp, iterations: runs, time: 0, throws: true });
+  bench.add('round', playRound, {
+    async: true,
+    beforeEach: (mode) => {
+      if (mode === 'run') run++;
+    },
+  });
+  await bench.run();
   return samples;
 }
 
@@ -87,6 +102,8 @@ function measuredOf(measurement: Measurement, taken: readonly Sample[]): Measure
 function figuresOf({ on, figures }: Measurement, taken: readonly Sample[]): Figure[] {
   return figures.flatMap((spec, at) => {
     const samples = taken.map(({ values }) => values?.[at] ?? null).filter((each) => each !== null);
-    return samples.length === 0 ? [] : [{ ...spec, on, median: median(samples), samples }];
+    if (samples.length === 0) return [];
+    const { median, ...spread } = summarize(samples);
+    return { ...spec, on, median, ...(samples.length > 1 && spread), samples };
   });
 }

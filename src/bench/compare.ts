@@ -22,7 +22,7 @@ export interface Earlier {
   readonly machine: Pick<BenchResult['machine'], 'speed'>;
 }
 
-export function compared(
+export function compareResults(
   before: Earlier,
   now: Pick<BenchResult, 'figures' | 'machine'>,
 ): Comparison {

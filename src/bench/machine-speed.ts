@@ -10,7 +10,7 @@ const BYTES = 32_768;
 const FOR_MS = 100;
 
 /** Microseconds to hash 64 KiB, the time included that other programs took from this thread. */
-export async function speedOf(hasher: Hasher): Promise<number> {
+export async function measureSpeed(hasher: Hasher): Promise<number> {
   const bytes = new Uint8Array(BYTES).fill(7);
   const bench = new Bench({ time: FOR_MS, iterations: 1, warmup: false });
   bench.add('hash', () => {

@@ -1,20 +1,81 @@
 /** The measurements of a cluster at rest, and of a scenario. */
+import { accessSync, constants, mkdtempSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { grouped } from '../base/text.js';
 import type { Plan } from '../scenario/types.js';
 import { Latencies } from './latencies.js';
 import { builtIn } from './plan.js';
 import { mirroredInMs, played, type Played, type Playing } from './measured-run.js';
 import { perSecond } from './statistics.js';
-import type { FigureSpec, Measurement, Sample, Work } from './types.js';
+import {
+  MIRROR_ON_DISK,
+  type FigureSpec,
+  type Measurable,
+  type Measurement,
+  type Sample,
+  type Work,
+} from './types.js';
 
 /** Of the load that single commits are timed under: each is over before the next one comes. */
 export const COMMITS_A_SECOND = 250;
 export const COMMITS_FOR_S = 1;
 
-/** Errors: usage. */
-export function measurementsOf(work: Work, playing: Omit<Playing, 'signal'>): Measurement[] {
+/** Bytes that a journal takes for a message besides its payload, generously. */
+const AROUND_BYTES = 96;
+
+/** The rate of a mirror with its journals in files, and in memory. Errors: usage. */
+export function ratesOnThreads(
+  { replicas, messages, size }: Work,
+  playing: Omit<Playing, 'signal'>,
+): Measurable {
+  const plan = builtIn({ name: 'mirror', replicas, origin: { synthetic: { messages, size } } });
+  const on = playing.driver.name;
+  const rate = (name: string, where: string, play: typeof played): Measurement => ({
+    name: 'mirror',
+    on,
+    needsWarmUp: true,
+    figures: [{ name, unit: 'msgs/s', what: `${grouped(messages)} of ${size} bytes, ${where}` }],
+    take: async (seed, signal) => {
+      const run = await play({ ...plan, seed }, { ...playing, signal });
+      return sampleOf(run, [perSecond(messages, mirroredInMs(run))]);
+    },
+  });
+  const inMemory = rate('mirror', 'in memory', played);
+  if (temporaryRoom() < replicas * messages * (size + AROUND_BYTES)) {
+    const reason = `${tmpdir()} has no room for the journals; set TMPDIR to another folder`;
+    return { measurements: [inMemory], notMeasured: [{ name: MIRROR_ON_DISK, on, reason }] };
+  }
+  return {
+    measurements: [rate(MIRROR_ON_DISK, 'sync never', playOnDisk), inMemory],
+    notMeasured: [],
+  };
+}
+
+/** As `run --dir DIR --sync never`. By default nats-server does not wait for syncs either. */
+async function playOnDisk(plan: Plan, playing: Playing): Promise<Played> {
+  const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
+  try {
+    return await played(plan, { ...playing, journals: { dir, sync: 'never', resume: false } });
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+/** Bytes that can be written to the temporary folder. */
+function temporaryRoom(): number {
+  try {
+    accessSync(tmpdir(), constants.W_OK);
+    const { bavail, bsize } = statfsSync(tmpdir());
+    return bavail * bsize;
+  } catch {
+    return 0;
+  }
+}
+
+/** Gaps and single commits. Errors: usage. */
+export function timesOnThreads(work: Work, playing: Omit<Playing, 'signal'>): Measurement[] {
   const { replicas } = work;
-  const messages = (count: number): string => `${grouped(count)} messages of ${work.size} bytes`;
   const measure = (
     name: string,
     figures: readonly FigureSpec[],
@@ -32,12 +93,6 @@ export function measurementsOf(work: Work, playing: Omit<Playing, 'signal'>): Me
       },
     };
   };
-  const mirror = measure(
-    'mirror',
-    [{ name: 'mirror', unit: 'msgs/s', what: messages(work.messages) }],
-    { origin: { synthetic: { messages: work.messages, size: work.size } } },
-    (run) => [perSecond(work.messages, mirroredInMs(run))],
-  );
   const gaps = work.skip.map((skip) => {
     const how = skip === 'entries' ? 'an entry for each' : 'one entry';
     const what = `${grouped(work.gap)} sequences, ${how}`;
@@ -52,7 +107,7 @@ export function measurementsOf(work: Work, playing: Omit<Playing, 'signal'>): Me
     { origin: { synthetic: loadOf(COMMITS_A_SECOND, COMMITS_FOR_S, work.size) } },
     ({ commitsMs }) => commitValues(commitsMs),
   );
-  return [mirror, ...gaps, ...(replicas === 1 ? [] : [commit])];
+  return [...gaps, ...(replicas === 1 ? [] : [commit])];
 }
 
 export function commitFigures(what: string): [FigureSpec, FigureSpec] {

@@ -13,8 +13,9 @@ import {
 } from './text.js';
 import type { BenchResult, FaultReport, Figure } from './types.js';
 
-const RATIO_NOTES = [
-  'above 1 x: threads are faster; they share memory, servers use sockets and files',
+const RATIO_NOTE =
+  'above 1 x: threads are faster; they share memory, servers use sockets and files';
+const FAULT_NOTES = [
   'after an election both wait 100 to 200 ms here, as nats-server does',
   'threads see a kill at once; servers wait 4 to 9 s for a silent leader',
   'a fault after which only one side elected has no ratio',
@@ -56,7 +57,8 @@ export class BenchPrinter {
     if (this.#faults.length > 0) {
       this.#section(latencyLines(this.#faults, (fault) => this.#labelOf(fault)));
     }
-    if (ratios.length > 0) this.#section([...ratioLines(ratios), ...RATIO_NOTES]);
+    const notes = this.#faults.length > 0 ? FAULT_NOTES : [];
+    if (ratios.length > 0) this.#section([...ratioLines(ratios), RATIO_NOTE, ...notes]);
     if (comparison !== null) this.#section(comparisonLines(comparison, earlier));
   }
 

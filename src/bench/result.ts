@@ -1,7 +1,7 @@
 /** The result of a whole benchmark, as data. */
 import { availableParallelism } from 'node:os';
 import type { Measured } from './bench.js';
-import { compared, type Earlier } from './compare.js';
+import { compareResults, type Earlier } from './compare.js';
 import { ratiosOf } from './statistics.js';
 import type { BenchResult, Problem } from './types.js';
 
@@ -45,6 +45,6 @@ export function resultOf({ all, speed, isCutShort, earlier, ...about }: Ended): 
     problems,
     faults: all.flatMap(({ fault }) => fault ?? []),
     ratios: ratiosOf(figures),
-    comparison: isComparable ? compared(earlier, { figures, machine }) : null,
+    comparison: isComparable ? compareResults(earlier, { figures, machine }) : null,
   };
 }

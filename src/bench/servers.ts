@@ -1,7 +1,7 @@
 /** Measurements of real nats-servers at rest: servers started for a run, or a user's cluster. */
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { API_ERROR } from '../nats/assumptions.js';
-import { apiErrorOf } from '../nats/jetstream/requests.js';
+import { apiErrorOf, hasNoResponders } from '../nats/jetstream/requests.js';
 import { ManagedCluster } from '../drivers/nats/managed-cluster.js';
 import { findServer } from '../nats/servers/server.js';
 import type { Deployment } from '../drivers/nats/deployment.js';
@@ -17,14 +17,14 @@ export interface Servers {
   readonly open: (signal: AbortSignal) => Promise<Deployment>;
   /** Messages a second at most; null: as many as the servers take. */
   readonly rate: number | null;
-  readonly isTheirs: boolean;
+  readonly isExternal: boolean;
 }
 
-export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
+export function managedServers({ replicas }: Pick<Work, 'replicas'>): Servers {
   return {
     open: (signal) => ManagedCluster.start({ binary: findServer(process.env)!, replicas, signal }),
     rate: null,
-    isTheirs: false,
+    isExternal: false,
   };
 }
 
@@ -33,7 +33,7 @@ export function ownServers({ replicas }: Pick<Work, 'replicas'>): Servers {
  *
  * @param rate  messages a second at most; null: publishing backs off when the servers queue
  */
-export function theirServers(
+export function externalServers(
   their: ExternalClusterOptions,
   work: Work,
   rate: number | null,
@@ -47,7 +47,16 @@ export function theirServers(
     faults,
     origin: { synthetic: { messages, size } },
   });
-  return { open: () => ExternalCluster.open(their, plan), rate, isTheirs: true };
+  const maxAgeMs = maxAgeMsOf(messages, rate);
+  return { open: () => ExternalCluster.open({ ...their, maxAgeMs }, plan), rate, isExternal: true };
+}
+
+/**
+ * When messages expire that a killed benchmark left behind: an hour after publishing, mirroring and
+ * reading should have ended, at 100 messages a second or the given rate if that is lower.
+ */
+export function maxAgeMsOf(messages: number, rate: number | null): number {
+  return (3_600 + Math.ceil((3 * messages) / Math.min(rate ?? Infinity, 100))) * 1_000;
 }
 
 const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: string]>> = {
@@ -60,7 +69,7 @@ const RATES: Readonly<Record<keyof StreamRates, readonly [name: string, what: st
 /** A mirror of a stream that was filled before. @param rates  those that are reported */
 export function ratesOnServers(
   work: Omit<StreamWork, 'rate' | 'isRead'>,
-  { open, rate, isTheirs }: Servers,
+  { open, rate, isExternal }: Servers,
   rates: readonly (keyof StreamRates)[],
 ): Measurement {
   const { messages, size } = work;
@@ -72,7 +81,7 @@ export function ratesOnServers(
     const limit = rate === null || each === 'mirrored' ? '' : `; ${how} by --rate ${rate}`;
     return { name, unit: 'msgs/s', what: `${what === '' ? whole : what}${limit}` };
   });
-  return onServers('mirror', figures, isTheirs, async (signal) => {
+  return onServers('mirror', figures, isExternal, async (signal) => {
     const found = await measureStreams(await open(signal), streams, signal);
     return rates.map((each) => found[each]);
   });
@@ -85,7 +94,7 @@ export function timesOnServers(work: Work): Measurement[] {
     take: (times: StreamTimes) => Promise<number[]>,
   ): Measurement =>
     onServers(figures[0].name, figures, false, async (signal) => {
-      await using site = await ownServers(work).open(signal);
+      await using site = await managedServers(work).open(signal);
       await using times = await StreamTimes.open(site, work, signal);
       return await take(times);
     });
@@ -100,7 +109,7 @@ export function timesOnServers(work: Work): Measurement[] {
 function onServers(
   name: string,
   figures: readonly FigureSpec[],
-  isTheirs: boolean,
+  isExternal: boolean,
   valuesOf: (signal: AbortSignal) => Promise<readonly (number | null)[]>,
 ): Measurement {
   return {
@@ -113,21 +122,23 @@ function onServers(
       } catch (error) {
         // Every run would meet it.
         if (toErrorData(error).code === 'usage') throw error;
-        return { values: null, problem: problemOf(error, isTheirs) };
+        return { values: null, problem: problemOf(error, isExternal) };
       }
     },
   };
 }
 
 /** Errors: usage, when servers that are not ours refuse what is asked of them. */
-function problemOf(error: unknown, isTheirs: boolean): Problem {
+function problemOf(error: unknown, isExternal: boolean): Problem {
   const { code, message: text } = toErrorData(error);
-  if (isTheirs && apiErrorOf(error) === API_ERROR.noSuitablePeers) {
+  if (isExternal && apiErrorOf(error) === API_ERROR.noSuitablePeers) {
     const hint =
       'too few servers have room for the streams; lower --replicas, --messages or --size';
     throw new LockstepError('usage', `--cluster: ${hint} (${text})`);
   }
-  if (isTheirs && code === 'originRefused') throw new LockstepError('usage', text);
+  if (hasNoResponders(error))
+    return { verdict: 'inconclusive', text: `${text}; a leader may have moved` };
+  if (isExternal && code === 'originRefused') throw new LockstepError('usage', text);
   const isOpen = code === 'timeout' || code === 'interrupted';
   return { verdict: isOpen ? 'inconclusive' : 'harness', text };
 }

@@ -86,7 +86,7 @@ function seedsMeasurement(name: string, what: string, { seeds, play }: Seeds): M
     const cpuMs = cpuMsSince(before);
     return { values: [(seeds * 1_000) / cpuMs, simulatedMs / cpuMs], problem: null };
   };
-  return { name, on: 'sim', figures, take };
+  return { name, on: 'sim', figures, needsWarmUp: true, take };
 }
 
 /**

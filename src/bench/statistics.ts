@@ -1,12 +1,29 @@
-/** Numbers that stand for many. */
-import type { Figure, Ratio, Unit } from './types.js';
+/** Statistics of samples, and ratios between drivers. */
+import { Bench } from 'tinybench';
+import { MIRROR_ON_DISK, type Figure, type Ratio, type Unit } from './types.js';
 
-/** The middle one; of an even number of values the mean of the two in the middle. */
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((one, other) => one - other);
-  const half = sorted.length >> 1;
-  const [low = NaN, high = NaN] = [sorted[half - 1 + (sorted.length % 2)], sorted[half]];
-  return (low + high) / 2;
+type Summary = Required<Pick<Figure, 'median' | 'mean' | 'marginOfError'>>;
+
+/**
+ * Has tinybench summarize samples that were timed elsewhere: one run of a cluster yields several
+ * figures, and a task of tinybench only one. All is NaN unless there are samples, all finite.
+ */
+export function summarize(samples: readonly number[]): Summary {
+  // tinybench takes no negative durations.
+  const floor = samples.reduce((least, sample) => Math.min(least, sample), 0);
+  const left = [...samples];
+  const bench = new Bench({ iterations: samples.length, time: 0, warmup: false });
+  bench.add('samples', () => ({ overriddenDuration: left.pop()! - floor }), { async: false });
+  const { result } = bench.runSync()[0]!;
+  if (result.state !== 'completed' || !samples.every(Number.isFinite)) {
+    return { median: NaN, mean: NaN, marginOfError: NaN };
+  }
+  const { p50, mean, moe } = result.latency;
+  return { median: p50 + floor, mean: mean + floor, marginOfError: moe };
+}
+
+export function median(samples: readonly number[]): number {
+  return summarize(samples).median;
 }
 
 export function perSecond(count: number, ms: number | null): number | null {
@@ -25,13 +42,14 @@ const UNLIKE = ['commit', 'commit p99'];
 
 /** Of every figure that was measured alike on threads and on servers. */
 export function ratiosOf(figures: readonly Figure[]): Ratio[] {
-  const servers = figures.filter(({ name, on }) => on === 'nats' && !UNLIKE.includes(name));
-  return servers.flatMap(({ name, unit, median: nats }) => {
-    const ours = figures.find((each) => each.on === 'threads' && each.name === name);
+  const ours = figures.filter(({ name, on }) => on === 'threads' && !UNLIKE.includes(name));
+  return ours.flatMap(({ name, unit, median: threads }) => {
+    // Servers always store in files.
+    const partner = name === MIRROR_ON_DISK ? 'mirror' : name;
+    const nats = figures.find((each) => each.on === 'nats' && each.name === partner)?.median;
     // A fault is not comparable if only one side elected a leader.
     const elections = figures.filter((each) => each.name === `${name.split(',')[0]!}, leader`);
-    if (ours === undefined || elections.length === 1) return [];
-    const threads = ours.median;
+    if (nats === undefined || elections.length === 1) return [];
     return { name, unit, threads, nats, ratio: isRate(unit) ? threads / nats : nats / threads };
   });
 }

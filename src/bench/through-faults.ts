@@ -10,6 +10,7 @@ import {
   PHASES,
   type FaultReport,
   type FigureSpec,
+  type Measurable,
   type Measurement,
   type NotMeasured,
   type Sample,
@@ -48,18 +49,13 @@ export interface Span {
   readonly outlastsElection?: boolean;
 }
 
-export interface ThroughFaults {
-  readonly measurements: readonly Measurement[];
-  readonly notMeasured: readonly NotMeasured[];
-}
-
 /** Errors: usage. */
 export function throughFaults(
   { replicas, rate, size }: Pick<Work, 'replicas' | 'rate' | 'size'>,
   span: Span,
   playing: Omit<Playing, 'signal'>,
   faults: Readonly<Record<string, object>> = FAULTS,
-): ThroughFaults {
+): Measurable {
   const on = playing.driver.name;
   const lateMs = span.graceMs ?? (on === 'nats' ? SERVER_GRACE_MS : 0);
   if (replicas === 1) {

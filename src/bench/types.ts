@@ -7,6 +7,9 @@ import type { Latencies, LatencySummary } from './latencies.js';
 /** Of rates more is better, of times less. */
 export type Unit = 'msgs/s' | 'seeds/s' | 'x' | 'ms' | 'us';
 
+/** The figure of a mirror with journals in files. The figure `mirror` has them in memory. */
+export const MIRROR_ON_DISK = 'mirror, disk';
+
 export interface FigureSpec {
   /** Stable: results of two versions are compared by it. */
   readonly name: string;
@@ -20,6 +23,9 @@ export interface FigureSpec {
 export interface Figure extends FigureSpec {
   readonly on: DriverName;
   readonly median: number;
+  /** Of several runs: their mean, and half the width of its 95 % confidence interval. */
+  readonly mean?: number;
+  readonly marginOfError?: number;
   /** One a run, in the order of the runs. */
   readonly samples: readonly number[];
 }
@@ -75,6 +81,8 @@ export interface Measurement {
   readonly name: string;
   readonly on: DriverName;
   readonly figures: readonly FigureSpec[];
+  /** The first run in a process is slower, so an untimed one precedes repeated runs. */
+  readonly needsWarmUp?: boolean;
   /** @param run  counts from 1; the seed of what is drawn */
   take(run: number, signal: AbortSignal): Promise<Sample>;
 }
@@ -119,6 +127,12 @@ export interface NotMeasured {
   readonly name: string;
   readonly on: DriverName;
   readonly reason: string;
+}
+
+/** What can be measured here, and what cannot. */
+export interface Measurable {
+  readonly measurements: readonly Measurement[];
+  readonly notMeasured: readonly NotMeasured[];
 }
 
 export type Change = 'slower' | 'faster' | 'unclear' | 'none';

@@ -1,8 +1,8 @@
 /** `lockstep bench`: measures a cluster and prints each figure as soon as it is known. */
 import { join } from 'node:path';
 import { loadHasher } from '../../base/hasher.js';
-import { measured } from '../../bench/bench.js';
-import { speedOf } from '../../bench/machine-speed.js';
+import { measureGroups } from '../../bench/bench.js';
+import { measureSpeed } from '../../bench/machine-speed.js';
 import { BenchPrinter } from '../../bench/printer.js';
 import { resultOf } from '../../bench/result.js';
 import { headLine, valueText } from '../../bench/text.js';
@@ -38,12 +38,12 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
   if (flags.quiet !== true) print(headLine(who, runs));
   for (const note of request.notes) warn(`--compare: ${note}`);
   const speed: number[] = [];
-  const all = await measured(groups, {
+  const all = await measureGroups(groups, {
     runs,
     signal: signals.asked,
     onRun: async ({ name, on }, run) => {
       if (status.isTTY) line.draw([`${name} on ${on}, run ${run} of ${runs}`]);
-      speed.push(await speedOf(hasher));
+      speed.push(await measureSpeed(hasher));
     },
     onInterim: ({ name, on, median, unit }, run) => {
       line.keep(`${name} on ${on}, run ${run} of ${runs}: ${valueText(median, unit)}`);

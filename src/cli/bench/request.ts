@@ -1,6 +1,7 @@
 /** Checks all flags of `lockstep bench` before anything starts. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { minOf } from '../../base/collections.js';
 import { LockstepError, usageError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { parseCount } from '../../base/units.js';
@@ -14,6 +15,7 @@ import { shownPath } from '../../io/source.js';
 import { measuringOf, type Measuring, type WorkFlags } from './work.js';
 
 export interface BenchFlags extends WorkFlags {
+  readonly only?: string;
   readonly runs?: string;
   readonly compare?: string;
   readonly json?: boolean;
@@ -37,7 +39,7 @@ export function benchRequest(
   hasher: Hasher,
 ): BenchRequest {
   const { runs, compare } = flags;
-  const measuring = measuringOf(scenario, flags, hasher);
+  const measuring = select(measuringOf(scenario, flags, hasher), flags.only);
   const asked = runs === undefined ? null : parseCount('--runs', runs, { min: 1, max: 50 });
   if (compare === undefined) {
     return { ...measuring, runs: asked ?? measuring.runs, earlier: null, notes: [] };
@@ -58,13 +60,26 @@ export function benchRequest(
   const notes: string[] = [];
   if (lacking.length > 0) {
     notes.push(
-      `not compared, because that file lacks it: ${listed(lacking.map(({ name }) => name))}`,
+      `not compared, because that file lacks it: ${listed(lacking.map(({ figures }) => `"${figures[0]!.name}"`))}`,
     );
   }
   if (asked === null && needed > measuring.runs) {
     notes.push(`a verdict takes ${needed} runs; the more runs that file has, the fewer it takes`);
   }
   return { ...measuring, groups, earlier, notes, runs: asked ?? Math.max(needed, measuring.runs) };
+}
+
+/** Keeps the measurement that `--only` names, on every driver. Errors: usage. */
+function select(measuring: Measuring, only: string | undefined): Measuring {
+  if (only === undefined) return measuring;
+  const all = measuring.groups.flat();
+  const group = all.filter(({ name }) => name.toLowerCase() === only.toLowerCase());
+  if (group.length === 0) {
+    const names = [...new Set(all.map(({ name }) => name))];
+    throw usageError('--only', only, `one of ${names.join(', ')}`);
+  }
+  const notMeasured = measuring.notMeasured.filter(({ name }) => name.startsWith(group[0]!.name));
+  return { ...measuring, groups: [group], notMeasured };
 }
 
 /** The earlier figures that this measurement is compared with. */
@@ -80,7 +95,7 @@ function runsFor(earlier: Earlier, measurements: readonly Measurement[], path: s
   if (before.length === 0) {
     throw new LockstepError('usage', `${place}: it has none of the figures that are measured here`);
   }
-  const fewest = Math.min(...before.map(({ samples }) => samples.length));
+  const fewest = minOf(before.map(({ samples }) => samples.length));
   const needed = runsNeeded(fewest, before.length, RUNS_MOST);
   if (needed !== null) return needed;
   const text = `${counted(fewest, 'run')} of a measurement cannot show a difference`;

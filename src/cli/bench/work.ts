@@ -3,11 +3,17 @@ import { LockstepError, usageError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { formatSize, parseCount, parseSize } from '../../base/units.js';
 import { SIZE_MAX } from '../../scenario/origins/origins.js';
-import { measurementsOf, scenarioMeasurement } from '../../bench/measurements.js';
-import { ownServers, ratesOnServers, theirServers, timesOnServers } from '../../bench/servers.js';
+import { ratesOnThreads, scenarioMeasurement, timesOnThreads } from '../../bench/measurements.js';
+import {
+  maxAgeMsOf,
+  managedServers,
+  ratesOnServers,
+  externalServers,
+  timesOnServers,
+} from '../../bench/servers.js';
 import { simulatorMeasurements } from '../../bench/simulator.js';
-import { throughFaults, type Span, type ThroughFaults } from '../../bench/through-faults.js';
-import type { Measurement, NotMeasured, Work } from '../../bench/types.js';
+import { throughFaults, type Span } from '../../bench/through-faults.js';
+import type { Measurable, Measurement, NotMeasured, Work } from '../../bench/types.js';
 import { PUBLISHED_BESIDE, RUN_BYTES_A_SECOND } from '../../nats/jetstream/load-limits.js';
 import { lacksServer, natsDriver, natsDriverOn } from '../../drivers/nats/driver.js';
 import { bytesMostOf } from '../../drivers/nats/stream-rates.js';
@@ -66,7 +72,7 @@ const SERVER_EXTENTS: Extents = {
   thorough: { ...EXTENTS.thorough, runs: 5, messages: 2_000_000 },
 };
 /** Smaller, because other people may need these servers. */
-const THEIR_EXTENTS: Extents = {
+const EXTERNAL_EXTENTS: Extents = {
   quick: { ...EXTENTS.quick, messages: 1_000 },
   default: { ...EXTENTS.default, runs: 1, messages: 20_000, rate: 200 },
   thorough: { ...EXTENTS.thorough, runs: 3, messages: 100_000, rate: 200 },
@@ -105,7 +111,7 @@ export function measuringOf(
     throw refused('--server, --user and the like belong to --cluster');
   }
   if (driver.name === 'sim') return ofSimulator({ flags, hasher, size });
-  if (cluster !== undefined) return ofTheirs({ flags, hasher, size });
+  if (cluster !== undefined) return ofExternalCluster({ flags, hasher, size });
   return ofOwn(beside === undefined ? [driver] : [driver, natsDriver], { flags, hasher, size });
 }
 
@@ -145,14 +151,15 @@ function ofOwn(drivers: readonly Driver[], { flags, hasher, size }: Asked): Meas
   const work = workOf(flags, extent, hasServers ? SERVER_MESSAGES_MAX : MESSAGES_MAX);
   const rates = drivers.length > 1 ? (['mirrored'] as const) : ALL_RATES;
   const onServers = { ...SERVER_SPAN, isBesideServers: true, outlastsElection: size !== 'quick' };
-  const sides = drivers.map((driver) => {
+  const sides = drivers.flatMap((driver): Measurable[] => {
     const playing = { driver, hasher };
     const struck = throughFaults(work, hasServers ? onServers : SPAN, playing);
-    const atRest =
-      driver === natsDriver
-        ? [ratesOnServers(work, ownServers(work), rates), ...timesOnServers(work)]
-        : measurementsOf(work, playing);
-    return { measurements: [...atRest, ...struck.measurements], notMeasured: struck.notMeasured };
+    if (driver === natsDriver) {
+      const atRest = [ratesOnServers(work, managedServers(work), rates), ...timesOnServers(work)];
+      return [{ measurements: atRest, notMeasured: [] }, struck];
+    }
+    const times = { measurements: timesOnThreads(work, playing), notMeasured: [] };
+    return [ratesOnThreads(work, playing), times, struck];
   });
   const measurements = sides.flatMap((side) => side.measurements);
   return {
@@ -170,14 +177,14 @@ const ALL_RATES = ['oneByOne', 'published', 'mirrored', 'read'] as const;
  * Measures on an existing cluster: only through lockstep's own streams there, and with a small
  * load.
  */
-function ofTheirs({ flags, hasher, size }: Asked): Measuring {
+function ofExternalCluster({ flags, hasher, size }: Asked): Measuring {
   const given = { ...theirCluster(flags), onStreams: flags.quiet === true ? undefined : warn };
   if (given.allowFaults && given.name === null) {
     throw refused('--allow-faults needs the name of the cluster: --cluster-name NAME');
   }
   if (flags.skip !== undefined)
     throw refused('--skip: no gap is measured on a --cluster; leave it out');
-  const extent = THEIR_EXTENTS[size];
+  const extent = EXTERNAL_EXTENTS[size];
   const work = workOf(flags, extent, SERVER_MESSAGES_MAX);
   // Beyond it, the cluster would be charged for messages that lockstep itself holds back.
   const rateMost = Math.floor(RUN_BYTES_A_SECOND / (work.size + PUBLISHED_BESIDE));
@@ -189,12 +196,16 @@ function ofTheirs({ flags, hasher, size }: Asked): Measuring {
     );
   }
   const messages = (work.rate * SERVER_SPAN.loadMs) / 1_000;
-  const their = { ...given, bytesMost: bytesMostOf({ messages, size: work.size }) };
-  const servers = theirServers(given, work, flags.rate === undefined ? null : work.rate);
+  const their = {
+    ...given,
+    bytesMost: bytesMostOf({ messages, size: work.size }),
+    maxAgeMs: maxAgeMsOf(messages, work.rate),
+  };
+  const servers = externalServers(given, work, flags.rate === undefined ? null : work.rate);
   const playing = { driver: natsDriverOn(their), hasher };
   const possible = throughFaults(work, SERVER_SPAN, playing);
   const reason = 'takes --allow-faults and --cluster-name NAME';
-  const struck: ThroughFaults = their.allowFaults
+  const struck: Measurable = their.allowFaults
     ? possible
     : { measurements: [], notMeasured: [{ name: 'step-down', on: 'nats', reason }] };
   return {

@@ -46,6 +46,7 @@ export function addBenchCommand(program: Command): void {
       '--runs <n>',
       'of each measurement; default 3, fewer on servers, more if --compare needs them',
     )
+    .option('--only <name>', 'one measurement, such as mirror, commit or kill')
     .option('--compare <file>', 'the bench.json of an earlier run: says what became slower')
     .option('--thorough', 'more messages and seven runs that take turns: some minutes')
     .option('--quick', 'one short run of each: shows that everything runs, not how fast')

@@ -112,7 +112,7 @@ export class JournalFolder implements Disposable {
  * Removes the demand that every fault strikes. Faults are injected again after a resume, and the
  * state they need may already have passed.
  */
-export function resumed(plan: Plan): Plan {
+export function withOptionalFaults(plan: Plan): Plan {
   const faults = plan.faults.map((fault) => ({ ...fault, optional: true as const }));
   return { ...plan, faults, expect: { ...plan.expect, covered: [] } };
 }

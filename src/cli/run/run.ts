@@ -11,7 +11,7 @@ import { noteText, RunProgress } from './progress.js';
 import { replayCommand, serverVariable } from './replay-command.js';
 import { driversOf } from './drivers.js';
 import { RunFolders } from './files.js';
-import { JournalFolder, resumed } from './journals.js';
+import { JournalFolder, withOptionalFaults } from './journals.js';
 import { planOf, playedFile, type RunFlags } from './plan.js';
 import { printDriverDiff, printRun } from './report.js';
 import { Signals } from '../signals.js';
@@ -21,7 +21,7 @@ export async function run(scenario: string | undefined, flags: RunFlags): Promis
   const drivers = driversOf(flags);
   const reads: string[] = [];
   const asked = planOf(file?.path, flags, drivers, listing(reads));
-  const plan = flags.resume === true ? resumed(asked) : asked;
+  const plan = flags.resume === true ? withOptionalFaults(asked) : asked;
   // Every driver checks the plan before any of them plays.
   for (const driver of drivers) driver.check?.(plan);
   const status = statusStream(flags);

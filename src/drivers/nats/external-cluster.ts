@@ -33,6 +33,8 @@ export interface ExternalClusterOptions {
   readonly name: string | null;
   /** Size limit of each stream that is created there; omitted: none. */
   readonly bytesMost?: number;
+  /** The age at which messages of these streams expire; omitted: never. */
+  readonly maxAgeMs?: number;
   /** Gets a line before the streams are made, and one when they are deleted. */
   readonly onStreams?: ((text: string) => void) | undefined;
 }
@@ -69,7 +71,7 @@ export class ExternalCluster implements Deployment {
     plan: Plan,
     options: ExternalClusterOptions,
   ) {
-    const { bytesMost, onStreams } = options;
+    const { bytesMost, maxAgeMs, onStreams } = options;
     const id = randomUUID().slice(0, 8);
     const { connection } = admin;
     this.settings = settings;
@@ -80,7 +82,8 @@ export class ExternalCluster implements Deployment {
       prefix: `lockstep-${id}.`,
     };
     const limit = bytesMost === undefined ? {} : { max_bytes: bytesMost };
-    const placing = { num_replicas: plan.replicas, ...limit };
+    const age = maxAgeMs === undefined ? {} : { max_age: maxAgeMs * 1e6 };
+    const placing = { num_replicas: plan.replicas, ...limit, ...age };
     this.placing = { origin: placing, mirror: placing };
     this.#admin = admin;
     this.#slots = slotsOf(plan.replicas);

@@ -4,7 +4,8 @@
  * that none slows another down. The streams have a size limit, and end with the site.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createInbox } from 'nats';
+import { createInbox, ErrorCode } from 'nats';
+import { maxOf, minOf } from '../../base/collections.js';
 import { LockstepError } from '../../base/errors.js';
 import type { Json } from '../../base/json.js';
 import { slotsOf } from '../../base/member.js';
@@ -48,12 +49,12 @@ export interface StreamWork {
   readonly rate: number | null;
   /** Whether a consumer reads the mirror at the end. */
   readonly isRead: boolean;
-  /** Default: file. */
-  readonly storage?: 'file' | 'memory';
 }
 
 const ONE_BY_ONE_MS = 1_000;
 const ONE_BY_ONE_MOST = 5_000;
+/** The status of the empty answer to a message that no stream took. */
+const NO_RESPONDERS = 503;
 const WINDOW = 4_096;
 const LOOK_EVERY_MS = 10;
 /** If no message is added for this long, a stream counts as stalled. */
@@ -169,6 +170,9 @@ class Streams {
         if (failure !== null) return;
         try {
           if (error !== null) throw failureOf(this.#subject, error);
+          // Only for a request does the client turn this status into an error.
+          if (message.headers?.code === NO_RESPONDERS)
+            throw failureOf(this.#subject, { code: ErrorCode.NoResponders });
           const { seq } = checked(this.#subject, message.json());
           this.#held = Math.max(this.#held, Number(seq));
           acknowledged++;
@@ -206,8 +210,8 @@ class Streams {
     let first: { readonly atMs: number; readonly held: number } | null = null;
     await this.#reached(last, async () => {
       const held = await this.#mirrored();
-      const least = Math.min(...held);
-      if (Math.max(...held) > 0) first ??= { atMs: performance.now(), held: least };
+      const least = minOf(held);
+      if (maxOf(held) > 0) first ??= { atMs: performance.now(), held: least };
       return least;
     });
     const { atMs, held } = first!;
@@ -250,9 +254,9 @@ class Streams {
 
   /** Creates a stream with the size limit of this work. */
   async #make(config: Json & { readonly name: string }): Promise<void> {
-    const { messages, size, storage = 'file' } = this.#work;
+    const { messages, size } = this.#work;
     const bytesMost = bytesMostOf({ messages: 1 + this.#oneByOneMost + messages, size });
-    const whole = { storage, max_bytes: bytesMost, ...config };
+    const whole = { storage: 'file', max_bytes: bytesMost, ...config };
     await createOn(this.#site, config.name, this.#signal, () => this.#admin.createStream(whole));
   }
 

@@ -17,33 +17,33 @@ interface Life {
   readonly delivered: IntervalSet;
 }
 
-export class OriginLives {
-  readonly #lives: Life[];
+export class OriginGenerations {
+  readonly #generations: Life[];
 
   constructor(content: OriginContent) {
-    this.#lives = [{ stream: new OriginStream(content), delivered: new IntervalSet() }];
+    this.#generations = [{ stream: new OriginStream(content), delivered: new IntervalSet() }];
   }
 
   get present(): OriginStream {
-    return this.#lives.at(-1)!.stream;
+    return this.#generations.at(-1)!.stream;
   }
 
   /** How many there were. */
   get count(): number {
-    return this.#lives.length;
+    return this.#generations.length;
   }
 
   delivered({ first, last }: SeqRange): void {
-    this.#lives.at(-1)!.delivered.add(first, last);
+    this.#generations.at(-1)!.delivered.add(first, last);
   }
 
   recreate(content: OriginContent): void {
-    this.#lives.push({ stream: new OriginStream(content), delivered: new IntervalSet() });
+    this.#generations.push({ stream: new OriginStream(content), delivered: new IntervalSet() });
   }
 
   /** The judge's input: the current state, and the digests as they were made. */
   report(): Pick<LedgerReport, 'origin' | 'sentinel' | 'tailGap' | 'blocks'> {
-    const { stream } = this.#lives[0]!;
+    const { stream } = this.#generations[0]!;
     const { content } = stream;
     return {
       origin: stream.state(),
@@ -55,7 +55,7 @@ export class OriginLives {
 
   /** Digests of a range by sequence; one that two lives handed out is there twice. */
   records(range: SeqRange): readonly PartDigests[] {
-    const [{ stream }, ...later] = this.#lives as [Life, ...Life[]];
+    const [{ stream }, ...later] = this.#generations as [Life, ...Life[]];
     const records = stream.content.partDigests(range);
     for (const { stream: other, delivered } of later) {
       for (const part of delivered.ranges(range.first, range.last)) {

@@ -14,7 +14,7 @@ import type { SeqRange } from '../../core/stream/types.js';
 import type { LedgerReport } from '../../run/types.js';
 import type { OriginContent, OriginSlice } from './content.js';
 import { OriginFaults } from './faults.js';
-import { OriginLives } from './generations.js';
+import { OriginGenerations } from './generations.js';
 import { Pace } from './pace.js';
 import type { AddressedFrame, LedgerSink, OriginSource } from './source.js';
 import type { OriginStream } from './stream.js';
@@ -57,7 +57,7 @@ interface Served {
 }
 
 export class OriginService implements OriginSource {
-  readonly #lives: OriginLives;
+  readonly #generations: OriginGenerations;
   readonly #ledger: LedgerSink;
   readonly #heartbeatMs: number;
   readonly #window: WindowLimits | undefined;
@@ -77,7 +77,7 @@ export class OriginService implements OriginSource {
     const { ledger, rate, timeScale, window, seed = 0, onResume } = options;
     this.#onResume = onResume;
     this.faults = new OriginFaults(createPrng(seed).fork('origin faults'));
-    this.#lives = new OriginLives(content);
+    this.#generations = new OriginGenerations(content);
     this.#ledger = ledger;
     this.#pace = new Pace(rate);
     this.#window = window;
@@ -86,7 +86,7 @@ export class OriginService implements OriginSource {
 
   /** The stream that is served now. */
   get stream(): OriginStream {
-    return this.#lives.present;
+    return this.#generations.present;
   }
 
   get last(): number {
@@ -119,13 +119,13 @@ export class OriginService implements OriginSource {
   }
 
   /** The judge's input. */
-  report(): ReturnType<OriginLives['report']> & Pick<LedgerReport, 'strikes'> {
-    return { ...this.#lives.report(), strikes: this.faults.struck };
+  report(): ReturnType<OriginGenerations['report']> & Pick<LedgerReport, 'strikes'> {
+    return { ...this.#generations.report(), strikes: this.faults.struck };
   }
 
   /** Digests of what was or could have been handed out in a range, rising. */
-  records(range: SeqRange): ReturnType<OriginLives['records']> {
-    return this.#lives.records(range);
+  records(range: SeqRange): ReturnType<OriginGenerations['records']> {
+    return this.#generations.records(range);
   }
 
   command(from: Member, command: OriginCommand, nowMs: number): void {
@@ -176,7 +176,7 @@ export class OriginService implements OriginSource {
   recreate(makeContent: (life: number) => OriginContent): boolean {
     if (this.#firstDeliveryMs === null) return false;
     this.#forget();
-    this.#lives.recreate(makeContent(this.#lives.count));
+    this.#generations.recreate(makeContent(this.#generations.count));
     this.#pace = new Pace(null);
     return true;
   }
@@ -325,7 +325,7 @@ export class OriginService implements OriginSource {
     for (const run of this.stream.content.runs(range)) {
       this.#passOver(next, run.first - 1);
       this.#ledger.delivered(run);
-      this.#lives.delivered(run);
+      this.#generations.delivered(run);
       next = run.last + 1;
     }
     return next;

@@ -21,15 +21,15 @@ import { cannotWrite } from '../../io/output-file.js';
 import { ACKNOWLEDGED_FILE, AcknowledgedFile } from './acknowledged-file.js';
 import { monotonicMs } from './clock.js';
 import { SharedConditions } from './conditions.js';
-import { Conducting } from './election-orders.js';
+import { ElectionOrders } from './election-orders.js';
 import { CALL_DEADLINE_MS, ControlledWorker } from './control.js';
 import { Injector } from './injector.js';
 import { Journals } from './journals.js';
-import { Lives } from './supervisor.js';
+import { Supervisor } from './supervisor.js';
 import { damageError, prepareFolder, type Damage } from './kept-folder.js';
 import { checkMemory } from './memory-guard.js';
 import { meshOf, type PeerPort } from './mesh.js';
-import { posted } from './posted-plan.js';
+import { packPlan } from './posted-plan.js';
 import type { OriginControl, OriginFacts, OriginReport, ReplicaReport } from './protocol.js';
 import { EventLoopLag } from './event-loop-lag.js';
 import { readRoster, writeRoster } from './roster-file.js';
@@ -57,7 +57,7 @@ export class ThreadCluster implements RunningCluster {
   readonly #budget: FaultBudget;
   readonly #roster: Roster;
   readonly #conditions = new SharedConditions(REPLICAS_MAX);
-  readonly #conducting: Conducting;
+  readonly #orders: ElectionOrders;
   readonly #injector: Injector;
   readonly #originReports = new MessageChannel();
   readonly #journals: Journals | null;
@@ -66,11 +66,11 @@ export class ThreadCluster implements RunningCluster {
   readonly #stateAtStart: RosterState;
   readonly #kept: KeptJournals | undefined;
   readonly #starter: Starter;
-  readonly #lives: Lives;
+  readonly #supervisor: Supervisor;
 
   readonly #pauses = new Pauses();
 
-  readonly #pulse = new EventLoopLag((late) => {
+  readonly #lag = new EventLoopLag((late) => {
     this.#onEvent({ kind: 'late', who: 'main', ...late });
   });
   #facts: OriginFacts | null = null;
@@ -84,7 +84,7 @@ export class ThreadCluster implements RunningCluster {
   ) {
     this.#kept = kept;
     const saved = kept?.resume === true ? readRoster(kept.dir) : null;
-    checkMemory(plan, kept !== undefined);
+    checkMemory(plan, kept?.resume === true);
     let state = saved ?? foundingState(plan.replicas);
     if (kept !== undefined) {
       this.#acknowledged = new AcknowledgedFile(kept, (error) =>
@@ -109,8 +109,8 @@ export class ThreadCluster implements RunningCluster {
     const roster = new Roster(state, budget, {
       now: monotonicMs,
       onEvent,
-      start: (member, started) => this.#lives.join(member, started),
-      retire: (slot, why, retired) => this.#lives.retire(slot, why, retired),
+      start: (member, started) => this.#supervisor.join(member, started),
+      retire: (slot, why, retired) => this.#supervisor.retire(slot, why, retired),
       save: (next) => kept !== undefined && this.#save(kept.dir, next),
     });
     const parts = { plan, replicas, origin, budget, roster, journals };
@@ -135,17 +135,17 @@ export class ThreadCluster implements RunningCluster {
       arms: () => this.#injector.arms(),
       onReport: (replica, report) => this.#reported(replica, report),
     });
-    this.#conducting = new Conducting({
+    this.#orders = new ElectionOrders({
       ...parts,
       elects: plan.election !== 'timers' && (plan.replicas > 1 || grows),
       onFailure: (reason) => this.#harness(reason),
     });
-    this.#lives = new Lives({
+    this.#supervisor = new Supervisor({
       ...parts,
       threads,
       injector: this.#injector,
       starter: this.#starter,
-      conducting: this.#conducting,
+      orders: this.#orders,
       onDiskFailure: (cause) => this.#diskFailed(cause),
       onEvent: (event) => {
         onEvent(event);
@@ -205,13 +205,13 @@ export class ThreadCluster implements RunningCluster {
   }
 
   async halt(): Promise<void> {
-    this.#conducting.stop();
-    this.#pulse.stop();
-    this.#lives.end();
+    this.#orders.stop();
+    this.#lag.stop();
+    this.#supervisor.end();
     await this.#originWorker.call('halt', [], { deadlineMs: CALL_DEADLINE_MS });
     const living = this.#replicas.filter(({ alive }) => alive);
     await Promise.all(living.map(haltReplica));
-    await this.#lives.reported();
+    await this.#supervisor.reported();
   }
 
   /** Errors: writeFailed, if the real disk has failed. That ends the run. */
@@ -221,7 +221,7 @@ export class ThreadCluster implements RunningCluster {
   }
 
   get hasUnreportedExit(): boolean {
-    return this.#lives.hasUnreportedExit;
+    return this.#supervisor.hasUnreportedExit;
   }
 
   living(): Slot[] {
@@ -258,11 +258,11 @@ export class ThreadCluster implements RunningCluster {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing = true;
-    this.#conducting.stop();
-    this.#pulse.stop();
+    this.#orders.stop();
+    this.#lag.stop();
     this.#injector.close();
     this.#pauses.wake();
-    await Promise.all([this.#lives.close(), this.#originWorker.terminate()]);
+    await Promise.all([this.#supervisor.close(), this.#originWorker.terminate()]);
     this.#starter[Symbol.dispose]();
     this.#originReports.port1.close();
     this.#journals?.[Symbol.dispose]();
@@ -276,7 +276,7 @@ export class ThreadCluster implements RunningCluster {
   }
 
   async #start(): Promise<void> {
-    for (const replica of this.#replicas) this.#lives.begin(replica);
+    for (const replica of this.#replicas) this.#supervisor.begin(replica);
     this.#roster.reportChangesSince(foundersOf(this.#plan.replicas));
     void this.#originWorker.exited.then(({ code, error }) => {
       this.#harness(`the origin's thread ended: ${error ?? `code ${code}`}`);
@@ -297,8 +297,15 @@ export class ThreadCluster implements RunningCluster {
     if (this.#kept?.replace !== undefined)
       this.#save(this.#kept.dir, { ...this.#stateAtStart, membership: this.#roster.membership });
     this.#acknowledged?.startSaving();
-    this.#pulse.start();
-    this.#conducting.start();
+    this.#lag.start();
+    if (this.#electsNewest) await this.#orders.electNewest();
+    this.#orders.start();
+  }
+
+  get #electsNewest(): boolean {
+    return (
+      this.#kept?.resume === true && this.#plan.election !== 'timers' && this.#replicas.length > 1
+    );
   }
 
   async #startOrigin(ports: readonly MessagePort[]): Promise<void> {
@@ -325,7 +332,7 @@ export class ThreadCluster implements RunningCluster {
     };
     this.#facts = await this.#originWorker.call(
       'start',
-      [{ ...run, plan: posted(plan), reports: port2 }],
+      [{ ...run, plan: packPlan(plan), reports: port2 }],
       { deadlineMs: REPORT_DEADLINE_MS, transfer: [port2, ...ports] },
     );
   }
@@ -336,7 +343,12 @@ export class ThreadCluster implements RunningCluster {
     origin: MessagePort,
   ): Promise<Damage | null> {
     try {
-      const { threadId, file } = await this.#starter.start(replica, peers, origin);
+      const { threadId, file } = await this.#starter.start(
+        replica,
+        peers,
+        origin,
+        this.#electsNewest,
+      );
       this.workers.push({ slot: replica.slot, threadId, file });
       return null;
     } catch (error) {
@@ -363,7 +375,7 @@ export class ThreadCluster implements RunningCluster {
     }
     const { slot } = replica;
     if (report.view !== null) {
-      this.#conducting.view(report.view);
+      this.#orders.view(report.view);
       if (report.serving !== replica.serving) this.#pauses.wake();
       replica.serving = report.serving;
       replica.term = report.view.term;
@@ -388,8 +400,8 @@ export class ThreadCluster implements RunningCluster {
     try {
       writeRoster(folder, state);
     } catch (error) {
-      this.#lives.end();
-      this.#conducting.stop();
+      this.#supervisor.end();
+      this.#orders.stop();
       this.#diskFailed(toErrorData(error).message);
     }
   }

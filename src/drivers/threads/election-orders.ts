@@ -1,4 +1,5 @@
 /** Sends orders to the threads of the members: the conductor's to elect, the roster's to change. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { toErrorData } from '../../base/errors.js';
 import type { Member } from '../../base/member.js';
 import {
@@ -14,8 +15,10 @@ import { CALL_DEADLINE_MS } from './control.js';
 import { leaderOf, type ReplicaHandle } from './replica-handle.js';
 
 const DEADLINE = { deadlineMs: CALL_DEADLINE_MS };
+/** After this, the first election of a resumed run is left to the conductor and the timers. */
+const FIRST_ELECTION_MS = 2_000;
 
-export interface ConductingOptions {
+export interface ElectionOrdersOptions {
   readonly replicas: readonly ReplicaHandle[];
   readonly roster: Roster;
   /** False: members elect by their timers alone, or have no raft. */
@@ -23,19 +26,41 @@ export interface ConductingOptions {
   readonly onFailure: (reason: string) => void;
 }
 
-export class Conducting {
-  readonly #options: ConductingOptions;
+export class ElectionOrders {
+  readonly #options: ElectionOrdersOptions;
   readonly #conductor: Conductor;
   /** Leaders that have not answered an order to change yet. They get no second one. */
   readonly #asked = new Set<ReplicaHandle>();
+  readonly #views = new Map<Member, MemberView>();
   #ticking: NodeJS.Timeout | undefined;
 
-  constructor(options: ConductingOptions) {
+  constructor(options: ElectionOrdersOptions) {
     this.#options = options;
     this.#conductor = new Conductor({
       members: options.roster.membership.voters,
       ...CONDUCTOR_TIMES,
     });
+  }
+
+  /**
+   * The first election of a resumed run, while all members hold their timers. The voter with the
+   * newest log campaigns, so where the run continues does not depend on who recovered first.
+   */
+  async electNewest(): Promise<void> {
+    const { replicas, roster } = this.#options;
+    const deadlineMs = monotonicMs() + FIRST_ELECTION_MS;
+    const waitUntil = async (isReached: () => boolean): Promise<void> => {
+      while (!isReached() && monotonicMs() < deadlineMs) await sleep(CONDUCT_EVERY_MS);
+    };
+    await waitUntil(() => replicas.every(({ member }) => this.#views.has(member)));
+    const [newest] = roster.membership.voters
+      .flatMap((member) => this.#views.get(member) ?? [])
+      .sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex || b.term - a.term);
+    if (newest !== undefined) {
+      this.#order({ type: 'campaign', to: newest.member, term: newest.term, deadLeader: null });
+      await waitUntil(() => leaderOf(replicas) !== null);
+    }
+    for (const { worker } of replicas) void this.#sent(worker.call('releaseTimer', [], DEADLINE));
   }
 
   start(): void {
@@ -52,6 +77,7 @@ export class Conducting {
   }
 
   view(view: MemberView): void {
+    this.#views.set(view.member, view);
     this.#conductor.view(view, monotonicMs());
   }
 

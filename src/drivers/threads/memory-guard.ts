@@ -12,7 +12,7 @@ import type { MadeOriginPlan, Plan } from '../../scenario/types.js';
 /**
  * Errors: usage.
  *
- * @param isKept  the journals outlive the run, so it has to fit when it is resumed
+ * @param isKept  the run is resumed, or may be later
  */
 export function checkMemory(plan: Plan, isKept: boolean, machineBytes = MACHINE_BYTES): void {
   const { origin, faults, skip, replicas, slots = replicas } = plan;

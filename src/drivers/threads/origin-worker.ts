@@ -30,7 +30,7 @@ import type {
   OriginRun,
   OriginStart,
 } from './protocol.js';
-import { received } from './posted-plan.js';
+import { unpackPlan } from './posted-plan.js';
 import { EventLoopLag } from './event-loop-lag.js';
 import { answer, answerLater } from './reply.js';
 import { SegmentTable } from './segments.js';
@@ -48,7 +48,7 @@ export class OriginWorker implements OriginControl {
 
   start(start: OriginStart): Promise<Reply<OriginFacts>> {
     return answerLater(async () => {
-      const plan = received(start.plan);
+      const plan = unpackPlan(start.plan);
       const { secrets } = start;
       const running = new RunningOrigin({ ...start, plan }, this.#hasher);
       const tools = running.tools();
@@ -120,7 +120,7 @@ class RunningOrigin {
   readonly #edges = new Map<Member, Edge>();
   readonly #edgeTo: (member: Member) => Edge;
   readonly #table = new SegmentTable();
-  readonly #pulse = new EventLoopLag((late) => {
+  readonly #lag = new EventLoopLag((late) => {
     this.#post({ kind: 'late', ...late });
   });
   /** The last sequence that replicas have to mirror. */
@@ -196,7 +196,7 @@ class RunningOrigin {
 
   serve(): null {
     this.#serving = true;
-    this.#pulse.start();
+    this.#lag.start();
     this.#turn();
     return null;
   }
@@ -225,14 +225,14 @@ class RunningOrigin {
       return new OriginContent(plan, { life, ...this.tools() });
     });
     // New content takes time to build, and that does not count as late.
-    this.#pulse.excuse(now);
+    this.#lag.excuse(now);
     if (struck) this.#turnSoon();
     return struck;
   }
 
   async halt(): Promise<null> {
     this.#serving = false;
-    this.#pulse.stop();
+    this.#lag.stop();
     for (const edge of this.#edges.values()) edge.close();
     if (this.#timer !== null) clearTimeout(this.#timer);
     if (this.#soon !== null) clearImmediate(this.#soon);

@@ -7,10 +7,10 @@ import type { OriginPlan, RebuiltOriginPlan } from '../../scenario/types.js';
 
 export type PostedPlan = OriginPlan | Packed<RebuiltOriginPlan>;
 
-export function posted(plan: OriginPlan): PostedPlan {
+export function packPlan(plan: OriginPlan): PostedPlan {
   return plan.kind === 'nats-gaps' ? (packed(plan) ?? plan) : plan;
 }
 
-export function received(plan: PostedPlan): OriginPlan {
+export function unpackPlan(plan: PostedPlan): OriginPlan {
   return 'bounds' in plan ? unpacked(plan) : plan;
 }

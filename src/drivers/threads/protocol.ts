@@ -39,6 +39,8 @@ export interface ReplicaStart {
   readonly skip: SkipEncoding;
   readonly timeScale: number;
   readonly timers: boolean;
+  /** Its election time-out does not expire before `releaseTimer`. */
+  readonly holdsTimer: boolean;
   readonly arms: readonly Arm[];
 
   /** Memory of the run's FaultBudget. */
@@ -63,6 +65,7 @@ export interface ReplicaControl {
   /** Probes the peers. Their answers show in the next views on the report port. */
   probe(): Reply<null>;
   campaign(order: { readonly term: number; readonly deadLeader: Member | null }): Reply<null>;
+  releaseTimer(): Reply<null>;
   change(order: ChangeOrder): Reply<null>;
   /** A peer joined or came back: this port leads to its new thread. */
   connect(peer: PeerPort): Reply<null>;

@@ -53,6 +53,10 @@ export class ReplicaWorker implements ReplicaControl {
     return answer(() => this.#replica.order({ type: 'campaign', ...order }));
   }
 
+  releaseTimer(): Reply<null> {
+    return answer(() => this.#replica.releaseTimer());
+  }
+
   change(order: ChangeOrder): Reply<null> {
     return answer(() => this.#replica.order({ type: 'change', ...order }));
   }
@@ -134,6 +138,7 @@ class RunningReplica {
     this.#edgeTo = (to) => new Edge(conditions, { from, to }, prng.fork(`edge ${to}`));
     this.#origin = { link: this.#linkOf(start.origin), edge: this.#edgeTo(REPLICAS_MAX) };
     this.#inbox = new PortInbox(this.#origin.link);
+    this.#inbox.holdsTimer = start.holdsTimer;
     for (const peer of start.peers) this.connect(peer);
     this.#reporter = new Reporter(start.reports);
     this.faults = new HostFaults({
@@ -194,6 +199,11 @@ class RunningReplica {
     const edge = this.#edgeTo(positionOf(slotOf(member)));
     this.#peers.set(member, { link, edge });
     this.#inbox.hear([...this.#peers.values()].map((peer) => peer.link));
+    return null;
+  }
+
+  releaseTimer(): null {
+    this.#inbox.holdsTimer = false;
     return null;
   }
 
@@ -302,6 +312,8 @@ class RunningReplica {
 
 /** Pulls from the ports: first orders of the main thread, then peers in turn, then the origin. */
 class PortInbox implements Inbox {
+  /** Keeps the election time-out from expiring, as an unread message of a peer does. */
+  holdsTimer = false;
   #peers: readonly Link[] = [];
   readonly #origin: Link;
   readonly #orders: Input[] = [];
@@ -339,6 +351,6 @@ class PortInbox implements Inbox {
   }
 
   peersWait(): boolean {
-    return this.#peers.some((peer) => peer.waits());
+    return this.holdsTimer || this.#peers.some((peer) => peer.waits());
   }
 }

@@ -42,6 +42,7 @@ export class Starter implements Disposable {
     replica: ReplicaHandle,
     peers: readonly PeerPort[],
     origin: MessagePort,
+    holdsTimer = false,
   ): Promise<{ readonly threadId: number; readonly file: string }> {
     const { plan, journals, shared, arms, onReport } = this.#options;
     const { slot, member, worker } = replica;
@@ -64,6 +65,7 @@ export class Starter implements Disposable {
       members: foundersOf(plan.replicas),
       limits: plan.log ?? {},
       timers: election !== 'conductor',
+      holdsTimer,
       arms: arms(),
       reports: port2,
       journal: journals?.placeOf(member) ?? null,

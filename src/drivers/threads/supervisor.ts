@@ -9,7 +9,7 @@ import { positionOf, type Member, type Slot } from '../../base/member.js';
 import type { ClusterEvent } from '../../run/driver.js';
 import type { Retirement, Roster } from '../../run/faults/roster.js';
 import { monotonicMs } from './clock.js';
-import type { Conducting } from './election-orders.js';
+import type { ElectionOrders } from './election-orders.js';
 import type { Injector } from './injector.js';
 import type { Journals } from './journals.js';
 import {
@@ -25,21 +25,21 @@ import { Timers } from '../../io/timers.js';
 /** How long after a worker's exit its last report may arrive. */
 const EXIT_GRACE_MS = 50;
 
-export interface LivesOptions {
+export interface SupervisorOptions {
   /** The members that hold a slot, by slot. Only this class changes the list. */
   readonly replicas: ReplicaHandle[];
   readonly threads: WorkerOptions;
   readonly starter: Starter;
   readonly injector: Injector;
   readonly roster: Roster;
-  readonly conducting: Conducting;
+  readonly orders: ElectionOrders;
   readonly journals: Journals | null;
   readonly onDiskFailure: (cause: string) => void;
   readonly onEvent: (event: ClusterEvent) => void;
 }
 
-export class Lives {
-  readonly #options: LivesOptions;
+export class Supervisor {
+  readonly #options: SupervisorOptions;
   /** For each replica whose exit was not reported yet: resolves once it is. */
   readonly #exits = new Map<ReplicaHandle, Promise<void>>();
   readonly #timers = new Timers();
@@ -48,7 +48,7 @@ export class Lives {
   #isOver = false;
   #isClosed = false;
 
-  constructor(options: LivesOptions) {
+  constructor(options: SupervisorOptions) {
     this.#options = options;
   }
 
@@ -59,7 +59,7 @@ export class Lives {
   /** The thread of this member runs. */
   begin(replica: ReplicaHandle): void {
     replica.alive = true;
-    this.#options.conducting.returned(replica.member);
+    this.#options.orders.returned(replica.member);
     this.#exits.set(replica, this.#watchExit(replica));
   }
 
@@ -113,7 +113,7 @@ export class Lives {
   async #watchExit(replica: ReplicaHandle): Promise<void> {
     const { code, error } = await replica.worker.exited;
     Object.assign(replica, { alive: false, serving: false });
-    this.#options.conducting.exited(replica.member);
+    this.#options.orders.exited(replica.member);
     if (this.#isClosed) return;
     // A worker ended by a fault reports it before it exits. The report may arrive a moment later.
     await sleep(EXIT_GRACE_MS);

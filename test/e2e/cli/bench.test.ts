@@ -34,6 +34,7 @@ describe('cli: bench', () => {
       ['--on', 'nats', '--cluster', 'nats://a', '--messages', '1e8'],
       '--messages: "1e8" is not a whole number from 1 to 10000000',
     ],
+    [['--only', 'gaps'], '--only: "gaps" is not one of mirror, gap, '],
     [['--runs', '0'], '--runs: "0" is not a whole number from 1 to 50'],
     [['--compare', 'nowhere.json'], '--compare: nowhere.json: no such file'],
     [['--compare', 'results'], 'is not a file; write results/bench.json'],
@@ -60,10 +61,18 @@ describe('cli: bench', () => {
     const { groups } = benchRequest(undefined, flags, await loadHasher());
     vi.unstubAllEnvs();
     const names = groups.map((group) => group.map(({ name, on }) => `${name} ${on}`).join(', '));
-    expect(names).toContain('mirror threads, mirror nats');
+    expect(names).toContain('mirror threads, mirror threads, mirror nats');
     expect(names).toContain('kill threads, kill nats');
     expect(names).toContain('gap threads, gap nats');
     expect(names).toContain('commit threads, commit nats');
+  });
+
+  it('--only, without a temporary folder: the row on disk is reported as not measured', async () => {
+    vi.stubEnv('TMPDIR', join(dir, 'nowhere'));
+    const request = benchRequest(undefined, { on: 'threads', only: 'mirror' }, await loadHasher());
+    vi.unstubAllEnvs();
+    expect(request.groups).toMatchObject([[{ figures: [{ name: 'mirror' }] }]]);
+    expect(request.notMeasured).toMatchObject([{ name: 'mirror, disk' }]);
   });
 
   it('compared with an earlier result: virtual time has not changed', async () => {
@@ -90,10 +99,10 @@ describe('cli: bench', () => {
     const flags = ['--quick', '--messages', '1000', '--out-dir', dir];
     const { code, stdout, stderr } = await lockstepHere(['bench', ...flags]);
     expect([code, stderr]).toEqual([0, '']);
-    const atRest = ['mirror', 'gap', 'gap as range', 'commit', 'commit p99'];
+    const atRest = ['mirror, disk', 'mirror', 'gap', 'gap as range', 'commit', 'commit p99'];
     const struck = ['step-down', 'kill', 'freeze', 'partition'];
     const first = stdout.split('\n').map((line) => line.split(/ {2,}/)[0]);
-    expect(first.slice(0, 6)).toEqual(['3 replicas on threads; one run of each', ...atRest]);
+    expect(first.slice(0, 7)).toEqual(['3 replicas on threads; one run of each', ...atRest]);
     expect(first).toEqual(expect.arrayContaining([...struck, 'slow disk', 'latency']));
     const result = JSON.parse(readFileSync(join(dir, 'bench.json'), 'utf8')) as BenchResult;
     expect(result).toMatchObject({ schema: 1, verdict: 'held', work: { messages: 1_000 } });

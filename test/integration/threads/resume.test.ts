@@ -165,8 +165,8 @@ describe('resume: a folder from before acknowledged.json, killed after a member 
   it('continues where it was', async () => {
     const { code, stderr } = await resume();
     expect(code).toBe(0);
-    // Only one journal has 212, so it stays only if that member is elected.
-    expect(stderr).toMatch(/\b21[12]\b/);
+    // Only one journal has 212, so that member has to be elected.
+    expect(stderr).toMatch(/\b212\b/);
   });
 
   it.each<[string, Harm]>([

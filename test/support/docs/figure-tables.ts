@@ -1,53 +1,71 @@
-/** The figures of the performance page and the README, from the result of `npm run goals`. */
+/** The figures of the performance page and the README, from the result of `npm run figures`. */
 import { readFileSync } from 'node:fs';
+import { RESULT_FILE, type Published } from '../../../bench/published.js';
 import {
-  figureOf,
-  figureText,
-  GOAL_COLUMNS,
-  goalRows,
-  RESULT_FILE,
-  type GoalsResult,
-} from '../../../bench/goals.js';
-import { faultHead, faultLine, scaleLine } from '../../../src/bench/text.js';
+  faultHead,
+  faultLine,
+  scaleLine,
+  short,
+  spreadText,
+  valueText,
+} from '../../../src/bench/text.js';
+import { MIRROR_ON_DISK, type Figure } from '../../../src/bench/types.js';
 import type { Part, Table } from './tables.js';
 
 const PAGE = 'docs/performance.md';
-const { figures, faults, machine, processor, load, server, problems } = JSON.parse(
+const { figures, faults, machine, processor, load, server, beside, besideCommand } = JSON.parse(
   readFileSync(RESULT_FILE, 'utf8'),
-) as GoalsResult;
+) as Published;
 const CORES = `${machine.cores} ${load < machine.cores / 2 ? 'idle' : 'busy'} cores`;
+const MIRRORS = [
+  ['lockstep, journals on disk (`--sync never`)', MIRROR_ON_DISK, 'threads'],
+  ['lockstep, in memory', 'mirror', 'threads'],
+  [`nats-server ${server}, on disk`, 'mirror', 'nats'],
+] as const;
 
 export function figureTables(row: (...cells: readonly string[]) => string): Table[] {
-  const rows = goalRows(figures).map((cells) => row(...cells));
-  const beside = (title: string, name: string): string =>
-    row(title, figureText(figureOf(figures, name)), figureText(figureOf(figures, name, 'nats')));
+  const mirrors = MIRRORS.map(([title, name, on]) => {
+    const figure = beside.figures.find((each) => each.name === name && each.on === on)!;
+    const ratio = on === 'nats' ? 1 : beside.ratios.find((each) => each.name === name)!.ratio;
+    return { cells: [title, medianText(figure), `${short(ratio)} x`], range: spreadText(figure) };
+  });
+  const times = figures.filter(({ name }) => /^(gap|commit)/.test(name));
   return [
-    { page: PAGE, name: 'figures', columns: GOAL_COLUMNS, rows },
     {
       page: 'README.md',
       name: 'headline',
-      columns: [`3 replicas, ${CORES}`, 'lockstep, in memory', `nats-server ${server}, on disk`],
-      rows: [beside('mirror, 128 bytes', 'mirror')],
+      columns: [`3 replicas, ${CORES}`, 'mirrors messages of 128 bytes at', 'ratio'],
+      rows: mirrors.map(({ cells }) => row(...cells)),
+    },
+    {
+      page: PAGE,
+      name: 'throughput',
+      columns: ['mirror', 'median', 'ratio', 'all runs'],
+      rows: mirrors.map(({ cells, range }) => row(...cells, range)),
+    },
+    {
+      page: PAGE,
+      name: 'figures',
+      columns: ['figure', 'median', 'all runs', 'work'],
+      rows: times.map((each) => row(each.name, medianText(each), spreadText(each), each.what)),
     },
   ];
 }
 
 export function figureParts(): Part[] {
-  const lines = faults.map((fault) => {
-    const { name, on } = fault;
-    const own = { name, figures: figures.filter((figure) => figure.on === on) };
-    return faultLine(own, fault, on === 'nats' ? '  on nats' : name);
-  });
-  const where =
-    `${CORES} (${processor}, load ${load.toFixed(1)} at the start), Node ${machine.node}, ` +
-    `nats-server ${server}.`;
-  const failed = problems.map(({ measurement }) => `A run of "${measurement}" failed.`);
+  const lines = faults.map((fault) => faultLine({ name: fault.name, figures }, fault, fault.name));
+  const where = `${CORES} (${processor}, load ${load.toFixed(1)} at the start) with Node ${machine.node}`;
   return [
-    { page: PAGE, name: 'machine', text: [where, ...failed].join('\n') },
+    { page: PAGE, name: 'machine', text: `These figures were measured on ${where}.` },
+    { page: PAGE, name: 'command', text: `\`lockstep ${besideCommand}\` prints these rates:` },
     {
       page: PAGE,
       name: 'chart',
       text: ['```', faultHead(faults[0]!), ...lines, scaleLine(faults), '```'].join('\n'),
     },
   ];
+}
+
+function medianText({ median, unit }: Figure): string {
+  return valueText(median, unit);
 }

@@ -1,6 +1,6 @@
 import { decodeFromCompressedBase64 } from 'hdr-histogram-js';
 import { describe, expect, it } from 'vitest';
-import { measured } from '../../../src/bench/bench.js';
+import { measureGroups } from '../../../src/bench/bench.js';
 import { Latencies } from '../../../src/bench/latencies.js';
 import { BenchPrinter } from '../../../src/bench/printer.js';
 import { median, ratiosOf } from '../../../src/bench/statistics.js';
@@ -21,7 +21,7 @@ describe('bench: runs', () => {
 
   it('groups run in order; within a group the first case comes last in the next run', async () => {
     const seen: string[] = [];
-    await measured([[twice('a'), twice('b')], [twice('c')]], {
+    await measureGroups([[twice('a'), twice('b')], [twice('c')]], {
       runs: 2,
       signal: NEVER,
       onRun: ({ name }, run) => Promise.resolve(void seen.push(`${name}${run}`)),
@@ -33,7 +33,7 @@ describe('bench: runs', () => {
 
   it('where different measurements take turns, each run is reported at once', async () => {
     const seen: string[] = [];
-    await measured([[twice('a'), twice('b')], [twice('c')]], {
+    await measureGroups([[twice('a'), twice('b')], [twice('c')]], {
       runs: 2,
       signal: NEVER,
       onInterim: ({ name, median }) => seen.push(`${name}${median}`),
@@ -47,12 +47,28 @@ describe('bench: runs', () => {
     const flaky = giving('a', (run) =>
       run === 2 ? { values: null, problem } : { values: [run], problem: null },
     );
-    const [found] = await measured([[flaky]], {
+    const [found] = await measureGroups([[flaky]], {
       runs: 3,
       signal: NEVER,
     });
     expect(found!.figures).toMatchObject([{ samples: [1, 3], median: 2 }]);
     expect(found!.problems).toEqual([problem]);
+  });
+
+  it('a warm-up gives no sample, but its failure counts', async () => {
+    const problem = { verdict: 'violated', text: 'one was lost' } as const;
+    const warmed = (first: Sample): Measurement => {
+      const samples = [first, { values: [1], problem: null }, { values: [3], problem: null }];
+      return { ...giving('a', () => samples.shift()!), needsWarmUp: true };
+    };
+    const group = [warmed({ values: [99], problem: null }), warmed({ values: null, problem })];
+    const figures = [
+      { samples: [1, 3], mean: 2, marginOfError: expect.closeTo(12.7, 1) as number },
+    ];
+    expect(await measureGroups([group], { runs: 2, signal: NEVER })).toMatchObject([
+      { figures, problems: [] },
+      { figures, problems: [problem] },
+    ]);
   });
 
   it('a signal ends it: results so far are kept, and the interrupted run is not a problem', async () => {
@@ -62,7 +78,7 @@ describe('bench: runs', () => {
       signals.abort();
       return { values: null, problem: { verdict: 'inconclusive', text: 'ended by a signal' } };
     });
-    const found = await measured([[cut], [twice('b')]], {
+    const found = await measureGroups([[cut], [twice('b')]], {
       runs: 3,
       signal: signals.signal,
     });
@@ -75,6 +91,9 @@ describe('bench: numbers', () => {
     [[3, 1, 2], 2],
     [[4, 1, 2, 3], 2.5],
     [[5], 5],
+    [[-3, -1, 2], -1],
+    [[], NaN],
+    [[1, NaN], NaN],
   ])('the median of %j is %d', (values, expected) => {
     expect(median(values)).toBe(expected);
   });
@@ -142,6 +161,15 @@ describe('bench: numbers', () => {
       printer.measured({ name: 'gap', on, figures, fault: null, problems: [] });
     }
     expect(labels).toEqual(['gap', 'on nats', 'p99', 'on nats']);
+  });
+
+  it('ratios: the mirror on disk is set against the mirror of the servers', () => {
+    const rate = { ...gap, unit: 'msgs/s' };
+    const figures = [
+      { ...rate, name: 'mirror, disk', median: 6 },
+      { ...rate, name: 'mirror', median: 2, on: 'nats' },
+    ] as Figure[];
+    expect(ratiosOf(figures)).toMatchObject([{ name: 'mirror, disk', ratio: 3 }]);
   });
 
   it('ratios: how many times better threads are, whatever the unit', () => {

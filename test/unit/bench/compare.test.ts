@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../src/base/prng.js';
-import { chanceOfRanks, compared, runsNeeded } from '../../../src/bench/compare.js';
+import { chanceOfRanks, compareResults, runsNeeded } from '../../../src/bench/compare.js';
 import { comparisonLines } from '../../../src/bench/compare-text.js';
 import { checkSame, readEarlier } from '../../../src/bench/baseline.js';
 import { median } from '../../../src/bench/statistics.js';
@@ -25,7 +25,7 @@ function result(...figures: readonly Figure[]): Pick<BenchResult, 'figures' | 'm
 }
 
 function changeOf(before: Figure, now: Figure): Change {
-  return compared(result(before), result(now)).figures[0]!.change;
+  return compareResults(result(before), result(now)).figures[0]!.change;
 }
 
 describe('bench: compared with an earlier result', () => {
@@ -59,7 +59,7 @@ describe('bench: compared with an earlier result', () => {
         return figure(samples, 'ms', `f${at}`);
       });
     const verdicts = Array.from({ length: 400 }, () => {
-      return compared(result(...noisy()), result(...noisy())).verdict;
+      return compareResults(result(...noisy()), result(...noisy())).verdict;
     });
     expect(verdicts.filter((verdict) => verdict === 'slower').length).toBeLessThan(0.05 * 400);
   });
@@ -80,7 +80,7 @@ describe('bench: compared with an earlier result', () => {
 
   it('a machine that was faster then: nothing is concluded', () => {
     const now = { ...result(figure(slow)), machine: { ...MACHINE, speed: [20, 21, 22] } };
-    const found = compared(result(figure(calm)), now);
+    const found = compareResults(result(figure(calm)), now);
     expect(found.verdict).toBe('unclear');
     expect(comparisonLines(found, 'a.json').at(-1)).toBe(
       'unclear: the machine itself was 1.91 times slower than for a.json',
@@ -93,7 +93,7 @@ describe('bench: compared with an earlier result', () => {
     ['the same on a faster machine', calm, 5, 'unclear', 'unclear: the machine itself'],
   ])('%s', (_, samples, speed, verdict, line) => {
     const now = { ...result(figure(samples)), machine: { ...MACHINE, speed: [speed] } };
-    const found = compared(result(figure(calm)), now);
+    const found = compareResults(result(figure(calm)), now);
     expect(found.verdict).toBe(verdict);
     expect(comparisonLines(found, 'a.json').at(-1)).toContain(line);
   });
@@ -101,7 +101,7 @@ describe('bench: compared with an earlier result', () => {
   it('a large difference that the ranks do not confirm is unclear', () => {
     const nine = (samples: readonly number[]): Figure[] =>
       Array.from({ length: 9 }, (_, at) => figure(at === 0 ? samples : calm, 'ms', `f${at}`));
-    const found = compared(
+    const found = compareResults(
       result(...nine([10, 10, 11, 11, 31])),
       result(...nine([30, 32, 33, 34, 35])),
     );
@@ -112,7 +112,7 @@ describe('bench: compared with an earlier result', () => {
   it('both figures, the ratio and the verdict', () => {
     const before = result(figure(calm), figure([5, 6, 7, 8, 9], 'msgs/s', 'mirror'));
     const now = result(figure(slow), figure([5, 6, 7, 8, 9], 'msgs/s', 'mirror'));
-    expect(comparisonLines(compared(before, now), 'a.json')).toEqual([
+    expect(comparisonLines(compareResults(before, now), 'a.json')).toEqual([
       '          before       now    ratio',
       'gap       102 ms    122 ms  0.836 x  slower',
       'mirror  7 msgs/s  7 msgs/s      1 x',

@@ -1,4 +1,5 @@
 /** `lockstep bench` on a cluster that is there: what it measures, and that it leaves nothing. */
+import type { JetStreamManager, StreamInfo } from 'nats';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BenchResult } from '../../../../src/bench/types.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
@@ -14,6 +15,7 @@ onServers('bench: a cluster that is there', () => {
   let cluster: NatsCluster;
   let name: string;
   let streams: () => Promise<readonly string[]>;
+  let manager: JetStreamManager;
   let close: () => Promise<void>;
 
   beforeAll(async () => {
@@ -24,6 +26,7 @@ onServers('bench: a cluster that is there', () => {
     name = client.info?.cluster ?? '';
     const api = new JetStreamApi(client, settings);
     streams = () => api.streamNames();
+    manager = await client.jetstreamManager();
     close = () => client.close();
   });
   afterAll(async () => {
@@ -72,6 +75,18 @@ onServers('bench: a cluster that is there', () => {
     expect(stderr).toBe(
       `lockstep: --cluster-name: "other" is not ${name}, the name of this cluster\n`,
     );
+    expect(await streams()).toEqual([]);
+  });
+
+  it('its messages expire; if nobody takes one, as between two leaders: inconclusive', async () => {
+    const ended = lockstep(bench('--messages', '100000', '--rate', '100'));
+    const origin = async (): Promise<StreamInfo> => manager.streams.info((await streams())[0]!);
+    // The first hundred are published one by one.
+    await expect.poll(async () => (await origin()).state.messages).toBeGreaterThan(110);
+    const { config } = await origin();
+    await manager.streams.update(config.name, { subjects: ['elsewhere'] });
+    expect(await ended).toMatchObject({ code: 2 });
+    expect(config.max_age).toBeGreaterThan(0);
     expect(await streams()).toEqual([]);
   });
 
