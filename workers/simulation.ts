@@ -1,7 +1,7 @@
 /** Entry points of a sweep's thread: plays the seed of a task, or shrinks a failed one. */
 import { loadHasher } from '../src/base/hasher.js';
 import { runCanary } from '../src/sweep/canary.js';
-import { playSeed, runSeed } from '../src/sweep/seeds.js';
+import { simulateSeed, runSeed } from '../src/sweep/seeds.js';
 import type { SeedOutcome, SweepTask } from '../src/sweep/seed-pool.js';
 import type { ShrunkScenario } from '../src/sweep/shrink/scenario.js';
 import { shrinkTask, type ShrinkTask } from '../src/sweep/shrink/shrinker.js';
@@ -15,7 +15,7 @@ export default async function simulate({ subject, seed, traced }: SweepTask): Pr
     return { report: await runCanary(subject, report, hasher), trace: null };
   }
   const trace = new Trace();
-  const report = await playSeed(subject, seed, hasher, trace);
+  const report = await simulateSeed(subject, seed, hasher, trace);
   return { report, trace: trace.ended(report) };
 }
 

@@ -1,5 +1,5 @@
 /**
- * The cells of the coverage table, by name. A cell counts faults of one kind that struck a member
+ * The cells of the coverage table, by name. A cell counts faults of one kind that hit a member
  * in one role and phase, for example `leader:skipping:kill`. Code that counts, merges or keeps
  * cells needs only their names. Names of another form (`excused: …`) are counted beside them.
  */
@@ -19,10 +19,11 @@ const SERVING = [
 
 /**
  * The phases of each role. If several apply at once, the first one counts. An instant that a fault
- * waited for (src/drivers/sim/failpoints.ts) is counted in addition to the phase it fell into, as `@voted`.
+ * waited for (src/drivers/sim/failpoints.ts) is counted in addition to the phase it fell into, as
+ * `@voted`.
  *
  * - `none`: the member is dead.
- * - `cluster`: the fault struck the origin or several members at once. The phase is the leader's.
+ * - `cluster`: the fault hit the origin or several members at once. The phase is the leader's.
  * - `noopUncommitted`: the leader's own no-op is not applied yet, so its mirror is not open.
  * - `transferring`: the leader hands over.
  * - `rolledBack`: a refusal moved the leader's cursor back, and it waits to open again.

@@ -44,12 +44,12 @@ export const RECORD_BYTES_MAX = 2 * 1024 * 1024;
 export const TURN_MESSAGES_MAX = 256;
 export const TURN_BYTES_MAX = 8 * 1024 * 1024;
 
-/** The origin may send this much to one opening before it receives new credit. */
+/** The origin may send this much to one consumer before it receives new credit. */
 export const ORIGIN_WINDOW_MESSAGES = 65_536;
 export const ORIGIN_WINDOW_BYTES = 16 * 1024 * 1024;
 export const ORIGIN_FRAME_MESSAGES_MAX = 4_096;
 
-/** Sequences in one block of the judge's digests. */
+/** Sequences in one block of the checker's digests. */
 export const DIGEST_BLOCK = 1_024;
 
 /** Faults of one scenario. Each repetition of a repeated fault counts. */

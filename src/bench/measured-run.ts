@@ -1,4 +1,4 @@
-/** Plays a plan and keeps what a benchmark reads off it: when how much was mirrored, by whom. */
+/** Runs a plan and keeps what a benchmark reads off it: when how much was mirrored, by whom. */
 import { maxOf } from '../base/collections.js';
 import type { Hasher } from '../base/hasher.js';
 import type { Slot } from '../base/member.js';

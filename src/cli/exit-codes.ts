@@ -23,7 +23,7 @@ const HARNESS: ExitCode = {
   meaning: 'lockstep itself failed, which says nothing about the cluster',
 };
 
-/** For commands that judge a cluster: run, sweep, merge and replay. */
+/** For commands that check a cluster: run, sweep, merge and replay. */
 export const VERDICT_CODES: readonly ExitCode[] = [
   { code: EXIT.held, name: 'held', meaning: 'nothing lost, no stall' },
   {

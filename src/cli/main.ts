@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /** The command line: parses, calls, prints. An error becomes one line and an exit code. */
 import { EXIT } from '../run/types.js';
-import { endingOf } from './ending.js';
-import { leaveSoon } from './leave.js';
+import { exitOf } from './command-exit.js';
+import { exitSoon } from './exit-soon.js';
 import { overview } from './overview.js';
 import { newProgram } from './program.js';
 
@@ -17,14 +17,14 @@ process.stderr.on('error', () => undefined);
 
 const words = process.argv.slice(2);
 if (words.length === 0) process.stdout.write(overview());
-else await called(words);
-leaveSoon();
+else await runCommand(words);
+exitSoon();
 
-async function called(words: readonly string[]): Promise<void> {
+async function runCommand(words: readonly string[]): Promise<void> {
   try {
     await newProgram().parseAsync(words, { from: 'user' });
   } catch (error) {
-    const { code, line } = endingOf(error, words);
+    const { code, line } = exitOf(error, words);
     if (line !== null) process.stderr.write(`lockstep: ${line}\n`);
     process.exitCode = code;
   }

@@ -1,4 +1,4 @@
-/** The scenarios that come with lockstep and are played by name. */
+/** The scenarios that come with lockstep and are run by name. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { attempt, LockstepError } from '../base/errors.js';
@@ -29,7 +29,7 @@ export interface ScenarioFile {
   /** The file to read. */
   readonly path: string;
   /**
-   * Which scenario is played, if the word matches both a user's file and a scenario of lockstep.
+   * Which scenario is run, if the word matches both a user's file and a scenario of lockstep.
    */
   readonly note: string | null;
 }

@@ -1,7 +1,7 @@
 /** The drivers that a caller can name. */
 import type { Driver } from '../run/driver.js';
 import { refuseLive } from '../scenario/origins/origins.js';
-import { type Players, planForDrivers } from '../run/supported-faults.js';
+import { type DriverSelection, planForDrivers } from '../run/supported-faults.js';
 import type { Environment } from '../io/environment.js';
 import { lacksServer, natsDriver } from './nats/driver.js';
 import type { ReadFile, ScenarioSource } from '../io/source.js';
@@ -25,7 +25,7 @@ export function lacking(name: TestDriver, environment: Environment): string | nu
 }
 
 /** @param choose  how the user selects another driver, such as `use --on` */
-export function playersOf(drivers: readonly Driver[], choose: string): Players {
+export function selectDrivers(drivers: readonly Driver[], choose: string): DriverSelection {
   return { drivers, known: Object.values(DRIVERS), choose };
 }
 
@@ -34,13 +34,15 @@ export function driverOf(where: string, name: string): Driver {
   return DRIVERS[driverNameOf(where, name)];
 }
 
-/** Plans a scenario that only the simulator plays. Errors: usage. */
+/** Plans a scenario that only the simulator runs. Errors: usage. */
 export function planOnSim(
   { raw, where }: ScenarioSource,
   readFile: ReadFile,
   choose = 'use lockstep run --on',
 ): Plan {
-  const plan = planForDrivers(raw, where, readFile, { players: playersOf([simDriver], choose) });
+  const plan = planForDrivers(raw, where, readFile, {
+    players: selectDrivers([simDriver], choose),
+  });
   refuseLive('sim', plan);
   simDriver.check?.(plan);
   return plan;

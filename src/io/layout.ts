@@ -35,7 +35,7 @@ export function replayName(property: string, seed: number): string {
 /**
  * The name of a replay that a farm keeps. `nth` counts the files of one property from 1.
  *
- * @param scenario  null: a drawn run
+ * @param scenario  null: a generated run
  */
 export function keptName(property: string, scenario: string | null, nth: number): string {
   const words = `${scenario ?? ''} ${property}`.toLowerCase().match(/[a-z0-9]+/g) ?? [];

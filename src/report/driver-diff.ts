@@ -39,7 +39,7 @@ export function renderDriverDiff(
     `scenario: ${printable(name)}`,
     `on ${drivers.join(', ')}, seed ${summaries[0]?.seed ?? 0}`,
     '',
-    ...table([HEAD, ...summaries.map(rowOf), ...notPlayed.map(notPlayedRow)], RIGHT),
+    ...table([HEAD, ...summaries.map(rowOf), ...notPlayed.map(notRunRow)], RIGHT),
     '',
     ...differences,
     ...uncomparedLines(drivers, compared),
@@ -47,7 +47,7 @@ export function renderDriverDiff(
   ]);
 }
 
-function notPlayedRow(driver: DriverName): string[] {
+function notRunRow(driver: DriverName): string[] {
   return [driver, 'not played', ...HEAD.slice(2).map(() => '-')];
 }
 

@@ -1,5 +1,5 @@
 /**
- * Writes the event stream of one run to a file while the run plays: first `run` and `config`, then
+ * Writes the event stream of one run to a file while the run lasts: first `run` and `config`, then
  * the driver's events, and last the result.
  */
 import { EVENTS_FILE, pageFileOf } from '../io/layout.js';
@@ -35,7 +35,7 @@ export function loggedScenario(plan: Plan, driver: DriverName): LoggedRun {
   return { name: plan.name, driver, plan, faults };
 }
 
-/** The end of a log. A drawn run has no list of differences; its failure describes one. */
+/** The end of a log. A generated run has no list of differences; its failure describes one. */
 export interface LoggedEnd {
   readonly summary: PlayResult['summary'] | DrawnSummary;
   readonly reasons: PlayResult['reasons'];
@@ -43,7 +43,7 @@ export interface LoggedEnd {
   readonly stallFromMs?: PlayResult['stallFromMs'];
 }
 
-/** The end of a drawn run. */
+/** The end of a generated run. */
 export function drawnEnd(
   { seed, failure, simulatedMs }: Pick<SeedReport, 'seed' | 'failure' | 'simulatedMs'>,
   verdict: Verdict,

@@ -1,4 +1,4 @@
-/** A run as a JUnit report: a case for each driver that played it. */
+/** A run as a JUnit report: a case for each driver that ran it. */
 import type { DriverName } from '../scenario/types.js';
 import type { RunSummary, Verdict } from '../run/types.js';
 import { junitCase, renderJunit, type JunitCase, type JunitProblem } from '../io/junit-suite.js';

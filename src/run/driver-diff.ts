@@ -34,7 +34,7 @@ export function partings(summaries: readonly RunSummary[]): DriverDifference[] {
 /**
  * The gravest verdict of all runs.
  *
- * @param notPlayed  how many more runs were asked for but never played; their outcome is unknown
+ * @param notPlayed  how many more runs were asked for but never run; their outcome is unknown
  */
 export function verdictOfAll(summaries: readonly RunSummary[], notPlayed = 0): Verdict {
   const { length } = summaries;

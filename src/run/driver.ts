@@ -1,6 +1,6 @@
 /**
  * The interface between scenarios and clusters. A driver turns a plan into a running cluster.
- * `play` takes that cluster through its faults to the end and has it judged.
+ * `play` takes that cluster through its faults to the end and has it checked.
  */
 import type { Hasher } from '../base/hasher.js';
 import { REPLICAS_MAX } from '../base/limits.js';
@@ -142,7 +142,7 @@ export interface Driver {
    */
   readonly unseen?: readonly Unseen[];
   /**
-   * Plays a plan that is healed to its end. Not given: the driver cannot heal, so it plays the plan
+   * Runs a plan that is healed to its end. Not given: the driver cannot heal, so it runs the plan
    * like any other.
    */
   playHealed?(plan: Plan, options: HealOptions): Promise<Healed>;
@@ -249,7 +249,7 @@ export interface RunningCluster extends AsyncDisposable {
   add(fault: FaultPlan): Promise<void>;
   /**
    * Injects a fault that is due, by its position in the plan. An event reports the outcome. False:
-   * its target does not exist now (no leader, no opening); try again.
+   * its target does not exist now (no leader, no consumer); try again.
    */
   inject(fault: number): Promise<boolean>;
   /** How long a fault that is due waits for a missing target; not given: 10 s. */

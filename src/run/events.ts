@@ -114,7 +114,7 @@ export type RunEventBody =
       readonly stallFromMs?: number;
     };
 
-/** The summary of a drawn run: the fields that it shares with every run. */
+/** The summary of a generated run: the fields that it shares with every run. */
 export type DrawnSummary = Pick<
   RunSummary,
   'schema' | 'verdict' | 'driver' | 'seed' | 'elapsedMs' | 'reasons' | 'replay'

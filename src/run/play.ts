@@ -1,13 +1,13 @@
 /**
- * Plays a plan on a driver: starts the cluster, opens the origin, injects faults that are due,
- * waits until every living replica has caught up or the run must end, has the copies judged and
+ * Runs a plan on a driver: starts the cluster, opens the origin, injects faults that are due,
+ * waits until every living replica has caught up or the run must end, has the copies checked and
  * returns the result. The cluster is closed in any case.
  */
 import { toErrorData } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import { planOn } from './required-faults.js';
 import type { ClusterEvent, Driver, KeptJournals, StartOptions } from './driver.js';
-import { loaded } from '../scenario/origins/module-origin.js';
+import { loadOrigin } from '../scenario/origins/module-origin.js';
 import { RunRecord, type RecordOptions } from './record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from './run.js';
 import type { Plan } from '../scenario/types.js';
@@ -58,7 +58,7 @@ export async function execute(
   options: Omit<PlayOptions, 'replay'> & Pick<RecordOptions, 'measures'>,
 ): Promise<{ readonly record: RunRecord; readonly outcome: Outcome | null }> {
   const { driver, hasher, signal, journals, measures, onServerFile } = options;
-  const plan = planOn(await loaded(given), driver.name);
+  const plan = planOn(await loadOrigin(given), driver.name);
   const heals = plan.heal !== undefined && driver.playHealed !== undefined;
   const record = new RunRecord(plan, driver, { resumes: journals?.resume, heals, measures });
   const listener = new Listener(options.onEvent);

@@ -4,8 +4,8 @@
  *   - each typed `--fault`, and each fault that a test injects;
  *   - the kinds in `expect.covered`, each at least once; without that key, every fault of the file.
  *
- * Faults that `on` limits to other drivers are not demanded. Neither are faults that lockstep
- * draws, since their scenario has `covered: []`. A demanded fault that did not happen makes the run
+ * Faults that `on` limits to other drivers are not required. Neither are faults that lockstep
+ * draws, since their scenario has `covered: []`. A required fault that did not happen makes the run
  * uncovered. Seeds of a sweep differ, so there each fault of the file has to happen in only one of
  * them.
  */
@@ -14,7 +14,7 @@ import { faultsOn } from '../scenario/checks.js';
 import type { DriverName, FaultKind, FaultPlan, Plan } from '../scenario/types.js';
 
 /** The outcome of one fault of a run. */
-export interface Fate {
+export interface FaultOutcome {
   readonly fault: FaultPlan;
   readonly status: FaultStatus | 'waiting';
   /** Why the fault did not happen, with what was last seen. */
@@ -24,7 +24,7 @@ export interface Fate {
 /** How many ids one reason names; a fault may be repeated thousands of times. */
 const NAMED_MAX = 3;
 
-/** The plan as this driver plays it, without the faults and demands of other drivers. */
+/** The plan as this driver runs it, without the faults and requirements of other drivers. */
 export function planOn(plan: Plan, driver: DriverName): Plan {
   if (plan.faults.every(({ on }) => on === null)) return plan;
   const faults = faultsOn(plan.faults, driver);
@@ -36,15 +36,15 @@ export function planOn(plan: Plan, driver: DriverName): Plan {
   return { ...plan, faults, expect: { ...plan.expect, covered } };
 }
 
-/** The plan without demands on single faults: a sweep judges all its seeds together. */
+/** The plan without requirements on single faults: a sweep checks all its seeds together. */
 export function withOptionalFaults(plan: Plan): Plan {
   return { ...plan, faults: plan.faults.map((fault) => ({ ...fault, optional: true })) };
 }
 
-/** The demanded faults that did not happen, each with what was last seen. */
+/** The required faults that did not happen, each with what was last seen. */
 export function untriggeredFaults(
   { expect: { covered } }: Plan,
-  fates: readonly Fate[],
+  fates: readonly FaultOutcome[],
   driver: DriverName,
 ): Reason[] {
   const happened = new Set(fates.filter(hasHappened).map(({ fault }) => kindOf(fault)));
@@ -60,13 +60,13 @@ export function untriggeredFaults(
   ].map((text) => ({ verdict: 'uncovered', text }));
 }
 
-function hasHappened({ status }: Fate): boolean {
+function hasHappened({ status }: FaultOutcome): boolean {
   return status === 'installed';
 }
 
 /** Groups faults that did not happen for the same reason. */
-function alike(fates: readonly Fate[]): Fate[][] {
-  const groups = new Map<string, Fate[]>();
+function alike(fates: readonly FaultOutcome[]): FaultOutcome[][] {
+  const groups = new Map<string, FaultOutcome[]>();
   for (const fate of fates) {
     const key = [kindOf(fate.fault), fate.status, fate.reason].join('\n');
     const group = groups.get(key);
@@ -76,8 +76,8 @@ function alike(fates: readonly Fate[]): Fate[][] {
   return [...groups.values()];
 }
 
-function unmetText(fates: readonly Fate[]): string {
-  const [{ fault, status, reason }] = fates as [Fate];
+function unmetText(fates: readonly FaultOutcome[]): string {
+  const [{ fault, status, reason }] = fates as [FaultOutcome];
   const ids = fates.slice(0, NAMED_MAX).map((fate) => fate.fault.id);
   const more = fates.length > ids.length ? ` and ${fates.length - ids.length} more` : '';
   const became = status === 'waiting' ? 'uncovered' : status;

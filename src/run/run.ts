@@ -1,14 +1,14 @@
 /**
  * One run of a plan on a running cluster, step by step. `play` and tests share these steps: inject
  * faults that are due, give up on states that did not come, end when the plan says so, and have the
- * copies judged.
+ * copies checked.
  */
 import { toErrorData } from '../base/errors.js';
 import type { Hasher } from '../base/hasher.js';
 import type { Slot } from '../base/member.js';
 import type { MirrorCondition } from '../core/mirror/types.js';
 import type { SeqRange } from '../core/stream/types.js';
-import { judge, type Judgement } from './check/judge.js';
+import { checkCopies, type Judgement } from './check/judge.js';
 import type { RunTimeline } from './timeline.js';
 import type { Reason, RunSummary } from './types.js';
 import type { RunningCluster } from './driver.js';
@@ -64,7 +64,7 @@ export class Run {
   readonly #cluster: RunningCluster;
   readonly #record: RunRecord;
   readonly #limits: RunLimits;
-  /** Faults that are due but have not struck yet, by position. */
+  /** Faults that are due but have not fired yet, by position. */
   readonly #due = new Map<number, Due>();
   readonly #begun = new Set<number>();
   #startedMs = 0;
@@ -126,7 +126,7 @@ export class Run {
   /** Adds one more fault. Its outcome is reported like that of a planned one. */
   async add(fault: FaultPlan): Promise<void> {
     const at = this.#record.faults.add(fault, this.#cluster.now());
-    // A fault that the driver cannot play is disarmed before any member can reach its state.
+    // A fault that the driver cannot run is disarmed before any member can reach its state.
     if (this.#record.faults.isDecided(fault.id)) this.#cluster.disarm(at);
     await this.#cluster.add(fault);
     if (this.#record.faults.isDecided(fault.id)) this.#cluster.disarm(at);
@@ -157,7 +157,7 @@ export class Run {
     const cluster = this.#cluster;
     this.#record.ended(cluster);
     const startedAt = cluster.now();
-    const judgement = await judgeAll(cluster, hasher, this.#record);
+    const judgement = await checkAllCopies(cluster, hasher, this.#record);
     return { judgement, comparedInMs: cluster.now() - startedAt };
   }
 
@@ -190,7 +190,7 @@ export class Run {
       const isSettled = this.#due.size === 0 && this.#canServeAgain();
       return isSettled && !liveness.awaitsChange(this.#cluster.now());
     }
-    // Without a majority nothing is owed until members come back.
+    // Without a majority nothing is required until members come back.
     if (!liveness.hasMajority && faults.pendingRestarts.awaitsAnyone) return false;
     return liveness.isOver(this.#cluster.now(), this.#cluster.origin.last);
   }
@@ -279,7 +279,7 @@ export class Run {
   }
 }
 
-async function judgeAll(
+async function checkAllCopies(
   cluster: RunningCluster,
   hasher: Hasher,
   record: RunRecord,
@@ -297,13 +297,13 @@ async function judgeAll(
   const touched = cluster.touched?.bind(cluster);
   record.faults.ended({ strikes, touched, originLast: cluster.origin.last }, cluster.now());
   // A copy must still hold what it was seen to hold, however far the others came. Sequences that it
-  // never reached are not lost: the limits on progress judge those.
+  // never reached are not lost: the limits on progress check those.
   const { last } = ledger.answer.origin;
   const judged = copies.map((copy) => ({
     ...copy,
     upTo: Math.min(last, record.liveness.lastOf(copy.slot)),
   }));
-  return judge({ ledger, copies: judged, hasher });
+  return checkCopies({ ledger, copies: judged, hasher });
 }
 
 /**

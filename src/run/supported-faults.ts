@@ -1,5 +1,5 @@
 /**
- * The faults a driver can play. If the file and the flags already show that a demanded fault cannot
+ * The faults a driver can run. If the file and the flags already show that a required fault cannot
  * happen there, it is refused before anything starts. Other faults are skipped with the same
  * reason.
  */
@@ -12,10 +12,10 @@ import { factsOf } from '../scenario/faults/catalog.js';
 import type { FaultPlan, OriginPlan, Plan, Trigger } from '../scenario/types.js';
 import { planScenario, type PlanOptions, type ReadFile, type Where } from '../scenario/parse.js';
 
-/** The drivers that are to play a plan. */
-export interface Players {
+/** The drivers that are to run a plan. */
+export interface DriverSelection {
   readonly drivers: readonly Driver[];
-  /** All drivers: the error names those that can play the fault. */
+  /** All drivers: the error names those that can run the fault. */
   readonly known: readonly Driver[];
   /** How to choose a driver, such as `use --on`. */
   readonly choose: string;
@@ -41,7 +41,7 @@ export function whyNotSeen({ trigger }: FaultPlan, driver: Driver): string | nul
 
 interface DriverPlanOptions extends Omit<PlanOptions, 'check'> {
   /** Faults that these drivers cannot inject are refused. Without it, the run reports them. */
-  readonly players?: Players;
+  readonly players?: DriverSelection;
 }
 
 /**
@@ -62,8 +62,8 @@ export function planForDrivers(
   return planScenario(raw, where, readFile, { ...options, check });
 }
 
-/** Errors: usage, naming the first demanded fault that cannot happen, and what to change. */
-function checkPossible(written: readonly Written[], plan: Plan, players: Players): void {
+/** Errors: usage, naming the first required fault that cannot happen, and what to change. */
+function checkPossible(written: readonly Written[], plan: Plan, players: DriverSelection): void {
   for (const driver of players.drivers) {
     const onDriver = planOn(plan, driver.name);
     const reasons = reasonsOf(onDriver, driver);
@@ -118,7 +118,7 @@ function reasonsOf(plan: Plan, driver: Driver): Map<FaultPlan, string | null> {
 interface Asked {
   readonly plan: Plan;
   readonly driver: Driver;
-  readonly players: Players;
+  readonly players: DriverSelection;
 }
 
 function adviceOf(fault: FaultPlan, { plan, driver, players: { known, choose } }: Asked): string {

@@ -1,5 +1,5 @@
 /**
- * The judge's types: what was handed out (the ledger), what a replica holds (a copy), and the
+ * The checker's types: what was handed out (the ledger), what a replica holds (a copy), and the
  * findings on both. Reports are plain data, so that they cross threads.
  */
 import type { PartDigests } from '../core/stream/store.js';
@@ -35,8 +35,8 @@ export interface CopyReport {
 /** The parts of one message, for comparing message by message. */
 export type RecordDigest = PartDigests;
 
-/** How often each fault of the origin struck. A fault that was only armed does not count. */
-export interface OriginStrikes {
+/** How often each fault of the origin fired. A fault that was only armed does not count. */
+export interface OriginHits {
   readonly refused: number;
   readonly lost: number;
   readonly repeated: number;
@@ -55,7 +55,7 @@ export interface LedgerReport {
   readonly sentinel: number | null;
   readonly tailGap: SeqRange | null;
   /**
-   * `delivered`: sequences that some opening delivered. `passedOver`: those that some opening
+   * `delivered`: sequences that some consumer delivered. `passedOver`: those that some consumer
    * skipped.
    */
   readonly delivered: RangeBounds;
@@ -63,7 +63,7 @@ export interface LedgerReport {
   /** Digests of the origin's content as it was created, delivered or not. */
   readonly blocks: BlockDigests;
   /** Not given: unknown. */
-  readonly strikes?: OriginStrikes;
+  readonly strikes?: OriginHits;
 }
 
 /**

@@ -28,8 +28,8 @@ export const timeMs = z
   .max(TIME_MAX, 'milliseconds up to 1e12');
 
 export const linkSchema = z.strictObject({
-  delayMinUs: timeUs,
-  delayMaxUs: timeUs,
+  delayMinUs: timeUs.describe('the shortest delay of a message, in microseconds'),
+  delayMaxUs: timeUs.describe('the longest delay of a message, in microseconds'),
   lossPerMille: perMille.describe('dropped messages per 1,000'),
   duplicatePerMille: perMille.describe('duplicated messages per 1,000'),
   reorderPerMille: perMille.describe('reordered messages per 1,000'),
@@ -40,13 +40,13 @@ export type LinkConditions = Readonly<z.infer<typeof linkSchema>>;
 
 /** Omitted values are fast and reliable. */
 const conditionsSchema = z.strictObject({
-  peers: linkSchema.exactOptional(),
-  origin: linkSchema.exactOptional(),
+  peers: linkSchema.exactOptional().describe('the links between the replicas'),
+  origin: linkSchema.exactOptional().describe('the links between the replicas and the origin'),
   control: linkSchema
     .exactOptional()
     .describe('the links between the election coordinator and the replicas'),
-  writeMinUs: timeUs.exactOptional(),
-  writeMaxUs: timeUs.exactOptional(),
+  writeMinUs: timeUs.exactOptional().describe('the shortest disk write, in microseconds'),
+  writeMaxUs: timeUs.exactOptional().describe('the longest disk write, in microseconds'),
   turnUs: timeUs.exactOptional().describe('the duration of an event-loop iteration'),
   driftPerMille: whole(0, 500).exactOptional().describe("the maximum drift of a replica's clock"),
 });
@@ -57,39 +57,44 @@ const healedSchema = conditionsSchema.omit({ turnUs: true, driftPerMille: true }
 /** The links and disks under which a healed core owes progress. */
 export type HealedConditions = Readonly<z.infer<typeof healedSchema>>;
 
-export const fateSchema = z.strictObject({
+export const messageFaultSchema = z.strictObject({
   link: z
     .string()
     .regex(/^(r[1-9]|origin|conductor) to (r[1-9]|origin|conductor)$/, 'a link such as r1 to r2'),
   nth: whole(1).describe('the position of the message among all messages on this link'),
-  fate: z.enum(['lost', 'doubled', 'overtaken']),
+  fate: z
+    .enum(['lost', 'doubled', 'overtaken'])
+    .describe('whether the message is dropped, duplicated or reordered'),
   byUs: timeUs.describe('extra delay of a reordered message, or of the second copy'),
 });
 /** The fate of a single message. With a delay of 0 a second copy keeps the order. */
-export type LinkFate = Readonly<z.infer<typeof fateSchema>>;
+export type MessageFault = Readonly<z.infer<typeof messageFaultSchema>>;
 
 export const tuningSchema = z.strictObject({
-  preVote: z.boolean(),
-  checkQuorum: z.boolean(),
+  preVote: z.boolean().describe('whether a pre-vote precedes an election'),
+  checkQuorum: z.boolean().describe('whether a leader steps down when no majority responds'),
   beatsCommits: z.boolean().exactOptional().describe('the leader announces each commit at once'),
   limits: z.strictObject({
-    heartbeatTicks: count.exactOptional(),
-    electionTicksMin: count.exactOptional(),
-    electionTicksMax: count.exactOptional(),
-    inflightAppendsMax: count.exactOptional(),
-    inflightBytesMax: count.exactOptional(),
-    appendBytesMax: count.exactOptional(),
-    uncommittedBytesMax: count.exactOptional(),
-    logEntriesMax: count.exactOptional(),
-    keptEntriesMax: count.exactOptional(),
-    keptBytesMax: count.exactOptional(),
-    cutEntries: count.exactOptional(),
-    cutBytes: count.exactOptional(),
-    batchCountMax: count.exactOptional(),
-    batchBytesMax: count.exactOptional(),
-    recordBytesMax: count.exactOptional(),
+    heartbeatTicks: count.exactOptional().describe('the heartbeat interval, in ticks of 10 ms'),
+    electionTicksMin: count.exactOptional().describe('the shortest election timeout, in ticks'),
+    electionTicksMax: count.exactOptional().describe('the longest election timeout, in ticks'),
+    inflightAppendsMax: count.exactOptional().describe('the most appends in flight to a follower'),
+    inflightBytesMax: count.exactOptional().describe('the most bytes in flight to a follower'),
+    appendBytesMax: count.exactOptional().describe('the most bytes of entries in one append'),
+    uncommittedBytesMax: count.exactOptional().describe('the most uncommitted bytes of a leader'),
+    logEntriesMax: count.exactOptional().describe('the most entries in a log'),
+    keptEntriesMax: count.exactOptional().describe('the most applied entries that a log keeps'),
+    keptBytesMax: count.exactOptional().describe('the most applied bytes that a log keeps'),
+    cutEntries: count.exactOptional().describe('the applied entries between two checkpoints'),
+    cutBytes: count.exactOptional().describe('the applied bytes between two checkpoints'),
+    batchCountMax: count.exactOptional().describe('the most commands in a batch'),
+    batchBytesMax: count.exactOptional().describe('the most bytes in a batch'),
+    recordBytesMax: count.exactOptional().describe('the size of the largest encoded message'),
   }),
-  window: z.strictObject({ messages: count, bytes: count, recordBytes: count }).exactOptional(),
+  window: z
+    .strictObject({ messages: count, bytes: count, recordBytes: count })
+    .exactOptional()
+    .describe('the flow-control window of the origin'),
   journal: z
     .strictObject({
       sync: z
@@ -106,7 +111,9 @@ export const loadSchema = z.strictObject({
   heldBack: whole(0, 1e9).describe(
     'messages that appear only after healing, the sentinel included',
   ),
-  burst: z.union([z.null(), z.strictObject({ messages: count, everyMs: timeMs })]),
+  burst: z
+    .union([z.null(), z.strictObject({ messages: count, everyMs: timeMs })])
+    .describe('publishes the messages in bursts of this size, at this interval'),
   sizeMax: whole(0, 1e9).describe('bytes of the largest payload'),
   headersEvery: count.describe('one message in this many carries headers'),
   adjacent: z
@@ -120,9 +127,11 @@ export const loadSchema = z.strictObject({
 export type LoadShape = Readonly<z.infer<typeof loadSchema>>;
 
 export const foundSchema = z.strictObject({
-  verdict: z.enum(['violated', 'stalled', 'harness', 'inconclusive', 'uncovered']),
-  property: text,
-  text: line,
+  verdict: z
+    .enum(['violated', 'stalled', 'harness', 'inconclusive', 'uncovered'])
+    .describe('the verdict of the failed run'),
+  property: text.describe('the name of the check that failed'),
+  text: line.describe('the message of the failure'),
 });
 export type Found = Readonly<z.infer<typeof foundSchema>>;
 
@@ -176,7 +185,7 @@ export const simSchema = z
     tuning: tuningSchema.optional().describe('healAfter: raft checks and limits of the replicas'),
     load: loadSchema.optional().describe('healAfter: when messages appear, and their sizes'),
     fates: z
-      .array(fateSchema)
+      .array(messageFaultSchema)
       .optional()
       .describe('healAfter: single messages that are dropped, duplicated or reordered'),
     found: foundSchema
@@ -207,7 +216,7 @@ export interface HealPlan {
   readonly tuning?: Tuning;
   readonly load?: LoadShape;
   /** Fates of single messages until then, on top of those that links draw. */
-  readonly fates: readonly LinkFate[];
+  readonly fates: readonly MessageFault[];
   /** The opt-in keys that the scenario has; not given: none. */
   readonly enforced?: readonly OptInKey[];
   /**
@@ -250,7 +259,7 @@ export function planHeal({ name, sim }: NamedSim, slots: readonly Slot[]): HealP
       throw usageError(`sim.core[${at}]`, slot, `one of ${slots.join(', ')}`);
     if (core.indexOf(slot) < at) throw ruleError(`sim.core[${at}]`, `${slot} is there already`);
   });
-  checkFates('sim', fates, slots);
+  checkMessageFaults('sim', fates, slots);
   return {
     afterMs: parsePositiveDuration('sim.healAfter', healAfter),
     faultModel: faultModelOf({ name, sim }),
@@ -279,9 +288,9 @@ export function faultModelOf({ name = '', sim = {} }: NamedSim): FaultModelName 
 }
 
 /** Errors: usage, if a fate names a member that does not exist. */
-export function checkFates(
+export function checkMessageFaults(
   where: string,
-  fates: readonly LinkFate[],
+  fates: readonly MessageFault[],
   slots: readonly Slot[],
 ): void {
   const ends = ['origin', 'conductor', ...slots];

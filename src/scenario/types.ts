@@ -91,7 +91,7 @@ export type StateTrigger =
    * yet. `snapshot`: the leader sends chunks of its store to a follower.
    */
   | { readonly kind: 'phase'; readonly phase: Phase }
-  /** The member that strikes, or is struck, has just reached this moment. */
+  /** The member that triggers the fault, or its target, has just reached this moment. */
   | { readonly kind: 'moment'; readonly moment: Moment };
 
 export type Phase = 'noop' | 'snapshot';
@@ -112,7 +112,7 @@ export type Trigger = { readonly range?: TimeRange } &
     /**
      * Milliseconds since another fault was installed. A delay that reaches beyond the end of that
      * fault counts on from its real end. With `settled`, milliseconds since the other fault was
-     * decided in any way: the next strike of a repeated fault.
+     * decided in any way: the next injection of a repeated fault.
      */
     | {
         readonly kind: 'after';
@@ -158,7 +158,7 @@ export type MembershipAction = ActionOf<KindsThat<'membership'>>;
 
 /** Kinds that only a leader can suffer. */
 export type LeadingKind = KindsThat<'leader'>;
-/** Faults that strike one member. */
+/** Faults that hit one member. */
 export type MemberAction = ActionOf<KindsThat<'leader' | 'member'>>;
 export type LinkAction = ActionOf<KindsThat<'links'>>;
 /** Faults that any origin can have. No member is informed of them. */

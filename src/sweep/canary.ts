@@ -1,10 +1,10 @@
 /**
- * Plays seeds again with a known fault, to show whether a sweep still finds anything: one bit of
+ * Runs seeds again with a known fault, to show whether a sweep still finds anything: one bit of
  * the origin's last message is changed on its way. Every replica stores it, no invariant is broken,
  * and only the comparison with the origin at the end can notice.
  */
 import type { Hasher } from '../base/hasher.js';
-import { playSeed, type SweepSubject, playPlan, planOfSeed } from './seeds.js';
+import { simulateSeed, type SweepSubject, playPlan, planOfSeed } from './seeds.js';
 import type { SeedReport } from '../run/seed-report.js';
 
 /** One seed in this many, from the first one on. */
@@ -19,15 +19,15 @@ export async function runCanary(
   const { seed } = report;
   if (subject.plantedFrom === undefined) return report;
   if ((seed - subject.plantedFrom) % PLANTED_EVERY !== 0) return report;
-  // Beyond quorum, no replica owes the last message.
+  // Beyond quorum, no replica has to hold the last message.
   const owing = subject.kind === 'drawn' ? { ...subject, beyondQuorum: false } : subject;
   const isSame = subject.kind === 'scenario' || subject.beyondQuorum !== true;
-  if (!owesLast(isSame ? report : await playSeed(owing, seed, hasher))) return report;
+  if (!mustHoldLast(isSame ? report : await simulateSeed(owing, seed, hasher))) return report;
   return { ...report, planted: (await isFound(owing, seed, hasher)) ? 'found' : 'missed' };
 }
 
-/** Whether the run ended with every message of the origin in the replicas that are judged. */
-function owesLast({ failure, cells }: SeedReport): boolean {
+/** Whether the run ended with every message of the origin in the replicas that are checked. */
+function mustHoldLast({ failure, cells }: SeedReport): boolean {
   const endsElsewhere = (cell: string): boolean =>
     cell.startsWith('excused: ') || /recreate$/i.test(cell);
   return failure === null && !Object.keys(cells).some(endsElsewhere);

@@ -1,4 +1,4 @@
-/** The gates of a sweep: coverage cells (base/cells.ts) that it has to hit. */
+/** The gates of a sweep: coverage cells (base/coverage-cells.ts) that it has to hit. */
 import { faultCellOf, isInstant, type FaultCell } from '../base/coverage-cells.js';
 import type { Cells } from '../run/seed-report.js';
 
@@ -8,7 +8,7 @@ import type { Cells } from '../run/seed-report.js';
  */
 export const ANY = '*';
 
-/** A demand on a sweep, and its result. */
+/** A requirement on a sweep, and its result. */
 export interface Gate {
   /** As asked for: `leader:skipping:kill`, or with `*` for a part. */
   readonly mustHit: string;
@@ -18,7 +18,7 @@ export interface Gate {
   readonly nearest: { readonly cell: string; readonly times: number } | null;
 }
 
-export function judgeGates(mustHit: readonly string[], cells: Cells): Gate[] {
+export function checkGates(mustHit: readonly string[], cells: Cells): Gate[] {
   return mustHit.map((each) => {
     const wanted = faultCellOf(each)!;
     let times = 0;

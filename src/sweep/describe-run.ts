@@ -1,4 +1,4 @@
-/** Describes a drawn run for people: its settings and a list of its faults. */
+/** Describes a generated run for people: its settings and a list of its faults. */
 import type { Conditions, LinkConditions } from '../scenario/sim-block.js';
 import {
   HEARTBEAT_TICKS,

@@ -10,7 +10,7 @@ import { parseJson } from '../io/json.js';
 import { FAULT_KINDS } from '../scenario/faults/catalog.js';
 import { readText, type ReadFile } from '../io/source.js';
 import { TIMING_NAMES } from '../scenario/timings.js';
-import { judgeGates } from './coverage.js';
+import { checkGates } from './coverage.js';
 import { decide } from '../run/decide.js';
 import {
   addCells,
@@ -117,7 +117,7 @@ export function mergeShards(paths: readonly string[], read: ReadFile): SweepSumm
   const simulatedMs = sum((file) => file.simulatedSeconds) * 1_000;
   const wallMs = shards.reduce((most, file) => Math.max(most, file.wallSeconds), 0) * 1_000;
   const coverage = sortedCells(cells);
-  const gates = judgeGates(shards[0]!.asked.mustHit, coverage);
+  const gates = checkGates(shards[0]!.asked.mustHit, coverage);
   const failed = shards
     .flatMap((shard) => shard.failed)
     .sort((one, other) => one.seed - other.seed);

@@ -49,7 +49,7 @@ function known(where: string, word: string, what: string, words: readonly string
   throw usageError(where, word, `${what}${nearest(word, words)}`);
 }
 
-/** Only faults of drawn runs wait for moments. */
+/** Only faults of generated runs wait for moments. */
 function phasesOf(role: string, { kind }: SweepSubject): readonly string[] {
   const roles = Object.entries(PHASES).filter(([each]) => role === ANY || role === each);
   const phases: readonly string[] = roles.flatMap(([, words]) => words);

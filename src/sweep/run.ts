@@ -4,7 +4,7 @@
  */
 import { defined } from '../base/collections.js';
 import { isObject, merged } from '../base/json.js';
-import { loaded } from '../scenario/origins/module-origin.js';
+import { loadOrigin } from '../scenario/origins/module-origin.js';
 import type { ScenarioSource } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/schema.js';
 import type { CorePool } from './seed-pool.js';
@@ -69,7 +69,7 @@ export interface SweepEnding {
  *
  * @param tally  a new one; it is updated as seeds end, so that progress can be shown
  */
-export async function playSweep(
+export async function executeSweep(
   request: SweepRequest,
   tally: SweepTally,
   { keepGoing = false, signal, onFailure }: SweepEnding = {},
@@ -78,7 +78,7 @@ export async function playSweep(
   const { first, seeds, timeLimitMs, untilPlateau } = asked;
   // Each seed opens the origin again. Load it once here, so that a problem with it is not reported
   // as the failure of a seed.
-  if (subject.kind === 'scenario') await loaded(subject.plan);
+  if (subject.kind === 'scenario') await loadOrigin(subject.plan);
   const abort = new AbortController();
   let ended = 'seeds' as SweepEnd;
   const end = (by: SweepEnd): void => {

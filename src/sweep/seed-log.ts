@@ -1,12 +1,12 @@
-/** Plays one seed of a sweep again to keep its events. */
+/** Runs one seed of a sweep again to keep its events. */
 import type { Hasher } from '../base/hasher.js';
 import type { OutputFolder } from '../io/output-folder.js';
 import type { PlayResult } from '../run/play.js';
-import { playSeed, type SweepSubject, planOfSeed } from './seeds.js';
+import { simulateSeed, type SweepSubject, planOfSeed } from './seeds.js';
 import { EventLog, loggedScenario } from '../report/event-log.js';
 import type { SeedReport } from '../run/seed-report.js';
 
-/** @param replay  the command that plays the seed again */
+/** @param replay  the command that runs the seed again */
 export async function logSeed(
   subject: SweepSubject,
   seed: number,
@@ -18,7 +18,7 @@ export async function logSeed(
   const onResult = (result: PlayResult): void => {
     log.ended({ ...result, summary: { ...result.summary, replay } });
   };
-  const report = await playSeed(subject, seed, hasher, { onEvent: log.event, onResult });
+  const report = await simulateSeed(subject, seed, hasher, { onEvent: log.event, onResult });
   folder.file(name)[Symbol.dispose]();
   log.writePage();
   return report;

@@ -1,7 +1,7 @@
 /**
- * Threads that play seeds. If a thread ends before its seeds do (a crash, the memory limit, a seed
+ * Threads that run seeds. If a thread ends before its seeds do (a crash, the memory limit, a seed
  * that never ends), this is a fault of lockstep and never one of the cluster. It is reported with
- * the seeds that the thread played, and the other threads go on.
+ * the seeds that the thread ran, and the other threads go on.
  */
 import { Piscina } from 'piscina';
 import { LockstepError, toErrorData } from '../base/errors.js';
@@ -15,7 +15,7 @@ import type { SeedReport } from '../run/seed-report.js';
 export interface SweepTask {
   readonly subject: SweepSubject;
   readonly seed: number;
-  /** Plays the seed once and records its trace. */
+  /** Runs the seed once and records its trace. */
   readonly traced: boolean;
 }
 
@@ -72,7 +72,7 @@ export class SeedPool implements AsyncDisposable {
       resourceLimits: { maxOldGenerationSizeMb: heapMb },
     });
     // These errors belong to no task: the late answer of a thread that was given up, or the end of
-    // a thread that played nothing. Errors of a seed arrive with its task.
+    // a thread that ran nothing. Errors of a seed arrive with its task.
     this.#pool.on('error', () => undefined);
     this.#pool.on('workerCreate', () => this.#startedThreads++);
   }
@@ -82,12 +82,12 @@ export class SeedPool implements AsyncDisposable {
     return this.#startedThreads;
   }
 
-  /** Plays the seeds one after the other. */
+  /** Runs the seeds one after the other. */
   async play(seeds: readonly number[]): Promise<readonly SeedReport[]> {
     return (await this.#row(seeds, false)).map(({ report }) => report);
   }
 
-  /** Plays each seed once, one after the other, and records everything that happens. */
+  /** Runs each seed once, one after the other, and records everything that happens. */
   trace(seeds: readonly number[]): Promise<readonly SeedOutcome[]> {
     return this.#row(seeds, true);
   }
@@ -119,7 +119,7 @@ export class SeedPool implements AsyncDisposable {
   async #run(seed: number, traced: boolean): Promise<SeedOutcome> {
     const ended = await this.#try(seed, traced);
     if (typeof ended !== 'string') return ended;
-    // Plays the seed again on a fresh thread, to see whether this seed ended the worker or an
+    // Runs the seed again on a fresh thread, to see whether this seed ended the worker or an
     // earlier one did.
     const again = await this.#try(seed, traced);
     return lost(seed, typeof again === 'string' ? again : `${ended}, but not when run alone`);

@@ -1,6 +1,6 @@
 /**
- * Plays the seeds of a sweep. A seed is either a run drawn as a whole, or a given scenario whose
- * time-outs, links and disks are drawn. A seed that fails is played again before it is reported.
+ * Runs the seeds of a sweep. A seed is either a run drawn as a whole, or a given scenario whose
+ * time-outs, links and disks are drawn. A seed that fails is run again before it is reported.
  */
 import type { Hasher } from '../base/hasher.js';
 import { planOn, withOptionalFaults } from '../run/required-faults.js';
@@ -25,9 +25,9 @@ import { defined } from '../base/collections.js';
 import type { OnDraw } from '../base/prng.js';
 import { resultOf } from '../run/run.js';
 
-/** The work that a sweep plays under each of its seeds, as plain data. */
+/** The work that a sweep runs under each of its seeds, as plain data. */
 export type SweepSubject = {
-  /** From this seed on, some seeds are played again with a known fault. Default: none. */
+  /** From this seed on, some seeds are run again with a known fault. Default: none. */
   readonly plantedFrom?: number | undefined;
 } & (
   | {
@@ -40,19 +40,19 @@ export type SweepSubject = {
 );
 
 /**
- * Plays a seed and, if it fails, plays it twice more. A different result is a fault of lockstep.
+ * Runs a seed and, if it fails, runs it twice more. A different result is a fault of lockstep.
  */
 export async function runSeed(
   subject: SweepSubject,
   seed: number,
   hasher: Hasher,
 ): Promise<SeedReport> {
-  const report = await playSeed(subject, seed, hasher);
+  const report = await simulateSeed(subject, seed, hasher);
   // Tracing a seed that did not finish would take long, and a lot of memory.
   if (report.failure === null || report.failure.property === STEP_BUDGET) return report;
   const [again, once] = [new Trace(), new Trace()];
-  const second = await playSeed(subject, seed, hasher, again);
-  const third = await playSeed(subject, seed, hasher, once);
+  const second = await simulateSeed(subject, seed, hasher, again);
+  const third = await simulateSeed(subject, seed, hasher, once);
   const difference = firstDifference(again.ended(second), once.ended(third));
   if (difference !== null) return { ...report, failure: notTheSame(difference) };
   if (second.failure?.text === report.failure.text) return report;
@@ -66,7 +66,7 @@ export function notTheSame(difference: string): SeedFailure {
 }
 
 /** @param witness  sees every event and draw */
-export function playSeed(
+export function simulateSeed(
   subject: SweepSubject,
   seed: number,
   hasher: Hasher,
@@ -82,7 +82,7 @@ export function planOfSeed(subject: SweepSubject, seed: number, onDraw?: OnDraw)
   return drawnPlan(drawSwarm(seed, { beyondQuorum, focus, onDraw }));
 }
 
-/** The plan of a drawn run, which names no file. */
+/** The plan of a generated run, which names no file. */
 export function drawnPlan(drawn: Scenario): HealedPlan {
   return planScenario(drawn, 'drawn', noFile) as HealedPlan;
 }

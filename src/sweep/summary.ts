@@ -4,7 +4,7 @@
  * a reader sees what the verdict rests on.
  */
 import { tenths } from '../base/duration-text.js';
-import { judgeGates, type Gate } from './coverage.js';
+import { checkGates, type Gate } from './coverage.js';
 import { decide, examined } from '../run/decide.js';
 import { SweptFaults, unmetFaults, type SweptFault } from './swept-faults.js';
 import type { Reason, Verdict } from '../run/types.js';
@@ -139,7 +139,7 @@ export class SweepTally {
     unfinished: readonly number[] = [],
   ): SweepSummary {
     const coverage = sortedCells(this.#cells);
-    const gates = judgeGates(asked.mustHit, coverage);
+    const gates = checkGates(asked.mustHit, coverage);
     const faults = this.#faults.list();
     return {
       schema: 1,

@@ -64,7 +64,7 @@ export async function sweep(options: SweepOptions): Promise<number[]> {
       const startedAt = performance.now();
       const reports = await (other === null
         ? one.play(row.value)
-        : playTwice(row.value, one, other));
+        : runTwice(row.value, one, other));
       if (ending.signal.aborted) return;
       running.delete(row.value);
       slowestMs = Math.max(slowestMs, performance.now() - startedAt);
@@ -86,7 +86,7 @@ export async function sweep(options: SweepOptions): Promise<number[]> {
 }
 
 /** The other pool plays the seeds in reverse, on threads of its own. */
-async function playTwice(
+async function runTwice(
   seeds: readonly number[],
   one: SeedPool,
   other: SeedPool,

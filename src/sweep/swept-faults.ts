@@ -1,12 +1,12 @@
 /**
- * Faults of a sweep. Seeds differ, so a demanded fault has to happen in at least one of them. A
+ * Faults of a sweep. Seeds differ, so a required fault has to happen in at least one of them. A
  * shard is excused: the fault may have happened in another shard.
  */
 import type { FaultKind } from '../scenario/types.js';
 import type { Reason } from '../run/types.js';
 import type { SeedFault } from '../run/seed-report.js';
 
-/** The outcome of a demanded fault in all seeds. */
+/** The outcome of a required fault in all seeds. */
 export interface SweptFault {
   readonly id: string;
   readonly kind: FaultKind;

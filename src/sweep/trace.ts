@@ -1,5 +1,5 @@
 /**
- * The event stream of a seed as text, one event per line. Two plays of a seed can be compared byte
+ * The event stream of a seed as text, one event per line. Two runs of a seed can be compared byte
  * for byte, and the first difference can be named. A digest of the stream can be kept in a file. If
  * draws are recorded, each line also names the last draw before it.
  */
@@ -7,11 +7,11 @@ import { digestText, type Hasher } from '../base/hasher.js';
 import type { ClusterEvent } from '../run/driver.js';
 import type { PlayResult } from '../run/play.js';
 import { canonicalText } from '../run/events.js';
-import type { Taps } from '../drivers/sim/observers.js';
+import type { WorldObservers } from '../drivers/sim/observers.js';
 import type { SeedReport } from '../run/seed-report.js';
 
 /** Observes a run. */
-export interface RunObserver extends Taps {
+export interface RunObserver extends WorldObservers {
   readonly onEvent: (event: ClusterEvent) => void;
   /** Receives the full result of the run. */
   readonly onResult?: (result: PlayResult) => void;

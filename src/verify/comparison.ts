@@ -1,5 +1,5 @@
 /**
- * Judges the differences between a mirror and its origin, message by message: which ones the
+ * Checks the differences between a mirror and its origin, message by message: which ones the
  * mirror's configuration explains, and which ones nothing explains. A merge or single reads report
  * the messages; this class reads nothing itself.
  */

@@ -1,7 +1,7 @@
 /** Runs the command line: as a process, or in this one, which takes a hundredth of the time. */
 import { spawn } from 'node:child_process';
 import { vi } from 'vitest';
-import { endingOf } from '../../src/cli/ending.js';
+import { exitOf } from '../../src/cli/command-exit.js';
 import { newProgram } from '../../src/cli/program.js';
 
 /** How commands begin that are printed in this folder. */
@@ -56,7 +56,7 @@ export async function lockstepHere(args: readonly string[]): Promise<Ended> {
     await newProgram().parseAsync([...args], { from: 'user' });
     return { ...said, code: process.exitCode };
   } catch (error) {
-    const { code, line } = endingOf(error, args);
+    const { code, line } = exitOf(error, args);
     if (line !== null) said.stderr += `lockstep: ${line}\n`;
     return { ...said, code };
   } finally {

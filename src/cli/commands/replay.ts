@@ -1,4 +1,4 @@
-/** `lockstep replay`: plays a file again in virtual time and prints the end of its conversation. */
+/** `lockstep replay`: runs a file again in virtual time and prints the end of its conversation. */
 import type { Command } from 'commander';
 import { VERDICT_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';

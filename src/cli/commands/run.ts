@@ -1,4 +1,4 @@
-/** `lockstep run`: applies flags to a scenario, plays it and prints a report or a summary. */
+/** `lockstep run`: applies flags to a scenario, runs it and prints a report or a summary. */
 import type { Command } from 'commander';
 import { addConnectionFlags } from '../connection-flags.js';
 import { VERDICT_CODES } from '../exit-codes.js';

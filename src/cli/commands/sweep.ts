@@ -1,4 +1,4 @@
-/** `lockstep sweep`: plays many seeds in virtual time on several cores. */
+/** `lockstep sweep`: runs many seeds in virtual time on several cores. */
 import { Option, type Command } from 'commander';
 import { TIMING_NAMES } from '../../scenario/timings.js';
 import { FOCUSES } from '../../drivers/sim/swarm/focus.js';

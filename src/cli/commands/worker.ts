@@ -1,4 +1,4 @@
-/** `lockstep worker`: plays seeds for sweeps that were started on other machines. */
+/** `lockstep worker`: runs seeds for sweeps that were started on other machines. */
 import type { Command } from 'commander';
 import { addConnectionFlags, VIA } from '../connection-flags.js';
 import { WORKER_CODES } from '../exit-codes.js';

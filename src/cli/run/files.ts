@@ -11,7 +11,7 @@ const FILES = [EVENTS_FILE, SUMMARY_FILE, PAGE_FILE];
 
 /**
  * The folders of a run: a single one, or one for each driver inside it. All are claimed before
- * anything plays.
+ * anything runs.
  */
 export class RunFolders implements Disposable {
   readonly #folders: OutputFolder[] = [];

@@ -1,8 +1,8 @@
-/** Determines what `lockstep run` plays: a scenario or the main job, overridden by flags. */
+/** Determines what `lockstep run` runs: a scenario or the main job, overridden by flags. */
 import { LockstepError, usageError } from '../../base/errors.js';
 import { isObject, merged } from '../../base/json.js';
 import { meantNumber } from '../../base/parse-number.js';
-import { playersOf } from '../../drivers/drivers.js';
+import { selectDrivers } from '../../drivers/drivers.js';
 import { holdsSecret, overlaid, withLogin } from '../../nats/connect/options.js';
 import type { Driver } from '../../run/driver.js';
 import { readInput } from '../../io/input-file.js';
@@ -53,7 +53,7 @@ export function playedFile(scenario: string | undefined, flags: RunFlags): Scena
 /**
  * Flags override the scenario's fields, and faults from flags are added to its faults.
  *
- * @param drivers  a demanded fault that one of them cannot play is refused
+ * @param drivers  a required fault that one of them cannot run is refused
  */
 export function planOf(
   scenario: string | undefined,
@@ -82,7 +82,7 @@ export function planOf(
     ...(lines.length === 0 ? {} : { faults }),
   };
   const placeOf = (path: string): string => (isFlag(path) ? FLAGS : where(path));
-  const options = { typedFrom: ownCount, players: playersOf(drivers, 'use --on') };
+  const options = { typedFrom: ownCount, players: selectDrivers(drivers, 'use --on') };
   try {
     return withConnection(planForDrivers(whole, placeOf, readFile, options), flags);
   } catch (error) {

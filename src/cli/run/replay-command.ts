@@ -1,4 +1,4 @@
-/** The command that plays a run again, without credentials. */
+/** The command that executes a run again, without credentials. */
 import { quoted } from '../../base/text.js';
 import { variable } from '../../kit/environment.js';
 import { commandLine } from '../../io/program.js';

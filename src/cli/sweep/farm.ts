@@ -1,10 +1,10 @@
-/** `lockstep sweep --for 8h --keep DIR`: plays new seeds for hours, and keeps what failed. */
+/** `lockstep sweep --for 8h --keep DIR`: runs new seeds for hours, and keeps what failed. */
 import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
 import { ruleError } from '../../base/errors.js';
 import { loadHasher } from '../../base/hasher.js';
 import { parsePositiveDuration } from '../../base/units.js';
-import { playFarm } from '../../sweep/farm/farm.js';
+import { executeFarm } from '../../sweep/farm/farm.js';
 import { KeptReplays } from '../../sweep/farm/corpus.js';
 import { FarmTally } from '../../sweep/farm/tally.js';
 import { replayText, scenarioAt } from '../../sweep/replay/replay-files.js';
@@ -74,7 +74,7 @@ export async function runFarm(
   const planted = { ...request, subject: { ...subject, plantedFrom: asked.first } };
   const played = await (async () => {
     using _ = new SweepProgress(status, tally, asked);
-    return await playFarm(planted, tally, queue, { signal, onFailure: files.onFailure });
+    return await executeFarm(planted, tally, queue, { signal, onFailure: files.onFailure });
   })();
   const { planted: found, failures } = tally;
   const summary = farmSummary(played, { kept: kept.list, planted: found, failures });

@@ -41,7 +41,7 @@ export class SweepFiles implements Disposable {
   /**
    * @param reads  files of the command, which may be in the folder
    *
-   * Errors: usage, before anything is played, if something is not writable.
+   * Errors: usage, before anything is run, if something is not writable.
    */
   static async open(flags: SummaryFlags, reads: readonly string[]): Promise<SweepFiles> {
     const { outDir } = flags;
@@ -67,7 +67,7 @@ export class SweepFiles implements Disposable {
     }, SAVE_EVERY_MS).unref();
   };
 
-  /** Shrinks failed seeds. Their replay commands then play the written files. */
+  /** Shrinks failed seeds. Their replay commands then run the written files. */
   async shrunk(
     summary: SweepSummary,
     shrink: SweepShrink,
@@ -84,7 +84,7 @@ export class SweepFiles implements Disposable {
     }
   }
 
-  /** @param subject  null: there is nothing to play again */
+  /** @param subject  null: there is nothing to run again */
   async ended(summary: SweepSummary, subject: SweepSubject | null): Promise<void> {
     if (this.#junit !== null) {
       const { junitOf } = await import('../../sweep/report/junit.js');

@@ -1,4 +1,4 @@
-/** `lockstep replay`: plays a file again in virtual time and prints the end of its conversation. */
+/** `lockstep replay`: runs a file again in virtual time and prints the end of its conversation. */
 import { loadHasher } from '../../base/hasher.js';
 import { parseCount } from '../../base/units.js';
 import { joinLines, jsonLine, printable } from '../../base/text.js';
@@ -13,7 +13,7 @@ import type { Plan } from '../../scenario/types.js';
 import { parseReplay } from '../../sweep/replay/format-1.js';
 import {
   ofScenario,
-  playReplay,
+  runReplay,
   type Replayable,
   type Replayed,
   type ReplaySummary,
@@ -41,7 +41,7 @@ export async function replay(path: string, flags: ReplayFlags): Promise<number> 
   const files = folders?.of('sim');
   // With --until the events are known only after the whole run, so they are written at the end.
   const onEvent = until === null ? files?.event : undefined;
-  const replayed = await playReplay(of, await loadHasher(), until, onEvent, signals.asked);
+  const replayed = await runReplay(of, await loadHasher(), until, onEvent, signals.asked);
   const { summary } = replayed;
   if (until !== null) for (const event of replayed.events) files?.event(event);
   files?.folder.write(TRANSCRIPT_FILE, joinLines(replayed.lines.map(renderLine)));
@@ -105,7 +105,7 @@ export function readReplay(path: string): ReplayInput {
   return { of: ofScenario(plan), plan };
 }
 
-/** The command that plays the file again. */
+/** The command that runs the file again. */
 function replayAgain(path: string, until: string | null): string {
   return commandLine(['replay', path, ...(until === null ? [] : ['--until', until])]);
 }

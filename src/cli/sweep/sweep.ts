@@ -1,4 +1,4 @@
-/** `lockstep sweep`: plays many seeds in virtual time on several cores. */
+/** `lockstep sweep`: runs many seeds in virtual time on several cores. */
 import type { Command } from 'commander';
 import { renderSweep } from '../../sweep/report/text.js';
 import { jsonLine } from '../../base/text.js';
@@ -10,8 +10,8 @@ import { SweepTally, type SweepSummary } from '../../sweep/summary.js';
 import { EXIT } from '../../run/types.js';
 import type { FarmedSweep } from '../../sweep/farm/sweep.js';
 import { describeDrawn, drawnJson } from '../../sweep/describe-run.js';
-import { ownSeeds, playSweep } from '../../sweep/run.js';
-import { refuseBesideVia } from './beside-via.js';
+import { ownSeeds, executeSweep } from '../../sweep/run.js';
+import { refuseBesideVia } from './via-flags.js';
 import { statusStream } from '../output-flags.js';
 import { noteText } from '../run/progress.js';
 import { Signals } from '../signals.js';
@@ -43,7 +43,7 @@ export async function sweep(
   );
 }
 
-/** @param via  undefined: the seeds are played here */
+/** @param via  undefined: the seeds are run here */
 async function runSweep(
   request: SweepCommand,
   flags: SweepFlags,
@@ -57,7 +57,7 @@ async function runSweep(
     const { asked } = request;
     const tally = new SweepTally((seed) => replaySeed(asked, seed));
     using _ = new SweepProgress(status, tally, { ...asked, seeds: ownSeeds(request) });
-    return await (via?.play(tally, ending) ?? playSweep({ ...request, cores }, tally, ending));
+    return await (via?.play(tally, ending) ?? executeSweep({ ...request, cores }, tally, ending));
   };
   const { cores, shrink } = request;
   const played = flags.scaling === true ? await scaled(play, cores) : await play(cores);
@@ -68,20 +68,20 @@ async function runSweep(
   const isShown = drawn !== null && flags.quiet !== true;
   const drawnText = isShown ? `${describeDrawn(drawn).join('\n')}\n\n` : '';
   const text = flags.json === true ? jsonLine(whole) : `${drawnText}${renderSweep(summary, flags)}`;
-  // Printed before failed seeds are played again for their events, which may take long.
+  // Printed before failed seeds are run again for their events, which may take long.
   process.stdout.write(text);
   await files.ended(summary, request.subject);
   return EXIT[summary.verdict];
 }
 
-/** The drawn run of a single seed. A sweep of many seeds reports only their results. */
+/** The generated run of a single seed. A sweep of many seeds reports only their results. */
 function drawnOf({ subject, asked }: SweepCommand): HealedPlan | null {
   if (subject.kind !== 'drawn' || asked.seeds !== 1) return null;
   return drawnPlan(drawSwarm(asked.first, subject));
 }
 
 /**
- * Plays the same seeds on one core, then on all. If the first sweep ends early, the second is
+ * Runs the same seeds on one core, then on all. If the first sweep ends early, the second is
  * skipped.
  */
 async function scaled(

@@ -1,4 +1,4 @@
-/** `lockstep worker`: plays seeds for sweeps that were started on other machines. */
+/** `lockstep worker`: runs seeds for sweeps that were started on other machines. */
 import { toErrorData } from '../../base/errors.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { cancelSweep, listSweeps } from '../../sweep/farm/sweeps.js';

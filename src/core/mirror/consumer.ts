@@ -1,7 +1,7 @@
 /**
- * One opening from its request to its end: the origin's answer and the set-up that follows from
- * it, then deliveries judged against the cursor, gaps skipped, messages proposed. It ends by saying
- * why; mirror.ts takes over from there. Each request gets a new object, so no older state is
+ * One consumer from its request to its end: the origin's answer and the set-up that follows from
+ * it, then deliveries checked against the cursor, gaps skipped, messages proposed. It ends by
+ * saying why; mirror.ts takes over from there. Each request gets a new object, so no older state is
  * left.
  */
 import { LockstepError, toErrorData, type ErrorCode, type ErrorData } from '../../base/errors.js';
@@ -23,8 +23,8 @@ import type {
   SkipEncoding,
 } from './types.js';
 
-/** Why an opening cannot go on. */
-export interface Ending {
+/** Why a consumer cannot go on. */
+export interface ConsumerFailure {
   readonly cause: MirrorCause;
   readonly error: ErrorData;
   /** Where a refusal takes the cursor back to, and how far it had come. Null: none refused. */
@@ -32,7 +32,7 @@ export interface Ending {
 }
 
 /** `idle`: nothing to do until a frame comes or the uncommitted window has room again. */
-export type Step = 'more' | 'idle' | Ending;
+export type Step = 'more' | 'idle' | ConsumerFailure;
 
 export interface OpeningSurroundings {
   readonly ports: MirrorPorts;
@@ -45,7 +45,7 @@ export interface OpeningSurroundings {
   readonly skipCountMax: number;
 }
 
-export class LiveOpening {
+export class MirrorConsumer {
   readonly opening: Opening;
   readonly startSeq: number;
   readonly #around: OpeningSurroundings;
@@ -105,7 +105,7 @@ export class LiveOpening {
   }
 
   /** An answer has its own limit: beats of an origin that never answers do not put it off. */
-  tick(ticks: MirrorTicks): Ending | null {
+  tick(ticks: MirrorTicks): ConsumerFailure | null {
     this.#silentTicks++;
     if (this.#answer === null) {
       const late = ++this.#waitedTicks >= ticks.createWait;
@@ -124,7 +124,7 @@ export class LiveOpening {
   }
 
   /** A command was applied out of its place: what is proposed behind it is, too (rule 6). */
-  outOfPlace(): Ending {
+  outOfPlace(): ConsumerFailure {
     const { cause, error } = this.#over('mismatch', 'mismatch', 'a command was out of place');
     const to = { seq: this.#around.ports.storeLast(), deliverySeq: this.#cursor.deliverySeq };
     return { cause, error, undone: { from: this.#reached(), to } };
@@ -157,7 +157,7 @@ export class LiveOpening {
     if (fault?.kind === 'diverged') return this.#over('diverged', 'mismatch', fault.text);
     this.#answer = answer;
     this.#identified = ports.storeIdentity() !== null;
-    // Batches of an earlier opening may have been applied since the request.
+    // Batches of an earlier consumer may have been applied since the request.
     this.#cursor = { seq: storeLast, deliverySeq: 0 };
     const startSeq = answer.startsAfter + 1;
     outbox.event({ kind: 'opening', state: 'opened', opening: this.opening, startSeq });
@@ -292,7 +292,7 @@ export class LiveOpening {
     return 'more';
   }
 
-  /** How far accepted proposals reach: the cursor, or what a skip in front of it passed over. */
+  /** How far accepted proposals reach: the cursor, or what a skip in front of it skipped. */
   #reached(): MirrorCursor {
     if (this.#skip === null) return this.#cursor;
     return { seq: this.#skip.passed, deliverySeq: this.#cursor.deliverySeq };
@@ -305,7 +305,7 @@ export class LiveOpening {
    * path the store may have refused what it holds already: then it goes to the store's last, and
    * deliveries are asked for again as after any mismatch (rule 6; upstream #8152, third fix).
    */
-  #refused(cause: MirrorCause, error: ErrorData, { first }: Proposal): Ending {
+  #refused(cause: MirrorCause, error: ErrorData, { first }: Proposal): ConsumerFailure {
     const last = this.#around.ports.storeLast();
     const held = error.code === 'mismatch' && first <= last;
     const { deliverySeq } = this.#cursor;
@@ -315,12 +315,12 @@ export class LiveOpening {
     return { cause: mismatched ? 'mismatch' : cause, error, undone };
   }
 
-  #lost(what: string): Ending {
+  #lost(what: string): ConsumerFailure {
     const text = `${what}, expected ${this.#cursor.deliverySeq + 1}`;
     return this.#over('lostDelivery', 'mismatch', text);
   }
 
-  #over(cause: MirrorCause, code: ErrorCode, message: string): Ending {
+  #over(cause: MirrorCause, code: ErrorCode, message: string): ConsumerFailure {
     return { cause, error: toErrorData(new LockstepError(code, message)), undone: null };
   }
 }

@@ -1,4 +1,7 @@
-/** Judges the answer to an opening; an origin may say anything (upstream 61e59f526, case E2). */
+/**
+ * Checks the response to a consumer request; an origin may say anything (upstream 61e59f526, case
+ * E2).
+ */
 import { isSeq } from '../../base/seq.js';
 import type { OriginFrame, OriginIdentity } from './types.js';
 
@@ -6,7 +9,7 @@ export type Answer = Extract<OriginFrame, { type: 'opened' }>;
 
 /** The defect of the answer. */
 export interface AnswerContext {
-  /** The sequence that the opening asked to start at. */
+  /** The sequence that the consumer asked to start at. */
   readonly startSeq: number;
   readonly storeLast: number;
   /** The origin that was copied so far; null: not known. */

@@ -1,7 +1,7 @@
 /**
- * Frames that an opening received and the mirror has not taken in yet, in order, and how far the
+ * Frames that a consumer received and the mirror has not taken in yet, in order, and how far the
  * first one is read. Records are walked in place; adjacent messages, across frames too, are one
- * view. It knows no cursor: opening.ts judges each message.
+ * view. It knows no cursor: consumer.ts checks each message.
  */
 import { LockstepError, invariant, toErrorData, type ErrorData } from '../../base/errors.js';
 import { ORIGIN_WINDOW_BYTES } from '../../base/limits.js';

@@ -20,7 +20,7 @@ export class Lag {
     return this.#value;
   }
 
-  /** `pending` is newer than what the batches of an earlier opening knew. */
+  /** `pending` is newer than what the batches of an earlier consumer knew. */
   opened(pending: number): void {
     this.#value = pending;
     this.#accepted.clear();

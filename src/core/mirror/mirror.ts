@@ -1,7 +1,7 @@
 /**
- * The mirror of one member, at work only while that member leads: it asks the origin for an
- * opening, lets it run, and decides what follows when it ends: one at once, one later, or none. The
- * rules are numbered in docs/mirror.md; upstream: nats-server stream.go, setupMirrorConsumer,
+ * The mirror of one member, at work only while that member leads: it asks the origin for a
+ * consumer, lets it run, and decides what follows when it ends: one at once, one later, or none.
+ * The rules are numbered in docs/mirror.md; upstream: nats-server stream.go, setupMirrorConsumer,
  * processInboundMirrorMsg and skipMsgs as of pull request 8152.
  *
  * A host calls lead() once the member's own noop is applied, then frame(), applied() and tick() as
@@ -14,7 +14,7 @@ import type { Prng } from '../../base/prng.js';
 import { SKIP_BYTES } from '../stream/layout.js';
 import { Lag } from './lag.js';
 import { Leadership } from './leadership.js';
-import { LiveOpening, type Ending } from './consumer.js';
+import { MirrorConsumer, type ConsumerFailure } from './consumer.js';
 import { Outbox, type MirrorReady } from './outbox.js';
 import { mirrorTicks, Pacing, type MirrorTicks } from './pacing.js';
 import type { MirrorPorts } from './ports.js';
@@ -73,12 +73,12 @@ export class Mirror {
   readonly #lag = new Lag();
   #configured = false;
   #leadership: Leadership | null = null;
-  #live: LiveOpening | null = null;
-  /** Never reset, so that openings of this member's earlier leaderships stay distinct. */
+  #live: MirrorConsumer | null = null;
+  /** Never reset, so that consumers of this member's earlier leaderships stay distinct. */
   #generation = 0;
   #condition: MirrorCondition = 'running';
   #error: ErrorData | null = null;
-  /** Where the last opening left its cursor, and the last leadership its count. */
+  /** Where the last consumer left its cursor, and the last leadership its count. */
   #cursor = NO_CURSOR;
   #skipsAccepted = 0;
 
@@ -95,7 +95,7 @@ export class Mirror {
     return this.#leadership?.skipsAccepted ?? this.#skipsAccepted;
   }
 
-  /** Of the live opening, or where the last one left it. */
+  /** Of the live consumer, or where the last one left it. */
   get cursor(): MirrorCursor {
     return this.#live?.cursor ?? this.#cursor;
   }
@@ -107,7 +107,7 @@ export class Mirror {
   /**
    * This member leads `term` and has applied its own noop (rule 8).
    *
-   * @param skipsBefore  sequences that its store has passed over so far
+   * @param skipsBefore  sequences that its store has skipped so far
    */
   lead(term: number, skipsBefore = 0): void {
     this.stopLeading('notLeading');
@@ -141,7 +141,7 @@ export class Mirror {
   }
 
   /**
-   * Takes in what the origin says of the live opening. Without the check that it is the live one:
+   * Takes in what the origin says of the live consumer. Without the check that it is the live one:
    *   1. r1 leads term 1 and asks from sequence 6; the origin sends 6 … 10 with numbers 1 … 5;
    *   2. before they come, r1 loses and regains leadership: it leads term 2, its store ends at 8;
    *   3. r1 asks from sequence 9; the origin forgets the first consumer and makes a second;
@@ -199,7 +199,7 @@ export class Mirror {
     return this.#outbox.drain();
   }
 
-  /** Null while there is no opening. */
+  /** Null while there is no consumer. */
   get phase(): OpeningPhase | null {
     return this.#live?.phase ?? null;
   }
@@ -246,11 +246,11 @@ export class Mirror {
     this.#outbox.event({ kind: 'opening', state: 'requested', opening, startSeq });
   }
 
-  #newOpening(opening: Opening, leadership: Leadership): LiveOpening {
+  #newOpening(opening: Opening, leadership: Leadership): MirrorConsumer {
     const { ports, skip } = this.#options;
     const { batchCountMax: count = BATCH_COUNT_MAX, batchBytesMax: bytes = BATCH_BYTES_MAX } =
       this.#options;
-    return new LiveOpening(opening, {
+    return new MirrorConsumer(opening, {
       ports,
       leadership,
       lag: this.#lag,
@@ -273,9 +273,9 @@ export class Mirror {
     this.#outbox.event({ kind: 'opening', state: 'closed', opening, startSeq, cause });
   }
 
-  // The end of an opening.
+  // The end of a consumer.
 
-  #end({ cause, error, undone }: Ending): void {
+  #end({ cause, error, undone }: ConsumerFailure): void {
     this.#error = error;
     if (undone !== null) {
       this.#outbox.event({ kind: 'rollback', cause, ...undone, lag: this.#lag.value });

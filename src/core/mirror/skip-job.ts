@@ -20,7 +20,7 @@ import type { SkipEncoding } from './types.js';
 type Encoding = SkipEncoding | 'direct' | 'reset';
 
 export class SkipJob {
-  /** Whether it belongs to the set-up of an opening; else to a gap met while receiving. */
+  /** Whether it belongs to the set-up of a consumer; else to a gap met while receiving. */
   readonly setUp: boolean;
   readonly #encoding: Encoding;
   readonly #batchCountMax: number;
@@ -46,7 +46,7 @@ export class SkipJob {
     return this.#end;
   }
 
-  /** The last sequence that an accepted batch passed over. */
+  /** The last sequence that an accepted batch skipped. */
   get passed(): number {
     return this.#next - 1;
   }

@@ -35,7 +35,7 @@ export type OriginCommand =
     };
 
 /**
- * From the origin to the member of the opening. `deliver` carries `count` message commands in
+ * From the origin to the member of the consumer. `deliver` carries `count` message commands in
  * `bytes` (stream/layout.ts), in rising order of sequence, with delivery numbers `deliverySeq`,
  * `deliverySeq + 1`, …; sequences between two of them no longer exist at the origin.
  */
@@ -77,7 +77,7 @@ export type MirrorGate = 'member' | 'leadership';
 
 export type MirrorCondition = 'running' | 'blocked' | 'diverged';
 
-/** The cause of a closed opening, a rollback or a retry. */
+/** The cause of a closed consumer, a rollback or a retry. */
 export type MirrorCause =
   | 'mismatch'
   | 'lostDelivery'
@@ -142,7 +142,7 @@ export type MirrorEvent =
       readonly reason: string;
     };
 
-/** Where an opening stands: unanswered, being set up, moving over a gap, taking deliveries. */
+/** Where a consumer stands: unanswered, being set up, moving over a gap, taking deliveries. */
 export type OpeningPhase = 'requested' | 'settingUp' | 'skipping' | 'receiving';
 
 export interface MirrorStatus {
@@ -152,6 +152,6 @@ export interface MirrorStatus {
   readonly attempts: number;
   readonly opening: Opening | null;
   readonly cursor: MirrorCursor;
-  /** Ticks since any frame of the opening was heard. */
+  /** Ticks since any frame of the consumer was heard. */
   readonly silentTicks: number;
 }

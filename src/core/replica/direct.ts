@@ -2,7 +2,7 @@
  * The log of a cluster of one: no raft, no elections, no noop. A proposed batch is written to the
  * journal and counts as committed once that write is durable. Each start leads a term of its own,
  * one above the journal's, as soon as that is durable. With one term for all starts:
- *   1. the member asks the origin for an opening: term 1, generation 1;
+ *   1. the member asks the origin for a consumer: term 1, generation 1;
  *   2. it is killed and starts again from its journal, with its count of generations at 0;
  *   3. it asks again: term 1, generation 1. The origin has that one already and stays silent.
  */

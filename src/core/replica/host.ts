@@ -3,7 +3,7 @@
  * Inbox differ. It is synchronous: completions of writes come back as inputs.
  *
  * A turn handles the messages that were queued when it began, bounded in messages and bytes, peers
- * before origin. Then it counts the ticks owed by the clock (several late ones are one). An
+ * before origin. Then it counts the ticks due by the clock (several late ones are one). An
  * election time-out does not expire while peer messages lie unread: otherwise a busy follower would
  * depose a healthy leader whose heartbeats are in the follower's own queue.
  */

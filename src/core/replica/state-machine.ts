@@ -78,7 +78,7 @@ export class Machine implements StateMachine {
     return this.store.lastSeq;
   }
 
-  /** Judges every command of the entry and never stops in the middle of it. */
+  /** Checks every command of the entry and never stops in the middle of it. */
   apply({ kind, bytes, count, index, term }: Entry): ApplyOutcome {
     if (kind === 'config') this.#membership = decodeMembership(bytes);
     // Hashing first streams the bytes into the cache. The store's walk would miss at each record.

@@ -1,5 +1,5 @@
 /**
- * The store of one replica: commands in, a stream out. It applies what raft committed, judges each
+ * The store of one replica: commands in, a stream out. It applies what raft committed, checks each
  * command by the sequence that it expects to follow, and keeps views of the bytes it was given. It
  * never copies, never decides, and knows nothing of terms.
  */
@@ -95,7 +95,7 @@ export class Store {
     return this.#identity;
   }
 
-  /** Sequences passed over so far, by any command. */
+  /** Sequences skipped so far, by any command. */
   get skippedCount(): number {
     return this.#skipped.count;
   }
@@ -108,7 +108,7 @@ export class Store {
     return { first, last, messages, deleted: last - first + 1 - messages };
   }
 
-  /** Interior gaps, rising: sequences passed over between first and last. */
+  /** Interior gaps, rising: sequences skipped between first and last. */
   gaps(): IntervalSet {
     if (this.messages === 0) return new IntervalSet();
     return this.#skipped.within(this.#records.firstSeq, this.#last);
@@ -127,7 +127,7 @@ export class Store {
   }
 
   /**
-   * Applies the commands of one entry, each judged by itself: at or below last is a counted no-op,
+   * Applies the commands of one entry, each checked by itself: at or below last is a counted no-op,
    * equal to what is expected is applied, beyond it is a mismatch and is left out. `bytes` hold
    * `count` well-formed commands and must never change again. Source: nats-server #8045, for ranges
    * that straddle last.
@@ -213,7 +213,7 @@ export class Store {
     }
   }
 
-  /** A message comes here only when it does not follow last, so it is never passed over. */
+  /** A message comes here only when it does not follow last, so it is never skipped. */
   #passOver(expected: number, end: number, tally: Tally): void {
     if (end <= this.#last) {
       tally.seen++;

@@ -31,7 +31,7 @@ export interface SeqRange {
 /** The outcome of applying one entry, summed over its commands. */
 export interface ApplyOutcome {
   readonly stored: number;
-  /** Sequences passed over, skips, ranges and resets together. */
+  /** Sequences skipped, skips, ranges and resets together. */
   readonly skipped: number;
   /** Commands at or below last: counted no-ops. */
   readonly seen: number;

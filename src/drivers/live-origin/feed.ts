@@ -1,5 +1,5 @@
 /**
- * The deliveries of one opening on their way from the server's connection to the mirror. The feed
+ * The deliveries of one consumer on their way from the server's connection to the mirror. The feed
  * reads and digests them, copies them once into shared segments in their final layout, and groups
  * them into pieces that become frames. Flow-control requests of the server wait in the same queue.
  * Each is answered only after everything before it was handed on, so a full window holds the server
@@ -196,7 +196,7 @@ export class Feed {
     if (!waits) this.#queue.push({ kind: 'flow', subject: flow });
   }
 
-  /** Notes only the first problem of an opening: if one message is wrong, often all of them are. */
+  /** Notes only the first problem of a consumer: if one message is wrong, often all of them are. */
   #note(text: string): void {
     if (this.#noted) return;
     this.#noted = true;

@@ -1,5 +1,5 @@
 /**
- * A stream on a server as an origin source. Each opening is a push consumer of its own, and only
+ * A stream on a server as an origin source. Each consumer is a push consumer of its own, and only
  * the newest one is served. If deliveries are lost, a server restarts or a leader moves, the mirror
  * notices it by delivery numbers and by silence. Nothing here retries, reorders or recreates a
  * consumer.
@@ -48,7 +48,7 @@ interface Served {
   readonly listening: Listening;
   readonly feed: Feed;
   readonly window: DeliveryWindow;
-  /** Whether the answer to the opening was sent, so that deliveries may follow. */
+  /** Whether the answer to the consumer was sent, so that deliveries may follow. */
   answered: boolean;
   /** The next sequence to look at, and the delivery number before it. */
   next: number;
@@ -74,7 +74,7 @@ export class LiveOrigin implements OriginSource {
   readonly #budget = new ByteBudget(RUN_BYTES_A_SECOND);
   #served: Served | null = null;
   #newest: Opening | null = null;
-  /** The answer to the newest opening, until the next pump sends it. */
+  /** The answer to the newest consumer, until the next pump sends it. */
   #answer: AddressedFrame | null = null;
   #consumers = 0;
   /** Time of the last pump. */
@@ -161,7 +161,7 @@ export class LiveOrigin implements OriginSource {
     await this.#access[Symbol.asyncDispose]();
   }
 
-  // Openings.
+  // Consumers.
 
   #open(from: Member, opening: Opening, startSeq: number, nowMs: number): void {
     if (this.#newest !== null && compareOpenings(opening, this.#newest) <= 0) return;
@@ -222,7 +222,7 @@ export class LiveOrigin implements OriginSource {
     this.#tools.wake();
   }
 
-  /** Ends the current opening, and drops its answer if that was not sent yet. */
+  /** Ends the current consumer, and drops its answer if that was not sent yet. */
   #forget(): void {
     const served = this.#served;
     this.#answer = null;

@@ -31,7 +31,7 @@ export interface Deployment extends AsyncDisposable {
   made?(stream: string): void;
   /** Called when both streams exist. From then on it is known which servers hold them. */
   placed?(): Promise<void>;
-  /** Returns why no fault may strike at this moment; null: one may. */
+  /** Returns why no fault may fire at this moment; null: one may. */
   refuses?(): Promise<string | null>;
   /** Makes JetStream's meta leader step down. Errors: timeout, originRefused. */
   stepDownMeta?(): Promise<void>;

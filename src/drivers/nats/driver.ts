@@ -17,7 +17,7 @@ import type { ExternalClusterOptions } from './external-cluster.js';
 /** Numbers of replicas that a server's stream can have. */
 const REPLICAS = [1, 3, 5];
 /**
- * Counts that servers do not report about their mirror. A user's cluster does not report openings
+ * Counts that servers do not report about their mirror. A user's cluster does not report consumers
  * either.
  */
 const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;

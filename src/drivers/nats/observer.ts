@@ -123,7 +123,7 @@ export class Observer {
     this.#meet(member, atMs);
   }
 
-  /** Takes the consumers that the mirror has at its origin. Each new one is an opening. */
+  /** Takes the consumers that the mirror has at its origin. Each new one is a consumer. */
   openings(slot: Slot | null, consumers: readonly string[]): void {
     // Without a known leader, no member can have opened them yet.
     if (slot === null) return;
@@ -163,7 +163,7 @@ export class Observer {
   #meet({ slot, arms, role, term, state }: Observed, atMs: number): void {
     const view = {
       serving: slot === this.leader(),
-      // Sequences without a message were passed over.
+      // Sequences without a message were skipped.
       skipsAccepted: state.last - state.messages,
       log: { role, term, isSendingChunks: false, appendedOn: () => false },
       stored: state.messages,

@@ -1,6 +1,6 @@
 /**
- * Reads a copy of a stream, and digests each message as it arrives. The judge asks a replica or an
- * origin for these digests.
+ * Reads a copy of a stream, and digests each message as it arrives. The checker asks a replica or
+ * an origin for these digests.
  */
 import type { Hasher } from '../../base/hasher.js';
 import { IntervalSet } from '../../core/stream/intervals.js';

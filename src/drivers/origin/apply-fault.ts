@@ -17,8 +17,8 @@ const REFUSED = toErrorData(new LockstepError('overrun', 'the origin has no room
 export type Replan = (before: MadeOriginPlan) => MadeOriginPlan;
 
 /**
- * Returns false if there is nothing to strike: no opening is served, the messages do not exist, or
- * nothing was handed out yet. The same fault may strike later.
+ * Returns false if there is nothing to act on: no consumer is served, the messages do not exist, or
+ * nothing was handed out yet. The same fault may fire later.
  *
  * @param remake  makes the content of another life
  */

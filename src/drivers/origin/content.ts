@@ -48,7 +48,7 @@ export interface OriginContentOptions {
   readonly life?: number;
 }
 
-/** One view over messages, gaps between them passed over. */
+/** One view over messages, gaps between them skipped. */
 export interface OriginSlice {
   readonly bytes: Uint8Array;
   readonly count: number;

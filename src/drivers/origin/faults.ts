@@ -1,11 +1,11 @@
 /**
- * Faults of the origin that have not struck yet. Each is armed with a number and used up by
- * traffic, or strikes by chance for a while; the service asks before it sends.
+ * Faults of the origin that have not fired yet. Each is armed with a number and used up by
+ * traffic, or fires by chance for a while; the service asks before it sends.
  */
 import type { ErrorData } from '../../base/errors.js';
 import type { Prng } from '../../base/prng.js';
 import type { Dose } from '../../scenario/types.js';
-import type { OriginStrikes } from '../../run/types.js';
+import type { OriginHits } from '../../run/types.js';
 
 type ByChance = Extract<Dose, { readonly perMillion: number }>;
 
@@ -13,12 +13,12 @@ const NEVER = Number.NEGATIVE_INFINITY;
 /** Deliveries that a chance is drawn for ahead. */
 const AHEAD_MAX = 64;
 
-/** Strikes deliveries by chance, until a time. Those that it spares next are known ahead. */
+/** Hits deliveries by chance, until a time. Those that it spares next are known ahead. */
 class Chance {
   readonly #draw: () => boolean;
   readonly #untilMs: number;
   #spared = 0;
-  /** Whether the delivery after the spared ones is struck; null: it has to be drawn. */
+  /** Whether the delivery after the spared ones is hit; null: it has to be drawn. */
   #strikes: boolean | null = null;
 
   constructor(draw: () => boolean, untilMs: number) {
@@ -26,7 +26,7 @@ class Chance {
     this.#untilMs = untilMs;
   }
 
-  /** How many of the next deliveries are spared. 0 means that the next one is struck. */
+  /** How many of the next deliveries are spared. 0 means that the next one is hit. */
   sparedNext(nowMs: number): number {
     if (nowMs >= this.#untilMs) return Number.POSITIVE_INFINITY;
     if (this.#spared === 0 && this.#strikes !== true) this.#drawAhead();
@@ -34,7 +34,7 @@ class Chance {
   }
 
   /**
-   * This many deliveries went by, at most those spared; or, when none was spared, the struck one.
+   * This many deliveries went by, at most those spared; or, when none was spared, the hit one.
    */
   passed(count: number): void {
     if (this.#spared === 0) this.#strikes = null;
@@ -50,14 +50,14 @@ class Chance {
   }
 }
 
-/** How many of the next deliveries none of these strikes. */
+/** How many of the next deliveries none of these hits. */
 function sparedBy(chances: readonly Chance[], nowMs: number): number {
   let spared = Number.POSITIVE_INFINITY;
   for (const chance of chances) spared = Math.min(spared, chance.sparedNext(nowMs));
   return spared;
 }
 
-/** Whether one of these strikes the next `count` deliveries, which share a fate. */
+/** Whether one of these hits the next `count` deliveries, which share a frame. */
 function strikes(chances: readonly Chance[], count: number, nowMs: number): boolean {
   const isStruck = sparedBy(chances, nowMs) === 0;
   for (const chance of chances) chance.passed(count);
@@ -145,8 +145,8 @@ export class OriginFaults {
   }
 
   /**
-   * At most this many deliveries may share the next frame, so that one fate fits all of them. A
-   * chance is drawn delivery by delivery: those that it spares go first, the struck one alone.
+   * At most this many deliveries may share the next frame, so that one outcome fits all of them. A
+   * chance is drawn delivery by delivery: those that it spares go first, the hit one alone.
    */
   frameMessagesMax(nowMs: number): number {
     if (this.#lost > 0) return this.#lost;
@@ -167,7 +167,7 @@ export class OriginFaults {
    * Requests that were refused, deliveries that were lost and repeated, stalls that held something
    * back, up to now.
    */
-  get struck(): OriginStrikes {
+  get struck(): OriginHits {
     if (this.#stalls.length === 0) return { ...this.#struck };
     return { ...this.#struck, stalls: this.#stalls.map(({ holdsBack }) => holdsBack) };
   }

@@ -1,5 +1,5 @@
 /**
- * An origin's thread drives a source that answers openings, has frames to send and can report
+ * An origin's thread drives a source that answers consumers, has frames to send and can report
  * afterwards what it handed out. The service of made content is one; a stream on a server is
  * another. Time is an argument, frames are return values; a source that learns of something by
  * other means calls its owner, who then pumps it.
@@ -43,12 +43,12 @@ export interface OriginSource {
 
   // Faults.
 
-  /** Forgets the live opening and reports nothing. False: there was none. */
+  /** Forgets the live consumer and reports nothing. False: there was none. */
   dropConsumer(): boolean;
   /** Faults of the traffic, checked before anything is sent. */
   readonly faults: OriginFaults;
 
-  // For the judge, once nothing moves any more.
+  // For the checker, once nothing moves any more.
 
   /** The ledger's report without the parts that the sink received. */
   report(): Omit<LedgerReport, 'delivered' | 'passedOver'>;

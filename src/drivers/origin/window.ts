@@ -1,6 +1,6 @@
 /**
- * The data in flight to one opening: messages and bytes that were sent and for which no credit came
- * back. Credit follows the delivery number, whatever became of the delivery.
+ * The data in flight to one consumer: messages and bytes that were sent and for which no credit
+ * came back. Credit follows the delivery number, whatever became of the delivery.
  */
 import {
   ORIGIN_WINDOW_BYTES,

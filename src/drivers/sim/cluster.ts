@@ -1,5 +1,5 @@
 /**
- * A simulated cluster that plays a scenario. Virtual time passes only in `pause`: everything that
+ * A simulated cluster that runs a scenario. Virtual time passes only in `pause`: everything that
  * falls into the pause happens before the call returns, so its promise is already resolved.
  */
 import { REPLICAS_MAX } from '../../base/limits.js';
@@ -18,7 +18,7 @@ import { CALM, SERVERS } from './conditions.js';
 import { SimInjector } from './faults/injector.js';
 import { leaderWithinMs, timedWorld } from './server-timing.js';
 import { drawConditions } from './swarm/swarm.js';
-import type { Taps } from './observers.js';
+import type { WorldObservers } from './observers.js';
 import { SimWorld } from './world.js';
 import { StepBudget } from './step-budget.js';
 import type { SeedFailure } from '../../run/seed-report.js';
@@ -26,12 +26,12 @@ import type { SeedFailure } from '../../run/seed-report.js';
 export interface SimOptions {
   /** Default: the conditions of the plan. */
   readonly conditions?: Conditions;
-  readonly taps?: Taps | undefined;
+  readonly taps?: WorldObservers | undefined;
   /** Faults may be added during the run, and with them members. */
   readonly takesMore?: boolean | undefined;
   /** As in the plan of a world. */
   readonly planted?: boolean | undefined;
-  /** Receives the coverage cell and the id of each fault as it strikes. */
+  /** Receives the coverage cell and the id of each fault as it fires. */
   readonly onFault?: (cell: string, id: string) => void;
 }
 
@@ -179,7 +179,10 @@ export class SimCluster implements RunningCluster {
   }
 }
 
-function conditionsOf({ seed, conditions, timing }: Plan, taps: Taps | undefined): Conditions {
+function conditionsOf(
+  { seed, conditions, timing }: Plan,
+  taps: WorldObservers | undefined,
+): Conditions {
   if (conditions === undefined) return timing === undefined ? CALM : SERVERS;
   return drawConditions(createPrng(seed, taps?.onDraw).fork('conditions'));
 }

@@ -9,7 +9,7 @@ import type { Falsehood } from '../../scenario/faults/corruptions.js';
 interface Lie {
   readonly how: Falsehood;
   readonly untilMs: number;
-  /** The first view since the fault struck. `stale` repeats it. */
+  /** The first view since the fault fired. `stale` repeats it. */
   first: MemberView | null;
 }
 

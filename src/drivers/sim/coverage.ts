@@ -1,4 +1,4 @@
-/** Counts where the faults of a run struck, as cells of the table in base/cells.ts. */
+/** Counts where the faults of a run fired, as cells of the table in base/coverage-cells.ts. */
 import { cellName, type PHASES, type Phase } from '../../base/coverage-cells.js';
 import type { Replica } from '../../core/replica/replica.js';
 import type { Moment } from '../../scenario/faults/failpoints.js';
@@ -28,7 +28,7 @@ export class Coverage {
   }
 }
 
-/** Where a fault strikes. `struck` is null if it strikes the origin or several members at once. */
+/** Where a fault fires. `struck` is null if it hits the origin or several members at once. */
 export interface Falls {
   readonly kind: string;
   readonly struck: SimNode | null;

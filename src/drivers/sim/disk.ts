@@ -55,7 +55,7 @@ export class SimDisk implements JournalView {
   slowUs = 0;
   /** How many faults leave no room on the disk. */
   #fullBy = 0;
-  /** How many writes faults struck, and how. */
+  /** How many writes faults hit, and how. */
   readonly #counts = { slowed: 0, waited: 0, failed: 0, cutOff: 0 };
   /** Requests that wait for room, in order. */
   #waiting: Request[] = [];
@@ -73,7 +73,7 @@ export class SimDisk implements JournalView {
   #completed = 0;
   /** Called in the middle of the next write of entries, to kill the member there. */
   #tear: (() => void) | null = null;
-  /** Counts the calls of tearNext, so that a tear that was called off does not strike. */
+  /** Counts the calls of tearNext, so that a tear that was called off does not fire. */
   #tearing = 0;
   /** The next crash leaves a part of the write that is under way. */
   #tears = false;
@@ -284,7 +284,7 @@ export class SimDisk implements JournalView {
   }
 
   /**
-   * Strikes after half of the time that the write has left. Earlier writes are done by then, or are
+   * Fires after half of the time that the write has left. Earlier writes are done by then, or are
    * kept whole.
    */
   #tearThis(struck: () => void): void {

@@ -38,7 +38,7 @@ export function simDriverWith(options: SimDriverOptions): Driver {
     },
     start: async (plan, onEvent, { takesMore } = {}) => {
       checkSimGaps(plan);
-      // Loaded on demand: a command that plays on another driver does not need it.
+      // Loaded on demand: a command that runs on another driver does not need it.
       const { SimCluster } = await import('./cluster.js');
       const hasher = options.hasher ?? (await loadHasher());
       return new SimCluster(plan, { ...options, hasher, onEvent, takesMore });

@@ -1,6 +1,6 @@
 /**
  * Detects the moments of a run at which a fault finds most, from what a member reports, sends and
- * has under way. A fault that waits for a moment strikes right there, in the middle of the member's
+ * has under way. A fault that waits for a moment fires right there, in the middle of the member's
  * turn.
  */
 import type { Slot } from '../../base/member.js';

@@ -22,14 +22,14 @@ interface Armed<T> {
   left: number;
 }
 
-type Struck = Record<'spoiltAnswers' | 'spoiltDeliveries' | 'lateAnswers', number>;
+type FrameHits = Record<'spoiltAnswers' | 'spoiltDeliveries' | 'lateAnswers', number>;
 
 export class FrameFaults {
   readonly #isPlanted: boolean;
   #answers: Armed<AnswerFault> | null = null;
   #deliveries: Armed<DeliveryFault> | null = null;
   #late: Armed<number> | null = null;
-  readonly #struck: Struck = { spoiltAnswers: 0, spoiltDeliveries: 0, lateAnswers: 0 };
+  readonly #struck: FrameHits = { spoiltAnswers: 0, spoiltDeliveries: 0, lateAnswers: 0 };
 
   /** @param isPlanted  the last message leaves changed */
   constructor(isPlanted = false) {
@@ -51,8 +51,8 @@ export class FrameFaults {
     }
   }
 
-  /** How many frames were struck so far. */
-  get struck(): Readonly<Struck> {
+  /** How many frames were hit so far. */
+  get struck(): Readonly<FrameHits> {
     return { ...this.#struck };
   }
 
@@ -82,7 +82,7 @@ export class FrameFaults {
     }
   }
 
-  #take<T>(armed: Armed<T> | null, counted: keyof Struck): T | null {
+  #take<T>(armed: Armed<T> | null, counted: keyof FrameHits): T | null {
     if (armed === null || armed.left === 0) return null;
     armed.left--;
     this.#struck[counted]++;

@@ -1,12 +1,12 @@
 /**
  * One direction between two ends. Every arrival is a copy of the payload, bytes included, so the
- * two ends never share memory. Messages arrive in order unless one is overtaken. A scripted fate
- * has the same effect as a drawn one.
+ * two ends never share memory. Messages arrive in order unless one is overtaken. A scripted message
+ * fault has the same effect as a drawn one.
  */
-import type { LinkConditions, LinkFate } from '../../scenario/sim-block.js';
+import type { LinkConditions, MessageFault } from '../../scenario/sim-block.js';
 import type { Prng } from '../../base/prng.js';
 import type { EventQueue } from './event-queue.js';
-import { GivenFates, type FateKind } from './message-faults.js';
+import { ScriptedMessageFaults, type MessageFaultKind } from './message-faults.js';
 
 export interface LinkEnds<T> {
   readonly copy: (payload: T) => T;
@@ -15,17 +15,19 @@ export interface LinkEnds<T> {
   readonly dropped?: ((payload: T, why: 'lost' | 'cut') => void) | undefined;
 }
 
-/** The scripted fates of single messages, and an observer of all fates. */
-export interface LinkFates {
+/** The scripted message faults, and an observer of all message faults. */
+export interface LinkMessageFaults {
   readonly name: string;
-  readonly given: readonly LinkFate[];
-  /** Called for scripted and drawn fates. */
-  readonly onFate?: ((fate: LinkFate, atMs: number) => void) | undefined;
+  readonly given: readonly MessageFault[];
+  /** Called for scripted and drawn message faults. */
+  readonly onFate?: ((fate: MessageFault, atMs: number) => void) | undefined;
 }
 
 /** The part of a link that faults change. */
 export interface Touched {
-  /** Messages that were handed to it, and fates that struck one, since the start of the run. */
+  /**
+   * Messages that were handed to it, and message faults that hit one, since the start of the run.
+   */
   readonly sent: number;
   readonly struck: number;
   cut: boolean;
@@ -36,11 +38,11 @@ export class SimLink<T> implements Touched {
   conditions: LinkConditions;
   /** Nothing gets through, not even messages under way. */
   cut = false;
-  readonly given: GivenFates;
+  readonly given: ScriptedMessageFaults;
   readonly #agenda: EventQueue;
   readonly #prng: Prng;
   readonly #ends: LinkEnds<T>;
-  readonly #fates: LinkFates;
+  readonly #fates: LinkMessageFaults;
   #sent = 0;
   #struck = 0;
   #cutOff = 0;
@@ -60,14 +62,14 @@ export class SimLink<T> implements Touched {
     prng: Prng,
     conditions: LinkConditions,
     ends: LinkEnds<T>,
-    fates: LinkFates = { name: '', given: [] },
+    fates: LinkMessageFaults = { name: '', given: [] },
   ) {
     this.#agenda = agenda;
     this.#prng = prng;
     this.conditions = conditions;
     this.#ends = ends;
     this.#fates = fates;
-    this.given = new GivenFates(fates.name, fates.given);
+    this.given = new ScriptedMessageFaults(fates.name, fates.given);
   }
 
   get sent(): number {
@@ -97,7 +99,7 @@ export class SimLink<T> implements Touched {
     this.#echoByUs = byUs;
   }
 
-  /** Sets these conditions and ends all faults and scripted fates of this link. */
+  /** Sets these conditions and ends all faults and scripted message faults of this link. */
   mend(conditions: LinkConditions): void {
     this.conditions = conditions;
     this.cut = false;
@@ -177,7 +179,7 @@ export class SimLink<T> implements Touched {
     return perMille > 0 && this.#prng.chance(label, Math.round(perMille * 1_000), 1_000_000);
   }
 
-  #tell(fate: FateKind, byUs: number): void {
+  #tell(fate: MessageFaultKind, byUs: number): void {
     this.#struck++;
     const { name, onFate } = this.#fates;
     onFate?.({ link: name, nth: this.#sent, fate, byUs }, this.#agenda.nowMs);

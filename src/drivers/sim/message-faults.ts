@@ -1,17 +1,17 @@
 /**
- * The fates of single messages on a link. Drawn runs draw them by chance. A scenario states them
+ * Faults of single messages on a link. Generated runs draw them by chance. A scenario states them
  * message by message, so that it still works after a change to the draws. The nth message of a link
  * is the nth that was handed to it since the start of the run, lost messages included.
  */
-import type { LinkFate } from '../../scenario/sim-block.js';
+import type { MessageFault } from '../../scenario/sim-block.js';
 
-export type FateKind = LinkFate['fate'];
+export type MessageFaultKind = MessageFault['fate'];
 
-/** The scripted fates of one link. Drawn fates happen in addition. */
-export class GivenFates {
-  readonly #byNth = new Map<number, LinkFate[]>();
+/** The scripted message faults of one link. Drawn message faults happen in addition. */
+export class ScriptedMessageFaults {
+  readonly #byNth = new Map<number, MessageFault[]>();
 
-  constructor(link: string, fates: readonly LinkFate[]) {
+  constructor(link: string, fates: readonly MessageFault[]) {
     for (const fate of fates) {
       if (fate.link !== link) continue;
       const same = this.#byNth.get(fate.nth);
@@ -20,12 +20,12 @@ export class GivenFates {
     }
   }
 
-  /** Returns null if no such fate is scripted. */
-  of(nth: number, kind: FateKind): LinkFate | null {
+  /** Returns null if no such message fault is scripted. */
+  of(nth: number, kind: MessageFaultKind): MessageFault | null {
     return this.#byNth.get(nth)?.find(({ fate }) => fate === kind) ?? null;
   }
 
-  /** Drops all scripted fates. From here on only drawn ones happen. */
+  /** Drops all scripted message faults. From here on only drawn ones happen. */
   clear(): void {
     this.#byNth.clear();
   }

@@ -1,8 +1,8 @@
 /**
  * The links of a simulated cluster: between all members, and between each member and the origin or
- * the conductor. Each link has its own draws, labelled by its name, and its own fates.
+ * the conductor. Each link has its own draws, labelled by its name, and its own message faults.
  */
-import type { Conditions, LinkFate } from '../../scenario/sim-block.js';
+import type { Conditions, MessageFault } from '../../scenario/sim-block.js';
 import { positionOf, type Member, type Slot } from '../../base/member.js';
 import type { Prng } from '../../base/prng.js';
 import type { ConductorOrder, MemberView } from '../../core/election/conductor.js';
@@ -12,7 +12,7 @@ import type { EventQueue } from './event-queue.js';
 import { copyCommand, copyFrame, copyMessage, copyOrder, copyView } from './copies.js';
 import { SimLink, type LinkEnds } from './link.js';
 import type { SimNode } from './node.js';
-import type { Became, Crossed, Taps } from './observers.js';
+import type { Became, Crossed, WorldObservers } from './observers.js';
 
 /** The links of one member. */
 export interface NodeLinks {
@@ -30,8 +30,8 @@ export interface WiringOptions {
   readonly conditions: Conditions;
   /** By slot. A link leads to whichever member holds the slot when a message arrives. */
   readonly nodes: readonly SimNode[];
-  readonly fates: readonly LinkFate[];
-  readonly taps: Taps;
+  readonly fates: readonly MessageFault[];
+  readonly taps: WorldObservers;
   readonly toOrigin: (from: Member, command: OriginCommand) => void;
   readonly toConductor: (view: MemberView) => void;
   readonly order: (node: SimNode, order: ConductorOrder) => void;
@@ -62,7 +62,7 @@ export function relink({ peers }: NodeLinks, old: Member, member: Member): void 
   if (link !== undefined) peers.set(member, link);
 }
 
-/** Gives all links these conditions, mends all cuts and drops the scripted fates. */
+/** Gives all links these conditions, mends all cuts and drops the scripted message faults. */
 export function resetLinks(ties: NodeLinks, { peers, origin, control }: Conditions): void {
   for (const link of ties.peers.values()) link.mend(peers);
   ties.toOrigin.mend(origin);

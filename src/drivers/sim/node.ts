@@ -1,7 +1,7 @@
 /**
  * One member of a simulation: its disk and, while it lives, a host with its own queues and
  * clock. Turns run one at a time, when input waits or a tick is due. The input of a frozen member
- * waits. A fault may strike in the middle of a turn: the member dies there, or is held up and
+ * waits. A fault may fire in the middle of a turn: the member dies there, or is held up and
  * resumes later.
  */
 import type { Conditions } from '../../scenario/sim-block.js';

@@ -2,7 +2,7 @@
  * Observers of a running simulation, in addition to its events. An observer never changes what
  * happens.
  */
-import type { LinkFate } from '../../scenario/sim-block.js';
+import type { MessageFault } from '../../scenario/sim-block.js';
 import type { OnDraw } from '../../base/prng.js';
 import type { ConductorOrder } from '../../core/election/conductor.js';
 import type { OriginCommand, OriginFrame } from '../../core/mirror/types.js';
@@ -26,10 +26,10 @@ export type Crossing = Crossed & {
   readonly became: Became;
 };
 
-export interface Taps {
+export interface WorldObservers {
   readonly onCrossing?: ((crossing: Crossing) => void) | undefined;
-  /** Called when a fate strikes a message, scripted or drawn. */
-  readonly onFate?: ((fate: LinkFate, atMs: number) => void) | undefined;
+  /** Called when a fault hits a message, scripted or drawn. */
+  readonly onFate?: ((fate: MessageFault, atMs: number) => void) | undefined;
   /** Receives every draw of the world. */
   readonly onDraw?: OnDraw | undefined;
 }

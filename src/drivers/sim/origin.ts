@@ -95,7 +95,7 @@ export class SimOrigin {
     this.#pump();
   }
 
-  /** Applies a fault. Returns false if there is nothing to strike at this moment. */
+  /** Applies a fault. Returns false if there is nothing to act on at this moment. */
   strike(action: OriginAction): boolean {
     return strikeOrigin(this.service, action, this.#agenda.nowMs, (replan, life) =>
       this.#makeContent(replan(this.#plan.origin), life),

@@ -5,7 +5,7 @@
  * plan and conditions give the same events.
  */
 import type { Membership } from '../../base/membership.js';
-import type { Conditions, LinkFate } from '../../scenario/sim-block.js';
+import type { Conditions, MessageFault } from '../../scenario/sim-block.js';
 import type { Hasher } from '../../base/hasher.js';
 import { foundersOf, positionOf, slotOf, type Member, type Slot } from '../../base/member.js';
 import { createPrng, type Prng } from '../../base/prng.js';
@@ -28,7 +28,7 @@ import { Campaigning } from './early-campaigns.js';
 import { Moments, type Reached } from './failpoints.js';
 import { SimNode, type NodeOutputs, type WorldPlan } from './node.js';
 import { SimOrigin } from './origin.js';
-import type { Taps } from './observers.js';
+import type { WorldObservers } from './observers.js';
 import { resetLinks, relink, connectAll, type NodeLinks } from './network.js';
 import type { Touched } from './link.js';
 import { watchedRun } from './watched-run.js';
@@ -45,9 +45,9 @@ export interface WorldOptions {
   readonly armed?: (node: SimNode, view: ReplicaView) => void;
   /** Receives every event that a member reports, as it reports it. */
   readonly reported?: (node: SimNode, event: ReplicaEvent) => void;
-  /** Scripted fates of single messages, on top of those that the links draw. */
-  readonly fates?: readonly LinkFate[] | undefined;
-  readonly taps?: Taps | undefined;
+  /** Scripted message faults, on top of those that the links draw. */
+  readonly fates?: readonly MessageFault[] | undefined;
+  readonly taps?: WorldObservers | undefined;
 }
 
 /** The state last reported of a member, and when it was reported. */
@@ -241,7 +241,7 @@ export class SimWorld {
     this.origin.frames.clear();
   }
 
-  /** The links of a member, for faults that strike single links. */
+  /** The links of a member, for faults that hit single links. */
   tiesOf({ slot }: SimNode): NodeLinks {
     return this.#ties.get(slot)!;
   }

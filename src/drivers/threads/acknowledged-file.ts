@@ -78,7 +78,7 @@ export class AcknowledgedFile implements AsyncDisposable {
     return { id: known.id, writes: known.written };
   }
 
-  /** Judges the sequence from which a resumed mirror continues. */
+  /** Checks the sequence from which a resumed mirror continues. */
   judgeResume(last: number): Decision {
     const required = this.hasBounds ? this.requiredSequence : null;
     const violations = Math.max(0, this.requiredSequence - last);

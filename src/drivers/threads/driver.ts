@@ -8,7 +8,7 @@ export const threadsDriver: Driver = {
   cannot: (action, plan) => whyReserved(action.kind, 'threads') ?? cannotAlone(action, plan),
   cannotSee: ({ kind }) => (kind === 'moment' ? ONLY_ON.sim : null),
   start: async (plan, onEvent, options) => {
-    // Loaded on demand: a command that plays on another driver does not need it.
+    // Loaded on demand: a command that runs on another driver does not need it.
     const { ThreadCluster } = await import('./cluster.js');
     return await ThreadCluster.start(plan, onEvent, options);
   },

@@ -12,13 +12,13 @@ import { SegmentSender } from './segments.js';
 type Parcel = { readonly kind: 'segment'; readonly carrier: SegmentCarrier } | Row | Received;
 
 /** A fault of the origin, by its position in the plan. A member reached its state. */
-export interface OriginStrike {
+export interface OriginFaultOrder {
   readonly kind: 'strike';
   readonly at: number;
 }
 
 /** The items that a link delivers, one at a time and in the order of sending. */
-export type Received = Traffic | OriginStrike;
+export type Received = Traffic | OriginFaultOrder;
 
 /**
  * One end of a link. Messages are pulled, not pushed: `wake` is called when a message waits, and

@@ -28,7 +28,7 @@ export interface MemberJournalOptions {
   readonly diskFailed: (error: ErrorData) => void;
   /** Called when a write completes between turns. */
   readonly wake: () => void;
-  /** Ends the thread in the middle of a write, as a fault demands. */
+  /** Ends the thread in the middle of a write, as a fault requires. */
   readonly exit: () => never;
 }
 

@@ -1,5 +1,5 @@
 /**
- * A cluster controlled by a test. The test injects faults and waits for states; the run is judged
+ * A cluster controlled by a test. The test injects faults and waits for states; the run is checked
  * like a scenario. Its faults are those of scenarios, with the same hosts and syntax.
  */
 import { LockstepError } from '../../base/errors.js';
@@ -16,7 +16,7 @@ import {
 import { planOn } from '../../run/required-faults.js';
 import type { ClusterEvent, MirrorPlace, RunningCluster, StreamNames } from '../../run/driver.js';
 import { readInput } from '../../io/input-file.js';
-import { loaded } from '../../scenario/origins/module-origin.js';
+import { loadOrigin } from '../../scenario/origins/module-origin.js';
 import { planAdded, planScenario } from '../../scenario/parse.js';
 import { RunRecord } from '../../run/record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from '../../run/run.js';
@@ -29,7 +29,7 @@ import type { ClusterOptions, WholeScenario } from './cluster-options.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
 import { driverOf } from '../../drivers/drivers.js';
 import { MemberStates, type MemberState } from './members.js';
-import { unjudged, type ClusterObserver } from './observer.js';
+import { uncheckedResult, type ClusterObserver } from './observer.js';
 import { Waits, withinOf, type WaitOptions } from './pending-calls.js';
 import { FAULT_KINDS } from '../../scenario/faults/catalog.js';
 import { RunLimits } from '../../run/limits.js';
@@ -70,7 +70,7 @@ export async function startObserved(
   const driver = driverOf('on', on);
   if (streams !== undefined) checkStreams(streams);
   const text = { version: 1, name, origin: ORIGIN_DEFAULT, ...fields };
-  const plan = planOn(await loaded(planScenario(text, 'startCluster', readInput)), driver.name);
+  const plan = planOn(await loadOrigin(planScenario(text, 'startCluster', readInput)), driver.name);
   const record = new RunRecord(plan, driver);
   const members = new MemberStates(slotsOf(plan.replicas));
   const struck = new InjectedFaults(record, members);
@@ -91,7 +91,7 @@ export async function startObserved(
   let isLed = false;
   try {
     isLed = await run.elect();
-    if (!isLed) observer?.ended(unjudged(parts));
+    if (!isLed) observer?.ended(uncheckedResult(parts));
   } finally {
     if (!isLed) await running[Symbol.asyncDispose]();
   }
@@ -129,7 +129,7 @@ export class Cluster implements AsyncDisposable {
   readonly #parts: ClusterParts;
   readonly #adding = new Set<Promise<void>>();
   #verified: Promise<PlayResult> | null = null;
-  /** The result, once the cluster is judged or closed. */
+  /** The result, once the cluster is checked or closed. */
   #result: PlayResult | null = null;
   #closed: Promise<void> | null = null;
 
@@ -180,7 +180,7 @@ export class Cluster implements AsyncDisposable {
     return { last, messages };
   }
 
-  /** Injects faults that strike in the same turn in which the state is reached. */
+  /** Injects faults that fire in the same turn in which the state is reached. */
   when(state: StateText, options: WaitOptions = {}): Strikes {
     const within = withinOf('when', options);
     const inject = (text: AddedFaultText): Promise<FaultSummary> =>
@@ -277,20 +277,20 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Plays the run to its end like a scenario (all caught up, or no more progress), stops the
-   * cluster and judges every copy. The cluster cannot be used afterwards.
+   * Executes the run to its end like a scenario (all caught up, or no more progress), stops the
+   * cluster and checks every copy. The cluster cannot be used afterwards.
    */
   verify(): Promise<PlayResult> {
     this.#verified ??= this.#conclude();
     return this.waits.add('verify', this.#verified);
   }
 
-  /** Whether the cluster was judged or is being judged. */
+  /** Whether the cluster was checked or is being checked. */
   get isJudged(): boolean {
     return this.#verified !== null;
   }
 
-  /** Whether the cluster was judged or closed. */
+  /** Whether the cluster was checked or closed. */
   get isOver(): boolean {
     return this.#verified !== null || this.#closed !== null;
   }
@@ -318,7 +318,7 @@ export class Cluster implements AsyncDisposable {
     try {
       if (this.#result !== null) return;
       record.cutShort('the cluster was closed before it was checked');
-      this.#ended(unjudged(this.#parts));
+      this.#ended(uncheckedResult(this.#parts));
     } finally {
       await running[Symbol.asyncDispose]();
     }
@@ -358,7 +358,7 @@ export class Cluster implements AsyncDisposable {
       if (wait.isOpen !== false) await this.#open();
       await this.#steps(what, withinMs, wait);
     } catch (error) {
-      // If the cluster was closed or judged during the wait, that explains more than this error.
+      // If the cluster was closed or checked during the wait, that explains more than this error.
       this.#checkRunning();
       throw error;
     }

@@ -1,4 +1,4 @@
-/** Observers of a test's cluster, and the result of a cluster that was not judged. */
+/** Observers of a test's cluster, and the result of a cluster that was not checked. */
 import type { ClusterEvent, RunningCluster } from '../../run/driver.js';
 import type { RunRecord } from '../../run/record.js';
 import { resultOf, type PlayResult } from '../../run/run.js';
@@ -16,7 +16,7 @@ export interface ClusterObserver {
 }
 
 /** The result of a run whose copies were not compared. */
-export function unjudged(run: {
+export function uncheckedResult(run: {
   readonly record: RunRecord;
   readonly running: RunningCluster;
   readonly replay: string;

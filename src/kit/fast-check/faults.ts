@@ -121,7 +121,7 @@ function onServers(kind: DrawnKind, parts: Parts): FaultText {
 export interface FaultDraw {
   readonly text: FaultText;
   readonly atMs: number;
-  /** Null: the fault strikes at its time. */
+  /** Null: the fault fires at its time. */
   readonly applied: number | null;
 }
 

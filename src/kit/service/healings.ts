@@ -12,7 +12,7 @@ export interface Lasting {
 
 export type Heal = () => void | Promise<void>;
 
-export class Healings {
+export class HealTimers {
   readonly #open = new Map<Heal, NodeJS.Timeout | null>();
   readonly #freezes = new Map<object, Heal[]>();
   readonly #going = new Set<Promise<void>>();

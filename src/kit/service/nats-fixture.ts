@@ -17,7 +17,7 @@ import { Waits } from '../cluster/pending-calls.js';
 import { keysOf, objectsOf } from './buckets.js';
 import type { Consumer } from './consumer.js';
 import { FaultLog } from './fault-log.js';
-import { Healings, type Lasting } from './healings.js';
+import { HealTimers, type Lasting } from './healings.js';
 import { KitClient, type Partitions } from './kit-client.js';
 import { nameOf } from './launch.js';
 import type { Command, ServiceFunction } from './program.js';
@@ -99,7 +99,7 @@ export class NatsFixture implements AsyncDisposable {
       client: new KitClient(cluster.servers, settings, partitions),
       traffic,
       faults: new FaultLog(),
-      healings: new Healings(),
+      healings: new HealTimers(),
       waits: new Waits(),
       signal: this.#over.signal,
       beforeSend: async (position) => {

@@ -1,7 +1,7 @@
 /** What the streams, consumers and services of one test share. */
 import type { Waits } from '../cluster/pending-calls.js';
 import type { FaultLog } from './fault-log.js';
-import type { Healings } from './healings.js';
+import type { HealTimers } from './healings.js';
 import type { KitClient } from './kit-client.js';
 import type { Traffic } from './proxy/traffic.js';
 
@@ -14,7 +14,7 @@ export interface TestParts {
   readonly client: KitClient;
   readonly traffic: Traffic;
   readonly faults: FaultLog;
-  readonly healings: Healings;
+  readonly healings: HealTimers;
   readonly waits: Waits;
   /** Aborted when the test is over. */
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 /**
- * Shares the cores of this machine among everything that plays seeds in one run of vitest, however
- * vitest distributes the files. A worker takes a core, plays a few seeds and returns the core.
+ * Shares the cores of this machine among everything that runs seeds in one run of vitest, however
+ * vitest distributes the files. A worker takes a core, runs a few seeds and returns the core.
  *
  * A taken core is a local socket with a listener. The kernel closes the socket when its process or
  * thread ends for any reason, so a killed worker returns its cores. A worker that waits for a core

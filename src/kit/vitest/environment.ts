@@ -1,6 +1,6 @@
 /**
  * Environment variables that apply to every test. LOCKSTEP_SEED and LOCKSTEP_ON override a test's
- * own options, so that a run can be repeated. LOCKSTEP_SEEDS plays each test with that many seeds.
+ * own options, so that a run can be repeated. LOCKSTEP_SEEDS runs each test with that many seeds.
  */
 import { availableParallelism } from 'node:os';
 import { usageError } from '../../base/errors.js';
@@ -14,7 +14,7 @@ export interface Asked {
   readonly seed: number | undefined;
   /** The number of seeds. Undefined: the test's own. */
   readonly seeds: number | undefined;
-  /** The number of threads that play seeds. */
+  /** The number of threads that run seeds. */
   readonly cores: number;
   /** Undefined: the test's own. */
   readonly on: readonly TestDriver[] | undefined;
@@ -22,7 +22,7 @@ export interface Asked {
   readonly timeLimitMs: number | undefined;
   /** Whether tests on nats fail, instead of skip, if there is no nats-server. */
   readonly requireNats: boolean;
-  /** Whether each seed is played twice to check that both runs are identical. */
+  /** Whether each seed is run twice to check that both runs are identical. */
   readonly checkDeterminism: boolean;
 }
 

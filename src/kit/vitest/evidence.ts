@@ -1,5 +1,5 @@
 /**
- * Writes the events of a test's run to a file while the run plays. A test that passes leaves no
+ * Writes the events of a test's run to a file while the run lasts. A test that passes leaves no
  * files. If a test fails for any reason (a matcher, another expectation or a timeout), its first
  * error gets the seed, the command to repeat the run and the path of the event file.
  */

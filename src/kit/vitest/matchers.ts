@@ -1,5 +1,5 @@
 /**
- * Matchers for the result of a run, or for a cluster, which is first played to its end and judged.
+ * Matchers for the result of a run, or for a cluster, which is first run to its end and checked.
  * A failure lists the problems, the reasons for the verdict, the driver, the seed and the command
  * to repeat the run. If something was not checked, the matcher fails with `not` as well.
  */
@@ -28,34 +28,34 @@ import {
 import { explain } from '../../base/decision.js';
 
 /**
- * A cluster is judged first, so its matchers return promises. The type states this, so that the
+ * A cluster is checked first, so its matchers return promises. The type states this, so that the
  * lint rule on floating promises finds a matcher without `await`.
  */
-type Judged<T> = T extends Cluster ? Promise<void> : undefined;
+type MatcherReturn<T> = T extends Cluster ? Promise<void> : undefined;
 
 declare module 'vitest' {
   // The shape of vitest's own declaration, which it is merged with.
   // eslint-disable-next-line @typescript-eslint/no-explicit-any
   interface Matchers<T = any> {
     /** The verdict is `held`: nothing lost, no stall, and everything that was required happened. */
-    toHaveHeld: () => Judged<T>;
+    toHaveHeld: () => MatcherReturn<T>;
     /**
      * No Raft property was broken, as far as the driver observes them; sim observes all of them.
      */
-    toHoldRaftInvariants: () => Judged<T>;
+    toHoldRaftInvariants: () => MatcherReturn<T>;
     /** Every living replica holds every delivered message, and no restart lost data. */
-    toHaveLostNothing: () => Judged<T>;
+    toHaveLostNothing: () => MatcherReturn<T>;
     /** Every living replica equals the origin: content, order, gaps and last sequence. */
-    toMirrorExactly: () => Judged<T>;
+    toMirrorExactly: () => MatcherReturn<T>;
     /**
      * Neither the longest stall nor the recovery from any fault, until all had caught up, takes
      * longer.
      */
-    toRecoverWithin: (duration: string) => Judged<T>;
+    toRecoverWithin: (duration: string) => MatcherReturn<T>;
     /**
      * Which members were elected and how often. Without an argument: there is a leader at the end.
      */
-    toHaveElected: (expected?: Elected) => Judged<T>;
+    toHaveElected: (expected?: Elected) => MatcherReturn<T>;
     /**
      * The received messages equal the delivered ones, each once and in order. Compares `{ seq | id,
      * body }[]` with a stream of `nats`, a cluster's ledger or a list of published messages.

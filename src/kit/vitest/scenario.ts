@@ -1,8 +1,8 @@
-/** Plays a scenario file as a test and runs the test's own checks on the result. */
+/** Runs a scenario file as a test and runs the test's own checks on the result. */
 import { expect, type TestContext } from 'vitest';
 import { loadHasher } from '../../base/hasher.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
-import { driverOf, playersOf } from '../../drivers/drivers.js';
+import { driverOf, selectDrivers } from '../../drivers/drivers.js';
 import { loggedScenario } from '../../report/event-log.js';
 import { commandLine } from '../../io/program.js';
 import { readInput } from '../../io/input-file.js';
@@ -31,7 +31,7 @@ export async function testFile(
   const driver = driverOf('on', on);
   const hasher = await loadHasher();
   const { raw, where } = scenarioSource(file, readInput);
-  const players = playersOf([driver], 'use on:');
+  const players = selectDrivers([driver], 'use on:');
   const planned = planForDrivers(raw, where, readInput, { players });
   const followed = await follow(context, on, asked.seed ?? planned.seed);
   const { seed, replay: again } = followed.run;

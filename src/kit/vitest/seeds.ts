@@ -1,5 +1,5 @@
 /**
- * LOCKSTEP_SEEDS: plays each test of a file with that many seeds, as separate tests with separate
+ * LOCKSTEP_SEEDS: runs each test of a file with that many seeds, as separate tests with separate
  * fixtures. Once a seed fails or the time is up, the remaining tests are skipped with the reason.
  */
 import type { TestContext, TestOptions } from 'vitest';
@@ -9,7 +9,7 @@ import { firstDifference } from '../../sweep/trace.js';
 import { canonicalText } from '../../run/events.js';
 import type { Asked } from './environment.js';
 
-/** Metadata of a test that is played with several seeds. */
+/** Metadata of a test that is run with several seeds. */
 export interface SeedTurn {
   /** Tests that differ only in their seed. */
   readonly group: number;
@@ -43,7 +43,7 @@ export function groupOf({ group }: SeedTurn): Group {
   return groups[group] ?? newGroup();
 }
 
-/** Why this seed is skipped; null: it is played. */
+/** Why this seed is skipped; null: it is run. */
 export function whyNot(group: Group, { timeLimitMs }: Asked): string | null {
   if (group.failedSeed !== null) return `seed ${group.failedSeed} failed`;
   const nowMs = performance.now();
@@ -81,7 +81,7 @@ const CHAINED = ['only', 'concurrent', 'sequential', 'fails', 'skip', 'todo'];
 const CALLED = ['skipIf', 'runIf', 'extend', 'override', 'scoped'];
 const LISTED = ['each', 'for'];
 
-/** Wraps a `test` with its fixtures, so that each of its tests is played once per seed. */
+/** Wraps a `test` with its fixtures, so that each of its tests is run once per seed. */
 export function seeded<T extends object>(test: T, asked: Asked): T {
   const { seeds, checkDeterminism } = asked;
   if (seeds === undefined && !checkDeterminism) return test;

@@ -12,7 +12,7 @@ import {
   writeReplay,
 } from '../../sweep/replay/replay-files.js';
 import { scenarioFile } from '../../sweep/replay/scenario-file.js';
-import { onSimulator, playSweep, type SweepRequest } from '../../sweep/run.js';
+import { onSimulator, executeSweep, type SweepRequest } from '../../sweep/run.js';
 import { version } from '../../io/version.js';
 import { missedFaults, missedText } from '../../sweep/report/coverage.js';
 import { counted, printable } from '../../base/text.js';
@@ -163,7 +163,7 @@ export async function sweepTest(plan: SweepPlan, context: TestContext): Promise<
     if (signal.aborted && error !== undefined)
       addLines(error, [`replay: ${whole(tally.seeds + 1)}`]);
   });
-  const summary = await playSweep(request, tally, { signal });
+  const summary = await executeSweep(request, tally, { signal });
   if (summary.verdict === 'held') {
     const { seeds, simulatedSeconds, timesRealTime } = summary;
     const time = `${simulatedSeconds} virtual seconds, ${timesRealTime} x real time`;

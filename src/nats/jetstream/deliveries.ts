@@ -22,7 +22,7 @@ export interface FlowRequest {
   readonly subject: string;
 }
 
-/** Writes the records of all openings one after the other. */
+/** Writes the records of all consumers one after the other. */
 export class SegmentWriter {
   bytes: Uint8Array = new Uint8Array(0);
   view = viewOf(this.bytes);

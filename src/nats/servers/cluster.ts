@@ -223,12 +223,12 @@ function isPresent({ current, offline }: Peer): boolean {
 }
 
 function notReady(views: readonly View[], version: string, waitedMs: number): LockstepError {
-  const said = views.map(({ name, jsz }) => `${name}: ${saidBy(jsz)}`).join('; ');
+  const said = views.map(({ name, jsz }) => `${name}: ${describeJetStream(jsz)}`).join('; ');
   const text = `nats-server ${version}: JetStream is not ready after ${waitedMs} ms: ${said}`;
   return new LockstepError('harness', text);
 }
 
-function saidBy(jsz: Jsz | null): string {
+function describeJetStream(jsz: Jsz | null): string {
   if (jsz === null) return 'no answer';
   if (jsz.disabled === true) return 'JetStream is disabled';
   const { leader = '', cluster_size = 0, replicas = [] } = jsz.meta_cluster ?? {};

@@ -1,6 +1,6 @@
 /**
  * Skips of sequences that have a message in the origin's plan. They show when a message was lost if
- * the run was judged by its end state alone.
+ * the run was checked by its end state alone.
  */
 import type { Gaps, Mark, Skips } from './types.js';
 

@@ -1,6 +1,6 @@
 /**
  * Compares replicas where the ledger allows more than one outcome or knows none. Such a sequence
- * was delivered by one opening and passed over by another, or was handed out with different
+ * was delivered by one consumer and skipped by another, or was handed out with different
  * content, or has content that nobody kept. Each replica is compared with the one that came
  * furthest, so any two are compared up to where both have got.
  */
@@ -12,7 +12,7 @@ import type { Comparison, CopyView } from './comparison.js';
 import { contentOf } from './placement.js';
 import { rangeText } from '../../core/stream/ranges.js';
 
-export async function judgeAgreement(
+export async function checkAgreement(
   comparison: Comparison,
   copies: readonly CopyView[],
 ): Promise<void> {

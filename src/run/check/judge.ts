@@ -1,8 +1,8 @@
 /**
  * Compares every replica with the messages that the origin handed out. A replica may hold any
- * content that was handed out at a sequence, or a gap if some opening passed over it. Anything else
+ * content that was handed out at a sequence, or a gap if some consumer skipped it. Anything else
  * is a difference, and all replicas must agree. Ranges and block digests are compared first; single
- * messages are read only where those leave a doubt. So equal copies of any size are judged quickly
+ * messages are read only where those leave a doubt. So equal copies of any size are checked quickly
  * and in flat memory.
  */
 import type { Hasher } from '../../base/hasher.js';
@@ -10,7 +10,7 @@ import { DIGEST_BLOCK } from '../../base/limits.js';
 import type { Slot } from '../../base/member.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange, StreamState } from '../../core/stream/types.js';
-import { judgeAgreement } from './agreement.js';
+import { checkAgreement } from './agreement.js';
 import type { Comparison, CopyView, LedgerView } from './comparison.js';
 import { copyDigest } from './copy.js';
 import { Differences } from './differences.js';
@@ -32,16 +32,16 @@ const DIFFERENCES_MAX = 20;
 const MISPLACED_MAX = 65_536;
 
 /** One living replica. */
-export interface JudgedCopy {
+export interface CheckedCopy {
   readonly slot: Slot;
   readonly reader: CopyReader;
-  /** The last sequence that the replica must hold: the one it owes, or one it was seen to hold. */
+  /** The last sequence that the replica must hold: the required one, or one it was seen to hold. */
   readonly upTo: number;
 }
 
-export interface JudgeTask {
+export interface CopyCheck {
   readonly ledger: LedgerReader;
-  readonly copies: readonly JudgedCopy[];
+  readonly copies: readonly CheckedCopy[];
   readonly hasher: Hasher;
   /** How many differences of each replica are put in words; all are counted. Default 20. */
   readonly differencesMax?: number;
@@ -60,7 +60,7 @@ export interface Judgement {
 }
 
 /** Rejects with the reader's error (timeout, workerExited). */
-export async function judge(task: JudgeTask): Promise<Judgement> {
+export async function checkCopies(task: CopyCheck): Promise<Judgement> {
   const ledger = viewLedger(task.ledger, await task.ledger.report());
   const comparison: Comparison = {
     ledger,
@@ -73,11 +73,11 @@ export async function judge(task: JudgeTask): Promise<Judgement> {
     copies.push(viewCopy(copy, reports[at]!, ledger.report, copies));
   }
   for (const copy of copies) {
-    judgeState(comparison, copy);
-    await judgeAbsences(comparison, copy);
-    await judgeContents(comparison, copy);
+    checkState(comparison, copy);
+    await checkAbsences(comparison, copy);
+    await checkContents(comparison, copy);
   }
-  await judgeAgreement(comparison, copies);
+  await checkAgreement(comparison, copies);
   const [first, ...others] = copies;
   const heldByAll = others.reduce(
     (shared, { held }) => (held === shared ? shared : shared.intersect(held)),
@@ -109,7 +109,7 @@ function viewLedger(reader: LedgerReader, report: LedgerReport): LedgerView {
  * their sets
  */
 function viewCopy(
-  { slot, reader, upTo: least }: JudgedCopy,
+  { slot, reader, upTo: least }: CheckedCopy,
   report: CopyReport,
   { origin }: LedgerReport,
   others: readonly CopyView[],
@@ -150,7 +150,7 @@ function byBlock(blocks: CopyReport['blocks']): Map<number, bigint> {
 }
 
 /** Checks that the state matches the copy's own messages and gaps, and ends where it should. */
-function judgeState(comparison: Comparison, copy: CopyView): void {
+function checkState(comparison: Comparison, copy: CopyView): void {
   const { differences, ledger } = comparison;
   const { upTo } = copy;
   const { first, last, messages, deleted } = copy.report.state;
@@ -174,15 +174,15 @@ function judgeState(comparison: Comparison, copy: CopyView): void {
   if (firstHeld !== first) add(first, `says first ${first}; its first message is ${firstHeld}`);
 }
 
-/** Checks sequences without a message: some opening must have passed over each. */
-async function judgeAbsences(comparison: Comparison, copy: CopyView): Promise<void> {
+/** Checks sequences without a message: some consumer must have skipped each. */
+async function checkAbsences(comparison: Comparison, copy: CopyView): Promise<void> {
   const { ledger, differences } = comparison;
   const { passedOver, delivered } = ledger;
   const wrong = copy.absent.without(passedOver);
   for (const range of wrong.intersect(delivered)) addLost(differences, copy, range);
 
-  // Neither delivered nor passed over: lost if the origin has a message there. The origin never had
-  // sequences before its first, and nothing is owed beyond upTo.
+  // Neither delivered nor skipped: lost if the origin has a message there. The origin never had
+  // sequences before its first, and nothing is required beyond upTo.
   const from = Math.max(1, ledger.report.origin.first);
   const owed = wrong.without(delivered).within(from, copy.upTo);
   const blocks = [...ledger.digests.keys()].filter((block) => meets(owed, block));
@@ -214,18 +214,18 @@ function meets(set: IntervalSet, block: number): boolean {
  * messages in their places, so it is sound if all of them were delivered. The other blocks are
  * read.
  */
-async function judgeContents(comparison: Comparison, copy: CopyView): Promise<void> {
+async function checkContents(comparison: Comparison, copy: CopyView): Promise<void> {
   const { ledger } = comparison;
   const blocks = [...copy.digests.keys()];
   const bare = copy.held.without(setOf(rangesOfBlocks(blocks, Infinity)));
-  judgeBare(comparison, copy, bare);
+  checkBare(comparison, copy, bare);
   const undelivered = copy.held.without(ledger.delivered);
   const doubtful = blocks.filter(
     (block) => copy.digests.get(block) !== ledger.digests.get(block) || meets(undelivered, block),
   );
   let misplaced: Misplaced[] = [];
   for (const range of rangesOfBlocks(doubtful, BLOCKS_A_READ)) {
-    for (const message of await judgeRange(comparison, copy, range)) misplaced.push(message);
+    for (const message of await checkRange(comparison, copy, range)) misplaced.push(message);
     if (misplaced.length < comparison.misplacedMax) continue;
     await place(comparison, copy, misplaced);
     misplaced = [];
@@ -251,7 +251,7 @@ async function place(
 }
 
 /** Reports sequences that a copy counts as held but has no record of. */
-function judgeBare(comparison: Comparison, copy: CopyView, bare: IntervalSet): void {
+function checkBare(comparison: Comparison, copy: CopyView, bare: IntervalSet): void {
   const { ledger, differences } = comparison;
   for (const range of bare.without(ledger.passedOver)) {
     differences.addRange('lost', copy.slot, range, 'counted as stored, but no message is there');
@@ -266,7 +266,7 @@ function judgeBare(comparison: Comparison, copy: CopyView, bare: IntervalSet): v
  * Compares message by message. Returns messages with content that does not belong at their
  * sequence.
  */
-async function judgeRange(
+async function checkRange(
   comparison: Comparison,
   copy: CopyView,
   range: SeqRange,
@@ -278,7 +278,7 @@ async function judgeRange(
   const held = copy.held.within(range.first, range.last);
   const records = new IntervalSet();
   for (const { seq } of found) records.add(seq, seq);
-  judgeBare(comparison, copy, held.without(records));
+  checkBare(comparison, copy, held.without(records));
   for (const { first } of records.without(held)) {
     const text = 'a message is there; its state says that there is none';
     comparison.differences.add({ kind: 'state', replica: copy.slot, seq: first, text });
@@ -288,7 +288,7 @@ async function judgeRange(
   for (const record of found) {
     while (at < made.length && made[at]!.seq < record.seq) at++;
     if (!held.has(record.seq)) continue;
-    const message = judgeRecord(comparison, record, atSeq(made, at, record.seq));
+    const message = checkRecord(comparison, record, atSeq(made, at, record.seq));
     if (message !== null) misplaced.push(message);
   }
   return misplaced;
@@ -300,7 +300,7 @@ function atSeq(made: readonly RecordDigest[], from: number, seq: number): Record
   return same;
 }
 
-function judgeRecord(
+function checkRecord(
   comparison: Comparison,
   record: RecordDigest,
   allowed: readonly RecordDigest[],

@@ -33,7 +33,7 @@ export class FaultBudget {
     return CLAIMS + faults + LATER_FAULTS_MAX;
   }
 
-  /** The budget of a plan that one thread plays alone. */
+  /** The budget of a plan that one thread runs alone. */
   static ofPlan({
     faults,
     replicas,

@@ -1,26 +1,26 @@
 /**
- * Whether a fault that waits for traffic struck any. Faults of one kind are used up in order. So a
- * later fault has struck only if more strikes were counted than the earlier ones take.
+ * Whether a fault that waits for traffic hit any. Faults of one kind are used up in order. So a
+ * later fault has fired only if more hits were counted than the earlier ones take.
  */
-import type { OriginStrikes } from '../types.js';
+import type { OriginHits } from '../types.js';
 import { factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultPlan } from '../../scenario/types.js';
 
-/** An installed fault, and how often it is known to have struck. */
+/** An installed fault, and how often it is known to have fired. */
 export interface CountedFault {
   readonly fault: FaultPlan;
   readonly atMs: number | null;
   hits: number;
 }
 
-/** How often a fault strikes at most. A fault that strikes by chance has no limit. */
+/** How often a fault fires at most. A fault that fires by chance has no limit. */
 function timesOf(action: FaultAction): number {
   if ('times' in action) return action.times;
   return 'dose' in action && 'times' in action.dose ? action.dose.times : Infinity;
 }
 
 /**
- * Counts a refused proposal for the first fault with strikes left. Faults by chance that were armed
+ * Counts a refused proposal for the first fault with hits left. Faults by chance that were armed
  * before it count it, too, since any of them may be the cause.
  */
 export function countRefusal(armed: readonly CountedFault[], atMs: number): void {
@@ -32,17 +32,17 @@ export function countRefusal(armed: readonly CountedFault[], atMs: number): void
   }
 }
 
-/** Counts from elsewhere. A fault that nobody counts is taken to have struck. */
+/** Counts from elsewhere. A fault that nobody counts is taken to have fired. */
 export interface Counted {
   /** The last sequence that the mirror had to reach. */
   readonly originLast?: number;
-  readonly strikes?: OriginStrikes | undefined;
+  readonly strikes?: OriginHits | undefined;
   /** Whether a fault with a duration touched anything; null: not known. */
   readonly touched?: ((fault: string) => boolean | null) | undefined;
 }
 
 /**
- * Whether a fault struck. A fault of a kind without `countedBy` strikes as it is installed.
+ * Whether a fault fired. A fault of a kind without `countedBy` fires as it is installed.
  *
  * @param all  every fault of the run
  */
@@ -78,7 +78,7 @@ function rankOf(one: CountedFault, all: readonly CountedFault[]): number {
     .indexOf(one);
 }
 
-/** How many strikes the faults of its kind that were armed before it take first. */
+/** How many hits the faults of its kind that were armed before it take first. */
 function takenBefore(one: CountedFault, all: readonly CountedFault[]): number {
   let taken = 0;
   for (const other of inOrder(all)) {

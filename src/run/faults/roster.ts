@@ -33,7 +33,7 @@ export interface MemberHost {
 }
 
 export interface Retirement {
-  /** The id of the fault. Undefined: it struck before the run was resumed. */
+  /** The id of the fault. Undefined: it fired before the run was resumed. */
   readonly by: string | undefined;
   readonly reason: 'removed' | 'replaced';
 }
@@ -119,7 +119,7 @@ export class Roster {
   }
 
   /**
-   * The slot that a fault means now, and why it cannot strike there (null: it can). Returns null if
+   * The slot that a fault means now, and why it cannot fire there (null: it can). Returns null if
    * there is no such slot, or if a change under way may still make the fault possible.
    */
   aim<T extends { readonly slot: Slot }>(

@@ -1,6 +1,6 @@
 /**
  * Faults armed for a state. The host of every member that may reach the state checks for it before
- * each step of a skip. So a fault strikes exactly where the scenario says, and no message from the
+ * each step of a skip. So a fault fires exactly where the scenario says, and no message from the
  * main thread has to arrive in time.
  */
 import type { Slot } from '../../base/member.js';

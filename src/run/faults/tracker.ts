@@ -37,7 +37,7 @@ interface FaultRecord {
   reason: string | null;
   recovery: Recovery | null;
   /**
-   * How often the fault struck, if it counts only once it has. Strikes of the origin's faults are
+   * How often the fault fired, if it counts only once it has. Hits of the origin's faults are
    * counted by the origin.
    */
   hits: number;
@@ -185,7 +185,7 @@ export class FaultTracker {
     this.#record(id).isDue = true;
   }
 
-  /** A report of a member may show that one of its faults has struck. */
+  /** A report of a member may show that one of its faults has fired. */
   replica(slot: Slot, atMs: number, event: ReplicaEvent): void {
     this.#stepDowns.event(slot, atMs, event);
     if (event.kind === 'propose' && event.refused !== null) {
@@ -212,7 +212,7 @@ export class FaultTracker {
     }
   }
 
-  /** An armed fault that struck nothing by the end did not happen. */
+  /** An armed fault that hit nothing by the end did not happen. */
   ended(counted: Counted, nowMs: number): void {
     this.#isOver = true;
     this.#stepDowns.ended();
@@ -271,7 +271,7 @@ export class FaultTracker {
   }
 
   /**
-   * The request to inject the fault failed or was not answered, so nobody knows whether it struck.
+   * The request to inject the fault failed or was not answered, so nobody knows whether it fired.
    */
   unanswered(fault: FaultPlan, nowMs: number, reason: string): void {
     this.#decide(fault, 'indeterminate', nowMs, reason);
@@ -367,7 +367,7 @@ export class FaultTracker {
     return this.#record(id).fault;
   }
 
-  /** The demanded faults that did not happen. */
+  /** The required faults that did not happen. */
   unmet(): Reason[] {
     return untriggeredFaults(this.#plan, this.#faults, this.#driver.name);
   }

@@ -1,7 +1,7 @@
 /**
- * Tracks which members could do their work, and when. The cluster owes progress and a leader while
- * a majority takes part: members that have not ended, are not stopped and are not cut off from the
- * others. While members change, it takes a majority of the voters at every step.
+ * Tracks which members could do their work, and when. The cluster must make progress and have a
+ * leader while a majority takes part: members that have not ended, are not stopped and are not cut
+ * off from the others. While members change, it takes a majority of the voters at every step.
  */
 import { memberOf, slotOf, type Member, type Slot } from '../../base/member.js';
 import { isMajority } from '../../base/membership.js';
@@ -44,7 +44,7 @@ export class Availability {
     this.#turn(atMs);
   }
 
-  /** The changes that the cluster still has to commit. Nothing is owed to a member that ended. */
+  /** The changes that the cluster still has to commit. None is required for a crashed member. */
   get owedChanges(): string[] {
     const joining = [...this.#wanted].filter(
       (member) => !this.#voters.has(member) && !this.#holds.has(endOf(slotOf(member))),

@@ -1,6 +1,6 @@
 /**
- * Times in which no new message could reach the mirror: a fault closed its opening at the origin,
- * or cut its leader off from the origin. If a driver does not report openings, no time counts.
+ * Times in which no new message could reach the mirror: a fault closed its consumer at the origin,
+ * or cut its leader off from the origin. If a driver does not report consumers, no time counts.
  */
 import { Spans, type Span } from './spans.js';
 
@@ -9,7 +9,7 @@ export class ConsumerOutages {
   /** Ids of the faults that cut members off from the origin. */
   readonly #parting = new Set<string>();
   #areShown = false;
-  /** The leader has no opening, as far as the events show. */
+  /** The leader has no consumer, as far as the events show. */
   #isAsking = false;
 
   get isOpen(): boolean {
@@ -20,7 +20,7 @@ export class ConsumerOutages {
     return this.#closed.all;
   }
 
-  /** The origin lost the opening, or was replaced. */
+  /** The origin lost the consumer, or was replaced. */
   taken(atMs: number): void {
     this.#isAsking = true;
     this.#closed.turn(this.#areShown, atMs);
@@ -32,18 +32,20 @@ export class ConsumerOutages {
     if (ofLeader) this.#closed.turn(this.#areShown, atMs);
   }
 
-  /** The old opening continues, unless the mirror noticed the silence and asked for another one. */
+  /**
+   * The old consumer continues, unless the mirror noticed the silence and asked for another one.
+   */
   joined(by: string, atMs: number): void {
     if (!this.#parting.delete(by) || this.#parting.size > 0 || this.#isAsking) return;
     this.#closed.turn(false, atMs);
   }
 
-  /** The leader asked for an opening, or closed one. */
+  /** The leader asked for a consumer, or closed one. */
   asked(): void {
     this.#isAsking = true;
   }
 
-  /** The origin answered with an opening, or with an error that stops the mirror permanently. */
+  /** The origin answered with a consumer, or with an error that stops the mirror permanently. */
   answered(atMs: number): void {
     this.#areShown = true;
     const sinceMs = this.#closed.all.at(-1)?.fromMs ?? 0;

@@ -1,7 +1,7 @@
 /**
- * Tracks what a cluster owes during a run, and since when: progress of the mirror, each replica
- * catching up, and a leader. All of it is owed within the user's limit, and only while a majority
- * takes part. A run that misses a limit is stalled, or inconclusive on a busy machine.
+ * Tracks what is required of a cluster during a run, and since when: progress of the mirror, each
+ * replica catching up, and a leader. All of it is required within the user's limit, and only while
+ * a majority takes part. A run that misses a limit is stalled, or inconclusive on a busy machine.
  */
 import { beyondLimit } from '../../base/duration-text.js';
 import { slotsOf, type Slot } from '../../base/member.js';
@@ -16,7 +16,7 @@ import type { FaultEvent, MemberChange } from '../driver.js';
 import { endsMember, factsOf, isLinkAction, durationMs } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultPlan, Plan } from '../../scenario/types.js';
 
-/** Time beyond the limit before a run stops waiting for what is owed. */
+/** Time beyond the limit before a run stops waiting for what is required. */
 const GRACE_MS = 3_000;
 /** A busy machine gets up to this many times as long. */
 const BUSY_FACTOR = 4;
@@ -51,7 +51,7 @@ export class Liveness {
   #last = 0;
   #stall: Stall = { ms: 0, fromMs: null, toMs: null };
   #debts: readonly Lag[] = [];
-  /** Times in which the mirror had no opening after everything was mirrored. */
+  /** Times in which the mirror had no consumer after everything was mirrored. */
   #closures: readonly (Span & { readonly ms: number })[] = [];
 
   constructor(plan: Plan, limitMs: number, silences: () => readonly Span[]) {
@@ -91,7 +91,7 @@ export class Liveness {
     this.#turn(atMs);
   }
 
-  /** The mirror of this member asked for an opening, closed one, or has an answer. */
+  /** The mirror of this member asked for a consumer, closed one, or has an answer. */
   opening(slot: Slot, atMs: number, isAnswered: boolean): void {
     if (isAnswered) this.#openings.answered(atMs);
     else if (this.#leading.has(slot) && this.takesPart(slot)) this.#openings.asked();
@@ -219,7 +219,7 @@ export class Liveness {
     });
   }
 
-  /** Whether waiting is pointless: everything that is owed has had more time than its limit. */
+  /** Whether waiting is pointless: everything that is required has had more time than its limit. */
   isOver(nowMs: number, last: number): boolean {
     const sinceMs = this.#clock.lastProgressMs();
     if (sinceMs === null) return false;
@@ -232,7 +232,7 @@ export class Liveness {
     return debts.length > 0 && debts.every((debt) => this.#isOverdue(debt.ms, debt));
   }
 
-  /** Whether a leader or an opening, owed since then, has had more time than its limit. */
+  /** Whether a leader or a consumer, due since then, has had more time than its limit. */
   isServiceOverdue(sinceMs: number, nowMs: number): boolean {
     const span = { fromMs: sinceMs, toMs: nowMs };
     const ms = this.isOpen ? this.#leaderMs(span) : this.#progressMs(span);
@@ -250,13 +250,13 @@ export class Liveness {
 
   // Questions at the end.
 
-  /** Nothing is owed after this time. */
+  /** Nothing is required after this time. */
   over(atMs: number, { last, paceMs }: Target): void {
     this.#overMs = atMs;
     this.#last = last;
     this.#stall = this.#clock.longest(atMs, last, paceMs, this.#excuses());
     this.#debts = this.#standings.longest(atMs);
-    // While messages were still owed, a missing opening already counts as a lack of progress.
+    // While messages were still required, a missing consumer already counts as a lack of progress.
     const restsMs = this.isReached(last) ? (this.lastProgressMs() ?? 0) : Infinity;
     this.#closures = this.#openings.closedTimes.flatMap(({ fromMs, toMs }) => {
       const span = { fromMs, toMs: Math.min(toMs, atMs) };
@@ -265,8 +265,8 @@ export class Liveness {
   }
 
   /**
-   * The longest time in which something that was owed did not come: progress, a replica catching
-   * up, or an opening.
+   * The longest time in which something that was required did not come: progress, a replica
+   * catching up, or a consumer.
    */
   get stall(): Pick<Stall, 'ms' | 'fromMs'> {
     return [...this.#debts, ...this.#closures].reduce<Pick<Stall, 'ms' | 'fromMs'>>(
@@ -288,7 +288,7 @@ export class Liveness {
   }
 
   /**
-   * Owed progress that came too late, or not at all.
+   * Required progress that came too late, or not at all.
    *
    * @param owesProgress  false: the mirror was expected to stop
    */
@@ -342,12 +342,12 @@ export class Liveness {
     return { text, fromMs, toMs, overMs: ms - this.#limitMs };
   }
 
-  /** How much of the span progress was owed. */
+  /** How much of the span progress was required. */
   #progressMs(span: Span): number {
     return span.toMs - span.fromMs - coveredMs(span, this.#excuses());
   }
 
-  /** How much of the span a leader was owed. */
+  /** How much of the span a leader was required. */
   #leaderMs(span: Span): number {
     return span.toMs - span.fromMs - coveredMs(span, this.#availability.withoutMajority);
   }

@@ -1,7 +1,7 @@
 /**
- * Tracks how far each replica has come, and what it owes. A replica that holds less than another
- * one has to catch up. Its time starts when it falls behind or comes back, and again whenever it
- * stores something. It owes nothing while something keeps it from its work.
+ * Tracks how far each replica has come, and whether it has to catch up. A replica that holds less
+ * than another one has to catch up. Its time starts when it falls behind or comes back, and again
+ * whenever it stores something. It need not make progress while something keeps it from its work.
  */
 import type { Slot } from '../../base/member.js';
 import { coveredMs, type Span } from './spans.js';
@@ -17,15 +17,15 @@ export interface Lag extends Span {
   readonly isOpen: boolean;
 }
 
-interface Standing {
+interface Position {
   last: number;
-  /** Since when the replica has owed progress; null: it owes none. */
+  /** Since when the replica has been behind; null: it is not. */
   sinceMs: number | null;
   longest: Lag | null;
 }
 
 export class ReplicaProgress {
-  readonly #living = new Map<Slot, Standing>();
+  readonly #living = new Map<Slot, Position>();
   readonly #ended: Lag[] = [];
   readonly #heldTimes: (slot: Slot) => readonly Span[];
   #highest = 0;
@@ -70,7 +70,7 @@ export class ReplicaProgress {
     this.#living.set(slot, { last: 0, sinceMs, longest: null });
   }
 
-  /** The progress that living replicas owe now. */
+  /** The progress that running replicas still have to make. */
   open(nowMs: number): Lag[] {
     return [...this.#living].flatMap(([slot, standing]) => {
       const debt = this.#debt(slot, standing, nowMs);
@@ -84,14 +84,14 @@ export class ReplicaProgress {
     return [...this.#ended, ...settled, ...this.open(nowMs)];
   }
 
-  #settle(slot: Slot, standing: Standing, atMs: number): void {
+  #settle(slot: Slot, standing: Position, atMs: number): void {
     const mostMs = standing.longest?.ms ?? 0;
     if (standing.sinceMs === null || atMs - standing.sinceMs <= mostMs) return;
     const debt = this.#debt(slot, standing, atMs);
     if (debt !== null && debt.ms > mostMs) standing.longest = debt;
   }
 
-  #debt(slot: Slot, { last, sinceMs }: Standing, toMs: number): Lag | null {
+  #debt(slot: Slot, { last, sinceMs }: Position, toMs: number): Lag | null {
     if (sinceMs === null) return null;
     const time = { fromMs: sinceMs, toMs };
     const ms = toMs - sinceMs - coveredMs(time, this.#heldTimes(slot));

@@ -1,5 +1,5 @@
 /**
- * The stall clock: the longest time without progress while the cluster owed some. Progress is the
+ * The stall clock: the longest time without progress while progress was required. Progress is the
  * highest last sequence of any replica, skips included. Each replica has its own marks in order of
  * time; they are merged when the clock is read. In a long run old marks are merged earlier, and
  * only the pauses that can matter are kept.
@@ -72,7 +72,7 @@ export class StallClock {
   }
 
   /**
-   * The longest stall up to `untilMs`. Nothing is owed once a replica has reached `target`.
+   * The longest stall up to `untilMs`. Nothing is required once a replica has reached `target`.
    * `paceMs` is the origin's own time between two messages, which is not a stall. Excused times do
    * not count either, for example while a fault silenced the origin.
    */

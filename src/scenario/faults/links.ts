@@ -36,7 +36,7 @@ export interface Parted {
 }
 
 /** The state of the cluster when a selection is resolved. */
-export interface Standing {
+export interface ClusterView {
   readonly slots: readonly Slot[];
   /** The slots that hold a member; not given: all. */
   readonly seated?: readonly Slot[];
@@ -50,7 +50,7 @@ export interface Standing {
  * Null: a member that the fault names does not exist now, or everybody at one end of its links is
  * down, so it would separate nobody.
  */
-export function touchedLinks(action: LinkAction, standing: Standing): TouchedLinks | null {
+export function touchedLinks(action: LinkAction, standing: ClusterView): TouchedLinks | null {
   const { links } = action;
   const touched =
     links.kind === 'shape'
@@ -60,12 +60,12 @@ export function touchedLinks(action: LinkAction, standing: Standing): TouchedLin
 }
 
 /** The positions of all members. */
-function everyoneOf({ slots, seated = slots }: Standing): number[] {
+function everyoneOf({ slots, seated = slots }: ClusterView): number[] {
   return slots.flatMap((slot, at) => (seated.includes(slot) ? at : []));
 }
 
 /** Whether both ends are up. The origin always is. */
-function isInUse({ from, to }: DirectedLink, { slots, positionOf }: Standing): boolean {
+function isInUse({ from, to }: DirectedLink, { slots, positionOf }: ClusterView): boolean {
   return [from, to].every((at) => {
     const slot = slots[at];
     return slot === undefined || positionOf({ kind: 'slot', slot }) !== null;
@@ -75,7 +75,7 @@ function isInUse({ from, to }: DirectedLink, { slots, positionOf }: Standing): b
 function touchedBySides(
   action: LinkAction,
   selection: Exclude<LinkSelection, { kind: 'shape' }>,
-  standing: Standing,
+  standing: ClusterView,
 ): TouchedLinks | null {
   const sides = sidesOf(selection, standing);
   if (sides === null) return null;
@@ -117,13 +117,13 @@ function touchedBySides(
 
 /**
  * A shape cuts off no member by itself. A leader sees a majority wherever it stands, and members
- * that it does not see owe nothing during the fault. The budget still counts them, since that many
- * members cannot be lost on top.
+ * that it does not see need not make progress during the fault. The budget still counts them, since
+ * that many members cannot be lost on top.
  */
 function touchedByShape(
   action: LinkAction,
   { shape, who }: Extract<LinkSelection, { kind: 'shape' }>,
-  standing: Standing,
+  standing: ClusterView,
 ): TouchedLinks | null {
   const { slots, leader, positionOf } = standing;
   const everyone = everyoneOf(standing);
@@ -250,7 +250,7 @@ export function isKnownToLeader({ links }: LinkAction): boolean {
 /** Sides without links between them. The side of an isolated member comes first. */
 function sidesOf(
   selection: Exclude<LinkSelection, { kind: 'shape' }>,
-  standing: Standing,
+  standing: ClusterView,
 ): number[][] | null {
   const everyone = everyoneOf(standing);
   switch (selection.kind) {

@@ -9,7 +9,7 @@ import { FAULT_KINDS, factsOf, isMemberKind, isOfLeaders } from './catalog.js';
 import { PARAMETERS, type Parameter } from './fault-fields.js';
 
 /**
- * Plans one fault as written. A fault that strikes repeatedly has several plans, named `id`,
+ * Plans one fault as written. A fault that fires repeatedly has several plans, named `id`,
  * `id#2`, `id#3`. Errors: usage.
  *
  * @param where  the fault's path; also its id if it has none

@@ -14,7 +14,7 @@ import { getOrInsert } from '../../base/collections.js';
 
 const WITHIN_DEFAULT_MS = 30_000;
 const STATES = ['skipped', 'applied', 'term', 'role', 'appended', 'phase', 'moment'] as const;
-/** Each strike is a fault of its own in the report. */
+/** Each injection is a fault of its own in the report. */
 const REPEATS_MAX = 1_000;
 
 /** A fault as written, its place, and the slots that it can name. */
@@ -29,10 +29,11 @@ export interface FaultSource {
 
 /**
  * The triggers of a fault: the first one as written, then one for each repetition. The time of a
- * repetition counts from when the strike before it was decided.
+ * repetition counts from when the injection before it was decided.
  *
  * @param id  the fault's id; its times are drawn with it
- * @param repetitionId  the id of a strike, by its number from 0; the next strike waits for it
+ * @param repetitionId  the id of an injection, by its number from 0; the next injection waits for
+ * it
  */
 export function planTriggers(
   source: FaultSource,

@@ -65,7 +65,7 @@ export interface OwnLimits {
 const LIMITS: OwnLimits = { withinMs: 30_000, messages: 2_000_000, bytes: 4 * 1024 ** 3 };
 
 /** The plan with its origin loaded, if that is a module. Errors: usage, one line. */
-export async function loaded(plan: Plan, limits = LIMITS): Promise<Plan> {
+export async function loadOrigin(plan: Plan, limits = LIMITS): Promise<Plan> {
   const { origin } = plan;
   return origin.kind === 'module' ? { ...plan, origin: await load(origin, limits) } : plan;
 }

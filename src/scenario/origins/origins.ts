@@ -171,7 +171,7 @@ export function refuseLive(driver: DriverName, { origin }: Pick<Plan, 'origin'>)
   throw new LockstepError('usage', text);
 }
 
-/** The origin of a plan that is about to be played. Errors: as refuseLive. */
+/** The origin of a plan that is about to be run. Errors: as refuseLive. */
 export function madeOrigin(driver: DriverName, plan: Pick<Plan, 'origin'>): MadeOriginPlan {
   refuseLive(driver, plan);
   const { origin } = plan;

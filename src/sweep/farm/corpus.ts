@@ -18,11 +18,11 @@ import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
 
 export interface KeptOptions {
   readonly dir: string;
-  /** The scenario's name; null: drawn runs. */
+  /** The scenario's name; null: generated runs. */
   readonly scenario: string | null;
   /** Reads a replay or a scenario. Errors: usage. */
   readonly read: (path: string) => Replayable;
-  /** The text of the file that plays a failed seed. */
+  /** The text of the file that runs a failed seed. */
   readonly textOf: (seed: number, failure: SeedFailure) => string;
   /** Receives one line if a replay cannot be written. */
   readonly onWarning: (text: string) => void;
@@ -69,7 +69,7 @@ export class KeptReplays implements Disposable {
     return written.map(([, { replay }]) => replay);
   }
 
-  /** Plays what earlier farms kept. Ends early after the signal. */
+  /** Runs what earlier farms kept. Ends early after the signal. */
   async check(
     hasher: Hasher,
     signal: AbortSignal,

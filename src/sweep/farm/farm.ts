@@ -1,5 +1,5 @@
-/** Plays new seeds until the time is up, here or on the workers of a queue. */
-import { playSweep, type SweepEnding, type SweepRequest } from '../run.js';
+/** Runs new seeds until the time is up, here or on the workers of a queue. */
+import { executeSweep, type SweepEnding, type SweepRequest } from '../run.js';
 import type { WorkQueue } from './work-queue.js';
 import type { SweepEnd, SweepSummary } from '../summary.js';
 import { readBuild } from './build.js';
@@ -12,20 +12,20 @@ const ROUND_MS = 60_000;
 /** Seeds of the largest round. */
 const ROUND_MAX = 1_000_000;
 
-/** @param queue  null: the seeds are played here */
-export function playFarm(
+/** @param queue  null: the seeds are run here */
+export function executeFarm(
   request: SweepRequest,
   tally: FarmTally,
   queue: WorkQueue | null,
   ending: SweepEnding,
 ): Promise<SweepSummary> {
   const until = { ...ending, keepGoing: true };
-  if (queue === null) return playSweep(request, tally, until);
-  return playRounds(request, tally, queue, until);
+  if (queue === null) return executeSweep(request, tally, until);
+  return runRounds(request, tally, queue, until);
 }
 
 /** A round is a sweep of its own in the queue, and leaves nothing there. */
-async function playRounds(
+async function runRounds(
   { asked, subject }: SweepRequest,
   tally: FarmTally,
   queue: WorkQueue,

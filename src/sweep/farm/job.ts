@@ -1,6 +1,7 @@
 /**
- * A sweep that many machines play: what its seeds are played on, and how they are cut into ranges.
- * Its id comes from the request and the build, so the same command resumes it until the code changes.
+ * A sweep that many machines run: what its seeds are run on, and how they are cut into ranges.
+ * Its id comes from the request and the build, so the same command resumes it until the code
+ * changes.
  */
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';

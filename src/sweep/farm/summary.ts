@@ -14,7 +14,7 @@ export interface KeptReplay {
 }
 
 export interface Planted {
-  /** How often the known fault was played and found. */
+  /** How often the known fault was run and found. */
   readonly found: number;
   /** Seeds in which the known fault was not found. */
   readonly missed: readonly number[];

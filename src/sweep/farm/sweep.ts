@@ -1,5 +1,5 @@
 /**
- * A sweep whose seeds are played by workers on other machines. Reports are counted in the order of
+ * A sweep whose seeds are run by workers on other machines. Reports are counted in the order of
  * their seeds, each range once, so the result is that of a local sweep of the same seeds.
  */
 import { invariant, toErrorData } from '../../base/errors.js';
@@ -33,8 +33,8 @@ export class FarmedSweep {
   }
 
   /**
-   * Posts the ranges that are neither judged nor waiting for a worker, and waits for all reports. A
-   * signal leaves the sweep to its workers: the same call resumes it.
+   * Posts the ranges that are neither checked nor waiting for a worker, and waits for all reports.
+   * A signal leaves the sweep to its workers: the same call resumes it.
    *
    * Errors: those of the queue, but not interrupted.
    */
@@ -113,11 +113,11 @@ export class FarmedSweep {
     await this.#queue.store(this.id, encodeJob(this.#job), description);
   }
 
-  /** Posts the ranges from this one on that are neither judged nor waiting for a worker. */
+  /** Posts the ranges from this one on that are neither checked nor waiting for a worker. */
   async #post(from: number): Promise<void> {
     const [queue, work] = [this.#queue, `${this.#group}.${this.id}`];
     await this.#prepare();
-    // Work first: a range that is judged between the two questions is in one of the answers.
+    // Work first: a range that is checked between the two questions is in one of the answers.
     const queued = await queue.topics('work', `${work}.*`);
     const judged = await queue.topics('results', `${this.id}.*`);
     const known = new Set([...queued, ...judged].map((topic) => topic.split('.').at(-1)));

@@ -8,7 +8,7 @@ export interface QueuedSweep {
   readonly version: string;
   /** Null: an earlier release submitted the sweep. */
   readonly build: string | null;
-  /** Null: drawn runs. */
+  /** Null: generated runs. */
   readonly scenario: string | null;
   readonly seeds: number;
   readonly ranges: number;

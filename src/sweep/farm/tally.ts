@@ -1,5 +1,5 @@
 /**
- * Adds up the reports of a farm, which may play for days. Of the seeds that fail on one property,
+ * Adds up the reports of a farm, which may run for days. Of the seeds that fail on one property,
  * only the first is listed. The others are counted.
  */
 import type { Planted } from './summary.js';

@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { MOMENT_NAMES } from '../../scenario/faults/failpoints.js';
 import {
   count,
-  fateSchema,
+  messageFaultSchema,
   foundSchema,
   linkSchema,
   loadSchema,
@@ -105,7 +105,7 @@ const planSchema = z.strictObject({
     driftPerMille: whole(0, 500),
   }),
   faults: z.array(fault),
-  fates: z.array(fateSchema).exactOptional(),
+  fates: z.array(messageFaultSchema).exactOptional(),
   safetyMs: timeMs,
   core: z.array(position),
   sentinelAfterMs: timeMs.exactOptional(),

@@ -1,6 +1,6 @@
 /**
  * Reads the replay files of the first release, JSON with `format: 1`, and turns them into scenarios
- * that play the same run.
+ * that give the same run.
  */
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import { slotsOf } from '../../base/member.js';
@@ -10,7 +10,7 @@ import { parseJson } from '../../io/json.js';
 import { factsOf, isMemberKind } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { cutsOfShape, shapeShift } from '../../scenario/faults/topologies.js';
-import { checkFates } from '../../scenario/sim-block.js';
+import { checkMessageFaults } from '../../scenario/sim-block.js';
 import { statedConditions } from '../../drivers/sim/conditions.js';
 import {
   firstSchema,
@@ -84,7 +84,7 @@ function checkPlan(plan: FirstPlan): void {
     const expected = `from ${least} to ${origin.messages}`;
     throw usageError(`plan.origin.gaps[${at}].after`, after, expected);
   });
-  checkFates('plan', fates, slotsOf(replicas));
+  checkMessageFaults('plan', fates, slotsOf(replicas));
 }
 
 function scenarioOf(plan: FirstPlan, name: string): Scenario {

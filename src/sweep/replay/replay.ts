@@ -1,4 +1,4 @@
-/** Plays a scenario, completely or up to an event, and keeps its transcript. */
+/** Runs a scenario, completely or up to an event, and keeps its transcript. */
 import { usageError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import type { ClusterEvent } from '../../run/driver.js';
@@ -8,7 +8,7 @@ import type { Plan } from '../../scenario/types.js';
 import { failsAlike } from '../shrink/explicit.js';
 import { playPlan } from '../seeds.js';
 import type { RunObserver } from '../trace.js';
-import { Transcript, type ToldFault, type TranscriptLine } from './transcript.js';
+import { Transcript, type TranscriptFault, type TranscriptLine } from './transcript.js';
 import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
 
 /** The output of `--json`. */
@@ -22,12 +22,12 @@ export interface ReplaySummary {
   readonly expected: Verdict | null;
   /** Whether the outcome is as expected: the same verdict and property, or held. */
   readonly asExpected: boolean;
-  /** Faults and fates of the file. */
+  /** Faults and message faults of the file. */
   readonly scripted: number;
-  /** How many events of the event stream were played. */
+  /** How many events of the event stream were run. */
   readonly events: number;
   readonly simulatedMs: number;
-  /** The replay ended before this event. Null if it was played to its end. */
+  /** The replay ended before this event. Null if it was run to its end. */
   readonly until: string | null;
 }
 
@@ -37,7 +37,7 @@ export interface Replayed {
   readonly events: readonly ClusterEvent[];
 }
 
-/** A run that can be played again. */
+/** A run that can be repeated. */
 export interface Replayable {
   readonly seed: number;
   readonly replicas: number;
@@ -45,8 +45,8 @@ export interface Replayable {
   readonly skip: string;
   /** A description in one line. */
   readonly about: string;
-  readonly faults: readonly ToldFault[];
-  /** Faults and fates. */
+  readonly faults: readonly TranscriptFault[];
+  /** Faults and message faults. */
   readonly scripted: number;
   readonly expected: Verdict | null;
   /** The failure that the file was written for, or null if nothing has to fail. */
@@ -74,14 +74,15 @@ export function ofScenario(scenario: Plan): Replayable {
 }
 
 /**
- * The whole run is always played, so that an error can list the events that exist.
+ * The whole run is always executed, so that an error can list the events that exist.
  *
- * @param until  id of a fault or a fate, or number of an event from 1; the replay ends before it
+ * @param until  id of a fault or a message fault, or number of an event from 1; the replay ends
+ * before it
  * @param listen  receives every event as it happens, including those after the end
  *
  * Errors: usage, if the run has no such event.
  */
-export async function playReplay(
+export async function runReplay(
   of: Replayable,
   hasher: Hasher,
   until: string | null = null,

@@ -3,27 +3,27 @@
  * replicas did in response, and the faults in between. A heartbeat is printed only if it differs
  * from the last one. Only events of the event stream are counted, so that a number names one event.
  */
-import type { LinkFate } from '../../scenario/sim-block.js';
+import type { MessageFault } from '../../scenario/sim-block.js';
 import type { ClusterEvent } from '../../run/driver.js';
 import { eventWords, isSignOfLife, wordsOf } from './format-message.js';
-import type { Crossing, Taps } from '../../drivers/sim/observers.js';
+import type { Crossing, WorldObservers } from '../../drivers/sim/observers.js';
 
 export interface TranscriptLine {
   readonly atMs: number;
   /** How many events of the event stream came before this line. */
   readonly event: number;
   readonly text: string;
-  /** Id of the fault or the fate that the line describes, or null. */
+  /** Id of the fault or the message fault that the line describes, or null. */
   readonly id: string | null;
 }
 
-/** The id of a fate: `r1 to r2 #17`. */
-export function fateId({ link, nth }: LinkFate): string {
+/** The id of a message fault: `r1 to r2 #17`. */
+export function messageFaultId({ link, nth }: MessageFault): string {
   return `${link} #${nth}`;
 }
 
-/** A fault of a drawn run or of a scenario. */
-export interface ToldFault {
+/** A fault of a generated run or of a scenario. */
+export interface TranscriptFault {
   readonly id: string;
   readonly action: { readonly kind: string };
 }
@@ -34,7 +34,7 @@ export class Transcript {
   readonly #told = new Map<string, string>();
   #events = 0;
 
-  constructor(faults: readonly ToldFault[]) {
+  constructor(faults: readonly TranscriptFault[]) {
     this.#faults = new Map(faults.map(({ id, action }) => [id, actionWords(action)]));
   }
 
@@ -43,7 +43,7 @@ export class Transcript {
     return this.#events;
   }
 
-  readonly taps: Taps = {
+  readonly taps: WorldObservers = {
     onCrossing: (crossing) => this.#crossing(crossing),
     onFate: (fate, atMs) => this.#fate(fate, atMs),
   };
@@ -66,9 +66,9 @@ export class Transcript {
     this.#add(atMs, `${from} -> ${to}  ${words}${became === 'delivered' ? '' : ` (${became})`}`);
   }
 
-  #fate(fate: LinkFate, atMs: number): void {
+  #fate(fate: MessageFault, atMs: number): void {
     const by = fate.byUs === 0 ? '' : ` by ${fate.byUs / 1_000} ms`;
-    this.#add(atMs, `message ${fateId(fate)} is ${fate.fate}${by}`, fateId(fate));
+    this.#add(atMs, `message ${messageFaultId(fate)} is ${fate.fate}${by}`, messageFaultId(fate));
   }
 
   #add(atMs: number, text: string, id: string | null = null): void {
@@ -110,7 +110,7 @@ function clusterWords(event: ClusterEvent, faults: ReadonlyMap<string, string>):
 }
 
 /** `isolate (way both, forMs 319)`. */
-function actionWords({ kind, ...rest }: ToldFault['action']): string {
+function actionWords({ kind, ...rest }: TranscriptFault['action']): string {
   const parts = Object.entries(rest).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );

@@ -25,7 +25,7 @@ export function missedText({ mustHit, nearest }: Gate): string {
   return `${mustHit} was not met; nearest is ${cell}, met ${often}`;
 }
 
-/** Each demanded fault that happened in no seed, with a line that says why. */
+/** Each required fault that happened in no seed, with a line that says why. */
 export function missedFaults(
   faults: readonly SweptFault[] = [],
 ): { readonly name: string; readonly text: string }[] {

@@ -1,11 +1,11 @@
 /**
- * Removes events, faults and fates of single messages, by delta debugging (Zeller and Hildebrandt,
+ * Removes events, faults and message faults, by delta debugging (Zeller and Hildebrandt,
  * Simplifying and Isolating Failure-Inducing Input, 2002). Chunks of events are left out: first all
  * events, then halves, quarters and so on down to single events, until no single event can go. If
  * only a few chunks of a healed run are to be tried, each is tried under several seeds: a run that
  * failed by the timing of a few messages seldom fails again at the same time, but often at another.
  */
-import type { LinkFate } from '../../scenario/sim-block.js';
+import type { MessageFault } from '../../scenario/sim-block.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import type { Attempt } from './shrinking.js';
 
@@ -16,7 +16,7 @@ export function faultsIn({ faults }: Scenario): readonly FaultText[] {
   return faults ?? [];
 }
 
-export function fatesIn({ sim }: Scenario): readonly LinkFate[] {
+export function messageFaultsIn({ sim }: Scenario): readonly MessageFault[] {
   return sim?.fates ?? [];
 }
 
@@ -25,28 +25,31 @@ export function withFaults(of: Scenario, faults: readonly FaultText[]): Scenario
   return isSame ? of : { ...of, faults: [...faults] };
 }
 
-export function withFates(of: Scenario, fates: readonly LinkFate[]): Scenario {
+export function withMessageFaults(of: Scenario, fates: readonly MessageFault[]): Scenario {
   const { fates: _fates, ...sim } = of.sim ?? {};
   if (fates.length > 0) return { ...of, sim: { ...sim, fates: [...fates] } };
   return of.sim === undefined ? of : { ...of, sim };
 }
 
-/** Whether the run is healed, and only then owes progress. */
+/** Whether the run is healed, and only then must make progress. */
 export function isHealed({ sim }: Scenario): boolean {
   return sim?.healAfter !== undefined;
 }
 
-/** The number of events of a run: faults and fates of single messages. */
+/** The number of events of a run: faults and message faults. */
 export function eventsOf(of: Scenario): number {
-  return faultsIn(of).length + fatesIn(of).length;
+  return faultsIn(of).length + messageFaultsIn(of).length;
 }
 
-/** Tries without any fates, then without any faults: many failures need only one kind, or none. */
+/**
+ * Tries without any message faults, then without any faults: many failures need only one kind, or
+ * none.
+ */
 export async function noneOfAKind(
   current: () => Scenario,
   attempt: Attempt<Scenario>,
 ): Promise<void> {
-  await attempt(withFates(current(), []));
+  await attempt(withMessageFaults(current(), []));
   await attempt(withFaults(current(), []));
 }
 
@@ -91,10 +94,10 @@ async function withoutChunks(
   return removed;
 }
 
-/** Events are numbered faults first, then fates. */
+/** Events are numbered faults first, then message faults. */
 function withoutEvents(of: Scenario, start: number, end: number): Scenario {
   const stays = (at: number): boolean => at < start || at >= end;
   const faults = faultsIn(of).filter((_, at) => stays(at));
-  const fates = fatesIn(of).filter((_, at) => stays(faultsIn(of).length + at));
-  return withFates(withFaults(of, faults), fates);
+  const fates = messageFaultsIn(of).filter((_, at) => stays(faultsIn(of).length + at));
+  return withMessageFaults(withFaults(of, faults), fates);
 }

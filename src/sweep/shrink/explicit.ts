@@ -1,24 +1,24 @@
 /**
- * Turns a drawn run into one that states its events. The fates of single messages are recorded
- * while the run is played. After that the links draw no fates. Delays, writes and clocks stay
- * drawn, each by its own label, so that removing an event does not change them.
+ * Turns a generated run into one that states its events. The message faults are recorded
+ * while the run is executed. After that the links draw no message faults. Delays, writes and clocks
+ * stay drawn, each by its own label, so that removing an event does not change them.
  */
-import type { LinkConditions, LinkFate } from '../../scenario/sim-block.js';
+import type { LinkConditions, MessageFault } from '../../scenario/sim-block.js';
 import type { Scenario } from '../../scenario/schema.js';
 import { CALM, statedConditions } from '../../drivers/sim/conditions.js';
-import { withFates } from './events.js';
-import type { Taps } from '../../drivers/sim/observers.js';
+import { withMessageFaults } from './events.js';
+import type { WorldObservers } from '../../drivers/sim/observers.js';
 import type { SeedFailure } from '../../run/seed-report.js';
 
-/** The same run with every fate stated, if it then fails with the same text. */
+/** The same run with every message fault stated, if it then fails with the same text. */
 export async function explicitRun(
   drawn: Scenario,
   failure: SeedFailure,
-  play: (of: Scenario, taps?: Taps) => Promise<SeedFailure | null>,
+  play: (of: Scenario, taps?: WorldObservers) => Promise<SeedFailure | null>,
 ): Promise<Scenario> {
   const { conditions, ...sim } = drawn.sim!;
   if (conditions === 'drawn') return drawn;
-  const fates: LinkFate[] = [];
+  const fates: MessageFault[] = [];
   await play(drawn, { onFate: (fate) => fates.push(fate) });
   const { peers, origin, control, ...hosts } = {
     ...CALM,
@@ -26,11 +26,11 @@ export async function explicitRun(
   };
   const lossless = statedConditions({
     ...hosts,
-    peers: withoutFates(peers),
-    origin: withoutFates(origin),
-    control: withoutFates(control),
+    peers: withoutMessageFaults(peers),
+    origin: withoutMessageFaults(origin),
+    control: withoutMessageFaults(control),
   });
-  const stated = withFates({ ...drawn, sim: { ...sim, ...lossless } }, fates);
+  const stated = withMessageFaults({ ...drawn, sim: { ...sim, ...lossless } }, fates);
   const again = await play(stated);
   return again?.text === failure.text ? stated : drawn;
 }
@@ -43,6 +43,6 @@ export function failsAlike(failure: SeedFailure | null, expected: SeedFailure): 
   return verdict !== 'harness' || text === expected.text;
 }
 
-function withoutFates(link: LinkConditions): LinkConditions {
+function withoutMessageFaults(link: LinkConditions): LinkConditions {
   return { ...link, lossPerMille: 0, duplicatePerMille: 0, reorderPerMille: 0, reorderMaxUs: 0 };
 }

@@ -1,5 +1,5 @@
 /**
- * Makes candidates faster to play, early on. Load and members make a candidate slow, so both are
+ * Makes candidates faster to run, early on. Load and members make a candidate slow, so both are
  * reduced in large steps before any event is removed. Each step is tried under several seeds.
  */
 import type { Scenario } from '../../scenario/schema.js';
@@ -11,7 +11,7 @@ const SEEDS = 6;
 const REPLICAS_ENOUGH = 3;
 const MESSAGES_ENOUGH = 100;
 
-export async function lighterToPlay(
+export async function reduceLoad(
   current: () => Scenario,
   attempt: Attempt<Scenario>,
 ): Promise<void> {
@@ -21,7 +21,7 @@ export async function lighterToPlay(
 }
 
 /** Used once few events are left: a failure may also show on calm links under other draws. */
-export async function calmToPlay(
+export async function tryCalmLinks(
   current: () => Scenario,
   attempt: Attempt<Scenario>,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 /**
  * Reductions of a scenario, each in one respect. A reduction yields candidates, the boldest first.
  * Each candidate is simpler than the scenario that it was made from, so that reducing ends. Some
- * may be no valid scenario: every candidate is checked like a file before it is played.
+ * may be no valid scenario: every candidate is checked like a file before it is run.
  */
 import { maxOf } from '../../base/collections.js';
 import type { LinkConditions } from '../../scenario/sim-block.js';
@@ -15,12 +15,11 @@ import {
 import { FAULT_KINDS, factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
 import { CALM } from '../../drivers/sim/conditions.js';
-import { fatesIn, faultsIn, isHealed, withFates, withFaults } from './events.js';
+import { messageFaultsIn, faultsIn, isHealed, withMessageFaults, withFaults } from './events.js';
 import type { Reduction } from './shrinking.js';
-import { lower } from './lower.js';
 import { withoutReplica } from './without-replica.js';
 
-/** The order matters: reductions that make later candidates faster to play come first. */
+/** The order matters: reductions that make later candidates faster to run come first. */
 export const REDUCTIONS: readonly Reduction<Scenario>[] = [
   calmerConditions,
   fewerReplicas,
@@ -29,11 +28,11 @@ export const REDUCTIONS: readonly Reduction<Scenario>[] = [
   earlierHealing,
   eachFault(fewerStrokes),
   eachFault(weakerThan),
-  weakerFates,
+  weakerMessageFaults,
   plainer,
 ];
 
-/** Reductions of runs that are healed. They change what a fault strikes, or the whole cluster. */
+/** Reductions of runs that are healed. They change what a fault targets, or the whole cluster. */
 export const HEALED_REDUCTIONS = [simplerCluster, eachFault(simplerThan)];
 
 /** Drops keys. A `sim` block that is left empty goes, too. */
@@ -143,7 +142,7 @@ function* simplerCluster(of: Scenario): Generator<Scenario> {
   yield { ...of, election: 'conductor' };
 }
 
-/** Strikes once instead of several times. */
+/** Fires once instead of several times. */
 function* fewerStrokes({ every, repeat: _repeat, ...once }: FaultText): Generator<FaultText> {
   if (every !== undefined) yield once;
 }
@@ -217,17 +216,17 @@ function* weakerThan(fault: FaultText): Generator<FaultText> {
   }
 }
 
-function* weakerFates(of: Scenario): Generator<Scenario> {
-  const fates = fatesIn(of);
+function* weakerMessageFaults(of: Scenario): Generator<Scenario> {
+  const fates = messageFaultsIn(of);
   for (const [at, fate] of fates.entries()) {
     for (const byUs of lower(fate.byUs, fate.fate === 'overtaken' ? 1 : 0)) {
-      yield withFates(of, fates.with(at, { ...fate, byUs }));
+      yield withMessageFaults(of, fates.with(at, { ...fate, byUs }));
     }
   }
 }
 
 /**
- * The faults of a healed run are not demanded: elsewhere some of them cannot happen. Another
+ * The faults of a healed run are not required: elsewhere some of them cannot happen. Another
  * reduction chooses who holds elections.
  */
 const KEPT_HEALED: ReadonlySet<string> = new Set(['expect', 'election']);
@@ -246,4 +245,11 @@ function* plainer(of: Scenario): Generator<Scenario> {
 /** Parses a count of a scenario that was planned before, and so is valid. */
 export function counted(count: unknown): number {
   return parseCount('count', count, { min: 0 });
+}
+
+/** A few whole numbers from `least` to below `value`, the smallest first. */
+function lower(value: number, least: number): number[] {
+  const span = value - least;
+  const parts = [0, 1, 2, 4, 6, 7].map((eighths) => least + Math.floor((span * eighths) / 8));
+  return [...new Set(parts)].filter((part) => part < value);
 }

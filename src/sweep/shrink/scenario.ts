@@ -1,7 +1,7 @@
 /**
  * Makes a failing scenario small: fewer and weaker events, fewer replicas, less load, a calmer
  * world, and no optional setting that is not needed. The result is a scenario again, as a file
- * would state it. Every candidate is checked like a file before it is played.
+ * would state it. Every candidate is checked like a file before it is run.
  */
 import type { Hasher } from '../../base/hasher.js';
 import { LockstepError } from '../../base/errors.js';
@@ -12,7 +12,7 @@ import { explicitRun, failsAlike } from './explicit.js';
 import { HEALED_REDUCTIONS, REDUCTIONS } from './reductions.js';
 import { playPlan } from '../seeds.js';
 import { eventsOf, fewestEvents, isHealed, noneOfAKind } from './events.js';
-import { calmToPlay, lighterToPlay } from './reduce-load.js';
+import { tryCalmLinks, reduceLoad } from './reduce-load.js';
 import { plainStories } from './simple-faults.js';
 import {
   reducing,
@@ -22,7 +22,7 @@ import {
   type ShrinkOptions,
   type Shrunk,
 } from './shrinking.js';
-import type { Taps } from '../../drivers/sim/observers.js';
+import type { WorldObservers } from '../../drivers/sim/observers.js';
 import type { SeedFailure, SeedReport } from '../../run/seed-report.js';
 import { RunLimits } from '../../run/limits.js';
 
@@ -40,7 +40,7 @@ export interface ShrunkScenario {
   readonly scenario: Scenario;
   /** The failure of the shrunk scenario. */
   readonly failure: SeedFailure;
-  /** Faults and fates, before and after. */
+  /** Faults and message faults, before and after. */
   readonly events: { readonly from: number; readonly to: number };
   readonly candidates: number;
   readonly end: ShrinkEnd;
@@ -49,7 +49,7 @@ export interface ShrunkScenario {
 export const SHRINK_CANDIDATES_MAX = 5_000;
 
 /**
- * A candidate is played for a quarter longer than the failing run, plus this. If it has not failed
+ * A candidate is run for a quarter longer than the failing run, plus this. If it has not failed
  * by then, it holds.
  */
 const LONGER_MS = 100;
@@ -57,10 +57,10 @@ const LONGER_MS = 100;
 /** Run once: they take large steps, and find nothing left to remove after the small steps. */
 const LARGE_STEPS: readonly Pass<Scenario>[] = [
   noneOfAKind,
-  lighterToPlay,
+  reduceLoad,
   fewestEvents,
   plainStories,
-  calmToPlay,
+  tryCalmLinks,
 ];
 const SMALL_STEPS = [fewestEvents, ...REDUCTIONS.map(reducing)];
 
@@ -75,7 +75,7 @@ export function shrink(
 }
 
 /**
- * The result was played twice and failed in the same way. Null: the scenario does not fail.
+ * The result was run twice and failed in the same way. Null: the scenario does not fail.
  *
  * @param failing  the failing scenario, with its seed
  */
@@ -84,7 +84,7 @@ export async function shrinkScenario(
   { hasher, readFile, isOver, signal }: ShrinkScenarioOptions,
 ): Promise<ShrunkScenario | null> {
   const limits = new RunLimits({ timeLimitMs: Infinity });
-  const play = async (of: Scenario, witness?: Taps, endMs?: number): Promise<Played> => {
+  const play = async (of: Scenario, witness?: WorldObservers, endMs?: number): Promise<Played> => {
     if (limits.shouldYield) await limits.yield();
     const plan = planned(of, readFile);
     if (plan === null) return HELD;
@@ -93,7 +93,7 @@ export async function shrinkScenario(
   };
   const { failure, simulatedMs } = await play(failing);
   if (failure === null) return null;
-  const failureOf = async (of: Scenario, taps?: Taps): Promise<SeedFailure | null> =>
+  const failureOf = async (of: Scenario, taps?: WorldObservers): Promise<SeedFailure | null> =>
     (await play(of, taps)).failure;
   const stated = isHealed(failing) ? await explicitRun(failing, failure, failureOf) : failing;
   // A candidate that is ended early is inconclusive, which must not look like the failure.

@@ -14,7 +14,7 @@ export type ShrinkEnd = 'minimal' | 'candidates' | 'time';
 export interface ShrinkOptions<P> {
   /** Whether a candidate fails with the same verdict and property as the original. */
   readonly fails: (candidate: P) => boolean | Promise<boolean>;
-  /** The most candidates that are played. */
+  /** The most candidates that are run. */
   readonly candidatesMax: number;
   /** Called before each candidate; true ends early. */
   readonly isOver?: () => boolean;
@@ -26,7 +26,7 @@ export interface Shrunk<P> {
   readonly end: ShrinkEnd;
 }
 
-/** Plays a candidate. If it fails, it becomes the current plan, and the result is true. */
+/** Runs a candidate. If it fails, it becomes the current plan, and the result is true. */
 export type Attempt<P> = (candidate: P) => Promise<boolean>;
 
 /** Tries smaller versions of the current plan. Each one that fails becomes the current plan. */

@@ -1,18 +1,19 @@
 /**
  * Tries a plain story in place of many events: one fault of the leader, or one and then another of
- * the next leader. Where a drawn run needs twenty late messages, cutting off a leader for a while
- * often does the same to the cluster. Removing events alone never leads from the one to the other.
+ * the next leader. Where a generated run needs twenty late messages, cutting off a leader for a
+ * while often does the same to the cluster. Removing events alone never leads from the one to the
+ * other.
  */
 import { parseDuration } from '../../base/units.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
-import { eventsOf, underSeeds, withFates, withFaults } from './events.js';
+import { eventsOf, underSeeds, withMessageFaults, withFaults } from './events.js';
 import type { Attempt } from './shrinking.js';
 
 /** Longer than an election takes by default, so that another member leads by then. */
 const WHILE_MS = 450;
 const LASTING = { for: `${WHILE_MS}ms` };
 
-/** Seeds for each story: the draws decide where its faults strike. */
+/** Seeds for each story: the draws decide where its faults fire. */
 const SEEDS_OF_ONE = 3;
 const SEEDS_OF_TWO = 2;
 
@@ -52,7 +53,7 @@ export async function plainStories(
   ];
   for (const { faults, seeds } of stories) {
     if (eventsOf(of) <= faults.length) return;
-    const told = withFates(withFaults(of, faults), []);
+    const told = withMessageFaults(withFaults(of, faults), []);
     if (await underSeeds(told, seeds, attempt)) return;
   }
 }
@@ -60,21 +61,21 @@ export async function plainStories(
 /** Early, in the middle and late before the healing. */
 function storiesOfOne(healMs: number): FaultText[][] {
   const times = [1, 2, 3].map((quarters) => Math.floor((healMs * quarters) / 4));
-  return ALONE.flatMap((fault) => times.map((atMs) => [strike('s1', atMs, fault)]));
+  return ALONE.flatMap((fault) => times.map((atMs) => [faultAt('s1', atMs, fault)]));
 }
 
-/** The second fault strikes at the election that the first causes, or when the first is over. */
+/** The second fault fires at the election that the first causes, or when the first is over. */
 function storiesOfTwo(healMs: number): FaultText[][] {
   const atMs = Math.floor(healMs / 4);
   return FIRST.flatMap((fault) => {
-    const first = strike('s1', atMs, fault);
+    const first = faultAt('s1', atMs, fault);
     return SECOND.flatMap((next): FaultText[][] => [
-      [first, { ...strike('s2', atMs + 1, next), when: { moment: 'elected' } }],
-      [first, strike('s2', Math.min(atMs + WHILE_MS, healMs), next)],
+      [first, { ...faultAt('s2', atMs + 1, next), when: { moment: 'elected' } }],
+      [first, faultAt('s2', Math.min(atMs + WHILE_MS, healMs), next)],
     ]);
   });
 }
 
-function strike(id: string, atMs: number, fault: FaultText): FaultText {
+function faultAt(id: string, atMs: number, fault: FaultText): FaultText {
   return { id, ...fault, at: `${atMs}ms` };
 }

@@ -2,12 +2,15 @@
 import { positionOf, slotsOf } from '../../base/member.js';
 import { FAULT_KINDS, factsOf } from '../../scenario/faults/catalog.js';
 import type { FaultText, Scenario } from '../../scenario/schema.js';
-import { fatesIn, faultsIn, withFates, withFaults } from './events.js';
+import { messageFaultsIn, faultsIn, withMessageFaults, withFaults } from './events.js';
 
 /** The new name of a slot; null: the member is gone. */
 type Rename = (slot: string) => string | null;
 
-/** Returns null if the rest of the core is not a majority, because it would owe nothing. */
+/**
+ * Returns null if the rest of the core is not a majority, because it would not have to make
+ * progress.
+ */
 export function withoutReplica(of: Scenario, gone: number): Scenario | null {
   const slots = slotsOf(Number(of.replicas ?? 3));
   const left = slots.length - 1;
@@ -18,16 +21,16 @@ export function withoutReplica(of: Scenario, gone: number): Scenario | null {
   const { core: all = slots, ...sim } = of.sim ?? {};
   const core = all.flatMap((slot) => rename(slot) ?? []);
   if (core.length * 2 <= left) return null;
-  const fates = fatesIn(of).flatMap((fate) => {
+  const fates = messageFaultsIn(of).flatMap((fate) => {
     const ends = fate.link.split(' to ').map((end) => (/^r\d$/.test(end) ? rename(end) : end));
     return ends.includes(null) ? [] : [{ ...fate, link: ends.join(' to ') }];
   });
   const faults = faultsIn(of).flatMap((fault) => renamed(fault, rename, left) ?? []);
   const less = { ...of, replicas: left, sim: core.length === left ? sim : { ...sim, core } };
-  return withFates(withFaults(less, faults), fates);
+  return withMessageFaults(withFaults(less, faults), fates);
 }
 
-/** Null: the fault has nothing left to strike. That of the member that is gone strikes leaders. */
+/** Null: the fault has nothing left to act on. That of the member that is gone hits leaders. */
 function renamed(fault: FaultText, rename: Rename, left: number): FaultText | null {
   const parts: [string, unknown][] = [];
   for (const [key, value] of Object.entries(fault)) {

@@ -26,7 +26,7 @@ interface Candidate {
 }
 
 /** Judges all messages that are still open. Errors: timeout, originRefused, interrupted. */
-export async function judgeAcrossSources(
+export async function checkAcrossSources(
   target: Target,
   all: readonly Absences[],
   end: Position,

@@ -7,7 +7,7 @@ import { headerOf } from '../record-compare.js';
 import type { VerifyTools } from '../request.js';
 import { changeBetween } from '../resolve-streams.js';
 import { leastHeld } from '../scope.js';
-import { judgeAcrossSources } from './across-sources.js';
+import { checkAcrossSources } from './across-sources.js';
 import type { SourceCheck } from './source-check.js';
 import { routerOf } from './source-config.js';
 import { parseSourceHeader } from './source-header.js';
@@ -38,7 +38,7 @@ export async function compareInFull(
     for (const check of checks) check.failure ??= failure;
     for (const merge of merges) await merge.check.attempt(() => merge.readTail(end));
     const active = merges.filter(({ check }) => check.isActive);
-    await judgeAcrossSources(
+    await checkAcrossSources(
       target,
       active.map(({ absences }) => absences),
       end,

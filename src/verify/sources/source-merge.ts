@@ -107,7 +107,7 @@ export class SourceMerge {
     await this.#confirmRead();
   }
 
-  /** Completes the findings once all absent messages are judged. */
+  /** Completes the findings once all absent messages are checked. */
   finish(): void {
     const { comparison, notes, mirror, origin } = this.check;
     for (const { first, last } of this.#late.ranges()) {

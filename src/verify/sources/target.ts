@@ -58,7 +58,7 @@ export class Target {
     this.#isStale = false;
   }
 
-  /** Limits go on removing messages, so a gap is judged by facts from after it was read. */
+  /** Limits go on removing messages, so a gap is checked by facts from after it was read. */
   async refreshIfStale(): Promise<void> {
     if (this.#isStale) await this.refresh();
   }

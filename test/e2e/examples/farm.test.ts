@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { farmFlags } from '../../../src/cli/sweep/farm.js';
 import { newProgram } from '../../../src/cli/program.js';
 import { sweepRequest, type SweepFlags } from '../../../src/cli/sweep/request.js';
-import { refuseBesideVia } from '../../../src/cli/sweep/beside-via.js';
+import { refuseBesideVia } from '../../../src/cli/sweep/via-flags.js';
 import { FOCUSES } from '../../../src/drivers/sim/swarm/focus.js';
 
 const DIR = 'examples/farm';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { playSeed } from '../../../src/sweep/seeds.js';
+import { simulateSeed } from '../../../src/sweep/seeds.js';
 import { TraceDigest } from '../../../src/sweep/trace.js';
 import { hasher } from '../../support/sim/runs.js';
 
@@ -38,7 +38,7 @@ describe('sim: digests', () => {
   it('the same seed -> the same digest; another seed -> another', async () => {
     const digestOf = async (seed: number): Promise<string> => {
       const digest = new TraceDigest(hasher);
-      return digest.ended(await playSeed({ kind: 'drawn' }, seed, hasher, digest));
+      return digest.ended(await simulateSeed({ kind: 'drawn' }, seed, hasher, digest));
     };
     expect(await digestOf(2)).toBe(await digestOf(2));
     expect(await digestOf(2)).not.toBe(await digestOf(3));

@@ -11,7 +11,7 @@ import {
 import { askedOf } from '../../../src/kit/vitest/environment.js';
 import { planSweep, sweepTest } from '../../../src/kit/vitest/sweep.js';
 import { withSeed } from '../../../src/scenario/parse.js';
-import { planOfSeed, playSeed } from '../../../src/sweep/seeds.js';
+import { planOfSeed, simulateSeed } from '../../../src/sweep/seeds.js';
 import type { SweepSummary } from '../../../src/sweep/summary.js';
 import { lockstepHere } from '../../support/cli.js';
 import { scenarioPath } from '../../support/scenario/files.js';
@@ -104,7 +104,7 @@ describe('seed N of a sweep is the run with seed N', () => {
   it.for([false, true])('if it is generated, beyond quorum: %s', async (beyondQuorum) => {
     const subject = { kind: 'drawn', beyondQuorum } as const;
     for (let seed = 1; seed <= 3; seed++) {
-      const { failure, simulatedMs } = await playSeed(subject, seed, hasher);
+      const { failure, simulatedMs } = await simulateSeed(subject, seed, hasher);
       const { summary } = await play(planOfSeed(subject, seed), {
         driver: simDriver,
         hasher,

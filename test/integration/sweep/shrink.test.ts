@@ -4,9 +4,14 @@ import type { ClusterEvent } from '../../../src/run/driver.js';
 import type { Scenario } from '../../../src/scenario/schema.js';
 import { explicitRun, failsAlike } from '../../../src/sweep/shrink/explicit.js';
 import { drawnPlan, noFile } from '../../../src/sweep/seeds.js';
-import { eventsOf, fatesIn, faultsIn, withFates } from '../../../src/sweep/shrink/events.js';
+import {
+  eventsOf,
+  messageFaultsIn,
+  faultsIn,
+  withMessageFaults,
+} from '../../../src/sweep/shrink/events.js';
 import { shrink, shrinkScenario, endingAt } from '../../../src/sweep/shrink/scenario.js';
-import type { Taps } from '../../../src/drivers/sim/observers.js';
+import type { WorldObservers } from '../../../src/drivers/sim/observers.js';
 import { withoutReplica } from '../../../src/sweep/shrink/without-replica.js';
 import { bodyOf, encodeEvent } from '../../../src/run/events.js';
 import { idsOf, LARGE, ROUGH_LINK, WITH_FATES } from '../../support/sim/large-plan.js';
@@ -35,7 +40,7 @@ describe('sim: shrink: synthetic', () => {
       const isLong = (text = '0ms'): boolean => parseDuration('for', text) >= 120;
       const freeze = faults.some((fault) => fault.freeze !== undefined && isLong(fault.for));
       const killed = faults.some(({ kill, killAll }) => (kill ?? killAll) !== undefined);
-      const late = fatesIn(of).filter(({ byUs }) => byUs === 17 || byUs >= 202);
+      const late = messageFaultsIn(of).filter(({ byUs }) => byUs === 17 || byUs >= 202);
       return freeze && killed && late.length >= 2;
     };
     const { plan, end } = await shrink(WITH_FATES, { fails: matter, candidatesMax: 5_000 });
@@ -44,8 +49,8 @@ describe('sim: shrink: synthetic', () => {
       { id: 'a', kill: 'leader', restartAfter: '1ms', at: '0ms' },
       { id: 'b', freeze: 'leader', for: '131ms', at: '0ms' },
     ]);
-    expect(fatesIn(plan).map(({ byUs }) => byUs)).toHaveLength(2);
-    for (const { byUs } of fatesIn(plan)) expect(byUs === 17 || byUs >= 202).toBe(true);
+    expect(messageFaultsIn(plan).map(({ byUs }) => byUs)).toHaveLength(2);
+    for (const { byUs } of messageFaultsIn(plan)) expect(byUs === 17 || byUs >= 202).toBe(true);
   });
 
   it('the end is a local minimum: without any one event it no longer fails', async () => {
@@ -96,7 +101,7 @@ describe('sim: shrink: synthetic', () => {
 
   it('a replica less: targets, heirs, sides and links follow, and the core stays a majority', () => {
     const core = ['r1', 'r4', 'r5'];
-    const of = withFates({ ...LARGE, sim: { ...LARGE.sim, core } }, [
+    const of = withMessageFaults({ ...LARGE, sim: { ...LARGE.sim, core } }, [
       { link: 'r1 to r2', nth: 1, fate: 'lost', byUs: 0 },
       { link: 'r3 to r5', nth: 2, fate: 'lost', byUs: 0 },
       { link: 'origin to r4', nth: 3, fate: 'lost', byUs: 0 },
@@ -112,12 +117,12 @@ describe('sim: shrink: synthetic', () => {
       LARGE.faults[7],
     ]);
     expect(first).toMatchObject({ replicas: 4, sim: { core: ['r1', 'r3', 'r4'] } });
-    expect(fatesIn(first)).toEqual([
+    expect(messageFaultsIn(first)).toEqual([
       { link: 'r1 to r2', nth: 1, fate: 'lost', byUs: 0 },
       { link: 'origin to r3', nth: 3, fate: 'lost', byUs: 0 },
     ]);
     expect(faultsIn(second)[6]).toMatchObject({ partition: 'r4/r1+r2+r3' });
-    expect(fatesIn(second).map(({ link }) => link)).toEqual(['r2 to r4', 'origin to r3']);
+    expect(messageFaultsIn(second).map(({ link }) => link)).toEqual(['r2 to r4', 'origin to r3']);
     expect(withoutReplica(of, 0)).toBeNull();
   });
 });
@@ -181,7 +186,7 @@ const OPTIONS = { hasher, readFile: noFile };
 
 describe('sim: shrink: runs', () => {
   it('a drawn run with its fates stated gives the same events, byte for byte', async () => {
-    const failureOf = async (of: Scenario, taps?: Taps): Promise<SeedFailure | null> =>
+    const failureOf = async (of: Scenario, taps?: WorldObservers): Promise<SeedFailure | null> =>
       (await playOf(drawnPlan(of), { taps })).failure;
     const failure = await failureOf(BLOCKED);
     expect(failure).toMatchObject({ verdict: 'stalled' });
@@ -195,7 +200,7 @@ describe('sim: shrink: runs', () => {
         reorderMaxUs: 0,
       },
     });
-    expect(new Set(fatesIn(stated).map(({ fate }) => fate)).size).toBe(3);
+    expect(new Set(messageFaultsIn(stated).map(({ fate }) => fate)).size).toBe(3);
     expect(await linesOf(stated)).toEqual(await linesOf(BLOCKED));
   });
 

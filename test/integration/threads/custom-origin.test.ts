@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { loadHasher } from '../../../src/base/hasher.js';
 import { natsDriverOn } from '../../../src/drivers/nats/driver.js';
-import { loaded } from '../../../src/scenario/origins/module-origin.js';
+import { loadOrigin } from '../../../src/scenario/origins/module-origin.js';
 import { planScenario } from '../../../src/scenario/parse.js';
 import { play } from '../../../src/run/play.js';
 import type { Plan } from '../../../src/scenario/types.js';
@@ -35,7 +35,7 @@ const MIXED = `export default async ({ first, count }) => ({
 
 describe('scenario: an origin of the user', () => {
   it('loaded: its messages, and the shape that they make', async () => {
-    const { origin } = await loaded(planOf('m', MIXED, { options: { first: 5, count: 4 } }));
+    const { origin } = await loadOrigin(planOf('m', MIXED, { options: { first: 5, count: 4 } }));
     expect(origin).toMatchObject({
       kind: 'own',
       name: 'OWN',
@@ -115,7 +115,7 @@ describe('scenario: an origin of the user', () => {
 
   /** Of an origin that is made from such a module, under limits that a slow machine keeps, too. */
   const loadedWithin = (name: string, text: string, withinMs: number): Promise<unknown> =>
-    loaded(planOf(name, text), { withinMs, messages: 9, bytes: 2_048 });
+    loadOrigin(planOf(name, text), { withinMs, messages: 9, bytes: 2_048 });
   const refusalOf = (name: string, why: string): object => {
     return { code: 'usage', message: `origin.module: ${join(dir, `${name}.mjs`)}: ${why}` };
   };
@@ -169,7 +169,7 @@ describe('scenario: an origin of the user', () => {
   it('refused: no such file', async () => {
     const origin = { module: { path: 'nofile.js' } };
     const plan = planScenario({ version: 1, name: 'own', origin }, 'test', () => '');
-    await expect(loaded(plan)).rejects.toThrow('origin.module: nofile.js: no such file');
+    await expect(loadOrigin(plan)).rejects.toThrow('origin.module: nofile.js: no such file');
   });
 });
 

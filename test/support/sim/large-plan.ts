@@ -1,7 +1,7 @@
 /** A run with something of everything, and as many fates of messages as one could want. */
-import type { Conditions, LinkFate } from '../../../src/scenario/sim-block.js';
+import type { Conditions, MessageFault } from '../../../src/scenario/sim-block.js';
 import type { Scenario } from '../../../src/scenario/schema.js';
-import { faultsIn, withFates } from '../../../src/sweep/shrink/events.js';
+import { faultsIn, withMessageFaults } from '../../../src/sweep/shrink/events.js';
 
 export const ROUGH_LINK = {
   delayMinUs: 100,
@@ -51,12 +51,12 @@ export const LARGE = {
   sim: { healAfter: '1200ms', core: ['r1', 'r3', 'r4', 'r5'], conditions: ROUGH },
 } satisfies Scenario;
 
-export const FATES: LinkFate[] = Array.from({ length: 300 }, (_, at) => {
+export const FATES: MessageFault[] = Array.from({ length: 300 }, (_, at) => {
   const link = ['r1 to r2', 'r2 to r5', 'origin to r1'][at % 3]!;
   return { link, nth: at + 1, fate: 'overtaken', byUs: 1 + at };
 });
 
-export const WITH_FATES = withFates(LARGE, FATES);
+export const WITH_FATES = withMessageFaults(LARGE, FATES);
 
 export function idsOf(of: Scenario): string {
   return faultsIn(of)

@@ -12,7 +12,7 @@ import { drawnPlan, playPlan } from '../../../src/sweep/seeds.js';
 import { bodyOf, encodeEvent } from '../../../src/run/events.js';
 import type { RunObserver } from '../../../src/sweep/trace.js';
 import type { SeedReport } from '../../../src/run/seed-report.js';
-import type { Taps } from '../../../src/drivers/sim/observers.js';
+import type { WorldObservers } from '../../../src/drivers/sim/observers.js';
 
 export const hasher = await loadHasher();
 
@@ -69,7 +69,10 @@ export interface HealedReport extends SeedReport {
 
 export async function playOf(
   plan: Plan,
-  options: { readonly onEvent?: RunObserver['onEvent']; readonly taps?: Taps | undefined } = {},
+  options: {
+    readonly onEvent?: RunObserver['onEvent'];
+    readonly taps?: WorldObservers | undefined;
+  } = {},
 ): Promise<HealedReport> {
   const installed: Record<string, number> = {};
   const onEvent = (event: ClusterEvent): void => {

@@ -27,7 +27,7 @@ import { ORIGIN_WINDOW_BYTES, RECORD_BYTES_MAX } from '../../../src/base/limits.
 import { memberOf, type Slot } from '../../../src/base/member.js';
 import type { Input } from '../../../src/core/replica/types.js';
 import type { SimNode, WorldPlan } from '../../../src/drivers/sim/node.js';
-import type { Taps } from '../../../src/drivers/sim/observers.js';
+import type { WorldObservers } from '../../../src/drivers/sim/observers.js';
 import { renderLine, Transcript } from '../../../src/sweep/replay/transcript.js';
 import { SimWorld } from '../../../src/drivers/sim/world.js';
 import type { Command } from './command.js';
@@ -162,7 +162,7 @@ export class ClusterLanguage implements Language {
     if (this.#world !== null) return this.#world;
     const { taps, onEvent } = this.#transcript;
     // The conductor would elect by itself: what it says reaches nobody and is not told.
-    const onCrossing: Taps['onCrossing'] = (crossing) => {
+    const onCrossing: WorldObservers['onCrossing'] = (crossing) => {
       if (crossing.from !== 'conductor') taps.onCrossing!(crossing);
     };
     const world = new SimWorld({

@@ -8,7 +8,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { LockstepError } from '../../../src/base/errors.js';
 import { loadHasher } from '../../../src/base/hasher.js';
-import { playSeed } from '../../../src/sweep/seeds.js';
+import { simulateSeed } from '../../../src/sweep/seeds.js';
 import { TraceDigest } from '../../../src/sweep/trace.js';
 import { manifest } from '../package/manifest.js';
 import { parseFlags, runProgram } from '../../support/program.js';
@@ -34,7 +34,7 @@ async function playSeeds(): Promise<Digests> {
   const found: Digests = {};
   for (let seed = 1; seed <= SEEDS; seed++) {
     const digest = new TraceDigest(hasher);
-    found[seed] = digest.ended(await playSeed({ kind: 'drawn' }, seed, hasher, digest));
+    found[seed] = digest.ended(await simulateSeed({ kind: 'drawn' }, seed, hasher, digest));
   }
   return found;
 }

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Hasher } from '../../../src/base/hasher.js';
-import { drawnPlan, playSeed, playPlan } from '../../../src/sweep/seeds.js';
+import { drawnPlan, simulateSeed, playPlan } from '../../../src/sweep/seeds.js';
 import { MutatedBuild } from './build.js';
 import type {
   BaseReport,
@@ -69,7 +69,7 @@ export async function hunt(mutant: SwarmMutant, options: HuntOptions): Promise<H
     if (report.kind === 'base') {
       const { killed } = report;
       const clean =
-        killed && (await playSeed({ kind: 'drawn', focus }, killed.seed, hasher)).failure;
+        killed && (await simulateSeed({ kind: 'drawn', focus }, killed.seed, hasher)).failure;
       bases.push({ ...report, clean });
     } else if (report.kind === 'shrunk')
       shrunk.push({ ...report, ...(await control(report, hasher)) });

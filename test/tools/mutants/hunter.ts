@@ -13,9 +13,9 @@ import type { Scenario } from '../../../src/scenario/schema.js';
 import type * as SeedsModule from '../../../src/sweep/seeds.js';
 import {
   eventsOf,
-  fatesIn,
+  messageFaultsIn,
   faultsIn,
-  withFates,
+  withMessageFaults,
   withFaults,
 } from '../../../src/sweep/shrink/events.js';
 import type * as ShrinkModule from '../../../src/sweep/shrink/scenario.js';
@@ -143,8 +143,8 @@ async function playParts(whole: Scenario): Promise<PartsPlayed> {
 function partOf(of: Scenario, mask: number): Scenario {
   const isIn = (at: number): boolean => ((mask >> at) & 1) === 1;
   const faults = faultsIn(of);
-  const fates = fatesIn(of).filter((_, at) => isIn(faults.length + at));
-  return withFates(
+  const fates = messageFaultsIn(of).filter((_, at) => isIn(faults.length + at));
+  return withMessageFaults(
     withFaults(
       of,
       faults.filter((_, at) => isIn(at)),

@@ -1,13 +1,13 @@
 /** What a run has to show: which faults are demanded, and which plans are refused for them. */
 import { describe, expect, it } from 'vitest';
 import type { TestDriver } from '../../../src/drivers/driver-names.js';
-import { driverOf, playersOf } from '../../../src/drivers/drivers.js';
+import { driverOf, selectDrivers } from '../../../src/drivers/drivers.js';
 import { natsDriverOn } from '../../../src/drivers/nats/driver.js';
 import {
   planOn,
   untriggeredFaults,
   withOptionalFaults,
-  type Fate,
+  type FaultOutcome,
 } from '../../../src/run/required-faults.js';
 import type { Driver } from '../../../src/run/driver.js';
 import { BASE, NO_FILES, planOf, refused } from '../../support/scenario/plans.js';
@@ -23,7 +23,7 @@ function unmet(scenario: object, happened: readonly string[] = [], typedFrom?: n
     planForDrivers({ ...BASE, ...scenario }, 'test', NO_FILES, options),
     'threads',
   );
-  const fates = plan.faults.map((fault): Fate => {
+  const fates = plan.faults.map((fault): FaultOutcome => {
     const isMet = happened.includes(fault.id);
     return { fault, status: isMet ? 'installed' : 'uncovered', reason: isMet ? null : 'late' };
   });
@@ -81,12 +81,12 @@ const THEIRS = natsDriverOn({ connection: {}, allowFaults: true, name: 'C' });
 /** The line that a scenario is refused with. */
 function line(scenario: object, ...on: readonly (TestDriver | Driver)[]): string {
   const drivers = on.map((each) => (typeof each === 'string' ? driverOf('on', each) : each));
-  const players = playersOf(drivers, 'use --on');
+  const players = selectDrivers(drivers, 'use --on');
   return refused(() => planForDrivers({ ...BASE, ...scenario }, 'a.yaml', NO_FILES, { players }));
 }
 
 function accepts(scenario: object, ...on: readonly TestDriver[]): void {
-  const players = playersOf(
+  const players = selectDrivers(
     on.map((name) => driverOf('on', name)),
     'use --on',
   );

@@ -2,12 +2,12 @@
 import { expect, it } from 'vitest';
 import { loadHasher } from '../../../src/base/hasher.js';
 import { PLANTED_EVERY, runCanary } from '../../../src/sweep/canary.js';
-import { playSeed, type SweepSubject } from '../../../src/sweep/seeds.js';
+import { simulateSeed, type SweepSubject } from '../../../src/sweep/seeds.js';
 
 const hasher = await loadHasher();
 
 async function plantedIn(subject: SweepSubject, seed: number): Promise<string | undefined> {
-  const report = await playSeed(subject, seed, hasher);
+  const report = await simulateSeed(subject, seed, hasher);
   return (await runCanary(subject, report, hasher)).planted;
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Hasher } from '../../../src/base/hasher.js';
 import type { ClusterEvent } from '../../../src/run/driver.js';
-import { playSeed, runSeed, type SweepSubject } from '../../../src/sweep/seeds.js';
+import { simulateSeed, runSeed, type SweepSubject } from '../../../src/sweep/seeds.js';
 import { firstDifference, Trace, TraceDigest } from '../../../src/sweep/trace.js';
 import { hasher, planOf } from '../../support/sim/runs.js';
 
@@ -22,7 +22,7 @@ const UNCOVERED = {
 
 async function traceOf(subject: SweepSubject, seed: number): Promise<Uint8Array> {
   const trace = new Trace();
-  return trace.ended(await playSeed(subject, seed, hasher, trace));
+  return trace.ended(await simulateSeed(subject, seed, hasher, trace));
 }
 
 const text = (trace: Uint8Array): string => new TextDecoder().decode(trace);
@@ -169,7 +169,7 @@ describe('sim: seeds: traces', () => {
   it('draws of links, members and start are seen, each under its label', async () => {
     const labels = new Set<string>();
     const onDraw = (label: string): unknown => labels.add(label.split('/')[0]!);
-    await playSeed({ kind: 'drawn' }, 3, hasher, { onEvent: () => undefined, onDraw });
+    await simulateSeed({ kind: 'drawn' }, 3, hasher, { onEvent: () => undefined, onDraw });
     expect([...labels].sort()).toEqual(expect.arrayContaining(['links', 'r1', 'start', 'swarm']));
   });
 });

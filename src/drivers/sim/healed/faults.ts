@@ -24,9 +24,9 @@ export class HealedFaults {
   readonly #world: SimWorld;
   readonly #plan: HealedPlan;
   readonly #executor: FaultExecutor;
-  /** Where faults struck, and at which moments. */
+  /** Where faults fired, and at which moments. */
   readonly coverage = new Coverage();
-  /** The cells that each installed fault meets if it strikes something. */
+  /** The cells that each installed fault meets if it hits something. */
   readonly #cells = new Map<string, readonly string[]>();
   /** Faults that are due and wait for their target. */
   readonly #untargeted = new Set<FaultPlan>();
@@ -62,7 +62,7 @@ export class HealedFaults {
     this.#executor.reported(node, event);
   }
 
-  /** The run is over. Counts the faults that struck something. */
+  /** The run is over. Counts the faults that hit something. */
   settle(): void {
     for (const [id, cells] of this.#cells) {
       if (this.#executor.lifecycle.hasHit(id) !== false)

@@ -1,5 +1,5 @@
 /**
- * Decides whether a core that made no progress owed any. It did if all of these are true:
+ * Decides whether a core that made no progress had to make any. It had to if all of these are true:
  *
  * - The core has a majority of voters that remember their votes and are linked with each other.
  * - One of them can still hold every committed entry.
@@ -10,7 +10,7 @@
 import type { JournalView } from '../storage/log-model.js';
 
 /** One member as it stood when the run was given up. */
-export interface Standing {
+export interface MemberAtStall {
   /** The member runs and belongs to the healed core. */
   readonly reachable: boolean;
   /** The member lost its disk, so that it must not vote as the member that it was. */
@@ -21,15 +21,15 @@ export interface Standing {
   readonly log: JournalView;
 }
 
-export interface StallStanding {
-  readonly members: readonly Standing[];
+export interface ClusterAtStall {
+  readonly members: readonly MemberAtStall[];
   /** The highest entry that any member ever knew as committed, or null if there is none. */
   readonly committed: { readonly index: number; readonly term: number } | null;
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
 }
 
-export type Excuse =
+export type Exemption =
   | 'no quorum reachable'
   | 'message too large'
   | 'votes forgotten'
@@ -38,12 +38,12 @@ export type Excuse =
   | 'pre-vote or check-quorum off';
 
 /** Returns null if the stall is a finding. */
-export function excuseOf({
+export function exemptionOf({
   members,
   committed,
   preVote,
   checkQuorum,
-}: StallStanding): Excuse | null {
+}: ClusterAtStall): Exemption | null {
   if (!hasQuorum(members, ({ reachable, wiped }) => reachable && !wiped)) {
     const wouldBe = hasQuorum(members, ({ reachable, wiped }) => reachable || wiped);
     return wouldBe ? 'votes forgotten' : 'no quorum reachable';
@@ -60,7 +60,10 @@ export function excuseOf({
 }
 
 /** Whether a member that counts is linked with enough others that count to form a majority. */
-function hasQuorum(members: readonly Standing[], counts: (member: Standing) => boolean): boolean {
+function hasQuorum(
+  members: readonly MemberAtStall[],
+  counts: (member: MemberAtStall) => boolean,
+): boolean {
   return members.some((member) => {
     if (!counts(member)) return false;
     const others = member.linked.filter((at) => members[at] !== member && counts(members[at]!));

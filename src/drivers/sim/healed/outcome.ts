@@ -6,7 +6,7 @@ import { positionOf, slotOf } from '../../../base/member.js';
 import { isMajority } from '../../../base/membership.js';
 import { sameIdentity } from '../../../core/mirror/create-response.js';
 import type { ClusterEvent } from '../../../run/driver.js';
-import { excuseOf, type Excuse, type Standing } from './liveness-exemption.js';
+import { exemptionOf, type Exemption, type MemberAtStall } from './liveness-exemption.js';
 import { appliedLag } from '../invariants/applied-lag.js';
 import type { SimNode } from '../node.js';
 import type { HealedFaults } from './faults.js';
@@ -111,18 +111,18 @@ export class HealedOutcome {
   }
 
   /** Returns null if nothing excuses the stall. */
-  excuse(): Excuse | null {
+  excuse(): Exemption | null {
     if (this.isBlocked()) return 'message too large';
     const { voters } = this.#faults.roster.membership;
     const nodes = voters.map((voter) => this.#world.nodeOf(voter));
     const core = nodes.filter(({ slot }) => this.#plan.heal.core.includes(positionOf(slot)));
-    const members: Standing[] = nodes.map((node) => {
+    const members: MemberAtStall[] = nodes.map((node) => {
       const linked = core.includes(node) ? core.map((other) => nodes.indexOf(other)) : [];
       const reachable = core.includes(node) && node.isAlive;
       return { reachable, wiped: this.#faults.wiped.has(node), linked, log: node.disk };
     });
     const { preVote = true, checkQuorum = true } = this.#plan.heal.tuning ?? {};
-    const excuse = excuseOf({ members, committed: this.#committed, preVote, checkQuorum });
+    const excuse = exemptionOf({ members, committed: this.#committed, preVote, checkQuorum });
     return excuse ?? (this.#lacksQuorum() ? 'no quorum reachable' : null);
   }
 

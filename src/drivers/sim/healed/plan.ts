@@ -1,4 +1,4 @@
-/** A scenario that is healed, as the simulator plays it. */
+/** A scenario that is healed, as the simulator runs it. */
 import type { HealPlan } from '../../../scenario/sim-block.js';
 import type { MadeOriginPlan, Plan } from '../../../scenario/types.js';
 

@@ -9,22 +9,22 @@ import type { Hasher } from '../../../base/hasher.js';
 import { createPrng } from '../../../base/prng.js';
 import type { ClusterEvent, Healed, HealOptions } from '../../../run/driver.js';
 import { copyReport } from '../../../run/check/copy.js';
-import { judge, type JudgedCopy, type Judgement } from '../../../run/check/judge.js';
+import { checkCopies, type CheckedCopy, type Judgement } from '../../../run/check/judge.js';
 import { CALM } from '../conditions.js';
-import type { Excuse } from './liveness-exemption.js';
+import type { Exemption } from './liveness-exemption.js';
 import { HealedFaults } from './faults.js';
 import type { HealedPlan } from './plan.js';
 import { HealedOutcome } from './outcome.js';
 import type { SimNode } from '../node.js';
 import { drawConditions } from '../swarm/swarm.js';
-import type { Taps } from '../observers.js';
+import type { WorldObservers } from '../observers.js';
 import { failureOf } from '../exceptions.js';
 import { SimWorld } from '../world.js';
 import { NOTHING_COMPARED, type SeedFailure, type Cells } from '../../../run/seed-report.js';
 import { StepBudget } from '../step-budget.js';
 
 interface HealedOptions extends HealOptions {
-  readonly taps?: Taps | undefined;
+  readonly taps?: WorldObservers | undefined;
   /** As in the plan of a world. */
   readonly planted?: boolean | undefined;
 }
@@ -55,7 +55,7 @@ export async function playHealed(
   const { hasher, onEvent, taps, planted } = options;
   const budget = new StepBudget(plan, plan.origin);
   let failure: SeedFailure | null = null;
-  let excuse: Excuse | null = null;
+  let excuse: Exemption | null = null;
   let judgement: Judgement | null = null;
   const told = (event: ClusterEvent): void => {
     onEvent(event);
@@ -94,7 +94,7 @@ export async function playHealed(
     if (failure === null) {
       if (!plan.beyondQuorum && stall === null) failure = outcome.lagLeft();
       const owes = !plan.beyondQuorum && excuse === null;
-      judgement = await judgeCopies(plan, world, { outcome, hasher, owes });
+      judgement = await checkCoreCopies(plan, world, { outcome, hasher, owes });
     }
   } catch (error) {
     failure = failed() ?? failureOf(error);
@@ -112,13 +112,16 @@ export async function playHealed(
 }
 
 /** Conditions that the scenario states, or those that its seed draws, or calm ones. */
-function conditionsOf({ seed, conditions, heal }: HealedPlan, taps: Taps | undefined): Conditions {
+function conditionsOf(
+  { seed, conditions, heal }: HealedPlan,
+  taps: WorldObservers | undefined,
+): Conditions {
   if (conditions === undefined) return { ...CALM, ...heal.conditions };
   return drawConditions(createPrng(seed, taps?.onDraw).fork('conditions'));
 }
 
 /** Adds the cells that no fault reports: writes torn by a crash, and the excuse of a stall. */
-function count({ nodes }: SimWorld, { coverage }: HealedFaults, excuse: Excuse | null): void {
+function count({ nodes }: SimWorld, { coverage }: HealedFaults, excuse: Exemption | null): void {
   if (nodes.some(({ disk }) => disk.torn > 0)) coverage.met('torn write dropped');
   if (excuse !== null) coverage.met(`excused: ${excuse}`);
 }
@@ -173,7 +176,7 @@ async function runPhases(
  * Judges the core up to the sequence that it owes, then all living members as far as they are.
  * Returns the first judgement that found a difference, or that of the core.
  */
-async function judgeCopies(
+async function checkCoreCopies(
   { heal: { core } }: HealedPlan,
   { nodes, origin }: SimWorld,
   of: { readonly outcome: HealedOutcome; readonly hasher: Hasher; readonly owes: boolean },
@@ -185,14 +188,14 @@ async function judgeCopies(
   let owed: Judgement | null = null;
   if (owes) {
     const copies = inCore.map((node) => copyOf(node, outcome.owedSeq));
-    owed = await judge({ ledger, hasher, copies });
+    owed = await checkCopies({ ledger, hasher, copies });
     if (owed.differences.length > 0 || inCore.length === living.length) return owed;
   }
-  const all = await judge({ ledger, hasher, copies: living.map((node) => copyOf(node, 0)) });
+  const all = await checkCopies({ ledger, hasher, copies: living.map((node) => copyOf(node, 0)) });
   return all.differences.length > 0 ? all : (owed ?? all);
 }
 
-function copyOf({ slot, replica }: SimNode, upTo: number): JudgedCopy {
+function copyOf({ slot, replica }: SimNode, upTo: number): CheckedCopy {
   const { store } = replica!;
   return {
     slot,

@@ -1,5 +1,5 @@
 /**
- * A leader without an opening asks for one in time. After a loss, a mismatch or a refused proposal
+ * A leader without a consumer asks for one in time. After a loss, a mismatch or a refused proposal
  * it waits only for the gate of 2 s and its jitter. After failed set-ups it also waits for the
  * backoff that they add up to. It never waits for a health check, and never forever.
  * docs/mirror.md, rules 4 to 6; nats-server pull request 8152, scheduleSetupMirrorConsumerRetry.

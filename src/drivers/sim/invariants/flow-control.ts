@@ -40,7 +40,7 @@ export const flowControl = ofLife('flow control', (life, say) => {
   };
 });
 
-/** The traffic to one follower. Methods that judge return what is wrong, or null. */
+/** The traffic to one follower. Methods that check return what is wrong, or null. */
 class Flow {
   readonly #limits: RaftLimits;
   /** `unknown`: around a chunk, messages do not show which of the other two the leader does. */

@@ -1,5 +1,5 @@
 /**
- * The frames of an opening decide how far its mirror gets, and why the opening ends. A mirror that
+ * The frames of a consumer decide how far its mirror gets, and why the consumer ends. A mirror that
  * has room rests only when it has come that far and has given credit for it. It blames no frame
  * that was right. docs/mirror.md.
  */

@@ -78,7 +78,7 @@ export interface Life {
   hears(leader: Member | null): Member | null;
 }
 
-/** Each event of a replica has a hook: that of an opening by its state, any other by its kind. */
+/** Each event of a replica has a hook: that of a consumer by its state, any other by its kind. */
 type EventHooks = {
   [E in ReplicaEvent as E extends { kind: 'opening' } ? E['state'] : E['kind']]: (event: E) => void;
 };

@@ -9,7 +9,7 @@ import type { Member } from '../../../base/member.js';
 import { ofLife } from './invariant.js';
 import { isMajority } from './voters.js';
 
-interface Told {
+interface SentCommit {
   commit: number;
   /** The tick and the commit index of the last heartbeat. */
   beatAt: number;
@@ -20,7 +20,7 @@ interface Told {
 
 export const leaderKeepsPace = ofLife('leader keeps pace', (life, say) => {
   const { node, run } = life;
-  const told = new Map<Member, Told>();
+  const told = new Map<Member, SentCommit>();
   let committedAt = 0;
 
   /** The last heartbeat's tick and what it released, and the tick of the last turn. */

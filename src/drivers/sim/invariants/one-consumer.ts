@@ -1,7 +1,7 @@
 /**
- * At most one consumer of the mirror lives. Only one member asks for openings in a term. The origin
- * never goes back to an opening older than the newest that it served, and it is informed of each
- * opening that is closed. Rules 7 and 8 of docs/mirror.md; nats-server stream.go,
+ * At most one consumer of the mirror lives. Only one member asks for consumers in a term. The
+ * origin never goes back to a consumer older than the newest that it served, and it is informed of
+ * each consumer that is closed. Rules 7 and 8 of docs/mirror.md; nats-server stream.go,
  * setupMirrorConsumer (a late answer to an older request makes no second consumer),
  * cancelMirrorConsumer.
  */
@@ -14,7 +14,7 @@ export const oneConsumer = ofRun('one consumer', () => {
   const askedBy: Member[] = [];
   let newest: Opening | null = null;
   return (_, say) => {
-    /** A closed opening that the origin has not been informed of. */
+    /** A closed consumer that the origin has not been informed of. */
     let left: Opening | null = null;
     return {
       requested({ opening: { member, term } }) {

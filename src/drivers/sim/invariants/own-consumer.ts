@@ -1,12 +1,12 @@
 /**
- * Everything that a mirror does in an opening comes from what the origin sent in the same opening:
+ * Everything that a mirror does in a consumer comes from what the origin sent in the same consumer:
  *
  * - Messages that it proposes were delivered in it.
  * - A skip ends before one of these messages, or where the origin's answer starts.
- * - Credit goes up to a delivery number that the opening has.
- * - The opening starts no earlier than requested.
+ * - Credit goes up to a delivery number that the consumer has.
+ * - The consumer starts no earlier than requested.
  *
- * Frames of an older opening change nothing. docs/mirror.md, rule 7; the schedule at
+ * Frames of an older consumer change nothing. docs/mirror.md, rule 7; the schedule at
  * src/core/mirror/mirror.ts, frame.
  */
 import { isSeq } from '../../../base/seq.js';
@@ -17,7 +17,7 @@ import { openingText } from './messages.js';
 
 type FrameType = OriginFrame['type'];
 
-/** The origin's deliveries in an opening so far. */
+/** The origin's deliveries in a consumer so far. */
 interface Brought {
   readonly opening: Opening;
   /** The first sequence that was requested. */
@@ -31,7 +31,7 @@ interface Brought {
   deliverySeq: number;
 }
 
-/** An opening can end for such a cause only if one of these frames arrived in it. */
+/** A consumer can end for such a cause only if one of these frames arrived in it. */
 const NEEDED: Partial<Record<MirrorCause, readonly FrameType[]>> = {
   createRefused: ['refused'],
   malformedAnswer: ['opened', 'deliver'],

@@ -1,6 +1,6 @@
 /**
- * A new leader asks the origin for an opening only once the no-op of its own term is applied. By
- * then its store holds everything that earlier leaders left in its log, and the opening begins
+ * A new leader asks the origin for a consumer only once the no-op of its own term is applied. By
+ * then its store holds everything that earlier leaders left in its log, and the consumer begins
  * after all of it. docs/mirror.md, rule 8; raft paper, section 8.
  */
 import { ofLife } from './invariant.js';

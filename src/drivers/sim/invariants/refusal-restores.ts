@@ -1,6 +1,6 @@
 /**
  * After a refused proposal, cursor, delivery number and lag are what they were before the delivery,
- * whatever refused it, and the opening is closed. If the store refused commands that it already
+ * whatever refused it, and the consumer is closed. If the store refused commands that it already
  * holds, the cursor goes to the store's last sequence. docs/mirror.md, rules 4 and 6; nats-server
  * pull request 8152.
  */

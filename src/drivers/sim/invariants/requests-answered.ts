@@ -9,7 +9,7 @@ import type { LogView } from '../../../core/replica/replica.js';
 import { ofLife } from './invariant.js';
 import { votesWith } from './voters.js';
 
-interface Owed {
+interface DueResponse {
   readonly to: Member;
   readonly what: string;
   readonly atOnce?: boolean;
@@ -20,7 +20,7 @@ interface Owed {
 export const requestsAnswered = ofLife('requests answered', (life, say) => {
   const { node, run } = life;
   /** The latest debt for each type of answer. */
-  const owed = new Map<Message['type'], Owed>();
+  const owed = new Map<Message['type'], DueResponse>();
   let commit = 0;
   /** A vote renews the lease, as a message of the leader does. */
   let leasedAt = -Infinity;
@@ -78,7 +78,7 @@ function matches({ prevIndex, prevTerm }: AppendRequest, log: LogView): boolean 
   return prevIndex <= log.commit || log.entry(prevIndex)?.term === prevTerm;
 }
 
-function acknowledgementOwed(to: Member, last: number): Owed {
+function acknowledgementOwed(to: Member, last: number): DueResponse {
   return {
     to,
     what: 'an acknowledgement',
@@ -86,7 +86,7 @@ function acknowledgementOwed(to: Member, last: number): Owed {
   };
 }
 
-function refusalOwed({ from, prevIndex, prevTerm }: AppendRequest, log: LogView): Owed {
+function refusalOwed({ from, prevIndex, prevTerm }: AppendRequest, log: LogView): DueResponse {
   let hint = Math.min(prevIndex, log.lastIndex);
   while ((log.entry(hint)?.term ?? 0) > prevTerm) hint--;
   return {
@@ -97,7 +97,10 @@ function refusalOwed({ from, prevIndex, prevTerm }: AppendRequest, log: LogView)
   };
 }
 
-function voteOwed({ from, pre, term, lastIndex, lastTerm }: VoteRequest, log: LogView): Owed {
+function voteOwed(
+  { from, pre, term, lastIndex, lastTerm }: VoteRequest,
+  log: LogView,
+): DueResponse {
   const isNewEnough = (lastTerm - log.status().lastTerm || lastIndex - log.lastIndex) >= 0;
   const isFree = log.vote === from || (log.vote === null && log.leader === null);
   const grants = isNewEnough && (term > log.term || (term === log.term && isFree));

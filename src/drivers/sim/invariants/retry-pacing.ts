@@ -1,5 +1,5 @@
 /**
- * A member asks for an opening at most once in 2 s (scaled), and never while an earlier one is open
+ * A member asks for a consumer at most once in 2 s (scaled), and never while an earlier one is open
  * or requested. After set-ups that failed in a row it also waits for 10 s for each of them, 120 s
  * at most. nats-server stream.go, sourceConsumerRetryThreshold, setupMirrorConsumer and
  * calculateRetryBackoff. Times are of the member's own clock, which it reads in ticks.
@@ -8,7 +8,7 @@ import { MIRROR_GATE_MS, TICK_MS } from '../../../base/limits.js';
 import type { MirrorCause } from '../../../core/mirror/types.js';
 import { ofLife } from './invariant.js';
 
-/** The causes that end an opening before it is set up. */
+/** The causes that end a consumer before it is set up. */
 export const SETUP_FAILURES: ReadonlySet<MirrorCause | undefined> = new Set<MirrorCause>([
   'createRefused',
   'createTimeout',

@@ -1,6 +1,6 @@
 /**
  * Every way to read a store agrees with what was applied to it: its counts, its gaps, its digests
- * and single messages. The judge compares copies at the end; this reads them while they grow.
+ * and single messages. The checker compares copies at the end; this reads them while they grow.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { toErrorData } from '../../../base/errors.js';

@@ -77,7 +77,7 @@ function aimPartitions(prng: Prng, faults: readonly Drawn[], { replicas }: Fault
   return aimed;
 }
 
-/** Some faults strike the target of the one before, soon after it, so that the two overlap. */
+/** Some faults hit the target of the one before, soon after it, so that the two overlap. */
 function drawFault(prng: Prng, kind: DrawnKind, draws: FaultDraws, before?: Drawn): Drawn {
   const { waits, moments, changesMembers = false } = draws.leaning;
   const isLeader = prng.chance('leader', 3, 5);

@@ -1,7 +1,7 @@
 /**
- * The focus of drawn runs. Some are mixed: anything may happen. The others narrow the draws to one
- * part of the product and strike it again and again. A bug that takes three faults of the right
- * kinds in a row seldom shows where thirty kinds may strike (swarm testing: Groce et al., ISSTA
+ * The focus of generated runs. Some are mixed: anything may happen. The others narrow the draws to
+ * one part of the product and hit it again and again. A bug that takes three faults of the right
+ * kinds in a row seldom shows where thirty kinds may fire (swarm testing: Groce et al., ISSTA
  * 2012).
  */
 import type { Plan } from '../../../scenario/types.js';
@@ -13,7 +13,7 @@ import type { DrawnKind } from './kinds.js';
  * `elections`: short time-outs, mostly without a conductor, and votes that arrive late and twice.
  * `logs`: leaders cut off with entries that no other member has, and appends that arrive late and
  * twice.
- * `openings`: an origin that refuses, answers late or wrongly, and changes between two openings.
+ * `openings`: an origin that refuses, answers late or wrongly, and changes between two consumers.
  * `members`: replicas join, leave and are replaced while leaders change and logs are compacted.
  * `journals`: crashes and failing disks, in every sync mode and with small files.
  * `snapshots`: logs so short that replicas catch up from a store, also from the very start, and

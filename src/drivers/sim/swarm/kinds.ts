@@ -50,7 +50,7 @@ export const DRAWS = {
     code: given.prng.pick('code', ['overrun', 'writeFailed']),
   })),
   kill: row(10, (given) => ({ kill: given.who, ...restart(given) })),
-  // The simulator plays it as a kill.
+  // The simulator runs it as a kill.
   outOfMemory: null,
   failWrites: row(6, (given) => ({ failWrites: given.who, ...restart(given) })),
   failWriteOnce: row(10, (given) => ({ failWriteOnce: given.who, ...restart(given) })),

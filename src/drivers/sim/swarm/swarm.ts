@@ -26,7 +26,7 @@ export interface DrawOptions {
   readonly onDraw?: OnDraw | undefined;
   /**
    * Breaks more members than the cluster tolerates. Such a run has no phase in which the cluster
-   * owes progress.
+   * must make progress.
    */
   readonly beyondQuorum?: boolean;
   /** The focus of the run. Default: drawn. */
@@ -161,7 +161,7 @@ function drawOrigin(
     const leading = { after: 0, count: prng.pick('leading', LEADING_GAP_COUNTS) };
     gaps.splice(0, gaps[0]?.after === 0 ? 1 : 0, leading);
   }
-  // Most runs deliver over the whole phase, so that faults strike under load.
+  // Most runs deliver over the whole phase, so that faults fire under load.
   const paced = Math.max(1, Math.floor((messages * 1_100) / of.safetyMs));
   const rate = prng.chance('flood', floods, 20) ? null : paced;
   return { kind: 'synthetic', messages, size: of.size, rate, gaps };

@@ -1,4 +1,4 @@
-import type { LinkConditions, LinkFate } from '../../../../src/scenario/sim-block.js';
+import type { LinkConditions, MessageFault } from '../../../../src/scenario/sim-block.js';
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../../src/base/prng.js';
 import { EventQueue } from '../../../../src/drivers/sim/event-queue.js';
@@ -7,14 +7,14 @@ import { SimLink } from '../../../../src/drivers/sim/link.js';
 
 interface Carried {
   readonly came: readonly string[];
-  readonly fates: readonly LinkFate[];
+  readonly fates: readonly MessageFault[];
 }
 
 /** Twenty messages, one each 10 us; when which of them arrived, and what did not. */
-function carry(conditions: Partial<LinkConditions>, given: readonly LinkFate[] = []): Carried {
+function carry(conditions: Partial<LinkConditions>, given: readonly MessageFault[] = []): Carried {
   const agenda = new EventQueue();
   const came: string[] = [];
-  const fates: LinkFate[] = [];
+  const fates: MessageFault[] = [];
   const link = new SimLink<number>(
     agenda,
     createPrng(4),
@@ -52,7 +52,7 @@ describe('sim: fates', () => {
 
   it('each kind strikes the message that it names, and no other', () => {
     const fixed = { delayMinUs: 1, delayMaxUs: 1 };
-    const given: LinkFate[] = [
+    const given: MessageFault[] = [
       { link: 'r1 to r2', nth: 2, fate: 'lost', byUs: 0 },
       { link: 'r1 to r2', nth: 3, fate: 'doubled', byUs: 5 },
       { link: 'r1 to r2', nth: 19, fate: 'overtaken', byUs: 20 },

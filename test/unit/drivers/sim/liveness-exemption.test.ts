@@ -1,21 +1,21 @@
 /** When a stall is excused, and by what. */
 import { describe, expect, it } from 'vitest';
 import {
-  excuseOf,
-  type StallStanding,
-  type Standing,
+  exemptionOf,
+  type ClusterAtStall,
+  type MemberAtStall,
 } from '../../../../src/drivers/sim/healed/liveness-exemption.js';
 
 /** A log by its terms, from index 1 on. */
-function logOf(...terms: number[]): Standing['log'] {
+function logOf(...terms: number[]): MemberAtStall['log'] {
   return { lastIndex: terms.length, termAt: (index) => terms[index - 1] };
 }
 
 /** Three members, all linked, all well; entry 2 of term 1 is committed and on two of them. */
 function standing(
-  changes: readonly Partial<Standing>[] = [],
-  whole: Partial<StallStanding> = {},
-): StallStanding {
+  changes: readonly Partial<MemberAtStall>[] = [],
+  whole: Partial<ClusterAtStall> = {},
+): ClusterAtStall {
   const logs = [logOf(1, 1), logOf(1, 1), logOf(1)];
   const members = logs.map((log, at) => {
     const well = { reachable: true, wiped: false, linked: [0, 1, 2], log };
@@ -30,23 +30,23 @@ const WIPED = { reachable: false, wiped: true, linked: [] };
 
 describe('sim: excuse', () => {
   it('a healthy majority that holds the committed entries owes progress', () => {
-    expect(excuseOf(standing())).toBeNull();
-    expect(excuseOf(standing([AWAY]))).toBeNull();
-    expect(excuseOf(standing([WIPED, {}, {}]))).toBeNull();
-    expect(excuseOf(standing([], { committed: null }))).toBeNull();
+    expect(exemptionOf(standing())).toBeNull();
+    expect(exemptionOf(standing([AWAY]))).toBeNull();
+    expect(exemptionOf(standing([WIPED, {}, {}]))).toBeNull();
+    expect(exemptionOf(standing([], { committed: null }))).toBeNull();
   });
 
   it('no quorum reachable: too few, or not linked with each other', () => {
-    expect(excuseOf(standing([AWAY, AWAY]))).toBe('no quorum reachable');
+    expect(exemptionOf(standing([AWAY, AWAY]))).toBe('no quorum reachable');
     const alone = [{ linked: [0] }, { linked: [1] }, { linked: [2] }];
-    expect(excuseOf(standing(alone))).toBe('no quorum reachable');
-    expect(excuseOf(standing([WIPED, AWAY, AWAY]))).toBe('no quorum reachable');
+    expect(exemptionOf(standing(alone))).toBe('no quorum reachable');
+    expect(exemptionOf(standing([WIPED, AWAY, AWAY]))).toBe('no quorum reachable');
   });
 
   it('votes forgotten: a majority would need the members that lost their disks', () => {
     const linked = [0, 1, 2];
     expect(
-      excuseOf(
+      exemptionOf(
         standing([
           { ...WIPED, linked },
           { ...WIPED, linked },
@@ -54,25 +54,27 @@ describe('sim: excuse', () => {
       ),
     ).toBe('votes forgotten');
     const running = { reachable: true, wiped: true };
-    expect(excuseOf(standing([running, running]))).toBe('votes forgotten');
+    expect(exemptionOf(standing([running, running]))).toBe('votes forgotten');
   });
 
   it('log held by nobody alive: only absent or wiped members hold the committed entries', () => {
     const only = [{ ...AWAY }, { log: logOf(1) }, { log: logOf(1, 2) }];
-    expect(excuseOf(standing(only))).toBe('log held by nobody alive');
-    expect(excuseOf(standing([{ ...WIPED }, { log: logOf(1) }]))).toBe('log held by nobody alive');
+    expect(exemptionOf(standing(only))).toBe('log held by nobody alive');
+    expect(exemptionOf(standing([{ ...WIPED }, { log: logOf(1) }]))).toBe(
+      'log held by nobody alive',
+    );
   });
 
   it('un-synced tail lost everywhere: no disk at all holds it', () => {
     const lost = [{ log: logOf(1) }, { log: logOf(1) }];
-    expect(excuseOf(standing(lost))).toBe('un-synced tail lost everywhere');
+    expect(exemptionOf(standing(lost))).toBe('un-synced tail lost everywhere');
   });
 
   it('pre-vote or check-quorum off: outsiders may depose any leader', () => {
     const off = 'pre-vote or check-quorum off';
-    expect(excuseOf(standing([AWAY], { preVote: false }))).toBe(off);
-    expect(excuseOf(standing([AWAY], { checkQuorum: false }))).toBe(off);
-    expect(excuseOf(standing([], { preVote: false, checkQuorum: false }))).toBeNull();
-    expect(excuseOf(standing([AWAY, AWAY], { preVote: false }))).toBe('no quorum reachable');
+    expect(exemptionOf(standing([AWAY], { preVote: false }))).toBe(off);
+    expect(exemptionOf(standing([AWAY], { checkQuorum: false }))).toBe(off);
+    expect(exemptionOf(standing([], { preVote: false, checkQuorum: false }))).toBeNull();
+    expect(exemptionOf(standing([AWAY, AWAY], { preVote: false }))).toBe('no quorum reachable');
   });
 });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { FaultLog } from '../../../../src/kit/service/fault-log.js';
-import { Healings } from '../../../../src/kit/service/healings.js';
+import { HealTimers } from '../../../../src/kit/service/healings.js';
 import { logTail } from '../../../../src/kit/service/service-log.js';
 import { loseAtRandom } from '../../../../src/kit/service/proxy/packet-loss.js';
 import { nameOf } from '../../../../src/kit/service/launch.js';
@@ -52,7 +52,7 @@ describe('service: waits', () => {
 
 describe('service: faults', () => {
   it('end after their time, when they are healed, or with the test: once', async () => {
-    const healings = new Healings();
+    const healings = new HealTimers();
     const healed: string[] = [];
     const heal = (name: string) => (): void => void healed.push(name);
     const [own, timed, last] = [heal('own'), heal('timed'), heal('last')];

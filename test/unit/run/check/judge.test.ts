@@ -3,10 +3,10 @@ import { packedList } from '../../../../src/base/packed-gaps.js';
 import type { SeqRange } from '../../../../src/core/stream/types.js';
 import { copyDigest } from '../../../../src/run/check/copy.js';
 import {
-  judge,
-  type JudgedCopy,
+  checkCopies,
+  type CheckedCopy,
   type Judgement,
-  type JudgeTask,
+  type CopyCheck,
 } from '../../../../src/run/check/judge.js';
 import type { CopyReader, LedgerReader, MessageCounts } from '../../../../src/run/types.js';
 import {
@@ -20,7 +20,7 @@ import {
 } from '../../../support/run/copies.js';
 import { storeOf, type Messages } from '../../../support/run/copies.js';
 
-type Judge = (task: JudgeTask) => Promise<Judgement>;
+type Judge = (task: CopyCheck) => Promise<Judgement>;
 
 const origin = originMessages();
 const ledger = ledgerOf(origin);
@@ -36,18 +36,18 @@ const ALL_OK: MessageCounts = {
 };
 
 /** Three replicas; r2 is the odd one. */
-function task(odd: CopyReader, more: Partial<JudgeTask> = {}): JudgeTask {
+function task(odd: CopyReader, more: Partial<CopyCheck> = {}): CopyCheck {
   const copies = [copyOf('r1', faithful), copyOf('r2', odd), copyOf('r3', faithful)];
   return { ledger, copies, hasher, ...more };
 }
 
-function copyOf(slot: string, reader: CopyReader, upTo = LAST): JudgedCopy {
+function copyOf(slot: string, reader: CopyReader, upTo = LAST): CheckedCopy {
   return { slot, reader, upTo };
 }
 
 /** A judge that compares nothing: every copy it sees is the faithful one. */
 const blindJudge: Judge = (given) =>
-  judge({
+  checkCopies({
     ...given,
     copies: given.copies.map((copy) => ({ ...copy, reader: faithful })),
   });
@@ -203,17 +203,19 @@ function expected(fault: Fault): Pick<Judgement, 'differences'> {
 
 describe('judge: one bad follower', () => {
   test.each(FAULTS)('$name -> reported by kind, replica and sequence', async (fault) => {
-    expect(await toldOf(judge, fault)).toEqual(expected(fault));
+    expect(await toldOf(checkCopies, fault)).toEqual(expected(fault));
   });
 
   test.each(FAULTS)('$name -> counted', async (fault) => {
-    const { counts } = await judge(task(fault.odd));
+    const { counts } = await checkCopies(task(fault.odd));
     expect(counts).toEqual({ ...ALL_OK, ...fault.counts });
   });
 
   test('many misplaced -> looked up in several passes, counted the same', async () => {
     const odd = edited(renumbered, LAST - 100);
-    expect(await judge(task(odd, { misplacedMax: 100 }))).toEqual(await judge(task(odd)));
+    expect(await checkCopies(task(odd, { misplacedMax: 100 }))).toEqual(
+      await checkCopies(task(odd)),
+    );
   });
 
   test.each(FAULTS)('$name -> not reported once the comparison is off', async (fault) => {
@@ -235,7 +237,7 @@ describe('judge: equal copies', () => {
     const state = { first: 1, last: LAST, messages: 2500, deleted: 100 };
     const digest = copyDigest(await faithful.report(), hasher);
     expect(digest).toMatch(/^[0-9a-f]{16}$/);
-    expect(await judge(task(watched))).toEqual({
+    expect(await checkCopies(task(watched))).toEqual({
       differences: [],
       counts: ALL_OK,
       replicas: ['r1', 'r2', 'r3'].map((id) => ({ id, ...state, digest })),
@@ -259,7 +261,7 @@ describe('judge: equal copies', () => {
     const twin = { ...message(9), seq: 10 };
     const withTwins = originMessages().set(10, twin);
     const reader = readerOf(storeOf(withTwins, LAST));
-    const judgement = await judge({
+    const judgement = await checkCopies({
       ledger: ledgerOf(withTwins),
       copies: [copyOf('r1', reader)],
       hasher,
@@ -273,7 +275,7 @@ describe('judge: equal copies', () => {
       all.set(7, message(7, 'same')).set(21, message(21, 'same'));
     const ofTwins = ledgerOf(bodies(originMessages()));
     const odd = edited((all) => bodies(all).set(7, message(21, 'same')));
-    const judgement = await judge({
+    const judgement = await checkCopies({
       ledger: ofTwins,
       copies: [copyOf('r1', odd)],
       hasher,
@@ -297,13 +299,13 @@ describe('judge: two outcomes allowed', () => {
 
   test('all replicas passed over a message that was also delivered -> held', async () => {
     const copies = ['r1', 'r2'].map((slot) => copyOf(slot, passedOver));
-    const judgement = await judge({ ledger: either, copies, hasher });
+    const judgement = await checkCopies({ ledger: either, copies, hasher });
     expect(judgement.differences).toEqual([]);
     expect(judgement.counts).toEqual({ ...ALL_OK, ok: 2497 });
   });
 
   test('one replica passed over, the others hold -> a state difference that names both', async () => {
-    const judgement = await judge(task(passedOver, { ledger: either }));
+    const judgement = await checkCopies(task(passedOver, { ledger: either }));
     expect(judgement.differences).toEqual([
       {
         kind: 'state',
@@ -325,7 +327,7 @@ describe('judge: two outcomes allowed', () => {
         return made.sort((one, other) => one.seq - other.seq);
       },
     };
-    const judgement = await judge(task(readerOf(rewritten), { ledger: both }));
+    const judgement = await checkCopies(task(readerOf(rewritten), { ledger: both }));
     expect(judgement.differences).toEqual([
       {
         kind: 'state',
@@ -339,7 +341,7 @@ describe('judge: two outcomes allowed', () => {
 });
 
 describe('judge: replicas that ended at different places', () => {
-  const cut = (last: number, edit: (messages: Messages) => void = () => undefined): JudgedCopy => {
+  const cut = (last: number, edit: (messages: Messages) => void = () => undefined): CheckedCopy => {
     const odd = edited((all) => {
       edit(all);
       for (const seq of [...all.keys()]) if (seq > last) all.delete(seq);
@@ -349,13 +351,13 @@ describe('judge: replicas that ended at different places', () => {
 
   test('each is judged up to its last sequence: later messages are not lost', async () => {
     const copies = [cut(5), copyOf('r2', faithful)];
-    const { differences, counts } = await judge({ ledger, copies, hasher });
+    const { differences, counts } = await checkCopies({ ledger, copies, hasher });
     expect([differences, counts]).toEqual([[], { ...ALL_OK, ok: 5 }]);
   });
 
   test('a replica that had more has lost messages, even if another is further behind', async () => {
     const copies = [cut(5), { ...cut(2598), slot: 'r2', upTo: LAST }, copyOf('r3', faithful)];
-    const { differences } = await judge({ ledger, copies, hasher });
+    const { differences } = await checkCopies({ ledger, copies, hasher });
     expect(differences.map(({ replica, kind, seq }) => [replica, kind, seq])).toEqual([
       ['r2', 'state', 2599],
       ['r2', 'lost', 2599],
@@ -369,7 +371,7 @@ describe('judge: replicas that ended at different places', () => {
       { first: 1601, last: LAST - 1 },
     ]);
     const without = edited((all) => all.delete(LAST));
-    const judgement = await judge({
+    const judgement = await checkCopies({
       ledger: ledgerOf(origin, { delivered }),
       copies: [copyOf('r1', without)],
       hasher,
@@ -381,7 +383,7 @@ describe('judge: replicas that ended at different places', () => {
     const either = ledgerOf(origin, { passedOver: packedList([GAP, { first: LAST, last: LAST }]) });
     const passedOver = edited((all) => all.delete(LAST));
     const copies = [cut(5), copyOf('r2', faithful), copyOf('r3', passedOver)];
-    const { differences } = await judge({ ledger: either, copies, hasher });
+    const { differences } = await checkCopies({ ledger: either, copies, hasher });
     const text = 'skipped 2600, which r2 holds';
     expect(differences).toEqual([{ kind: 'state', replica: 'r3', seq: LAST, text }]);
   });
@@ -395,7 +397,7 @@ describe('judge: content that the ledger does not vouch for', () => {
       { first: 1701, last: LAST },
     ]);
     const passedOver = packedList([GAP, { first: at, last: at }]);
-    const judgement = await judge({
+    const judgement = await checkCopies({
       ledger: ledgerOf(origin, { delivered, passedOver }),
       copies: [copyOf('r1', faithful)],
       hasher,
@@ -407,7 +409,7 @@ describe('judge: content that the ledger does not vouch for', () => {
   });
 
   test('a gap that nobody passed over -> state, once for the range', async () => {
-    const judgement = await judge(
+    const judgement = await checkCopies(
       task(faithful, { ledger: ledgerOf(origin, { passedOver: packedList([]) }) }),
     );
     expect(judgement.differences).toEqual(
@@ -427,7 +429,7 @@ describe('judge: content that the ledger does not vouch for', () => {
       { first: 1701, last: LAST },
     ]);
     const without = edited((all) => all.delete(at));
-    const judgement = await judge({
+    const judgement = await checkCopies({
       ledger: ledgerOf(origin, { delivered }),
       copies: [copyOf('r1', without)],
       hasher,
@@ -451,13 +453,13 @@ describe('judge: content that the ledger does not vouch for', () => {
 
     test('alike on all replicas -> unknown, not corrupt', async () => {
       const copies = ['r1', 'r2'].map((slot) => copyOf(slot, odd));
-      const judgement = await judge({ ledger: forgetful, copies, hasher });
+      const judgement = await checkCopies({ ledger: forgetful, copies, hasher });
       expect(judgement.differences).toEqual([]);
       expect(judgement.counts).toEqual({ ...ALL_OK, ok: 2499, unknown: 1 });
     });
 
     test('another one on one replica -> unknown, and a state difference', async () => {
-      const judgement = await judge(task(odd, { ledger: forgetful }));
+      const judgement = await checkCopies(task(odd, { ledger: forgetful }));
       expect(judgement.differences).toEqual([
         {
           kind: 'state',
@@ -473,7 +475,7 @@ describe('judge: content that the ledger does not vouch for', () => {
   test('an origin that starts at 29,901 -> earlier sequences are not owed', async () => {
     const late: Messages = new Map([[29_901, message(29_901)]]);
     const store = storeOf(late, 29_901);
-    const judgement = await judge({
+    const judgement = await checkCopies({
       ledger: {
         report: () =>
           Promise.resolve({
@@ -504,7 +506,7 @@ describe('judge: a state that its own store does not bear out', () => {
   });
 
   test('messages and deleted miscounted -> state', async () => {
-    const judgement = await judge(task(lying({ messages: 2499, deleted: 101 })));
+    const judgement = await checkCopies(task(lying({ messages: 2499, deleted: 101 })));
     expect(judgement.differences).toEqual([
       {
         kind: 'state',
@@ -518,7 +520,7 @@ describe('judge: a state that its own store does not bear out', () => {
   });
 
   test('first too high -> the messages before it are lost, and the count is wrong', async () => {
-    const judgement = await judge(task(lying({ first: 3 })));
+    const judgement = await checkCopies(task(lying({ first: 3 })));
     expect(judgement.differences.map(({ kind, seq }) => [kind, seq])).toEqual([
       ['state', 3],
       ['lost', 1],
@@ -527,7 +529,9 @@ describe('judge: a state that its own store does not bear out', () => {
   });
 
   test('an empty replica -> everything lost, the first reported', async () => {
-    const judgement = await judge(task(readerOf(storeOf(new Map(), 0)), { differencesMax: 2 }));
+    const judgement = await checkCopies(
+      task(readerOf(storeOf(new Map(), 0)), { differencesMax: 2 }),
+    );
     expect(judgement.differences).toEqual([
       {
         kind: 'state',
@@ -542,7 +546,7 @@ describe('judge: a state that its own store does not bear out', () => {
 });
 
 test('judge: no replica lives -> nothing is ok, nothing is reported', async () => {
-  expect(await judge({ ledger, copies: [], hasher })).toEqual({
+  expect(await checkCopies({ ledger, copies: [], hasher })).toEqual({
     differences: [],
     counts: { ...ALL_OK, ok: 0 },
     replicas: [],

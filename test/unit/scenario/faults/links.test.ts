@@ -3,7 +3,7 @@ import {
   isKnownToLeader,
   selectionText,
   touchedLinks,
-  type Standing,
+  type ClusterView,
 } from '../../../../src/scenario/faults/links.js';
 import type { Between, LinkAction, LinkSelection, Target } from '../../../../src/scenario/types.js';
 
@@ -21,7 +21,7 @@ const TROUBLE = {
   reorderPerMillion: 0,
 };
 
-function standing(replicas: number, leader: number | null): Standing {
+function standing(replicas: number, leader: number | null): ClusterView {
   const slots = Array.from({ length: replicas }, (_, at) => `r${at + 1}`);
   return {
     slots,

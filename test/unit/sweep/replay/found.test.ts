@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseScenario } from '../../../../src/scenario/parse.js';
 import { parseReplay } from '../../../../src/sweep/replay/format-1.js';
-import { ofScenario, playReplay } from '../../../../src/sweep/replay/replay.js';
+import { ofScenario, runReplay } from '../../../../src/sweep/replay/replay.js';
 import { drawnPlan } from '../../../../src/sweep/seeds.js';
-import { fateId } from '../../../../src/sweep/replay/transcript.js';
+import { messageFaultId } from '../../../../src/sweep/replay/transcript.js';
 import { hasher } from '../../../support/sim/runs.js';
 
 const DIR = 'scenarios/found';
@@ -22,11 +22,14 @@ describe('sim: found', () => {
       ? drawnPlan(parseReplay(text, path).scenario)
       : parseScenario(text, path, () => '');
     expect([plan.found, plan.name]).toEqual([undefined, expect.not.stringMatching(/^seed /)]);
-    const { summary, lines } = await playReplay(ofScenario(plan), hasher);
+    const { summary, lines } = await runReplay(ofScenario(plan), hasher);
     expect(summary).toMatchObject({ verdict: 'held', asExpected: true });
     // Its events still happen: a file whose faults miss shows nothing any more.
     const told = new Set(lines.map(({ id }) => id));
-    const ids = [...plan.faults.map(({ id }) => id), ...(plan.heal?.fates ?? []).map(fateId)];
+    const ids = [
+      ...plan.faults.map(({ id }) => id),
+      ...(plan.heal?.fates ?? []).map(messageFaultId),
+    ];
     expect(ids.filter((id) => !told.has(id))).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CALM } from '../../../../src/drivers/sim/conditions.js';
 import { parseReplay } from '../../../../src/sweep/replay/format-1.js';
-import { ofScenario, playReplay, type Replayable } from '../../../../src/sweep/replay/replay.js';
+import { ofScenario, runReplay, type Replayable } from '../../../../src/sweep/replay/replay.js';
 import { drawnPlan } from '../../../../src/sweep/seeds.js';
 import { renderLine } from '../../../../src/sweep/replay/transcript.js';
 import { hasher } from '../../../support/sim/runs.js';
@@ -115,7 +115,7 @@ function ofReplay(file: object): Replayable {
 
 describe('sim: replay: play', () => {
   it('reaches the result that the file names, and reports that', async () => {
-    const { summary } = await playReplay(ofReplay(fileOf()), hasher);
+    const { summary } = await runReplay(ofReplay(fileOf()), hasher);
     expect(summary).toMatchObject({
       schema: 1,
       verdict: 'stalled',
@@ -130,17 +130,17 @@ describe('sim: replay: play', () => {
 
   it('another property than that of the file is not as expected; nor is held', async () => {
     const failure = { ...STALLED, property: 'one consumer' };
-    const other = await playReplay(ofReplay(fileOf({ failure })), hasher);
+    const other = await runReplay(ofReplay(fileOf({ failure })), hasher);
     expect(other.summary).toMatchObject({ verdict: 'stalled', asExpected: false });
-    const held = await playReplay(ofReplay(fileOf({ plan: MENDED })), hasher);
+    const held = await runReplay(ofReplay(fileOf({ plan: MENDED })), hasher);
     expect(held.summary).toMatchObject({ verdict: 'held', failure: null, asExpected: false });
-    const known = await playReplay(ofReplay(fileOf({ plan: MENDED, expect: 'held' })), hasher);
+    const known = await runReplay(ofReplay(fileOf({ plan: MENDED, expect: 'held' })), hasher);
     expect(known.summary).toMatchObject({ verdict: 'held', asExpected: true });
   });
 
   it.each(['sd', 'r1 to r2 #2', '12'])('until %s: ends before it, and says so', async (until) => {
-    const whole = await playReplay(ofReplay(fileOf()), hasher);
-    const { summary, lines, events } = await playReplay(ofReplay(fileOf()), hasher, until);
+    const whole = await runReplay(ofReplay(fileOf()), hasher);
+    const { summary, lines, events } = await runReplay(ofReplay(fileOf()), hasher, until);
     expect(summary).toMatchObject({ verdict: 'inconclusive', until, events: events.length });
     expect(lines).toEqual(whole.lines.slice(0, lines.length));
     expect(events).toEqual(whole.events.slice(0, events.length));
@@ -154,16 +154,14 @@ describe('sim: replay: play', () => {
   });
 
   it('until an event that never happens: refused, with the events that do', async () => {
-    await expect(playReplay(ofReplay(fileOf()), hasher, 'x')).rejects.toThrow(
+    await expect(runReplay(ofReplay(fileOf()), hasher, 'x')).rejects.toThrow(
       /^--until: "x" is not an event of this run: 1 to \d+, or one of sd, none, r1 to r2 #2$/,
     );
-    await expect(playReplay(ofReplay(fileOf()), hasher, '0')).rejects.toThrow(
-      '"0" is not an event',
-    );
+    await expect(runReplay(ofReplay(fileOf()), hasher, '0')).rejects.toThrow('"0" is not an event');
   });
 
   it('the conversation: roles, messages, entries, frames, faults and losses', async () => {
-    const { lines } = await playReplay(ofReplay(fileOf({ plan: MENDED })), hasher);
+    const { lines } = await runReplay(ofReplay(fileOf({ plan: MENDED })), hasher);
     const text = lines.map(renderLine).map((line) => line.slice(12));
     const has = (pattern: RegExp): void => {
       expect(text.filter((line) => pattern.test(line)).length, String(pattern)).toBeGreaterThan(0);

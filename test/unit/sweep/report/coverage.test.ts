@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { faultCellOf, isInstant, PHASES } from '../../../../src/base/coverage-cells.js';
 import { missedText } from '../../../../src/sweep/report/coverage.js';
-import { judgeGates, type Gate } from '../../../../src/sweep/coverage.js';
+import { checkGates, type Gate } from '../../../../src/sweep/coverage.js';
 
 const CELLS = {
   'excused: votes forgotten': 9,
@@ -12,7 +12,7 @@ const CELLS = {
 };
 
 function gate(mustHit: string): Gate {
-  return judgeGates([mustHit], CELLS)[0]!;
+  return checkGates([mustHit], CELLS)[0]!;
 }
 
 describe('verdict: coverage', () => {
@@ -58,7 +58,7 @@ describe('verdict: coverage', () => {
     expect(missedText({ ...missed, nearest })).toBe(
       'leader:skipping:kill was not met; nearest is leader:idle:kill, met once',
     );
-    const [none] = judgeGates(['leader:skipping:kill'], { 'torn write dropped': 1 });
+    const [none] = checkGates(['leader:skipping:kill'], { 'torn write dropped': 1 });
     expect(missedText(none!)).toBe('leader:skipping:kill was not met; no fault was injected');
   });
 });

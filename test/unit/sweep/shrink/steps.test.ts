@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../../../../src/scenario/schema.js';
 import { CALM } from '../../../../src/drivers/sim/conditions.js';
-import { eventsOf, fatesIn, faultsIn, withFates } from '../../../../src/sweep/shrink/events.js';
+import {
+  eventsOf,
+  messageFaultsIn,
+  faultsIn,
+  withMessageFaults,
+} from '../../../../src/sweep/shrink/events.js';
 import { shrink } from '../../../../src/sweep/shrink/scenario.js';
 import {
   FATES,
@@ -37,7 +42,7 @@ describe('sim: shrink: other seeds', () => {
 
   it('chunks are left out under 24 seeds together, single ones at least once', async () => {
     const fates = FATES.slice(0, 40);
-    const { all } = await candidatesOf(withFates(LARGE, fates), () => false);
+    const { all } = await candidatesOf(withMessageFaults(LARGE, fates), () => false);
     const seedsOf = (events: number): number[] => {
       const left = all.filter((each) => eventsOf(each) === events && faultsIn(each)[0]?.id === 'a');
       return left.slice(0, 24).map(({ seed }) => Number(seed) - LARGE.seed);
@@ -109,7 +114,7 @@ describe('sim: shrink: plain stories', () => {
       WITH_FATES,
       (candidate) => eventsOf(candidate) === 308 || tells(candidate),
     );
-    expect(fatesIn(plan)).toEqual([]);
+    expect(messageFaultsIn(plan)).toEqual([]);
     const elected = { moment: 'elected' };
     expect(plan.faults).toEqual([
       { id: 's1', partition: 'to:leader', for: '1ms', at: '0ms' },

@@ -5,7 +5,7 @@ import { shownConnection } from '../connection-options.js';
 import { refuseGiven, refuseTyped } from '../flag-rules.js';
 import type { SweepFlags } from './request.js';
 
-/** Flags of a sweep that only make sense on the machine that plays its seeds. */
+/** Flags of a sweep that only make sense on the machine that runs its seeds. */
 const LOCAL = {
   cores: 'give it to each lockstep worker',
   timeLimit: 'end it with Ctrl-C; the same command resumes it',

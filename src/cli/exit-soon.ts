@@ -7,7 +7,7 @@
 const GRACE_MS = 1_000;
 
 /** Call this after all output. The process ends only once the output is written. */
-export function leaveSoon(): void {
+export function exitSoon(): void {
   setInterval(() => {
     if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
   }, GRACE_MS).unref();

@@ -5,14 +5,14 @@ import { inOneLine } from '../base/one-line.js';
 import { EXIT } from '../run/types.js';
 import { ALREADY_PRINTED } from './exit-codes.js';
 
-export interface Ending {
+export interface CommandExit {
   readonly code: number;
   /** Null: everything was already printed. */
   readonly line: string | null;
 }
 
 /** @param words  the command line without the program */
-export function endingOf(error: unknown, words: readonly string[]): Ending {
+export function exitOf(error: unknown, words: readonly string[]): CommandExit {
   if (error instanceof CommanderError) {
     if (error.exitCode === 0 || error.code === ALREADY_PRINTED)
       return { code: error.exitCode, line: null };
