@@ -12,27 +12,18 @@ const messages = Array.from({ length: 300 }, (_, at) => {
 });
 
 test('the projector counts each order once', async ({ nats }) => {
+  // The projector is killed after it stored order 106, and that acknowledgement never arrives.
+  nats.arm({ fault: 'killBeforeAck', service: 'projector', stream: 'ORDERS', nth: 106 });
   const DATABASE = join(mkdtempSync(join(tmpdir(), 'projector-')), 'totals.db');
 
   const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders.*'] });
-  const projector = await nats.service(['node', `${import.meta.dirname}/projector.js`], {
+  await nats.service(['node', `${import.meta.dirname}/projector.js`], {
     env: { DATABASE },
     ready: 'ready',
   });
-  const consumer = orders.consumer('projector');
-  const publishing = orders.publish(messages);
+  await orders.publish(messages);
+  await nats.settled();
 
-  // Hold back its output: it stores one more order, whose acknowledgement never arrives.
-  await consumer.acked(105);
-  const heal = await projector.cut({ oneWay: true });
-  const { floor } = await consumer.state();
-  await projector.logged(`counted ${floor + 1}`);
-  await projector.kill();
-  await heal();
-  await projector.start();
-
-  await publishing;
-  await consumer.drained();
   const totals = new Database(DATABASE).prepare('SELECT customer, total FROM totals').raw().all();
   await expect(Object.fromEntries(totals as [string, number][])).toMatchFold(
     orders,

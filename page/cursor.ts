@@ -92,7 +92,7 @@ export function textOf({ slot, text, count }: Mark): string {
   return `${slot === '' ? '' : `${slot}: `}${text}${more}`;
 }
 
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): HTMLElement {
+function table(head: readonly string[], rows: readonly (readonly string[])[]): HTMLElement {
   const cells = (tag: 'th' | 'td', texts: readonly string[]): HTMLElement[] =>
     texts.map((text) => el(tag, tag === 'th' ? { scope: 'col' } : {}, text));
   const body = rows.map((row) => el('tr', {}, ...cells('td', row)));

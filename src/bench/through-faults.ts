@@ -26,7 +26,7 @@ const SILENCING = ['kill', 'freeze', 'partition'];
 /** Replicas still take what was under way when the next leader is seen, and only then pause. */
 const SERVER_GRACE_MS = 1_000;
 /** Parts of a timeline. */
-export const PARTS = 28;
+const PARTS = 28;
 
 const FAULTS = {
   'step-down': { stepDown: 'leader' },

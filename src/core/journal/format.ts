@@ -39,7 +39,7 @@ import type { Hasher } from '../../base/hasher.js';
 import { decodeMembership, encodeMembership } from '../../base/membership.js';
 import type { CutWrite, Entry, Persist } from '../raft/types.js';
 
-export const FORMAT_VERSION = 3;
+const FORMAT_VERSION = 3;
 export const SEGMENT_HEAD_BYTES = 40;
 /** Size of a write's head, the part that has its own checksum. */
 export const WRITE_HEAD_BYTES = 56;

@@ -80,7 +80,7 @@ export function checkExpected(
 }
 
 /** The whole writes of a segment that follow write number `after`, up to the first hole. */
-export function* writesIn(
+function* writesIn(
   bytes: Uint8Array,
   { salt, after }: { readonly salt: bigint; readonly after: number },
   hasher: Hasher,

@@ -34,7 +34,7 @@ export function campaign(state: MemberState, kind: CampaignKind, cause: RoleCaus
 /**
  * Asks every peer for its vote in the open ballot. A peer that is asked twice still counts once.
  */
-export function requestVotes(state: MemberState): void {
+function requestVotes(state: MemberState): void {
   const { ballot } = state;
   if (ballot === null) return;
   for (const to of state.peers) request(state, to, ballot.term, ballot.pre, ballot.ordered);

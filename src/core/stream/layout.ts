@@ -221,7 +221,7 @@ function writeHead(view: DataView, at: number, size: number, kind: number, expec
   writeSafe(view, at + 8, expected);
 }
 
-export function badRecord(at: number, expected: string): LockstepError {
+function badRecord(at: number, expected: string): LockstepError {
   return new LockstepError('badRecord', `record at byte ${at}: expected ${expected}`, {
     at,
     expected,

@@ -64,11 +64,11 @@ function copyChunk(chunk: Chunk | null, memory: SimMemory): Chunk | null {
   return { index, term, hash, membership, after, commands: copyBatch(commands, memory) };
 }
 
-export function copyBatch({ count, bytes }: Batch, memory: SimMemory): Batch {
+function copyBatch({ count, bytes }: Batch, memory: SimMemory): Batch {
   return { count, bytes: memory.copy(bytes) };
 }
 
-export function copyEntries(entries: readonly Entry[], memory: SimMemory): Entry[] {
+function copyEntries(entries: readonly Entry[], memory: SimMemory): Entry[] {
   const copies: Entry[] = [];
   for (const { term, index, kind, count, bytes } of entries) {
     copies.push({ term, index, kind, count, bytes: memory.copy(bytes) });

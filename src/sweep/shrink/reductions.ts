@@ -81,7 +81,7 @@ function withOrigin(of: Scenario, synthetic: Synthetic): Scenario {
   return { ...of, origin: { synthetic } };
 }
 
-export function* fewerGaps(of: Scenario): Generator<Scenario> {
+function* fewerGaps(of: Scenario): Generator<Scenario> {
   const { synthetic } = of.origin;
   if (synthetic === undefined) return;
   const { gaps = [], ...rest } = synthetic;

@@ -46,7 +46,7 @@ export interface ShrunkScenario {
   readonly end: ShrinkEnd;
 }
 
-export const SHRINK_CANDIDATES_MAX = 5_000;
+const SHRINK_CANDIDATES_MAX = 5_000;
 
 /**
  * A candidate is run for a quarter longer than the failing run, plus this. If it has not failed

@@ -47,7 +47,7 @@ export const SILENCE = 1_000;
 export const CREATE_WAIT = 3_000;
 
 /** Every draw is the least that it may be. */
-export const LEAST: Prng = {
+const LEAST: Prng = {
   draw: () => 0,
   below: () => 0,
   between: (_label, min) => min,
@@ -73,7 +73,7 @@ export interface Outcome {
 }
 
 /** What a stream holds, by plain maps and one number. */
-export class PlainStore {
+class PlainStore {
   last = 0;
   identity: OriginIdentity | null = null;
   readonly messages = new Map<number, string>();

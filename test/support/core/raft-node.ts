@@ -57,7 +57,7 @@ export function journalOf(
 }
 
 /** A state machine that is never asked for a part of itself. */
-export const MACHINE: StateMachine = { position: 0, chunkAfter: () => null };
+const MACHINE: StateMachine = { position: 0, chunkAfter: () => null };
 
 /** Member r1.1 of three, its start event drained. Time-outs are the longest unless given. */
 export function memberOf(options: Partial<RaftOptions> = {}): Raft {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
 /** What went one way. */
-export class Traffic {
+class Traffic {
   /** Of every message: subject and bytes of headers and payload. */
   readonly messages: { readonly subject: string; readonly size: number }[] = [];
   bytes = 0;

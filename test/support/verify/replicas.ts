@@ -9,7 +9,7 @@ const encoder = new TextEncoder();
 const SECOND = 1_000_000_000n;
 /** The servers' clock; message n is of n seconds after START. */
 export const START = 1_800_000_000n * SECOND;
-export const NOW = START + 1_000n * SECOND;
+const NOW = START + 1_000n * SECOND;
 
 export function message(seq: number, given: Partial<StoredMessage> = {}): StoredMessage {
   return {

@@ -23,7 +23,7 @@ export function unknownIn({ summary: { verdict }, reasons }: PlayResult): Open |
 }
 
 /** Also one in which nothing went wrong, and not every fault fell. */
-export function openIn(result: PlayResult): Open | null {
+function openIn(result: PlayResult): Open | null {
   const { verdict, faults } = result.summary;
   if (verdict !== 'held' && verdict !== 'uncovered') return unknownIn(result);
   const missed = faults.find(({ status }) => status !== 'installed');

@@ -157,7 +157,7 @@ async function withRetries<T>(passing: RegExp, once: () => Promise<T>): Promise<
   }
 }
 
-export function* numbered(subject: string, count: number): Generator<Published> {
+function* numbered(subject: string, count: number): Generator<Published> {
   for (let number = 1; number <= count; number++) yield { subject, payload: `payload ${number}` };
 }
 

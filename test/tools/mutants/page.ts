@@ -34,7 +34,7 @@ export function writePage(files: readonly string[], note: string | null): number
   return 0;
 }
 
-export function mergeResults(results: readonly Result[]): Result {
+function mergeResults(results: readonly Result[]): Result {
   const outcomes = new Map<string, Outcome>();
   for (const result of results) {
     for (const outcome of result.outcomes) {

@@ -19,7 +19,7 @@ export interface Allowance {
   readonly handles: number;
 }
 
-export const ALLOWED: Allowance = {
+const ALLOWED: Allowance = {
   bytes: 1_048_576,
   bytesAMessage: 1,
   bytesAFault: 2_048,

@@ -33,7 +33,7 @@ describe('vitest: fixture', () => {
     const { summary } = await cluster.verify();
     expect(summary.replay).toBe(
       "LOCKSTEP_SEED=5 LOCKSTEP_ON=sim npx vitest run test/unit/kit/vitest/fixture.test.ts -t '" +
-        "^vitest: fixture a verdict names the test, the seed and the driver to run again$'",
+        "^vitest: fixture( >)? a verdict names the test, the seed and the driver to run again$'",
     );
   });
 
