@@ -75,10 +75,10 @@ brokenSystems('lockstep sweep', {
     }),
   },
   undecidable: {
-    'a healed run that requires no fault loses every disk': outcomeOf(
-      'sweep --seeds 1',
-      { ...HEALED, ...ALL_WIPED },
-    ),
+    'a healed run that requires no fault loses every disk': outcomeOf('sweep --seeds 1', {
+      ...HEALED,
+      ...ALL_WIPED,
+    }),
   },
 });
 
