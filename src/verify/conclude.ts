@@ -5,7 +5,7 @@ import { counted, grouped } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import { claimOf, type Reading } from './claims.js';
 import type { MirrorComparison } from './comparison.js';
-import { explainInLine } from './explain.js';
+import { explainInLine } from './report/explain.js';
 import type { DifferenceKind, Explanation, Found } from './findings.js';
 import { nextStep } from './next-step.js';
 import { isOlderThanOrigin, configNotes } from './config-notes.js';

@@ -6,7 +6,7 @@ import { decideOn, type Decision, type Evidence } from '../../base/decision.js';
 import { grouped, listed } from '../../base/text.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { countOf, type Ranges } from '../../core/stream/ranges.js';
-import { explainInLine } from '../explain.js';
+import { explainInLine } from '../report/explain.js';
 import { wasRecreated } from '../identity.js';
 import { nextStepOfReplicas } from '../next-step.js';
 import { partsSeen } from '../record-compare.js';

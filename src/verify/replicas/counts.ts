@@ -6,7 +6,7 @@
  */
 import { decideOn, type Evidence } from '../../base/decision.js';
 import { duration, listed } from '../../base/text.js';
-import { explainInLine } from '../explain.js';
+import { explainInLine } from '../report/explain.js';
 import { outlierStep } from '../next-step.js';
 import { countsOf } from '../server-notes.js';
 import type { StateFacts } from '../stream-facts.js';

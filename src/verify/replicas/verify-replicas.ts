@@ -7,7 +7,7 @@
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { explainInLine } from '../explain.js';
+import { explainInLine } from '../report/explain.js';
 import { nextStep } from '../next-step.js';
 import { dryRun, SYSTEM_SUBJECT } from '../plan.js';
 import { differingParts } from '../record-compare.js';

@@ -1,5 +1,5 @@
 /** A verification in each format: text, JSON, one line for Nagios, metrics for Prometheus. */
-import { explainInLine } from '../explain.js';
+import { explainInLine } from './explain.js';
 import type { CountsReport } from '../replicas/counts.js';
 import type { ReplicasReport } from '../replicas/report.js';
 import type { VerifyReport, VerifyResultKind } from '../result.js';

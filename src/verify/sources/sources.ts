@@ -4,7 +4,7 @@ import { ruleError, toErrorData } from '../../base/errors.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { stallAfterMs } from '../backlog.js';
 import { reportOf } from '../conclude.js';
-import { explainInLine } from '../explain.js';
+import { explainInLine } from '../report/explain.js';
 import { nextStepOfSource } from '../next-step.js';
 import { objectsOf, SEQUENCES_MAX } from '../objects.js';
 import type { VerifyRequest, VerifyTools } from '../request.js';

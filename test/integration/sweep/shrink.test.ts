@@ -157,7 +157,10 @@ async function linesOf(of: Scenario): Promise<string[]> {
   return lines;
 }
 
-/** Whether a refused message is rolled back after a change of leader, before the healing. */
+/**
+ * Whether a message is refused as `overrun` after a change of leader, before the healing. The code
+ * matters: a leader that steps down refuses messages too, without any `failPropose`.
+ */
 async function refusedLater(of: Scenario): Promise<boolean> {
   const terms = new Set<number>();
   let found = false;
@@ -165,7 +168,8 @@ async function refusedLater(of: Scenario): Promise<boolean> {
     if (told.kind !== 'replica') return;
     const { event } = told;
     if (event.kind === 'role' && event.role === 'leader') terms.add(event.term);
-    found ||= event.kind === 'rollback' && event.cause === 'messageRefused' && terms.size > 1;
+    if (event.kind !== 'propose' || event.what !== 'messages') return;
+    found ||= event.refused?.code === 'overrun' && terms.size > 1;
   };
   const plan = drawnPlan(of);
   await playOf(endingAt(plan.heal.afterMs, plan), { onEvent });

@@ -21,7 +21,10 @@ describe('cli: completion', () => {
     ['sweep --timing ', ['nats-2.15']],
     ['verify M --format p', ['prometheus']],
     ['run --al', ['--allow-faults']],
-    ['run t', ['tsconfig.build.json', 'tsconfig.json', 'tail-gap']],
+    [
+      'run t',
+      ['tsconfig.build.json', 'tsconfig.docs.json', 'tsconfig.json', 'typedoc.json', 'tail-gap'],
+    ],
     ['scenarios t', ['tail-gap']],
     ['replay ', []],
     ['run --out-dir ', []],

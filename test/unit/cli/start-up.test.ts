@@ -6,8 +6,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { lockstep } from '../../support/cli.js';
 
 const LIGHT_FOLDERS = /^(base|io|scenario|verify\/report|cli)\//;
-/** These list exit codes, variables or the values of a flag. */
+/** These list exit codes, variables, or the values and defaults of flags. */
 const NAME_LISTS = [
+  'nats/servers/cache.js',
   'run/types.js',
   'kit/environment.js',
   'drivers/driver-names.js',

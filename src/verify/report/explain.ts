@@ -1,5 +1,5 @@
 /** Puts a decided result into words. A failure to do so leaves the result as it is. */
-import { decideOn, explain, type Evidence } from '../base/decision.js';
+import { decideOn, explain, type Evidence } from '../../base/decision.js';
 
 /**
  * Returns what `describe` returns. If it throws, the evidence takes its place, in one line that
