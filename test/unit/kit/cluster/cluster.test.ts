@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { LockstepError, type ErrorCode } from '../../../../src/base/errors.js';
 import type { ClusterOptions } from '../../../../src/kit/cluster/cluster-options.js';
 import { startCluster, type Cluster } from '../../../../src/kit/cluster/cluster.js';
-import { type Scenario } from '../../../../src/scenario/schema.js';
+import type { Scenario } from '../../../../src/scenario/schema.js';
 import { FAULT_KINDS } from '../../../../src/scenario/faults/catalog.js';
 import { simDriver } from '../../../../src/drivers/sim/driver.js';
 

@@ -1,6 +1,6 @@
 /** A process of ours that could outlive us. */
 import type { spawn } from 'node:child_process';
-import { type SpawnOptions } from 'node:child_process';
+import type { SpawnOptions } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
