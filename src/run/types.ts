@@ -82,7 +82,13 @@ export interface LedgerReader {
    * Several may share a sequence. A message that was delivered but is missing here has unknown
    * content.
    */
-  records(range: SeqRange): Promise<readonly RecordDigest[]>;
+  records(range: SeqRange): Promise<readonly OriginRecord[]>;
+}
+
+/** The parts of one message of the origin. */
+export interface OriginRecord extends RecordDigest {
+  /** How often the origin had been recreated when it stored the message; default 0. */
+  readonly generation?: number;
 }
 
 export type DifferenceKind = 'lost' | 'duplicated' | 'reordered' | 'corrupt' | 'phantom' | 'state';

@@ -3,11 +3,9 @@
  * after it was deleted and made again (cases E5, #6206). A mirror is judged by the first one;
  * messages that a later one handed out are kept for the comparison.
  */
-import { pushAll } from '../../base/collections.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
-import type { PartDigests } from '../../core/stream/store.js';
 import type { SeqRange } from '../../core/stream/types.js';
-import type { LedgerReport } from '../../run/types.js';
+import type { LedgerReport, OriginRecord } from '../../run/types.js';
 import type { OriginContent } from './content.js';
 import { OriginStream } from './stream.js';
 
@@ -54,12 +52,13 @@ export class OriginGenerations {
   }
 
   /** Digests of a range by sequence; one that two lives handed out is there twice. */
-  records(range: SeqRange): readonly PartDigests[] {
+  records(range: SeqRange): readonly OriginRecord[] {
     const [{ stream }, ...later] = this.#generations as [Life, ...Life[]];
-    const records = stream.content.partDigests(range);
-    for (const { stream: other, delivered } of later) {
+    const records: OriginRecord[] = stream.content.partDigests(range);
+    for (const [at, { stream: other, delivered }] of later.entries()) {
       for (const part of delivered.ranges(range.first, range.last)) {
-        pushAll(records, other.content.partDigests(part));
+        for (const record of other.content.partDigests(part))
+          records.push({ ...record, generation: at + 1 });
       }
     }
     return later.length === 0 ? records : records.sort((one, two) => one.seq - two.seq);

@@ -362,7 +362,8 @@ export class ThreadCluster implements RunningCluster {
   // Watching.
 
   #reported(replica: ReplicaHandle, report: ReplicaReport): void {
-    if (report.kind === 'forgot') return this.#forgot(replica, report.loss);
+    if (report.kind === 'violation')
+      return this.#onEvent({ ...report, slot: replica.slot, seq: null, atMs: this.now() });
     if (report.kind === 'diskFailed') return this.#diskFailed(report.cause);
     if (report.kind === 'journal') {
       this.#acknowledged?.recordJournal(replica.member, report.position);
@@ -425,18 +426,6 @@ export class ThreadCluster implements RunningCluster {
         atMs,
       });
     }
-  }
-
-  #forgot({ slot }: ReplicaHandle, loss: string): void {
-    const text = `${slot} restarted without ${loss}`;
-    this.#onEvent({
-      kind: 'violation',
-      property: 'durability',
-      slot,
-      seq: null,
-      text,
-      atMs: this.now(),
-    });
   }
 
   #diskFailed(cause: string): void {

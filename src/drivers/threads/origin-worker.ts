@@ -15,7 +15,7 @@ import { withSecrets } from '../../nats/connect/options.js';
 import type { FaultPlan, MadeOriginPlan, OriginAction, OriginPlan } from '../../scenario/types.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { Ledger } from '../../run/check/ledger.js';
-import type { LedgerReport, RecordDigest } from '../../run/types.js';
+import type { LedgerReport, OriginRecord } from '../../run/types.js';
 import { monotonicMs } from './clock.js';
 import { SharedConditions } from './conditions.js';
 import { Edge } from './link-faults.js';
@@ -89,7 +89,7 @@ export class OriginWorker implements OriginControl {
     return answer(() => this.#origin.report());
   }
 
-  records(range: SeqRange): Reply<readonly RecordDigest[]> {
+  records(range: SeqRange): Reply<readonly OriginRecord[]> {
     return answer(() => this.#origin.source.records(range));
   }
 

@@ -23,7 +23,7 @@ import type {
 } from '../../scenario/types.js';
 import type { SkipEncoding } from '../../core/mirror/types.js';
 import type { SeqRange } from '../../core/stream/types.js';
-import type { CopyReport, LedgerReport, RecordDigest } from '../../run/types.js';
+import type { CopyReport, LedgerReport, OriginRecord, RecordDigest } from '../../run/types.js';
 import type { JournalPlace } from './journals.js';
 import type { PeerPort } from './mesh.js';
 import type { PostedPlan } from './posted-plan.js';
@@ -56,6 +56,8 @@ export interface ReplicaStart {
   readonly journal: JournalPlace | null;
   /** Memory of this replica's DurabilityRecord. */
   readonly durability: SharedArrayBuffer;
+  /** Memory of the run's AppliedEntries. */
+  readonly applied: SharedArrayBuffer;
   /** How many threads of replicas the run started before this one. */
   readonly ordinal: number;
 }
@@ -127,7 +129,7 @@ export interface OriginControl {
   /** Returns false if the fault has nothing to act on at this moment. */
   strike(action: OriginAction): Reply<boolean>;
   report(): Reply<LedgerReport>;
-  records(range: SeqRange): Reply<readonly RecordDigest[]>;
+  records(range: SeqRange): Reply<readonly OriginRecord[]>;
   /** Stops everything. The content can still be read. */
   halt(): Promise<Reply<null>>;
 }
@@ -149,8 +151,8 @@ export interface ProgressMark {
 
 export type ReplicaReport =
   | { readonly kind: 'journal'; readonly position: JournalPosition }
-  /** The replica restarted without something that it had acknowledged. */
-  | { readonly kind: 'forgot'; readonly loss: string }
+  /** A check in the replica's thread found a broken property. */
+  | { readonly kind: 'violation'; readonly property: string; readonly text: string }
   /** The real disk failed, and no fault did it. */
   | { readonly kind: 'diskFailed'; readonly cause: string }
   | {

@@ -25,6 +25,7 @@ import type { FaultOrder, ReplicaControl, ReplicaStart } from './protocol.js';
 import { answer } from './reply.js';
 import { Reporter } from './reporter.js';
 import { SegmentTable } from './segments.js';
+import { AppliedEntries } from '../../run/check/applied-entries.js';
 import { DurabilityRecord } from '../../run/check/durability.js';
 
 export class ReplicaWorker implements ReplicaControl {
@@ -122,6 +123,8 @@ class RunningReplica {
   readonly #journal: MemberJournal;
   readonly #table = new SegmentTable();
   readonly #durability: DurabilityRecord;
+  /** Null after a difference: every later entry would differ too. */
+  #applied: AppliedEntries | null;
   readonly #start: ReplicaStart;
   readonly #clock: HostClock;
   #ticker: NodeJS.Timeout;
@@ -132,6 +135,7 @@ class RunningReplica {
     const conditions = new SharedConditions(REPLICAS_MAX, start.conditions);
     this.#start = start;
     this.#durability = new DurabilityRecord(start.durability);
+    this.#applied = new AppliedEntries(start.applied, start.slot);
     const prng = createPrng(start.seed).fork(start.slot);
     const from = positionOf(start.slot);
     this.#clock = new HostClock(conditions, from);
@@ -183,7 +187,8 @@ class RunningReplica {
       this.#io(),
     );
     const loss = this.#durability.lossIn(this.host.replica.log);
-    if (loss !== null) this.#reporter.forgot(loss);
+    if (loss !== null)
+      this.#reporter.violation('durability', `${start.slot} restarted without ${loss}`);
     this.#ticker = this.#turnAtTick();
   }
 
@@ -253,7 +258,7 @@ class RunningReplica {
         else edge.pass(() => link.sendCommand(command));
       },
       report: (event) => {
-        if (event.kind === 'apply') this.#durability.applied(event.index);
+        if (event.kind === 'apply') this.#checkApplied(event.index, event.hash);
         this.#reporter.event(event);
       },
       recover: () => this.#recover(),
@@ -261,6 +266,17 @@ class RunningReplica {
         this.faults.fireDue(replica);
       },
     };
+  }
+
+  #checkApplied(index: number, hash: bigint): void {
+    this.#durability.applied(index);
+    const other = this.#applied?.add(index, hash) ?? null;
+    if (other === null) return;
+    this.#applied = null;
+    const { slot } = this.#start;
+    const first = other === slot ? `${slot} before its restart` : other;
+    const text = `${first} and ${slot} differ in what they applied up to ${index}`;
+    this.#reporter.violation('state machine safety', text);
   }
 
   #turn(): void {

@@ -106,8 +106,8 @@ export class Reporter {
     this.#send(host, true);
   }
 
-  forgot(loss: string): void {
-    this.#post({ kind: 'forgot', loss });
+  violation(property: string, text: string): void {
+    this.#post({ kind: 'violation', property, text });
   }
 
   close(): void {

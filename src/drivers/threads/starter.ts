@@ -11,6 +11,7 @@ import type { Journals } from './journals.js';
 import type { PeerPort } from './mesh.js';
 import type { OriginControl, ReplicaControl, ReplicaReport, ReplicaStart } from './protocol.js';
 import type { ReplicaHandle } from './replica-handle.js';
+import { AppliedEntries } from '../../run/check/applied-entries.js';
 import { DurabilityRecord } from '../../run/check/durability.js';
 import { getOrInsert } from '../../base/collections.js';
 
@@ -32,6 +33,7 @@ export interface StarterOptions {
 export class Starter implements Disposable {
   readonly #options: StarterOptions;
   readonly #durability = new Map<Member, SharedArrayBuffer>();
+  readonly #applied = AppliedEntries.allocate();
   readonly #reportPorts: MessagePort[] = [];
 
   constructor(options: StarterOptions) {
@@ -70,6 +72,7 @@ export class Starter implements Disposable {
       reports: port2,
       journal: journals?.placeOf(member) ?? null,
       durability: getOrInsert(this.#durability, member, () => DurabilityRecord.allocate()),
+      applied: this.#applied,
       ordinal: this.#reportPorts.length - 1,
     };
     const transfer = [port2, origin, ...peers.map(({ port }) => port)];

@@ -7,6 +7,7 @@ import { getOrInsert } from '../../base/collections.js';
 import { LockstepError, ruleError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { refusal } from '../../io/usage-errors.js';
+import { hasPrivateFields } from '../../base/private-fields.js';
 
 /** The names of the operations of each kind of object. */
 export const KINDS = {
@@ -181,8 +182,10 @@ export function dataOf(value: unknown, where: string, depth = 0): unknown {
   }
   if (hasJson(value)) return inner(value.toJSON());
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  if (fields.length === 0 && !isPlain(value)) {
-    const content = 'has no data to compare; return its content from the call';
+  const isEmpty = fields.length === 0 && !isPlain(value);
+  if (isEmpty || hasPrivateFields(value)) {
+    const lack = isEmpty ? 'no data to compare' : 'private fields, which cannot be compared';
+    const content = `has ${lack}; return its content from the call`;
     throw new LockstepError('usage', `${where}: a ${value.constructor.name} ${content}`);
   }
   fields.sort(([one], [other]) => (one < other ? -1 : 1));

@@ -42,12 +42,12 @@ export function checkRegister(history: History, options: RegisterOptions = {}): 
       : effect.value !== initial;
   };
   // A compare-and-set that expects an impossible value fails whatever the service has lost.
-  const possible = new Set(
-    all.all.map(effectOf).map((each) => (each.does === 'cas' ? each.to : each.value)),
-  ).add(initial);
+  const written = new Map(Array.from(all.byKey, ([key, calls]) => [key, firstWrites(calls)]));
   const showsValue = (call: Call): boolean => {
+    if (!isRead(call)) return false;
     const effect = effectOf(call);
-    return isRead(call) && (effect.does !== 'cas' || possible.has(effect.from));
+    if (effect.does !== 'cas' || effect.from === initial) return true;
+    return (written.get(call.operation.key)!.get(effect.from) ?? Infinity) <= call.returned;
   };
   return decideHistory(all, violations, [
     requireSome(all, 'successful reads', showsValue),
@@ -55,6 +55,18 @@ export function checkRegister(history: History, options: RegisterOptions = {}): 
     searched,
     requireFinalReads(all, showsValue),
   ]);
+}
+
+/** For each value: when the first call began that can have written it. */
+function firstWrites(calls: readonly Call[]): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
+  for (const call of calls) {
+    if (isRead(call)) continue;
+    const effect = effectOf(call);
+    const value = effect.does === 'cas' ? effect.to : effect.value;
+    times.set(value, Math.min(call.invoked, times.get(value) ?? Infinity));
+  }
+  return times;
 }
 
 function effectOf(call: Call): Effect {

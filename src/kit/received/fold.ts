@@ -21,6 +21,7 @@ import {
   reportIfIncomplete,
   type Published,
 } from './published.js';
+import { privateFieldsError, refusingHiddenContent } from './hidden-content.js';
 import { copyState } from './state-copy.js';
 import { differencesIn, type Equals } from './state-differences.js';
 
@@ -69,7 +70,7 @@ export async function checkFold<State, Message = StreamMessage>(
     throw refusal('the messages to fold', source, 'a stream or a list of messages');
   }
   const published = isStream(source) ? await publishedIn(source) : publishedList(source);
-  const { equals = isDeepStrictEqual } = options;
+  const { equals = refusingHiddenContent(isDeepStrictEqual) } = options;
   return compareWithFold(state, { ...(published as Published<Message>), fold, from, equals });
 }
 
@@ -120,7 +121,7 @@ function applyFold<State, Message>(
     return next;
   } catch (error) {
     if (!(error instanceof TypeError) || !LACKS_PRIVATE_FIELD.test(error.message)) throw error;
-    throw ruleError('fold', 'private fields cannot be copied or compared; use public ones');
+    throw privateFieldsError();
   }
 }
 

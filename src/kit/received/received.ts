@@ -65,6 +65,8 @@ interface SameContent {
   unseen: number;
   /** The same messages by the digests of their subjects, created when it is first needed. */
   bySubject?: ReadonlyMap<bigint, SameContent>;
+  /** The entries that were matched with the service's own ids. Such an id always names the same one. */
+  byOwnId?: Map<string, Expected>;
 }
 
 /** The first arrival of a message, and its position in the received messages. */
@@ -109,6 +111,10 @@ export async function compareReceived(
       : { corrupt: `the wrong subject "${plain(message.subject!)}"` };
     if (compared.unknown !== undefined) {
       findings.unknown(`${where}: ${entry.name} ${compared.unknown}`);
+    } else if (duplicates === 'allowed' && expected.isAmbiguous(message, subject, where)) {
+      findings.unknown(
+        `${where}: several messages have this body; add a seq or an id to tell a redelivery from a new one`,
+      );
     }
     if (compared.corrupt !== undefined) {
       entry.seen = true;
@@ -265,9 +271,15 @@ class ExpectedMessages {
     if (digest === null) throw unnamed(where, 'neither seq nor id nor body');
     const alike = this.#withContent(digest, subject);
     if (alike === undefined) return undefined;
-    const { entries } = alike;
-    while (entries[alike.unseen]?.seen === true) alike.unseen++;
-    return entries[alike.unseen] ?? entries.at(-1);
+    if (message.id === undefined) return firstUnseen(alike);
+    alike.byOwnId ??= new Map();
+    return getOrInsert(alike.byOwnId, message.id, () => firstUnseen(alike));
+  }
+
+  /** Whether the message has no name, and several messages with its content were published. */
+  isAmbiguous(message: ReceivedMessage, subject: bigint | null, where: string): boolean {
+    const digest = nameOf(message) === NAMELESS ? this.#digest(message, where) : null;
+    return digest !== null && (this.#withContent(digest, subject)?.entries.length ?? 0) > 1;
   }
 
   /** The messages with this body; if some of them have this subject, only those. */
@@ -338,6 +350,12 @@ class ExpectedMessages {
     if (body instanceof Uint8Array) return this.#hasher.hash64(body);
     throw usageError(`${where}.body`, typeof body, 'text or bytes');
   }
+}
+
+function firstUnseen(alike: SameContent): Expected {
+  const { entries } = alike;
+  while (entries[alike.unseen]?.seen === true) alike.unseen++;
+  return entries[alike.unseen] ?? entries.at(-1)!;
 }
 
 function groupBySubject(entries: readonly Expected[]): Map<bigint, SameContent> {

@@ -14,6 +14,7 @@ import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { startObserved, type Cluster } from '../cluster/cluster.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
 import { DRIVERS_EVERYWHERE, lacking } from '../../drivers/drivers.js';
+import type { ClusterEvent } from '../../run/driver.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { NatsOptions } from '../service/shared-servers.js';
 import type { NatsFixture } from '../service/nats-fixture.js';
@@ -134,11 +135,21 @@ const CLOSED = 'inconclusive: the test closed its cluster, so expect was not che
 async function unasked(cluster: Cluster, { expect: expected }: ClusterOptions): Promise<string[]> {
   if (cluster.isJudged) return [];
   if (expected === undefined) {
-    return cluster.violations.map(({ property, text }) => `violated: ${property}: ${text}`);
+    return [
+      ...cluster.violations.map(({ property, text }) => `violated: ${property}: ${text}`),
+      ...cluster.events.flatMap((event) => crashText(event) ?? []),
+    ];
   }
   if (cluster.isOver) return [CLOSED];
   const { reasons } = await cluster.verify();
   return reasons.map(({ verdict, text }) => `${verdict}: ${text}`);
+}
+
+/** The waits of a cluster leave out a replica that has crashed. */
+function crashText(event: ClusterEvent): string | null {
+  if (event.kind === 'harness') return `harness: ${event.reason}`;
+  if (event.kind !== 'exit' || event.fault) return null;
+  return `${event.slot} crashed without an injected fault: ${event.reason}`;
 }
 
 const filesWithSkipNote = new WeakSet<object>();
@@ -217,7 +228,8 @@ function scenarioTests(file: string, options: ScenarioOptions = {}): void {
     const name = `${file} on ${driver}`;
     if (driver === 'sim' && isSwept() && asked.on?.includes('sim') !== false) {
       sweptTest(name, file);
-      continue;
+      // The threads of a sweep cannot call `check`, so each seed gets a test for it.
+      if (check === undefined) continue;
     }
     const each = seeded(base, { ...asked, checkDeterminism: false });
     each(name, limit, async (context: TestContext) => {

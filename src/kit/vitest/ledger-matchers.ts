@@ -3,6 +3,7 @@ import { isDeepStrictEqual, types } from 'node:util';
 import type { MatcherResult, MatcherState } from 'vitest';
 import type { CheckReport } from '../../base/check-report.js';
 import { checkFold, type Fold } from '../received/fold.js';
+import { refusingHiddenContent } from '../received/hidden-content.js';
 import { checkLedger, validateArguments, type Ledger } from '../received/ledger.js';
 import type { ReceivedOptions } from '../received/received.js';
 import type { StreamMessage } from '../service/messages.js';
@@ -32,7 +33,9 @@ export function toMatchFold<State>(
   from: State,
 ): MatcherResult {
   const testers = [...this.customTesters, bufferEquality, this.utils.iterableEquality];
-  const equals = (one: unknown, other: unknown): boolean => this.equals(one, other, testers);
+  const toEqual = (one: unknown, other: unknown): boolean => this.equals(one, other, testers);
+  // The user's own testers may read what `toEqual` cannot.
+  const equals = this.customTesters.length > 0 ? toEqual : refusingHiddenContent(toEqual);
   return match('toMatchFold', this, () => checkFold(state, stream, fold, from, { equals }));
 }
 

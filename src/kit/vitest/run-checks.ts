@@ -151,7 +151,8 @@ export function checkRecovery(result: PlayResult, within: string): RunCheck {
 /** Checks who was elected, and how often. */
 export function checkElections(result: PlayResult, expected: Elected = {}): RunCheck {
   checkKeys('toHaveElected', expected, ['leader', 'times', 'atLeast']);
-  const { leader, times, atLeast = times ?? 1 } = expected;
+  const { leader, times } = expected;
+  const atLeast = Math.max(times ?? 0, expected.atLeast ?? times ?? 1);
   const { leaders } = result.timeline;
   // Every cluster elects a leader at its start, so one election alone proves nothing.
   const isPlain = (leader ?? expected.atLeast ?? times) === undefined;

@@ -1,10 +1,11 @@
 /**
  * Compares every replica with the messages that the origin handed out. A replica may hold any
  * content that was handed out at a sequence, or a gap if some consumer skipped it. Anything else
- * is a difference, and all replicas must agree. Ranges and block digests are compared first; single
+ * is a difference, as is a mixture of an origin and its recreation, and all replicas must agree. Ranges and block digests are compared first; single
  * messages are read only where those leave a doubt. So equal copies of any size are checked quickly
  * and in flat memory.
  */
+import { pushAll } from '../../base/collections.js';
 import type { Hasher } from '../../base/hasher.js';
 import { DIGEST_BLOCK } from '../../base/limits.js';
 import type { Slot } from '../../base/member.js';
@@ -23,6 +24,7 @@ import type {
   LedgerReader,
   LedgerReport,
   MessageCounts,
+  OriginRecord,
   RecordDigest,
 } from '../types.js';
 
@@ -209,6 +211,11 @@ function meets(set: IntervalSet, block: number): boolean {
   return set.intersects(block * DIGEST_BLOCK + 1, (block + 1) * DIGEST_BLOCK);
 }
 
+/** The generation of the origin that a replica copies; null until one of its messages shows it. */
+interface CopySource {
+  generation: number | null;
+}
+
 /**
  * Checks sequences with a message. A block with the origin's digest holds exactly the origin's
  * messages in their places, so it is sound if all of them were delivered. The other blocks are
@@ -223,9 +230,11 @@ async function checkContents(comparison: Comparison, copy: CopyView): Promise<vo
   const doubtful = blocks.filter(
     (block) => copy.digests.get(block) !== ledger.digests.get(block) || meets(undelivered, block),
   );
+  // The ledger's digests are those of the first generation.
+  const source: CopySource = { generation: doubtful.length < blocks.length ? 0 : null };
   let misplaced: Misplaced[] = [];
   for (const range of rangesOfBlocks(doubtful, BLOCKS_A_READ)) {
-    for (const message of await checkRange(comparison, copy, range)) misplaced.push(message);
+    pushAll(misplaced, await checkRange(comparison, copy, range, source));
     if (misplaced.length < comparison.misplacedMax) continue;
     await place(comparison, copy, misplaced);
     misplaced = [];
@@ -270,6 +279,7 @@ async function checkRange(
   comparison: Comparison,
   copy: CopyView,
   range: SeqRange,
+  source: CopySource,
 ): Promise<Misplaced[]> {
   const [made, found] = await Promise.all([
     comparison.ledger.reader.records(range),
@@ -288,14 +298,33 @@ async function checkRange(
   for (const record of found) {
     while (at < made.length && made[at]!.seq < record.seq) at++;
     if (!held.has(record.seq)) continue;
-    const message = checkRecord(comparison, record, atSeq(made, at, record.seq));
+    const allowed = atSeq(made, at, record.seq);
+    const message = checkRecord(comparison, record, allowed);
     if (message !== null) misplaced.push(message);
+    else if (!isOfSource(record, allowed, source)) {
+      const text = 'a message of another stream: the origin was recreated';
+      comparison.differences.add({ kind: 'phantom', replica: copy.slot, seq: record.seq, text });
+    }
   }
   return misplaced;
 }
 
-function atSeq(made: readonly RecordDigest[], from: number, seq: number): RecordDigest[] {
-  const same: RecordDigest[] = [];
+/** True also if nobody kept the content of the message. */
+function isOfSource(
+  record: RecordDigest,
+  allowed: readonly OriginRecord[],
+  source: CopySource,
+): boolean {
+  const content = contentOf(record);
+  const generations = allowed
+    .filter((made) => contentOf(made) === content)
+    .map(({ generation = 0 }) => generation);
+  const [first] = generations;
+  return first === undefined || generations.includes((source.generation ??= first));
+}
+
+function atSeq(made: readonly OriginRecord[], from: number, seq: number): OriginRecord[] {
+  const same: OriginRecord[] = [];
   for (let at = from; made[at]?.seq === seq; at++) same.push(made[at]!);
   return same;
 }

@@ -6,7 +6,7 @@ import { brokenSystems, outcomeOfCommand, type Outcome } from '../../support/bro
 import { lockstep, lockstepHere, type Ended } from '../../support/cli.js';
 import { jsonFile, scenarioPath } from '../../support/scenario/files.js';
 
-type Bug = 'flipped-bit' | 'forgetful-journal' | 'wrong-identity';
+type Bug = 'commits-alone' | 'no-identity' | 'flipped-bit' | 'forgetful-journal' | 'wrong-identity';
 
 const SLOTS = ['r1', 'r2', 'r3'];
 const ALL_RESTARTED: Partial<Scenario> = {
@@ -82,19 +82,60 @@ brokenSystems('lockstep sweep', {
   },
 });
 
-/** The restart itself has to fail the run, whatever follows from it. */
-async function forgetful(driver: string): Promise<Outcome> {
-  const fields = { ...ALL_RESTARTED, timeLimit: '30s' };
-  const ended = await execute(`run --json --on ${driver}`, fields, 'forgetful-journal');
-  expect((JSON.parse(ended.stdout) as RunSummary).reasons[0]?.text).toContain('durability:');
-  return outcomeOfCommand(ended);
+/** The bug itself has to fail the run, whatever follows from it. */
+function failing(
+  driver: string,
+  fields: Partial<Scenario>,
+  bug: Bug,
+  reason: string,
+): () => Promise<Outcome> {
+  return async () => {
+    const ended = await execute(`run --json --on ${driver}`, { ...fields, timeLimit: '30s' }, bug);
+    expect((JSON.parse(ended.stdout) as RunSummary).reasons[0]?.text).toContain(reason);
+    return outcomeOfCommand(ended);
+  };
 }
+
+/** The leader applies what no follower has, and the next one fetches the same messages again. */
+const LEADER_LOST: Partial<Scenario> = {
+  origin: { synthetic: { messages: 100, rate: 200 } },
+  faults: [
+    { link: 'all', when: { applied: 5 }, latency: '100ms', for: '500ms' },
+    { kill: 'leader', when: { applied: 10 } },
+  ],
+};
+const RECREATED: Partial<Scenario> = {
+  origin: { synthetic: { messages: 100, rate: 10 } },
+  faults: [{ originRecreate: 200, when: { applied: 2 } }],
+};
 
 brokenSystems('lockstep run', {
   correct: { 'all threads restart': outcomeOf('run', ALL_RESTARTED) },
   broken: {
-    'threads forget their journals': () => forgetful('threads'),
-    'simulated replicas forget their journals': () => forgetful('sim'),
+    'threads forget their journals': failing(
+      'threads',
+      ALL_RESTARTED,
+      'forgetful-journal',
+      'durability:',
+    ),
+    'simulated replicas forget their journals': failing(
+      'sim',
+      ALL_RESTARTED,
+      'forgetful-journal',
+      'durability:',
+    ),
+    'a thread commits without a majority': failing(
+      'threads',
+      LEADER_LOST,
+      'commits-alone',
+      'state machine safety:',
+    ),
+    'threads go on with a recreated origin': failing(
+      'threads',
+      RECREATED,
+      'no-identity',
+      'phantom',
+    ),
   },
   nothingHappened: { 'the time limit comes first': outcomeOf('run --on sim --time-limit 1ms', {}) },
 });

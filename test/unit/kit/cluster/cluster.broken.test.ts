@@ -168,6 +168,10 @@ brokenSystems(
   'toHaveElected',
   matched((is) => is.toHaveElected({ times: 2 }), ['no fault']),
 );
+brokenSystems(
+  'toHaveElected',
+  matched((is) => is.toHaveElected({ times: 2, atLeast: 1 }), ['no fault']),
+);
 
 function waited(act: Act, wait: Act): () => Promise<Outcome> {
   return async () => {

@@ -121,6 +121,14 @@ brokenSystems(['checkRegister', 'toBeLinearizable'], {
           ['read', _, null],
         ]),
       ),
+    'failed compare-and-sets expect what only the other one would have written': () =>
+      register(
+        sequential([
+          ['write', 1],
+          ['cas', [2, 3], false],
+          ['cas', [3, 2], false],
+        ]),
+      ),
     'only a compare-and-set that cannot succeed follows the write': () =>
       register(
         sequential([

@@ -47,6 +47,18 @@ describe('history: recorder', () => {
     await expect(call).rejects.toMatchObject({ name: 'AssertionError' });
   });
 
+  it('refuses an answer whose content is in private fields', async () => {
+    class Row {
+      readonly table = 'stock';
+      readonly #count = 1;
+      count(): number {
+        return this.#count;
+      }
+    }
+    const call = recordHistory().call('read', 'a', () => new Row());
+    await expect(call).rejects.toMatchObject({ code: 'usage' });
+  });
+
   it('is bounded, and refuses values that it cannot compare', async () => {
     const history = recordHistory({ operationsMax: 2 });
     await history.call('write', 'a', 1, () => 1);

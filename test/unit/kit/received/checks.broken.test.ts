@@ -91,6 +91,30 @@ brokenSystems(['checkFold', 'toMatchFold'], {
   },
 });
 
+class Money {
+  readonly #cents: number;
+
+  constructor(cents: number) {
+    this.#cents = cents;
+  }
+
+  get cents(): number {
+    return this.#cents;
+  }
+}
+
+it.each([
+  ['private fields', (cents: number) => new Map([['total', [new Money(cents)]]])],
+  ['a weak map', (cents: number) => ({ total: new WeakMap([[Money, cents]]) })],
+])('states that differ only in %s do not pass', async (_, stateOf) => {
+  const fold = (_: unknown, cents: unknown): unknown => stateOf(cents as number);
+  const checked = checkFold(stateOf(9), [1], fold, null).then(outcomeOfReport, () => 'refused');
+  expect(await checked).not.toBe('passed');
+  await expect(expect(stateOf(9)).toMatchFold([1] as never, fold, null)).rejects.toThrow();
+});
+
+const TWINS = [1, 2].map((seq) => ({ seq, body: 'same' }));
+const withIds = (...ids: string[]): object[] => ids.map((id) => ({ id, body: 'same' }));
 const A = { seq: 1, subject: 'a', body: 'one' };
 const B = { seq: 2, subject: 'b', body: 'two' };
 
@@ -98,6 +122,8 @@ brokenSystems(['checkLedger', 'toMatchLedger'], {
   correct: {
     'each message once': () => compared([A, B], [A, B]),
     'a redelivery that is allowed': () => compared([A, B, A], [A, B], { duplicates: 'allowed' }),
+    'equal bodies with own ids': () =>
+      compared(withIds('a', 'a', 'b'), TWINS, { duplicates: 'allowed' }),
     'a forwarded message': () => compared([{ ...A, subject: 'out' }], [A], { subjects: 'ignored' }),
     'equal bodies that only their subjects tell apart': () =>
       compared(
@@ -111,6 +137,8 @@ brokenSystems(['checkLedger', 'toMatchLedger'], {
   },
   broken: {
     'the last message is lost': () => compared([A], [A, B]),
+    'a redelivery in place of a message with an equal body': () =>
+      compared(withIds('a', 'a'), TWINS, { duplicates: 'allowed' }),
     'a wrong subject': () => compared([{ ...A, subject: 'b' }], [A]),
     'a redelivery with another body': () =>
       compared([A, { ...A, body: 'One' }], [A], { duplicates: 'allowed' }),
@@ -124,6 +152,8 @@ brokenSystems(['checkLedger', 'toMatchLedger'], {
   undecidable: {
     'both sides have their content under another key': () =>
       compared([{ id: '1', data: 'WRONG' }], [{ id: '1', data: 'a' }]),
+    'a body that may be a redelivery or a new message': () =>
+      compared([{ body: 'same' }, { body: 'same' }], TWINS, { duplicates: 'allowed' }),
     'only one side has bodies': () => compared([{ seq: 1 }], [A]),
   },
 });

@@ -133,6 +133,14 @@ describe('vitest: scenario files', () => {
   });
 });
 
+describe('a replica crashes by itself after the last wait', () => {
+  test.override('clusterOptions', { on: 'sim' });
+  test.fails('the test fails at its end', ({ cluster }) => {
+    const exit = { kind: 'exit', slot: 'r3', atMs: 0, fault: false, reason: 'a panic' } as const;
+    (cluster.events as unknown[]).push(exit);
+  });
+});
+
 describe('expect in the options of a cluster', () => {
   const origin = { synthetic: { messages: 200, rate: 2_000 } };
 

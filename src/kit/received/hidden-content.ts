@@ -1,0 +1,33 @@
+/** Refuses states that look equal only because deep equality cannot see all of their content. */
+import { types } from 'node:util';
+import { ruleError } from '../../base/errors.js';
+import { hasPrivateFields } from '../../base/private-fields.js';
+import type { Equals } from './state-differences.js';
+
+export function privateFieldsError(): Error {
+  return ruleError('fold', 'private fields cannot be copied or compared; use public ones');
+}
+
+/** The same equality. Errors: usage, where it would return true without having seen everything. */
+export function refusingHiddenContent(equals: Equals): Equals {
+  return (actual, expected) => {
+    if (!equals(actual, expected)) return false;
+    // A set's iterator also visits the values that are added on the way.
+    const values = new Set([expected]);
+    for (const value of values) {
+      if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) continue;
+      checkVisible(value);
+      const inner = types.isMap(value) || types.isSet(value) ? [...value.entries()].flat() : [];
+      for (const each of [...inner, ...Object.values<unknown>({ ...value })]) values.add(each);
+    }
+    return true;
+  };
+}
+
+function checkVisible(value: object): void {
+  if (types.isPromise(value) || types.isWeakMap(value) || types.isWeakSet(value))
+    throw ruleError('fold', `a ${value.constructor.name} in the state cannot be compared`);
+  // Deep equality knows built-in classes, such as URL.
+  const isOrdinary = Object.prototype.toString.call(value) === '[object Object]';
+  if (isOrdinary && hasPrivateFields(value)) throw privateFieldsError();
+}
