@@ -513,12 +513,12 @@ export class RunRecord {
   #stateReasons({ replicas }: Judgement, others: readonly Reason[]): Reason[] {
     const expected = this.#plan.expect.state;
     if (expected === null || this.#isCutShort) return [];
-    const isExcused = others.some(({ verdict }) => verdict !== 'violated');
+    const isExplained = others.some(({ verdict }) => verdict !== 'violated');
     const wanted = stateText(expected);
     return replicas.flatMap((state) => {
       const found = stateText(state);
       const isShort = state.last < expected.last;
-      if (found === wanted || (isShort && isExcused)) return [];
+      if (found === wanted || (isShort && isExplained)) return [];
       const text = `${state.id} holds ${found}; expected ${wanted}`;
       return [
         isShort && !this.liveness.hasMajority
@@ -532,8 +532,8 @@ export class RunRecord {
     const mirror = this.enforces('mirror') ? this.#mirrorReasons(endedMs) : [];
     if (!this.enforces('stallAtMost')) return mirror;
     // A mirror that was expected to stop but runs is reported only once.
-    const owesProgress = this.#plan.expect.mirror === 'running' || this.#condition !== null;
-    return [...mirror, ...this.liveness.reasons(owesProgress)];
+    const requiresProgress = this.#plan.expect.mirror === 'running' || this.#condition !== null;
+    return [...mirror, ...this.liveness.reasons(requiresProgress)];
   }
 
   /** Reports a mirror that ends in another state than the scenario expects. */

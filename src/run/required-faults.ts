@@ -44,15 +44,18 @@ export function withOptionalFaults(plan: Plan): Plan {
 /** The required faults that did not happen, each with what was last seen. */
 export function untriggeredFaults(
   { expect: { covered } }: Plan,
-  fates: readonly FaultOutcome[],
+  outcomes: readonly FaultOutcome[],
   driver: DriverName,
 ): Reason[] {
-  const happened = new Set(fates.filter(hasHappened).map(({ fault }) => kindOf(fault)));
+  const happened = new Set(outcomes.filter(hasHappened).map(({ fault }) => kindOf(fault)));
   const missing = new Set(covered.filter((kind) => !happened.has(kind)));
-  const absent = [...missing].filter((kind) => !fates.some(({ fault }) => kindOf(fault) === kind));
-  const unmet = fates.filter(
-    (fate) =>
-      !hasHappened(fate) && (fate.fault.optional !== true || missing.has(kindOf(fate.fault))),
+  const absent = [...missing].filter(
+    (kind) => !outcomes.some(({ fault }) => kindOf(fault) === kind),
+  );
+  const unmet = outcomes.filter(
+    (outcome) =>
+      !hasHappened(outcome) &&
+      (outcome.fault.optional !== true || missing.has(kindOf(outcome.fault))),
   );
   return [
     ...absent.map((kind) => `${kind} is required, but the scenario has no such fault on ${driver}`),
@@ -65,23 +68,23 @@ function hasHappened({ status }: FaultOutcome): boolean {
 }
 
 /** Groups faults that did not happen for the same reason. */
-function alike(fates: readonly FaultOutcome[]): FaultOutcome[][] {
+function alike(outcomes: readonly FaultOutcome[]): FaultOutcome[][] {
   const groups = new Map<string, FaultOutcome[]>();
-  for (const fate of fates) {
-    const key = [kindOf(fate.fault), fate.status, fate.reason].join('\n');
+  for (const outcome of outcomes) {
+    const key = [kindOf(outcome.fault), outcome.status, outcome.reason].join('\n');
     const group = groups.get(key);
-    if (group === undefined) groups.set(key, [fate]);
-    else group.push(fate);
+    if (group === undefined) groups.set(key, [outcome]);
+    else group.push(outcome);
   }
   return [...groups.values()];
 }
 
-function unmetText(fates: readonly FaultOutcome[]): string {
-  const [{ fault, status, reason }] = fates as [FaultOutcome];
-  const ids = fates.slice(0, NAMED_MAX).map((fate) => fate.fault.id);
-  const more = fates.length > ids.length ? ` and ${fates.length - ids.length} more` : '';
+function unmetText(outcomes: readonly FaultOutcome[]): string {
+  const [{ fault, status, reason }] = outcomes as [FaultOutcome];
+  const ids = outcomes.slice(0, NAMED_MAX).map((outcome) => outcome.fault.id);
+  const more = outcomes.length > ids.length ? ` and ${outcomes.length - ids.length} more` : '';
   const became = status === 'waiting' ? 'uncovered' : status;
-  const verb = fates.length === 1 ? 'was' : 'were';
+  const verb = outcomes.length === 1 ? 'was' : 'were';
   const why = reason ?? 'the run ended first';
   return `${kindOf(fault)} (${ids.join(', ')}${more}) ${verb} ${became}: ${why}`;
 }

@@ -65,14 +65,14 @@ export function notTheSame(difference: string): SeedFailure {
   return { verdict: 'harness', property: 'determinism', text };
 }
 
-/** @param witness  sees every event and draw */
+/** @param observer  sees every event and draw */
 export function simulateSeed(
   subject: SweepSubject,
   seed: number,
   hasher: Hasher,
-  witness?: RunObserver,
+  observer?: RunObserver,
 ): Promise<SeedReport> {
-  return playPlan(planOfSeed(subject, seed, witness?.onDraw), hasher, { witness, inSweep: true });
+  return playPlan(planOfSeed(subject, seed, observer?.onDraw), hasher, { observer, inSweep: true });
 }
 
 /** The plan that a sweep runs for this seed. */
@@ -93,7 +93,7 @@ export function noFile(path: string): never {
 }
 
 export interface SeedOptions {
-  readonly witness?: Partial<RunObserver> | undefined;
+  readonly observer?: Partial<RunObserver> | undefined;
   readonly signal?: AbortSignal | undefined;
   /** A required fault has to happen in only one seed, so the report lists what became of each. */
   readonly inSweep?: boolean;
@@ -105,7 +105,7 @@ export interface SeedOptions {
 export async function playPlan(
   plan: Plan,
   hasher: Hasher,
-  { witness, signal, inSweep = false, planted }: SeedOptions = {},
+  { observer, signal, inSweep = false, planted }: SeedOptions = {},
 ): Promise<SeedReport> {
   const required = inSweep ? requiredFaults(plan) : [];
   const injected: (readonly [cell: string, id: string])[] = [];
@@ -113,17 +113,17 @@ export async function playPlan(
   const driver = simDriverWith({
     hasher,
     planted,
-    taps: witness,
+    taps: observer,
     onFault: (cell, id) => injected.push([cell, id]),
     onHealed: (cells) => (healedCells = cells),
   });
   const { record, outcome } = await execute(required.length > 0 ? withOptionalFaults(plan) : plan, {
     driver,
     hasher,
-    measures: required.length > 0 || witness?.onResult !== undefined,
-    ...defined({ signal, onEvent: witness?.onEvent }),
+    measures: required.length > 0 || observer?.onResult !== undefined,
+    ...defined({ signal, onEvent: observer?.onEvent }),
   });
-  witness?.onResult?.(resultOf(record, outcome, ''));
+  observer?.onResult?.(resultOf(record, outcome, ''));
   const faults = required.map(({ id }): SeedFault => {
     const { kind, status, reason = status } = record.fault(id);
     return { id, kind, reason: status === 'installed' ? null : reason };

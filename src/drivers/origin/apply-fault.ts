@@ -22,7 +22,7 @@ export type Replan = (before: MadeOriginPlan) => MadeOriginPlan;
  *
  * @param remake  makes the content of another life
  */
-export function strikeOrigin(
+export function applyOriginFault(
   source: OriginSource,
   action: OriginAction,
   nowMs: number,

@@ -9,7 +9,7 @@ import type { OriginCommand } from '../../core/mirror/types.js';
 import { OriginContent } from '../origin/content.js';
 import { OriginService } from '../origin/service.js';
 import type { AddressedFrame } from '../origin/source.js';
-import { strikeOrigin } from '../origin/apply-fault.js';
+import { applyOriginFault } from '../origin/apply-fault.js';
 import { Ledger } from '../../run/check/ledger.js';
 import type { LedgerReader, LedgerReport } from '../../run/types.js';
 import type { MadeOriginPlan, OriginAction } from '../../scenario/types.js';
@@ -97,7 +97,7 @@ export class SimOrigin {
 
   /** Applies a fault. Returns false if there is nothing to act on at this moment. */
   strike(action: OriginAction): boolean {
-    return strikeOrigin(this.service, action, this.#agenda.nowMs, (replan, life) =>
+    return applyOriginFault(this.service, action, this.#agenda.nowMs, (replan, life) =>
       this.#makeContent(replan(this.#plan.origin), life),
     );
   }

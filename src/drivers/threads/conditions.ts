@@ -28,13 +28,13 @@ const DELAY_MAX_US = 3;
 const LOSS = 4;
 const DUPLICATE = 5;
 const REORDER = 6;
-const LINK_STRUCK_MS = 7;
+const LINK_HIT_MS = 7;
 const LINK_WORDS = 8;
 /** Offsets of a member's words. */
 const SLOW_US = 0;
 const HURRY = 1;
 const SLOW_DISK_US = 2;
-const DISK_STRUCK_MS = 3;
+const DISK_HIT_MS = 3;
 const MEMBER_WORDS = 4;
 /** In thousandths: a clock keeps running, however many faults slow it down. */
 const HURRY_MIN = -950;
@@ -148,21 +148,21 @@ export class SharedConditions {
   }
 
   /** Notes that a message on this link was lost, doubled or overtaken. */
-  linkStruck(link: DirectedLink): void {
-    this.#stamp(this.#at(link) + LINK_STRUCK_MS);
+  linkHit(link: DirectedLink): void {
+    this.#stamp(this.#at(link) + LINK_HIT_MS);
   }
 
   /** Notes that a fault delayed a write of this member. */
-  diskStruck(member: number): void {
-    this.#stamp(this.#memberAt(member) + DISK_STRUCK_MS);
+  diskHit(member: number): void {
+    this.#stamp(this.#memberAt(member) + DISK_HIT_MS);
   }
 
-  wasLinkStruck(link: DirectedLink, sinceMs: number): boolean {
-    return this.#isStamped(this.#at(link) + LINK_STRUCK_MS, sinceMs);
+  wasLinkHit(link: DirectedLink, sinceMs: number): boolean {
+    return this.#isStamped(this.#at(link) + LINK_HIT_MS, sinceMs);
   }
 
-  wasDiskStruck(member: number, sinceMs: number): boolean {
-    return this.#isStamped(this.#memberAt(member) + DISK_STRUCK_MS, sinceMs);
+  wasDiskHit(member: number, sinceMs: number): boolean {
+    return this.#isStamped(this.#memberAt(member) + DISK_HIT_MS, sinceMs);
   }
 
   /** 0 stands for never. */
@@ -172,8 +172,8 @@ export class SharedConditions {
 
   /** The difference is right even after the clock has wrapped. */
   #isStamped(at: number, sinceMs: number): boolean {
-    const struckMs = Atomics.load(this.#words, at);
-    return struckMs !== 0 && wrapped(struckMs - wrapped(sinceMs)) >= 0;
+    const hitMs = Atomics.load(this.#words, at);
+    return hitMs !== 0 && wrapped(hitMs - wrapped(sinceMs)) >= 0;
   }
 
   #at({ from, to }: DirectedLink): number {

@@ -62,7 +62,7 @@ const ON_DISK: Effect<unknown> = {
   hits:
     (_, conditions, { slot }, sinceMs) =>
     () =>
-      conditions.wasDiskStruck(positionOf(slot!), sinceMs),
+      conditions.wasDiskHit(positionOf(slot!), sinceMs),
 };
 
 const ON_LINKS: Effect<LinkAction> = {
@@ -78,7 +78,7 @@ const ON_MEMBERSHIP: Effect<MembershipAction> = {
 
 const ON_ORIGIN: Effect<OriginAction> = {
   main: (action, _, { origin }) =>
-    origin.call('strike', [action], { deadlineMs: CALL_DEADLINE_MS }),
+    origin.call('inject', [action], { deadlineMs: CALL_DEADLINE_MS }),
 };
 
 /** Numbers in each array that `outOfMemory` adds to fill a thread's memory. */
@@ -141,7 +141,7 @@ const EFFECTS: { readonly [K in KindOn<'threads'>]: Effect<ActionOf<K>> } = {
     hits: ({ trouble }, conditions, { links }, sinceMs) =>
       trouble.delayMaxMs > 0
         ? undefined
-        : () => links!.links.some((link) => conditions.wasLinkStruck(link, sinceMs)),
+        : () => links!.links.some((link) => conditions.wasLinkHit(link, sinceMs)),
   },
   dropConsumer: ON_ORIGIN,
   refuseOpening: ON_ORIGIN,

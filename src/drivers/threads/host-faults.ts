@@ -35,7 +35,7 @@ export interface HostFaultsOptions {
   readonly journal: () => MemberJournal;
   readonly conditions: SharedConditions;
   /** Notifies the origin that a member reached the state of one of its faults. */
-  readonly strikeOrigin: (at: number) => void;
+  readonly injectAtOrigin: (at: number) => void;
 }
 
 export class HostFaults {
@@ -92,9 +92,9 @@ export class HostFaults {
 
   /** Applies a fault whose state was reached here, or else leaves it to the main thread. */
   #fire({ at, fault, here }: Due): void {
-    const { start, reporter, conditions, strikeOrigin } = this.#options;
+    const { start, reporter, conditions, injectAtOrigin } = this.#options;
     const { action } = fault;
-    if (here && isOriginAction(action)) return strikeOrigin(at);
+    if (here && isOriginAction(action)) return injectAtOrigin(at);
     const isLocal = here && (isMemberAction(action) || isLinkAction(action));
     const target = isLocal ? resolveFault(fault, this.#view(), start.slot) : null;
     if (target === null) return reporter.fault(at, { state: 'due' });

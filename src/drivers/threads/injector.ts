@@ -307,7 +307,7 @@ function recordCrash({ id, action }: FaultPlan, replica: ReplicaHandle): void {
   if (reason === undefined) return;
   const { ends } = effectOf(action);
   const ending = { by: id, reason, restartMs: restartMsOf(action), isWiped: losesDisk };
-  if (ends === 'atWrite') replica.doom ??= ending;
+  if (ends === 'atWrite') replica.endingAtWrite ??= ending;
   else replica.ending ??= ending;
   // The replica neither lives nor leads from here on, although its thread takes a moment to end.
   if (ends === 'now') Object.assign(replica, { alive: false, serving: false });

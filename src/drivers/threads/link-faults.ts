@@ -39,12 +39,12 @@ export class Edge {
     if (this.#conditions.isCut(this.#link)) return;
     const { lossPerMillion, duplicatePerMillion } = this.#conditions.trouble(this.#link);
     if (this.#prng.chance('loss', lossPerMillion, MILLION)) {
-      this.#conditions.linkStruck(this.#link);
+      this.#conditions.linkHit(this.#link);
       return;
     }
     this.#carry(send);
     if (!this.#prng.chance('duplicate', duplicatePerMillion, MILLION)) return;
-    this.#conditions.linkStruck(this.#link);
+    this.#conditions.linkHit(this.#link);
     this.#carry(send);
   }
 
@@ -60,7 +60,7 @@ export class Edge {
     const delayMs =
       this.#prng.between('delay', delayMinUs, Math.max(delayMinUs, delayMaxUs)) / 1_000;
     if (this.#prng.chance('reorder', reorderPerMillion, MILLION)) {
-      this.#conditions.linkStruck(this.#link);
+      this.#conditions.linkHit(this.#link);
       const byMs = Math.max(OVERTAKEN_MS, (2 * delayMaxUs) / 1_000);
       this.#overtake(send, delayMs + this.#prng.between('overtaken', 1, Math.ceil(byMs)));
       return;

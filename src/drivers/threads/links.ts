@@ -13,7 +13,7 @@ type Parcel = { readonly kind: 'segment'; readonly carrier: SegmentCarrier } | R
 
 /** A fault of the origin, by its position in the plan. A member reached its state. */
 export interface OriginFaultOrder {
-  readonly kind: 'strike';
+  readonly kind: 'inject';
   readonly at: number;
 }
 
@@ -73,8 +73,8 @@ export class Link {
   }
 
   /** Link faults do not affect this message, because it belongs to the harness. */
-  sendStrike(at: number): void {
-    this.#post({ kind: 'strike', at });
+  sendFault(at: number): void {
+    this.#post({ kind: 'inject', at });
   }
 
   close(): void {

@@ -9,7 +9,7 @@ import type { OriginFrame } from '../../core/mirror/types.js';
 import { OriginContent } from '../origin/content.js';
 import { OriginService, type Held } from '../origin/service.js';
 import type { OriginSource, OriginTools } from '../origin/source.js';
-import { strikeOrigin } from '../origin/apply-fault.js';
+import { applyOriginFault } from '../origin/apply-fault.js';
 import type { Arm } from '../../run/faults/state-triggers.js';
 import { withSecrets } from '../../nats/connect/options.js';
 import type { FaultPlan, MadeOriginPlan, OriginAction, OriginPlan } from '../../scenario/types.js';
@@ -81,8 +81,8 @@ export class OriginWorker implements OriginControl {
     return answer(() => this.#origin.arm(at, fault));
   }
 
-  strike(action: OriginAction): Reply<boolean> {
-    return answer(() => this.#origin.strike(action));
+  inject(action: OriginAction): Reply<boolean> {
+    return answer(() => this.#origin.inject(action));
   }
 
   report(): Reply<LedgerReport> {
@@ -217,17 +217,17 @@ class RunningOrigin {
   }
 
   /** Returns false if the fault has nothing to act on at this moment. */
-  strike(action: OriginAction): boolean {
+  inject(action: OriginAction): boolean {
     const { plan: origin } = this.#start;
     const now = monotonicMs();
-    const struck = strikeOrigin(this.source, action, now, (replan, life) => {
+    const isApplied = applyOriginFault(this.source, action, now, (replan, life) => {
       const plan = replan(made(origin));
       return new OriginContent(plan, { life, ...this.tools() });
     });
     // New content takes time to build, and that does not count as late.
     this.#lag.excuse(now);
-    if (struck) this.#turnSoon();
-    return struck;
+    if (isApplied) this.#turnSoon();
+    return isApplied;
   }
 
   async halt(): Promise<null> {
@@ -287,14 +287,14 @@ class RunningOrigin {
   #take(member: Member, link: Link, now: number): void {
     for (let received = link.take(); received !== undefined; received = link.take()) {
       if (received.kind === 'command') this.source.command(member, received.command, now);
-      else if (received.kind === 'strike') this.#strikeArmed(received.at);
+      else if (received.kind === 'inject') this.#injectArmed(received.at);
     }
   }
 
   /** Applies a fault whose state a member reached. */
-  #strikeArmed(at: number): void {
-    const struck = this.strike(this.#faults[at]!.action as OriginAction);
-    this.#post({ kind: 'fault', at, state: struck ? 'installed' : 'due', atMs: monotonicMs() });
+  #injectArmed(at: number): void {
+    const isApplied = this.inject(this.#faults[at]!.action as OriginAction);
+    this.#post({ kind: 'fault', at, state: isApplied ? 'installed' : 'due', atMs: monotonicMs() });
   }
 
   #tell(now: number): void {

@@ -127,7 +127,7 @@ export interface OriginControl {
   /** Adds a fault whose state members watch for. */
   arm(arm: Arm): Reply<null>;
   /** Returns false if the fault has nothing to act on at this moment. */
-  strike(action: OriginAction): Reply<boolean>;
+  inject(action: OriginAction): Reply<boolean>;
   report(): Reply<LedgerReport>;
   records(range: SeqRange): Reply<readonly OriginRecord[]>;
   /** Stops everything. The content can still be read. */

@@ -32,7 +32,7 @@ export interface ReplicaHandle {
   /** The fault that ends or ended the member; null: none. */
   ending: Ending | null;
   /** The fault that will end the member at its next write; null: none. */
-  doom: Ending | null;
+  endingAtWrite: Ending | null;
 }
 
 /** A fault of the scenario that ends a member. */
@@ -50,10 +50,10 @@ export interface Ending {
  * even if a fault was about to end it. The exception is a fault that fills its heap.
  */
 export function endingOf(
-  { ending, doom }: Pick<ReplicaHandle, 'ending' | 'doom'>,
+  { ending, endingAtWrite }: Pick<ReplicaHandle, 'ending' | 'endingAtWrite'>,
   error: string | null,
 ): Ending | null {
-  const by = ending ?? doom;
+  const by = ending ?? endingAtWrite;
   return error === null || by?.reason === KINDS.outOfMemory.ends ? by : null;
 }
 
@@ -72,7 +72,7 @@ const HALT_DEADLINE_MS = 10_000;
 const SEEN_DEADLINE_MS = 1_000;
 
 /** The state of a member whose thread has not reported yet. */
-const UNSEEN = { serving: false, term: 0, last: 0, ending: null, doom: null } as const;
+const UNSEEN = { serving: false, term: 0, last: 0, ending: null, endingAtWrite: null } as const;
 
 /** A thread for a new member. It counts as alive once it is started. */
 export function startHandle(member: Member, options: WorkerOptions): ReplicaHandle {
@@ -108,7 +108,7 @@ export async function haltReplica(replica: ReplicaHandle): Promise<void> {
     await worker.call('halt', [], { deadlineMs: HALT_DEADLINE_MS });
   } catch (error) {
     if (toErrorData(error).code === 'workerExited') return;
-    if (replica.ending === null && replica.doom === null) throw error;
+    if (replica.ending === null && replica.endingAtWrite === null) throw error;
     await worker.terminate();
   }
 }

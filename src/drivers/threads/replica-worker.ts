@@ -151,8 +151,8 @@ class RunningReplica {
       reporter: this.#reporter,
       host: () => this.host,
       journal: () => this.#journal,
-      strikeOrigin: (at) => {
-        this.#origin.link.sendStrike(at);
+      injectAtOrigin: (at) => {
+        this.#origin.link.sendFault(at);
       },
     });
     this.#journal = new MemberJournal({
@@ -160,7 +160,7 @@ class RunningReplica {
       hasher,
       slowMs: () => conditions.diskSlowMs(from),
       delayed: () => {
-        conditions.diskStruck(from);
+        conditions.diskHit(from);
       },
       completed: (ticket, error) => {
         this.host.completed(ticket, error);

@@ -73,7 +73,7 @@ export async function startObserved(
   const plan = planOn(await loadOrigin(planScenario(text, 'startCluster', readInput)), driver.name);
   const record = new RunRecord(plan, driver);
   const members = new MemberStates(slotsOf(plan.replicas));
-  const struck = new InjectedFaults(record, members);
+  const injected = new InjectedFaults(record, members);
   const events: ClusterEvent[] = [];
   const hasher = await loadHasher();
   const faults: FaultKinds = { get: (id) => record.faults.planOf(id).action.kind };
@@ -82,12 +82,23 @@ export async function startObserved(
     events.push(event);
     members.add(event);
     record.add(event);
-    struck.add(event);
+    injected.add(event);
     observer?.event(event);
   };
   const running = await driver.start(plan, listen, { takesMore: true, streams });
   const run = new Run(running, record, new RunLimits({ timeLimitMs: plan.timeLimitMs }));
-  const parts = { plan, driver: on, running, run, record, members, events, struck, hasher, replay };
+  const parts = {
+    plan,
+    driver: on,
+    running,
+    run,
+    record,
+    members,
+    events,
+    injected,
+    hasher,
+    replay,
+  };
   let isLed = false;
   try {
     isLed = await run.elect();
@@ -108,7 +119,7 @@ interface ClusterParts {
   readonly record: RunRecord;
   readonly members: MemberStates;
   readonly events: readonly ClusterEvent[];
-  readonly struck: InjectedFaults;
+  readonly injected: InjectedFaults;
   readonly hasher: Hasher;
   readonly replay: string;
   readonly faults: FaultKinds;
@@ -171,7 +182,7 @@ export class Cluster implements AsyncDisposable {
 
   /** The origin's deliveries and gaps so far. */
   get ledger(): TestLedger {
-    return testLedger(this.#parts.running.ledger, () => this.#parts.struck.marks());
+    return testLedger(this.#parts.running.ledger, () => this.#parts.injected.marks());
   }
 
   /** The origin's deliveries at the end of the run. */
@@ -431,7 +442,7 @@ function notInstalled(what: string, { status, reason = status }: FaultSummary): 
 class InjectedFaults {
   readonly #record: RunRecord;
   readonly #members: MemberStates;
-  readonly #struck: { readonly id: string; readonly seq: number }[] = [];
+  readonly #injected: { readonly id: string; readonly seq: number }[] = [];
 
   constructor(record: RunRecord, members: MemberStates) {
     this.#record = record;
@@ -440,11 +451,11 @@ class InjectedFaults {
 
   add(event: ClusterEvent): void {
     if (event.kind !== 'fault' || event.state !== 'installed') return;
-    this.#struck.push({ id: event.id, seq: this.#members.highest });
+    this.#injected.push({ id: event.id, seq: this.#members.highest });
   }
 
   marks(): FaultMark[] {
-    return this.#struck.map(({ id, seq }) => {
+    return this.#injected.map(({ id, seq }) => {
       const { kind, target, atMs } = this.#record.fault(id);
       return { text: `the ${kind} of ${target} at ${duration(atMs ?? 0)}`, seq };
     });

@@ -111,7 +111,8 @@ const clustered = base.extend<Shared>({
       pushAll(followed.remarks, [...forgotten, ...cluster.waits.unfinished()]);
       return;
     }
-    const against = forgotten.length > 0 ? forgotten : await unasked(cluster, clusterOptions);
+    const against =
+      forgotten.length > 0 ? forgotten : await uncheckedProblems(cluster, clusterOptions);
     if (against.length > 0) failWith(atMost(against, FOUND_MAX));
     const turn = turnOf(task);
     if (asked.checkDeterminism && on === 'sim') compared(groupOf(turn), turn, cluster.events);
@@ -132,7 +133,10 @@ const CLOSED = 'inconclusive: the test closed its cluster, so expect was not che
  * Problems of a cluster that the test itself did not judge, checked against the `expect` of its
  * options.
  */
-async function unasked(cluster: Cluster, { expect: expected }: ClusterOptions): Promise<string[]> {
+async function uncheckedProblems(
+  cluster: Cluster,
+  { expect: expected }: ClusterOptions,
+): Promise<string[]> {
   if (cluster.isJudged) return [];
   if (expected === undefined) {
     return [

@@ -26,12 +26,12 @@ export async function openConnection(
   signal?: AbortSignal,
 ): Promise<NatsConnection> {
   const dials = new Dials();
-  const lifeline = new Reconnector();
-  const options = optionsOf(settings, dials, lifeline);
+  const reconnector = new Reconnector();
+  const options = optionsOf(settings, dials, reconnector);
   try {
     const opening = dials.run(() => firstToAnswer(settings, options, signal));
     const connection = await unlessAborted(opening, signal);
-    lifeline.hold(connection, (code) => revocationOf(code, settings));
+    reconnector.hold(connection, (code) => revocationOf(code, settings));
     void connection.closed().then(() => {
       dials.end();
     });
@@ -69,7 +69,7 @@ async function firstToAnswer(
   throw worst ?? interrupted();
 }
 
-function optionsOf(settings: Settings, dials: Dials, lifeline: Reconnector): ConnectionOptions {
+function optionsOf(settings: Settings, dials: Dials, reconnector: Reconnector): ConnectionOptions {
   const { timeoutMs, inboxPrefix } = settings;
   const authenticator = authenticatorsOf(settings);
   const tls = tlsOf(settings);
@@ -80,7 +80,7 @@ function optionsOf(settings: Settings, dials: Dials, lifeline: Reconnector): Con
     resolve: false,
     noRandomize: true,
     maxReconnectAttempts: -1,
-    reconnectDelayHandler: lifeline.pauseMs,
+    reconnectDelayHandler: reconnector.pauseMs,
     ignoreAuthErrorAbort: true,
     ...(authenticator.length === 0 ? {} : { authenticator }),
     ...(tls === null ? {} : { tls: { ...tls, signal: dials.signal } as TlsOptions }),

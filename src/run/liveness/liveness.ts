@@ -36,7 +36,7 @@ export class Liveness {
   readonly #overdue: Delay[] = [];
   readonly #clock = new StallClock();
   readonly #availability: Availability;
-  readonly #standings: ReplicaProgress;
+  readonly #replicas: ReplicaProgress;
   /** Members that lead according to their own reports. */
   readonly #leading = new Set<Slot>();
   readonly #leaderless = new Spans();
@@ -50,7 +50,7 @@ export class Liveness {
   /** The last sequence of the origin. */
   #last = 0;
   #stall: Stall = { ms: 0, fromMs: null, toMs: null };
-  #debts: readonly Lag[] = [];
+  #lags: readonly Lag[] = [];
   /** Times in which the mirror had no consumer after everything was mirrored. */
   #closures: readonly (Span & { readonly ms: number })[] = [];
 
@@ -60,7 +60,7 @@ export class Liveness {
     this.#limitMs = limitMs;
     this.#silences = silences;
     this.#availability = new Availability(slots);
-    this.#standings = new ReplicaProgress(slots, (slot) => [
+    this.#replicas = new ReplicaProgress(slots, (slot) => [
       ...this.#availability.heldTimes(slot),
       ...this.#availability.withoutMajority,
     ]);
@@ -82,7 +82,7 @@ export class Liveness {
 
   progress(slot: Slot, atMs: number, last: number): void {
     this.#clock.progress(slot, atMs, last);
-    this.#standings.progress(slot, atMs, last);
+    this.#replicas.progress(slot, atMs, last);
   }
 
   role(slot: Slot, atMs: number, isLeader: boolean): void {
@@ -104,13 +104,13 @@ export class Liveness {
 
   ended(slot: Slot, atMs: number): void {
     this.#availability.ended(slot, atMs);
-    this.#standings.ended(slot, atMs);
+    this.#replicas.ended(slot, atMs);
     this.role(slot, atMs, false);
   }
 
   returned(slot: Slot, atMs: number): void {
     this.#availability.returned(slot, atMs);
-    this.#standings.returned(slot, atMs);
+    this.#replicas.returned(slot, atMs);
     this.#turn(atMs);
   }
 
@@ -152,11 +152,11 @@ export class Liveness {
   }
 
   lastOf(slot: Slot): number {
-    return this.#standings.lastOf(slot);
+    return this.#replicas.lastOf(slot);
   }
 
   isReached(last: number): boolean {
-    return this.#standings.isReached(last);
+    return this.#replicas.isReached(last);
   }
 
   lastProgressMs(): number | null {
@@ -228,8 +228,8 @@ export class Liveness {
       const span = { fromMs: sinceMs, toMs: nowMs };
       return this.#isOverdue(this.#progressMs(span), span);
     }
-    const debts = this.#standings.open(nowMs);
-    return debts.length > 0 && debts.every((debt) => this.#isOverdue(debt.ms, debt));
+    const lags = this.#replicas.open(nowMs);
+    return lags.length > 0 && lags.every((lag) => this.#isOverdue(lag.ms, lag));
   }
 
   /** Whether a leader or a consumer, due since then, has had more time than its limit. */
@@ -254,8 +254,8 @@ export class Liveness {
   over(atMs: number, { last, paceMs }: Target): void {
     this.#overMs = atMs;
     this.#last = last;
-    this.#stall = this.#clock.longest(atMs, last, paceMs, this.#excuses());
-    this.#debts = this.#standings.longest(atMs);
+    this.#stall = this.#clock.longest(atMs, last, paceMs, this.#exemptTimes());
+    this.#lags = this.#replicas.longest(atMs);
     // While messages were still required, a missing consumer already counts as a lack of progress.
     const restsMs = this.isReached(last) ? (this.lastProgressMs() ?? 0) : Infinity;
     this.#closures = this.#openings.closedTimes.flatMap(({ fromMs, toMs }) => {
@@ -269,8 +269,8 @@ export class Liveness {
    * catching up, or a consumer.
    */
   get stall(): Pick<Stall, 'ms' | 'fromMs'> {
-    return [...this.#debts, ...this.#closures].reduce<Pick<Stall, 'ms' | 'fromMs'>>(
-      (longest, debt) => (debt.ms > longest.ms ? debt : longest),
+    return [...this.#lags, ...this.#closures].reduce<Pick<Stall, 'ms' | 'fromMs'>>(
+      (longest, lag) => (lag.ms > longest.ms ? lag : longest),
       this.#stall,
     );
   }
@@ -290,17 +290,17 @@ export class Liveness {
   /**
    * Required progress that came too late, or not at all.
    *
-   * @param owesProgress  false: the mirror was expected to stop
+   * @param requiresProgress  false: the mirror was expected to stop
    */
-  reasons(owesProgress: boolean): Reason[] {
-    const ofMirror = owesProgress ? [...this.#stallDelays(), ...this.#openingDelays()] : [];
+  reasons(requiresProgress: boolean): Reason[] {
+    const ofMirror = requiresProgress ? [...this.#stallDelays(), ...this.#openingDelays()] : [];
     const known = [...ofMirror, ...this.#leaderDelays()];
     // A delay that affected all replicas does not count against a single one.
-    const debts = this.#debts
-      .map((debt) => ({ ...debt, ms: debt.ms - coveredMs(debt, known) }))
+    const lags = this.#lags
+      .map((lag) => ({ ...lag, ms: lag.ms - coveredMs(lag, known) }))
       .filter(({ ms }) => ms > this.#limitMs)
-      .map((debt) => this.#debtDelay(debt));
-    return [...this.#overdue, ...known, ...debts].map((delay) => this.#busy.reason(delay));
+      .map((lag) => this.#lagDelay(lag));
+    return [...this.#overdue, ...known, ...lags].map((delay) => this.#busy.reason(delay));
   }
 
   #stallDelays(): Delay[] {
@@ -335,7 +335,7 @@ export class Liveness {
     });
   }
 
-  #debtDelay({ slot, last, ms, isOpen, fromMs, toMs }: Lag): Delay {
+  #lagDelay({ slot, last, ms, isOpen, fromMs, toMs }: Lag): Delay {
     const text = isOpen
       ? `${slot} ended at ${last}; the origin ends at ${this.#last}`
       : `${slot} was behind and made no progress for ${beyondLimit(ms, this.#limitMs)}`;
@@ -344,7 +344,7 @@ export class Liveness {
 
   /** How much of the span progress was required. */
   #progressMs(span: Span): number {
-    return span.toMs - span.fromMs - coveredMs(span, this.#excuses());
+    return span.toMs - span.fromMs - coveredMs(span, this.#exemptTimes());
   }
 
   /** How much of the span a leader was required. */
@@ -352,7 +352,7 @@ export class Liveness {
     return span.toMs - span.fromMs - coveredMs(span, this.#availability.withoutMajority);
   }
 
-  #excuses(): readonly Span[] {
+  #exemptTimes(): readonly Span[] {
     const { withoutMajority } = this.#availability;
     return [...this.#silences(), ...withoutMajority, ...this.#stopped.all];
   }

@@ -42,25 +42,25 @@ export class ReplicaProgress {
   }
 
   isReached(last: number): boolean {
-    return [...this.#living.values()].some((standing) => standing.last >= last);
+    return [...this.#living.values()].some((position) => position.last >= last);
   }
 
   progress(slot: Slot, atMs: number, last: number): void {
-    const standing = this.#living.get(slot);
-    if (standing === undefined || last <= standing.last) return;
-    this.#settle(slot, standing, atMs);
-    standing.last = last;
-    standing.sinceMs = last < this.#highest ? atMs : null;
+    const position = this.#living.get(slot);
+    if (position === undefined || last <= position.last) return;
+    this.#settle(slot, position, atMs);
+    position.last = last;
+    position.sinceMs = last < this.#highest ? atMs : null;
     if (last <= this.#highest) return;
     this.#highest = last;
     for (const other of this.#living.values()) if (other.last < last) other.sinceMs ??= atMs;
   }
 
   ended(slot: Slot, atMs: number): void {
-    const standing = this.#living.get(slot);
-    if (standing === undefined) return;
-    this.#settle(slot, standing, atMs);
-    if (standing.longest !== null) this.#ended.push(standing.longest);
+    const position = this.#living.get(slot);
+    if (position === undefined) return;
+    this.#settle(slot, position, atMs);
+    if (position.longest !== null) this.#ended.push(position.longest);
     this.#living.delete(slot);
   }
 
@@ -72,26 +72,26 @@ export class ReplicaProgress {
 
   /** The progress that running replicas still have to make. */
   open(nowMs: number): Lag[] {
-    return [...this.#living].flatMap(([slot, standing]) => {
-      const debt = this.#debt(slot, standing, nowMs);
-      return debt === null ? [] : { ...debt, isOpen: true };
+    return [...this.#living].flatMap(([slot, position]) => {
+      const lag = this.#lag(slot, position, nowMs);
+      return lag === null ? [] : { ...lag, isOpen: true };
     });
   }
 
-  /** The longest debt of each life of each replica, and the debts that are still open. */
+  /** The longest lag of each life of each replica, and the lags that are still open. */
   longest(nowMs: number): Lag[] {
     const settled = [...this.#living.values()].flatMap(({ longest }) => longest ?? []);
     return [...this.#ended, ...settled, ...this.open(nowMs)];
   }
 
-  #settle(slot: Slot, standing: Position, atMs: number): void {
-    const mostMs = standing.longest?.ms ?? 0;
-    if (standing.sinceMs === null || atMs - standing.sinceMs <= mostMs) return;
-    const debt = this.#debt(slot, standing, atMs);
-    if (debt !== null && debt.ms > mostMs) standing.longest = debt;
+  #settle(slot: Slot, position: Position, atMs: number): void {
+    const mostMs = position.longest?.ms ?? 0;
+    if (position.sinceMs === null || atMs - position.sinceMs <= mostMs) return;
+    const lag = this.#lag(slot, position, atMs);
+    if (lag !== null && lag.ms > mostMs) position.longest = lag;
   }
 
-  #debt(slot: Slot, { last, sinceMs }: Position, toMs: number): Lag | null {
+  #lag(slot: Slot, { last, sinceMs }: Position, toMs: number): Lag | null {
     if (sinceMs === null) return null;
     const time = { fromMs: sinceMs, toMs };
     const ms = toMs - sinceMs - coveredMs(time, this.#heldTimes(slot));

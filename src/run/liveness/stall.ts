@@ -11,7 +11,7 @@ export interface Stall {
   /** When the longest stall began; null when there was none. */
   readonly fromMs: number | null;
   /**
-   * When the longest stall ended. Excused time lies within it, so `toMs - fromMs` may exceed `ms`.
+   * When the longest stall ended. Exempt time lies within it, so `toMs - fromMs` may exceed `ms`.
    */
   readonly toMs: number | null;
 }
@@ -29,7 +29,7 @@ interface Pause extends Span {
 
 /** Marks of one replica at which the older half is merged: at least 4 s of them on threads. */
 const MARKS_MAX = 4_096;
-/** A fault may excuse the longest pause, so this many are kept, and every long one. */
+/** A fault may exempt the longest pause, so this many are kept, and every long one. */
 const PAUSES_KEPT = 256;
 const LONG_MS = 100;
 
@@ -73,15 +73,15 @@ export class StallClock {
 
   /**
    * The longest stall up to `untilMs`. Nothing is required once a replica has reached `target`.
-   * `paceMs` is the origin's own time between two messages, which is not a stall. Excused times do
+   * `paceMs` is the origin's own time between two messages, which is not a stall. Exempt times do
    * not count either, for example while a fault silenced the origin.
    */
-  longest(untilMs: number, target: number, paceMs: number, excused: readonly Span[] = []): Stall {
+  longest(untilMs: number, target: number, paceMs: number, exempt: readonly Span[] = []): Stall {
     let best = NONE;
     for (const { fromMs, high, ...pause } of this.#pausesUntil(Infinity)) {
       if (high > 0 && high >= target) break;
       const toMs = pause.toMs === Infinity ? untilMs : pause.toMs;
-      const ms = toMs - fromMs - coveredMs({ fromMs, toMs }, excused) - paceMs;
+      const ms = toMs - fromMs - coveredMs({ fromMs, toMs }, exempt) - paceMs;
       if (ms > best.ms) best = { ms, fromMs, toMs };
     }
     return best;

@@ -51,7 +51,7 @@ export interface Replayable {
   readonly expected: Verdict | null;
   /** The failure that the file was written for, or null if nothing has to fail. */
   readonly failure: SeedFailure | null;
-  readonly play: (hasher: Hasher, witness: RunObserver, signal?: AbortSignal) => Promise<Played>;
+  readonly play: (hasher: Hasher, observer: RunObserver, signal?: AbortSignal) => Promise<Played>;
 }
 
 type Played = Pick<SeedReport, 'failure' | 'simulatedMs'>;
@@ -69,7 +69,7 @@ export function ofScenario(scenario: Plan): Replayable {
     expected: found?.verdict ?? null,
     failure: found,
     scripted: faults.length + (heal?.fates.length ?? 0),
-    play: (hasher, witness, signal) => playPlan(plan, hasher, { witness, signal }),
+    play: (hasher, observer, signal) => playPlan(plan, hasher, { observer, signal }),
   };
 }
 

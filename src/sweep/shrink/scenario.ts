@@ -84,11 +84,11 @@ export async function shrinkScenario(
   { hasher, readFile, isOver, signal }: ShrinkScenarioOptions,
 ): Promise<ShrunkScenario | null> {
   const limits = new RunLimits({ timeLimitMs: Infinity });
-  const play = async (of: Scenario, witness?: WorldObservers, endMs?: number): Promise<Played> => {
+  const play = async (of: Scenario, observer?: WorldObservers, endMs?: number): Promise<Played> => {
     if (limits.shouldYield) await limits.yield();
     const plan = planned(of, readFile);
     if (plan === null) return HELD;
-    if (endMs === undefined) return playPlan(plan, hasher, { witness, inSweep: true });
+    if (endMs === undefined) return playPlan(plan, hasher, { observer, inSweep: true });
     return playPlan(endingAt(endMs, plan), hasher, { signal, inSweep: true });
   };
   const { failure, simulatedMs } = await play(failing);

@@ -100,7 +100,7 @@ describe('threads: late threads', () => {
     const { port1, port2 } = new MessageChannel();
     await worker.start(startOf(port2));
     worker.serve();
-    worker.strike({ kind: 'dropConsumer' });
+    worker.inject({ kind: 'dropConsumer' });
     await worker.halt();
     const reports = reportsOn(port1);
     port1.close();

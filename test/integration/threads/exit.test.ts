@@ -39,10 +39,10 @@ it.each<[string, (event: ClusterEvent) => boolean]>([
 });
 
 it('a thread that throws has crashed, although a fault was to end it', () => {
-  const doom = { by: 'faults[0]', reason: 'a write failed', restartMs: null };
+  const endingAtWrite = { by: 'faults[0]', reason: 'a write failed', restartMs: null };
   const ending = { by: 'faults[1]', reason: 'out of memory', restartMs: null };
   const error = 'TypeError: log is null';
-  expect(endingOf({ ending: null, doom }, null)).toBe(doom);
-  expect(endingOf({ ending: null, doom }, error)).toBeNull();
-  expect(endingOf({ ending, doom }, 'Error: ERR_WORKER_OUT_OF_MEMORY')).toBe(ending);
+  expect(endingOf({ ending: null, endingAtWrite }, null)).toBe(endingAtWrite);
+  expect(endingOf({ ending: null, endingAtWrite }, error)).toBeNull();
+  expect(endingOf({ ending, endingAtWrite }, 'Error: ERR_WORKER_OUT_OF_MEMORY')).toBe(ending);
 });

@@ -82,7 +82,7 @@ export async function playOf(
     installed[kind] = (installed[kind] ?? 0) + 1;
   };
   return {
-    ...(await playPlan(plan, hasher, { witness: { ...options.taps, onEvent } })),
+    ...(await playPlan(plan, hasher, { observer: { ...options.taps, onEvent } })),
     installed,
   };
 }

@@ -174,7 +174,7 @@ export class ClusterLanguage implements Language {
         onEvent(event);
         if (event.kind === 'violation') this.#violation ??= `${event.property}: ${event.text}`;
       },
-      armed: ({ slot }) => this.#strikeArmed(slot),
+      armed: ({ slot }) => this.#injectArmed(slot),
     });
     for (const { views, orders } of world.nodes.map((node) => world.tiesOf(node))) {
       views.cut = true;
@@ -229,7 +229,7 @@ export class ClusterLanguage implements Language {
     });
   }
 
-  #strikeArmed(slot: Slot): void {
+  #injectArmed(slot: Slot): void {
     const node = this.#world!.node(slot);
     const at = this.#armed.findIndex((armed) => armed.slot === slot && armed.state(node));
     if (at === -1) return;

@@ -197,7 +197,7 @@ async function replayed(text: string): Promise<Replayed> {
 
 async function traced(of: Scenario): Promise<{ failure: SeedFailure | null; digest: string }> {
   const trace = new TraceDigest(hasher);
-  const played = await playPlan(drawnPlan(of), hasher, { witness: trace });
+  const played = await playPlan(drawnPlan(of), hasher, { observer: trace });
   return { failure: played.failure, digest: trace.ended(played) };
 }
 

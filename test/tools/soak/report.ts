@@ -5,7 +5,7 @@ import type { Reason } from '../../../src/run/types.js';
 import { isFlat, SAMPLES_MIN, type Flatness } from './flat.js';
 
 /** Faults by kind and what became of them. */
-export type Struck = ReadonlyMap<string, number>;
+export type Hit = ReadonlyMap<string, number>;
 
 export interface SoakPart {
   readonly title: string;
@@ -13,7 +13,7 @@ export interface SoakPart {
   readonly messages: number;
   readonly elections: number;
   readonly longestStallMs: number;
-  readonly struck: Struck;
+  readonly struck: Hit;
   readonly measured: readonly Flatness[];
 }
 

@@ -137,15 +137,15 @@ describe('edge', () => {
     ['doubled', { duplicatePerMillion: 1_000_000 }, true],
     ['overtaken', { reorderPerMillion: 1_000_000 }, true],
     ['spared', { duplicatePerMillion: 1 }, false],
-  ])('a message that is %s: the link was struck since then: %s', (_, with_, isStruck) => {
+  ])('a message that is %s: the link was struck since then: %s', (_, with_, isHit) => {
     const stage = new Stage();
     vi.advanceTimersByTime(5);
     const atMs = monotonicMs();
     stage.begin(trouble(with_));
-    expect(stage.conditions.wasLinkStruck(LINK, atMs)).toBe(false);
+    expect(stage.conditions.wasLinkHit(LINK, atMs)).toBe(false);
     stage.send(1);
-    expect(stage.conditions.wasLinkStruck(LINK, atMs)).toBe(isStruck);
-    expect(stage.conditions.wasLinkStruck(LINK, atMs + 1)).toBe(false);
+    expect(stage.conditions.wasLinkHit(LINK, atMs)).toBe(isHit);
+    expect(stage.conditions.wasLinkHit(LINK, atMs + 1)).toBe(false);
   });
 
   it('closed: nothing comes any more', () => {

@@ -94,8 +94,8 @@ it.each([
   await inject(1);
   const touched = (): unknown => ['idle', 'busy'].map((id) => injector.touched(id));
   expect(touched()).toEqual([false, false]);
-  conditions.diskStruck(1);
-  conditions.linkStruck({ from: 0, to: 1 });
+  conditions.diskHit(1);
+  conditions.linkHit({ from: 0, to: 1 });
   expect(touched()).toEqual([false, true]);
   injector.close();
 });
