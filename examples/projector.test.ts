@@ -1,6 +1,3 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import Database from 'libsql';
 import { expect, test } from 'lockstep/vitest';
 
@@ -14,7 +11,7 @@ const messages = Array.from({ length: 300 }, (_, at) => {
 test('the projector counts each order once', async ({ nats }) => {
   // The projector is killed after it stored order 106, and that acknowledgement never arrives.
   nats.arm({ fault: 'killBeforeAck', service: 'projector', stream: 'ORDERS', nth: 106 });
-  const DATABASE = join(mkdtempSync(join(tmpdir(), 'projector-')), 'totals.db');
+  const DATABASE = `${nats.dir}/totals.db`;
 
   const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders.*'] });
   await nats.service(['node', `${import.meta.dirname}/projector.js`], {

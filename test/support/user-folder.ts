@@ -14,6 +14,9 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
+/** vitest loads an installed package as it is, but would transform a linked one. */
+const CONFIG = String.raw`{ test: { server: { deps: { external: [/\/dist\/src\//] } } } }`;
+
 interface Report {
   readonly success: boolean;
   readonly testResults: readonly {
@@ -42,7 +45,7 @@ export class UserFolder implements Disposable {
       copyFileSync(join('examples', name), join(this.path, name));
     }
     // Else the configuration of this tree would be found.
-    writeFileSync(join(this.path, 'vitest.config.js'), 'export default {};');
+    writeFileSync(join(this.path, 'vitest.config.js'), `export default ${CONFIG};`);
     writeFileSync(join(this.path, 'package.json'), '{ "type": "module" }');
   }
 

@@ -1,6 +1,6 @@
 /** lockstep's own connection in a test. It leaves a server that is down, frozen or partitioned. */
 import { LockstepError } from '../../base/errors.js';
-import type { Json } from '../../base/json.js';
+import { objectOf, type Json } from '../../base/json.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
@@ -72,6 +72,10 @@ export interface ListedConsumer {
   readonly stream: string;
   readonly name: string;
   readonly info: Json;
+}
+
+export function isDurable({ info }: ListedConsumer): boolean {
+  return objectOf(info['config'])['durable_name'] !== undefined;
 }
 
 /** Every consumer in the account. It asks each one, because a list omits those without a leader. */

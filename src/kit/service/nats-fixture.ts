@@ -103,9 +103,13 @@ export class NatsFixture implements AsyncDisposable {
       waits: new Waits(),
       signal: this.#over.signal,
       beforeSend: async (position) => {
-        if (this.services.length > 0) traffic.sentByTest++;
+        if (this.services.length === 0) return;
+        traffic.sentByTest++;
+        if (position === 'single') traffic.sentSingly++;
         await this.#armed?.beforeSend(position);
       },
+      // NATS clients give up a publish after 5 s by default.
+      requestTimeout: () => (this.#armed?.needsPatience === true ? '10s' : '1s'),
       isUnderFault: () => this.#armed !== null && this.#armed.state !== 'armed',
     };
     this.parts.waits.tell();

@@ -12,7 +12,7 @@ import { seenInError, until, type Look, type Within } from './until.js';
 export interface RequestOptions extends Within {
   /** The NATS headers of the request. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** How long each attempt waits for the reply. Default 1s. */
+  /** How long each attempt waits for the reply. Default 1s, and 10s under `losePublish`. */
   readonly timeout?: string;
   /**
    * False: an attempt that times out is an error. A request that had no responders is still sent
@@ -32,13 +32,13 @@ export interface Reply {
 
 /** @internal */
 export async function sendRequest(
-  { client, traffic, beforeSend }: TestParts,
+  { client, traffic, beforeSend, requestTimeout }: TestParts,
   { subject, body }: { readonly subject: string; readonly body: unknown },
   options: RequestOptions,
 ): Promise<Reply> {
   checkKeys('request', options, ['within', 'headers', 'timeout', 'retry']);
   checkSubject('request: subject', subject);
-  const { within = '60s', headers, timeout = '1s', retry = true } = options;
+  const { within = '60s', headers, timeout = requestTimeout(), retry = true } = options;
   const attempt = {
     timeout: parsePositiveDuration('request: timeout', timeout),
     ...(headers && { headers: headersOf(Object.entries(headers)) }),

@@ -7,7 +7,7 @@ import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { auditConsumer } from './acknowledgements.js';
 import type { Consumer, DrainOptions } from './consumer.js';
-import { listConsumers, type ListedConsumer } from './kit-client.js';
+import { isDurable, listConsumers, type ListedConsumer } from './kit-client.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 import { MET, seenInError, until, type Look } from './until.js';
@@ -128,10 +128,6 @@ async function findAbandoned(
         : undefined;
     return used.filter((each) => each === last || (isDurable(each) && !names.includes(each.name)));
   });
-}
-
-function isDurable({ info }: ListedConsumer): boolean {
-  return objectOf(info['config'])['durable_name'] !== undefined;
 }
 
 function hasReader({ info }: ListedConsumer): boolean {

@@ -20,6 +20,8 @@ export interface TestParts {
   readonly signal: AbortSignal;
   /** Awaited before the test sends a message, so that an armed fault can hold it back. */
   readonly beforeSend: (position: Position) => Promise<void>;
+  /** How long an attempt of `request` waits, unless the test says so. */
+  readonly requestTimeout: () => string;
   /** Whether an armed fault has been injected. */
   readonly isUnderFault: () => boolean;
 }

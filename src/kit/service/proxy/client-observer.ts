@@ -24,6 +24,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #connections = new Set<Connection>();
   /** Requests that the client has received, by their reply subjects. */
   readonly #received = new Map<string, Omit<Step, 'service'>>();
+  /** The subjects of the messages that consumers have delivered to it, by their ack subjects. */
+  readonly #subjects = new Map<string, string>();
   /** When the client sent each message that has no response yet, by its label. */
   readonly #unanswered = new Map<string, number>();
   /** The last delivery to each subscription, by its subject, which outlasts a reconnect. */
@@ -99,6 +101,7 @@ export class ClientObserver implements ConnectionObserver {
     const delivery = parseAckSubject(reply);
     if (delivery !== null) {
       setBounded(this.#lastDeliveries, subscription, delivery);
+      setBounded(this.#subjects, reply!, subject);
       return this.#onDelivery(frame, delivery, connection);
     }
     const request = this.#traffic.requests.get(subject);
@@ -143,7 +146,7 @@ export class ClientObserver implements ConnectionObserver {
     const message = messageOf(frame, seq, storedMs);
     // A consumer with `headers_only` delivers the size in place of the body.
     if (message.headers['nats-msg-size'] === undefined) record.add(message, 'stream');
-    const passes = this.#pass(stepOf('delivery', frame, delivery), connection);
+    const passes = this.#pass(stepOf('delivery', frame.subject, delivery), connection);
     if (passes) record.consumer(consumer).addDelivery(seq, connection);
     return passes;
   }
@@ -152,7 +155,8 @@ export class ClientObserver implements ConnectionObserver {
     const kind = parseAck(frame.payload);
     if (kind === null) return connection.isOpen;
     const { stream, consumer, seq } = delivery;
-    const passes = this.#pass(stepOf(kind, frame, delivery), connection);
+    const subject = this.#subjects.get(frame.subject) ?? frame.subject;
+    const passes = this.#pass(stepOf(kind, subject, delivery), connection);
     if (passes) this.#traffic.stream(stream).consumer(consumer).addAck(seq, kind);
     return passes;
   }
@@ -167,7 +171,10 @@ export class ClientObserver implements ConnectionObserver {
     if (typeof stream === 'string' && isSeq(seq) && seq > 0) {
       // A counter stream stores the new total, `val`, in place of the published body.
       const source = duplicate === true || val !== undefined ? 'retry' : 'publisher';
-      this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
+      const message = messageOf(frame, seq, sentMs);
+      this.#traffic.stream(stream).add(message, source);
+      const hasId = message.headers['nats-msg-id'] !== undefined;
+      if (hasId && this.#service !== null) this.#traffic.deduplicating.add(stream);
       const { subject } = frame;
       passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection);
     }
@@ -190,7 +197,7 @@ export class ClientObserver implements ConnectionObserver {
 
 function stepOf(
   kind: Step['kind'],
-  { subject }: MessageFrame,
+  subject: string,
   { storedMs: _, ...delivery }: Delivery,
 ): Omit<Step, 'service'> {
   return { kind, subject, label: `seq ${delivery.seq} of ${delivery.stream}`, ...delivery };

@@ -19,7 +19,7 @@ export interface Step {
   readonly kind: StepKind;
   /** The same for all steps about one message: `seq 4 of ORDERS`. */
   readonly label: string;
-  /** For a reply or a publish acknowledgement, the subject of the message that it answers. */
+  /** For a reply or an acknowledgement, the subject of the message that it answers. */
   readonly subject: string;
   /** The subject to which the service has subscribed, with its wildcards. */
   readonly subscription?: string;
@@ -57,8 +57,12 @@ export class Traffic {
   readonly logs = new Map<string, { sample(): void }>();
   /** Whether some connection could not be read, so that the records are incomplete. */
   isOpaque = false;
-  /** The test's own messages since its first service started, and the replies that it got. */
+  /** The streams in which a service has stored a message with an id. */
+  readonly deduplicating = new Set<string>();
+  /** The test's own messages since its first service started, and those that were not in a list. */
   sentByTest = 0;
+  sentSingly = 0;
+  /** The replies that the test got. */
   replies = 0;
   /** Sees each step before it passes, and returns whether it does. */
   intercept: (step: Step) => boolean = () => true;

@@ -1,16 +1,16 @@
 /** A fault that waits for its point, is injected once, and then watches the service recover. */
+import { getOrInsert } from '../../../base/collections.js';
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
 import { matches } from '../../../verify/selection.js';
-import { INPUTS, OUTPUTS, type Step } from '../proxy/traffic.js';
+import { INPUTS, OUTPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Position, TestParts } from '../test-parts.js';
 import { redeliverEarly } from './early-redelivery.js';
 import {
   FRAME_FAULTS,
   isStepDown,
-  OUTAGES,
   pointText,
   triggerOf,
   type ArmOptions,
@@ -18,6 +18,7 @@ import {
   type FaultTrigger,
 } from './fault-point.js';
 import { inject, type FaultTarget } from './inject.js';
+import { withoutIds } from './sites.js';
 
 /** The test's last message waits for the point until the services have been idle for this long. */
 const IDLE_MS = 300;
@@ -38,6 +39,7 @@ export class ArmedFault {
   #count = 0;
   #step: Step | null = null;
   #error: LockstepError | null = null;
+  #remark: string | null = null;
   /** When the cause was gone, so that the service could recover. */
   #endedMs = Infinity;
 
@@ -68,20 +70,32 @@ export class ArmedFault {
     return this.#error;
   }
 
+  /** Whether the test's requests must outwait the service, because a retry would repair the damage. */
+  get needsPatience(): boolean {
+    return this.#point.fault === 'losePublish';
+  }
+
+  /** What else a reader of a failure should know; null: nothing. */
+  get remark(): string | null {
+    return this.#remark;
+  }
+
+  /** The streams and subjects that gave a service work before the end of the fault, but none later. */
+  get idleSources(): string[] {
+    const inputs = this.#steps.filter(({ kind }) => INPUTS.includes(kind));
+    const later = this.#firstLaterInputs();
+    const idle = inputs.filter((step) => !later.has(this.#keyOf(step)));
+    return [...new Set(idle.map(sourceOf))];
+  }
+
   /**
    * The time from the end of the fault until the slowest source of the service's work gave it a new
    * message, and it responded; null: no work was seen after the fault.
    */
   get recoveryMs(): number | null {
-    const { steps } = this.#parts.traffic;
-    const own = steps.filter(({ isLost, service }) => !isLost && this.#isWatched(service));
+    const own = this.#steps;
     const later = own.filter(({ atMs }) => atMs >= this.#endedMs);
-    const firstInputs = new Map<string, number>();
-    for (const { kind, stream, subscription, atMs } of later) {
-      const source = stream ?? subscription ?? '';
-      if (INPUTS.includes(kind) && !firstInputs.has(source)) firstInputs.set(source, atMs);
-    }
-    const inputMs = [...firstInputs.values()].at(-1);
+    const inputMs = [...this.#firstLaterInputs().values()].at(-1);
     if (inputMs === undefined && own.some(({ kind }) => INPUTS.includes(kind))) return null;
     const output = later.find(({ kind, atMs }) => OUTPUTS.includes(kind) && atMs >= (inputMs ?? 0));
     const workedMs = output?.atMs ?? inputMs;
@@ -113,29 +127,50 @@ export class ArmedFault {
   async beforeSend(position: Position): Promise<void> {
     const service = this.#target.services.find(({ name }) => this.#isWatched(name));
     if (service === undefined) return;
+    const { traffic } = this.#parts;
+    const { hold } = this.#point;
+    const isSingle = position === 'single';
+    // It is sent during the fault, if the fault has begun.
+    const isEarly = position === 'early' || (isSingle && traffic.sentSingly < (hold ?? 1));
     if (triggerOf(this.#point) === 'test') {
       if (this.#isDue()) this.#injection = this.#inject(service.name);
-    } else if (position === 'last' || (position === 'single' && this.#mayOutrunOutage())) {
-      const { traffic } = this.#parts;
+    } else if (position === 'last' || (hold !== undefined && !isEarly)) {
       const fromMs = Date.now();
       const idleMs = (): number => Date.now() - Math.max(fromMs, traffic.lastActivity.atMs);
       await poll(FOR_THE_POINT, () => this.#state !== 'armed' || idleMs() > IDLE_MS);
     }
-    if (position !== 'early') await this.#injection;
+    if (!isEarly) await this.#injection;
   }
 
-  /** A test that sends one message at a time may finish before the service has received any. */
-  #mayOutrunOutage(): boolean {
-    const { fault, nth = 1 } = this.#point;
-    return OUTAGES.includes(fault) && this.#parts.traffic.sentByTest === nth + 1;
+  /** The steps of the watched services that were not lost. */
+  get #steps(): TimedStep[] {
+    const { steps } = this.#parts.traffic;
+    return steps.filter(({ isLost, service }) => !isLost && this.#isWatched(service));
+  }
+
+  /** When each source first gave a service work after the fault, in order. */
+  #firstLaterInputs(): Map<string, number> {
+    const firsts = new Map<string, number>();
+    for (const step of this.#steps) {
+      if (step.atMs < this.#endedMs || !INPUTS.includes(step.kind)) continue;
+      getOrInsert(firsts, this.#keyOf(step), () => step.atMs);
+    }
+    return firsts;
+  }
+
+  /** The instances of a service share their work. */
+  #keyOf(step: Step): string {
+    const { group } = this.#target.services.find(({ name }) => name === step.service)!;
+    return `${group} ${sourceOf(step)}`;
   }
 
   #intercept(step: Step): boolean {
-    const { fault, stream, subject } = this.#point;
+    const { fault, stream, consumer, subject } = this.#point;
     const isCounted =
       isTriggeredBy(triggerOf(this.#point), step) &&
       this.#isWatched(step.service) &&
       (stream === undefined || isStepDown(fault) || stream === step.stream) &&
+      (consumer === undefined || consumer === step.consumer) &&
       (subject === undefined || matches(subject, step.subject));
     if (!isCounted || !this.#isDue()) return true;
     this.#step = step;
@@ -169,6 +204,13 @@ export class ArmedFault {
       this.#error = new LockstepError(code, `${point.fault}: ${message}`);
     }
     this.#state = 'over';
-    if (this.#options.redelivery !== 'ackWait') void redeliverEarly(this.#parts);
+    const { redelivery } = this.#options;
+    if (redelivery === 'ackWait') return;
+    const onWait = (reason: string): void => void (this.#remark = reason);
+    void redeliverEarly(this.#target, redelivery === 'early' ? null : onWait);
   }
+}
+
+function sourceOf({ stream, subscription = '' }: Step): string {
+  return stream ?? withoutIds(subscription);
 }

@@ -4,20 +4,31 @@
  * what it would do after the ack wait, which is 30 s by default.
  */
 import { numberOf, objectOf } from '../../../base/json.js';
+import { duration } from '../../../base/text.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
-import { listConsumers } from '../kit-client.js';
-import type { TestParts } from '../test-parts.js';
+import { listConsumers, type ListedConsumer } from '../kit-client.js';
+import type { FaultTarget } from './inject.js';
 
 const LOOK_EVERY_MS = 150;
 /** How many sequences above the ack floor one round covers. */
 const SEQUENCES_MAX = 10_000;
 
-/** Runs until the test is over. With TLS it does nothing, because it cannot see who holds what. */
-export async function redeliverEarly({ client, traffic, signal }: TestParts): Promise<void> {
+/**
+ * Runs until the test is over. With TLS it does nothing, because it cannot see who holds what.
+ *
+ * @param onWait  told why a consumer keeps its ack wait; null: no consumer does
+ *
+ * @internal
+ */
+export async function redeliverEarly(
+  { parts: { client, traffic, signal }, services }: FaultTarget,
+  onWait: ((reason: string) => void) | null,
+): Promise<void> {
   const positions = new Map<string, string>();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
-    for (const { stream, name, info } of await listConsumers(admin)) {
+    for (const consumer of await listConsumers(admin)) {
+      const { stream, name, info } = consumer;
       const pending = numberOf(info['num_ack_pending']);
       const floor = numberOf(objectOf(info['ack_floor'])['stream_seq']);
       const delivered = objectOf(info['delivered']);
@@ -26,6 +37,11 @@ export async function redeliverEarly({ client, traffic, signal }: TestParts): Pr
       const isStill = positions.get(key) === position;
       positions.set(key, position);
       if (!isStill || pending === 0) continue;
+      const reason = onWait && (await whyWait(consumer, traffic.deduplicating, admin));
+      if (reason !== null) {
+        onWait?.(reason);
+        continue;
+      }
       const record = traffic.stream(stream).consumer(name);
       const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
       for (let seq = floor + 1; seq <= last; seq++) {
@@ -36,7 +52,27 @@ export async function redeliverEarly({ client, traffic, signal }: TestParts): Pr
     }
   };
   while (!traffic.isOpaque && (await passes(LOOK_EVERY_MS, signal))) {
+    // A service that awaits a response is still at work, and a second delivery could hide its mistake.
+    if (services.some(({ proxies }) => proxies.observer.awaited !== null)) continue;
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
+}
+
+/** A stream would drop the repeated publish of an early redelivery, but not that of a real one. */
+async function whyWait(
+  { name, info }: ListedConsumer,
+  streams: Iterable<string>,
+  admin: JetStreamAdmin,
+): Promise<string | null> {
+  const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
+  for (const stream of streams) {
+    const { config } = await admin.streamInfo(stream);
+    const windowMs = numberOf(objectOf(config)['duplicate_window']) / 1e6;
+    if (ackWaitMs < windowMs) continue;
+    const ackWait = `the ack wait of ${name} (${duration(ackWaitMs)})`;
+    const window = `the duplicate window of ${stream} (${duration(windowMs)})`;
+    return `${ackWait} outlasts ${window}, so it was not shortened; { redelivery: 'early' } does that`;
+  }
+  return null;
 }

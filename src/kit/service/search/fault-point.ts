@@ -11,6 +11,7 @@ export const SERVICE_FAULTS = [
   'killAfterPublish',
   'killBeforeReply',
   'killAfterReply',
+  'losePublish',
   'losePublishAck',
   'sigterm',
   'randomKill',
@@ -47,19 +48,27 @@ export interface FaultPoint {
   readonly service?: string;
   /** The stream of a step-down. For other faults: counts only the messages of this stream. */
   readonly stream?: string;
-  /** Counts only this subject, which may have wildcards. A reply has the subject of its request. */
+  /** Counts only the deliveries and acks of this consumer. */
+  readonly consumer?: string;
+  /** Counts only this subject, which may have wildcards. A reply or an ack has that of its message. */
   readonly subject?: string;
   /** The occurrence of the trigger, from 1. Default 1. */
   readonly nth?: number;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
+  /**
+   * Of the messages that the test sends one at a time, those from this number on wait until the
+   * fault has come and gone, so that work follows it. Default: they wait only during the fault.
+   */
+  readonly hold?: number;
 }
 
 /** The options of `nats.arm()`. */
 export interface ArmOptions {
   /**
    * When the server sends a message again whose delivery or acknowledgement the fault has lost:
-   * `early`, as soon as the consumer stands still, or after its `ackWait`. Default: early.
+   * `early`, as soon as the consumer stands still, or after its `ackWait`. Default: early, unless
+   * the ack wait outlasts a duplicate window on which a service relies.
    */
   readonly redelivery?: 'early' | 'ackWait';
   /** The length of a partition. Default 15s. */
@@ -80,6 +89,7 @@ export const FRAME_FAULTS: Partial<
   killAfterPublish: { at: 'publish', passes: true },
   killBeforeReply: { at: 'reply', passes: false },
   killAfterReply: { at: 'reply', passes: true },
+  losePublish: { at: 'publish', passes: false },
   losePublishAck: { at: 'publishAck', passes: false },
 };
 
@@ -100,13 +110,24 @@ export function checkChoice(where: string, value: unknown, choices: readonly str
 /** Errors: usage. */
 export function checkPoint(point: FaultPoint): void {
   if (!isObject(point)) throw refusal('arm', point, "a point, such as { fault: 'killBeforeAck' }");
-  checkKeys('arm', point, ['fault', 'at', 'service', 'stream', 'subject', 'nth', 'delay']);
-  const { fault, at, nth = 1, delay } = point;
+  checkKeys('arm', point, [
+    'fault',
+    'at',
+    'service',
+    'stream',
+    'consumer',
+    'subject',
+    'nth',
+    'delay',
+    'hold',
+  ]);
+  const { fault, at, nth = 1, delay, hold = 1 } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
   parseCount('arm: nth', nth, { min: 1 });
+  parseCount('arm: hold', hold, { min: 1 });
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
-  for (const key of ['service', 'stream', 'subject'] as const) {
+  for (const key of ['service', 'stream', 'consumer', 'subject'] as const) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }
   if (fault in FRAME_FAULTS && (at ?? delay) !== undefined) {
@@ -128,9 +149,9 @@ export function checkArmOptions(where: string, options: ArmOptions): void {
 
 /** `killBeforeAck (worker, JOBS, ack 3)`. */
 export function pointText(point: FaultPoint): string {
-  const { fault, service, stream, subject, nth = 1, delay } = point;
+  const { fault, service, stream, consumer, subject, nth = 1, delay } = point;
   const moment = `${triggerOf(point)} ${nth}${delay === undefined ? '' : ` + ${delay}`}`;
-  return `${fault} (${[service, stream, subject, moment].filter(Boolean).join(', ')})`;
+  return `${fault} (${[service, stream, consumer, subject, moment].filter(Boolean).join(', ')})`;
 }
 
 /** The line of code that injects the same fault in an ordinary test. */

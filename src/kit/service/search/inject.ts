@@ -43,6 +43,7 @@ export function inject(
       return service.interrupt('SIGKILL');
     case 'sigterm':
       return service.interrupt('SIGTERM');
+    case 'losePublish':
     case 'losePublishAck':
       // TCP never loses a single frame of a connection that stays open.
       return timeOfEnd(service.disconnect());

@@ -1,20 +1,21 @@
 /** Chooses the points of a search from what the services did in the trial without a fault. */
-import { getOrInsert } from '../../../base/collections.js';
 import { objectOf } from '../../../base/json.js';
 import { createPrng, type Prng } from '../../../base/prng.js';
 import { matches } from '../../../verify/selection.js';
-import { listConsumers } from '../kit-client.js';
+import { isDurable, listConsumers } from '../kit-client.js';
 import { isReplicated } from '../leaders.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { TimedStep } from '../proxy/traffic.js';
 import { isTriggeredBy } from './armed-fault.js';
 import {
   FRAME_FAULTS,
+  OUTAGES,
   type FaultPoint,
   type FaultTrigger,
   type ServiceFault,
 } from './fault-point.js';
 import type { OmittedFault } from './report.js';
+import { sitesIn, type KnownStream, type Site } from './sites.js';
 
 /** What the trial without a fault has shown. */
 export interface Baseline {
@@ -22,25 +23,18 @@ export interface Baseline {
   readonly services: ReadonlyMap<string, readonly TimedStep[]>;
   /** The names of the other services. */
   readonly unconnected: readonly string[];
-  readonly streams: readonly {
-    readonly name: string;
-    readonly subjects: readonly string[];
+  readonly streams: readonly (KnownStream & {
     readonly isReplicated: boolean;
     readonly hasReplicatedConsumer: boolean;
-  }[];
+  })[];
   readonly sentByTest: number;
+  readonly sentSingly: number;
   readonly isOpaque: boolean;
 }
 
 export interface SearchPlan {
   readonly points: readonly FaultPoint[];
   readonly omitted: readonly OmittedFault[];
-}
-
-/** Frames of one kind, at any of which a fault can be injected. */
-interface Site {
-  readonly where: Omit<FaultPoint, 'fault' | 'nth' | 'delay'>;
-  readonly count: number;
 }
 
 /** These faults race with the service, so they are tried at several occurrences. */
@@ -53,8 +47,6 @@ const TRIES: Partial<Record<ServiceFault, number>> = {
 };
 /** These take seconds, so they come after all tries of the others. */
 const SLOW: readonly ServiceFault[] = ['partition', 'serverRestart', 'rollingRestart'];
-/** If a service has more sites of one kind, its subjects contain ids, and they count as one site. */
-const SITES_MAX = 8;
 /** A fault comes after some work, but early enough for more work to follow. */
 const NTH_MAX = 3;
 const RANDOM_DELAY_MAX_MS = 250;
@@ -85,10 +77,12 @@ export async function observeBaseline(nats: NatsFixture): Promise<Baseline> {
     const { subjects = [] } = objectOf(info['config']) as { subjects?: string[] };
     const own = consumers.filter(({ stream }) => stream === name);
     const hasReplicatedConsumer = own.some((consumer) => isReplicated(consumer.info));
-    return { name, subjects, isReplicated: isReplicated(info), hasReplicatedConsumer };
+    const durables = own.filter(isDurable).map((consumer) => consumer.name);
+    return { name, subjects, durables, isReplicated: isReplicated(info), hasReplicatedConsumer };
   });
-  const { sentByTest, isOpaque } = traffic;
-  return { services, unconnected, streams: await Promise.all(streams), sentByTest, isOpaque };
+  const { sentByTest, sentSingly, isOpaque } = traffic;
+  const seen = { services, unconnected, sentByTest, sentSingly, isOpaque };
+  return { ...seen, streams: await Promise.all(streams) };
 }
 
 /** Every quick point is tried once before any is tried again. */
@@ -112,7 +106,10 @@ export function planSearch(
             ? randomMoment(site, baseline, prng)
             : { nth: Math.max(1, Math.min(count - 1, first + round)) };
         const point = { fault, ...where, ...moment };
-        rounds.push({ round: SLOW.includes(fault) ? Number.MAX_SAFE_INTEGER : round, point });
+        rounds.push({
+          round: SLOW.includes(fault) ? Number.MAX_SAFE_INTEGER : round,
+          point: { ...point, ...holdOf(point, baseline) },
+        });
       }
     }
   }
@@ -120,10 +117,29 @@ export function planSearch(
   return { points: rounds.map(({ point }) => point), omitted };
 }
 
+/**
+ * A crash needs work in flight, and one later message that can overtake the redeliveries. After an
+ * outage each source needs later work, so most messages wait.
+ */
+function holdOf(
+  { fault, at, nth = 1 }: FaultPoint,
+  { sentSingly }: Baseline,
+): Pick<FaultPoint, 'hold'> {
+  if (at === 'test' || sentSingly < 2) return {};
+  return { hold: OUTAGES.includes(fault) ? Math.min(nth + 2, sentSingly) : sentSingly };
+}
+
 function sitesOf(fault: ServiceFault, baseline: Baseline): Site[] {
   const services = [...baseline.services.keys()];
   const trigger = FRAME_FAULTS[fault]?.at;
-  if (trigger !== undefined) return services.flatMap((each) => frameSites(each, trigger, baseline));
+  if (trigger !== undefined) {
+    // A core message may be lost by design.
+    const isCounted = (step: TimedStep): boolean =>
+      fault !== 'losePublish' || isStored(step, baseline);
+    return services.flatMap((each) =>
+      frameSites(each, stepsOf(each, trigger, baseline).filter(isCounted), baseline),
+    );
+  }
   const ofEach = services.flatMap((service) => workSite(service, baseline));
   const ofAny = ofEach
     .slice(0, 1)
@@ -137,7 +153,7 @@ function sitesOf(fault: ServiceFault, baseline: Baseline): Site[] {
   switch (fault) {
     case 'sigterm':
       return services.flatMap((service) => {
-        const sites = frameSites(service, 'receive', baseline);
+        const sites = frameSites(service, stepsOf(service, 'receive', baseline), baseline);
         return sites.length > 0 ? sites : workSite(service, baseline);
       });
     case 'streamStepDown':
@@ -151,27 +167,15 @@ function sitesOf(fault: ServiceFault, baseline: Baseline): Site[] {
   }
 }
 
-/** One site for each stream or subject on which the service has this trigger. */
-function frameSites(service: string, trigger: FaultTrigger, baseline: Baseline): Site[] {
-  const steps = stepsOf(service, trigger, baseline);
-  const sites = new Map<string, { where: Site['where']; count: number }>();
-  for (const step of steps) {
-    const where = { service, ...sourceOf(step, baseline) };
-    getOrInsert(sites, JSON.stringify(where), () => ({ where, count: 0 })).count++;
-  }
-  return sites.size > SITES_MAX
-    ? [{ where: { service }, count: steps.length }]
-    : [...sites.values()];
+function frameSites(service: string, steps: readonly TimedStep[], { streams }: Baseline): Site[] {
+  return sitesIn(steps, streams).map(({ where, count }) => ({
+    where: { service, ...where },
+    count,
+  }));
 }
 
-/** A name for the step's stream or subjects that is the same in the next trial. */
-function sourceOf(
-  { stream, subject, subscription }: TimedStep,
-  { streams }: Baseline,
-): Pick<FaultPoint, 'stream' | 'subject'> {
-  if (stream !== undefined) return { stream };
-  const stored = streams.flatMap(({ subjects }) => subjects).find((each) => matches(each, subject));
-  return { subject: subscription ?? stored ?? subject.replace(/\..*/, '.>') };
+function isStored({ subject }: TimedStep, { streams }: Baseline): boolean {
+  return streams.some(({ subjects }) => subjects.some((pattern) => matches(pattern, subject)));
 }
 
 /** The frames that show best that the service is at work. The list is empty if it did none. */
@@ -209,7 +213,7 @@ function omissionOf(fault: ServiceFault, baseline: Baseline): OmittedFault {
   if (trigger !== undefined) {
     return isOpaque
       ? { fault, cause: 'hidden', reason: 'TLS hides the frames' }
-      : absent(ABSENT[trigger]);
+      : absent(fault === 'losePublish' ? 'no service published to a stream' : ABSENT[trigger]);
   }
   if ([...services.keys()].every((service) => workSite(service, baseline).length === 0)) {
     return absent(ABSENT[isOpaque ? 'test' : 'receive']);

@@ -9,14 +9,16 @@ export interface Trial {
   /** Null: the first trial, which has no fault. */
   readonly point: FaultPoint | null;
   /**
-   * `undecided`: a wait timed out, a check lacked evidence, the point was not reached, or no work
-   * followed an outage.
+   * `undecided`: a wait timed out, a check lacked evidence, the point was not reached, or a source
+   * gave no work after an outage.
    */
   readonly outcome: 'passed' | 'failed' | 'undecided';
   /** Whether the point was reached. */
   readonly reached: boolean;
   /** From the end of the fault until the service worked again; null: no later work was seen. */
   readonly recoveryMs: number | null;
+  /** The streams and subjects that gave a service work before the fault, but none after it. */
+  readonly idleSources: readonly string[];
   /** How often a service exited by itself and was restarted. */
   readonly exits: number;
   readonly elapsedMs: number;
@@ -91,13 +93,15 @@ export function passLines(trials: readonly Trial[], elapsedMs: number): string[]
  * @internal
  */
 export function undecidedLines(trials: readonly Trial[]): string[] {
-  const idle = trials.flatMap(({ point, outcome }) =>
-    outcome === 'undecided' ? (point ?? []) : [],
-  );
+  const idle = trials.flatMap(({ point, outcome, idleSources }) => {
+    if (outcome !== 'undecided' || point === null) return [];
+    const from = idleSources.length === 0 ? '' : `, from ${idleSources.join(' or ')}`;
+    return `  ${printable(pointText(point) + from)}`;
+  });
   if (idle.length === 0) return ['cannot decide: no fault applies to this test'];
   return [
     'cannot decide: the service may have stopped working, because no work was seen after',
-    ...idle.map((point) => `  ${printable(pointText(point))}`),
+    ...idle,
     "send it more work after nats.settled() and settle again, or pass { laterWork: 'optional' }",
   ];
 }

@@ -53,7 +53,7 @@ export interface SearchOptions extends ArmOptions {
   readonly seed?: number;
   /** The time limit of each trial. Default 4m. */
   readonly trialTimeout?: string;
-  /** Accepts a step-down, a partition or a restart of servers after which a service got no work. */
+  /** Accepts a step-down, a partition or a restart of servers after which a source gave no work. */
   readonly laterWork?: 'optional';
 }
 
@@ -192,6 +192,7 @@ export class Search {
       outcome: failure === null ? withoutFailure : outcomeOf(failure.error),
       reached: nats.parts.isUnderFault(),
       recoveryMs: nats.armed?.recoveryMs ?? null,
+      idleSources: nats.armed?.idleSources ?? [],
       exits: nats.services.reduce((sum, { exits }) => sum + exits, 0),
       elapsedMs: Date.now() - fromMs,
     } as const;
@@ -201,7 +202,8 @@ export class Search {
   /** With TLS no work can be seen, and only the test's own checks show it. */
   #lacksLaterWork(point: FaultPoint | null, { armed, parts }: NatsFixture): boolean {
     if (point === null || !this.#needsLaterWork || parts.traffic.isOpaque) return false;
-    return OUTAGES.includes(point.fault) && armed?.recoveryMs === null;
+    if (armed === null || !OUTAGES.includes(point.fault)) return false;
+    return armed.recoveryMs === null || armed.idleSources.length > 0;
   }
 
   async #runTest(nats: NatsFixture): Promise<void> {
@@ -257,11 +259,13 @@ function outcomeOf(error: unknown): Trial['outcome'] {
 function failureLines(run: TrialRun, failure: SearchFailure): string[] {
   const { error, timeline, nats } = run.failure!;
   const message = nats.parts.traffic.redact(stripVTControlCharacters(toErrorData(error).message));
+  const remark = nats.armed?.remark ?? null;
   const indent = (line: string): string => `  | ${printable(line)}`;
   return [
     failureHead(run.trial, failure),
     ...message.split('\n', ERROR_LINES_MAX).map(indent),
     ...timeline.summary(message),
+    ...(remark === null ? [] : [printable(remark)]),
     ...(failure.pin === null ? [] : [`pin it: ${printable(failure.pin)}`]),
   ];
 }

@@ -74,14 +74,16 @@ function noRequestIsDropped(MODE: string): SearchedTest {
   };
 }
 
-const eachJobHasOneResult: SearchedTest = async ({ nats }) => {
-  const stream = await nats.stream(JOBS);
-  const results = await nats.stream({ name: 'RESULTS', subjects: ['results'] });
-  await startWorker(nats, { MODE: 'publishes without an id' });
-  await stream.publish(jobs(2));
-  await nats.settled();
-  expect(await results.messages()).toHaveLength(2);
-};
+function eachJobHasOneResult(env: Record<string, string>, config: object = {}): SearchedTest {
+  return async ({ nats }) => {
+    const stream = await nats.stream(JOBS);
+    const results = await nats.stream({ name: 'RESULTS', subjects: ['results'], ...config });
+    await startWorker(nats, env);
+    await stream.publish(jobs(2));
+    await nats.settled();
+    expect(await results.messages()).toHaveLength(2);
+  };
+}
 
 function writeConfig(name: string, text: string): string {
   writeFileSync(join(folder, name), text);
@@ -102,6 +104,15 @@ onServers('the search', () => {
           const test = jobsComeFirst('stops at lame duck');
           const report = await search(test, { only: ['rollingRestart'] });
           expect(report.trials[1]).toMatchObject({ reached: true, recoveryMs: null });
+          return outcomeOfReport(report);
+        },
+        'a worker stops consuming, but still answers requests': async () => {
+          const test: SearchedTest = async (context) => {
+            await jobsComeFirst('stops at lame duck')(context);
+            await context.nats.request('ask');
+          };
+          const report = await search(test, { only: ['rollingRestart'] });
+          expect(report.trials[1]).toMatchObject({ reached: true, idleSources: ['JOBS'] });
           return outcomeOfReport(report);
         },
         'a point of the first trial is not reached again': async () => {
@@ -152,16 +163,42 @@ onServers('the search', () => {
             await search(noRequestIsDropped('drops requests'), { only: ['sigterm'] }),
           ),
         'a publish is retried without an id, and the pinned line fails too': async () => {
-          const report = await search(eachJobHasOneResult, {
+          const test = eachJobHasOneResult({ MODE: 'publishes without an id' });
+          const report = await search(test, {
             only: ['losePublishAck'],
             repeats: 1,
           });
           expect(report.failure).toMatchObject({ repeats: 1, failedAgain: 1 });
           const pinned = withNats((context) => {
             runInNewContext(report.failure!.pin!, { ...context });
-            return eachJobHasOneResult(context);
+            return test(context);
           }, onOneServer());
           await expect(pinned).rejects.toMatchObject({ name: 'AssertionError' });
+          return outcomeOfReport(report);
+        },
+        'a failed publish is ignored': async () =>
+          outcomeOfReport(
+            await search(eachJobHasOneResult({ MODE: 'publishes once' }), {
+              only: ['losePublish'],
+            }),
+          ),
+        'the ack wait outlasts the duplicate window': async () => {
+          const env = { MODE: 'publishes once', CONSUMER: '{ "ack_wait": 4000000000 }' };
+          const test = eachJobHasOneResult(env, { duplicate_window: 2e9 });
+          const report = await search(test, { only: ['killBeforeAck'] });
+          expect(report.lines.join()).toContain('outlasts the duplicate window of RESULTS');
+          return outcomeOfReport(report);
+        },
+        'a redelivery is skipped, because a later job has overtaken it': async () => {
+          const test: SearchedTest = async ({ nats }) => {
+            const stream = await nats.stream(JOBS);
+            const worker = await startWorker(nats, { MODE: 'skips older jobs' });
+            for (const job of jobs(2)) await stream.publish(job);
+            await nats.settled();
+            expect(worker.log).not.toContain('skipped');
+          };
+          const report = await search(test, { only: ['killBeforeAck'], redelivery: 'early' });
+          expect(report.failure?.pin).toContain('hold: 2');
           return outcomeOfReport(report);
         },
         'the recovery takes longer than the limit': async () =>
