@@ -2,6 +2,7 @@
 import { CASE_MUTANTS } from './cases.js';
 import { CATCH_UP_MUTANTS } from './catch-up.js';
 import { HELD_OUT_MUTANTS } from './held-out.js';
+import { HELD_OUT_STORAGE } from './held-out-storage.js';
 import { JOURNAL_MUTANTS } from './journal.js';
 import { MEMBERSHIP_MUTANTS } from './membership.js';
 import { MIRROR_MUTANTS } from './mirror.js';
@@ -24,6 +25,7 @@ export const SWARM_MUTANTS: readonly SwarmMutant[] = [
   ...PROGRESS_MUTANTS,
   ...JOURNAL_MUTANTS,
   ...HELD_OUT_MUTANTS.map(({ test, titled, ...bug }) => ({ ...bug, directed: { test, titled } })),
+  ...HELD_OUT_STORAGE,
 ];
 
 export { TESTED_MUTANTS } from './tested.js';
