@@ -63,6 +63,11 @@ const NAME_DECODER = new TextDecoder('utf-8', { ignoreBOM: true });
 const OUTCOME_BYTES = new Uint8Array(32);
 const OUTCOME_VIEW = viewOf(OUTCOME_BYTES);
 
+const PREFETCH_BYTES = 16 * 1024;
+const CACHE_LINE_BYTES = 64;
+/** Takes what prefetch reads, so that the compiler cannot drop the reads. */
+const PREFETCHED = new Uint8Array(1);
+
 export class Store {
   readonly #hasher: Hasher;
   readonly #records = new RecordIndex();
@@ -170,9 +175,12 @@ export class Store {
     const { byteOffset } = bytes;
     let at = start;
     let tail = start;
+    // A short run does not pay for a prefetch.
+    let fetched = start + PREFETCH_BYTES / 4;
     let count = 0;
     while (count < most && follows(view, at, KIND_MESSAGE, before + count)) {
       this.#records.begins(count, byteOffset + at);
+      if (at >= fetched) fetched = prefetch(bytes, at);
       tail = at;
       at += recordSize(view, at);
       count++;
@@ -280,6 +288,18 @@ export class Store {
     }
     return parts;
   }
+}
+
+/**
+ * Pulls the next bytes into the processor's cache, and returns where they end. These reads overlap.
+ * Those of a walk over records cannot, because each record says where the next one begins.
+ */
+function prefetch(bytes: Uint8Array, from: number): number {
+  const end = Math.min(bytes.length, from + PREFETCH_BYTES);
+  let mixed = 0;
+  for (let at = from; at < end; at += CACHE_LINE_BYTES) mixed ^= bytes[at]!;
+  PREFETCHED[0] = mixed;
+  return end;
 }
 
 export function digestParts(message: StoredMessage, hasher: Hasher): PartDigests {
