@@ -1,13 +1,9 @@
 /**
- * Everything that a mirror does in a consumer comes from what the origin sent in the same consumer:
- *
- * - Messages that it proposes were delivered in it.
- * - A skip ends before one of these messages, or where the origin's answer starts.
- * - Credit goes up to a delivery number that the consumer has.
- * - The consumer starts no earlier than requested.
- *
- * Frames of an older consumer change nothing. docs/mirror.md, rule 7; the schedule at
- * src/core/mirror/mirror.ts, frame.
+ * Everything that a mirror does in a consumer comes from what the origin sent in the same consumer.
+ * Messages that it proposes were delivered in it. A skip ends before one of these messages, or
+ * where the origin's answer starts. Credit goes up to a delivery number that the consumer has. The
+ * consumer starts no earlier than requested, and frames of an older one change nothing.
+ * docs/mirror.md, rule 7; the schedule at src/core/mirror/mirror.ts, frame.
  */
 import { isSeq } from '../../../base/seq.js';
 import type { MirrorCause, Opening, OriginFrame } from '../../../core/mirror/types.js';
