@@ -135,6 +135,7 @@ export const HELD_OUT_STORAGE: readonly SwarmMutant[] = [
         replace: '',
       },
     ],
+    directed: { test: 'test/unit/core/raft/install.test.ts', titled: 'it begins' },
   },
   {
     id: 'N13',
@@ -183,6 +184,10 @@ export const HELD_OUT_STORAGE: readonly SwarmMutant[] = [
         replace: '0',
       },
     ],
+    directed: {
+      test: 'test/unit/core/raft/install.test.ts',
+      titled: 'each chunk may be twice as large',
+    },
   },
   {
     id: 'N17',

@@ -1,7 +1,7 @@
 /** results/mutants.md, as the command writes it. */
 import { SWARM_MUTANTS, TESTED_MUTANTS } from './catalogue.js';
 import type { Outcome } from './outcome.js';
-import type { Result } from './page.js';
+import type { HeldOut, Result } from './page.js';
 import { tableMarkdown } from './table.js';
 
 const COLUMNS = [
@@ -24,7 +24,7 @@ const COLUMNS = [
 
 export function markdownOf(
   { outcomes, seeds, bases }: Result,
-  first: Result,
+  heldOut: readonly HeldOut[],
   note: string | null,
 ): string {
   const isTested = ({ id }: Outcome): boolean => TESTED_MUTANTS.some((each) => each.id === id);
@@ -49,12 +49,12 @@ export function markdownOf(
     'npm run mutants -- --write mutants.json',
     '```',
     '',
-    ...heldOutOf(first),
-    '## Found by the swarm',
+    ...heldOutOf(heldOut),
+    '## Found by the sweep',
     '',
-    `Drawn runs are played until a check fails, from up to ${bases} bases (*killed* says of how`,
-    `many), each of up to ${seeds} seeds (more where a mutant says so). *focus*: what they lean`,
-    'to; not given: each draws it. Rows with fewer bases come from shorter runs.',
+    `A hunt plays generated runs until a check fails, for up to ${seeds} seeds (more where a mutant`,
+    'says so). *killed*: how many hunts, each from other seeds, found the bug. *focus*: as in',
+    '`lockstep sweep --focus`; not given: each seed draws it.',
     '',
     ...COLUMNS,
     '',
@@ -85,7 +85,7 @@ function summaryOf(hunted: readonly Outcome[]): string[] {
   const seconds = median(shrinks.map(({ cpuMs }) => cpuMs.median / 1_000));
   const took = `Shrinking a kill took ${seconds.toFixed(1)} CPU seconds`;
   return [
-    `Swept from every base: ${swept.length} of ${hunted.length}.`,
+    `Found by every hunt: ${swept.length} of ${hunted.length}.`,
     ...(shrinks.length === 0 ? [] : [`${took}, median of ${shrinks.length} mutants.`]),
     ...byHandOf(hunted),
   ];
@@ -104,36 +104,56 @@ function byHandOf(hunted: readonly Outcome[]): string[] {
   const [played, killed] = [sum('played'), sum('killed')];
   return [
     `Scripts by hand: ${byHand.length}; of ${played} runs of their parts ${killed} kill.`,
-    `Shrunk to at most twice the script by hand: ${near.length} of ${compared.length}.`,
+    ...(compared.length === 0
+      ? []
+      : [`Shrunk to at most twice the script by hand: ${near.length} of ${compared.length}.`]),
   ];
 }
 
-function heldOutOf({ outcomes }: Result): string[] {
-  const seconds = outcomes.flatMap(({ cpuMs }) => (cpuMs === null ? [] : cpuMs.median / 1_000));
-  const missed = outcomes.filter(({ state }) => state !== 'killed');
-  const [middle, most] = [median(seconds).toFixed(1), Math.max(...seconds).toFixed(1)];
+function heldOutOf(sets: readonly HeldOut[]): string[] {
+  const missed = sets.flatMap(({ result }) => result.outcomes).filter((each) => !isKilled(each));
   return [
     '## Held out',
     '',
-    'The bugs U were chosen without a look at the sweep, and the sweep had not seen them.',
-    '[held-out.json](held-out.json) is their first measurement, at commit 8c1782d:',
+    'Each set of bugs was chosen without a look at the sweep, and then measured once, with 60 CPU',
+    'seconds for each bug and no focus, script or test:',
     '',
     '```',
-    'npm run mutants -- --only U --alone 60s --cores 1 --json',
+    'npm run mutants -- --only SET --alone 60s --cores 1 --json',
     '```',
     '',
-    `The sweep alone found **${seconds.length} of ${outcomes.length}** within 60 CPU seconds each:`,
-    `the median after ${middle} s, the slowest after ${most} s. By chance, U19 and U26 have the`,
-    'same effects as L18 and L19, on which it was tuned. The goal was 36. It missed:',
+    '| set | bugs in | commit | found | median | slowest | repeats | found without repeats |',
+    '| --- | --- | --- | --- | --- | --- | --- | --- |',
+    ...sets.map(heldOutRow),
+    '',
+    'A *repeat* is by chance the same as an earlier bug on this page. The sweep missed:',
     '',
     ...missed.map(({ id, title }) => `- ${id}: ${title}`),
     '',
-    'No invariant looked at the effects of U27, U35 and U37. No drawn run reopened a mirror that had',
-    'caught up (U28), had more than six gaps (U34), or skipped single sequences above 2^32 (U40).',
-    'The sweep of the table below has been tuned on these, so that table is not a blind measurement.',
-    'U40 is left to its test: some runs that start at 2^32 and skip by entries do not end in minutes.',
+    'The next table is not blind: the sweep has been tuned on its bugs.',
     '',
   ];
+}
+
+function heldOutRow({ letter, area, file, commit, repeats, result }: HeldOut): string {
+  const { outcomes } = result;
+  const seconds = outcomes.flatMap(({ cpuMs }) => (cpuMs === null ? [] : cpuMs.median / 1_000));
+  const found = (of: readonly Outcome[]): string => `${of.filter(isKilled).length} of ${of.length}`;
+  const cells = [
+    `[${letter}](${file})`,
+    area,
+    commit,
+    `**${found(outcomes)}**`,
+    `${median(seconds).toFixed(1)} s`,
+    `${Math.max(...seconds).toFixed(1)} s`,
+    repeats.join(', '),
+    found(outcomes.filter(({ id }) => !repeats.includes(id))),
+  ];
+  return `| ${cells.join(' | ')} |`;
+}
+
+function isKilled({ state }: Outcome): boolean {
+  return state === 'killed';
 }
 
 function median(values: readonly number[]): number {

@@ -1,5 +1,6 @@
 /** Writes results/mutants.md from what `npm run mutants -- --json` printed. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toErrorData, usageError } from '../../../src/base/errors.js';
 import { SWARM_MUTANTS, TESTED_MUTANTS } from './catalogue.js';
@@ -18,8 +19,36 @@ export interface Result {
 
 /** Compiled, this file lies in dist/test/tools/mutants. */
 const PAGE = fileURLToPath(new URL('../../../../results/mutants.md', import.meta.url));
-/** The first measurement of the held-out bugs. No command writes it again. */
-const HELD_OUT = fileURLToPath(new URL('../../../../results/held-out.json', import.meta.url));
+
+/** Bugs that were chosen blind, and their first measurement. No command writes it again. */
+export interface HeldOut {
+  readonly letter: string;
+  readonly area: string;
+  /** In results/. */
+  readonly file: string;
+  /** Of the sweep that was measured. */
+  readonly commit: string;
+  /** Those that by chance repeat a bug which the catalogue had before. */
+  readonly repeats: readonly string[];
+  readonly result: Result;
+}
+
+const HELD_OUT: readonly Omit<HeldOut, 'result'>[] = [
+  {
+    letter: 'U',
+    area: 'raft, replica, mirror, store',
+    file: 'held-out.json',
+    commit: '8c1782d',
+    repeats: ['U19', 'U26'],
+  },
+  {
+    letter: 'N',
+    area: 'journal, compaction, catch-up, membership',
+    file: 'held-out-storage.json',
+    commit: 'bcaf4bb',
+    repeats: ['N1', 'N3', 'N10', 'N12', 'N17'],
+  },
+];
 
 /**
  * Several results add up: hunts from many bases, shrinks of a few, mutants that were changed since.
@@ -29,7 +58,11 @@ const HELD_OUT = fileURLToPath(new URL('../../../../results/held-out.json', impo
  */
 export function writePage(files: readonly string[], note: string | null): number {
   const result = mergeResults(files.map(resultOf));
-  writeFileSync(PAGE, markdownOf(result, resultOf(HELD_OUT), note));
+  const heldOut = HELD_OUT.map((set) => ({
+    ...set,
+    result: resultOf(join(dirname(PAGE), set.file)),
+  }));
+  writeFileSync(PAGE, markdownOf(result, heldOut, note));
   writeSeeds(result.outcomes);
   return 0;
 }
