@@ -301,8 +301,9 @@ export class Service implements AsyncDisposable {
       const look = await this.#lookReady();
       if ('seen' in look) return look;
     }
-    const { hasConnected, awaited } = this.proxies.observer;
+    const { hasConnected, awaited, mayRetryUnseen } = this.proxies.observer;
     if (hasConnected && this.server() === null) return { seen: `not connected, ${this.#tail}` };
+    if (mayRetryUnseen) return { seen: 'it has just reconnected, and may retry what was lost' };
     return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
   }
 

@@ -7,6 +7,7 @@ import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { auditConsumer } from './acknowledgements.js';
 import type { Consumer, DrainOptions } from './consumer.js';
+import { lookAtCopies } from './copies.js';
 import { isDurable, listConsumers, type ListedConsumer } from './kit-client.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
@@ -43,8 +44,9 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
   checkWord('settled: unacknowledged', unacknowledged, 'allowed');
   if (!Array.isArray(ignore)) throw refusal('settled: ignore', ignore, 'a list of consumer names');
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
-  const { traffic } = test.parts;
+  const { client, traffic } = test.parts;
   let busyMs = Date.now();
+  let laggedMs = 0;
   const look = async (): Promise<Look<void>> => {
     const busy = test.busyWith() ?? (await unreadyService(test.services));
     if (busy !== null) {
@@ -53,7 +55,15 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     }
     const activity = traffic.lastActivity;
     const active = { seen: plain(activity.text) };
-    if (Date.now() - Math.max(busyMs, activity.atMs) < quietMs) return active;
+    const sinceMs = Math.max(busyMs, activity.atMs);
+    if (Date.now() - sinceMs < quietMs) return active;
+    const copies = await client.ask((admin) => lookAtCopies(admin, sinceMs)).catch(seenInError);
+    if ('seen' in copies) {
+      laggedMs = Date.now();
+      return copies;
+    }
+    // A copy that has just found its origin again does not know its lag yet.
+    if (Date.now() - laggedMs < quietMs) return { seen: 'a stream has only just caught up' };
     const found = await lookAtConsumers(test, options).catch(seenInError);
     return traffic.lastActivity === activity && test.busyWith() === null ? found : active;
   };

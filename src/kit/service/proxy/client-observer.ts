@@ -11,6 +11,8 @@ import { setBounded, type OpenRequest, type Step, type Traffic } from './traffic
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
 const RETRY_WITHIN_MS = 7_000;
+/** The retry of a stored message without an id makes a duplicate, so it is awaited for longer. */
+const DUPLICATE_WITHIN_MS = 32_000;
 const SYSTEM_SUBJECT = /^\$(JS|SYS)\./;
 /** Requests that an idle client sends, too. */
 const POLL_SUBJECT = /^\$JS\..*\.(MSG\.NEXT|INFO)\./;
@@ -26,12 +28,15 @@ export class ClientObserver implements ConnectionObserver {
   readonly #received = new Map<string, Omit<Step, 'service'>>();
   /** The subjects of the messages that consumers have delivered to it, by their ack subjects. */
   readonly #subjects = new Map<string, string>();
-  /** When the client sent each message that has no response yet, by its label. */
+  /** Until when the client may retry each message that has no response yet, by its label. */
   readonly #unanswered = new Map<string, number>();
   /** The last delivery to each subscription, by its subject, which outlasts a reconnect. */
   readonly #lastDeliveries = new Map<string, Delivery>();
   /** The reply subjects of its polls and acks. With a custom inbox prefix nothing else marks them. */
   readonly #inboxes = new Map<string, true>();
+  #hasProcessConnected = false;
+  /** When the present process connected again, unless it has published or acknowledged since. */
+  #reconnectedMs = -Infinity;
   #hasConnected = false;
   #wasRefused = false;
 
@@ -52,8 +57,13 @@ export class ClientObserver implements ConnectionObserver {
 
   /** A message that the client may still send again, because no response came; null: none. */
   get awaited(): string | null {
-    const sinceMs = Date.now() - RETRY_WITHIN_MS;
-    return [...this.#unanswered].find(([, sentMs]) => sentMs > sinceMs)?.[0] ?? null;
+    const nowMs = Date.now();
+    return [...this.#unanswered].find(([, untilMs]) => untilMs > nowMs)?.[0] ?? null;
+  }
+
+  /** Whether it may still retry a message that it sent into a broken connection, unseen. */
+  get mayRetryUnseen(): boolean {
+    return Date.now() - this.#reconnectedMs < RETRY_WITHIN_MS;
   }
 
   /** The last delivery of each consumer to which the client is still subscribed. */
@@ -71,9 +81,13 @@ export class ClientObserver implements ConnectionObserver {
   /** A new process takes the place of the client, and retries nothing that the old one sent. */
   onRestart(): void {
     this.#unanswered.clear();
+    this.#hasProcessConnected = false;
+    this.#reconnectedMs = -Infinity;
   }
 
   onOpen(connection: Connection): void {
+    if (this.#hasProcessConnected && this.#connections.size === 0) this.#reconnectedMs = Date.now();
+    this.#hasProcessConnected = true;
     this.#hasConnected = true;
     this.#connections.add(connection);
   }
@@ -133,7 +147,7 @@ export class ClientObserver implements ConnectionObserver {
       const sentMs = Date.now();
       const open = { sender: this, frame, label, sentMs, mayBeStored: !isSystem };
       setBounded(this.#traffic.requests, reply, open);
-      setBounded(this.#unanswered, label, sentMs);
+      setBounded(this.#unanswered, label, sentMs + RETRY_WITHIN_MS);
     }
     if (!isSystem) return this.#pass({ kind: 'publish', subject, label }, connection);
     if (this.#service !== null) this.#traffic.noteActivity(`${this.#service} sent ${subject}`);
@@ -177,6 +191,7 @@ export class ClientObserver implements ConnectionObserver {
       if (hasId && this.#service !== null) this.#traffic.deduplicating.add(stream);
       const { subject } = frame;
       passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection);
+      if (!passes && !hasId) setBounded(this.#unanswered, label, sentMs + DUPLICATE_WITHIN_MS);
     }
     // After "no responders" a client usually tries again.
     if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#unanswered.delete(label);
@@ -191,6 +206,7 @@ export class ClientObserver implements ConnectionObserver {
 
   #pass(step: Omit<Step, 'service'>, { isOpen }: Connection): boolean {
     const service = this.#service;
+    if (isOpen && (step.kind === 'publish' || step.kind === 'ack')) this.#reconnectedMs = -Infinity;
     return service === null ? isOpen : this.#traffic.pass({ ...step, service }, isOpen);
   }
 }

@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
@@ -67,5 +67,38 @@ describe('a client connection', () => {
     if (isRelayed) open(traffic).there.write(frame('PUB _INBOX.1', PUBLISH_ACK));
     client.back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
     expect(traffic.stream('S').messages.map((message) => message.text)).toEqual(stored);
+  });
+});
+
+describe('a retry is expected', () => {
+  function connect(observer: ClientObserver): Connection {
+    const connection = new Connection(observer, USER, () => 0);
+    observer.onOpen(connection);
+    return connection;
+  }
+
+  it('after a reconnect, until the process publishes or is replaced', () => {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    connect(observer).close();
+    expect(observer.mayRetryUnseen).toBe(false);
+    const second = connect(observer);
+    expect(observer.mayRetryUnseen).toBe(true);
+    second.there.write(frame('PUB a', ''));
+    second.close();
+    observer.onRestart();
+    connect(observer);
+    expect(observer.mayRetryUnseen).toBe(false);
+  });
+
+  it('for long if it would store a duplicate', () => {
+    const traffic = new Traffic();
+    traffic.intercept = ({ kind }) => kind !== 'publishAck';
+    const observer = new ClientObserver(traffic, 'worker');
+    const { there, back } = connect(observer);
+    there.write(frame('PUB a _INBOX.1', ''));
+    back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
+    const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10_000);
+    onTestFinished(() => clock.mockRestore());
+    expect(observer.awaited).toContain(' on a');
   });
 });
