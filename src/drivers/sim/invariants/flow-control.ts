@@ -89,6 +89,8 @@ class Flow {
 
   installs(chunkIndex: number | null): string | null {
     this.#chunkIndex = chunkIndex;
+    // The log has dropped everything that is under way, so the window begins anew.
+    this.#flights = [];
     this.#lostTrack();
     return this.#asks();
   }
