@@ -1,5 +1,8 @@
 /** Entry points of a sweep's thread: plays the seed of a task, or shrinks a failed one. */
 import { loadHasher } from '../src/base/hasher.js';
+// The driver loads these on demand. A thread that waited would load them from a later build.
+import '../src/drivers/sim/cluster.js';
+import '../src/drivers/sim/healed/run.js';
 import { runCanary } from '../src/sweep/canary.js';
 import { simulateSeed, runSeed } from '../src/sweep/seeds.js';
 import type { SeedOutcome, SweepTask } from '../src/sweep/seed-pool.js';
