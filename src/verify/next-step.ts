@@ -3,6 +3,7 @@ import { listed } from '../base/text.js';
 import type { DifferenceKind, Explanation } from './findings.js';
 import type { Disagreement, ReplicasReport } from './replicas/report.js';
 import type { VerifyReport } from './result.js';
+import type { StreamFacts } from './stream-facts.js';
 
 const RECREATE = 'delete it and create it again with the same configuration';
 
@@ -77,7 +78,7 @@ function recreateStep(report: Concluded): string {
 const HARMLESS: readonly Explanation[] = ['settled', 'tailGap'];
 
 /** For a stream with sources, compared with one of them. */
-export function nextStepOfSource(report: Concluded): string {
+export function nextStepOfSource(report: Concluded, source: StreamFacts): string {
   const { result, origin, mirror, coverage, unknown, backlog } = report;
   const isFull = coverage.depth === 'full';
   switch (result) {
@@ -88,7 +89,7 @@ export function nextStepOfSource(report: Concluded): string {
         ? `Nothing to do: ${mirror.name} has copied what it should from ${origin.name}.`
         : 'To find lost messages, compare all of them: --depth full.';
     case 'different':
-      return sourceDifferentStep(report);
+      return sourceDifferentStep(report, source);
     case 'behind':
       return sourceBehindStep(report);
     case 'inconclusive':
@@ -102,23 +103,38 @@ export function nextStepOfSource(report: Concluded): string {
   }
 }
 
-function sourceDifferentStep(report: Concluded): string {
+function sourceDifferentStep(report: Concluded, source: StreamFacts): string {
   const { origin, mirror, differences } = report;
   if (!origin.exists) return `Keep ${mirror.name}: it may hold the only copy of ${origin.name}.`;
   // The server finds its position by the name and the filter in the headers of stored messages.
-  if (mayBeRecreated(report)) {
+  if (mayBeRecreated(report) || differsFromStart(report)) {
     return (
       `${origin.name} may have been recreated. From 2.15 on, the server notices that by itself. ` +
       `Otherwise edit the source in ${mirror.name}: start at sequence 1, with a different filter ` +
       'that selects the same messages. Removing and adding it keeps the old position.'
     );
   }
-  const republish =
-    `The server does not copy a message again. Publish each one to ${origin.name} again, without ` +
-    `its Nats-Msg-Id, and delete the original; consumers of ${origin.name} then see it twice.`;
+  const republish = `The server does not copy a message again. ${republishStep(source)}`;
   const remove = `Delete the second copies that the note lists (nats stream rmm ${mirror.name} SEQ).`;
   const steps = differences.map(({ kind }) => (kind === 'duplicate' ? remove : republish));
   return [...new Set(steps)].join(' ');
+}
+
+/** A chunk that is published again corrupts its object, and an old revision replaces a newer one. */
+function republishStep({ name: own, mirror, config }: StreamFacts): string {
+  const name = mirror?.name ?? own;
+  if (name.startsWith('OBJ_')) return `Put each affected object into ${name} again, as a whole.`;
+  if (name.startsWith('KV_')) {
+    return (
+      `In ${name}, put the current value of each affected key again, or delete the key again. ` +
+      'A lost revision is reported for as long as it is in the history.'
+    );
+  }
+  const publish = `Publish each one to ${name} again, without its Nats-Msg-Id`;
+  const twice = `consumers of ${name} then see it twice.`;
+  return mirror === null && config['deny_delete'] !== true
+    ? `${publish}, and delete the original; ${twice}`
+    : `${publish}; ${twice} The original is reported for as long as ${own} holds it.`;
 }
 
 function sourceBehindStep({ backlog, origin, mirror, replicas }: Concluded): string {
@@ -162,14 +178,17 @@ function differentStep(report: Concluded, agreement: Agreement): string {
   return `Do not promote ${mirror.name}. A mirror does not heal by itself: ${again}.${others}`;
 }
 
-/** An origin that was recreated ends too early, or differs from the first shared message on. */
-function mayBeRecreated({ differences, origin, mirror, coverage }: Concluded): boolean {
-  const first = Math.max(coverage.from, origin.state.first_seq, mirror.state.first_seq);
+/** An origin that was recreated ends too early, or is younger than the messages that differ. */
+function mayBeRecreated({ differences, origin, mirror }: Concluded): boolean {
   const isYounger = Date.parse(origin.created) > Date.parse(mirror.state.first_ts);
+  return has(differences, 'beyond') || (isYounger && has(differences, 'changed'));
+}
+
+/** A copy of a source has the time of another clock, so its age alone does not show a recreation. */
+function differsFromStart({ differences, origin, mirror, coverage }: Concluded): boolean {
+  const first = Math.max(coverage.from, origin.state.first_seq, mirror.state.first_seq);
   const changed = differences.find(({ kind }) => kind === 'changed');
-  if (has(differences, 'beyond')) return true;
-  if (changed === undefined) return false;
-  return isYounger || changed.first <= first || changed.count === coverage.compared;
+  return changed !== undefined && (changed.first <= first || changed.count === coverage.compared);
 }
 
 function behindStep(report: Concluded): string {
@@ -211,7 +230,8 @@ export function nextStepOfReplicas(report: Omit<ReplicasReport, 'next'>): string
         return !replicas[server]!.current || replicas[server]!.reason !== null;
       });
       if (differences.length > 0) return outlierStep(report);
-      return names.length === 0 ? 'Run it again.' : `Look at ${listed(names)}, and run it again.`;
+      if (names.length > 0) return `Look at ${listed(names)}, and run it again.`;
+      return `Run it again, if possible while nothing is published to ${stream.name}.`;
     }
   }
 }

@@ -9,7 +9,7 @@ import type { MergeSink } from './merge.js';
 import { readAll } from './reading.js';
 import type { Reads } from './resolve-streams.js';
 import { readSingly } from './single-reads.js';
-import { Superseded } from './superseded.js';
+import { mayReplace, Superseded } from './superseded.js';
 
 export type RecheckOptions = Reads & Pick<ComparisonOptions, 'hasher' | 'now'>;
 
@@ -29,7 +29,7 @@ export async function recheck(
     now,
     isWhole: false,
     onMissing: (message) => {
-      if (facts.mirror.maxPerSubject <= 0 || superseded.missing(message)) return;
+      if (!mayReplace(facts.mirror) || superseded.missing(message)) return;
       comparison.explain(message.seq, 'unknown');
     },
   });

@@ -2,15 +2,16 @@
  * Applies `max_msgs_per_subject` of a mirror when not all of it was read in order. A missing
  * message is explained once that many later ones exist on its subject, at the mirror or at its
  * origin. All earlier ones are then explained too, so each subject is checked from its last missing
- * message backwards.
+ * message backwards. A rollup explains all that came before it on its subject.
  */
 import { getOrInsert } from '../base/collections.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { StoredMessage } from '../core/stream/types.js';
 import { pendingOnSubjects } from './backlog.js';
-import { isAskable } from './record-compare.js';
-import type { Selection } from './selection.js';
+import { headerOf, isAskable } from './record-compare.js';
+import { Selection } from './selection.js';
 import type { Reads, Side, Sides } from './resolve-streams.js';
+import type { StreamFacts } from './stream-facts.js';
 
 /** About 200 MB of kept sequences. Missing messages beyond this number are not checked. */
 const SEQUENCES_MAX = 1_000_000;
@@ -18,6 +19,16 @@ const SEQUENCES_MAX = 1_000_000;
 const AT_ONCE = 32;
 /** Up to this limit, later messages are requested one by one, which is cheaper than a consumer. */
 const SINGLY_MAX = 8;
+
+/** Whether a later message can remove one from the mirror and leave it in the origin. */
+export function mayReplace(mirror: StreamFacts): boolean {
+  return mirror.maxPerSubject > 0 || rollsUpAlone(mirror);
+}
+
+/** A transform may join subjects, and a rollup then removes more than it did in the origin. */
+function rollsUpAlone({ allowsRollup, mirror }: StreamFacts): boolean {
+  return allowsRollup && !new Selection(mirror).keepsSubjects;
+}
 
 /** Missing messages by their subject at the origin. */
 export class Superseded {
@@ -60,8 +71,11 @@ async function explainedUpTo(
   seqs: readonly number[],
 ): Promise<number> {
   const limit = facts.mirror.maxPerSubject;
+  const rollup = rollsUpAlone(facts.mirror) ? await rollupOn(sides.mirror, subject.mirror) : 0;
+  const rolledUp = seqs.filter((seq) => seq < rollup).length;
+  if (limit <= 0) return rolledUp;
   // The missing messages themselves count as later ones for those before them.
-  const certain = Math.max(0, seqs.length - limit);
+  const certain = Math.max(rolledUp, seqs.length - limit);
   for (let upTo = seqs.length; upTo > certain; upTo--) {
     for (const side of ['mirror', 'origin'] as const) {
       if (facts[side].retention !== 'limits') continue;
@@ -69,6 +83,12 @@ async function explainedUpTo(
     }
   }
   return certain;
+}
+
+/** The sequence of the subject's first message if that is a rollup; otherwise 0. */
+async function rollupOn({ access: { api }, stream }: Side, subject: string): Promise<number> {
+  const first = await withRetries(() => api.messageFrom(stream, 1, subject));
+  return first === null || headerOf(first.headers, 'Nats-Rollup') === null ? 0 : first.seq;
 }
 
 async function isSuperseded(

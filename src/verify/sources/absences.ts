@@ -47,10 +47,19 @@ export interface Absent {
   /** Whether the target has certainly moved past it, so that it will not arrive any more. */
   readonly isPassed: boolean;
   readonly mayHaveBeenStored: boolean;
+  /** Whether it removed all earlier messages from the target, if it was stored. */
+  readonly rollsUpAll: boolean;
   /** Whether its copy can have been below the target's first message. */
   readonly isAtHead: boolean;
   /** The limit on age that can have removed its copy; `unknown`: only in a restored target. */
   readonly expiry: 'expired' | 'ttl' | 'unknown' | null;
+}
+
+interface Claims {
+  passed: number;
+  /** Only the removal of a copy would show that the target has moved past these. */
+  inferred: number;
+  last: { readonly seq: number; readonly explanation: Explanation } | null;
 }
 
 /** The absent messages of a subject that wait for successors, and the count of all its messages. */
@@ -76,6 +85,10 @@ export class Absences {
   readonly removedIds = new Map<string, bigint>();
   /** Copies that may have been stored, those that left room behind, and the bytes of that room. */
   readonly removed = { count: 0, freedMessages: 0, freedBytes: 0, largestAtHead: 0 };
+  /** The explained messages that each need an empty sequence of the target, and the last one. */
+  readonly claims: Claims = { passed: 0, inferred: 0, last: null };
+  /** The target's sequence below which a rollup that is gone itself can have removed everything. */
+  rolledUpBelow = 0;
   readonly #capacity: Capacity;
   readonly #bySubject = new Map<string, SubjectQueue>();
   /** Messages of the current gap that each need a sequence of the target. */
@@ -118,6 +131,8 @@ export class Absences {
       return;
     }
     this.#rememberId(absent);
+    this.#claim(absent, explanation);
+    if (absent.rollsUpAll) this.rolledUpBelow = Math.max(this.rolledUpBelow, absent.gap.before.seq);
     if (explanation !== 'expired') this.removed.freedBytes += absent.bytes;
     else if (!this.#mayBeReplacedHigher(absent)) this.#countBelowFirst(absent);
     if (explanation === 'ttl' || explanation === 'acknowledged') this.removed.freedMessages++;
@@ -174,7 +189,9 @@ export class Absences {
     // An interest stream skips a message that nobody wants, and does not record when.
     const isInTime =
       facts.retention === 'interest' || timestamp <= before.timestamp + CLOCK_SLACK_NS;
-    const mayHaveArrived = isPassed || (!status.isExact && status.isConnected && isInTime);
+    const mayHaveArrived =
+      isPassed ||
+      (!status.isExact && status.isConnected && isInTime && !this.check.refuses(original));
     const mayHaveBeenStored = mayHaveArrived && this.#inGap < before.removed - after.removed;
     const lowest = after.seq + this.#inGap + 1;
     const { first_seq, first_ts, messages } = facts.state;
@@ -195,6 +212,7 @@ export class Absences {
       lowest,
       isPassed,
       mayHaveBeenStored,
+      rollsUpAll: facts.allowsRollup && headerOf(headers, 'Nats-Rollup') === 'all',
       isAtHead,
       expiry: this.#expiryOf({ ...original, timestamp: earliest }, isAtHead),
     };
@@ -250,6 +268,7 @@ export class Absences {
     this.head.add(seq, seq);
     if (!isDoubtful && absent.subject !== null) this.#countBelowFirst(absent);
     this.#rememberId(absent);
+    this.#claim(absent, 'trimmed');
     this.removed.largestAtHead = Math.max(this.removed.largestAtHead, bytes);
     if (seq === this.head.last) this.lastOfHead = absent;
   }
@@ -258,6 +277,16 @@ export class Absences {
     this.belowFirst.count++;
     if (absent.id !== null) this.belowFirst.withId++;
     if (absent.seq > (this.belowFirst.last?.seq ?? 0)) this.belowFirst.last = absent;
+  }
+
+  /** A duplicate takes no sequence, and a recent message may still be in flight. */
+  #claim({ seq, id, isPassed, earliest }: Absent, explanation: Explanation): void {
+    const { claims, check } = this;
+    if (id !== null) return;
+    if (isPassed) claims.passed++;
+    else if (!check.target.isRecent(earliest)) claims.inferred++;
+    else return;
+    if (seq > (claims.last?.seq ?? 0)) claims.last = { seq, explanation };
   }
 
   #rememberId({ id, gap }: Absent): void {

@@ -11,6 +11,7 @@ import { nanosecondsOf } from '../../nats/jetstream/descriptions.js';
 import { headerOf } from '../record-compare.js';
 import { CLOCK_SLACK_NS, roomFor } from '../retention.js';
 import type { Absences, Absent, Capacity } from './absences.js';
+import { checkSequenceCount } from './sequence-count.js';
 import type { Position, Target } from './target.js';
 
 /** A search follows a busy target for its own length and this many sequences beyond its end. */
@@ -35,14 +36,19 @@ export async function checkAcrossSources(
   const isComplete = await search(target, candidatesOf(all));
   // Removed messages that no source holds: nothing is known about their subjects, ids and sizes.
   const unaccounted = (): number =>
-    Math.max(0, end.removed - sumOf(all, ({ removed }) => removed.count));
+    Math.max(0, end.removed - target.unused - sumOf(all, ({ removed }) => removed.count));
   const hasUnaccounted = unaccounted() > 0;
   const candidates = candidatesOf(all);
   const hasUnaccountedGaps = target.facts.state.num_deleted > candidates.length;
   // Those at the head come first, because their ids may explain the others.
   candidates.sort((one, other) => Number(other.absent.isAtHead) - Number(one.absent.isAtHead));
+  const rolledUpBelow = all.reduce((most, each) => Math.max(most, each.rolledUpBelow), 0);
   for (const { absent, of } of candidates) {
     const { id } = absent;
+    if (absent.isAtHead && absent.lowest < rolledUpBelow) {
+      of.explain(absent, 'trimmed');
+      continue;
+    }
     if (
       id !== null &&
       all.some(({ removedIds }) => isInWindow(absent, removedIds.get(id), target))
@@ -62,6 +68,7 @@ export async function checkAcrossSources(
   }
   checkRoomBelowFirst(target, all);
   judgeHeads(target, all, unaccounted());
+  checkSequenceCount(target, all, end);
 }
 
 /** Whether a message can have arrived within the duplicate window of one stored at this time. */
@@ -77,11 +84,11 @@ function isInWindow(
  * All sources share the sequences below the target's first message. If together they need more than
  * there are, a copy lay higher, where the limits on size and age remove nothing.
  */
-function checkRoomBelowFirst({ facts }: Target, all: readonly Absences[]): void {
+function checkRoomBelowFirst({ facts, unused }: Target, all: readonly Absences[]): void {
   const { retention, allowsTtl, maxAgeMs, state, name } = facts;
   // Behind a message that never expires, `max_age` removes messages too.
   if (retention !== 'limits' || (allowsTtl && maxAgeMs > 0)) return;
-  const excess = sumOf(all, ({ belowFirst }) => belowFirst.count) - (state.first_seq - 1);
+  const excess = sumOf(all, ({ belowFirst }) => belowFirst.count) - (state.first_seq - 1 - unused);
   if (excess <= 0) return;
   const suspects = all.filter(
     ({ belowFirst: { last } }) => last !== null && last.gap.before.removed >= state.first_seq,
@@ -104,9 +111,9 @@ function candidatesOf(all: readonly Absences[]): Candidate[] {
 /** Whether the target has dropped messages that were within the duplicate window of this one. */
 function isWindowCut(
   { earliest }: Absent,
-  { facts: { state, duplicateWindowNs } }: Target,
+  { facts: { state, duplicateWindowNs }, unused }: Target,
 ): boolean {
-  if (state.first_seq <= 1) return false;
+  if (state.first_seq <= unused + 1) return false;
   return (
     state.messages === 0 ||
     nanosecondsOf(state.first_ts) + duplicateWindowNs + CLOCK_SLACK_NS >= earliest
@@ -114,11 +121,12 @@ function isWindowCut(
 }
 
 /** Whether a message can have replaced another one in the target alone, and then have expired. */
-function mayHaveLostSuccessors({ check: { mirror, origin, comparison } }: Absences): boolean {
+function mayHaveLostSuccessors({
+  check: { mirror, origin, comparison, target },
+}: Absences): boolean {
   if (!mirror.allowsTtl || mirror.maxPerSubject <= 0) return false;
   const keepsMore = origin.maxPerSubject <= 0 || origin.maxPerSubject > mirror.maxPerSubject;
-  const hasOtherWriters = mirror.sourceStates.length > 1 || mirror.config['subjects'] !== undefined;
-  return keepsMore || hasOtherWriters || !comparison.selection.keepsSubjects;
+  return keepsMore || target.hasSeveralWriters || !comparison.selection.keepsSubjects;
 }
 
 function hasExpiredByTtl({ check }: Absences): boolean {

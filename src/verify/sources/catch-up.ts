@@ -18,6 +18,8 @@ interface Waiting {
   /** The count of pending messages, and the position at which they were counted. */
   messages: number | null;
   countedAt: number;
+  /** Whether the server has reported no lag during the wait. A busy source has some now and then. */
+  wasIdle: boolean;
 }
 
 /** Sets the backlog of each source. Errors: timeout and originRefused of the target; interrupted. */
@@ -34,6 +36,7 @@ export async function awaitCatchUp(
       from: check.reached,
       messages: check.pending.count === 0 ? 0 : null,
       countedAt: -1,
+      wasIdle: false,
     };
   });
   let readTo = target.start.state.last_seq;
@@ -63,8 +66,11 @@ export async function awaitCatchUp(
     if (open.some(({ status }) => !status.isExact))
       unseen += await followTarget(target, open, { first: readTo + 1, last });
     readTo = last;
-    for (const check of open)
-      check.reached = Math.max(check.reached, statusOf(check.source, target.facts).seq);
+    for (const each of waiting) {
+      const { seq, isConnected, lag } = statusOf(each.check.source, target.facts);
+      each.check.reached = Math.max(each.check.reached, seq);
+      each.wasIdle ||= isConnected && lag === 0;
+    }
   }
 }
 
@@ -96,22 +102,28 @@ async function countPending(waiting: Waiting): Promise<void> {
 }
 
 /** @param unseen  messages that came and went in the target during the wait, from any source */
-function backlogStatusOf({ check, from, messages }: Waiting, unseen: number): BacklogStatus {
+function backlogStatusOf(
+  { check, from, messages, wasIdle }: Waiting,
+  unseen: number,
+): BacklogStatus {
   const {
     reached,
     origin,
     source,
     target: { facts },
     mayArriveUnseen,
+    isStuck,
   } = check;
   if (messages === 0) return 'caught up';
   if (facts.isSealed) return 'stopped: sealed';
   if (reached > from && reached >= origin.state.last_seq) return 'keeps up';
   const { isConnected, isExact, lag } = statusOf(source, facts);
   // The server's claim to be idle passes nothing by itself. It only keeps a doubt from being an alarm.
-  if (isConnected && lag === 0) {
+  if (isConnected && (lag === 0 || wasIdle) && !isStuck) {
     const isConsumed = !isExact && facts.retention !== 'limits' && unseen >= (messages ?? 1);
-    if (isConsumed) return 'keeps up';
+    // The messages of other writers come and go just as well while this source stands still.
+    if (isConsumed && lag === 0 && (check.isInFlight || !check.target.hasSeveralWriters))
+      return 'keeps up';
     if (mayArriveUnseen || (!isExact && unseen > 0)) return 'unknown';
   }
   return reached > from ? 'lagging' : 'stopped';

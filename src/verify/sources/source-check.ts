@@ -1,6 +1,7 @@
 /** The state of the verification of one source, at either depth. Each source fails on its own. */
 import { toErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
+import { numberOf } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { StoredMessage } from '../../core/stream/types.js';
 import { UNKNOWN_BACKLOG } from '../backlog.js';
@@ -35,6 +36,10 @@ export class SourceCheck {
   reached = 0;
   /** Whether pending messages can arrive without leaving a trace in the target. */
   mayArriveUnseen = false;
+  /** Whether a pending message is one that the target refuses. */
+  isStuck = false;
+  /** Whether all pending messages are so recent that they may be on their way. */
+  isInFlight = false;
   /** Whether messages were published to the source while it was read. */
   isGrowing = false;
   backlog = UNKNOWN_BACKLOG;
@@ -60,6 +65,12 @@ export class SourceCheck {
   /** Whether the target stores the sum of its sources' counters in place of their values. */
   get sumsCounters(): boolean {
     return this.mirror.config['allow_msg_counter'] === true;
+  }
+
+  /** Whether the message is too large for the target, even before it gets the source's header. */
+  refuses(original: StoredMessage): boolean {
+    const limit = numberOf(this.mirror.config['max_msg_size']);
+    return limit > 0 && original.payload.length > limit;
   }
 
   /** Runs a step unless an earlier one failed. An error of a server is kept as `failure`. */

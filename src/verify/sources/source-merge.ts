@@ -46,7 +46,8 @@ export class SourceMerge {
     this.#bufferBytes = bufferBytes;
     this.absences = new Absences(check, capacity);
     this.#cursor = new Cursor(check, bufferBytes);
-    this.#previous = { seq: 0, timestamp: 0n, removed: 0 };
+    const { unused } = check.target;
+    this.#previous = { seq: unused, timestamp: 0n, removed: unused };
   }
 
   /** Takes a copy whose original is next in the buffer, without a promise. False: call `take`. */
@@ -100,6 +101,8 @@ export class SourceMerge {
       if (original === null) break;
       last = original.seq;
       this.#skip(original, end, true);
+      check.isStuck = pending.has(last) && check.refuses(original);
+      check.isInFlight = check.target.isRecent(original.timestamp);
     }
     check.reached = Math.max(held.last, last);
     if (status.lag > 0 && !status.isExact && last > 0) pending.add(last, last);

@@ -197,7 +197,7 @@ function sourceReport(check: SourceCheck, { depth, to, objects, load }: Reported
       isFull || !check.isActive
         ? report.coverage
         : { ...report.coverage, sampled: comparison.compared, claim: STATE_CLAIM },
-    next: explainInLine(report, () => nextStepOfSource(report)),
+    next: explainInLine(report, () => nextStepOfSource(report, origin)),
   };
 }
 

@@ -8,7 +8,7 @@ import { nanosecondsOf } from '../../nats/jetstream/descriptions.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { headerOf, isAskable } from '../record-compare.js';
 import type { Side } from '../resolve-streams.js';
-import { CLOCK_SLACK_NS, isBeforeStart } from '../retention.js';
+import { CLOCK_SLACK_NS, expiryOf, isBeforeStart } from '../retention.js';
 import { followTarget } from './catch-up.js';
 import type { SourceCheck } from './source-check.js';
 import { parseSourceHeader } from './source-header.js';
@@ -45,7 +45,9 @@ async function checkNewest(check: SourceCheck): Promise<void> {
     mirror.duplicateWindowNs > 0n && headerOf(newest.headers, 'Nats-Msg-Id') !== null;
   if (check.reached < newest.seq) {
     check.pending.add(check.reached + 1, newest.seq);
-    check.mayArriveUnseen = mayBeDuplicate || !status.isExact;
+    check.isStuck = check.refuses(newest);
+    const isOwed = status.isExact || (isAbsent && mustHold(check, newest));
+    check.mayArriveUnseen = mayBeDuplicate || !isOwed;
   } else if (isAbsent && !mayBeDuplicate && mustHold(check, newest)) {
     // Limits may have removed the copy since the target was described.
     await target.refresh();
@@ -55,13 +57,14 @@ async function checkNewest(check: SourceCheck): Promise<void> {
 
 /** Whether the target must hold the copy of a message that arrived, or a successor on its subject. */
 function mustHold({ target, mirror: { mirror } }: SourceCheck, original: StoredMessage): boolean {
-  const { state, retention, maxAgeMs, allowsTtl } = target.facts;
+  const { state, retention, allowsTtl } = target.facts;
   const isSelected =
     (mirror?.consumer?.problem ?? null) === null && !isBeforeStart(original, mirror, true);
   if (!isSelected || retention !== 'limits' || allowsTtl) return false;
-  if (state.messages === 0) return maxAgeMs <= 0;
+  if (state.messages === 0) return expiryOf(original, target.facts, target.now, true) === null;
   return (
-    state.first_seq <= 1 || original.timestamp > nanosecondsOf(state.first_ts) + CLOCK_SLACK_NS
+    state.first_seq <= target.unused + 1 ||
+    original.timestamp > nanosecondsOf(state.first_ts) + CLOCK_SLACK_NS
   );
 }
 

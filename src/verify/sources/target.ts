@@ -1,4 +1,5 @@
 /** The target: a stream that has sources. It is read once, in order, for all of them. */
+import { numberOf } from '../../base/json.js';
 import { messagesOf, type Load } from '../../nats/jetstream/batches.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { batchesOf } from '../../nats/jetstream/stream-reader.js';
@@ -7,6 +8,7 @@ import { refuseIfEnded } from '../../io/waits.js';
 import { withConsumers } from '../acknowledgements.js';
 import { readLeader } from '../reading.js';
 import type { Side } from '../resolve-streams.js';
+import { CLOCK_SLACK_NS } from '../retention.js';
 import { streamFacts, type StreamFacts } from '../stream-facts.js';
 
 /** Where and when the target stored a message. */
@@ -38,6 +40,16 @@ export class Target {
     this.#clock = clock;
   }
 
+  /** The sequences below a configured `first_seq`, which never held a message. */
+  get unused(): number {
+    return Math.max(0, numberOf(this.start.config['first_seq']) - 1);
+  }
+
+  /** Whether the target has several sources, or subjects of its own. */
+  get hasSeveralWriters(): boolean {
+    return this.start.sourceStates.length > 1 || this.start.config['subjects'] !== undefined;
+  }
+
   /** The latest facts. */
   get facts(): StreamFacts {
     return this.#facts;
@@ -46,6 +58,11 @@ export class Target {
   /** The server's time of the latest facts, in nanoseconds since 1970. */
   get now(): bigint {
     return this.#facts.now ?? BigInt(this.#clock()) * 1_000_000n;
+  }
+
+  /** Whether a message of this time may still have been on its way at the start. */
+  isRecent(timestamp: bigint): boolean {
+    return timestamp + CLOCK_SLACK_NS >= (this.start.now ?? 0n);
   }
 
   async refresh(): Promise<void> {

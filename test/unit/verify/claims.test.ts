@@ -401,6 +401,7 @@ describe('verify: evidence', () => {
     expect(result).toBe('different');
     expect(notes[0]).toMatch(/from 2 on.* 1 sequence too low/);
     expect(next).toMatch(/^Do not promote M/);
+    expect((await conclude(messages(2, 3, 4), shifted.slice(1))).next).toBe(next);
   });
 
   it('lists more ranges than a call takes arguments', () => {

@@ -96,6 +96,20 @@ onServer('verify: situations', () => {
     expect(shapeOf(text)).toEqual(shapeOf(shown));
   });
 
+  it('a rollup explains what it removed from subjects that a transform joins', async () => {
+    await addOrigin('JOINS', 3, { allow_rollup_hdrs: true });
+    const headers = newHeaders();
+    headers.set('Nats-Rollup', 'sub');
+    await client.connection.jetstream().publish('joins.rollup', '', { headers });
+    for (const subject of ['joins.a', 'joins.b'])
+      await client.connection.jetstream().publish(subject);
+    const mirror = { subject_transforms: [{ src: 'joins.*', dest: 'one' }] };
+    await addMirror(client, 'MJOINS', 'JOINS', { mirror, allow_rollup_hdrs: true });
+    expect(await gistOf('MJOINS')).toMatchObject({ result: 'explained', trimmed: 3 });
+    await client.deleteMessages('MJOINS', 5);
+    expect(await gistOf('MJOINS')).toMatchObject({ result: 'different', trimmed: 3, missing: 1 });
+  });
+
   it('E5: grown past, both sides look alike', async () => {
     await addOrigin('F', 20);
     await addMirror(client, 'MF', 'F');

@@ -210,11 +210,12 @@ onServer('verify: sources', () => {
     ['FULL', { max_msgs: 5 }, [], { result: 'explained', trimmed: 5 }],
     ['FULL_FIRST', { max_msgs: 5 }, [6], { result: 'different', trimmed: 5, missing: 1 }],
     ['ROOMY', { max_bytes: 1e6 }, [1], { result: 'different', missing: 1 }],
+    ['HIGH', { max_msgs: 99, first_seq: 2 }, [2], { result: 'different', missing: 1 }],
     ['KEYS', { max_msgs_per_subject: 1 }, [9], { result: 'different', trimmed: 8, missing: 1 }],
     ['UNWANTED', { retention: 'interest' }, [], { result: 'explained', acknowledged: 10 }],
     ['NO_WORKER', { retention: 'workqueue' }, [1], { result: 'inconclusive', unknown: 1 }],
   ])('%s with %j, without %j', async (name, config, deleted, expected) => {
-    await addTarget(name, [{ name: 'EU' }], 10, config);
+    await addTarget(name, [{ name: 'EU' }], 'first_seq' in config ? 11 : 10, config);
     await client.deleteMessages(name, ...deleted);
     expect((await verify(name)).map(gist)).toEqual([{ ...expected, backlog: 'caught up' }]);
   });
@@ -232,6 +233,63 @@ onServer('verify: sources', () => {
         { result: 'behind', backlog: { status: 'stopped', messages: 3 } },
       ]);
     }
+  });
+
+  it('the empty sequences of other writers do not explain a message that is too large', async () => {
+    await client.addStream('HELD');
+    await put('held.a');
+    const config = { subjects: ['own'], retention: 'interest', max_msg_size: 300 };
+    await addTarget('SHARED', [{ name: 'HELD' }], 1, config);
+    await put('own');
+    await put('held.a', 'x'.repeat(500));
+    for (const depth of ['full', 'state'] as const) {
+      expect(await verify('SHARED', null, { depth, stallAfterMs: 100 })).toMatchObject([
+        { result: 'behind' },
+      ]);
+    }
+  });
+
+  it('a backlog that the server skipped does not pass as consumed', async () => {
+    await client.addStream('LATE');
+    await client.publish('LATE', 3, () => 'late.a');
+    await addTarget('SKIPS', [{ name: 'EU' }], 10, { retention: 'workqueue' });
+    // The server starts a new source at the time of the stream's last message.
+    await edit('SKIPS', [{ name: 'EU' }, { name: 'LATE', opt_start_time: '2020-01-01T00:00:00Z' }]);
+    await put('late.a');
+    await reached(client, 'SKIPS', 11);
+    const config = { durable_name: 'worker', ack_policy: 'explicit' };
+    await client.ask('CONSUMER.CREATE.SKIPS.worker', { stream_name: 'SKIPS', config });
+    const worker = await client.connection.jetstream().consumers.get('SKIPS', 'worker');
+    for (let left = 10; left > 0; left--) await (await worker.next())!.ackAck();
+    await expect
+      .poll(async () => (await verify('SKIPS'))[1])
+      .toMatchObject({
+        result: 'inconclusive',
+        notes: expect.arrayContaining(['SKIPS never stored 3 messages of this source or another']),
+      });
+  });
+
+  it('state finds a purge that a long max_age does not explain', async () => {
+    await addTarget('PURGED', [{ name: 'EU' }], 10, { max_age: 1e15 });
+    await client.ask('STREAM.PURGE.PURGED');
+    const [report] = await verify('PURGED', null, { depth: 'state', stallAfterMs: 100 });
+    expect(['different', 'behind']).toContain(report!.result);
+  });
+
+  it('a rollup explains what it removed, even if it was replaced itself', async () => {
+    const rollups = { allow_rollup_hdrs: true };
+    await client.addStream('ROLLS', rollups);
+    const sources = [{ name: 'EU' }, { name: 'ROLLS' }];
+    await addTarget('ROLLED', sources, 10, { ...rollups, max_msgs_per_subject: 1 });
+    const all = headers();
+    all.set('Nats-Rollup', 'all');
+    await client.connection.jetstream().publish('rolls.a', '', { headers: all });
+    await put('rolls.a');
+    await reached(client, 'ROLLED', 12);
+    expect(await verify('ROLLED')).toMatchObject([
+      { result: 'explained' },
+      { result: 'explained' },
+    ]);
   });
 
   it.each([
@@ -354,7 +412,12 @@ onServer('verify: sources', () => {
     await store.putBlob({ name: 'a.jpg' }, new Uint8Array(300_000));
     await addTarget('OBJ_COPY', [{ name: 'OBJ_FILES' }], 4, { allow_rollup_hdrs: true });
     await client.deleteMessages('OBJ_COPY', 2);
-    expect(await verify('OBJ_COPY')).toMatchObject([{ objects: [{ name: 'a.jpg', chunks: [2] }] }]);
+    expect(await verify('OBJ_COPY')).toMatchObject([
+      { objects: [{ name: 'a.jpg', chunks: [2] }], next: expect.stringContaining('as a whole') },
+    ]);
+    await store.putBlob({ name: 'a.jpg' }, new Uint8Array(300_000));
+    await reached(client, 'OBJ_COPY', 8);
+    expect(await verify('OBJ_COPY')).toMatchObject([{ result: 'explained' }]);
   });
 
   it('a deleted source, and a recreated one', async () => {
