@@ -9,11 +9,13 @@ import { poll } from '../../io/waits.js';
 
 const WITHIN_MS = 20_000;
 const LOOK_EVERY_MS = 20;
+/** If two servers dial each other at once, each may close another of the two new connections. */
+const STABLE_AFTER_MS = 500;
 
 type Monitored = Pick<NatsServer, 'name' | 'monitor'>;
 
 interface Routes {
-  readonly routes?: readonly { readonly remote_id?: string }[];
+  readonly routes?: readonly { readonly remote_id?: string; readonly start?: string }[];
 }
 
 /** Errors: harness, with the server that lacks a connection. */
@@ -35,10 +37,14 @@ export async function untilRouted(
   throw new LockstepError('harness', `${servers[lacking]!.name} is connected to ${reached}`);
 }
 
-/** The number of connections to each server that it is connected to. */
+/** The number of connections to each server, unless one of them is new. */
 async function routesOf(server: Monitored): Promise<number[]> {
+  const askedMs = Date.now();
   const { routes = [] } = await server.monitor<Routes>('routez').catch((): Routes => ({}));
   const counts = new Map<string, number>();
   for (const { remote_id: id = '' } of routes) counts.set(id, (counts.get(id) ?? 0) + 1);
+  for (const { remote_id: id = '', start = '' } of routes) {
+    if (askedMs - Date.parse(start) < STABLE_AFTER_MS) counts.delete(id);
+  }
   return [...counts.values()];
 }

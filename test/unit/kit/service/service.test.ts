@@ -162,4 +162,11 @@ describe('service: servers', () => {
     );
     await untilRouted(servers([['bb', 'a']]), 1);
   });
+
+  it('are not ready while a connection is so new that it may be closed as a duplicate', async () => {
+    const route = { remote_id: 'a', start: new Date(Date.now() + 60_000).toISOString() };
+    const monitor = <T>(): Promise<T> => Promise.resolve({ routes: [route] } as T);
+    const both = ['n1', 'n2'].map((name) => ({ name, monitor }));
+    await expect(untilRouted(both, 1)).rejects.toThrow('n1 is connected to 0 of 1 servers');
+  });
 });
