@@ -417,6 +417,7 @@ export class RunRecord {
       const text = `${first} and ${slot} both led in term ${term}`;
       this.#violated({ property: ELECTION_SAFETY, slot, seq: null, text });
     }
+    if (this.#measures) this.liveness.elected(term, atMs);
     // As in any other run, pauses count from the first election.
     if (this.#heal !== undefined && this.#measures) this.liveness.served(atMs, slot);
     // The condition that stopped the old leader's mirror may not stop the new leader's.
@@ -486,7 +487,8 @@ export class RunRecord {
     this.faults.replica(slot, atMs, event);
     if (event.kind === 'role') this.liveness.role(slot, atMs, event.role === 'leader');
     if (event.kind === 'opening') this.liveness.opening(slot, atMs, event.state === 'opened');
-    if (event.kind === 'condition') this.liveness.opening(slot, atMs, true);
+    if (event.kind === 'condition')
+      this.liveness.opening(slot, atMs, event.condition !== 'running');
   }
 
   #setCondition(condition: Condition | null, atMs: number): void {

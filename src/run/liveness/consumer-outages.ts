@@ -1,6 +1,7 @@
 /**
  * Times in which no new message could reach the mirror: a fault closed its consumer at the origin,
- * or cut its leader off from the origin. If a driver does not report consumers, no time counts.
+ * or cut its leader off from the origin, or a new leader had none yet. If a driver does not report
+ * consumers, no time counts.
  */
 import { Spans, type Span } from './spans.js';
 
@@ -9,6 +10,9 @@ export class ConsumerOutages {
   /** Ids of the faults that cut members off from the origin. */
   readonly #parting = new Set<string>();
   #areShown = false;
+  /** Real servers show only the consumers that exist, and not which leader created them. */
+  #areRequestsShown = false;
+  #term = 0;
   /** The leader has no consumer, as far as the events show. */
   #isAsking = false;
 
@@ -24,6 +28,12 @@ export class ConsumerOutages {
   taken(atMs: number): void {
     this.#isAsking = true;
     this.#closed.turn(this.#areShown, atMs);
+  }
+
+  /** Each leader needs a consumer of its own, unless a later term has a leader already. */
+  elected(term: number, atMs: number): void {
+    if (term > this.#term && this.#areRequestsShown) this.taken(atMs);
+    this.#term = Math.max(this.#term, term);
   }
 
   /** @param ofLeader  whether the leader is cut off from the origin, too */
@@ -42,6 +52,7 @@ export class ConsumerOutages {
 
   /** The leader asked for a consumer, or closed one. */
   asked(): void {
+    this.#areRequestsShown = true;
     this.#isAsking = true;
   }
 

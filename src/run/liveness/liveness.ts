@@ -91,6 +91,10 @@ export class Liveness {
     this.#turn(atMs);
   }
 
+  elected(term: number, atMs: number): void {
+    this.#openings.elected(term, atMs);
+  }
+
   /** The mirror of this member asked for a consumer, closed one, or has an answer. */
   opening(slot: Slot, atMs: number, isAnswered: boolean): void {
     if (isAnswered) this.#openings.answered(atMs);

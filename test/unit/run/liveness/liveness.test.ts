@@ -168,6 +168,26 @@ describe('owed: an opening, while the leader is parted from the origin', () => {
   });
 });
 
+it.each([
+  ['creates a consumer', true, 'held'],
+  ['never asks for a consumer', false, 'stalled'],
+])('a leader that is elected after the last message %s', async (_, opens, verdict) => {
+  const open = (slot: string) => (puppet: Puppet) => {
+    const opening = { member: memberOf(slot, 1), term: 1, generation: 1 };
+    for (const state of ['requested', 'opened'] as const)
+      puppet.replica(slot, { kind: 'opening', state, opening, startSeq: 1 });
+  };
+  const steps: Step[] = [
+    [0, (puppet) => puppet.lead('r1')],
+    [0, open('r1')],
+    BEGIN,
+    DONE,
+    [30, (puppet) => puppet.lead('r2')],
+  ];
+  if (opens) steps.push([500, open('r2')]);
+  expect((await playOn(planOf(), { steps })).summary.verdict).toBe(verdict);
+});
+
 describe('owed: by each replica', () => {
   const together: Step = [50, (puppet) => puppet.hold(LAST, ['r1', 'r2'])];
 
