@@ -100,7 +100,7 @@ function failing(
 const LEADER_LOST: Partial<Scenario> = {
   origin: { synthetic: { messages: 100, rate: 200 } },
   faults: [
-    { link: 'all', when: { applied: 5 }, latency: '100ms', for: '500ms' },
+    { link: 'all', when: { term: 1 }, latency: '100ms', for: '1m' },
     { kill: 'leader', when: { applied: 10 } },
   ],
 };
