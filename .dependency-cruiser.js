@@ -12,6 +12,7 @@ const LAYERS = [
   'drivers',
   'report',
   'verify',
+  'qualify',
   'sweep',
   'kit',
   'bench',

@@ -101,6 +101,14 @@ export const SERVERS_CODES: readonly ExitCode[] = [
   },
 ];
 
+export const COMPARE_CODES: readonly ExitCode[] = [
+  { code: EXIT.held, name: 'no worse', meaning: 'no stream fails only on the new version' },
+  { code: EXIT.violated, name: 'worse', meaning: 'one does, or the upgrade or the rollback fails' },
+  { code: EXIT.inconclusive, name: 'inconclusive', meaning: 'a scenario neither passed nor failed' },
+  USAGE,
+  HARNESS,
+];
+
 export const INSTALL_CODES: readonly ExitCode[] = [
   { code: 0, name: 'installed', meaning: 'the server is in the cache' },
   { ...USAGE, meaning: 'a flag is wrong, a tool is missing, or there is no such release' },

@@ -1,19 +1,13 @@
 /** `lockstep nats up`: starts a temporary cluster of nats-servers for experiments. */
-import { readFileSync } from 'node:fs';
-import { LockstepError, ruleError, toErrorData, usageError } from '../base/errors.js';
-import { plain } from '../base/one-line.js';
+import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { lacksServer } from '../drivers/nats/driver.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
 import { settlesWithin, unlessAborted } from '../io/waits.js';
-import { isNameable } from '../nats/servers/config.js';
 import { findServer, type NatsServer } from '../nats/servers/server.js';
 import { jsonLine, listed, printable } from '../base/text.js';
-import { encodingOf } from '../io/decoding.js';
-import { readInput } from '../io/input-file.js';
-import { readText, STANDARD_INPUT } from '../io/source.js';
 import { EXIT } from '../run/types.js';
-import { PipedFile } from './piped-file.js';
+import { ServerConfigFile } from './server-config.js';
 import { Signals } from './signals.js';
 
 export interface UpFlags {
@@ -31,29 +25,10 @@ interface UpRequest {
   readonly binary: string;
 }
 
-/**
- * Included files are relative to the folder of the file, so a copy elsewhere would not find them.
- */
-const INCLUDES = /^\s*include\b/m;
-
 export async function natsUp(flags: UpFlags): Promise<number> {
-  using copy = flags.config === undefined ? null : copyFor(flags.config);
-  const request = requestOf(flags, copy?.path ?? flags.config);
+  using config = flags.config === undefined ? null : new ServerConfigFile(flags.config);
+  const request = requestOf(flags, config?.path);
   return await up(request, flags.json === true);
-}
-
-/**
- * Makes a UTF-8 copy for nats-server if the file has another encoding or comes from standard input.
- * Null: no copy is needed. Errors: usage.
- */
-function copyFor(path: string): PipedFile | null {
-  const text = readText('--config', path, readInput);
-  if (path === STANDARD_INPUT) return new PipedFile(text);
-  const { label, mark } = encodingOf(readFileSync(path));
-  if (label === 'utf-8' && mark === 0) return null;
-  if (!INCLUDES.test(text)) return new PipedFile(text, path);
-  const why = 'names files beside it, and a nats-server reads UTF-8 alone: save it as UTF-8';
-  throw new LockstepError('usage', `--config: ${plain(path)}: ${why}`);
 }
 
 /** Returns the exit code: that of the signal, if it came before the servers were ready. */
@@ -114,10 +89,6 @@ function requestOf(flags: UpFlags, configFile: string | undefined): UpRequest {
   const servers = CLUSTER_SIZES.find((size) => String(size) === flags.servers);
   if (servers === undefined) throw usageError('--servers', flags.servers, '1, 3 or 5');
   const forMs = flags.for === undefined ? null : parsePositiveDuration('--for', flags.for);
-  if (configFile !== undefined && !isNameable(configFile)) {
-    const rule = 'a nats-server reads no file with such a name';
-    throw ruleError(`--config: ${plain(configFile)}`, rule);
-  }
   const lack = lacksServer(process.env);
   if (lack !== null) throw new LockstepError('usage', lack);
   return { servers, forMs, configFile, binary: findServer(process.env)! };

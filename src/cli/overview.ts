@@ -10,6 +10,7 @@ const FIRST: readonly (readonly [words: string, what: string])[] = [
   ['bench', 'measure throughput, and what a fault costs'],
   ['verify STREAM', 'compare a NATS mirror with its origin'],
   ['nats install', 'download a nats-server'],
+  ['nats compare OLD NEW', 'test two versions of nats-server and the upgrade'],
   ['nats up', 'start real nats-servers for a while'],
 ];
 

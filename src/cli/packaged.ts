@@ -13,16 +13,29 @@ export const EXTENSIONS: readonly string[] = ['.yaml', '.yml', '.json'];
 
 export const MAIN_JOB = 'main-job';
 
-/** The main job first, then the others in alphabetical order. */
+/** The scenarios with an `origin`: the main job first, then the others in alphabetical order. */
 export function packagedNames(): string[] {
-  const names = readdirSync(packagePath('scenarios'))
-    .filter((file) => file.endsWith('.yaml'))
-    .map((file) => file.slice(0, -'.yaml'.length));
-  return [MAIN_JOB, ...names.filter((name) => name !== MAIN_JOB).sort()];
+  return [MAIN_JOB, ...scenariosIn('scenarios').filter((name) => name !== MAIN_JOB)];
+}
+
+/** The scenarios with `streams`, which show bugs of real servers: `nats/full-mirror`. */
+export function recipeNames(): string[] {
+  return scenariosIn('scenarios/nats').map((name) => `nats/${name}`);
+}
+
+export function allNames(): string[] {
+  return [...packagedNames(), ...recipeNames()];
 }
 
 export function packagedFile(name: string): string {
   return packagePath(`scenarios/${name}.yaml`);
+}
+
+function scenariosIn(folder: string): string[] {
+  return readdirSync(packagePath(folder))
+    .filter((file) => file.endsWith('.yaml'))
+    .map((file) => file.slice(0, -'.yaml'.length))
+    .sort();
 }
 
 export interface ScenarioFile {
@@ -39,7 +52,7 @@ export interface ScenarioFile {
  * name. Errors: usage, if there is neither.
  */
 export function scenarioFile(word: string): ScenarioFile {
-  const names = packagedNames();
+  const names = allNames();
   const isPackaged = names.includes(word);
   if (isFile(word)) {
     const other = `lockstep scenarios ${word} prints the one that comes with lockstep`;

@@ -5,7 +5,7 @@ import { joinLines, jsonLine, table } from '../base/text.js';
 import { readInput } from '../io/input-file.js';
 import { scenarioSource } from '../scenario/parse.js';
 import { nearest } from '../io/usage-errors.js';
-import { packagedFile, packagedNames } from './packaged.js';
+import { allNames, packagedFile } from './packaged.js';
 
 export interface ScenariosFlags {
   readonly json?: boolean;
@@ -19,13 +19,13 @@ export function scenarios(name: string | undefined, { json }: ScenariosFlags): s
 
 /** Errors: usage. */
 function textOf(name: string): string {
-  const names = packagedNames();
+  const names = allNames();
   if (names.includes(name)) return readInput(packagedFile(name));
   throw usageError('scenarios', name, `a scenario of lockstep${nearest(name, names)}`);
 }
 
 function listed(): { readonly name: string; readonly title: string }[] {
-  return packagedNames().map((name) => {
+  return allNames().map((name) => {
     const { raw } = scenarioSource(packagedFile(name), readInput);
     return { name, title: isObject(raw) ? String(raw['name']) : '' };
   });

@@ -3,6 +3,8 @@ import type { Command, Option } from 'commander';
 import { checkVariables, variable, variableOf } from '../kit/environment.js';
 import type { Environment } from '../io/environment.js';
 
+const typedOnly = new WeakSet<Option>();
+
 /**
  * Applies the variables for the flags that a command has, and ignores other known variables.
  * Errors: usage, naming a variable that is unknown or has an invalid value.
@@ -23,6 +25,12 @@ export function takeVariables(command: Command, environment: Environment): void 
 /**
  * Hidden flags are excluded, because they come from natscli: `--seed` of verify is a user's key.
  */
-export function variableFor({ long, hidden }: Option): ReturnType<typeof variableOf> {
-  return hidden ? undefined : variableOf(long);
+export function variableFor(option: Option): ReturnType<typeof variableOf> {
+  return option.hidden || typedOnly.has(option) ? undefined : variableOf(option.long);
+}
+
+/** Marks a flag that shares only its name with the flag of a variable. */
+export function withoutVariable(option: Option): Option {
+  typedOnly.add(option);
+  return option;
 }

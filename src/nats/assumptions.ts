@@ -5,11 +5,14 @@
 
 /** Error numbers of the server. */
 export const API_ERROR = {
+  badRequest: 10_003,
   noSuitablePeers: 10_005,
   consumerNotFound: 10_014,
+  invalidJson: 10_025,
   tooManyConsumers: 10_026,
   noMessage: 10_037,
   notEnabledForAccount: 10_039,
+  invalidConfig: 10_052,
   /** Also returned if there is no such message. */
   deleteFailed: 10_057,
   streamExists: 10_058,

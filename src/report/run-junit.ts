@@ -28,12 +28,16 @@ export function runJunit(
   return renderJunit({ name: `lockstep run: ${name}`, cases, seconds: ms / 1_000 });
 }
 
+export function junitKindOf(verdict: Verdict): JunitProblem['kind'] {
+  return UNDECIDED.has(verdict) ? 'error' : 'failure';
+}
+
 function caseOf(name: string, { driver, seed, verdict, reasons, replay }: RunSummary): JunitCase {
   const problem: JunitProblem | null =
     verdict === 'held'
       ? null
       : {
-          kind: UNDECIDED.has(verdict) ? 'error' : 'failure',
+          kind: junitKindOf(verdict),
           type: verdict,
           message: reasons.map(({ text }) => text).join('; '),
           lines: [`replay: ${replay}`],

@@ -11,7 +11,7 @@ const COLORS: Readonly<Record<Verdict, string>> = {
   uncovered: '33',
 };
 
-const MEANINGS: Readonly<Record<Verdict, string>> = {
+export const MEANINGS: Readonly<Record<Verdict, string>> = {
   held: 'nothing lost, no stall',
   violated: 'safety was broken',
   harness: 'lockstep failed, which says nothing about the cluster',
@@ -36,13 +36,17 @@ function meaningOf({ verdict, faults, replicas, origin }: RunSummary): string {
   return [MEANINGS.held, ...lacks].join('; ');
 }
 
+export function verdictWord(verdict: Verdict, color: boolean): string {
+  return color ? `\x1b[1;${COLORS[verdict]}m${verdict}\x1b[0m` : verdict;
+}
+
 /** The verdict, its reasons and the command that replays the run. */
 export function verdictLines(
   summary: RunSummary,
   extras: { readonly reasons: readonly Reason[]; readonly color: boolean },
 ): string[] {
   const { verdict, replay } = summary;
-  const word = extras.color ? `\x1b[1;${COLORS[verdict]}m${verdict}\x1b[0m` : verdict;
+  const word = verdictWord(verdict, extras.color);
   const [only, ...others] = extras.reasons;
   const explained = only !== undefined && others.length === 0;
   return [

@@ -22,3 +22,8 @@ export const size = z
   .union([z.number(), line], 'a size in bytes, such as 128 or 64KiB')
   .describe('bytes of payload: 128 or 64KiB; default 128');
 export const rate = count.describe('messages a second; default: as fast as the window allows');
+export const streamConfig = z.record(
+  z.string(),
+  z.unknown(),
+  "a mapping with the server's own keys, such as { max_msgs: 5 }",
+);

@@ -45,10 +45,12 @@ import { drawTimes } from './faults/triggers.js';
 
 export type { ReadFile, ScenarioSource, Where } from '../io/source.js';
 
+const ONLY_ON_SERVERS =
+  'only real servers have stream configurations; use lockstep run or sweep with --on nats';
 const REPLICAS = [1, 3, 5, 7];
 const HEALED_REPLICAS_MAX = 9;
 const TIME_SCALE_DEFAULT = 0.05;
-const TIME_LIMIT_DEFAULT_MS = 600_000;
+export const TIME_LIMIT_DEFAULT_MS = 600_000;
 const STALL_DEFAULT_MS: Readonly<Record<DriverName, number>> = {
   threads: 2_000,
   sim: 2_000,
@@ -117,14 +119,20 @@ export function planScenario(
   options: PlanOptions = {},
 ): Plan {
   return placed(where, () => {
+    if (hasStreams(raw)) throw ruleError('streams', ONLY_ON_SERVERS);
     const result = scenarioSchema.safeParse(raw);
     if (!result.success) throw issueError(result.error.issues, raw);
     return planOf(result.data, readFile, options);
   });
 }
 
+/** Whether a scenario lists streams for real servers in place of an origin (src/qualify). */
+export function hasStreams(raw: unknown): boolean {
+  return isObject(raw) && 'streams' in raw;
+}
+
 /** Puts the place before a call's usage error. */
-function placed<T>(where: string | Where, call: () => T): T {
+export function placed<T>(where: string | Where, call: () => T): T {
   try {
     return call();
   } catch (error) {

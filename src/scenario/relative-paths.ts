@@ -25,8 +25,11 @@ const told = new Set<string>();
 /** Turns paths relative to the scenario file into paths that work in the current folder. */
 export function withOwnPaths(raw: unknown, file: string): unknown {
   const folder = file === STANDARD_INPUT ? '.' : dirname(file);
-  const origin = isFields(raw) ? raw['origin'] : undefined;
-  if (!isFields(origin) || resolve(folder) === resolve('.')) return raw;
+  if (!isFields(raw) || resolve(folder) === resolve('.')) return raw;
+  const { origin, streams } = raw;
+  if (Array.isArray(streams))
+    return { ...raw, streams: streams.map((stream: unknown) => withOwnInfo(stream, folder)) };
+  if (!isFields(origin)) return raw;
   const kinds = Object.entries(origin).map(([kind, fields]) => {
     const names = FILES.get(kind) ?? PERHAPS.get(kind) ?? [];
     if (!isFields(fields)) return [kind, fields] as const;
@@ -36,7 +39,12 @@ export function withOwnPaths(raw: unknown, file: string): unknown {
     });
     return [kind, Object.fromEntries(located)] as const;
   });
-  return { ...(raw as Fields), origin: Object.fromEntries(kinds) };
+  return { ...raw, origin: Object.fromEntries(kinds) };
+}
+
+function withOwnInfo(stream: unknown, folder: string): unknown {
+  if (!isFields(stream) || typeof stream['info'] !== 'string') return stream;
+  return { ...stream, info: locate(folder, stream['info'], true) };
 }
 
 /**

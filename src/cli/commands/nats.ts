@@ -1,15 +1,43 @@
-/** `lockstep nats`: installs a nats-server, and starts a temporary cluster for experiments. */
+/** `lockstep nats`: installs nats-servers, compares two versions, and starts a temporary cluster. */
 import type { Command } from 'commander';
 import { DEFAULT_VERSION } from '../../nats/servers/cache.js';
-import { INSTALL_CODES, SERVERS_CODES } from '../exit-codes.js';
+import { COMPARE_CODES, INSTALL_CODES, SERVERS_CODES } from '../exit-codes.js';
 import type { InstallFlags } from '../nats-install.js';
 import type { UpFlags } from '../nats-up.js';
+import { addOutputFlags } from '../output-flags.js';
+import type { CompareFlags } from '../qualify/compare.js';
+import { CONFIG_FLAG } from '../server-flags.js';
 import { withHelp } from './help.js';
 
 export function addNatsCommand(program: Command): void {
   const nats = program.command('nats').description('real nats-servers on this machine');
   addInstallCommand(nats);
   addUpCommand(nats);
+  addCompareCommand(nats);
+}
+
+function addCompareCommand(nats: Command): void {
+  const command = nats
+    .command('compare')
+    .description('run scenarios on two versions, and through the rolling upgrade between them')
+    .argument('<old>', 'the path of a nats-server, or a version from lockstep nats install')
+    .argument('<new>', 'the same for the version to compare with it')
+    .argument('[scenarios...]', 'files with streams; default: the recipes that come with lockstep')
+    .option('--runs <n>', 'runs of each scenario on each version', '3')
+    .option('--cores <n>', 'three clusters run at a time for each; default: all cores')
+    .option(...CONFIG_FLAG)
+    .option('--json', 'print only the summary')
+    .option('--junit <file>', 'write a JUnit report to this file')
+    .option('--out-dir <dir>', 'the folder for the summary and the files of failed runs')
+    .action(async (old: string, next: string, scenarios: string[], flags: CompareFlags) => {
+      const { natsCompare } = await import('../qualify/compare.js');
+      process.exitCode = await natsCompare([old, next], scenarios, flags);
+    });
+  const examples = [
+    ['the recipes for known bugs', 'nats compare 2.14.0 2.15.2'],
+    ['your own streams and server configuration', 'nats compare 2.14.0 2.15.2 ours.yaml --config nats.conf'],
+  ] as const;
+  withHelp(addOutputFlags(command), examples, COMPARE_CODES);
 }
 
 function addInstallCommand(nats: Command): void {

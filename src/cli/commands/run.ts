@@ -6,6 +6,7 @@ import { collect } from '../flag-rules.js';
 import { withHelp, type Example } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
 import type { RunFlags } from '../run/plan.js';
+import { addServerFlags } from '../server-flags.js';
 
 const EXAMPLES: readonly Example[] = [
   ['run the demo: a step-down in the middle of a skip, a freeze, a kill', 'run'],
@@ -15,6 +16,7 @@ const EXAMPLES: readonly Example[] = [
     'step the leader down in the middle of a gap of 25,000',
     'run --origin synthetic:messages=1e5,gap=4e4+25000 --fault stepDown=leader,when=skipped:1e4',
   ],
+  ['show a bug of an older server', 'run nats/refused-skip --on nats --nats-server 2.14.0'],
   ['mirror the stream of a real server', 'run --origin nats://localhost:4222/ORDERS'],
 ];
 
@@ -58,7 +60,7 @@ export function addRunCommand(program: Command): void {
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--out-dir <dir>', 'the folder for the events, the summary and the HTML report');
   withHelp(command, EXAMPLES, VERDICT_CODES);
-  addOutputFlags(command);
+  addOutputFlags(addServerFlags(command));
   addConnectionFlags(command).action(async (scenario: string | undefined, flags: RunFlags) => {
     const { run } = await import('../run/run.js');
     process.exitCode = await run(scenario, flags);

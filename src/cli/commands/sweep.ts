@@ -7,13 +7,16 @@ import { VERDICT_CODES } from '../exit-codes.js';
 import { collect } from '../flag-rules.js';
 import { withHelp, type Example } from './help.js';
 import { addOutputFlags } from '../output-flags.js';
+import { addServerFlags } from '../server-flags.js';
 import type { SweepFlags } from '../sweep/request.js';
+import { withoutVariable } from '../variables.js';
 
 const EXAMPLES: readonly Example[] = [
   ['a thousand random clusters and faults', 'sweep --seeds 1000'],
   ['as many seeds of a scenario as fit into a minute', 'sweep a.yaml --time-limit 1m'],
   ['shrink the failed seeds and write replay files', 'sweep --seeds 1000 --shrink'],
-  ['the same on all machines that run lockstep worker', 'sweep --seeds 1e6 --via nats://host:4222'],
+  ['random streams and faults on real servers', 'sweep --on nats --time-limit 15m'],
+  ['simulate on all machines that run lockstep worker', 'sweep --seeds 1e6 --via nats://host:4222'],
   ['new seeds all night; the next sweep checks the failures first', 'sweep --for 8h --keep farm'],
   ['the third of sixteen shards, for CI', 'sweep --seeds 16000 --shard 3/16 --out-dir shard-3'],
 ];
@@ -21,14 +24,19 @@ const EXAMPLES: readonly Example[] = [
 export function addSweepCommand(program: Command): void {
   const command = program
     .command('sweep')
-    .description('run many seeds in the simulator and check every invariant')
+    .description('run many seeds in the simulator, or on real servers, and shrink the failures')
     .argument(
       '[scenario]',
       'as for lockstep run; without one, each seed generates a cluster and its faults',
     )
+    .addOption(
+      withoutVariable(
+        new Option('--on <driver>', 'the simulator (default) or real servers').choices(['sim', 'nats']),
+      ),
+    )
     .option('--seeds <n>', 'how many seeds; or give --time-limit or --until-plateau')
     .option('--seed <first>', 'the first seed', '1')
-    .option('--cores <n>', 'threads; default: all cores')
+    .option('--cores <n>', 'threads, or on nats a third of the clusters; default: all cores')
     .option('--time-limit <duration>', 'stop after this long; without --seeds, run as many as fit')
     .option('--until-plateau <n>', 'stop when this many seeds in a row add no coverage')
     .option(
@@ -59,14 +67,19 @@ export function addSweepCommand(program: Command): void {
     .option('--keep <dir>', 'keep one replay of each broken property there, and check them first')
     .option('--shard <i/n>', 'run one part of the seeds: 3/16 is the third of sixteen')
     .option('--shrink', 'shrink the first failed seeds and write replay files')
-    .option('--shrink-limit <duration>', 'time for each seed; default 30s')
+    .option('--shrink-limit <duration>', 'time for each seed; default 30s; on nats 10m for all')
     .option('--scaling', 'measure the same seeds on one core first')
     .option('--json', 'print only the summary')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--out-dir <dir>', 'the folder for the summary and the files of failed seeds')
     .action(async (scenario: string | undefined, flags: SweepFlags) => {
+      if (flags.on === 'nats') {
+        const { sweepOnNats } = await import('../qualify/sweep.js');
+        process.exitCode = await sweepOnNats(scenario, flags, command);
+        return;
+      }
       const { sweep } = await import('../sweep/sweep.js');
       process.exitCode = await sweep(scenario, flags, command);
     });
-  withHelp(addOutputFlags(addConnectionFlags(command, VIA)), EXAMPLES, VERDICT_CODES);
+  withHelp(addOutputFlags(addConnectionFlags(addServerFlags(command), VIA)), EXAMPLES, VERDICT_CODES);
 }

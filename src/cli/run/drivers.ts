@@ -1,14 +1,17 @@
 /** Selects the drivers for `lockstep run` from --on, --cluster and related flags. */
 import { LockstepError, usageError } from '../../base/errors.js';
 import { driverOf } from '../../drivers/drivers.js';
-import { natsDriverOn } from '../../drivers/nats/driver.js';
+import { natsDriverOn, natsDriverWith } from '../../drivers/nats/driver.js';
 import type { ExternalClusterOptions } from '../../drivers/nats/external-cluster.js';
+import type { ServerSetup } from '../../drivers/nats/own-servers.js';
 import type { Driver } from '../../run/driver.js';
 import { parseServerUrl, withLogin, type ConnectionGiven } from '../../nats/connect/options.js';
 import type { ConnectionFlags } from '../connection-flags.js';
 import { connectionOf } from '../connection-options.js';
+import { refuseGiven, wordsOf } from '../flag-rules.js';
+import { givenServerFlags, openSetup, type ServerFlags } from '../qualify/servers.js';
 
-export interface DriverFlags extends ConnectionFlags {
+export interface DriverFlags extends ConnectionFlags, ServerFlags {
   /** Names of drivers, separated by commas. */
   readonly on: string;
   /** An existing cluster: its URL, or true to use the connection flags. */
@@ -17,10 +20,20 @@ export interface DriverFlags extends ConnectionFlags {
   readonly clusterName?: string;
 }
 
+/** Null: no flag chooses the servers. Errors: usage. */
+export function setupOf(flags: DriverFlags): (ServerSetup & Disposable) | null {
+  const given = givenServerFlags(flags);
+  if (!namesOf(flags).includes('nats')) refuseGiven(given, ' belongs to --on nats');
+  if (flags.cluster !== undefined) refuseGiven(given, ': with --cluster no server is started');
+  return wordsOf(given).length === 0 ? null : openSetup(flags);
+}
+
 /** Returns the drivers in the given order. Errors: usage. */
-export function driversOf(flags: DriverFlags): Driver[] {
-  const names = flags.on.split(',').map((name) => name.trim());
-  const drivers = names.map((name) => driverOf('--on', name));
+export function driversOf(flags: DriverFlags, setup: ServerSetup | null = null): Driver[] {
+  const names = namesOf(flags);
+  const drivers = names.map((name) =>
+    name === 'nats' && setup !== null ? natsDriverWith(setup) : driverOf('--on', name),
+  );
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined) throw usageError('--on', flags.on, 'a list of different drivers');
   if (flags.cluster === undefined) {
@@ -42,6 +55,10 @@ export function theirCluster(flags: DriverFlags): ExternalClusterOptions {
     allowFaults: flags.allowFaults === true,
     name: flags.clusterName ?? null,
   };
+}
+
+function namesOf({ on }: DriverFlags): string[] {
+  return on.split(',').map((name) => name.trim());
 }
 
 function served(url: string, given: ConnectionGiven): ConnectionGiven {

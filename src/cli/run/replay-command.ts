@@ -5,6 +5,7 @@ import { commandLine } from '../../io/program.js';
 import { withoutCredentials } from '../../nats/connect/options.js';
 import { shownConnection } from '../connection-options.js';
 import { wordsOf } from '../flag-rules.js';
+import { givenServerFlags } from '../qualify/servers.js';
 import type { RunFlags } from './plan.js';
 
 export function replayCommand(scenario: string | undefined, flags: RunFlags, seed: number): string {
@@ -16,6 +17,7 @@ export function replayCommand(scenario: string | undefined, flags: RunFlags, see
     '--origin': origin !== undefined && withoutCredentials(origin),
     '--cluster': typeof cluster === 'string' ? withoutCredentials(cluster) : cluster,
     ...shownConnection(flags),
+    ...(on.includes('nats') && givenServerFlags(flags)),
     '--allow-faults': flags.allowFaults,
     '--cluster-name': flags.clusterName,
     '--replicas': flags.replicas,
@@ -32,8 +34,8 @@ export function replayCommand(scenario: string | undefined, flags: RunFlags, see
 }
 
 /** Names the server's binary before a command, if the user chose one for this run. */
-export function serverVariable({ on, cluster }: RunFlags): string {
+export function serverVariable({ on, cluster, natsServer }: RunFlags): string {
   const binary = process.env['LOCKSTEP_NATS_SERVER'] ?? '';
-  const isUsed = on === 'nats' && cluster === undefined && binary !== '';
+  const isUsed = on === 'nats' && (cluster ?? natsServer) === undefined && binary !== '';
   return isUsed ? `LOCKSTEP_NATS_SERVER=${quoted(binary)} ` : '';
 }

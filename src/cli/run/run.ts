@@ -1,15 +1,16 @@
 /** `lockstep run`: applies flags to a scenario, plays it and prints a report or a summary. */
 import { loadHasher } from '../../base/hasher.js';
 import type { ClusterEvent } from '../../run/driver.js';
-import { listing } from '../../io/input-file.js';
+import { listing, readInput } from '../../io/input-file.js';
 import { play, type PlayResult } from '../../run/play.js';
 import { verdictOfAll } from '../../run/driver-diff.js';
 import { EXIT } from '../../run/types.js';
+import { hasStreams, scenarioSource } from '../../scenario/parse.js';
 import { junitFile } from '../junit-file.js';
 import { statusStream } from '../output-flags.js';
 import { noteText, RunProgress } from './progress.js';
 import { replayCommand, serverVariable } from './replay-command.js';
-import { driversOf } from './drivers.js';
+import { driversOf, setupOf } from './drivers.js';
 import { RunFolders } from './files.js';
 import { JournalFolder, withOptionalFaults } from './journals.js';
 import { planOf, playedFile, type RunFlags } from './plan.js';
@@ -18,7 +19,13 @@ import { Signals } from '../signals.js';
 
 export async function run(scenario: string | undefined, flags: RunFlags): Promise<number> {
   const file = playedFile(scenario, flags);
-  const drivers = driversOf(flags);
+  const source = file && flags.on.trim() === 'nats' ? scenarioSource(file.path, readInput) : null;
+  if (source !== null && hasStreams(source.raw)) {
+    const { runWithStreams } = await import('../qualify/run.js');
+    return await runWithStreams(scenario!, source, flags);
+  }
+  using setup = setupOf(flags);
+  const drivers = driversOf(flags, setup);
   const reads: string[] = [];
   const asked = planOf(file?.path, flags, drivers, listing(reads));
   const plan = flags.resume === true ? withOptionalFaults(asked) : asked;

@@ -22,8 +22,10 @@ import type { ConnectionFlags } from '../connection-flags.js';
 import { refuseGiven } from '../flag-rules.js';
 import type { SummaryFlags } from '../output-flags.js';
 import { scenarioFile } from '../packaged.js';
+import type { ServerFlags } from '../qualify/servers.js';
 
-export interface SweepFlags extends SummaryFlags, ConnectionFlags {
+export interface SweepFlags extends SummaryFlags, ConnectionFlags, ServerFlags {
+  readonly on?: 'sim' | 'nats';
   readonly seeds?: string;
   readonly seed: string;
   readonly cores?: string;

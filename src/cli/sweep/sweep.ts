@@ -12,6 +12,8 @@ import type { FarmedSweep } from '../../sweep/farm/sweep.js';
 import { describeDrawn, drawnJson } from '../../sweep/describe-run.js';
 import { ownSeeds, executeSweep } from '../../sweep/run.js';
 import { refuseBesideVia } from './via-flags.js';
+import { refuseGiven } from '../flag-rules.js';
+import { givenServerFlags } from '../qualify/servers.js';
 import { statusStream } from '../output-flags.js';
 import { noteText } from '../run/progress.js';
 import { Signals } from '../signals.js';
@@ -25,6 +27,7 @@ export async function sweep(
   given: SweepFlags,
   command: Command,
 ): Promise<number> {
+  refuseGiven(givenServerFlags(given), ' belongs to --on nats');
   refuseBesideVia(given, command);
   const farm = (given.for ?? given.keep) === undefined ? null : await import('./farm.js');
   const flags = farm?.farmFlags(given, command) ?? given;

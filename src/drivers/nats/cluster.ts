@@ -22,6 +22,7 @@ import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { budgetOf } from '../../nats/budgets.js';
 import { refuseIfEnded, unlessAborted } from '../../io/waits.js';
 import { DrivenOrigin } from './origin.js';
+import type { FaultedStreams } from './fault-targets.js';
 import { ServerInjector } from './injector.js';
 import { MissingStreams } from './missing-streams.js';
 import { Observer, type ReplicaObservation } from './observer.js';
@@ -87,8 +88,27 @@ export class DrivenCluster implements RunningCluster {
       isShared: deployment.servers === null,
     });
     this.#observer = new Observer({ ...members, faults: plan.faults });
-    const targets = { deployment, origin: this.#origin, observer: this.#observer };
-    this.#injector = new ServerInjector({ ...members, ...targets, plan });
+    this.#injector = new ServerInjector({ ...members, deployment, streams: this.#mirror(), plan });
+  }
+
+  /** The mirror and its origin, as faults act on them. */
+  #mirror(): FaultedStreams {
+    const { names } = this.#deployment;
+    const { admin } = this.#clients;
+    const observer = this.#observer;
+    return {
+      namesOf: () => [names.mirror],
+      leader: () => observer.leader(),
+      lastOf: (_, slot) => observer.lastOf(slot),
+      gone: (slot) => observer.gone(slot),
+      // The election may be observed before the response arrives.
+      stepDown: ({ confirm }, preferred) =>
+        observer.watchingLeader(confirm, admin.stepDown(names.mirror, preferred)),
+      origin: {
+        stepDown: () => admin.stepDown(names.origin, null),
+        change: (action) => this.#origin.change(action),
+      },
+    };
   }
 
   /**

@@ -7,11 +7,11 @@ import type { Settings } from '../../nats/connect/settings.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placed } from '../../nats/jetstream/placement.js';
-import type { NatsCluster } from '../../nats/servers/cluster.js';
+import type { FaultedServers } from './fault-targets.js';
 import type { RunNames } from './origin.js';
 import type { ReplicaObservation } from './observer.js';
 
-export interface Deployment extends AsyncDisposable {
+export interface Deployment extends FaultedServers, AsyncDisposable {
   /** Version of the servers: `2.15.2`. */
   readonly version: string;
   readonly names: RunNames;
@@ -19,10 +19,6 @@ export interface Deployment extends AsyncDisposable {
   readonly settings: Settings;
   /** Part of the configurations of both streams: how many replicas, and where. */
   readonly placing: { readonly origin: Json; readonly mirror: Json };
-  /** The processes; null: lockstep did not start them. */
-  readonly servers: NatsCluster | null;
-  /** Name of the server that holds the origin; null: its cluster placed it. */
-  readonly originServer: string | null;
   /** Whether `openings` returns anything. */
   readonly reportsConsumers: boolean;
   /** Lines that the user should read before anything happens. */
@@ -31,12 +27,6 @@ export interface Deployment extends AsyncDisposable {
   made?(stream: string): void;
   /** Called when both streams exist. From then on it is known which servers hold them. */
   placed?(): Promise<void>;
-  /** Returns why no fault may fire at this moment; null: one may. */
-  refuses?(): Promise<string | null>;
-  /** Makes JetStream's meta leader step down. Errors: timeout, originRefused. */
-  stepDownMeta?(): Promise<void>;
-  /** Name of the server that holds a slot's copy. */
-  serverOf(slot: Slot): string;
   /** Looks at one member; null: it does not answer; `missing`: it does not have the mirror. */
   look(slot: Slot): Promise<ReplicaObservation | 'missing' | null>;
   /** Names of the mirror's consumers at its origin; null: they are unknown. */
@@ -57,7 +47,7 @@ export interface DeploymentClients extends AsyncDisposable {
 
 /** Errors: those of openConnection. */
 export async function connectTo(
-  { settings }: Deployment,
+  { settings }: Pick<Deployment, 'settings'>,
   signal?: AbortSignal,
 ): Promise<DeploymentClients> {
   const access = await JetStreamAccess.open(settings, signal);

@@ -13,6 +13,7 @@ import { commandLine } from '../../io/program.js';
 import { findServer } from '../../nats/servers/server.js';
 import { cannotOnServers, unseenOnServers } from './effects.js';
 import type { ExternalClusterOptions } from './external-cluster.js';
+import type { ServerSetup } from './own-servers.js';
 
 /** Numbers of replicas that a server's stream can have. */
 const REPLICAS = [1, 3, 5];
@@ -21,6 +22,8 @@ const REPLICAS = [1, 3, 5];
  * either.
  */
 const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;
+
+const EXTERNAL = { ownership: 'external', workload: 'origin', canUpgrade: false } as const;
 
 /** Returns why no run on our own servers is possible here; null: one is. */
 export function lacksServer(env: Environment): string | null {
@@ -34,39 +37,47 @@ export function lacksServer(env: Environment): string | null {
 }
 
 /** Runs on servers that lockstep starts, and that end with the run. */
-export const natsDriver: Driver = {
-  name: 'nats',
-  unseen: UNSEEN,
-  cannot: (action, plan) => cannotOnServers(action, plan, 'managed'),
-  cannotSee: unseenOnServers,
-  check: (plan) => {
+export const natsDriver: Driver = natsDriverWith({});
+
+/** @param setup  without a binary, the usual places are searched for one */
+export function natsDriverWith(setup: Partial<ServerSetup>): Driver {
+  const canUpgrade = setup.upgradeTo !== undefined;
+  const check = (plan: Plan): void => {
     checkPlan(plan);
-    const lack = lacksServer(process.env);
+    const lack = setup.binary === undefined ? lacksServer(process.env) : null;
     if (lack !== null) throw new LockstepError('usage', lack);
-  },
-  start: async (plan, onEvent, { signal, streams, onServerFile } = {}) => {
-    natsDriver.check?.(plan);
-    const { DrivenCluster } = await import('./cluster.js');
-    const { ManagedCluster } = await import('./managed-cluster.js');
-    const hasher = await loadHasher();
-    const binary = findServer(process.env)!;
-    const deployment = await ManagedCluster.start({
-      binary,
-      replicas: plan.replicas,
-      signal,
-      streams,
-      onServerFile,
-    });
-    return DrivenCluster.start({ plan, deployment, hasher, onEvent, signal });
-  },
-};
+  };
+  return {
+    name: 'nats',
+    unseen: UNSEEN,
+    cannot: (action, { replicas }) =>
+      cannotOnServers(action, { replicas, ownership: 'managed', workload: 'origin', canUpgrade }),
+    cannotSee: unseenOnServers,
+    check,
+    start: async (plan, onEvent, { signal, streams, onServerFile } = {}) => {
+      check(plan);
+      const { DrivenCluster } = await import('./cluster.js');
+      const { ManagedCluster } = await import('./managed-cluster.js');
+      const hasher = await loadHasher();
+      const deployment = await ManagedCluster.start({
+        ...setup,
+        binary: setup.binary ?? findServer(process.env)!,
+        replicas: plan.replicas,
+        signal,
+        streams,
+        onServerFile,
+      });
+      return DrivenCluster.start({ plan, deployment, hasher, onEvent, signal });
+    },
+  };
+}
 
 /** Runs on a cluster that already exists, and uses only its API. */
 export function natsDriverOn(options: ExternalClusterOptions): Driver {
   return {
     name: 'nats',
     unseen: [...UNSEEN, 'openings'],
-    cannot: (action, plan) => cannotOnServers(action, plan, 'external'),
+    cannot: (action, { replicas }) => cannotOnServers(action, { ...EXTERNAL, replicas }),
     cannotSee: unseenOnServers,
     check: checkPlan,
     start: async (plan, onEvent, { signal } = {}) => {

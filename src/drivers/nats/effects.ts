@@ -1,32 +1,37 @@
 /** Each kind of fault on real servers: its effect, or the reason why it has none. */
 import type { Slot } from '../../base/member.js';
-import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
+import { complaintOf } from '../../nats/servers/monitor.js';
 import type { NatsServer } from '../../nats/servers/server.js';
 import { ONLY_ON, whyReserved, type KindOn } from '../../run/faults/effect-table.js';
 import type { Injection } from '../../run/faults/lifecycle.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 import type {
   ActionOf,
   ContentChange,
   FaultAction,
   FaultKind,
-  Plan,
   StateTrigger,
 } from '../../scenario/types.js';
-import type { Deployment } from './deployment.js';
-import type { Observer } from './observer.js';
-import type { DrivenOrigin } from './origin.js';
+import type { FaultedServers, FaultedStreams } from './fault-targets.js';
+import { blocksOf, halve } from './truncation.js';
 
-/** Whether lockstep started the servers, or they are a user's. */
-export type Ownership = 'managed' | 'external';
+/** The run that a fault is part of, as far as it decides whether the fault is possible. */
+export interface Setting {
+  readonly replicas: number;
+  /** Whether lockstep started the servers, or they are a user's. */
+  readonly ownership: 'managed' | 'external';
+  /** One mirror of the scenario's `origin`, or the scenario's `streams`. */
+  readonly workload: 'origin' | 'streams';
+  /** Whether there is a second binary. */
+  readonly canUpgrade: boolean;
+}
 
 export interface EffectContext extends Injection {
   readonly slots: readonly Slot[];
-  readonly deployment: Deployment;
-  readonly admin: JetStreamAdmin;
-  readonly origin: DrivenOrigin;
-  readonly observer: Observer;
-  /** Kills the servers of the target, and schedules their restarts. */
-  readonly crash: () => Promise<unknown>;
+  readonly deployment: FaultedServers;
+  readonly streams: FaultedStreams;
+  /** Ends the servers of the target in this way, and schedules their restarts. */
+  readonly takeDown: (end: (server: NatsServer) => Promise<void>) => Promise<unknown>;
 }
 
 interface ServerEffect<Action> {
@@ -35,7 +40,7 @@ interface ServerEffect<Action> {
   /** Why it is impossible on a user's cluster, if it is. */
   readonly notExternal?: string;
   /** Why it is impossible with these parameters; null: it is possible. */
-  readonly refuses?: (action: Action, plan: Plan, ownership: Ownership) => string | null;
+  readonly refuses?: (action: Action, setting: Setting) => string | null;
   /** Returns false if it finds nothing to act on at this moment. */
   readonly apply: (action: Action, context: EffectContext) => unknown;
 }
@@ -46,7 +51,10 @@ const NO_PROCESS = 'lockstep did not start these servers, so it can only use the
 const NO_NEXT = 'a server does not report which messages are undelivered, so name the sequences';
 const ONLY_TCP = 'routes use TCP, which does not drop, duplicate or reorder single messages';
 
-const CRASH = { notExternal: NO_PROCESS, apply: (_: unknown, { crash }: EffectContext) => crash() };
+const CRASH = {
+  notExternal: NO_PROCESS,
+  apply: (_: unknown, { takeDown }: EffectContext) => takeDown((server) => server.kill()),
+};
 
 const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | string } = {
   stepDown: {
@@ -55,17 +63,16 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
       if (replicas === 1) return 'a stream with one replica cannot transfer leadership';
       return to === null ? 'a server that steps down always chooses a successor' : null;
     },
-    async apply({ to }, { deployment, admin, observer, confirm }) {
-      const preferred = to === null || to === 'best' ? null : deployment.serverOf(to);
-      // The election may be observed before the response arrives.
-      await observer.watchingLeader(confirm, admin.stepDown(deployment.names.mirror, preferred));
+    apply({ to }, context) {
+      const preferred = to === null || to === 'best' ? null : context.deployment.serverOf(to);
+      return context.streams.stepDown(context, preferred);
     },
   },
   flap: 'a server that steps down cannot be made to win the next election',
   overrun: "the limit of a server's log cannot be set",
   failPropose: "a server's proposals cannot be rejected from outside",
   kill: { ...CRASH, how: 'Sends SIGKILL.' },
-  killAll: { ...CRASH, how: "Sends SIGKILL to every replica's server. The origin keeps running." },
+  killAll: { ...CRASH, how: "Sends SIGKILL to every replica's server. An `origin` keeps running." },
   wipe: { ...CRASH, how: 'Sends SIGKILL and deletes the store.' },
   outOfMemory: 'a server has no heap limit, and kill looks the same from outside',
   failWrites: NO_DISK,
@@ -78,6 +85,46 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
     how: 'Sends SIGHUP.',
     notExternal: NO_PROCESS,
     apply: (_, context) => serverOf(context).reload(),
+  },
+  stop: {
+    how: 'Sends SIGTERM, or SIGUSR2 for a lame duck.',
+    notExternal: NO_PROCESS,
+    apply: ({ isLameDuck }, { takeDown }) =>
+      takeDown((server) => (isLameDuck ? server.stopAsLameDuck() : server.stop())),
+  },
+  upgrade: {
+    how: 'Asks `/healthz`, then sends SIGUSR2.',
+    notExternal: NO_PROCESS,
+    refuses: (_, { canUpgrade }) => (canUpgrade ? null : '--upgrade-to names no second binary'),
+    async apply(_, { deployment: { servers, upgradeTo }, takeDown }) {
+      const complaints = await Promise.all(servers!.servers.map(complaintOf));
+      const isReady = complaints.every((complaint) => complaint === null);
+      if (!isReady || !servers!.servers.every(({ isUp }) => isUp)) return false;
+      return await takeDown((server) => {
+        server.binary = upgradeTo!;
+        return server.stopAsLameDuck();
+      });
+    },
+  },
+  truncate: {
+    how: 'Sweeps never generate it.',
+    notExternal: NO_PROCESS,
+    async apply({ part }, context) {
+      const server = serverOf(context);
+      const findBlocks = await blocksOf(server, context.streams.namesOf(context.fault), part);
+      if (findBlocks().length === 0 || !server.isUp) return false;
+      return await context.takeDown(async () => {
+        await server.kill();
+        findBlocks().forEach(halve);
+      });
+    },
+  },
+  update: {
+    how: 'Needs a scenario with [`streams`](upgrades.md).',
+    notExternal: 'it acts only on servers that lockstep started',
+    refuses: (_, { workload }) =>
+      workload === 'streams' ? null : 'it needs a scenario with streams in place of an origin',
+    apply: ({ changes }, { streams, fault }) => streams.update!(fault, changes),
   },
   freeze: { how: 'Sends SIGSTOP, then SIGCONT.', notExternal: NO_PROCESS, apply: freeze },
   slow: 'a server cannot be slowed down, only frozen',
@@ -109,13 +156,13 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
   },
   dropConsumer: {
     how: "Kills and restarts the origin's server, which keeps the consumer in memory.",
-    refuses: (_, { replicas }, ownership) =>
+    refuses: (_, { replicas, ownership }) =>
       ownership === 'external' && replicas === 1
         ? 'an origin with one replica cannot transfer leadership, so it keeps the consumer'
         : null,
     apply(_, context) {
-      const { deployment, admin, confirm } = context;
-      if (deployment.servers === null) return admin.stepDown(deployment.names.origin, null);
+      const { deployment, streams, confirm } = context;
+      if (deployment.servers === null) return streams.origin!.stepDown();
       const server = serverOf(context);
       if (server.isInTransition) return false;
       const restarted = server.restart();
@@ -153,15 +200,16 @@ export function effectOf(kind: FaultKind): ServerEffect<FaultAction> | string {
 }
 
 /** Returns why the fault cannot be injected; null: it can. */
-export function cannotOnServers(
-  action: FaultAction,
-  plan: Plan,
-  ownership: Ownership,
-): string | null {
+export function cannotOnServers(action: FaultAction, setting: Setting): string | null {
   const effect = effectOf(action.kind);
   if (typeof effect === 'string') return effect;
-  if (ownership === 'external' && effect.notExternal !== undefined) return effect.notExternal;
-  return effect.refuses?.(action, plan, ownership) ?? null;
+  if (setting.ownership === 'external' && effect.notExternal !== undefined)
+    return effect.notExternal;
+  const needsOrigin =
+    factsOf(action.kind).strikes === 'origin' || ('between' in action && action.between !== 'peers');
+  if (setting.workload === 'streams' && needsOrigin)
+    return 'a scenario with streams has no separate server for an origin';
+  return effect.refuses?.(action, setting) ?? null;
 }
 
 /** Returns why servers do not show this state; null: they do. */
@@ -194,7 +242,7 @@ function freeze(_: unknown, context: EffectContext): boolean {
 
 function changeOrigin(
   action: ActionOf<ContentChange>,
-  { origin }: EffectContext,
+  { streams }: EffectContext,
 ): Promise<boolean> {
-  return origin.change(action);
+  return streams.origin!.change(action);
 }

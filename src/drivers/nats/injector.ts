@@ -13,23 +13,21 @@ import type { ClusterEvent } from '../../run/driver.js';
 import { endsMember, factsOf } from '../../scenario/faults/catalog.js';
 import { NO_TARGET, resolveFault, type ClusterView } from '../../run/faults/target.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
-import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import type { DrivenOrigin } from './origin.js';
-import type { Observer } from './observer.js';
+import type { NatsServer } from '../../nats/servers/server.js';
 import { effectOf } from './effects.js';
-import type { Deployment } from './deployment.js';
+import type { FaultedServers, FaultedStreams } from './fault-targets.js';
 
 export interface ServerInjectorOptions {
-  readonly plan: Plan;
+  readonly plan: Pick<Plan, 'faults' | 'seed'>;
   readonly slots: readonly Slot[];
-  readonly deployment: Deployment;
-  readonly admin: JetStreamAdmin;
-  readonly origin: DrivenOrigin;
-  readonly observer: Observer;
+  readonly deployment: FaultedServers;
+  readonly streams: FaultedStreams;
   readonly budget: FaultBudget;
   readonly now: () => number;
   readonly onEvent: (event: ClusterEvent) => void;
 }
+
+type End = (server: NatsServer) => Promise<void>;
 
 const REFUSED_FOR_MS = 5_000;
 
@@ -53,6 +51,12 @@ export class ServerInjector {
     this.#options = options;
     this.#faults = [...options.plan.faults];
     this.#draws = createPrng(options.plan.seed).fork('targets');
+  }
+
+  /** Whether no fault is in force, and no server is about to restart. */
+  get isIdle(): boolean {
+    const servers = this.#options.deployment.servers?.servers ?? [];
+    return this.#lifecycle.active.length === 0 && !servers.some((each) => each.isInTransition);
   }
 
   /** Adds a fault, and returns its position. */
@@ -84,16 +88,16 @@ export class ServerInjector {
       effect.apply(fault.action, {
         ...this.#options,
         ...injection,
-        crash: () => this.#crash(injection),
+        takeDown: (end) => this.#takeDown(injection, end),
       }),
     );
   }
 
   /** A member's server ended without a fault. It counts as broken, as if a fault had ended it. */
   lost(slot: Slot): void {
-    const { slots, budget, observer } = this.#options;
+    const { slots, budget, streams } = this.#options;
     this.ended.add(slot);
-    observer.gone(slot);
+    streams.gone(slot);
     budget.break([slots.indexOf(slot)]);
   }
 
@@ -105,21 +109,21 @@ export class ServerInjector {
       if (!endsMember(fault.action.kind)) heal();
   }
 
-  #crash({ fault, target, confirm }: Injection): Promise<unknown> {
-    const exits = target.down.map((at) => this.#kill(fault, this.#options.slots[at]!));
+  #takeDown({ fault, target, confirm }: Injection, end: End): Promise<unknown> {
+    const exits = target.down.map((at) => this.#end(fault, this.#options.slots[at]!, end));
     confirm();
     return Promise.all(exits);
   }
 
   /** Sends the signal at once. The budget counts the server until it answers again. */
-  async #kill(fault: FaultPlan, slot: Slot): Promise<void> {
-    const { deployment, observer, onEvent, now } = this.#options;
+  async #end(fault: FaultPlan, slot: Slot, end: End): Promise<void> {
+    const { deployment, streams, onEvent, now } = this.#options;
     const { ends, losesDisk = false } = factsOf(fault.action.kind);
     const server = deployment.servers!.server(deployment.serverOf(slot));
     this.ended.add(slot);
     if (losesDisk) this.wiped.add(slot);
-    observer.gone(slot);
-    await server.kill();
+    streams.gone(slot);
+    await end(server);
     if (losesDisk) rmSync(server.storeDir, { recursive: true, force: true });
     onEvent({ kind: 'exit', slot, atMs: now(), fault: true, by: fault.id, reason: ends! });
     this.#lifecycle.restartLater(fault, slot, (done) => {
@@ -137,10 +141,10 @@ export class ServerInjector {
     });
   }
 
-  #view({ id }: FaultPlan): ClusterView<{ readonly slot: Slot }> {
-    const { slots, observer, deployment } = this.#options;
+  #view(fault: FaultPlan): ClusterView<{ readonly slot: Slot }> {
+    const { slots, streams, deployment } = this.#options;
     const living = slots.filter((slot) => !this.ended.has(slot)).map((slot) => ({ slot }));
-    const leader = observer.leader();
+    const leader = streams.leader(fault);
     return {
       slots,
       seated: slots,
@@ -148,8 +152,9 @@ export class ServerInjector {
       leader: living.find(({ slot }) => slot === leader) ?? null,
       isFrozen: ({ slot }) =>
         deployment.servers?.server(deployment.serverOf(slot)).isFrozen === true,
-      lastOf: ({ slot }) => observer.lastOf(slot),
-      draw: (bound) => this.#draws.below(id, bound),
+      hasCopy: ({ slot }) => streams.lastOf(fault, slot) !== null,
+      lastOf: ({ slot }) => streams.lastOf(fault, slot) ?? 0,
+      draw: (bound) => this.#draws.below(fault.id, bound),
     };
   }
 }

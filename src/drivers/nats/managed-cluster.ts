@@ -4,30 +4,22 @@
  * mirror copies, as with every other driver. Tags keep the streams apart.
  */
 import { SINCE } from '../../nats/assumptions.js';
-import { randomUUID } from 'node:crypto';
 import type { Slot } from '../../base/member.js';
-import type { StartOptions, StreamNames } from '../../run/driver.js';
-import { textIn } from '../../io/directory.js';
+import type { StreamNames } from '../../run/driver.js';
 import { budgetText } from '../../nats/budgets.js';
-import { settingsFor, type Settings } from '../../nats/connect/settings.js';
-import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { NatsCluster } from '../../nats/servers/cluster.js';
-import { accountsConfig, SYSTEM_USER } from '../../nats/servers/config.js';
+import type { Settings } from '../../nats/connect/settings.js';
+import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { groupOn, streamOn } from '../../nats/servers/monitor.js';
 import { isAtLeast } from '../../nats/version.js';
 import type { RunNames } from './origin.js';
 import type { ReplicaObservation } from './observer.js';
+import { ACCOUNT, OwnServers, type OwnServersOptions } from './own-servers.js';
 import { observationOf } from './replica-state.js';
 import type { Deployment } from './deployment.js';
 
-const ACCOUNT = 'LOCKSTEP';
-const USER = 'lockstep';
-
-export interface ManagedClusterOptions extends Pick<StartOptions, 'onServerFile'> {
-  readonly binary: string;
+export interface ManagedClusterOptions extends Omit<OwnServersOptions, 'count' | 'tagOf'> {
   /** Number of the mirror's replicas. */
   readonly replicas: number;
-  readonly signal?: AbortSignal | undefined;
   readonly streams?: StreamNames | undefined;
 }
 
@@ -36,26 +28,24 @@ export class ManagedCluster implements Deployment {
   readonly servers: NatsCluster;
   readonly originServer: string;
   readonly settings: Settings;
+  readonly upgradeTo: string | undefined;
   readonly placing: Deployment['placing'];
   readonly reportsConsumers: boolean;
   readonly remarks: readonly string[];
   readonly #reportsGroups: boolean;
   /** By server with a copy of the mirror: the leader that it reported last. */
   readonly #named = new Map<string, string | null>();
-  readonly #systemSettings: Settings;
-  readonly #handOver: (name: string, path: string) => void;
+  readonly #own: OwnServers;
 
-  private constructor(
-    servers: NatsCluster,
-    { replicas, streams, onServerFile }: ManagedClusterOptions,
-    password: string,
-  ) {
-    this.servers = servers;
-    this.#handOver = (name, path) => onServerFile?.(name, textIn(path).replaceAll(password, '***'));
+  private constructor(own: OwnServers, { replicas, streams }: ManagedClusterOptions) {
+    this.#own = own;
+    this.servers = own.servers;
+    this.settings = own.settings;
+    this.upgradeTo = own.upgradeTo;
     const { origin = 'ORIGIN', mirror = 'MIRROR' } = streams ?? {};
     this.names = { origin, mirror, prefix: '' };
     this.originServer = `n${replicas + 1}`;
-    const { version } = servers;
+    const { version } = own.servers;
     this.reportsConsumers = isAtLeast(version, SINCE.mirrorConsumers);
     this.#reportsGroups = isAtLeast(version, SINCE.groups);
     for (let at = 1; at <= replicas; at++) this.#named.set(`n${at}`, null);
@@ -69,37 +59,25 @@ export class ManagedCluster implements Deployment {
       origin: { num_replicas: 1, placement: { tags: ['origin'] } },
       mirror: { num_replicas: replicas, placement: { tags: ['mirror'] } },
     };
-    // The origin's server comes first, because no fault on a replica ends it.
-    const urls = [...servers.urls].reverse();
-    this.settings = settingsFor(urls, { user: USER, password });
-    this.#systemSettings = settingsFor(urls, { user: SYSTEM_USER, password });
   }
 
-  /** Errors: harness, interrupted. */
+  /** Errors: those of OwnServers.start. */
   static async start(options: ManagedClusterOptions): Promise<ManagedCluster> {
-    const { binary, replicas, signal } = options;
-    const password = randomUUID();
-    const originServer = `n${replicas + 1}`;
-    const servers = await NatsCluster.start({
-      binary,
-      signal,
-      servers: replicas + 1,
-      config: (name) => configOf(name === originServer ? 'origin' : 'mirror', password),
-    });
-    return new ManagedCluster(servers, options, password);
+    const count = options.replicas + 1;
+    const tagOf = (name: string): string => (name === `n${count}` ? 'origin' : 'mirror');
+    return new ManagedCluster(await OwnServers.start({ ...options, count, tagOf }), options);
   }
 
   get version(): string {
     return this.servers.version;
   }
 
-  async stepDownMeta(): Promise<void> {
-    await using admin = await JetStreamAdmin.open(this.#systemSettings);
-    await admin.stepDownMeta();
+  stepDownMeta(): Promise<void> {
+    return this.#own.stepDownMeta();
   }
 
   serverOf(slot: Slot): string {
-    return `n${slot.slice(1)}`;
+    return this.#own.serverOf(slot);
   }
 
   async look(slot: Slot): Promise<ReplicaObservation | 'missing' | null> {
@@ -123,21 +101,7 @@ export class ManagedCluster implements Deployment {
     return stream === 'missing' ? null : (stream?.hiddenConsumers ?? null);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const { name, logFile, configPath } of this.servers.servers) {
-      this.#handOver(name, logFile);
-      this.#handOver(`${name}-config`, configPath);
-    }
-    await this.servers[Symbol.asyncDispose]();
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#own[Symbol.asyncDispose]();
   }
-}
-
-function configOf(tag: 'origin' | 'mirror', password: string): string {
-  return [
-    `server_tags: [${tag}]`,
-    accountsConfig([[ACCOUNT, USER]], password),
-    // Only on loopback, and only during the run: a test's own client needs no password.
-    `no_auth_user: ${USER}`,
-    '',
-  ].join('\n');
 }

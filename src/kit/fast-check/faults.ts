@@ -86,6 +86,10 @@ const FAULTS = {
   delayAnswer: ({ forMs }) => ({ delayAnswer: 'origin', by: `${forMs}ms` }),
   reload: ({ member }) => ({ reload: member }),
   metaStepDown: () => ({ metaStepDown: 'meta' }),
+  stop: ({ member, forMs }) => ({ stop: member, restartAfter: `${forMs}ms` }),
+  upgrade: 'it needs a second binary',
+  truncate: 'no server promises to survive it',
+  update: 'it needs a scenario with streams',
   originRecreate: 'it stops the mirror permanently',
 } as const satisfies Readonly<Record<FaultKind, ((parts: Parts) => FaultText) | string>>;
 

@@ -2,6 +2,7 @@
  * Real servers that the tests of a file share. Each test has its own account. The faults of a test
  * are healed before the next test gets the servers.
  */
+import { SHORT_LAME_DUCK } from '../../nats/servers/config.js';
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import { closingOnError } from '../../io/closing.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
@@ -31,8 +32,6 @@ export interface NatsOptions {
 
 /** A request is repeated after this time, because its server may have been killed. */
 const ANSWER_WITHIN_MS = 1_000;
-/** By default a server in lame-duck mode waits 10 s before it closes its first client. */
-const SHORT_LAME_DUCK = 'lame_duck_grace_period: "1s"\n';
 
 export class SharedServers implements AsyncDisposable {
   readonly #cluster: NatsCluster;

@@ -25,6 +25,11 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     await this.request(`STREAM.CREATE.${config.name}`, config);
   }
 
+  /** @param config  the whole new configuration */
+  updateStream(config: Json & { readonly name: string }): Promise<Json> {
+    return this.request(`STREAM.UPDATE.${config.name}`, config);
+  }
+
   /** A stream that is already gone counts as deleted. */
   async deleteStream(name: string): Promise<void> {
     await unlessApiError(this.request(`STREAM.DELETE.${name}`), API_ERROR.streamNotFound);

@@ -129,6 +129,9 @@ export function refusalIn(log: string, dir: string, file: string): string {
     .replaceAll(resolve(file), file);
 }
 
+/** By default a server in lame-duck mode waits 10 s before it closes its first client. */
+export const SHORT_LAME_DUCK = 'lame_duck_grace_period: "1s"\n';
+
 export const SYSTEM_USER = 'system';
 
 /** Accounts with JetStream and one user each, and a system account. All share the password. */

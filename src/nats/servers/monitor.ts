@@ -4,6 +4,7 @@
  * Raftz came with 2.11.
  */
 import { isObject, listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
+import { inOneLine } from '../../base/one-line.js';
 import type { StreamState } from '../../core/stream/types.js';
 import type { NatsServer } from './server.js';
 
@@ -37,6 +38,23 @@ export async function streamOn(
   return found === undefined ? 'missing' : seenOf(found);
 }
 
+/** The server's copies of all streams of an account, by name. Null: it does not answer. */
+export async function streamsOn(
+  server: NatsServer,
+  account: string,
+): Promise<ReadonlyMap<string, SeenStream> | null> {
+  const answer = await server.monitor<Json>(`jsz?acc=${account}&streams=true`).catch(() => null);
+  if (answer === null || answer['disabled'] === true) return null;
+  return new Map(streamsIn(answer).map((stream) => [textOf(stream['name']), seenOf(stream)]));
+}
+
+/** Why the server's `/healthz` is not ok; null: it is. */
+export async function complaintOf(server: NatsServer): Promise<string | null> {
+  const answer = await server.monitor<Json>('healthz').catch(() => null);
+  if (answer === null) return 'no answer';
+  return answer['status'] === 'ok' ? null : inOneLine(textOf(answer['error']) || 'not ok');
+}
+
 /** Null: the server does not answer, knows no such group or is too old to report it. */
 export async function groupOn(
   server: NatsServer,
@@ -49,9 +67,12 @@ export async function groupOn(
 }
 
 /** Finds a stream in a server's page about JetStream. */
-export function streamIn({ account_details: accounts }: Json, name: string): Json | undefined {
-  const streams = listOf(accounts).flatMap((account) => listOf(account['stream_detail']));
-  return streams.find((stream) => stream['name'] === name);
+export function streamIn(page: Json, name: string): Json | undefined {
+  return streamsIn(page).find((stream) => stream['name'] === name);
+}
+
+function streamsIn({ account_details: accounts }: Json): Json[] {
+  return listOf(accounts).flatMap((account) => listOf(account['stream_detail']));
 }
 
 export function seenOf(stream: Json): SeenStream {

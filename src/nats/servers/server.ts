@@ -3,7 +3,7 @@
  * Its log is kept if it fails.
  */
 import { execFile } from 'node:child_process';
-import { accessSync, constants, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -30,7 +30,7 @@ import { OwnedProcess } from './owned-process.js';
 export interface ServerOptions {
   /** Path of nats-server. */
   readonly binary: string;
-  /** Lines of a configuration file: accounts, users, TLS. */
+  /** Lines of a configuration file: accounts, users, TLS. They follow `configFile`. */
   readonly config?: string;
   /** Path of a user's file. If the server rejects it, that is a usage error. */
   readonly configFile?: string | undefined;
@@ -52,6 +52,9 @@ const LOOK_EVERY_MS = 5;
 const LOG_SHOWN = 400;
 /** The first line of a crash, before its long stack trace. */
 const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
+
+/** Another process may get a server's port while the server is down. */
+const PORT_TAKEN = /address already in use/;
 
 /** Looks at LOCKSTEP_NATS_SERVER, then on the PATH, then in the cache; null: there is none. */
 export function findServer(env: Environment): string | null {
@@ -84,6 +87,10 @@ export class NatsServer implements AsyncDisposable {
   readonly dir: string;
   readonly name: string;
   readonly #options: ServerOptions;
+  /** @internal The program of the next start. */
+  binary: string;
+  /** @internal Its last words, if it exited during a start for a reason of its own. */
+  failedStart: string | null = null;
   #ports: Ports | null = null;
   #process: OwnedProcess | null = null;
   /** Resolves when the last queued stop or restart is over; null: none is in progress. */
@@ -103,9 +110,11 @@ export class NatsServer implements AsyncDisposable {
   private constructor(options: ServerOptions) {
     this.#options = options;
     this.name = options.membership?.name ?? 'n1';
+    this.binary = options.binary;
     this.dir = makeFolder();
     const { config = '', configFile } = options;
-    this.#config = configFile === undefined ? config : includeLine(this.dir, configFile);
+    const included = configFile === undefined ? [] : [includeLine(this.dir, configFile)];
+    this.#config = [...included, config].join('\n');
   }
 
   /**
@@ -299,8 +308,8 @@ export class NatsServer implements AsyncDisposable {
 
   async #start(signal?: AbortSignal): Promise<void> {
     if (this.#isClosed) throw new LockstepError('harness', `${this.name} was closed`);
-    const { binary, jetStream = true, membership } = this.#options;
-    const { name, dir, storeDir, keepsLimits } = this;
+    const { jetStream = true, membership } = this.#options;
+    const { binary, name, dir, storeDir, keepsLimits } = this;
     const store = jetStream ? { dir: storeDir, keepsLimits } : null;
     this.#ours = ourLines({ name, dir, store, membership, ports: this.#ports });
     this.#configure();
@@ -334,10 +343,13 @@ export class NatsServer implements AsyncDisposable {
       rmSync(this.logFile);
       return this.#start(signal);
     }
-    if (signal?.aborted !== true && (configFile === undefined || !server.refused)) this.keep();
+    // A file that the server accepted at its first start is not to blame for a later one.
+    const refusesFile = configFile !== undefined && server.refused && this.#ports === null;
+    if (signal?.aborted !== true && !refusesFile) this.keep();
     else rmSync(this.dir, { recursive: true, force: true });
     refuseIfEnded(signal);
-    if (configFile !== undefined && server.refused) {
+    if (server.refused && !PORT_TAKEN.test(endOf(log))) this.failedStart = lastWordsIn(log);
+    if (refusesFile) {
       const why = refusalIn(log, this.dir, configFile);
       throw new LockstepError(
         'usage',
@@ -412,6 +424,6 @@ function endOf(text: string): string {
   return text.slice(-LOG_SHOWN).replaceAll(/\s*\n/g, ' | ');
 }
 
-function isExecutable(path: string): boolean {
-  return attempt(() => accessSync(path, constants.X_OK)) !== null;
+export function isExecutable(path: string): boolean {
+  return attempt(() => accessSync(path, constants.X_OK)) !== null && statSync(path).isFile();
 }

@@ -42,6 +42,8 @@ export interface LivingMembers<T extends { readonly slot: Slot }> {
   /** The member that serves; null: there is none. */
   readonly leader: T | null;
   readonly isFrozen: (member: T) => boolean;
+  /** Whether the member has a copy of the stream; not given: all do. */
+  readonly hasCopy?: (member: T) => boolean;
   /** The last sequence that the member holds. */
   readonly lastOf: (member: T) => number;
   /** A number below the bound, drawn from the seed for this fault. */
@@ -139,9 +141,9 @@ function resolveReplica<T extends { readonly slot: Slot }>(
 function followerOf<T extends { readonly slot: Slot }>(
   which: 'first' | 'lagging' | 'ahead',
   leader: T,
-  { living, isFrozen, lastOf }: LivingMembers<T>,
+  { living, isFrozen, hasCopy = () => true, lastOf }: LivingMembers<T>,
 ): T | null {
-  const followers = living.filter((member) => member !== leader && !isFrozen(member));
+  const followers = living.filter((member) => member !== leader && !isFrozen(member) && hasCopy(member));
   const [first = null, ...others] = followers;
   if (first === null || which === 'first') return first;
   const sign = which === 'ahead' ? 1 : -1;

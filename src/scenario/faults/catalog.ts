@@ -8,13 +8,16 @@ import type { Parameter, VALUES } from './fault-fields.js';
 import {
   betweenOf,
   byOf,
+  changesOf,
   codeOf,
   doseOf,
   entriesOf,
   factorOf,
   forOf,
   ignoredOf,
+  lameDuckOf,
   linksOf,
+  partOf,
   purgeOf,
   rangeOf,
   restartOf,
@@ -46,7 +49,8 @@ type OriginCount =
 
 export interface KindFacts {
   /** `leader`: a member, but only while it leads. `meta`: the leader of all of JetStream. */
-  readonly strikes: 'leader' | 'member' | 'all' | 'membership' | 'links' | 'origin' | 'meta';
+  readonly strikes:
+    'leader' | 'member' | 'all' | 'membership' | 'links' | 'origin' | 'meta' | 'streams';
   /** Its effect, for the manual and for editors. */
   readonly about: string;
   /** The type of the value after the kind, if that value names neither a member nor links. */
@@ -98,6 +102,9 @@ const BETWEEN = 'peers (default), origin or all';
 const DOSE = { times: '1', rate: 'a probability from 0 to 1', for: FOR } as const;
 /** A recreated origin is held in memory next to the first one. */
 const RECREATED_MAX = 1_000_000;
+
+/** A lame duck with many clients takes its time to close them. */
+const LAME_DUCK_MS = 60_000;
 
 const RESTARTS = { strikes: 'member', takes: { restartAfter: '' }, plan: restartOf } as const;
 const LASTS = { takes: { for: FOR }, plan: (given: Given) => ({ forMs: forOf(given) }) } as const;
@@ -202,6 +209,44 @@ export const KINDS = {
   reload: {
     strikes: 'member',
     about: 'Makes the server reload its configuration.',
+    only: 'nats',
+  },
+  stop: {
+    strikes: 'member',
+    about:
+      'Shuts the server down in order. With `lameDuck` it first hands over its leaderships and ' +
+      'closes its clients.',
+    takes: { restartAfter: '', lameDuck: 'false' },
+    plan: (given) => ({ ...restartOf(given), ...lameDuckOf(given) }),
+    ends: 'stopped',
+    endsWithinMs: LAME_DUCK_MS,
+    only: 'nats',
+  },
+  upgrade: {
+    strikes: 'member',
+    about:
+      'Waits until all servers are healthy, stops this one as a lame duck, and starts it with the ' +
+      'binary of `--upgrade-to`, which may also be an older one.',
+    takes: { restartAfter: '1ms' },
+    plan: (given) => ({ restartMs: 1, ...restartOf(given) }),
+    ends: 'stopped for an upgrade',
+    endsWithinMs: LAME_DUCK_MS,
+    only: 'nats',
+  },
+  truncate: {
+    strikes: 'member',
+    about:
+      "Kills the server and cuts a stream's files in half: its last block and that of its Raft " +
+      'log (`tail`), or its first block (`head`). No server promises to survive this.',
+    takes: { restartAfter: '', part: 'tail (default) or head' },
+    plan: (given) => ({ ...restartOf(given), part: partOf(given) }),
+    ends: 'killed, and its files truncated',
+    only: 'nats',
+  },
+  update: {
+    strikes: 'streams',
+    about: "Changes keys of a stream's configuration, such as `max_msgs` or `num_replicas`.",
+    plan: (given) => ({ changes: changesOf(given) }),
     only: 'nats',
   },
   freeze: {

@@ -26,6 +26,8 @@ export const PARAMETERS = {
   restartAfter: duration.describe(
     'restarts the replica from its journal this long after the crash; default: it stays down',
   ),
+  lameDuck: z.boolean().describe('the server hands over its leaderships and clients first'),
+  part: z.enum(['tail', 'head']).describe('the newest files or the oldest one'),
   entries: count.describe('the limit of proposed entries that are not applied'),
   times: count.describe('how many proposals, requests or deliveries; or else: rate'),
   rate: chance.describe('the probability of each failure while the fault lasts, instead of times'),

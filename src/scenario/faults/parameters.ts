@@ -1,5 +1,6 @@
 /** The parameters of a fault, besides its target and its trigger: as written, and as planned. */
 import { ruleError, usageError } from '../../base/errors.js';
+import { objectOf, type Json } from '../../base/json.js';
 import type { Slot } from '../../base/member.js';
 import {
   parseChance,
@@ -53,6 +54,21 @@ export function successorOf({ where, value, fault, slots }: Given): Slot | 'best
 export function restartOf({ where, fault }: Given): { readonly restartMs?: number } {
   if (fault.restartAfter === undefined) return {};
   return { restartMs: parsePositiveDuration(`${where}.restartAfter`, fault.restartAfter) };
+}
+
+export function lameDuckOf({ fault }: Given): { readonly isLameDuck: boolean } {
+  return { isLameDuck: fault.lameDuck === true };
+}
+
+export function partOf({ fault }: Given): 'tail' | 'head' {
+  return fault.part ?? 'tail';
+}
+
+/** The keys of a stream's configuration that an update sets. The server checks their values. */
+export function changesOf({ where, kind, value }: Given): Json {
+  const changes = objectOf(value);
+  if (Object.keys(changes).length > 0) return changes;
+  throw ruleError(`${where}.${kind}`, 'it changes nothing; write a key, such as { max_msgs: 5 }');
 }
 
 export function byOf({ where, fault, takes }: Given): number {

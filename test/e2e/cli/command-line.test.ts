@@ -105,10 +105,10 @@ describe('command line: bad input is one line and exit 64', () => {
 });
 
 describe('command line: the name alone', () => {
-  it('prints an overview of eleven lines, exit 0', async () => {
+  it('prints an overview of thirteen lines, exit 0', async () => {
     const { code, stdout, stderr } = await lockstep([]);
     expect([code, stderr]).toEqual([0, '']);
-    expect(stdout.trimEnd().split('\n')).toHaveLength(11);
+    expect(stdout.trimEnd().split('\n')).toHaveLength(13);
     expect(stdout).toContain(`\n  ${PROGRAM} run  `);
   });
 });

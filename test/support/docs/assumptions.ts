@@ -21,11 +21,14 @@ interface Assumption {
 }
 
 const ERRORS: Readonly<Record<keyof typeof API_ERROR, string>> = {
+  badRequest: 'a request is malformed',
   noSuitablePeers: 'no server has room for the replicas of a new stream',
   consumerNotFound: 'there is no such consumer',
+  invalidJson: 'a request has an unknown key, or a value of another type',
   tooManyConsumers: 'the stream or its account has as many consumers as it may',
   noMessage: 'the stream holds no message at that sequence',
   notEnabledForAccount: 'the account has no JetStream',
+  invalidConfig: "a stream's configuration is invalid",
   deleteFailed: 'a message cannot be deleted, or is not there',
   streamExists: 'a stream of this name has another configuration',
   streamNotFound: 'there is no such stream',

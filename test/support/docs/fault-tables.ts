@@ -16,6 +16,7 @@ const TARGETS: Readonly<Record<KindFacts['strikes'], string>> = {
   origin: '[origin](#the-origin)',
   all: 'cluster',
   meta: 'cluster',
+  streams: '[streams](upgrades.md#faults)',
 };
 
 export function faultTables(row: (...cells: readonly string[]) => string): readonly Table[] {

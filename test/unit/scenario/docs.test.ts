@@ -11,8 +11,10 @@ describe('faults on servers', () => {
     [3, null],
   ])('dropConsumer on existing servers, %d replicas', (replicas, why) => {
     const plan = planOf({ replicas, faults: [{ dropConsumer: 'origin', at: '1s' }] });
-    expect(cannotOnServers(plan.faults[0]!.action, plan, 'external')).toBe(why);
-    expect(cannotOnServers(plan.faults[0]!.action, plan, 'managed')).toBe(null);
+    const { action } = plan.faults[0]!;
+    const run = { replicas, workload: 'origin', canUpgrade: false } as const;
+    expect(cannotOnServers(action, { ...run, ownership: 'external' })).toBe(why);
+    expect(cannotOnServers(action, { ...run, ownership: 'managed' })).toBe(null);
   });
 });
 

@@ -1,0 +1,79 @@
+/** `lockstep nats compare`: runs the recipes on two versions of nats-server. */
+import { sumOf } from '../../base/collections.js';
+import { jsonLine } from '../../base/text.js';
+import { parseCount } from '../../base/units.js';
+import { listing } from '../../io/input-file.js';
+import { parseCores } from '../../kit/environment.js';
+import { versionOf } from '../../nats/servers/server.js';
+import { compare, rowsOf, type ComparedScenario } from '../../qualify/compare.js';
+import { comparisonJunit, comparisonOf, renderComparison } from '../../qualify/report/compare.js';
+import { CLUSTERS_PER_CORE } from '../../qualify/run.js';
+import { EXIT } from '../../run/types.js';
+import type { SummaryFlags } from '../output-flags.js';
+import { recipeNames } from '../packaged.js';
+import { Signals } from '../signals.js';
+import { EvidenceFiles } from './files.js';
+import { Progress } from './progress.js';
+import { seededScenario } from './scenario.js';
+import { binaryOf, openSetup } from './servers.js';
+
+export interface CompareFlags extends SummaryFlags {
+  readonly runs: string;
+  readonly cores?: string;
+  readonly config?: string;
+}
+
+const CODES = { 'no worse': EXIT.held, worse: EXIT.violated, inconclusive: EXIT.inconclusive };
+
+export async function natsCompare(
+  [old, next]: readonly [string, string],
+  words: readonly string[],
+  flags: CompareFlags,
+): Promise<number> {
+  const runs = parseCount('--runs', flags.runs, { min: 1, max: 1_000 });
+  const clusters = CLUSTERS_PER_CORE * parseCores('--cores', flags.cores);
+  const binaries = { natsServer: binaryOf('old', old), upgradeTo: binaryOf('new', next) };
+  const versions = {
+    old: await versionOf(binaries.natsServer),
+    new: await versionOf(binaries.upgradeTo),
+  };
+  const reads: string[] = [];
+  const scenarios = scenariosOf(words, reads);
+  using setup = openSetup({ ...flags, ...binaries });
+  using files = await EvidenceFiles.open(flags, 'compare', reads);
+  using signals = new Signals();
+  const rows = rowsOf(scenarios, { ...setup, upgradeTo: binaries.upgradeTo });
+  const cells = rows.flatMap((row) => row.cells);
+  using progress = new Progress(flags, () => {
+    const ended = sumOf(cells, ({ held, failed, gaps }) => held + failed + gaps.length);
+    return [`${ended} of ${cells.length * runs} runs`];
+  });
+  await compare(rows, {
+    runs,
+    clusters,
+    signal: signals.asked,
+    onFailure(row, run, own) {
+      const side = own.binary === setup.binary ? 'old' : 'new';
+      files.keep(row.cells.length === 1 ? row.name : `${row.name} ${side}`, run, own);
+    },
+  });
+  progress[Symbol.dispose]();
+  const comparison = comparisonOf(rows, { ...versions, runs, elapsedMs: progress.elapsedMs });
+  files.finish(comparison, () => comparisonJunit(comparison));
+  const text = renderComparison(comparison, files.hasRuns ? files.path : null, flags.quiet === true);
+  process.stdout.write(flags.json === true ? jsonLine(comparison) : text);
+  return CODES[comparison.result];
+}
+
+/** Without words: the recipes, apart from those that go beyond what servers promise. */
+function scenariosOf(words: readonly string[], reads: string[]): ComparedScenario[] {
+  const recipes = recipeNames();
+  const scenarios = [...new Set(words.length === 0 ? recipes : words)].map((name) => ({
+    name,
+    planOf: seededScenario(name, { readFile: listing(reads), canUpgrade: true }),
+    isUpgraded: !recipes.includes(name),
+  }));
+  const truncates = ({ planOf }: ComparedScenario): boolean =>
+    planOf(1).faults.some(({ action }) => action.kind === 'truncate');
+  return words.length === 0 ? scenarios.filter((scenario) => !truncates(scenario)) : scenarios;
+}

@@ -1,0 +1,94 @@
+/** The files of a command that runs `streams`: its summary, and the evidence of each finding. */
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import { jsonFile, printable } from '../../base/text.js';
+import type { ServerSetup } from '../../drivers/nats/own-servers.js';
+import { ARTIFACTS_DIR, replayName, SUMMARY_FILE } from '../../io/layout.js';
+import type { OutputFile } from '../../io/output-file.js';
+import { OutputFolder } from '../../io/output-folder.js';
+import { commandLine } from '../../io/program.js';
+import { findingsOf } from '../../qualify/findings.js';
+import { versionText } from '../../qualify/report/run.js';
+import type { StreamsRun } from '../../qualify/run.js';
+import { wordsOf } from '../flag-rules.js';
+import { junitFile } from '../junit-file.js';
+import type { SummaryFlags } from '../output-flags.js';
+import { warn } from '../warn.js';
+import { givenServerFlags, type ServerFlags } from './servers.js';
+
+type Flags = SummaryFlags & Pick<ServerFlags, 'config'>;
+
+/** A file name has up to 255 bytes. */
+const LABEL_MAX = 150;
+
+export class EvidenceFiles implements Disposable {
+  readonly #folder: OutputFolder;
+  readonly #junit: OutputFile | null;
+  readonly #flags: Flags;
+  /** Whether a run was kept. */
+  hasRuns = false;
+
+  private constructor(folder: OutputFolder, junit: OutputFile | null, flags: Flags) {
+    this.#folder = folder;
+    this.#junit = junit;
+    this.#flags = flags;
+  }
+
+  /**
+   * Real servers do not repeat a run, so evidence is kept even without `--out-dir`.
+   *
+   * @param command  names the folder in that case
+   * Errors: usage, before anything is run, if something is not writable.
+   */
+  static async open(flags: Flags, command: string, reads: readonly string[]): Promise<EvidenceFiles> {
+    const { outDir } = flags;
+    const options = { writes: [SUMMARY_FILE], reads, onWarning: warn };
+    const folder = await (outDir === undefined
+      ? OutputFolder.openFree(join(ARTIFACTS_DIR, command), { ...options, option: null })
+      : OutputFolder.open(outDir, { ...options, option: '--out-dir' }));
+    try {
+      return new EvidenceFiles(folder, junitFile(flags, { reads, outDir }), flags);
+    } catch (error) {
+      folder.discard();
+      folder[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  get path(): string {
+    return this.#folder.path;
+  }
+
+  /** Writes a run's scenario and its servers' files. Returns the command that runs it again. */
+  keep(label: string, { plan, summary, serverFiles }: StreamsRun, setup: ServerSetup): string {
+    this.hasRuns = true;
+    const name = replayName(label.slice(0, LABEL_MAX), plan.seed);
+    const upgradeTo = summary.upgradeTo === null ? undefined : setup.upgradeTo;
+    const flags = { natsServer: setup.binary, ...(upgradeTo !== undefined && { upgradeTo }) };
+    const words = wordsOf({ '--on': 'nats', ...givenServerFlags({ ...this.#flags, ...flags }) });
+    const replay = commandLine(['run', join(this.path, `${name}.yaml`), ...words]);
+    const comments = [
+      `${summary.verdict} on nats-server ${versionText(summary)}`,
+      ...findingsOf(summary).map(({ stream, text }) => `${stream ?? 'server'}: ${text}`),
+    ];
+    const header = comments.map((line) => `# ${printable(line)}\n`).join('');
+    const scenario = stringify(plan.scenario, { aliasDuplicateObjects: false });
+    this.#folder.write(`${name}.yaml`, `${header}${scenario}`);
+    for (const [server, text] of serverFiles)
+      this.#folder.write(`${name.replace(/^replay/, 'log')}-${server}.txt`, text);
+    return replay;
+  }
+
+  /** The summary is written if the user named a folder, or beside a run that was kept. */
+  finish(summary: object, junit: () => string): void {
+    if (this.hasRuns || this.#flags.outDir !== undefined)
+      this.#folder.write(SUMMARY_FILE, jsonFile(summary));
+    this.#junit?.write(junit());
+  }
+
+  [Symbol.dispose](): void {
+    this.#junit?.[Symbol.dispose]();
+    if (!this.#folder.isBegun) this.#folder.discard();
+    this.#folder[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,99 @@
+/** `lockstep run --on nats` for a scenario with `streams`. */
+import { objectOf } from '../../base/json.js';
+import { jsonLine } from '../../base/text.js';
+import { parseCount, parsePositiveDuration } from '../../base/units.js';
+import { listing } from '../../io/input-file.js';
+import { commandLine } from '../../io/program.js';
+import type { ScenarioSource } from '../../io/source.js';
+import { planStreams } from '../../qualify/plan.js';
+import { renderStreamsRun, streamsRunJunit } from '../../qualify/report/run.js';
+import { runStreams, type RunPhase, type StreamsRun } from '../../qualify/run.js';
+import { EXIT } from '../../run/types.js';
+import { faultLine } from '../../scenario/lines.js';
+import { shownConnection } from '../connection-options.js';
+import { refuseGiven, wordsOf } from '../flag-rules.js';
+import { hasColor } from '../output-flags.js';
+import type { RunFlags } from '../run/plan.js';
+import { Signals } from '../signals.js';
+import { EvidenceFiles } from './files.js';
+import { Progress } from './progress.js';
+import { givenServerFlags, openSetup } from './servers.js';
+
+/** @param word  the scenario as it was typed */
+export async function runWithStreams(
+  word: string,
+  source: ScenarioSource,
+  flags: RunFlags,
+): Promise<number> {
+  refuseOthers(flags);
+  const reads = [word];
+  const options = { readFile: listing(reads), canUpgrade: flags.upgradeTo !== undefined };
+  const plan = planStreams(withFlags(source, flags), options);
+  using setup = openSetup(flags);
+  using files = await EvidenceFiles.open(flags, 'run-on-nats', reads);
+  using signals = new Signals();
+  const runOnce = async (): Promise<StreamsRun> => {
+    let phase: RunPhase = 'starting';
+    using _ = new Progress(flags, () => [phase]);
+    return await runStreams(plan, { setup, signal: signals.asked, onPhase: (now) => (phase = now) });
+  };
+  const run = await runOnce();
+  const { verdict } = run.summary;
+  if (verdict !== 'held') files.keep(verdict, run, setup);
+  const words = wordsOf({
+    '--on': 'nats',
+    ...givenServerFlags({ natsServer: setup.binary, ...flags }),
+    '--fault': flags.fault,
+    '--seed': String(plan.seed),
+  });
+  const replay = commandLine(['run', word, ...words]);
+  const summary = { ...run.summary, replay };
+  files.finish(summary, () => streamsRunJunit(summary, replay));
+  const color = hasColor(flags, process.stdout, process.env);
+  const { details = false, quiet = false, json = false } = flags;
+  const text = renderStreamsRun(summary, { color, details, quiet, logs: files.path, replay });
+  process.stdout.write(json ? jsonLine(summary) : text);
+  return EXIT[verdict];
+}
+
+/** Flags override the scenario's fields, and faults from flags are added to its faults. */
+function withFlags({ raw, where }: ScenarioSource, flags: RunFlags): ScenarioSource {
+  const { seed, timeLimit, fault = [] } = flags;
+  if (timeLimit !== undefined) parsePositiveDuration('--time-limit', timeLimit);
+  const { faults: own = [] } = objectOf(raw);
+  if (!Array.isArray(own)) refuseGiven({ '--fault': fault }, ': the scenario has no list of faults');
+  const listed: unknown[] = Array.isArray(own) ? own : [];
+  const isTyped = (path: string): boolean =>
+    Number(/^faults\[(\d+)/.exec(path)?.[1]) >= listed.length && fault.length > 0;
+  return {
+    raw: {
+      ...objectOf(raw),
+      ...(seed !== undefined && { seed: parseCount('--seed', seed, { min: 0 }) }),
+      ...(timeLimit !== undefined && { timeLimit }),
+      ...(fault.length > 0 && { faults: [...listed, ...fault.map(faultLine)] }),
+    },
+    where: (path) => (isTyped(path) ? '--fault' : where(path)),
+  };
+}
+
+function refuseOthers(flags: RunFlags): void {
+  const onOwnServers = { '--cluster': flags.cluster, '--allow-faults': flags.allowFaults };
+  refuseGiven(
+    { ...onOwnServers, '--cluster-name': flags.clusterName, ...shownConnection(flags) },
+    ': a scenario with streams runs only on servers that lockstep starts',
+  );
+  const ofOrigin = {
+    '--origin': flags.origin,
+    '--replicas': flags.replicas,
+    '--skip': flags.skip,
+    '--election': flags.election,
+    '--time-scale': flags.timeScale,
+    '--timing': flags.timing,
+    '--beyond-quorum': flags.beyondQuorum,
+    '--dir': flags.dir,
+    '--resume': flags.resume,
+    '--replace': flags.replace,
+    '--sync': flags.sync,
+  };
+  refuseGiven(ofOrigin, ': it does not apply to a scenario with streams; leave it out');
+}

@@ -1,0 +1,105 @@
+/** `lockstep sweep --on nats`: runs a cluster of real servers for each seed. */
+import type { Command } from 'commander';
+import { ruleError } from '../../base/errors.js';
+import { counted, jsonLine } from '../../base/text.js';
+import { parseCount, parsePositiveDuration } from '../../base/units.js';
+import { listing } from '../../io/input-file.js';
+import { parseCores } from '../../kit/environment.js';
+import { versionOf } from '../../nats/servers/server.js';
+import { labelOf } from '../../qualify/findings.js';
+import { generateScenario } from '../../qualify/generate.js';
+import { planExplicit } from '../../qualify/plan.js';
+import { renderStreamsSweep, streamsSweepJunit, summaryOf } from '../../qualify/report/sweep.js';
+import { CLUSTERS_PER_CORE } from '../../qualify/run.js';
+import { StreamsSweep, type Group, type SweepOptions } from '../../qualify/sweep.js';
+import { EXIT } from '../../run/types.js';
+import { shownConnection } from '../connection-options.js';
+import { refuseGiven, refuseTyped } from '../flag-rules.js';
+import { hasColor } from '../output-flags.js';
+import { Signals } from '../signals.js';
+import type { SweepFlags } from '../sweep/request.js';
+import { EvidenceFiles } from './files.js';
+import { Progress } from './progress.js';
+import { seededScenario } from './scenario.js';
+import { openSetup } from './servers.js';
+
+const SHRINK_LIMIT_DEFAULT = '10m';
+const SIMULATED = 'it belongs to the simulator';
+const OF_THE_SIMULATOR = {
+  untilPlateau: SIMULATED,
+  mustHit: SIMULATED,
+  details: 'use --json',
+  coverage: SIMULATED,
+  conditions: SIMULATED,
+  timing: SIMULATED,
+  checkDeterminism: 'real servers do not repeat a run',
+  beyondQuorum: 'any number of servers may be down',
+  focus: SIMULATED,
+  for: 'use --time-limit',
+  keep: 'use --out-dir',
+  shard: 'give each machine another --seed',
+  scaling: SIMULATED,
+} satisfies Partial<Record<keyof SweepFlags, string>>;
+
+export async function sweepOnNats(
+  scenario: string | undefined,
+  flags: SweepFlags,
+  command: Command,
+): Promise<number> {
+  refuseTyped(command, '--on nats', OF_THE_SIMULATOR);
+  refuseGiven(
+    { '--via': flags.via, ...shownConnection(flags) },
+    ': not with --on nats, which starts its own servers',
+  );
+  const limits = limitsOf(flags);
+  const reads: string[] = [];
+  const canUpgrade = flags.upgradeTo !== undefined;
+  if (scenario === undefined)
+    refuseGiven({ '--upgrade-to': flags.upgradeTo }, ': name a scenario with the fault upgrade');
+  const planOf =
+    scenario === undefined
+      ? (seed: number) => planExplicit(generateScenario(seed), false)
+      : seededScenario(scenario, { readFile: listing(reads), canUpgrade });
+  using setup = openSetup(flags);
+  const version = await versionOf(setup.binary);
+  using files = await EvidenceFiles.open(flags, 'sweep-on-nats', reads);
+  using signals = new Signals();
+  const replays = new Map<Group, string>();
+  const onGroup = (group: Group): void => {
+    const label = labelOf({ ...group.finding, traits: group.traits });
+    if (!replays.has(group)) progress.line.keep(`seed ${group.run.plan.seed}: ${label}`);
+    replays.set(group, files.keep(label, group.run, setup));
+  };
+  const sweep = new StreamsSweep({ ...limits, setup, planOf, signal: signals.asked, onGroup });
+  using progress = new Progress(flags, () => progressOf(sweep));
+  await sweep.run();
+  progress[Symbol.dispose]();
+  const about = { version, elapsedMs: progress.elapsedMs };
+  const summary = summaryOf(sweep, about, (group) => replays.get(group)!);
+  files.finish(summary, () => streamsSweepJunit(summary));
+  const color = hasColor(flags, process.stdout, process.env);
+  const text = renderStreamsSweep(summary, { color, quiet: flags.quiet === true });
+  process.stdout.write(flags.json === true ? jsonLine(summary) : text);
+  return EXIT[summary.verdict];
+}
+
+type Limits = Pick<SweepOptions, 'first' | 'seeds' | 'timeLimitMs' | 'clusters' | 'shrinkLimitMs'>;
+
+function limitsOf(flags: SweepFlags): Limits {
+  const { seed, seeds, timeLimit, shrinkLimit = SHRINK_LIMIT_DEFAULT } = flags;
+  const limits = {
+    first: parseCount('--seed', seed, { min: 0, max: 1e15 }),
+    seeds: seeds === undefined ? null : parseCount('--seeds', seeds, { min: 1 }),
+    timeLimitMs: timeLimit === undefined ? null : parsePositiveDuration('--time-limit', timeLimit),
+    clusters: CLUSTERS_PER_CORE * parseCores('--cores', flags.cores),
+    shrinkLimitMs: parsePositiveDuration('--shrink-limit', shrinkLimit),
+  };
+  if (seeds !== undefined || timeLimit !== undefined) return limits;
+  throw ruleError('sweep', 'give --seeds or --time-limit, or it has no end');
+}
+
+function progressOf({ phase, results, groups }: StreamsSweep): string[] {
+  const shrunk = [...groups.values()].filter((group) => group.shrunk !== null).length;
+  const found = `${counted(groups.size, 'kind')} of finding`;
+  return [counted(results.length, 'cluster'), found, ...(phase === 'shrinking' ? [`${shrunk} shrunk`] : [])];
+}

@@ -1,0 +1,14 @@
+/** The flags for the servers that a command starts. cli/qualify/servers.ts reads them. */
+import type { Command } from 'commander';
+
+export const CONFIG_FLAG = [
+  '--config <file>',
+  'a configuration file that every server includes',
+] as const;
+
+export function addServerFlags(command: Command): Command {
+  return command
+    .option('--nats-server <server>', 'on nats: a path, or a version from lockstep nats install')
+    .option('--upgrade-to <server>', 'on nats: the same for the fault upgrade')
+    .option(CONFIG_FLAG[0], `on nats: ${CONFIG_FLAG[1]}`);
+}

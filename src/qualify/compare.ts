@@ -1,0 +1,108 @@
+/** Runs the same scenarios on two versions of nats-server, and through the upgrade between them. */
+import pLimit from 'p-limit';
+import { toErrorData } from '../base/errors.js';
+import { slotsOf } from '../base/member.js';
+import type { ServerSetup } from '../drivers/nats/own-servers.js';
+import { findingsOf, type Finding } from './findings.js';
+import { planExplicit, type StreamsPlan } from './plan.js';
+import { gapOf, runStreams, type StreamsRun } from './run.js';
+import type { StreamFault } from './schema.js';
+
+export type RowResult =
+  'worse' | 'better' | 'fails on both' | 'holds on both' | 'fails' | 'holds' | 'undecided';
+
+/** The runs of one scenario on one setup. */
+export interface Cell {
+  readonly setup: ServerSetup;
+  held: number;
+  failed: number;
+  readonly findings: Finding[];
+  /** Why runs neither passed nor failed, one line for each. */
+  readonly gaps: string[];
+}
+
+export interface Row {
+  readonly name: string;
+  /** The old version and the new one, or else the one way from either to the other. */
+  readonly cells: readonly [Cell, Cell] | readonly [Cell];
+  readonly planOf: (seed: number) => StreamsPlan;
+}
+
+export interface ComparedScenario extends Pick<Row, 'name' | 'planOf'> {
+  /** Its streams also go through a rolling upgrade. */
+  readonly isUpgraded: boolean;
+}
+
+export interface CompareOptions {
+  /** How often each scenario runs on each setup. */
+  readonly runs: number;
+  readonly clusters: number;
+  readonly signal: AbortSignal;
+  /** Called with the first failed run of each cell. */
+  readonly onFailure: (row: Row, run: StreamsRun, setup: ServerSetup) => void;
+}
+
+/** A scenario with the fault `upgrade` has a row for each direction. */
+export function rowsOf(
+  scenarios: readonly ComparedScenario[],
+  { binary: old, upgradeTo: next, configFile }: ServerSetup & { readonly upgradeTo: string },
+): Row[] {
+  const cell = (binary: string, upgradeTo?: string): Cell => {
+    return { setup: { binary, upgradeTo, configFile }, held: 0, failed: 0, findings: [], gaps: [] };
+  };
+  const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
+    { name: `${name}: upgrade`, planOf, cells: [cell(old, next)] },
+    { name: `${name}: rollback`, planOf, cells: [cell(next, old)] },
+  ];
+  return scenarios.flatMap(({ name, planOf, isUpgraded }) => {
+    if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade'))
+      return bothWays(name, planOf);
+    const row: Row = { name, planOf, cells: [cell(old), cell(next)] };
+    return isUpgraded ? [row, ...bothWays(name, (seed) => withRollingUpgrade(planOf(seed)))] : [row];
+  });
+}
+
+/** Fills the cells. */
+export async function compare(rows: readonly Row[], options: CompareOptions): Promise<void> {
+  const { runs, clusters, signal, onFailure } = options;
+  const runOnce = async (row: Row, cell: Cell, seed: number): Promise<void> => {
+    if (signal.aborted) return;
+    const run = await runStreams(row.planOf(seed), { setup: cell.setup, signal }).catch(
+      (error: unknown) => toErrorData(error).message,
+    );
+    if (signal.aborted) return;
+    if (typeof run === 'string') return void cell.gaps.push(run);
+    const findings = findingsOf(run.summary);
+    for (const finding of findings) cell.findings.push(finding);
+    if (run.summary.verdict === 'held') cell.held++;
+    else if (findings.length === 0) cell.gaps.push(gapOf(run.summary) ?? run.summary.verdict);
+    else if (++cell.failed === 1) onFailure(row, run, cell.setup);
+  };
+  const limit = pLimit(clusters);
+  const seeds = Array.from({ length: runs }, (_, at) => at + 1);
+  await Promise.all(
+    seeds.flatMap((seed) =>
+      rows.flatMap((row) => row.cells.map((cell) => limit(runOnce, row, cell, seed))),
+    ),
+  );
+}
+
+/** One stream that fails only on the new version is worse, also if another one fails on both. */
+export function resultOf({ cells }: Pick<Row, 'cells'>, runs: number): RowResult {
+  if (cells.some(({ held, failed }) => failed === 0 && held < runs)) return 'undecided';
+  const [old, next] = cells;
+  if (next === undefined) return old.failed > 0 ? 'fails' : 'holds';
+  const isKnown = ({ stream }: Finding): boolean =>
+    old.findings.some((finding) => finding.stream === stream);
+  if (!next.findings.every(isKnown)) return 'worse';
+  if (next.failed > 0) return 'fails on both';
+  return old.failed > 0 ? 'better' : 'holds on both';
+}
+
+/** The same streams, with one server after the other upgraded in place of the faults. */
+function withRollingUpgrade({ scenario, servers }: StreamsPlan): StreamsPlan {
+  const faults = slotsOf(servers).map((slot, at): StreamFault => {
+    return { id: slot, upgrade: slot, ...(at === 0 ? { at: '2s' } : { after: `r${at}` }) };
+  });
+  return planExplicit({ ...scenario, faults }, true);
+}

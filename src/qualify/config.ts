@@ -1,0 +1,135 @@
+/**
+ * A stream's configuration in the server's own keys. The server checks the values. lockstep only
+ * refuses the features under which it could not tell what the stream has to hold.
+ */
+import { ruleError } from '../base/errors.js';
+import { isObject, listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
+import { parseNamed } from '../io/json.js';
+import { readText, shownPath, type ReadFile } from '../io/source.js';
+import { refusal } from '../io/usage-errors.js';
+import { isStreamName } from '../nats/connect/subjects.js';
+import { Selection } from '../verify/selection.js';
+import { absentStream, mirrorSource, streamFacts } from '../verify/stream-facts.js';
+import type { StreamFacts } from '../verify/stream-facts.js';
+import type { StreamText } from './schema.js';
+
+export type StreamConfig = Json & { readonly name: string };
+
+/** Keys that tie a mirror to the cluster and the history that its description came from. */
+const ELSEWHERE = ['external', 'domain', 'consumer', 'opt_start_seq', 'opt_start_time'];
+const UNCHECKED: Readonly<Record<string, string>> = {
+  sources: 'streams with sources are not supported; use lockstep verify for them',
+  no_ack: 'without acknowledgements no message is required',
+  sealed: 'a sealed stream takes no messages',
+  allow_msg_counter: "a counter takes none of lockstep's messages",
+};
+/** After a change of these, earlier messages could not be recognised. */
+const FIXED = ['name', 'subjects', 'subject_transform', 'mirror'];
+
+/** Errors: usage. */
+export function configOf(
+  where: string,
+  { info, config }: StreamText,
+  readFile: ReadFile,
+): StreamConfig {
+  const read = info === undefined ? {} : fromInfo(`${where}.info`, info, readFile);
+  const merged = withoutKeys({ ...read, ...config }, (_, value) => value === null);
+  const { name, mirror } = merged;
+  if (typeof name !== 'string' || !isStreamName(name))
+    throw refusal(`${where}.config.name`, name, 'the name of a stream, such as ORDERS');
+  checkFeatures(`${where}.config`, merged);
+  if (mirror !== undefined && !isStreamName(textOf(objectOf(mirror)['name'])))
+    throw ruleError(`${where}.config.mirror`, 'name its origin, as in { name: ORDERS }');
+  const foreign = ELSEWHERE.find((key) => key in objectOf(mirror));
+  if (foreign !== undefined)
+    throw ruleError(`${where}.config.mirror.${foreign}`, 'it is not supported; leave it out');
+  if (!selectionOf(merged).isUnderstood)
+    throw ruleError(`${where}.config`, 'of the functions in transforms, only wildcard is supported');
+  return { ...merged, name };
+}
+
+/** Errors: usage, if the fault `update` may not make these changes. */
+export function checkChanges(where: string, changes: Json): void {
+  const fixed = FIXED.find((key) => key in changes);
+  if (fixed !== undefined) throw ruleError(`${where}.${fixed}`, 'it cannot change during a run');
+  checkFeatures(where, changes);
+}
+
+/** The name of the stream that this one mirrors; null: it is not a mirror. */
+export function originOf(config: Json): string | null {
+  return textOf(objectOf(config['mirror'])['name']) || null;
+}
+
+export function replicasOf(config: Json): number {
+  return Math.max(1, numberOf(config['num_replicas']));
+}
+
+/** Which subjects the stream takes, and how it renames them. */
+export function selectionOf(config: Json): Selection {
+  return new Selection(mirrorSource(objectOf(config['mirror']), config));
+}
+
+/** A configuration as the rules of `verify` read it. */
+export function factsOfConfig(config: StreamConfig): StreamFacts {
+  const { state } = absentStream(config.name);
+  return streamFacts({ config, state, created: new Date(0).toISOString() });
+}
+
+/** The limits at which a stream refuses a new message, each with the update that lifts it. */
+export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
+  const isSet = (key: string): boolean => numberOf(config[key]) > 0;
+  const limits = new Map<string, Json>();
+  if (isSet('max_msg_size')) limits.set('max_msg_size', { max_msg_size: -1 });
+  const perSubject = config['discard_new_per_subject'] === true && {
+    discard_new_per_subject: false,
+    max_msgs_per_subject: -1,
+  };
+  if (config['discard'] === 'new' && (isSet('max_msgs') || isSet('max_bytes') || perSubject))
+    limits.set('discard: new', { max_msgs: -1, max_bytes: -1, ...perSubject });
+  return limits;
+}
+
+/**
+ * The first key that was set and that the server's answer lacks. Servers before 2.12 ignore keys
+ * that they do not know.
+ */
+export function ignoredKey(sent: Json, answer: Json): string | undefined {
+  const known = Object.keys(answer);
+  // Servers leave out a key that has its default value.
+  const isSet = (value: unknown): boolean =>
+    typeof value === 'object' && value !== null
+      ? Object.values(value).some(isSet)
+      : Boolean(value) && value !== 'none' && value !== 'default';
+  return Object.keys(sent).find((key) => isSet(sent[key]) && !known.includes(key));
+}
+
+/** Reads the output of `nats stream info --json`, or a configuration alone. */
+function fromInfo(where: string, path: string, readFile: ReadFile): Json {
+  const parsed = parseNamed({ path: shownPath(path), text: readText(where, path, readFile) });
+  const config = objectOf(objectOf(parsed)['config'] ?? parsed);
+  if (typeof config['name'] !== 'string') {
+    const advice = 'save the output of nats stream info NAME --json';
+    throw ruleError(where, `${shownPath(path)} describes no stream; ${advice}`);
+  }
+  const { mirror, metadata } = config;
+  return {
+    ...withoutKeys(config, (key) => key === 'placement'),
+    ...(isObject(mirror) && { mirror: withoutKeys(mirror, (key) => ELSEWHERE.includes(key)) }),
+    ...(isObject(metadata) && { metadata: withoutKeys(metadata, (key) => key.startsWith('_nats')) }),
+  };
+}
+
+function checkFeatures(where: string, config: Json): void {
+  for (const [key, why] of Object.entries(UNCHECKED)) {
+    if (config[key] === true || listOf(config[key]).length > 0)
+      throw ruleError(`${where}.${key}`, why);
+  }
+  const { retention } = config;
+  if (retention !== 'interest' && retention !== 'workqueue') return;
+  const why = `the replicas of a stream with ${retention} retention cannot be read unchanged`;
+  throw ruleError(`${where}.retention`, `${why}; write limits`);
+}
+
+function withoutKeys(json: Json, isLeftOut: (key: string, value: unknown) => boolean): Json {
+  return Object.fromEntries(Object.entries(json).filter(([key, value]) => !isLeftOut(key, value)));
+}

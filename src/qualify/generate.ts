@@ -1,0 +1,175 @@
+/**
+ * Generates scenarios with `streams` from a seed: a configuration for each stream, and faults for
+ * their cluster. A seed gives the same scenario for every version of the server. The faults stay
+ * within what servers promise: no file is truncated and no store is wiped.
+ */
+import type { Json } from '../base/json.js';
+import { slotsOf } from '../base/member.js';
+import { createPrng, type Prng } from '../base/prng.js';
+import { replicasOf, type StreamConfig } from './config.js';
+import type { ExplicitScenario } from './plan.js';
+import type { StreamFault } from './schema.js';
+
+const ORIGINS = 10;
+const MIRRORS = 14;
+const FAULTS = { min: 2, max: 6 };
+/** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
+const BEGINS_MS = { min: 500, max: 20_000 };
+const LASTS_MS = { min: 500, max: 15_000 };
+const NS_PER_SECOND = 1_000_000_000;
+
+const UNLIMITED = {
+  max_msgs: -1,
+  max_bytes: -1,
+  max_msgs_per_subject: -1,
+  max_msg_size: -1,
+  max_age: 0,
+  discard: 'old',
+};
+
+const LIMITS: readonly ((prng: Prng) => Json)[] = [
+  (prng) => ({ max_msgs: prng.between('messages', 5, 100) }),
+  (prng) => ({ max_bytes: prng.between('bytes', 4_000, 40_000) }),
+  (prng) => ({ max_msgs_per_subject: prng.between('per subject', 1, 20) }),
+  (prng) => ({ max_age: prng.between('age', 30, 60) * NS_PER_SECOND }),
+  (prng) => ({ max_msg_size: prng.between('size', 100, 1_000) }),
+  (prng) => ({ max_msgs: prng.between('messages', 5, 100), discard: 'new' }),
+];
+
+interface Cluster {
+  readonly prng: Prng;
+  readonly servers: number;
+  readonly names: readonly string[];
+  /** Streams that have several replicas from start to end. */
+  readonly replicated: readonly string[];
+  /** Streams whose number of replicas may change. */
+  readonly scalable: readonly string[];
+}
+
+type Generator = (cluster: Cluster) => StreamFault;
+
+const CRASHES: readonly Generator[] = [
+  (cluster) => ({ kill: anyServer(cluster), restartAfter: lasting(cluster) }),
+  (cluster) => ({ kill: anyServer(cluster), restartAfter: lasting(cluster) }),
+  (cluster) => ({ stop: anyServer(cluster), restartAfter: lasting(cluster) }),
+  (cluster) => ({ stop: anyServer(cluster), lameDuck: true, restartAfter: lasting(cluster) }),
+  (cluster) => ({ killAll: true, restartAfter: lasting(cluster) }),
+];
+
+const freeze: Generator = (cluster) => ({ freeze: anyServer(cluster), for: lasting(cluster) });
+
+const partition: Generator = (cluster) => ({
+  partition: `isolate:${anyServer(cluster)}`,
+  for: lasting(cluster),
+});
+
+const stepDown: Generator = ({ prng, replicated }) => ({
+  stepDown: 'leader',
+  stream: someOf(prng, replicated),
+});
+
+const changeLimits: Generator = ({ prng, names }) => ({
+  update: { ...UNLIMITED, ...limitsOf(prng) },
+  stream: someOf(prng, names, 4),
+});
+
+const scale: Generator = ({ prng, scalable }) => ({
+  update: { num_replicas: prng.pick('scale', [1, 3, 3]) },
+  stream: someOf(prng, scalable),
+});
+
+export function generateScenario(seed: number): ExplicitScenario {
+  const prng = createPrng(seed).fork('streams');
+  const servers = prng.pick('servers', [1, 3, 3, 3, 3, 3, 3, 5]);
+  const drafts = Array.from({ length: ORIGINS + MIRRORS }, (_, at) =>
+    generateConfig(prng.fork(String(at)), at, servers),
+  );
+  const names = drafts.map(({ name }) => name);
+  const scalable = servers === 1 ? [] : someOf(prng, names);
+  const replicated = replicatedIn(drafts).filter((name) => !scalable.includes(name));
+  const faults = faultsOf({ prng, servers, names, replicated, scalable }, true);
+  // A stream in memory survives only as long as most of its replicas do.
+  const crashes = faults.filter((fault) => 'restartAfter' in fault);
+  const survives = (name: string): boolean =>
+    crashes.length === 0 ||
+    (crashes.length === 1 && !('killAll' in crashes[0]!) && replicated.includes(name));
+  const streams = drafts.map((draft, at) => {
+    const isInMemory = prng.chance('memory', 1, 3) && survives(draft.name);
+    const config = { ...draft, ...(isInMemory && { storage: 'memory' }) };
+    const publish = { rate: prng.pick('rate', [2, 5, 10]), size: [16, 16, 200, 2_000] };
+    return { config, ...(at < ORIGINS && { publish }) };
+  });
+  const name = `generated streams, seed ${seed}`;
+  return { version: 1, name, seed, servers, duration: '10s', streams, faults };
+}
+
+/** Faults for a user's streams. They leave the configurations as they are. */
+export function generateFaults(
+  seed: number,
+  servers: number,
+  configs: readonly StreamConfig[],
+): StreamFault[] {
+  const prng = createPrng(seed).fork('faults of streams');
+  const names = configs.map(({ name }) => name);
+  return faultsOf({ prng, servers, names, replicated: replicatedIn(configs), scalable: [] }, false);
+}
+
+function generateConfig(prng: Prng, at: number, servers: number): StreamConfig {
+  const replicas = { num_replicas: Math.min(servers, prng.pick('replicas', [1, 1, 3, 3, 5])) };
+  if (at < ORIGINS) {
+    const name = `S${at + 1}`;
+    // Half of the origins keep everything, so that their mirrors have to hold every message.
+    const limits = at < ORIGINS / 2 ? {} : limitsOf(prng);
+    return { name, subjects: [`${name}.*`], ...replicas, ...limits };
+  }
+  const origin = `S${1 + prng.below('origin', prng.pick('among', [ORIGINS / 2, ORIGINS]))}`;
+  const filter = prng.chance('filter', 1, 2) && { filter_subject: `${origin}.a` };
+  const mirror = { name: origin, ...filter };
+  return { name: `M${at - ORIGINS + 1}`, mirror, ...replicas, ...limitsOf(prng) };
+}
+
+function limitsOf(prng: Prng): Json {
+  return prng.chance('unlimited', 1, 4) ? {} : prng.pick('limit', LIMITS)(prng);
+}
+
+function faultsOf(cluster: Cluster, changesLimits: boolean): StreamFault[] {
+  const { prng, servers, replicated, scalable } = cluster;
+  const generators = [
+    ...CRASHES,
+    freeze,
+    ...(servers === 1 ? [] : [partition, (): StreamFault => ({ metaStepDown: true })]),
+    ...(replicated.length === 0 ? [] : [stepDown]),
+    ...(changesLimits ? [changeLimits, changeLimits] : []),
+    ...(scalable.length === 0 ? [] : [scale, scale, scale]),
+  ];
+  const times = Array.from({ length: prng.between('faults', FAULTS.min, FAULTS.max) }, () =>
+    prng.between('at', BEGINS_MS.min, BEGINS_MS.max),
+  );
+  return times
+    .sort((one, other) => one - other)
+    .flatMap((atMs, at): StreamFault[] => {
+      const fault = { ...prng.pick('kind', generators)(cluster), at: `${atMs}ms` };
+      if (fault.update === undefined || prng.chance('undisturbed', 1, 2)) return [fault];
+      // A crash while the servers still carry out the update.
+      const id = `update${at + 1}`;
+      return [{ id, ...fault }, { ...prng.pick('crash', CRASHES)(cluster), after: id }];
+    });
+}
+
+function replicatedIn(configs: readonly StreamConfig[]): string[] {
+  return configs.filter((config) => replicasOf(config) > 1).map(({ name }) => name);
+}
+
+/** About one in `oneIn` of the names, and at least one. */
+function someOf(prng: Prng, names: readonly string[], oneIn = 2): string[] {
+  const sure = prng.pick('one', names);
+  return names.filter((name) => prng.chance('some', 1, oneIn) || name === sure);
+}
+
+function anyServer({ prng, servers }: Cluster): string {
+  return prng.pick('server', slotsOf(servers));
+}
+
+function lasting({ prng }: Cluster): string {
+  return `${prng.between('lasts', LASTS_MS.min, LASTS_MS.max)}ms`;
+}

@@ -1,0 +1,213 @@
+/** The end of a run: lets each stream recover, reads all its replicas and gives its verdict. */
+import { toErrorData } from '../base/errors.js';
+import { toleratedOf } from '../base/membership.js';
+import { counted } from '../base/text.js';
+import { passes, refuseIfEnded } from '../io/waits.js';
+import type { JetStreamAccess } from '../nats/jetstream/access.js';
+import { messagesOf, subjectOf } from '../nats/jetstream/batches.js';
+import { batchesOf, openConsumerReader } from '../nats/jetstream/stream-reader.js';
+import { decide, examined } from '../run/decide.js';
+import type { Verdict } from '../run/types.js';
+import { checkCopies, type Checked, type Copy, type DataSymptom } from './check.js';
+import type { Published } from './ledger.js';
+import { Recovery, type Obstacle, type ProgressSymptom, type RecoveryOptions } from './recovery.js';
+import type { TestedStream } from './stream.js';
+
+/** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
+const CONFIRM_AFTER_MS = 5_000;
+
+export type Symptom = DataSymptom | ProgressSymptom | 'crashed';
+
+export interface StreamResult {
+  readonly name: string;
+  /** The stream that it mirrors. */
+  readonly origin: string | null;
+  readonly traits: string;
+  readonly verdict: Verdict;
+  /** Null: nothing speaks against the servers. */
+  readonly symptom: Symptom | null;
+  readonly reasons: readonly string[];
+  /** Counts of the published messages that the stream selects. */
+  readonly acknowledged: number;
+  readonly unacknowledged: number;
+  /** The servers whose copies were read. */
+  readonly servers: readonly string[];
+  /** Counts of messages, summed over these copies. */
+  readonly matched: number;
+  readonly removedByLimits: number;
+}
+
+export interface JudgeOptions extends RecoveryOptions {
+  readonly access: JetStreamAccess;
+}
+
+interface Reason {
+  readonly verdict: Verdict;
+  readonly symptom: Symptom | null;
+  readonly text: string;
+}
+
+interface Reading {
+  readonly checked: Checked;
+  readonly servers: readonly string[];
+  readonly failures: readonly string[];
+}
+
+/** Errors: interrupted. */
+export async function judgeStreams(
+  streams: readonly TestedStream[],
+  options: JudgeOptions,
+): Promise<StreamResult[]> {
+  const judges = streams.map((stream) => new StreamJudge(stream, options));
+  const families = judges
+    .filter(({ stream }) => stream.origin === null)
+    .map(async (origin) => {
+      const mirrors = judges.filter(({ stream }) => stream.origin === origin.stream);
+      // The last messages have to arrive after no limit refuses them.
+      await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
+      const { result, checked } = await origin.judge(null);
+      const judged = mirrors.map(async (mirror) =>
+        result.verdict === 'held' ? (await mirror.judge(checked)).result : mirror.unjudged(),
+      );
+      return [result, ...(await Promise.all(judged))];
+    });
+  return (await Promise.all(families)).flat();
+}
+
+class StreamJudge {
+  readonly stream: TestedStream;
+  readonly #options: JudgeOptions;
+  readonly #recovery: Recovery;
+  #obstacle: Obstacle | null = null;
+
+  constructor(stream: TestedStream, options: JudgeOptions) {
+    this.stream = stream;
+    this.#options = options;
+    this.#recovery = new Recovery(stream, options);
+  }
+
+  async lift(): Promise<void> {
+    this.#obstacle = await this.#recovery.lift();
+  }
+
+  /** @param origin  for a mirror: the check of its origin */
+  async judge(origin: Checked | null): Promise<{ result: StreamResult; checked: Checked }> {
+    const { signal } = this.#options;
+    if (origin === null) this.#obstacle ??= await this.#recovery.mark();
+    this.#obstacle ??= await this.#recovery.catchUp();
+    let reading = await this.#read(origin);
+    if (reading.checked.differences.length + reading.failures.length > 0) {
+      await passes(CONFIRM_AFTER_MS, signal);
+      reading = await this.#read(origin);
+    }
+    refuseIfEnded(signal);
+    const { checked, servers } = reading;
+    const reasons = this.#unlessErased(this.#reasonsOf(reading));
+    const evidence = [
+      { ...checked.evidence, violations: 0 },
+      examined('replicas', servers.length, this.#recovery.servers?.length ?? null),
+      examined('stored messages', checked.matched, 1),
+    ];
+    return { result: this.#result(decide(reasons, evidence), reasons, reading), checked };
+  }
+
+  unjudged(): StreamResult {
+    const text = `it was not checked, because its origin ${this.stream.origin!.name} did not pass`;
+    return this.#result('inconclusive', [undecided(text)], null);
+  }
+
+  #reasonsOf({ checked, failures }: Reading): Reason[] {
+    const { monitor } = this.#options;
+    const reasons: Reason[] = checked.differences.map((each) => ({ verdict: 'violated', ...each }));
+    const obstacle = this.#obstacle;
+    if (obstacle !== null && !monitor.answersEverywhere)
+      reasons.push(undecided(`${obstacle.text}, and a server does not answer at all`));
+    else if (obstacle !== null)
+      reasons.push({ verdict: obstacle.symptom === 'vanished' ? 'violated' : 'stalled', ...obstacle });
+    else if (checked.matched + failures.length + reasons.length === 0)
+      reasons.push(undecided('its limits left no message to compare'));
+    return [...reasons, ...failures.map(undecided)];
+  }
+
+  /** Nothing is promised of a stream after a majority of its copies was erased. */
+  #unlessErased(reasons: Reason[]): Reason[] {
+    const { config, fewestReplicas } = this.stream;
+    const storage = config['storage'] === 'memory' ? 'memory' : 'file';
+    const erased = this.#options.monitor.erasedAtOnce[storage];
+    if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;
+    const why = `${counted(erased, 'server')} lost all ${storage} storage at once`;
+    const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive`;
+    return [text, ...reasons.map((reason) => reason.text)].map(undecided);
+  }
+
+  async #read(origin: Checked | null): Promise<Reading> {
+    const { monitor } = this.#options;
+    const { name, ledger, subjectOf } = this.stream;
+    const copies: Copy[] = [];
+    const failures: string[] = [];
+    for (const server of this.#recovery.servers ?? monitor.copiesOf(name).keys()) {
+      try {
+        copies.push(await this.#copyOn(server));
+      } catch (error) {
+        failures.push(`${server} could not be read: ${toErrorData(error).message}`);
+      }
+    }
+    const periods = this.stream.periods(Date.now());
+    const expectation = { published: ledger.messages, subjectOf, periods, origin };
+    const checked = checkCopies({ ...expectation, seen: monitor.furthest(name) }, copies);
+    return { checked, servers: copies.map(({ server }) => server), failures };
+  }
+
+  /** Errors: timeout, originRefused. */
+  async #copyOn(server: string): Promise<Copy> {
+    const { access, monitor } = this.#options;
+    const { name: stream, ledger } = this.stream;
+    const last = monitor.copiesOf(stream).get(server)?.last;
+    if (last === undefined) throw new Error('it does not report its copy');
+    const held = new Map<number, Published | null>();
+    const request = { stream, replica: server, from: 1, to: last, bytesPerSecond: null };
+    for await (const batch of last === 0 ? [] : batchesOf(await openConsumerReader(access, request))) {
+      for (const stored of messagesOf(batch)) {
+        const message = ledger.identify(stored.payload);
+        const isSame = message !== null && this.stream.subjectOf(message) === subjectOf(stored);
+        held.set(stored.seq, isSame ? message : null);
+      }
+    }
+    return { server, held, upTo: this.#requiredUpTo(last) };
+  }
+
+  /**
+   * A replica that fell behind has not lost what it never got. But if every server answers, one of
+   * them has to have what was once seen stored.
+   */
+  #requiredUpTo(last: number): number {
+    const { monitor } = this.#options;
+    if (this.#recovery.servers !== null) return Infinity;
+    const seen = monitor.furthest(this.stream.name).last;
+    const isKept = [...monitor.copiesOf(this.stream.name).values()].some((copy) => copy.last >= seen);
+    return isKept || !monitor.answersEverywhere ? last : seen;
+  }
+
+  #result(verdict: Verdict, reasons: readonly Reason[], reading: Reading | null): StreamResult {
+    const { name, origin, traits, ledger, subjectOf } = this.stream;
+    const selected = ledger.messages.filter((message) => subjectOf(message) !== null);
+    const acknowledged = selected.filter(({ seq }) => seq !== null).length;
+    return {
+      name,
+      origin: origin?.name ?? null,
+      traits,
+      verdict,
+      symptom: reasons.find((reason) => reason.verdict === verdict)?.symptom ?? null,
+      reasons: reasons.map(({ text }) => text),
+      acknowledged,
+      unacknowledged: selected.length - acknowledged,
+      servers: reading?.servers ?? [],
+      matched: reading?.checked.matched ?? 0,
+      removedByLimits: reading?.checked.removed ?? 0,
+    };
+  }
+}
+
+function undecided(text: string): Reason {
+  return { verdict: 'inconclusive', symptom: null, text };
+}

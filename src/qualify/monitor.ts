@@ -1,0 +1,95 @@
+/** Polls each server's monitoring port for its own copies of the streams. */
+import { getOrInsert, maxOf } from '../base/collections.js';
+import type { StreamState } from '../core/stream/types.js';
+import { ACCOUNT } from '../drivers/nats/own-servers.js';
+import { passes } from '../io/waits.js';
+import { complaintOf, streamsOn, type SeenStream } from '../nats/servers/monitor.js';
+import type { NatsServer } from '../nats/servers/server.js';
+
+export const POLL_MS = 500;
+
+type Progress = Pick<StreamState, 'last' | 'messages'>;
+
+/** A restart erases a copy in memory. A wipe also erases the files. */
+export type Storage = 'memory' | 'file';
+
+export class ClusterMonitor {
+  readonly #servers: readonly NatsServer[];
+  /** By server. One that is down or does not answer has no entry. */
+  readonly #views = new Map<string, ReadonlyMap<string, SeenStream>>();
+  readonly #furthest = new Map<string, Progress>();
+  /** Servers that lost their copies and have not been healthy since. */
+  readonly #erased = { memory: new Set<string>(), file: new Set<string>() };
+  /** The most servers that were without their copies at the same time. */
+  readonly erasedAtOnce: Record<Storage, number> = { memory: 0, file: 0 };
+  /** The total time by which this thread was late. The routes between the servers wait for it. */
+  lateMs = 0;
+
+  constructor(servers: readonly NatsServer[]) {
+    this.#servers = servers;
+  }
+
+  get answersEverywhere(): boolean {
+    return this.#views.size === this.#servers.length;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      await this.refresh();
+      const dueMs = performance.now() + POLL_MS;
+      if (!(await passes(POLL_MS, signal))) return;
+      this.lateMs += Math.max(0, performance.now() - dueMs);
+    }
+  }
+
+  async refresh(): Promise<void> {
+    await Promise.all(this.#servers.map((server) => this.#poll(server)));
+  }
+
+  gone(server: string): void {
+    this.#views.delete(server);
+  }
+
+  erased(server: string, storage: Storage): void {
+    const { size } = this.#erased[storage].add(server);
+    this.erasedAtOnce[storage] = Math.max(this.erasedAtOnce[storage], size);
+  }
+
+  /** By server: the state of its own copy. */
+  copiesOf(stream: string): Map<string, StreamState> {
+    const copies = [...this.#views].flatMap(([server, view]) => {
+      const state = view.get(stream)?.state;
+      return state === undefined ? [] : [[server, state] as const];
+    });
+    return new Map(copies.sort(([one], [other]) => one.localeCompare(other)));
+  }
+
+  /** The server that most copies name as their leader. A server alone names none. */
+  leaderOf(stream: string): string | null {
+    const votes = new Map<string, number>();
+    for (const [server, view] of this.#views) {
+      const leader = this.#servers.length === 1 ? server : (view.get(stream)?.leader ?? null);
+      if (leader !== null) votes.set(leader, (votes.get(leader) ?? 0) + 1);
+    }
+    const most = maxOf(votes.values());
+    return [...votes].find(([, count]) => count === most)?.[0] ?? null;
+  }
+
+  /** The furthest state that any server has reported. */
+  furthest(stream: string): Progress {
+    return getOrInsert(this.#furthest, stream, () => ({ last: 0, messages: 0 }));
+  }
+
+  async #poll(server: NatsServer): Promise<void> {
+    const { name } = server;
+    const isRunning = (): boolean => server.isUp && !server.isInTransition;
+    const view = isRunning() ? await streamsOn(server, ACCOUNT) : null;
+    if (view === null || !isRunning()) return this.gone(name);
+    this.#views.set(name, view);
+    for (const [stream, { state }] of view) {
+      if (state.last > this.furthest(stream).last) this.#furthest.set(stream, state);
+    }
+    if (!this.#erased.memory.has(name) || (await complaintOf(server)) !== null) return;
+    if (isRunning()) for (const erased of Object.values(this.#erased)) erased.delete(name);
+  }
+}

@@ -1,0 +1,233 @@
+/** Turns a scenario with `streams` into a plan, or into one line that says what is wrong. */
+import { ruleError, usageError } from '../base/errors.js';
+import { FAULTS_MAX } from '../base/limits.js';
+import { slotsOf } from '../base/member.js';
+import { plain } from '../base/one-line.js';
+import { parseCount, parsePositiveDuration, parseSize } from '../base/units.js';
+import { cannotOnServers } from '../drivers/nats/effects.js';
+import type { ReadFile, ScenarioSource, Where } from '../io/source.js';
+import { nearest } from '../io/usage-errors.js';
+import { CLUSTER_SIZES } from '../nats/servers/cluster.js';
+import { checkReferences, type Written } from '../scenario/checks.js';
+import { planFault } from '../scenario/faults/parse.js';
+import { placed, TIME_LIMIT_DEFAULT_MS } from '../scenario/parse.js';
+import { issueError } from '../scenario/schema-errors.js';
+import type { FaultPlan } from '../scenario/types.js';
+import { matches } from '../verify/selection.js';
+import { checkChanges, configOf, originOf, replicasOf, selectionOf } from './config.js';
+import type { StreamConfig } from './config.js';
+import { generateFaults } from './generate.js';
+import { SIZE_MIN } from './ledger.js';
+import { streamsScenarioSchema } from './schema.js';
+import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
+
+const STREAMS_MAX = 200;
+const RATE = { default: 20, max: 1_000 };
+/** The server's default `max_payload` is the upper limit. */
+const SIZE = { default: 128, max: 1_048_576 };
+const DURATION_DEFAULT = '5s';
+/**
+ * After an outage a mirror may take 20 s to miss its consumer, 30 s to give up on a request, and
+ * 10 s more for each failure before it retries. Upstream: stream.go, calculateRetryBackoff.
+ */
+const STALL_DEFAULT_MS = 90_000;
+
+export interface Workload {
+  /** Messages a second. */
+  readonly rate: number;
+  readonly sizes: readonly number[];
+  readonly subjects: readonly string[];
+}
+
+export interface StreamPlan {
+  /** Its path in the scenario, for errors. */
+  readonly where: string;
+  readonly config: StreamConfig;
+  /** Null: it is a mirror. */
+  readonly workload: Workload | null;
+}
+
+export interface StreamFaultPlan extends FaultPlan {
+  readonly where: string;
+  /** The names of the streams that it acts on. */
+  readonly streams: readonly string[];
+}
+
+/** A scenario that needs no other file, and lists all its streams and faults. */
+export interface ExplicitScenario extends Omit<StreamsScenario, 'streams' | 'faults'> {
+  readonly streams: (Pick<StreamText, 'publish'> & { readonly config: StreamConfig })[];
+  readonly faults: StreamFault[];
+}
+
+export interface StreamsPlan {
+  readonly scenario: ExplicitScenario;
+  /** The place of a path in the user's file. */
+  readonly placeOf: Where;
+  readonly seed: number;
+  readonly servers: number;
+  /** Origins come before their mirrors. */
+  readonly streams: readonly StreamPlan[];
+  readonly faults: readonly StreamFaultPlan[];
+  readonly durationMs: number;
+  readonly stallAtMostMs: number;
+  readonly timeLimitMs: number;
+}
+
+export interface PlanOptions {
+  readonly readFile: ReadFile;
+  /** Whether there is a second binary for the fault `upgrade`. */
+  readonly canUpgrade: boolean;
+}
+
+/** Errors: usage. */
+export function planStreams({ raw, where }: ScenarioSource, options: PlanOptions): StreamsPlan {
+  return placed(where, () => {
+    const result = streamsScenarioSchema.safeParse(raw);
+    if (!result.success) throw issueError(result.error.issues, raw, streamsScenarioSchema);
+    return { ...planOf(result.data, options), placeOf: where };
+  });
+}
+
+/** Plans a scenario that lockstep itself generated or shrank. */
+export function planExplicit(scenario: ExplicitScenario, canUpgrade: boolean): StreamsPlan {
+  const source = { raw: scenario, where: () => scenario.name };
+  return planStreams(source, { readFile: () => '', canUpgrade });
+}
+
+function planOf(
+  scenario: StreamsScenario,
+  { readFile, canUpgrade }: PlanOptions,
+): Omit<StreamsPlan, 'placeOf'> {
+  const { servers: size = 3, duration = DURATION_DEFAULT, timeLimit, expect } = scenario;
+  const servers = CLUSTER_SIZES.find((each) => String(each) === String(size));
+  if (servers === undefined) throw usageError('servers', size, '1, 3 or 5');
+  const seed = parseCount('seed', scenario.seed ?? 1, { min: 0 });
+  if (scenario.streams.length > STREAMS_MAX)
+    throw ruleError('streams', `a scenario has at most ${STREAMS_MAX} streams`);
+  const listed = scenario.streams.map((stream, at) => ({
+    config: configOf(`streams[${at}]`, stream, readFile),
+    ...(stream.publish && { publish: stream.publish }),
+  }));
+  const configs = listed.map(({ config }) => config);
+  const texts = [...listed, ...missingOrigins(configs, servers).map((config) => ({ config }))];
+  const streams = texts.map((stream, at) => planStream(`streams[${at}]`, stream, texts, servers));
+  const { faults: given = [] } = scenario;
+  const faults = given === 'generated' ? generateFaults(seed, servers, configs) : given;
+  const limitOf = (where: string, text: string | undefined, defaultMs: number): number =>
+    text === undefined ? defaultMs : parsePositiveDuration(where, text);
+  return {
+    scenario: { ...scenario, seed, streams: texts, faults },
+    seed,
+    servers,
+    streams: streams.toSorted((one, other) => Number(!one.workload) - Number(!other.workload)),
+    faults: planFaults(faults, texts, { seed, replicas: servers, canUpgrade }),
+    durationMs: parsePositiveDuration('duration', duration),
+    stallAtMostMs: limitOf('expect.stallAtMost', expect?.stallAtMost, STALL_DEFAULT_MS),
+    timeLimitMs: limitOf('timeLimit', timeLimit, TIME_LIMIT_DEFAULT_MS),
+  };
+}
+
+/** An origin that the scenario does not list is an unlimited stream on every server. */
+function missingOrigins(configs: readonly StreamConfig[], servers: number): StreamConfig[] {
+  const named = new Set(configs.flatMap((config) => originOf(config) ?? []));
+  for (const { name } of configs) named.delete(name);
+  return [...named].map((name) => {
+    const mirrors = configs.filter((config) => originOf(config) === name);
+    const selected = mirrors.flatMap((config) => selectionOf(config).subjects);
+    const subjects = new Set([...selected.flatMap(examplesOf), `lockstep.${name}`]);
+    return { name, subjects: [...subjects], num_replicas: servers };
+  });
+}
+
+function planStream(
+  where: string,
+  stream: ExplicitScenario['streams'][number],
+  all: ExplicitScenario['streams'],
+  servers: number,
+): StreamPlan {
+  const { config, publish } = stream;
+  const named = (name: string | null) => all.find((other) => other.config.name === name);
+  if (named(config.name) !== stream)
+    throw ruleError(`${where}.config.name`, `another stream is named ${plain(config.name)}`);
+  checkReplicas(`${where}.config`, replicasOf(config), servers);
+  const origin = named(originOf(config));
+  if (origin === undefined) return { where, config, workload: workloadOf(where, stream, all) };
+  if (publish !== undefined)
+    throw ruleError(`${where}.publish`, 'a mirror takes no messages; move it to the origin');
+  if (originOf(origin.config) !== null)
+    throw ruleError(`${where}.config.mirror`, 'its origin is a mirror; name a stream that is not');
+  const stored = selectionOf(origin.config);
+  const { subjects } = workloadOf(`streams[${all.indexOf(origin)}]`, origin, all);
+  if (!subjects.some((subject) => selectionOf(config).selects(stored.rewritten(subject)!))) {
+    const advice = `add a matching one to publish.subjects of ${plain(origin.config.name)}`;
+    throw ruleError(`${where}.config.mirror`, `it selects no published subject; ${advice}`);
+  }
+  return { where, config, workload: null };
+}
+
+function workloadOf(
+  where: string,
+  { config, publish = {} }: ExplicitScenario['streams'][number],
+  all: ExplicitScenario['streams'],
+): Workload {
+  const { subjects: listed } = config;
+  const patterns = Array.isArray(listed) && listed.length > 0 ? listed.map(String) : [config.name];
+  const isTaken = (subject: string): boolean =>
+    !/[\s*>]/.test(subject) && patterns.some((pattern) => matches(pattern, subject));
+  const stray = publish.subjects?.find((subject) => !isTaken(subject));
+  if (stray !== undefined)
+    throw usageError(`${where}.publish.subjects`, stray, "one of the stream's subjects");
+  const mirrors = all.filter((other) => originOf(other.config) === config.name);
+  const filters = mirrors.flatMap((mirror) => selectionOf(mirror.config).subjects);
+  const examples = [...patterns.flatMap(examplesOf), ...filters.flatMap(examplesOf).filter(isTaken)];
+  const sizes = [publish.size ?? SIZE.default].flat().map((text) => {
+    const bytes = parseSize(`${where}.publish.size`, text);
+    if (bytes >= SIZE_MIN && bytes <= SIZE.max) return bytes;
+    throw usageError(`${where}.publish.size`, text, `a size from ${SIZE_MIN} bytes to 1MiB`);
+  });
+  const { rate = RATE.default } = publish;
+  return {
+    rate: parseCount(`${where}.publish.rate`, rate, { min: 1, max: RATE.max }),
+    sizes,
+    subjects: publish.subjects ?? [...new Set(examples)],
+  };
+}
+
+/** Subjects that match a pattern. */
+function examplesOf(pattern: string): string[] {
+  return ['a', 'b'].map((token) => pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, token));
+}
+
+function planFaults(
+  faults: readonly StreamFault[],
+  streams: ExplicitScenario['streams'],
+  run: { readonly seed: number; readonly replicas: number; readonly canUpgrade: boolean },
+): StreamFaultPlan[] {
+  const names = streams.map(({ config }) => config.name);
+  const planned: StreamFaultPlan[] = [];
+  for (const [at, fault] of faults.entries()) {
+    const where = `faults[${at}]`;
+    const own = [fault.stream ?? names].flat();
+    const stray = own.find((name) => !names.includes(name));
+    if (stray !== undefined)
+      throw usageError(`${where}.stream`, stray, `a stream of the scenario${nearest(stray, names)}`);
+    for (const plan of planFault(where, fault, slotsOf(run.replicas), run))
+      planned.push({ ...plan, where, streams: own });
+    if (planned.length > FAULTS_MAX)
+      throw ruleError(where, `a scenario has at most ${FAULTS_MAX} faults, repetitions counted`);
+    const { action } = planned.at(-1)!;
+    const why = cannotOnServers(action, { ...run, ownership: 'managed', workload: 'streams' });
+    if (why !== null) throw ruleError(where, `${action.kind} cannot happen: ${why}`);
+    if (action.kind !== 'update') continue;
+    checkChanges(`${where}.update`, action.changes);
+    checkReplicas(`${where}.update`, replicasOf(action.changes), run.replicas);
+  }
+  checkReferences(planned.map((plan): Written => ({ where: plan.where, plan })));
+  return planned;
+}
+
+function checkReplicas(where: string, replicas: number, servers: number): void {
+  if (replicas <= servers) return;
+  const rule = `${replicas} replicas need as many servers, and the scenario has ${servers}`;
+  throw ruleError(`${where}.num_replicas`, rule);
+}

@@ -1,0 +1,72 @@
+/** Publishes unique messages to one stream. No message is ever sent a second time. */
+import { toErrorData } from '../base/errors.js';
+import type { Prng } from '../base/prng.js';
+import { passes } from '../io/waits.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { publishOnce } from '../nats/jetstream/publish.js';
+import { SIZE_MIN, type Ledger, type Published } from './ledger.js';
+import type { Workload } from './plan.js';
+
+const ANSWER_WITHIN_MS = 5_000;
+/** While this many messages wait for a response, new ones are left out. */
+const PENDING_MAX = 256;
+
+export class Publisher {
+  readonly #admin: JetStreamAdmin;
+  readonly #ledger: Ledger;
+  readonly #workload: Workload;
+  readonly #prng: Prng;
+  /** The latest message on each subject that `mark` got acknowledged. */
+  markers: readonly Published[] = [];
+  lastError = 'no response';
+
+  constructor(admin: JetStreamAdmin, ledger: Ledger, workload: Workload, prng: Prng) {
+    this.#admin = admin;
+    this.#ledger = ledger;
+    this.#workload = workload;
+    this.#prng = prng;
+  }
+
+  /** Publishes at the workload's rate until the signal, and then waits for the responses. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { rate, sizes, subjects } = this.#workload;
+    const pending = new Set<Promise<unknown>>();
+    const startedMs = performance.now();
+    let due = 0;
+    while (await passes(1_000 / rate, signal)) {
+      for (; due < ((performance.now() - startedMs) * rate) / 1_000; due++) {
+        const [subject, size] = [this.#prng.pick('subject', subjects), this.#prng.pick('size', sizes)];
+        if (pending.size === PENDING_MAX) continue;
+        const sent: Promise<unknown> = this.#publish(subject, size).then(() => pending.delete(sent));
+        pending.add(sent);
+      }
+    }
+    await Promise.all(pending);
+  }
+
+  /**
+   * Publishes one small message on each subject, so that every mirror gets one. False: the stream
+   * did not acknowledge them all.
+   */
+  async mark(): Promise<boolean> {
+    const markers: Published[] = [];
+    for (const subject of new Set(this.#workload.subjects)) {
+      const message = await this.#publish(subject, SIZE_MIN);
+      if (message.seq === null) return false;
+      markers.push(message);
+    }
+    this.markers = markers;
+    return true;
+  }
+
+  async #publish(subject: string, size: number): Promise<Published> {
+    const message = this.#ledger.add(subject, size, Date.now());
+    const text = { subject, payload: this.#ledger.payloadOf(message) };
+    try {
+      message.seq = (await publishOnce(this.#admin.connection, text, ANSWER_WITHIN_MS)).seq;
+    } catch (error) {
+      this.lastError = toErrorData(error).message;
+    }
+    return message;
+  }
+}

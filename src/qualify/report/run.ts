@@ -1,0 +1,99 @@
+/** A run with `streams` for a terminal and as a JUnit report. */
+import { sumOf } from '../../base/collections.js';
+import { counted, duration, grouped, joinLines, printable, section } from '../../base/text.js';
+import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
+import { junitKindOf } from '../../report/run-junit.js';
+import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
+import type { Verdict } from '../../run/types.js';
+import type { FaultOutcome } from '../faults.js';
+import type { StreamResult } from '../judge.js';
+import type { StreamsSummary } from '../run.js';
+
+/** How many lines each part shows without `--details`. */
+const SHOWN = 8;
+
+export interface RunTextOptions {
+  readonly color: boolean;
+  readonly details: boolean;
+  readonly quiet: boolean;
+  /** Where the logs of the servers are, or how to keep them. */
+  readonly logs: string;
+  readonly replay: string;
+}
+
+export function renderStreamsRun(summary: StreamsSummary, options: RunTextOptions): string {
+  const { verdict, reasons, streams, faults, unhealthy, seed, elapsedMs } = summary;
+  const failed = streams.filter((stream) => stream.verdict !== 'held');
+  const worst = failed.find((stream) => stream.verdict === verdict);
+  const reason = reasons.find((each) => each.verdict === verdict);
+  const meaning = reason?.text ?? (worst && `${worst.name}: ${worst.reasons[0]!}`);
+  const head = `${verdictWord(verdict, options.color)}: ${printable(meaning ?? MEANINGS[verdict])}`;
+  if (options.quiet) return joinLines([head]);
+  const few = (texts: readonly string[]): readonly string[] =>
+    options.details || texts.length <= SHOWN + 1
+      ? texts
+      : [...texts.slice(0, SHOWN), `and ${grouped(texts.length - SHOWN)} more; add --details`];
+  const passed = `${grouped(streams.length - failed.length)} of ${grouped(streams.length)} passed`;
+  const problems = (options.details ? streams : failed).flatMap(streamLines);
+  const health = Object.entries(unhealthy).map(([server, error]) => `${server}: ${error}`);
+  const lines = [
+    ...section('scenario', [`${summary.name}, seed ${seed}, ${duration(elapsedMs)}`]),
+    ...section('servers', [`${summary.servers} of nats-server ${versionText(summary)}`]),
+    ...section('faults', few(faults.map(faultText))),
+    ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
+    ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
+    ...section('messages', streams.length === 0 ? [] : [messagesText(streams)]),
+    ...section('/healthz', verdict === 'held' && health.length === 0 ? [] : orOk(health, streams)),
+    ...section('logs', verdict === 'held' ? [] : [options.logs]),
+  ];
+  const replay = `replay: ${printable(options.replay)}`;
+  return joinLines([head, ...lines.map((line) => `  ${printable(line)}`), replay]);
+}
+
+export function streamsRunJunit(summary: StreamsSummary, replay: string): string {
+  const { name, reasons, streams, elapsedMs } = summary;
+  const problemOf = (verdict: Verdict, texts: readonly string[]): JunitProblem | null =>
+    verdict === 'held'
+      ? null
+      : { kind: junitKindOf(verdict), type: verdict, message: texts.join('; '), lines: [replay] };
+  const cases = [
+    ...streams.map((each) => junitCase(each.name, problemOf(each.verdict, each.reasons))),
+    ...reasons.map(({ verdict, text }) => junitCase('the run', problemOf(verdict, [text]))),
+  ];
+  const suite = `lockstep run: ${name}, nats-server ${versionText(summary)}`;
+  return renderJunit({ name: suite, cases, seconds: elapsedMs / 1_000 });
+}
+
+export function versionText({ version, upgradeTo }: StreamsSummary): string {
+  return upgradeTo === null ? version : `${version}, upgraded to ${upgradeTo}`;
+}
+
+function orOk(health: readonly string[], streams: readonly StreamResult[]): readonly string[] {
+  return health.length > 0 || streams.length === 0 ? health : ['ok on every server'];
+}
+
+function streamLines({ name, traits, verdict, symptom, reasons }: StreamResult): string[] {
+  const head = `${name} (${traits}) ${symptom ?? verdict}`;
+  return [head, ...reasons.map((reason) => `  ${reason}`)];
+}
+
+function faultText({ kind, status, server, atMs }: FaultOutcome): string {
+  const what = server === null ? kind : `${kind} ${server}`;
+  if (status === 'installed') return `${what} at ${duration(atMs!)}`;
+  return `${what} ${status === 'indeterminate' ? 'may not have happened' : 'did not happen'}`;
+}
+
+function messagesText(streams: readonly StreamResult[]): string {
+  const published = streams.filter(({ origin }) => origin === null);
+  const removed = sumOf(streams, ({ removedByLimits }) => removedByLimits);
+  const replicas = counted(
+    sumOf(streams, ({ servers }) => servers.length),
+    'replica',
+  );
+  return (
+    `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged, ` +
+    `${grouped(sumOf(published, ({ unacknowledged }) => unacknowledged))} not; ` +
+    `${grouped(sumOf(streams, ({ matched }) => matched))} copies found on ${replicas}` +
+    (removed === 0 ? '' : `, ${grouped(removed)} removed by limits`)
+  );
+}

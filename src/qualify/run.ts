@@ -1,0 +1,251 @@
+/**
+ * One run of a scenario with `streams`: starts the servers, publishes through the faults, and then
+ * gives each stream its own verdict.
+ */
+import { setMaxListeners } from 'node:events';
+import { LockstepError, toErrorData } from '../base/errors.js';
+import { createPrng } from '../base/prng.js';
+import { duration } from '../base/text.js';
+import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
+import { OwnServers, type ServerSetup } from '../drivers/nats/own-servers.js';
+import { passes, refuseIfEnded, unlessAborted } from '../io/waits.js';
+import { complaintOf } from '../nats/servers/monitor.js';
+import { versionOf } from '../nats/servers/server.js';
+import { decide, examined } from '../run/decide.js';
+import type { Reason, Verdict } from '../run/types.js';
+import { originOf } from './config.js';
+import { FaultSchedule, type FaultOutcome } from './faults.js';
+import { judgeStreams, type StreamResult } from './judge.js';
+import { ClusterMonitor, POLL_MS } from './monitor.js';
+import type { StreamsPlan } from './plan.js';
+import { TestedStream } from './stream.js';
+
+const FIRST_MESSAGE_WITHIN_MS = 60_000;
+/** Messages are published for this long after the last fault has ended. */
+const TAIL_MS = 2_000;
+
+/** A cluster mostly waits, so a core can keep several of them going. */
+export const CLUSTERS_PER_CORE = 3;
+
+export type RunPhase = 'starting' | 'publishing' | 'checking';
+
+export interface StreamsSummary {
+  readonly schema: 1;
+  readonly name: string;
+  readonly verdict: Verdict;
+  /** Reasons that concern the whole run. Each stream has its own. */
+  readonly reasons: readonly Reason[];
+  readonly seed: number;
+  readonly servers: number;
+  /** The version of nats-server, and the one of the fault `upgrade`. */
+  readonly version: string;
+  readonly upgradeTo: string | null;
+  readonly faults: readonly FaultOutcome[];
+  readonly streams: readonly StreamResult[];
+  /** By server: the error of `/healthz` at the end. It explains, and decides nothing. */
+  readonly unhealthy: Readonly<Record<string, string>>;
+  readonly elapsedMs: number;
+}
+
+export interface StreamsRun {
+  readonly plan: StreamsPlan;
+  readonly summary: StreamsSummary;
+  /** The logs and configurations of the servers, by name. Empty if the run passed. */
+  readonly serverFiles: ReadonlyMap<string, string>;
+}
+
+export interface RunOptions {
+  readonly setup: ServerSetup;
+  readonly signal: AbortSignal;
+  readonly onPhase?: (phase: RunPhase) => void;
+}
+
+/** Errors: usage, if the servers refuse a configuration. */
+export async function runStreams(plan: StreamsPlan, options: RunOptions): Promise<StreamsRun> {
+  const { binary, upgradeTo } = options.setup;
+  const startedMs = performance.now();
+  const upgrades = plan.faults.some(({ action }) => action.kind === 'upgrade');
+  const versions = {
+    version: await versionOf(binary),
+    upgradeTo: upgrades ? await versionOf(upgradeTo!) : null,
+  };
+  const runner = new Runner(plan, options);
+  await runner.run();
+  const { reasons, faults, streams, unhealthy, serverFiles } = runner;
+  const evidence = [examined('streams', streams.length, plan.streams.length)];
+  const verdict = decide([...reasons, ...streams], evidence);
+  const summary: StreamsSummary = {
+    schema: 1,
+    name: plan.scenario.name,
+    verdict,
+    reasons,
+    seed: plan.seed,
+    servers: plan.servers,
+    ...versions,
+    faults,
+    streams,
+    unhealthy,
+    elapsedMs: Math.round(performance.now() - startedMs),
+  };
+  return { plan, summary, serverFiles: verdict === 'held' ? new Map() : serverFiles };
+}
+
+/** Why a run proves less than it should, apart from its findings; null: it does not. */
+export function gapOf({ reasons, streams }: StreamsSummary): string | null {
+  const reason = reasons.find(({ verdict }) => verdict !== 'violated');
+  // A mirror is not checked if its origin did not pass.
+  const hasHeld = (name: string | null): boolean =>
+    streams.every((stream) => stream.name !== name || stream.verdict === 'held');
+  const stream = streams.find(({ verdict, origin }) => verdict === 'inconclusive' && hasHeld(origin));
+  return reason?.text ?? (stream === undefined ? null : `${stream.name}: ${stream.reasons.join('; ')}`);
+}
+
+class Runner {
+  readonly reasons: Reason[] = [];
+  readonly unhealthy: Record<string, string> = {};
+  readonly serverFiles = new Map<string, string>();
+  faults: readonly FaultOutcome[] = [];
+  streams: readonly StreamResult[] = [];
+  readonly #plan: StreamsPlan;
+  readonly #options: RunOptions;
+  /** Its reason is the error that ends the run early. */
+  readonly #end = new AbortController();
+  readonly #signal = this.#end.signal;
+
+  constructor(plan: StreamsPlan, options: RunOptions) {
+    this.#plan = plan;
+    this.#options = options;
+    setMaxListeners(0, this.#signal, options.signal);
+  }
+
+  /** Errors: usage. */
+  async run(): Promise<void> {
+    const { signal, setup, onPhase } = this.#options;
+    const { servers: count, timeLimitMs } = this.#plan;
+    const limit = `the time limit of ${duration(timeLimitMs)} ended the run`;
+    // Both waits end with the run.
+    void passes(timeLimitMs, this.#signal).then(() => this.#fail('timeout', limit));
+    const ended = new Promise((resolve) => this.#signal.addEventListener('abort', resolve));
+    unlessAborted(ended, signal).catch(() => this.#fail('interrupted', 'a signal ended the run'));
+    try {
+      refuseIfEnded(signal);
+      onPhase?.('starting');
+      const onServerFile = (name: string, text: string): void =>
+        void this.serverFiles.set(name, text);
+      await using own = await OwnServers.start({ ...setup, count, signal: this.#signal, onServerFile });
+      await this.#runOn(own).finally(() => this.#noteCrashes(own));
+    } catch (error) {
+      this.#noteError(this.#signal.aborted ? this.#signal.reason : error);
+    } finally {
+      this.#end.abort();
+    }
+  }
+
+  async #runOn(own: OwnServers): Promise<void> {
+    const plan = this.#plan;
+    const signal = this.#signal;
+    const { servers } = own.servers;
+    for (const server of servers)
+      void server.untilDied.then(() => this.#fail('interrupted', `${server.name} ended the run`));
+    await using clients = await connectTo(own, signal);
+    const streams = await this.#create(clients);
+    const monitor = new ClusterMonitor(servers);
+    void monitor.run(signal);
+    await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
+    this.#options.onPhase?.('publishing');
+    const onError = (error: LockstepError): void => this.#end.abort(error);
+    const schedule = new FaultSchedule({ plan, own, ...clients, monitor, streams, onError });
+    this.faults = schedule.outcomes;
+    await this.#publishThrough(schedule, [...streams.values()]);
+    refuseIfEnded(signal);
+    this.#noteMissedFaults();
+    this.#options.onPhase?.('checking');
+    const judging = { ...clients, monitor, stallAtMostMs: plan.stallAtMostMs, signal };
+    this.streams = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
+    for (const server of servers) {
+      const complaint = await complaintOf(server);
+      if (complaint !== null) this.unhealthy[server.name] = complaint;
+    }
+  }
+
+  async #create({ admin }: DeploymentClients): Promise<Map<string, TestedStream>> {
+    const { streams: plans, seed, placeOf } = this.#plan;
+    const streams = new Map<string, TestedStream>();
+    for (const [position, plan] of plans.entries()) {
+      const origin = streams.get(originOf(plan.config) ?? '') ?? null;
+      const prng = createPrng(seed).fork(plan.config.name);
+      const stream = new TestedStream({ plan, position, origin, admin, prng });
+      await stream.create(this.#signal).catch((error: unknown) => {
+        const { code, message } = toErrorData(error);
+        if (code !== 'usage') throw error;
+        throw new LockstepError(code, `${placeOf(plan.where)}: ${plan.where}: ${message}`);
+      });
+      streams.set(stream.name, stream);
+    }
+    return streams;
+  }
+
+  /** Faults must meet streams that work, so each one first has to store a message. */
+  async #untilStarted(streams: readonly TestedStream[], monitor: ClusterMonitor): Promise<void> {
+    const deadlineMs = performance.now() + FIRST_MESSAGE_WITHIN_MS;
+    const waits = streams.map(async ({ name, origin, publisher }) => {
+      while (monitor.furthest(name).last === 0) {
+        if (origin === null && (await publisher.mark())) return;
+        if (performance.now() > deadlineMs) {
+          const seen = origin === null ? `: ${publisher.lastError}` : '';
+          const text = `${name} stored no message within ${duration(FIRST_MESSAGE_WITHIN_MS)}`;
+          throw new LockstepError('timeout', `${text}${seen}`);
+        }
+        if (!(await passes(POLL_MS, this.#signal))) return;
+      }
+    });
+    await Promise.all(waits);
+  }
+
+  async #publishThrough(schedule: FaultSchedule, streams: readonly TestedStream[]): Promise<void> {
+    const signal = this.#signal;
+    const stop = new AbortController();
+    setMaxListeners(0, stop.signal);
+    const origins = streams.filter(({ origin }) => origin === null);
+    const publishing = origins.map(({ publisher }) => publisher.run(stop.signal));
+    try {
+      const faults = schedule.run(signal).then(() => passes(TAIL_MS, signal));
+      await Promise.all([faults, passes(this.#plan.durationMs, signal)]);
+    } finally {
+      stop.abort();
+    }
+    await unlessAborted(Promise.all(publishing), signal);
+  }
+
+  #noteMissedFaults(): void {
+    for (const { id, kind, status, reason } of this.faults) {
+      if (status === 'installed') continue;
+      const isUnknown = status === 'indeterminate';
+      const text = `${kind} (${id}) ${isUnknown ? 'may not have happened' : 'did not happen'}`;
+      const verdict = isUnknown ? 'inconclusive' : 'uncovered';
+      this.reasons.push({ verdict, text: `${text}: ${reason ?? 'its time did not come'}` });
+    }
+  }
+
+  /** A server that was killed from outside says nothing about the servers. */
+  #noteCrashes({ servers }: OwnServers): void {
+    for (const { name, died, hasCrashed, failedStart } of servers.servers) {
+      if (failedStart !== null)
+        this.reasons.push({ verdict: 'violated', text: `${name} does not start: ${failedStart}` });
+      else if (died !== null)
+        this.reasons.push({ verdict: hasCrashed ? 'violated' : 'harness', text: `${name} ${died}` });
+    }
+  }
+
+  #noteError(error: unknown): void {
+    const { code, message } = toErrorData(error);
+    if (code === 'usage') throw error;
+    if (this.reasons.some(({ verdict }) => verdict === 'violated')) return;
+    const isUnknown = code === 'timeout' || code === 'interrupted';
+    this.reasons.push({ verdict: isUnknown ? 'inconclusive' : 'harness', text: message });
+  }
+
+  #fail(code: 'timeout' | 'interrupted', text: string): void {
+    this.#end.abort(new LockstepError(code, text));
+  }
+}

@@ -1,0 +1,159 @@
+/** One stream of a run: the configurations that it had, and the messages that it should hold. */
+import { minOf } from '../base/collections.js';
+import { LockstepError, toErrorData } from '../base/errors.js';
+import { objectOf, type Json } from '../base/json.js';
+import { plain } from '../base/one-line.js';
+import type { Prng } from '../base/prng.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { placed } from '../nats/jetstream/placement.js';
+import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
+import { withRetries } from '../nats/jetstream/retry.js';
+import type { Selection } from '../verify/selection.js';
+import { factsOfConfig, ignoredKey, refusingLimits, replicasOf, selectionOf } from './config.js';
+import type { StreamConfig } from './config.js';
+import { Ledger, type Published } from './ledger.js';
+import type { LimitPeriod } from './limits.js';
+import type { StreamPlan } from './plan.js';
+import { Publisher } from './publisher.js';
+
+/** Errors with which a server rejects the content of an update, in whatever state it is. */
+const REJECTED: readonly (number | null)[] = [
+  API_ERROR.badRequest,
+  API_ERROR.invalidJson,
+  API_ERROR.invalidConfig,
+];
+
+export interface StreamOptions {
+  readonly plan: StreamPlan;
+  readonly position: number;
+  readonly origin: TestedStream | null;
+  readonly admin: JetStreamAdmin;
+  readonly prng: Prng;
+}
+
+export class TestedStream {
+  readonly name: string;
+  readonly origin: TestedStream | null;
+  /** A mirror shares both with its origin. */
+  readonly ledger: Ledger;
+  readonly publisher: Publisher;
+  readonly #admin: JetStreamAdmin;
+  readonly #selection: Selection;
+  /** Every configuration that was sent. `untilMs` is null until a later one is confirmed. */
+  readonly #history: { readonly config: StreamConfig; untilMs: number | null }[];
+  #config: StreamConfig;
+  #updating: Promise<unknown> = Promise.resolve();
+
+  constructor({ plan: { config, workload }, position, origin, admin, prng }: StreamOptions) {
+    this.name = config.name;
+    this.origin = origin;
+    this.ledger = origin?.ledger ?? new Ledger(position);
+    this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, workload!, prng);
+    this.#admin = admin;
+    this.#selection = selectionOf(config);
+    this.#history = [{ config, untilMs: null }];
+    this.#config = config;
+  }
+
+  /** The latest configuration that the servers confirmed. */
+  get config(): StreamConfig {
+    return this.#config;
+  }
+
+  /** The numbers of replicas that it may have: several, after an update without a response. */
+  get replicas(): number[] {
+    const open = this.#history.filter(({ untilMs }) => untilMs === null);
+    return open.map(({ config }) => replicasOf(config));
+  }
+
+  get fewestReplicas(): number {
+    return minOf(this.#history.map(({ config }) => replicasOf(config)));
+  }
+
+  /** The features by which findings are grouped: `mirror, 1 replica, max_msg_size`. */
+  get traits(): string {
+    const configs = this.#history.map(({ config }) => config);
+    const isScaled = new Set(configs.map(replicasOf)).size > 1;
+    const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
+    if (this.origin === null) return `stream, ${size}`;
+    const limits = new Set(configs.flatMap((config) => [...refusingLimits(config).keys()]));
+    return ['mirror', size, ...[...limits].sort()].join(', ');
+  }
+
+  periods(nowMs: number): LimitPeriod[] {
+    return this.#history.map(({ config, untilMs }) => ({
+      facts: factsOfConfig(config),
+      untilMs: untilMs ?? nowMs,
+    }));
+  }
+
+  /** A message's subject in this stream; null: the stream does not select the message. */
+  readonly subjectOf = (message: Published): string | null => {
+    const subject = this.origin === null ? message.subject : this.origin.subjectOf(message)!;
+    return this.#selection.selects(subject) ? this.#selection.rewritten(subject) : null;
+  };
+
+  /** Errors: usage, with the server's reason; timeout; interrupted. */
+  async create(signal: AbortSignal): Promise<void> {
+    try {
+      await placed(() => this.#admin.createStream(this.#config), signal);
+    } catch (error) {
+      throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
+    }
+    const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
+    this.#checkKnown(this.#config, objectOf(config));
+  }
+
+  /**
+   * Updates run one after the other. Returns why this one is not confirmed; null: it is.
+   * Errors: usage, with the server's reason.
+   */
+  update(changes: Json): Promise<string | null> {
+    const updated = this.#updating.then(() => this.#update(changes));
+    this.#updating = updated.catch(() => undefined);
+    return updated;
+  }
+
+  /** Lifts the limits at which the stream refuses messages. Returns the result of `update`. */
+  async liftRefusingLimits(): Promise<string | null> {
+    const open = this.#history.filter(({ untilMs }) => untilMs === null);
+    const lifts = open.flatMap(({ config }) => [...refusingLimits(config).values()]);
+    if (lifts.length === 0) return null;
+    return await this.update(Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift))));
+  }
+
+  async #update(changes: Json): Promise<string | null> {
+    const config = { ...this.#config, ...changes, name: this.name };
+    const isRetry = JSON.stringify(this.#history.at(-1)!.config) === JSON.stringify(config);
+    if (!isRetry) this.#history.push({ config, untilMs: null });
+    let answer: Json;
+    try {
+      answer = await this.#admin.updateStream(config);
+    } catch (error) {
+      if (REJECTED.includes(apiErrorOf(error))) throw this.#refusal(error);
+      return toErrorData(error).message;
+    }
+    this.#checkKnown(changes, objectOf(answer['config']));
+    this.#config = config;
+    for (const earlier of this.#history.slice(0, -1)) earlier.untilMs ??= Date.now();
+    return null;
+  }
+
+  #checkKnown(sent: Json, answer: Json): void {
+    const key = ignoredKey(sent, answer);
+    if (key === undefined) return;
+    const text = `nats-server ${this.#version} does not know the key "${plain(key)}"`;
+    throw new LockstepError('usage', `${text} of ${plain(this.name)}; correct it or leave it out`);
+  }
+
+  #refusal(error: unknown): LockstepError {
+    const reason = toErrorData(error).message.replace(/^\S+ /, '');
+    const text = `nats-server ${this.#version} refuses ${plain(this.name)}: ${reason}`;
+    return new LockstepError('usage', text);
+  }
+
+  get #version(): string {
+    return this.#admin.connection.info?.version ?? '';
+  }
+}

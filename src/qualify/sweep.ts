@@ -1,0 +1,142 @@
+/**
+ * A sweep on real servers: runs a cluster for each seed, groups the findings by their symptom, and
+ * shrinks the first finding of each group. It always goes on after a finding, so that a known bug
+ * hides no other.
+ */
+import pLimit from 'p-limit';
+import { getOrInsert, sumOf } from '../base/collections.js';
+import type { ServerSetup } from '../drivers/nats/own-servers.js';
+import { decide, examined } from '../run/decide.js';
+import type { Verdict } from '../run/types.js';
+import { findingsOf, labelOf, type Finding } from './findings.js';
+import { planExplicit, type ExplicitScenario, type StreamsPlan } from './plan.js';
+import { gapOf, runStreams, type StreamsRun } from './run.js';
+import { shrink, type Shrunk } from './shrink.js';
+
+/** A shrunk scenario has two streams at most, so more of them fit on a machine. */
+const SMALL_RUNS_PER_CLUSTER = 2;
+
+export interface SweepOptions {
+  readonly setup: ServerSetup;
+  readonly planOf: (seed: number) => StreamsPlan;
+  readonly first: number;
+  /** Null: as many as begin within the time limit. */
+  readonly seeds: number | null;
+  readonly timeLimitMs: number | null;
+  /** How many clusters run at the same time. */
+  readonly clusters: number;
+  /** No further step of shrinking begins after this time. */
+  readonly shrinkLimitMs: number;
+  readonly signal: AbortSignal;
+  /** Called with the first finding of a group, and again when it is shrunk. */
+  readonly onGroup: (group: Group) => void;
+}
+
+export interface Group {
+  /** The run that is kept as evidence. */
+  run: StreamsRun;
+  finding: Finding;
+  /** The traits of the first finding. Shrinking may remove some. */
+  readonly traits: string;
+  readonly seeds: Set<number>;
+  streams: number;
+  shrunk: Pick<Shrunk, 'failed' | 'repeats' | 'isMinimal'> | null;
+}
+
+export interface SeedResult {
+  readonly seed: number;
+  readonly verdict: Verdict;
+  /** Why the run proves less than it should, apart from its findings. */
+  readonly gap: string | null;
+  readonly streams: number;
+  readonly heldStreams: number;
+  readonly faults: number;
+}
+
+export class StreamsSweep {
+  readonly results: SeedResult[] = [];
+  readonly groups = new Map<string, Group>();
+  readonly #options: SweepOptions;
+  phase: 'searching' | 'shrinking' = 'searching';
+
+  constructor(options: SweepOptions) {
+    this.#options = options;
+  }
+
+  get verdict(): Verdict {
+    const { seeds, signal } = this.#options;
+    const required = seeds ?? (signal.aborted ? null : 1);
+    return decide(this.results, [examined('seeds', this.results.length, required)]);
+  }
+
+  total(count: 'streams' | 'heldStreams' | 'faults'): number {
+    return sumOf(this.results, (result) => result[count]);
+  }
+
+  /** Errors: usage, if the servers refuse a configuration. */
+  async run(): Promise<void> {
+    await this.#search();
+    this.phase = 'shrinking';
+    await this.#shrink();
+  }
+
+  async #search(): Promise<void> {
+    const { setup, planOf, first, seeds, timeLimitMs, clusters } = this.#options;
+    const refused = new AbortController();
+    const signal = AbortSignal.any([this.#options.signal, refused.signal]);
+    const deadlineMs = performance.now() + (timeLimitMs ?? Infinity);
+    let next = first;
+    const work = async (): Promise<void> => {
+      while (next - first < (seeds ?? Infinity) && performance.now() < deadlineMs) {
+        const run = await runStreams(planOf(next++), { setup, signal });
+        if (signal.aborted) return;
+        this.#record(run);
+      }
+    };
+    const workers = Array.from({ length: clusters }, () =>
+      work().catch((error: unknown) => refused.abort(error)),
+    );
+    await Promise.all(workers);
+    refused.signal.throwIfAborted();
+  }
+
+  #record(run: StreamsRun): void {
+    const { seed, verdict, streams, faults } = run.summary;
+    const findings = findingsOf(run.summary);
+    this.results.push({
+      seed,
+      verdict,
+      gap: gapOf(run.summary),
+      streams: run.plan.streams.length,
+      heldStreams: streams.filter((stream) => stream.verdict === 'held').length,
+      faults: faults.filter(({ status }) => status === 'installed').length,
+    });
+    for (const finding of findings) {
+      const group = getOrInsert(this.groups, labelOf(finding), (): Group => {
+        return { run, finding, traits: finding.traits, seeds: new Set(), streams: 0, shrunk: null };
+      });
+      group.seeds.add(seed);
+      if (++group.streams === 1) this.#options.onGroup(group);
+    }
+  }
+
+  async #shrink(): Promise<void> {
+    const { setup, clusters, shrinkLimitMs, signal, onGroup } = this.#options;
+    const limit = pLimit(clusters * SMALL_RUNS_PER_CLUSTER);
+    const deadlineMs = performance.now() + shrinkLimitMs;
+    const isOver = (): boolean => signal.aborted || performance.now() > deadlineMs;
+    const run = (scenario: ExplicitScenario): Promise<StreamsRun | null> =>
+      limit(async () => {
+        if (signal.aborted) return null;
+        const plan = planExplicit(scenario, setup.upgradeTo !== undefined);
+        // Without an earlier update, the servers may refuse a later one.
+        const ended = await runStreams(plan, { setup, signal }).catch(() => null);
+        return signal.aborted ? null : ended;
+      });
+    const shrinking = [...this.groups.values()].map(async (group) => {
+      const { run: smallest, finding, ...shrunk } = await shrink(group, { run, isOver });
+      onGroup(Object.assign(group, { run: smallest, finding, shrunk }));
+    });
+    await Promise.all(shrinking);
+  }
+}
