@@ -41,9 +41,10 @@ name() {
 }
 
 has 2.9.10 || packaged 2.9.10 || built 2.9.10
-for version in 2.14.0 2.15.2; do
+for version in 2.14.0 2.14.1 2.15.2; do
   has "$version" || built "$version"
 done
 name LOCKSTEP_NATS_SERVER 2.15.2
+name LOCKSTEP_NATS_SERVER_2_14_1 2.14.1
 name LOCKSTEP_NATS_SERVER_2_14_0 2.14.0
 name LOCKSTEP_NATS_SERVER_2_9_10 2.9.10

@@ -42,14 +42,17 @@ export interface CompareOptions {
   readonly onFailure: (row: Row, run: StreamsRun, setup: ServerSetup) => void;
 }
 
+export function emptyCell(setup: ServerSetup): Cell {
+  return { setup, held: 0, failed: 0, findings: [], gaps: [] };
+}
+
 /** A scenario with the fault `upgrade` has a row for each direction. */
 export function rowsOf(
   scenarios: readonly ComparedScenario[],
   { binary: old, upgradeTo: next, configFile }: ServerSetup & { readonly upgradeTo: string },
 ): Row[] {
-  const cell = (binary: string, upgradeTo?: string): Cell => {
-    return { setup: { binary, upgradeTo, configFile }, held: 0, failed: 0, findings: [], gaps: [] };
-  };
+  const cell = (binary: string, upgradeTo?: string): Cell =>
+    emptyCell({ binary, upgradeTo, configFile });
   const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
     { name: `${name}: upgrade`, planOf, cells: [cell(old, next)] },
     { name: `${name}: rollback`, planOf, cells: [cell(next, old)] },

@@ -23,6 +23,7 @@ const UNCHECKED: Readonly<Record<string, string>> = {
   sealed: 'a sealed stream takes no messages',
   allow_msg_counter: "a counter takes none of lockstep's messages",
 };
+const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'max_msg_size'];
 /** After a change of these, earlier messages could not be recognised. */
 const FIXED = ['name', 'subjects', 'subject_transform', 'mirror'];
 
@@ -73,6 +74,13 @@ export function selectionOf(config: Json): Selection {
 export function factsOfConfig(config: StreamConfig): StreamFacts {
   const { state } = absentStream(config.name);
   return streamFacts({ config, state, created: new Date(0).toISOString() });
+}
+
+/** Whether both configurations remove and refuse the same messages. */
+export function hasSameLimits(one: Json, other: Json): boolean {
+  const limitsOf = (config: Json): string =>
+    [...LIMITS.map((key) => Math.max(0, numberOf(config[key]))), config['discard'] === 'new'].join();
+  return limitsOf(one) === limitsOf(other);
 }
 
 /** The limits at which a stream refuses a new message, each with the update that lifts it. */

@@ -11,7 +11,7 @@ import type { ExplicitScenario } from './plan.js';
 import type { StreamFault } from './schema.js';
 
 const ORIGINS = 10;
-const MIRRORS = 14;
+const MIRRORS = 20;
 const FAULTS = { min: 2, max: 6 };
 /** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
 const BEGINS_MS = { min: 500, max: 20_000 };
@@ -27,13 +27,15 @@ const UNLIMITED = {
   discard: 'old',
 };
 
+/** Small enough that a stream reaches them within a run. */
 const LIMITS: readonly ((prng: Prng) => Json)[] = [
-  (prng) => ({ max_msgs: prng.between('messages', 5, 100) }),
-  (prng) => ({ max_bytes: prng.between('bytes', 4_000, 40_000) }),
+  (prng) => ({ max_msgs: prng.between('messages', 3, 30) }),
+  (prng) => ({ max_bytes: prng.between('bytes', 3_000, 15_000) }),
   (prng) => ({ max_msgs_per_subject: prng.between('per subject', 1, 20) }),
   (prng) => ({ max_age: prng.between('age', 30, 60) * NS_PER_SECOND }),
-  (prng) => ({ max_msg_size: prng.between('size', 100, 1_000) }),
-  (prng) => ({ max_msgs: prng.between('messages', 5, 100), discard: 'new' }),
+  // One value, because servers refuse a mirror whose limit is below that of its origin.
+  () => ({ max_msg_size: 1_000 }),
+  (prng) => ({ max_msgs: prng.between('messages', 3, 30), discard: 'new' }),
 ];
 
 interface Cluster {
@@ -96,7 +98,7 @@ export function generateScenario(seed: number): ExplicitScenario {
   const streams = drafts.map((draft, at) => {
     const isInMemory = prng.chance('memory', 1, 3) && survives(draft.name);
     const config = { ...draft, ...(isInMemory && { storage: 'memory' }) };
-    const publish = { rate: prng.pick('rate', [2, 5, 10]), size: [16, 16, 200, 2_000] };
+    const publish = { rate: prng.pick('rate', [3, 6]), size: [16, 16, 200, 2_000] };
     return { config, ...(at < ORIGINS && { publish }) };
   });
   const name = `generated streams, seed ${seed}`;
@@ -115,7 +117,7 @@ export function generateFaults(
 }
 
 function generateConfig(prng: Prng, at: number, servers: number): StreamConfig {
-  const replicas = { num_replicas: Math.min(servers, prng.pick('replicas', [1, 1, 3, 3, 5])) };
+  const replicas = { num_replicas: Math.min(servers, prng.pick('replicas', [1, 1, 1, 3, 3, 5])) };
   if (at < ORIGINS) {
     const name = `S${at + 1}`;
     // Half of the origins keep everything, so that their mirrors have to hold every message.
@@ -149,7 +151,7 @@ function faultsOf(cluster: Cluster, changesLimits: boolean): StreamFault[] {
     .sort((one, other) => one - other)
     .flatMap((atMs, at): StreamFault[] => {
       const fault = { ...prng.pick('kind', generators)(cluster), at: `${atMs}ms` };
-      if (fault.update === undefined || prng.chance('undisturbed', 1, 2)) return [fault];
+      if (fault.update === undefined || prng.chance('undisturbed', 1, 3)) return [fault];
       // A crash while the servers still carry out the update.
       const id = `update${at + 1}`;
       return [{ id, ...fault }, { ...prng.pick('crash', CRASHES)(cluster), after: id }];

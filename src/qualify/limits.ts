@@ -4,7 +4,7 @@
  */
 import { maxOf } from '../base/collections.js';
 import type { StoredMessage } from '../core/stream/types.js';
-import { CLOCK_SLACK_NS, discardsOld, expiryOf, roomFor, storedBytes } from '../verify/retention.js';
+import { discardsOld, expiryOf, roomFor, storedBytes } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
 
 const NS_PER_MS = 1_000_000n;
@@ -63,8 +63,7 @@ export function removable(
     const laterOnSubject = new Map<string, number>();
     for (const entry of entries.toReversed()) {
       const message = messageOf(entry);
-      // Each server applies an update at its own time, slightly after the response.
-      if (message.timestamp > until + CLOCK_SLACK_NS) continue;
+      if (entry.sentMs > untilMs) continue;
       const bytes = storedBytes(message, facts);
       while ((unknown.at(-1 - later.unknown) ?? 0) > entry.seq) {
         later.unknown++;

@@ -1,9 +1,10 @@
 /** Polls each server's monitoring port for its own copies of the streams. */
 import { getOrInsert, maxOf } from '../base/collections.js';
+import type { Json } from '../base/json.js';
 import type { StreamState } from '../core/stream/types.js';
 import { ACCOUNT } from '../drivers/nats/own-servers.js';
 import { passes } from '../io/waits.js';
-import { complaintOf, streamsOn, type SeenStream } from '../nats/servers/monitor.js';
+import { complaintOf, streamsOn, type ConfiguredStream } from '../nats/servers/monitor.js';
 import type { NatsServer } from '../nats/servers/server.js';
 
 export const POLL_MS = 500;
@@ -16,7 +17,7 @@ export type Storage = 'memory' | 'file';
 export class ClusterMonitor {
   readonly #servers: readonly NatsServer[];
   /** By server. One that is down or does not answer has no entry. */
-  readonly #views = new Map<string, ReadonlyMap<string, SeenStream>>();
+  readonly #views = new Map<string, ReadonlyMap<string, ConfiguredStream>>();
   readonly #furthest = new Map<string, Progress>();
   /** Servers that lost their copies and have not been healthy since. */
   readonly #erased = { memory: new Set<string>(), file: new Set<string>() };
@@ -33,9 +34,11 @@ export class ClusterMonitor {
     return this.#views.size === this.#servers.length;
   }
 
-  async run(signal: AbortSignal): Promise<void> {
+  /** @param onPoll  called after each round */
+  async run(signal: AbortSignal, onPoll: () => void): Promise<void> {
     for (;;) {
       await this.refresh();
+      onPoll();
       const dueMs = performance.now() + POLL_MS;
       if (!(await passes(POLL_MS, signal))) return;
       this.lateMs += Math.max(0, performance.now() - dueMs);
@@ -55,11 +58,11 @@ export class ClusterMonitor {
     this.erasedAtOnce[storage] = Math.max(this.erasedAtOnce[storage], size);
   }
 
-  /** By server: the state of its own copy. */
-  copiesOf(stream: string): Map<string, StreamState> {
+  /** By server: its own copy. */
+  copiesOf(stream: string): Map<string, StreamState & { readonly config: Json }> {
     const copies = [...this.#views].flatMap(([server, view]) => {
-      const state = view.get(stream)?.state;
-      return state === undefined ? [] : [[server, state] as const];
+      const seen = view.get(stream);
+      return seen === undefined ? [] : [[server, { ...seen.state, config: seen.config }] as const];
     });
     return new Map(copies.sort(([one], [other]) => one.localeCompare(other)));
   }

@@ -14,7 +14,7 @@ import { streamFacts } from '../verify/stream-facts.js';
 import { POLL_MS, type ClusterMonitor } from './monitor.js';
 import type { TestedStream } from './stream.js';
 
-export type ProgressSymptom = 'vanished' | 'unavailable' | 'stuck' | 'behind';
+export type ProgressSymptom = 'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated';
 
 export interface Obstacle {
   readonly symptom: ProgressSymptom;
@@ -83,6 +83,9 @@ export class Recovery {
     const end = hasMarker ? state.last_seq : marker.seq!;
     const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
     if (behind.length === 0) {
+      const stale = servers.filter((server) => !this.#stream.isCurrent(copies.get(server)!));
+      if (stale.length > 0)
+        return { symptom: 'outdated', text: `its copy on ${listed(stale)} has other limits than were set` };
       this.servers = servers;
       return null;
     }

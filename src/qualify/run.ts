@@ -40,6 +40,8 @@ export interface StreamsSummary {
   /** The version of nats-server, and the one of the fault `upgrade`. */
   readonly version: string;
   readonly upgradeTo: string | null;
+  /** By server: the version that it reported at the end. */
+  readonly endedOn: Readonly<Record<string, string>>;
   readonly faults: readonly FaultOutcome[];
   readonly streams: readonly StreamResult[];
   /** By server: the error of `/healthz` at the end. It explains, and decides nothing. */
@@ -71,7 +73,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
   };
   const runner = new Runner(plan, options);
   await runner.run();
-  const { reasons, faults, streams, unhealthy, serverFiles } = runner;
+  const { reasons, faults, streams, endedOn, unhealthy, serverFiles } = runner;
   const evidence = [examined('streams', streams.length, plan.streams.length)];
   const verdict = decide([...reasons, ...streams], evidence);
   const summary: StreamsSummary = {
@@ -82,6 +84,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     seed: plan.seed,
     servers: plan.servers,
     ...versions,
+    endedOn,
     faults,
     streams,
     unhealthy,
@@ -102,6 +105,7 @@ export function gapOf({ reasons, streams }: StreamsSummary): string | null {
 
 class Runner {
   readonly reasons: Reason[] = [];
+  readonly endedOn: Record<string, string> = {};
   readonly unhealthy: Record<string, string> = {};
   readonly serverFiles = new Map<string, string>();
   faults: readonly FaultOutcome[] = [];
@@ -150,7 +154,7 @@ class Runner {
     await using clients = await connectTo(own, signal);
     const streams = await this.#create(clients);
     const monitor = new ClusterMonitor(servers);
-    void monitor.run(signal);
+    void monitor.run(signal, () => streams.forEach((stream) => stream.observe(monitor)));
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     this.#options.onPhase?.('publishing');
     const onError = (error: LockstepError): void => this.#end.abort(error);
@@ -163,6 +167,8 @@ class Runner {
     const judging = { ...clients, monitor, stallAtMostMs: plan.stallAtMostMs, signal };
     this.streams = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
     for (const server of servers) {
+      const page = await server.monitor<{ readonly version: string }>('varz').catch(() => null);
+      if (page !== null) this.endedOn[server.name] = page.version;
       const complaint = await complaintOf(server);
       if (complaint !== null) this.unhealthy[server.name] = complaint;
     }

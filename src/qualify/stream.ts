@@ -10,10 +10,11 @@ import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { Selection } from '../verify/selection.js';
-import { factsOfConfig, ignoredKey, refusingLimits, replicasOf, selectionOf } from './config.js';
+import { factsOfConfig, hasSameLimits, ignoredKey, refusingLimits, replicasOf, selectionOf } from './config.js';
 import type { StreamConfig } from './config.js';
 import { Ledger, type Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
+import type { ClusterMonitor } from './monitor.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 
@@ -23,6 +24,14 @@ const REJECTED: readonly (number | null)[] = [
   API_ERROR.invalidJson,
   API_ERROR.invalidConfig,
 ];
+
+interface Revision {
+  readonly config: StreamConfig;
+  /** The servers have confirmed a later one. */
+  isReplaced: boolean;
+  /** When the last server was seen to apply a later one; null: one may still apply this one. */
+  untilMs: number | null;
+}
 
 export interface StreamOptions {
   readonly plan: StreamPlan;
@@ -40,8 +49,8 @@ export class TestedStream {
   readonly publisher: Publisher;
   readonly #admin: JetStreamAdmin;
   readonly #selection: Selection;
-  /** Every configuration that was sent. `untilMs` is null until a later one is confirmed. */
-  readonly #history: { readonly config: StreamConfig; untilMs: number | null }[];
+  /** Every configuration that was sent. */
+  readonly #history: Revision[];
   #config: StreamConfig;
   #updating: Promise<unknown> = Promise.resolve();
 
@@ -52,7 +61,7 @@ export class TestedStream {
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, workload!, prng);
     this.#admin = admin;
     this.#selection = selectionOf(config);
-    this.#history = [{ config, untilMs: null }];
+    this.#history = [{ config, isReplaced: false, untilMs: null }];
     this.#config = config;
   }
 
@@ -63,7 +72,7 @@ export class TestedStream {
 
   /** The numbers of replicas that it may have: several, after an update without a response. */
   get replicas(): number[] {
-    const open = this.#history.filter(({ untilMs }) => untilMs === null);
+    const open = this.#history.filter(({ isReplaced }) => !isReplaced);
     return open.map(({ config }) => replicasOf(config));
   }
 
@@ -79,6 +88,22 @@ export class TestedStream {
     if (this.origin === null) return `stream, ${size}`;
     const limits = new Set(configs.flatMap((config) => [...refusingLimits(config).keys()]));
     return ['mirror', size, ...[...limits].sort()].join(', ');
+  }
+
+  /** Whether a copy applies the limits of the latest update. */
+  isCurrent(copy: { readonly config: Json }): boolean {
+    return this.#history.some(({ config, isReplaced }) => !isReplaced && hasSameLimits(config, copy.config));
+  }
+
+  /**
+   * A server that is away during an update applies the old limits until it hears of the new ones.
+   * So the old limits end only when every server answers, and every copy has the new ones.
+   */
+  observe(monitor: ClusterMonitor): void {
+    const ending = this.#history.filter(({ isReplaced, untilMs }) => isReplaced && untilMs === null);
+    if (ending.length === 0 || !monitor.answersEverywhere) return;
+    if (![...monitor.copiesOf(this.name).values()].every((copy) => this.isCurrent(copy))) return;
+    for (const revision of ending) revision.untilMs = Date.now();
   }
 
   periods(nowMs: number): LimitPeriod[] {
@@ -117,7 +142,7 @@ export class TestedStream {
 
   /** Lifts the limits at which the stream refuses messages. Returns the result of `update`. */
   async liftRefusingLimits(): Promise<string | null> {
-    const open = this.#history.filter(({ untilMs }) => untilMs === null);
+    const open = this.#history.filter(({ isReplaced }) => !isReplaced);
     const lifts = open.flatMap(({ config }) => [...refusingLimits(config).values()]);
     if (lifts.length === 0) return null;
     return await this.update(Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift))));
@@ -126,7 +151,7 @@ export class TestedStream {
   async #update(changes: Json): Promise<string | null> {
     const config = { ...this.#config, ...changes, name: this.name };
     const isRetry = JSON.stringify(this.#history.at(-1)!.config) === JSON.stringify(config);
-    if (!isRetry) this.#history.push({ config, untilMs: null });
+    if (!isRetry) this.#history.push({ config, isReplaced: false, untilMs: null });
     let answer: Json;
     try {
       answer = await this.#admin.updateStream(config);
@@ -136,7 +161,7 @@ export class TestedStream {
     }
     this.#checkKnown(changes, objectOf(answer['config']));
     this.#config = config;
-    for (const earlier of this.#history.slice(0, -1)) earlier.untilMs ??= Date.now();
+    for (const earlier of this.#history.slice(0, -1)) earlier.isReplaced = true;
     return null;
   }
 

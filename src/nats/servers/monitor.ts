@@ -19,6 +19,11 @@ export interface SeenStream {
   readonly hiddenConsumers: readonly string[];
 }
 
+export interface ConfiguredStream extends SeenStream {
+  /** The configuration that this server applies to its copy. */
+  readonly config: Json;
+}
+
 /** One server's place in a raft group. */
 export interface SeenGroup {
   readonly role: 'leader' | 'candidate' | 'follower';
@@ -42,10 +47,16 @@ export async function streamOn(
 export async function streamsOn(
   server: NatsServer,
   account: string,
-): Promise<ReadonlyMap<string, SeenStream> | null> {
-  const answer = await server.monitor<Json>(`jsz?acc=${account}&streams=true`).catch(() => null);
+): Promise<ReadonlyMap<string, ConfiguredStream> | null> {
+  const page = `jsz?acc=${account}&streams=true&config=true`;
+  const answer = await server.monitor<Json>(page).catch(() => null);
   if (answer === null || answer['disabled'] === true) return null;
-  return new Map(streamsIn(answer).map((stream) => [textOf(stream['name']), seenOf(stream)]));
+  return new Map(
+    streamsIn(answer).map((stream) => [
+      textOf(stream['name']),
+      { ...seenOf(stream), config: objectOf(stream['config']) },
+    ]),
+  );
 }
 
 /** Why the server's `/healthz` is not ok; null: it is. */

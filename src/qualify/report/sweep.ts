@@ -112,7 +112,10 @@ function groupLines(group: GroupSummary, clusters: number): string[] {
   const kinds = run.faults.map(({ kind }) => kind);
   const faults = kinds.length === 0 ? 'no fault' : kinds.join(', ');
   const size = `${counted(run.streams.length, 'stream')} and ${faults}`;
-  const rate = shrunk && `failed again in ${shrunk.failed} of ${counted(shrunk.repeats, 'run')}`;
+  const rate =
+    shrunk === null || shrunk.repeats === 0
+      ? null
+      : `failed again in ${shrunk.failed} of ${counted(shrunk.repeats, 'run')}`;
   const cut = shrunk?.isMinimal === false ? '; shrinking was cut short' : '';
   return [
     ...section('example', [stream === null ? text : `${stream}: ${text}`]),

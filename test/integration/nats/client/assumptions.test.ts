@@ -41,6 +41,9 @@ onServer('assumptions', () => {
     const ofEveryVersion = {
       streamNotFound: await codeOf('STREAM.INFO.NONE'),
       noMessage: await codeOf('STREAM.MSG.GET.S', { seq: 5 }),
+      invalidJson: await codeOf('STREAM.CREATE.X', { name: 'X', max_msgs: 'five' }),
+      invalidConfig: await codeOf('STREAM.CREATE.X', { name: 'X', subjects: ['x', 'x'] }),
+      badRequest: await codeOf('STREAM.MSG.GET.S'),
       deleteFailed: await codeOf('STREAM.MSG.DELETE.S', { seq: 5 }),
       consumerNotFound: await codeOf('CONSUMER.DELETE.S.none'),
       tooManyConsumers: await consumer('FULL'),

@@ -43,6 +43,16 @@ onServers('faults of members', () => {
     expectState(result, WHOLE);
   });
 
+  it('a leader that stops as a lame duck comes back and catches up', async () => {
+    const faults = [
+      { id: 's', stop: 'leader', lameDuck: true, at: '300ms', restartAfter: '100ms' },
+    ];
+    const result = await played({ origin: PACED, faults });
+    expect(result.reasons).toEqual([]);
+    expect(healedIds(result)).toEqual(['s']);
+    expectState(result, WHOLE);
+  });
+
   it('frozen and parted members are let go by themselves', async () => {
     const faults = [
       { id: 'f', freeze: 'follower', at: '300ms', for: '600ms' },

@@ -1,0 +1,117 @@
+/** Scenarios with `streams` on real servers, through the commands. The bugs are those of releases. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import type { Comparison } from '../../../../src/qualify/report/compare.js';
+import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
+import type { StreamsSummary } from '../../../../src/qualify/run.js';
+import { lockstep, type Ended } from '../../../support/cli.js';
+import { blockOf, shapeOf } from '../../../support/docs/blocks.js';
+import { onServers } from '../../../support/nats/runs.js';
+
+const WITH_8152 = process.env['LOCKSTEP_NATS_SERVER_2_14_0'];
+const FIXED = process.env['LOCKSTEP_NATS_SERVER_2_14_1'];
+const lacksVersions = !(WITH_8152 && FIXED) && process.env['LOCKSTEP_REQUIRE_NATS'] !== '1';
+const ONE = [{ config: { name: 'S' } }];
+
+const root = mkdtempSync(join(tmpdir(), 'lockstep-streams-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function fileOf(text: string): string {
+  const path = join(mkdtempSync(join(root, 'in-')), 'file');
+  writeFileSync(path, text);
+  return path;
+}
+
+function scenarioOf(fields: object): string {
+  const plain = { version: 1, name: 'a test', servers: 1, duration: '1s', streams: ONE };
+  return fileOf(JSON.stringify({ ...plain, ...fields }));
+}
+
+async function command(words: readonly string[]): Promise<Ended & { dir: string; json: unknown }> {
+  const dir = mkdtempSync(join(root, 'out-'));
+  const ended = await lockstep([...words, '--out-dir', dir, '--junit', join(dir, 'junit.xml')]);
+  const isWritten = readdirSync(dir).includes('summary.json');
+  const json: unknown = isWritten && JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8'));
+  return { ...ended, dir, json };
+}
+
+function run(scenario: string, ...flags: string[]): ReturnType<typeof command> {
+  return command(['run', scenario, '--on', 'nats', ...flags]);
+}
+
+onServers('streams on servers', () => {
+  it.skipIf(lacksVersions).concurrent('2.14.0 has the bug of 8152, and 2.14.1 does not', async () => {
+    const words = ['nats', 'compare', WITH_8152!, FIXED!, 'nats/refused-skip', '--runs', '1'];
+    const { code, json, stdout } = await command(words);
+    const cells = [{ failed: 1, symptoms: ['stuck'] }, { held: 1 }];
+    expect((json as Comparison).rows).toMatchObject([{ result: 'better', cells }]);
+    expect(code).toBe(0);
+    const shown = blockOf('README.md', '$ lockstep nats compare').split('\n').slice(2, 5);
+    expect(shapeOf(stdout).slice(1, 4)).toEqual(shapeOf(shown.join('\n')));
+  });
+
+  it.concurrent('a sweep finds the shifted mirror, shrinks it and keeps the evidence', async () => {
+    const { code, json, dir } = await command(['sweep', 'nats/full-mirror', '--on', 'nats', '--seeds', '1']);
+    const { findings } = json as StreamsSweepSummary;
+    const shrunk = { failed: 5, repeats: 5, isMinimal: true };
+    expect(findings).toMatchObject([{ symptom: 'shifted', stream: 'MIRROR', shrunk }]);
+    expect(findings[0]!.run.faults).toEqual([]);
+    expect(code).toBe(1);
+    const name = 'shifted-mirror-1-replica-discard-new-1';
+    const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
+    expect(read(`replay-${name}.yaml`)).toMatch(/^# violated on nats-server \d/);
+    expect(read(`log-${name}-n1.txt`)).toContain('Starting nats-server');
+    expect(read(`log-${name}-n1-config.txt`)).toContain('password: "***"');
+    expect(read('junit.xml')).toContain('failures="1"');
+  });
+
+  it.skipIf(lacksVersions).concurrent('a rolling upgrade restarts each server with the new binary', async () => {
+    const flags = ['--nats-server', WITH_8152!, '--upgrade-to', FIXED!];
+    const { json } = await run('nats/rolling-upgrade', ...flags);
+    const { verdict, faults, streams, endedOn } = json as StreamsSummary;
+    expect(faults.map(({ server }) => server)).toEqual(['n1', 'n2', 'n3']);
+    expect(endedOn).toEqual({ n1: '2.14.1', n2: '2.14.1', n3: '2.14.1' });
+    expect(streams.map(({ servers }) => servers.length)).toEqual([3, 3, 1, 3, 3]);
+    expect(verdict).toBe('held');
+  });
+
+  it.concurrent('acknowledged messages in a truncated block are lost', async () => {
+    const faults = [{ truncate: 'r1', at: '1s', restartAfter: '10ms' }];
+    const { code, json } = await run(scenarioOf({ faults }));
+    expect([code, (json as StreamsSummary).streams[0]!.symptom]).toEqual([1, 'lost']);
+  });
+
+  it.concurrent('a stream in memory promises nothing beyond its only server', async () => {
+    const streams = [...ONE, { config: { name: 'M', storage: 'memory' } }];
+    const faults = [{ stop: 'r1', at: '500ms' }];
+    const { code, json } = await run(scenarioOf({ streams, faults, expect: { stallAtMost: '5s' } }));
+    const verdicts = (json as StreamsSummary).streams.map(({ verdict }) => verdict);
+    expect([code, verdicts]).toEqual([2, ['held', 'inconclusive']]);
+  });
+
+  it.concurrent('a run that its time limit ends does not pass', async () => {
+    const { code } = await run(scenarioOf({ duration: '1m' }), '--time-limit', '1s');
+    expect(code).toBe(2);
+  });
+
+  it.concurrent.each([
+    [{ streams: [{ config: { name: 'S', max_mgs: 5 } }] }, /streams\[0\]: nats-server .*max_mgs/],
+    [{ faults: [{ update: { storage: 'memory' }, at: '1ms' }] }, /faults\[0\]: .*storage type/],
+  ])("%j gives the server's reason and exit 64", async (fields, reason) => {
+    const { code, stderr } = await run(scenarioOf(fields), '--quiet');
+    expect([code, stderr.trimEnd().split('\n')]).toEqual([64, [expect.stringMatching(reason)]]);
+  });
+
+  it.concurrent("a server's configuration applies, apart from its users and its ports", async () => {
+    const lines = ['max_payload: 100', 'authorization { user: a, password: b }', 'websocket { port: 1 }'];
+    const streams = [{ config: { name: 'S' }, publish: { size: [16, 200] } }];
+    const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
+    const [stream] = (json as StreamsSummary).streams;
+    expect(stream).toMatchObject({ verdict: 'held' });
+    expect(stream!.unacknowledged).toBeGreaterThan(0);
+    const refused = await run(scenarioOf({}), '--quiet', '--config', fileOf('max_paylod: 100'));
+    expect([refused.code, refused.stderr]).toEqual([64, expect.stringContaining('max_paylod')]);
+  });
+});

@@ -1,0 +1,54 @@
+/**
+ * Runs the recipes on the given nats-servers and stores the rates for docs/server-bugs.md:
+ * `npm run server-bugs -- SERVER...`. Results of other versions and recipes stay.
+ */
+import { existsSync, writeFileSync } from 'node:fs';
+import { Command } from 'commander';
+import { jsonFile } from '../../../src/base/text.js';
+import { parseCount } from '../../../src/base/units.js';
+import { recipeNames } from '../../../src/cli/packaged.js';
+import { seededScenario } from '../../../src/cli/qualify/scenario.js';
+import { binaryOf } from '../../../src/cli/qualify/servers.js';
+import { Signals } from '../../../src/cli/signals.js';
+import { readInput } from '../../../src/io/input-file.js';
+import { versionOf } from '../../../src/nats/servers/server.js';
+import { compare, emptyCell, type Row } from '../../../src/qualify/compare.js';
+import { cellSummary, cellText } from '../../../src/qualify/report/compare.js';
+import { readResults, RESULTS_FILE } from './results.js';
+
+interface Flags {
+  readonly runs: string;
+  readonly clusters: string;
+  readonly only?: string;
+}
+
+async function measure(servers: readonly string[], flags: Flags): Promise<void> {
+  const binaries = servers.map((server) => binaryOf('server', server));
+  const rows = (flags.only?.split(',') ?? recipeNames()).flatMap((name) => {
+    const planOf = seededScenario(name, { readFile: readInput, canUpgrade: true });
+    if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade')) return [];
+    return binaries.map((binary): Row => ({ name, planOf, cells: [emptyCell({ binary })] }));
+  });
+  using signals = new Signals();
+  await compare(rows, {
+    runs: parseCount('--runs', flags.runs, { min: 1 }),
+    clusters: parseCount('--clusters', flags.clusters, { min: 1 }),
+    signal: signals.asked,
+    onFailure: () => undefined,
+  });
+  const results = existsSync(RESULTS_FILE) ? readResults() : {};
+  for (const { name, cells } of rows) {
+    const version = await versionOf(cells[0].setup.binary);
+    const cell = ((results[name] ??= {})[version] = cellSummary(cells[0]));
+    process.stdout.write(`${name} on ${version}: ${cellText(cell)}\n`);
+  }
+  writeFileSync(RESULTS_FILE, jsonFile(results));
+}
+
+await new Command('server-bugs')
+  .argument('<servers...>', 'paths of nats-servers, or installed versions')
+  .option('--runs <n>', 'runs of each recipe on each server', '5')
+  .option('--clusters <n>', 'clusters at a time', '6')
+  .option('--only <recipes>', 'these recipes, separated by commas')
+  .action(measure)
+  .parseAsync();

@@ -1,0 +1,176 @@
+/** The comparison of a stream's copies with the ledger. */
+import { describe, expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { createPrng } from '../../../src/base/prng.js';
+import { checkCopies, type Checked, type Expectation } from '../../../src/qualify/check.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+import type { LimitPeriod } from '../../../src/qualify/limits.js';
+
+type Held = readonly (readonly [seq: number, message: Published | null])[];
+
+const SECOND = 1_000;
+const END_MS = 1_000 * SECOND;
+
+/** One message a second, acknowledged in order. */
+function publish(count: number, subjectOf: (seq: number) => string = () => 'a'): Published[] {
+  return Array.from({ length: count }, (_, id) => {
+    return { id, subject: subjectOf(id + 1), size: 100, sentMs: id * SECOND, seq: id + 1 };
+  });
+}
+
+function period(config: Json, untilMs = END_MS): LimitPeriod {
+  return { facts: factsOfConfig({ name: 'S', ...config }), untilMs };
+}
+
+function holding(published: readonly Published[], seqs: readonly number[]): Held {
+  return seqs.map((seq) => [seq, published[seq - 1]!]);
+}
+
+function check(published: Published[], copies: Held[], more: Partial<Expectation> = {}): Checked {
+  const plain = { subjectOf: ({ subject }: Published) => subject, periods: [period({})] };
+  return checkCopies(
+    { published, ...plain, origin: null, seen: { last: 0, messages: 0 }, ...more },
+    copies.map((held, at) => ({ server: `n${at + 1}`, held: new Map(held), upTo: Infinity })),
+  );
+}
+
+function symptomsOf({ differences }: Checked): string[] {
+  return differences.map(({ symptom }) => symptom);
+}
+
+describe('a stream without limits', () => {
+  const published = publish(4);
+  const [first, second, third, fourth] = published as [Published, Published, Published, Published];
+  const whole = holding(published, [1, 2, 3, 4]);
+
+  it('passes with every message on every replica', () => {
+    const evidence = { required: 8, examined: 8, violations: 0 };
+    expect(check(published, [whole, whole])).toMatchObject({ evidence, matched: 8 });
+  });
+
+  it.each<[string, Held, string]>([
+    ['the oldest message', holding(published, [2, 3, 4]), 'lost'],
+    ['one in the middle', holding(published, [1, 3, 4]), 'lost'],
+    ['the newest message', holding(published, [1, 2, 3]), 'lost'],
+    ['everything', [], 'lost'],
+    ['the right sequences', [[1, first], [2, third], [3, fourth]], 'shifted'],
+    ['only published messages', [...whole, [5, null]], 'changed'],
+    ['each message once', [...whole, [5, second]], 'duplicated'],
+  ])('fails if one replica lacks %s', (_, held, symptom) => {
+    expect(symptomsOf(check(published, [whole, held]))[0]).toBe(symptom);
+  });
+
+  it('an unanswered message may be on all replicas or on none, but not on some', () => {
+    const open = published.with(1, { ...second, seq: null });
+    const [stored, absent] = [holding(open, [1, 2, 3, 4]), holding(open, [1, 3, 4])];
+    expect(symptomsOf(check(open, [stored, stored]))).toEqual([]);
+    expect(symptomsOf(check(open, [absent, absent]))).toEqual([]);
+    expect(symptomsOf(check(open, [stored, absent]))).toEqual(['diverged']);
+  });
+
+  it('a replica that fell behind has not lost what it never got', () => {
+    const copy = { server: 'n1', held: new Map(holding(published, [1, 2])), upTo: 2 };
+    const expectation = { published, subjectOf: () => 'a', periods: [], origin: null };
+    const seen = { last: 4, messages: 4 };
+    expect(symptomsOf(checkCopies({ ...expectation, seen }, [copy]))).toEqual([]);
+  });
+});
+
+describe('limits', () => {
+  const published = publish(10, (seq) => (seq % 2 === 0 ? 'a' : 'b'));
+
+  it.each<[string, LimitPeriod[], number[], string[]]>([
+    ['max_msgs removes the oldest', [period({ max_msgs: 3 })], [8, 9, 10], []],
+    ['but not one more', [period({ max_msgs: 3 })], [9, 10], ['lost']],
+    ['and none after one that stayed', [period({ max_msgs: 3 })], [1, 8, 9, 10], ['lost']],
+    ['discard: new removes nothing', [period({ max_msgs: 3, discard: 'new' })], [8, 9, 10], ['lost']],
+    ['max_msg_size removes nothing', [period({ max_msg_size: 20 })], [10], ['lost']],
+    ['max_age removes old messages', [period({ max_age: 5e9 }, 9 * SECOND)], [6, 7, 8, 9, 10], []],
+    ['but no young one', [period({ max_age: 5e9 }, 9 * SECOND)], [9, 10], ['lost']],
+    ['a subject keeps its newest', [period({ max_msgs_per_subject: 1 })], [9, 10], []],
+    ['each subject does', [period({ max_msgs_per_subject: 1 })], [10], ['lost']],
+    ['a lifted limit removed some', [period({ max_msgs: 2 }, 3 * SECOND), period({})], [3, 4, 5, 6, 7, 8, 9, 10], []],
+    ['but none after its end', [period({ max_msgs: 2 }, 3 * SECOND), period({})], [9, 10], ['lost']],
+  ])('%s', (_, periods, seqs, symptoms) => {
+    expect(symptomsOf(check(published, [holding(published, seqs)], { periods }))).toEqual(symptoms);
+  });
+
+  it('unanswered messages that are gone have also pushed older ones out', () => {
+    const open = published.map((each) => (each.seq === 8 ? { ...each, seq: null } : each));
+    const periods = [period({ max_msgs_per_subject: 1 })];
+    expect(symptomsOf(check(open, [holding(open, [9, 10])], { periods }))).toEqual([]);
+  });
+
+  it('no limit explains a sequence that was acknowledged twice', () => {
+    const again = published.with(1, { ...published[1]!, seq: 1 });
+    const periods = [period({ max_msgs: 3 })];
+    expect(symptomsOf(check(again, [holding(again, [8, 9, 10])], { periods }))).toEqual(['lost']);
+  });
+
+  it('random streams pass, and fail without any one message that their limits keep', () => {
+    for (let seed = 1; seed <= 200; seed++) {
+      const prng = createPrng(seed);
+      const stream = publish(30, () => prng.pick('subject', ['a', 'b', 'c'])).map((message) => {
+        return { ...message, size: prng.pick('size', [16, 200]) };
+      });
+      const key = prng.pick('key', ['max_msgs', 'max_bytes', 'max_msgs_per_subject'] as const);
+      const limit = key === 'max_bytes' ? prng.between('bytes', 300, 3_000) : prng.between('n', 1, 12);
+      const kept = stream.filter((message, at) => {
+        const rest = stream.slice(at);
+        const used = {
+          max_msgs: rest.length,
+          max_bytes: rest.reduce((sum, { size }) => sum + size + 35, 0),
+          max_msgs_per_subject: rest.filter(({ subject }) => subject === message.subject).length,
+        };
+        return used[key] <= limit;
+      });
+      const held: Held = kept.map((message) => [message.seq!, message]);
+      const periods = [period({ [key]: limit })];
+      expect(symptomsOf(check(stream, [held], { periods })), `seed ${seed}`).toEqual([]);
+      const damaged = held.toSpliced(prng.below('lost', held.length), 1);
+      expect(symptomsOf(check(stream, [damaged], { periods })), `seed ${seed}`).toEqual(['lost']);
+    }
+  });
+});
+
+describe('a mirror', () => {
+  const published = publish(6, (seq) => (seq % 2 === 0 ? 'a' : 'b'));
+  const origin = check(published, [holding(published, [1, 2, 3, 4, 5, 6])]);
+  const subjectOf = ({ subject }: Published): string | null => (subject === 'a' ? 'a' : null);
+
+  it.each<[number[], string[]]>([
+    [[2, 4, 6], []],
+    [[2, 6], ['lost']],
+    [[2, 3, 4, 6], ['changed']],
+  ])('with a filter holds %j: %j', (seqs, symptoms) => {
+    const checked = check(published, [holding(published, seqs)], { origin, subjectOf });
+    expect(symptomsOf(checked)).toEqual(symptoms);
+  });
+
+  it('needs the unanswered messages that its origin stored', () => {
+    const open = published.with(1, { ...published[1]!, seq: null });
+    const stored = check(open, [holding(open, [1, 2, 3, 4, 5, 6])]);
+    const checked = check(open, [holding(open, [1, 3, 4, 5, 6])], { origin: stored });
+    expect(symptomsOf(checked)).toEqual(['diverged']);
+  });
+
+  it('may miss what its origin removed, unless it was seen to hold it', () => {
+    const held = holding(published, [5, 6]);
+    const limited = check(published, [held], { periods: [period({ max_msgs: 2 })] });
+    expect(symptomsOf(check(published, [held], { origin: limited }))).toEqual([]);
+    const seen = { last: 6, messages: 6 };
+    expect(symptomsOf(check(published, [held], { origin: limited, seen }))).toEqual(['lost']);
+  });
+});
+
+it('the ledger recognises only its own payloads, bit by bit', () => {
+  const [ledger, other] = [new Ledger(1), new Ledger(2)];
+  const message = ledger.add('a', 40, 0);
+  const payload = ledger.payloadOf(message);
+  expect(ledger.identify(payload)).toBe(message);
+  expect(ledger.identify(payload.subarray(0, -1))).toBeNull();
+  expect(ledger.identify(other.payloadOf(other.add('a', 40, 0)))).toBeNull();
+  for (let at = 0; at < payload.length; at++)
+    expect(ledger.identify(payload.with(at, payload[at]! ^ 1))).toBeNull();
+});

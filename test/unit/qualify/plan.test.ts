@@ -1,0 +1,129 @@
+/** Scenarios with `streams`: what is planned, what is refused, and what a seed generates. */
+import { describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { recipeNames } from '../../../src/cli/packaged.js';
+import { seededScenario } from '../../../src/cli/qualify/scenario.js';
+import { readInput } from '../../../src/io/input-file.js';
+import { parseSource } from '../../../src/io/source.js';
+import { ignoredKey } from '../../../src/qualify/config.js';
+import { generateScenario } from '../../../src/qualify/generate.js';
+import { planExplicit, planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
+import { lockstepHere } from '../../support/cli.js';
+import { blockOf } from '../../support/docs/blocks.js';
+
+const OPTIONS = { readFile: readInput, canUpgrade: false };
+const ONE = [{ config: { name: 'S' } }];
+
+function planOf(fields: object): StreamsPlan {
+  const text = stringify({ version: 1, name: 'a test', streams: ONE, ...fields });
+  return planStreams(parseSource(text, 'a.yaml'), OPTIONS);
+}
+
+function withConfig(config: object): object {
+  return { streams: [{ config: { name: 'S', ...config } }] };
+}
+
+describe('a scenario with streams', () => {
+  it('takes the output of nats stream info, and adds an origin that it does not list', () => {
+    const info = 'test/fixtures/nats/M_ORDERS.info.json';
+    const { streams } = planOf({ streams: [{ info, config: { max_msgs: 7, discard: null } }] });
+    expect(streams.map(({ config }) => config.name)).toEqual(['ORDERS', 'M_ORDERS']);
+    expect(streams[1]!.config).toMatchObject({ max_msgs: 7, mirror: { name: 'ORDERS' } });
+    expect(streams[1]!.config).not.toHaveProperty('discard');
+    expect(JSON.stringify(streams[1]!.config)).not.toContain('_nats');
+  });
+
+  it("publishes to the stream's subjects, and to those that its mirrors select", () => {
+    const mirror = { name: 'M', mirror: { name: 'S', filter_subject: 's.eu.*' } };
+    const plan = planOf({ streams: [{ config: { name: 'S', subjects: ['s.>'] } }, { config: mirror }] });
+    expect(plan.streams[0]!.workload!.subjects).toEqual(['s.a', 's.b', 's.eu.a', 's.eu.b']);
+  });
+
+  it.each<[string, object]>([
+    ['servers', { servers: 2 }],
+    ['streams[0].config.name', { streams: [{ config: {} }] }],
+    ['streams[1].config.name', { streams: [...ONE, { config: { name: 'S' } }] }],
+    ['streams[0].config.retention', withConfig({ retention: 'workqueue' })],
+    ['streams[0].config.sources', withConfig({ sources: [{ name: 'T' }] })],
+    ['streams[0].config.num_replicas', withConfig({ num_replicas: 5 })],
+    ['streams[0].config.mirror', withConfig({ mirror: { name: 'S' } })],
+    ['streams[0].config.mirror.external', withConfig({ mirror: { name: 'T', external: {} } })],
+    ['streams[0].info', { streams: [{ info: 'test/fixtures/nats/ORDERS.gaps.json' }] }],
+    ['streams[0].publish.size', { streams: [{ ...ONE[0], publish: { size: 3 } }] }],
+    ['streams[0].publish.subjects', { streams: [{ ...ONE[0], publish: { subjects: ['T'] } }] }],
+    ['faults[0].stream', { faults: [{ kill: 'leader', stream: 'T', at: '1s' }] }],
+    ['faults[0].update', { faults: [{ update: {}, at: '1s' }] }],
+    ['faults[0].update.subjects', { faults: [{ update: { subjects: ['t'] }, at: '1s' }] }],
+    ['faults[0]', { faults: [{ upgrade: 'r1', at: '1s' }] }],
+    ['faults[0]', { faults: [{ slowDisk: 'r1', at: '1s' }] }],
+    ['faults[0]', { faults: [{ originPurge: 5, at: '1s' }] }],
+    ['faults[0]', { faults: [{ kill: 'r1', when: { term: 2 } }] }],
+  ])('refuses %s in one line with its place: %j', (path, fields) => {
+    const message = new RegExp(`^a\\.yaml:\\d+: ${path.replaceAll(/[[\].]/g, '\\$&')}: [^\n]+$`);
+    expect(() => planOf(fields)).toThrow(message);
+  });
+
+  it.each([
+    ['run nats/full-mirror', 'with --on nats'],
+    ['run nats/full-mirror --on sim', 'with --on nats'],
+    ['sweep nats/full-mirror --seeds 1', 'with --on nats'],
+    ['run nats/full-mirror --on nats --cluster', 'only on servers that lockstep starts'],
+    ['run nats/full-mirror --on nats --nats-server 0.0.1', 'nats install 0.0.1'],
+    ['run --on sim --fault stop=leader,at=1ms', 'only real servers'],
+    ['run --on threads --fault truncate=leader,at=1ms', 'only real servers'],
+    ['run --on nats --fault update=max_msgs:5,at=1ms', 'a scenario with streams'],
+    ['run --on nats --fault upgrade=r1,at=1ms', '--upgrade-to'],
+    ['run --config a.conf', 'belongs to --on nats'],
+    ['sweep --on nats', 'has no end'],
+    ['sweep main-job --on nats --seeds 1', 'lists no streams'],
+    ['sweep --on nats --seeds 1 --focus logs', 'not with --on nats'],
+    ['nats compare ./none 2.15.2', 'is not a program'],
+  ])('lockstep %s exits with 64', async (words, text) => {
+    const { code, stderr } = await lockstepHere(words.split(' '));
+    expect([code, stderr.trimEnd().split('\n')]).toEqual([64, [expect.stringContaining(text)]]);
+  });
+
+  it('notices a key that an old server ignores, but not one with its default value', () => {
+    const sent = { name: 'S', sealed: false, compression: 'none', consumer_limits: {} };
+    expect(ignoredKey(sent, { name: 'S' })).toBeUndefined();
+    expect(ignoredKey({ ...sent, max_mgs: 5 }, { name: 'S' })).toBe('max_mgs');
+  });
+
+  it.each(recipeNames())('the recipe %s is valid', (name) => {
+    const plan = seededScenario(name, { ...OPTIONS, canUpgrade: true })(1);
+    expect(plan.faults.length).toBeGreaterThan(0);
+  });
+
+  it('the example of the manual is valid', () => {
+    const text = blockOf('docs/upgrades.md', 'version: 1');
+    const readFile = (): string => readInput('test/fixtures/nats/ORDERS.info.json');
+    const plan = planStreams(parseSource(text, 'docs'), { ...OPTIONS, readFile });
+    expect(plan.streams).toHaveLength(2);
+  });
+});
+
+describe('generated scenarios', () => {
+  const plans = Array.from({ length: 100 }, (_, at) => planExplicit(generateScenario(at), false));
+
+  it('have every fault that servers promise to survive, and no other', () => {
+    const kinds = new Set(plans.flatMap(({ faults }) => faults.map(({ action }) => action.kind)));
+    expect([...kinds].sort().join(' ')).toBe(
+      'freeze kill killAll metaStepDown partition stepDown stop update',
+    );
+  });
+
+  it('are the same for the same seed, also after they were written to a file', () => {
+    const { scenario, faults, streams } = plans[7]!;
+    expect(generateScenario(7)).toEqual(scenario);
+    const again = planStreams(parseSource(stringify(scenario), 'a.yaml'), OPTIONS);
+    expect(again).toMatchObject({ faults, streams });
+  });
+
+  it("leave the configuration of a user's streams alone", () => {
+    for (let seed = 1; seed <= 30; seed++) {
+      const kinds = planOf({ faults: 'generated', seed }).faults.map(({ action }) => action.kind);
+      expect(kinds.length).toBeGreaterThanOrEqual(2);
+      expect(kinds).not.toContain('update');
+    }
+  });
+});
