@@ -54,9 +54,13 @@ function addSchemaCommand(program: Command): void {
   const command = program
     .command('schema')
     .description('print the JSON Schema of scenario files')
-    .action(async () => {
-      const { scenarioJsonSchema } = await import('../scenario/json-schema.js');
-      process.stdout.write(`${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`);
+    .option('--streams', 'that of scenarios with streams, for real servers')
+    .action(async ({ streams }: { readonly streams?: boolean }) => {
+      const schema =
+        streams === true
+          ? (await import('../qualify/schema.js')).streamsJsonSchema()
+          : (await import('../scenario/json-schema.js')).scenarioJsonSchema();
+      process.stdout.write(`${JSON.stringify(schema, null, 2)}\n`);
     });
   const example = 'for editors: # yaml-language-server: $schema=lockstep.schema.json';
   withHelp(command, [[example, 'schema > lockstep.schema.json']], PLAIN_CODES);

@@ -51,6 +51,11 @@ export const streamsScenarioSchema = z.strictObject({
     .optional(),
 });
 
+/** For editors. It checks the keys and the types of their values. */
+export function streamsJsonSchema(): unknown {
+  return z.toJSONSchema(streamsScenarioSchema);
+}
+
 export type StreamsScenario = z.infer<typeof streamsScenarioSchema>;
 export type StreamText = StreamsScenario['streams'][number];
 export type StreamFault = z.infer<typeof streamFaultSchema>;

@@ -49,6 +49,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'SearchError: failed': 'test/e2e/examples/search.test.ts',
     'held: nothing lost': 'test/e2e/docs/commands.test.ts',
     'npm pack': 'test/tools/package/installed.ts',
+    '$ lockstep nats compare': 'test/integration/nats/qualify/streams.test.ts',
     '$ nats server check stream': 'test/integration/nats/verify/situations.test.ts',
   },
   'docs/architecture.md': { '  main thread ': 'a picture' },
@@ -84,6 +85,17 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'lockstep run main-job --on sim,threads,nats': 'CI plays the main job on each driver',
     'lockstep run drill.yaml': "needs the reader's cluster",
     'lockstep run --origin nats://host': "needs the reader's server",
+  },
+  'docs/server-bugs.md': {
+    'lockstep run nats/refused-skip': 'test/integration/nats/qualify/streams.test.ts',
+  },
+  'docs/upgrades.md': {
+    '$ lockstep nats install': 'takes minutes: the test of the README runs one recipe',
+    'version: 1': 'test/unit/qualify/plan.test.ts',
+    'lockstep nats compare': "needs the reader's files",
+    'faults:': 'test/unit/qualify/plan.test.ts',
+    '$ lockstep sweep --on nats':
+      'takes minutes: test/integration/nats/qualify/streams.test.ts sweeps a recipe',
   },
   'docs/service.md': {
     'import { ': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',

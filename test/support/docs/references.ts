@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { newProgram } from '../../../src/cli/program.js';
 import { INVARIANTS } from '../../../src/drivers/sim/invariants/list.js';
 import { commandLine } from '../../../src/io/program.js';
+import { streamsJsonSchema } from '../../../src/qualify/schema.js';
 import { scenarioJsonSchema } from '../../../src/scenario/json-schema.js';
 import type { Part, Table } from './tables.js';
 
@@ -67,6 +68,12 @@ export function referenceTables(row: (...cells: readonly string[]) => string): r
     keyTable('keys', false),
     keyTable('sim-keys', true),
     {
+      page: 'docs/scenario-keys.md',
+      name: 'stream-keys',
+      columns: ['key', 'description'],
+      rows: listKeys(streamsJsonSchema() as Schema, '').map(([path, text]) => row(`\`${path}\``, text)),
+    },
+    {
       page: 'docs/invariants.md',
       name: 'invariants',
       columns: ['property', 'what must hold, and the source of the rule'],
@@ -79,7 +86,8 @@ export function referenceTables(row: (...cells: readonly string[]) => string): r
 function listKeys(parent: Schema, prefix: string): (readonly [path: string, text: string])[] {
   return Object.entries(parent.properties ?? {}).flatMap(([key, schema]) => {
     const path = prefix + key;
-    if (path === 'faults') return [[path, 'a list of [faults](faults.md)'] as const];
+    if (path === 'faults')
+      return [[path, schema.description ?? 'a list of [faults](faults.md)'] as const];
     const facts = [
       schema.enum?.map((value) => `\`${value}\``).join(', '),
       schema.description,

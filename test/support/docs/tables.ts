@@ -8,6 +8,7 @@ import { eventTables } from './event-tables.js';
 import { faultTables } from './fault-tables.js';
 import { figureParts, figureTables } from './figure-tables.js';
 import { commandReference, referenceTables } from './references.js';
+import { serverBugs } from './server-bugs.js';
 
 export interface Part {
   readonly page: string;
@@ -68,6 +69,7 @@ export const PARTS: readonly Part[] = [
   }),
   ...figureParts(),
   commandReference(),
+  serverBugs(),
   ...EXAMPLES.map(([page, name]) => {
     const code = readFileSync(`examples/${name}.test.ts`, 'utf8');
     return { page, name, text: `\`\`\`ts\n${code}\`\`\`` };

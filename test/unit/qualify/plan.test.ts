@@ -99,6 +99,9 @@ describe('a scenario with streams', () => {
     const readFile = (): string => readInput('test/fixtures/nats/ORDERS.info.json');
     const plan = planStreams(parseSource(text, 'docs'), { ...OPTIONS, readFile });
     expect(plan.streams).toHaveLength(2);
+    const listed = text.replace('faults: generated\n', blockOf('docs/upgrades.md', 'faults:'));
+    const { faults } = planStreams(parseSource(listed, 'docs'), { readFile, canUpgrade: true });
+    expect(faults.map(({ action }) => action.kind)).toEqual(['update', 'kill', 'upgrade']);
   });
 });
 

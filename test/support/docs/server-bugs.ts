@@ -1,0 +1,62 @@
+/** The page of known server bugs, from the stored runs of the recipes. */
+import { cellText } from '../../../src/qualify/report/compare.js';
+import { readResults } from '../../tools/server-bugs/results.js';
+import type { Part } from './tables.js';
+
+const UPSTREAM = 'https://github.com/nats-io/nats-server';
+
+function bySymptom(...issues: number[]): string {
+  const links = issues.map((issue) => `[#${issue}](${UPSTREAM}/issues/${issue})`);
+  return `It is matched to ${links.join(' and ')} by its symptom only.`;
+}
+
+/** By recipe: a title, and what happens. */
+const BUGS: Readonly<Record<string, readonly [title: string, text: string]>> = {
+  'nats/refused-skip': [
+    'A filtered mirror stops after a refused skip',
+    'A mirror of one replica refuses a message, and the next delivery follows a gap. The mirror ' +
+      'stays stuck after the limit is lifted, and reports no error. ' +
+      `[Pull request 8152](${UPSTREAM}/pull/8152) fixed this in 2.14.1.`,
+  ],
+  'nats/full-mirror': [
+    'A mirror that was full shifts its sequences',
+    'A mirror of one replica with `discard: new` drops the messages that do not fit. Once it has ' +
+      'room, it stores later ones under their sequences, with lag 0 and a healthy `/healthz`. ' +
+      'This has not been reported upstream.',
+  ],
+  'nats/kill-all': [
+    'A new stream vanishes when all servers are killed',
+    `After the restart no server has the stream. ${bySymptom(6888)}`,
+  ],
+  'nats/scale-up': [
+    'Scaling up loses the stream',
+    'The only server with the messages is killed just after `num_replicas` went from 1 to 3. The ' +
+      'empty replicas take over, or the server deletes its copy as an orphan. ' +
+      bySymptom(7038, 7509),
+  ],
+  'nats/empty-vote': [
+    'An empty replica elects a stale one',
+    `One follower is behind, the other was wiped, and the leader is away. ${bySymptom(7038)}`,
+  ],
+  'nats/truncated-block': [
+    'A truncated block is not repaired',
+    "A follower's oldest block file loses its second half, and the follower goes on without " +
+      `those messages. This goes beyond what servers promise. ${bySymptom(7549)}`,
+  ],
+};
+
+export function serverBugs(): Part {
+  const results = readResults();
+  const sections = Object.entries(BUGS).map(([recipe, [title, text]]) => {
+    const cells = Object.entries(results[recipe]!).sort(([one], [other]) =>
+      one.localeCompare(other, 'en', { numeric: true }),
+    );
+    const rows = [
+      ['recipe', ...cells.map(([version]) => version)],
+      ['---', ...cells.map(() => '---')],
+      [`\`${recipe}\``, ...cells.map(([, cell]) => (cell.failed > 0 ? `**${cellText(cell)}**` : cellText(cell)))],
+    ];
+    return [`## ${title}`, text, rows.map((row) => `| ${row.join(' | ')} |`).join('\n')].join('\n\n');
+  });
+  return { page: 'docs/server-bugs.md', name: 'bugs', text: sections.join('\n\n') };
+}
