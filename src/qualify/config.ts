@@ -15,6 +15,9 @@ import type { StreamText } from './schema.js';
 
 export type StreamConfig = Json & { readonly name: string };
 
+/** The name of the limits at which a full stream refuses every message. */
+export const FULL = 'discard: new';
+
 /** Keys that tie a mirror to the cluster and the history that its description came from. */
 const ELSEWHERE = ['external', 'domain', 'consumer', 'opt_start_seq', 'opt_start_time'];
 const UNCHECKED: Readonly<Record<string, string>> = {
@@ -93,7 +96,7 @@ export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
     max_msgs_per_subject: -1,
   };
   if (config['discard'] === 'new' && (isSet('max_msgs') || isSet('max_bytes') || perSubject))
-    limits.set('discard: new', { max_msgs: -1, max_bytes: -1, ...perSubject });
+    limits.set(FULL, { max_msgs: -1, max_bytes: -1, ...perSubject });
   return limits;
 }
 

@@ -47,7 +47,11 @@ interface Reason {
   readonly text: string;
 }
 
+/** Checks copies that were read, with the limits as they apply at the time of the call. */
+type Check = () => Checked;
+
 interface Reading {
+  readonly check: Check;
   readonly checked: Checked;
   readonly servers: readonly string[];
   readonly failures: readonly string[];
@@ -65,9 +69,9 @@ export async function judgeStreams(
       const mirrors = judges.filter(({ stream }) => stream.origin === origin.stream);
       // The last messages have to arrive after no limit refuses them.
       await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
-      const { result, checked } = await origin.judge(null);
+      const { result, check } = await origin.judge(null);
       const judged = mirrors.map(async (mirror) =>
-        result.verdict === 'held' ? (await mirror.judge(checked)).result : mirror.unjudged(),
+        result.verdict === 'held' ? (await mirror.judge(check)).result : mirror.unjudged(),
       );
       return [result, ...(await Promise.all(judged))];
     });
@@ -90,8 +94,8 @@ class StreamJudge {
     this.#obstacle = await this.#recovery.lift();
   }
 
-  /** @param origin  for a mirror: the check of its origin */
-  async judge(origin: Checked | null): Promise<{ result: StreamResult; checked: Checked }> {
+  /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
+  async judge(origin: Check | null): Promise<{ result: StreamResult; check: Check }> {
     const { signal } = this.#options;
     if (origin === null) this.#obstacle ??= await this.#recovery.mark();
     this.#obstacle ??= await this.#recovery.catchUp();
@@ -101,14 +105,14 @@ class StreamJudge {
       reading = await this.#read(origin);
     }
     refuseIfEnded(signal);
-    const { checked, servers } = reading;
+    const { check, checked, servers } = reading;
     const reasons = this.#unlessErased(this.#reasonsOf(reading));
     const evidence = [
       { ...checked.evidence, violations: 0 },
       examined('replicas', servers.length, this.#recovery.servers?.length ?? null),
       examined('stored messages', checked.matched, 1),
     ];
-    return { result: this.#result(decide(reasons, evidence), reasons, reading), checked };
+    return { result: this.#result(decide(reasons, evidence), reasons, reading), check };
   }
 
   unjudged(): StreamResult {
@@ -140,7 +144,7 @@ class StreamJudge {
     return [text, ...reasons.map((reason) => reason.text)].map(undecided);
   }
 
-  async #read(origin: Checked | null): Promise<Reading> {
+  async #read(origin: Check | null): Promise<Reading> {
     const { monitor } = this.#options;
     const { name, ledger, subjectOf } = this.stream;
     const copies: Copy[] = [];
@@ -152,10 +156,12 @@ class StreamJudge {
         failures.push(`${server} could not be read: ${toErrorData(error).message}`);
       }
     }
-    const periods = this.stream.periods(Date.now());
-    const expectation = { published: ledger.messages, subjectOf, periods, origin };
-    const checked = checkCopies({ ...expectation, seen: monitor.furthest(name) }, copies);
-    return { checked, servers: copies.map(({ server }) => server), failures };
+    const check: Check = () => {
+      const periods = this.stream.periods(Date.now());
+      const expected = { published: ledger.messages, subjectOf, periods, seen: monitor.furthest(name) };
+      return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
+    };
+    return { check, checked: check(), servers: copies.map(({ server }) => server), failures };
   }
 
   /** Errors: timeout, originRefused. */

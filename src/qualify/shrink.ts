@@ -24,51 +24,51 @@ export interface Shrunk {
   readonly isMinimal: boolean;
 }
 
-export interface ShrinkOptions {
-  /** Null: a signal ended the run. */
-  readonly run: (scenario: ExplicitScenario) => Promise<StreamsRun | null>;
-  /** No further step begins once this is true. */
-  readonly isOver: () => boolean;
-}
+/** Null: the time is over, or a signal ended the run. */
+export type RunScenario = (scenario: ExplicitScenario) => Promise<StreamsRun | null>;
 
-type Failure = Pick<Shrunk, 'run' | 'finding'>;
-
-export async function shrink(first: Failure, { run, isOver }: ShrinkOptions): Promise<Shrunk> {
+export async function shrink(
+  first: Pick<Shrunk, 'run' | 'finding'>,
+  run: RunScenario,
+): Promise<Shrunk> {
   const { stream, symptom } = first.finding;
-  const repeat = async (scenario: ExplicitScenario, times: number) => {
+  const isSame = (other: Finding): boolean => other.stream === stream && other.symptom === symptom;
+  let best: Shrunk = { run: first.run, finding: first.finding, failed: 0, repeats: 0, isMinimal: true };
+  /** Returns `best` with the rate of this scenario, and with its failure if there was one. */
+  const repeat = async (scenario: ExplicitScenario, times: number): Promise<Shrunk> => {
     const runs = await Promise.all(Array.from({ length: times }, () => run(scenario)));
     const ended = runs.filter((each) => each !== null);
-    const failures = ended.flatMap((each): Failure[] => {
-      const isSame = (other: Finding) => other.stream === stream && other.symptom === symptom;
+    const failures = ended.flatMap((each) => {
       const finding = findingsOf(each.summary).find(isSame);
       return finding === undefined ? [] : [{ run: each, finding }];
     });
-    return { failures, repeats: ended.length };
+    return { ...best, ...failures[0], failed: failures.length, repeats: ended.length };
   };
-  const failureOf = async (scenario: ExplicitScenario): Promise<Failure | undefined> =>
-    isOver() ? undefined : (await repeat(scenario, TRIES)).failures[0];
+  const stillFails = async (scenario: ExplicitScenario): Promise<boolean> => {
+    const tried = await repeat(scenario, TRIES);
+    if (tried.failed > 0) best = tried;
+    else if (tried.repeats < TRIES) best = { ...best, isMinimal: false };
+    return tried.failed > 0;
+  };
 
   const alone = stream === null ? first.run.plan.scenario : aloneOf(first.run, stream);
-  let best =
-    (await failureOf({ ...alone, faults: [] })) ??
-    (alone.faults.length > 0 ? await failureOf(alone) : undefined) ??
-    first;
+  if (!(await stillFails({ ...alone, faults: [] })) && alone.faults.length > 0)
+    await stillFails(alone);
   // The last fault first, so that the positions of those before it stay the same.
   for (let at = best.run.plan.scenario.faults.length - 1; at >= 0; at--) {
     const { scenario } = best.run.plan;
-    if (scenario.faults.length === 1) break;
-    best = (await failureOf({ ...scenario, faults: withoutFault(scenario.faults, at) })) ?? best;
+    if (scenario.faults.length > 1)
+      await stillFails({ ...scenario, faults: withoutFault(scenario.faults, at) });
   }
-  const isMinimal = !isOver();
-  const { failures, repeats } = await repeat(best.run.plan.scenario, REPEATS);
-  return { ...(failures[0] ?? best), failed: failures.length, repeats, isMinimal };
+  const measured = await repeat(best.run.plan.scenario, REPEATS);
+  return measured.repeats > 0 ? measured : best;
 }
 
 /**
  * The scenario with only this stream and its origin. Servers place streams at random, so a fault on
  * a server becomes one on the role that this server had.
  */
-export function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario {
+function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario {
   const { scenario } = plan;
   const { config } = scenario.streams.find((stream) => stream.config.name === name)!;
   const kept = [name, originOf(config)].filter((each) => each !== null);
@@ -89,7 +89,7 @@ export function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitSc
 }
 
 /** A fault that followed the removed one takes over its trigger. */
-export function withoutFault(faults: readonly StreamFault[], position: number): StreamFault[] {
+function withoutFault(faults: readonly StreamFault[], position: number): StreamFault[] {
   const { id, at, after, delay } = faults[position]!;
   const trigger = after === undefined ? { at } : { after, ...(delay !== undefined && { delay }) };
   return faults.toSpliced(position, 1).map((fault) => {

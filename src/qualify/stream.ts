@@ -10,7 +10,7 @@ import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { Selection } from '../verify/selection.js';
-import { factsOfConfig, hasSameLimits, ignoredKey, refusingLimits, replicasOf, selectionOf } from './config.js';
+import { factsOfConfig, FULL, hasSameLimits, ignoredKey, refusingLimits, replicasOf, selectionOf } from './config.js';
 import type { StreamConfig } from './config.js';
 import { Ledger, type Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
@@ -86,8 +86,10 @@ export class TestedStream {
     const isScaled = new Set(configs.map(replicasOf)).size > 1;
     const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
     if (this.origin === null) return `stream, ${size}`;
-    const limits = new Set(configs.flatMap((config) => [...refusingLimits(config).keys()]));
-    return ['mirror', size, ...[...limits].sort()].join(', ');
+    const limits = configs.flatMap((config) => [...refusingLimits(config).keys()]);
+    // A full mirror refuses every message, so that limit is the one that counts.
+    const limit = limits.find((each) => each === FULL) ?? limits[0];
+    return `mirror, ${size}${limit === undefined ? '' : `, ${limit}`}`;
   }
 
   /** Whether a copy applies the limits of the latest update. */

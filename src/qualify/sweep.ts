@@ -25,7 +25,7 @@ export interface SweepOptions {
   readonly timeLimitMs: number | null;
   /** How many clusters run at the same time. */
   readonly clusters: number;
-  /** No further step of shrinking begins after this time. */
+  /** No run of the shrinking begins after this time. */
   readonly shrinkLimitMs: number;
   readonly signal: AbortSignal;
   /** Called with the first finding of a group, and again when it is shrunk. */
@@ -124,17 +124,16 @@ export class StreamsSweep {
     const { setup, clusters, shrinkLimitMs, signal, onGroup } = this.#options;
     const limit = pLimit(clusters * SMALL_RUNS_PER_CLUSTER);
     const deadlineMs = performance.now() + shrinkLimitMs;
-    const isOver = (): boolean => signal.aborted || performance.now() > deadlineMs;
     const run = (scenario: ExplicitScenario): Promise<StreamsRun | null> =>
       limit(async () => {
-        if (signal.aborted) return null;
+        if (signal.aborted || performance.now() > deadlineMs) return null;
         const plan = planExplicit(scenario, setup.upgradeTo !== undefined);
         // Without an earlier update, the servers may refuse a later one.
         const ended = await runStreams(plan, { setup, signal }).catch(() => null);
         return signal.aborted ? null : ended;
       });
     const shrinking = [...this.groups.values()].map(async (group) => {
-      const { run: smallest, finding, ...shrunk } = await shrink(group, { run, isOver });
+      const { run: smallest, finding, ...shrunk } = await shrink(group, run);
       onGroup(Object.assign(group, { run: smallest, finding, shrunk }));
     });
     await Promise.all(shrinking);

@@ -32,11 +32,11 @@ function runOf(scenario: ExplicitScenario, fails: (kinds: string[]) => boolean):
   return { plan, summary, serverFiles: new Map() };
 }
 
-function shrunk(fails: (kinds: string[]) => boolean, isOver = false): Promise<Shrunk> {
+function shrunk(fails: (kinds: string[]) => boolean, runsLeft = Infinity): Promise<Shrunk> {
   const run = runOf(SCENARIO, () => true);
   return shrink(
     { run, finding: findingsOf(run.summary)[0]! },
-    { run: (scenario) => Promise.resolve(runOf(scenario, fails)), isOver: () => isOver },
+    (scenario) => Promise.resolve(runsLeft-- > 0 ? runOf(scenario, fails) : null),
   );
 }
 
@@ -65,8 +65,8 @@ it('keeps the first run of a finding that never comes again, and says so', async
   expect(rate).toMatchObject({ failed: 0, repeats: 5 });
 });
 
-it('after its time limit it only measures the rate', async () => {
-  const { run, ...rate } = await shrunk(() => true, true);
-  expect(run.plan.faults).toHaveLength(5);
-  expect(rate).toMatchObject({ failed: 5, isMinimal: false });
+it('when its time is over, it keeps the smallest scenario so far with its rate', async () => {
+  const { run, ...rate } = await shrunk((kinds) => kinds.includes('kill'), 4);
+  expect([run.plan.streams.length, run.plan.faults.length]).toEqual([2, 4]);
+  expect(rate).toMatchObject({ failed: 2, repeats: 2, isMinimal: false });
 });

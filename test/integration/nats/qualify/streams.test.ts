@@ -91,6 +91,17 @@ onServers('streams on servers', () => {
     expect([code, verdicts]).toEqual([2, ['held', 'inconclusive']]);
   });
 
+  it.concurrent('a mirror need not hold what expired while it was blocked', async () => {
+    const streams = [
+      { config: { name: 'S', max_age: 5e9 }, publish: { size: 200 } },
+      { config: { name: 'M', mirror: { name: 'S' }, max_msg_size: 100 } },
+    ];
+    const { json } = await run(scenarioOf({ streams, duration: '8s' }));
+    const [, mirror] = (json as StreamsSummary).streams;
+    expect(mirror!.symptom).toBeNull();
+    if (mirror!.verdict === 'held') expect(mirror!.removedByLimits).toBeGreaterThan(0);
+  });
+
   it.concurrent('a run that its time limit ends does not pass', async () => {
     const { code } = await run(scenarioOf({ duration: '1m' }), '--time-limit', '1s');
     expect(code).toBe(2);
