@@ -104,7 +104,11 @@ export const SERVERS_CODES: readonly ExitCode[] = [
 export const COMPARE_CODES: readonly ExitCode[] = [
   { code: EXIT.held, name: 'no worse', meaning: 'no stream fails only on the new version' },
   { code: EXIT.violated, name: 'worse', meaning: 'one does, or the upgrade or the rollback fails' },
-  { code: EXIT.inconclusive, name: 'inconclusive', meaning: 'a scenario neither passed nor failed' },
+  {
+    code: EXIT.inconclusive,
+    name: 'inconclusive',
+    meaning: 'a scenario neither passed nor failed',
+  },
   USAGE,
   HARNESS,
 ];

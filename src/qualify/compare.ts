@@ -61,7 +61,9 @@ export function rowsOf(
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade'))
       return bothWays(name, planOf);
     const row: Row = { name, planOf, cells: [cell(old), cell(next)] };
-    return isUpgraded ? [row, ...bothWays(name, (seed) => withRollingUpgrade(planOf(seed)))] : [row];
+    return isUpgraded
+      ? [row, ...bothWays(name, (seed) => withRollingUpgrade(planOf(seed)))]
+      : [row];
   });
 }
 

@@ -48,7 +48,10 @@ export function configOf(
   if (foreign !== undefined)
     throw ruleError(`${where}.config.mirror.${foreign}`, 'it is not supported; leave it out');
   if (!selectionOf(merged).isUnderstood)
-    throw ruleError(`${where}.config`, 'of the functions in transforms, only wildcard is supported');
+    throw ruleError(
+      `${where}.config`,
+      'of the functions in transforms, only wildcard is supported',
+    );
   return { ...merged, name };
 }
 
@@ -82,7 +85,10 @@ export function factsOfConfig(config: StreamConfig): StreamFacts {
 /** Whether both configurations remove and refuse the same messages. */
 export function hasSameLimits(one: Json, other: Json): boolean {
   const limitsOf = (config: Json): string =>
-    [...LIMITS.map((key) => Math.max(0, numberOf(config[key]))), config['discard'] === 'new'].join();
+    [
+      ...LIMITS.map((key) => Math.max(0, numberOf(config[key]))),
+      config['discard'] === 'new',
+    ].join();
   return limitsOf(one) === limitsOf(other);
 }
 
@@ -126,7 +132,9 @@ function fromInfo(where: string, path: string, readFile: ReadFile): Json {
   return {
     ...withoutKeys(config, (key) => key === 'placement'),
     ...(isObject(mirror) && { mirror: withoutKeys(mirror, (key) => ELSEWHERE.includes(key)) }),
-    ...(isObject(metadata) && { metadata: withoutKeys(metadata, (key) => key.startsWith('_nats')) }),
+    ...(isObject(metadata) && {
+      metadata: withoutKeys(metadata, (key) => key.startsWith('_nats')),
+    }),
   };
 }
 

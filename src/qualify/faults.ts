@@ -69,7 +69,13 @@ export class FaultSchedule {
       const { id, action } = fault;
       const unknown = { atMs: null, server: null, roles: {}, reason: null };
       const outcome: FaultOutcome = { id, kind: action.kind, status: 'uncovered', ...unknown };
-      this.#progress.set(id, { fault, outcome, done: new Set(), isDecided: false, isHealed: false });
+      this.#progress.set(id, {
+        fault,
+        outcome,
+        done: new Set(),
+        isDecided: false,
+        isHealed: false,
+      });
     }
     this.#injector = new ServerInjector({
       plan,
@@ -183,7 +189,13 @@ export class FaultSchedule {
     }
     const server = slot === null ? null : this.#options.own.serverOf(slot);
     const roles = this.#roles.get(server ?? '') ?? {};
-    Object.assign(progress.outcome, { status: state, atMs: Math.round(atMs), server, roles, reason: reason ?? null });
+    Object.assign(progress.outcome, {
+      status: state,
+      atMs: Math.round(atMs),
+      server,
+      roles,
+      reason: reason ?? null,
+    });
   }
 
   #faultedStreams(): FaultedStreams {

@@ -154,7 +154,10 @@ function faultsOf(cluster: Cluster, changesLimits: boolean): StreamFault[] {
       if (fault.update === undefined || prng.chance('undisturbed', 1, 3)) return [fault];
       // A crash while the servers still carry out the update.
       const id = `update${at + 1}`;
-      return [{ id, ...fault }, { ...prng.pick('crash', CRASHES)(cluster), after: id }];
+      return [
+        { id, ...fault },
+        { ...prng.pick('crash', CRASHES)(cluster), after: id },
+      ];
     });
 }
 

@@ -127,7 +127,10 @@ class StreamJudge {
     if (obstacle !== null && !monitor.answersEverywhere)
       reasons.push(undecided(`${obstacle.text}, and a server does not answer at all`));
     else if (obstacle !== null)
-      reasons.push({ verdict: obstacle.symptom === 'vanished' ? 'violated' : 'stalled', ...obstacle });
+      reasons.push({
+        verdict: obstacle.symptom === 'vanished' ? 'violated' : 'stalled',
+        ...obstacle,
+      });
     else if (checked.matched + failures.length + reasons.length === 0)
       reasons.push(undecided('its limits left no message to compare'));
     return [...reasons, ...failures.map(undecided)];
@@ -158,7 +161,12 @@ class StreamJudge {
     }
     const check: Check = () => {
       const periods = this.stream.periods(Date.now());
-      const expected = { published: ledger.messages, subjectOf, periods, seen: monitor.furthest(name) };
+      const expected = {
+        published: ledger.messages,
+        subjectOf,
+        periods,
+        seen: monitor.furthest(name),
+      };
       return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
     };
     return { check, checked: check(), servers: copies.map(({ server }) => server), failures };
@@ -172,7 +180,9 @@ class StreamJudge {
     if (last === undefined) throw new Error('it does not report its copy');
     const held = new Map<number, Published | null>();
     const request = { stream, replica: server, from: 1, to: last, bytesPerSecond: null };
-    for await (const batch of last === 0 ? [] : batchesOf(await openConsumerReader(access, request))) {
+    for await (const batch of last === 0
+      ? []
+      : batchesOf(await openConsumerReader(access, request))) {
       for (const stored of messagesOf(batch)) {
         const message = ledger.identify(stored.payload);
         const isSame = message !== null && this.stream.subjectOf(message) === subjectOf(stored);
@@ -190,7 +200,9 @@ class StreamJudge {
     const { monitor } = this.#options;
     if (this.#recovery.servers !== null) return Infinity;
     const seen = monitor.furthest(this.stream.name).last;
-    const isKept = [...monitor.copiesOf(this.stream.name).values()].some((copy) => copy.last >= seen);
+    const isKept = [...monitor.copiesOf(this.stream.name).values()].some(
+      (copy) => copy.last >= seen,
+    );
     return isKept || !monitor.answersEverywhere ? last : seen;
   }
 

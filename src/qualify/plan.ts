@@ -179,7 +179,10 @@ function workloadOf(
     throw usageError(`${where}.publish.subjects`, stray, "one of the stream's subjects");
   const mirrors = all.filter((other) => originOf(other.config) === config.name);
   const filters = mirrors.flatMap((mirror) => selectionOf(mirror.config).subjects);
-  const examples = [...patterns.flatMap(examplesOf), ...filters.flatMap(examplesOf).filter(isTaken)];
+  const examples = [
+    ...patterns.flatMap(examplesOf),
+    ...filters.flatMap(examplesOf).filter(isTaken),
+  ];
   const sizes = [publish.size ?? SIZE.default].flat().map((text) => {
     const bytes = parseSize(`${where}.publish.size`, text);
     if (bytes >= SIZE_MIN && bytes <= SIZE.max) return bytes;
@@ -210,7 +213,11 @@ function planFaults(
     const own = [fault.stream ?? names].flat();
     const stray = own.find((name) => !names.includes(name));
     if (stray !== undefined)
-      throw usageError(`${where}.stream`, stray, `a stream of the scenario${nearest(stray, names)}`);
+      throw usageError(
+        `${where}.stream`,
+        stray,
+        `a stream of the scenario${nearest(stray, names)}`,
+      );
     for (const plan of planFault(where, fault, slotsOf(run.replicas), run))
       planned.push({ ...plan, where, streams: own });
     if (planned.length > FAULTS_MAX)

@@ -35,9 +35,14 @@ export class Publisher {
     let due = 0;
     while (await passes(1_000 / rate, signal)) {
       for (; due < ((performance.now() - startedMs) * rate) / 1_000; due++) {
-        const [subject, size] = [this.#prng.pick('subject', subjects), this.#prng.pick('size', sizes)];
+        const [subject, size] = [
+          this.#prng.pick('subject', subjects),
+          this.#prng.pick('size', sizes),
+        ];
         if (pending.size === PENDING_MAX) continue;
-        const sent: Promise<unknown> = this.#publish(subject, size).then(() => pending.delete(sent));
+        const sent: Promise<unknown> = this.#publish(subject, size).then(() =>
+          pending.delete(sent),
+        );
         pending.add(sent);
       }
     }

@@ -78,14 +78,18 @@ export class Recovery {
     }
     const { state, reported } = streamFacts(info);
     // A mirror that shifts its sequences stores the marker too early. The comparison shows that.
-    const newest = state.last_seq < marker.seq! && (await admin.messageAt(name, state.last_seq || 1));
+    const newest =
+      state.last_seq < marker.seq! && (await admin.messageAt(name, state.last_seq || 1));
     const hasMarker = newest && this.#stream.ledger.identify(newest.payload) === marker;
     const end = hasMarker ? state.last_seq : marker.seq!;
     const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
     if (behind.length === 0) {
       const stale = servers.filter((server) => !this.#stream.isCurrent(copies.get(server)!));
       if (stale.length > 0)
-        return { symptom: 'outdated', text: `its copy on ${listed(stale)} has other limits than were set` };
+        return {
+          symptom: 'outdated',
+          text: `its copy on ${listed(stale)} has other limits than were set`,
+        };
       this.servers = servers;
       return null;
     }

@@ -99,8 +99,12 @@ export function gapOf({ reasons, streams }: StreamsSummary): string | null {
   // A mirror is not checked if its origin did not pass.
   const hasHeld = (name: string | null): boolean =>
     streams.every((stream) => stream.name !== name || stream.verdict === 'held');
-  const stream = streams.find(({ verdict, origin }) => verdict === 'inconclusive' && hasHeld(origin));
-  return reason?.text ?? (stream === undefined ? null : `${stream.name}: ${stream.reasons.join('; ')}`);
+  const stream = streams.find(
+    ({ verdict, origin }) => verdict === 'inconclusive' && hasHeld(origin),
+  );
+  return (
+    reason?.text ?? (stream === undefined ? null : `${stream.name}: ${stream.reasons.join('; ')}`)
+  );
 }
 
 class Runner {
@@ -136,7 +140,12 @@ class Runner {
       onPhase?.('starting');
       const onServerFile = (name: string, text: string): void =>
         void this.serverFiles.set(name, text);
-      await using own = await OwnServers.start({ ...setup, count, signal: this.#signal, onServerFile });
+      await using own = await OwnServers.start({
+        ...setup,
+        count,
+        signal: this.#signal,
+        onServerFile,
+      });
       await this.#runOn(own).finally(() => this.#noteCrashes(own));
     } catch (error) {
       this.#noteError(this.#signal.aborted ? this.#signal.reason : error);
@@ -239,7 +248,10 @@ class Runner {
       if (failedStart !== null)
         this.reasons.push({ verdict: 'violated', text: `${name} does not start: ${failedStart}` });
       else if (died !== null)
-        this.reasons.push({ verdict: hasCrashed ? 'violated' : 'harness', text: `${name} ${died}` });
+        this.reasons.push({
+          verdict: hasCrashed ? 'violated' : 'harness',
+          text: `${name} ${died}`,
+        });
     }
   }
 

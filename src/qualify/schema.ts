@@ -16,7 +16,9 @@ const publish = z
       .array(text)
       .min(1)
       .optional()
-      .describe('subjects to pick from; default: those of the stream, with `a` or `b` for wildcards'),
+      .describe(
+        'subjects to pick from; default: those of the stream, with `a` or `b` for wildcards',
+      ),
   })
   .describe('the messages that lockstep publishes to the stream; not for a mirror');
 

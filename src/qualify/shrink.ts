@@ -33,7 +33,13 @@ export async function shrink(
 ): Promise<Shrunk> {
   const { stream, symptom } = first.finding;
   const isSame = (other: Finding): boolean => other.stream === stream && other.symptom === symptom;
-  let best: Shrunk = { run: first.run, finding: first.finding, failed: 0, repeats: 0, isMinimal: true };
+  let best: Shrunk = {
+    run: first.run,
+    finding: first.finding,
+    failed: 0,
+    repeats: 0,
+    isMinimal: true,
+  };
   /** Returns `best` with the rate of this scenario, and with its failure if there was one. */
   const repeat = async (scenario: ExplicitScenario, times: number): Promise<Shrunk> => {
     const runs = await Promise.all(Array.from({ length: times }, () => run(scenario)));
@@ -77,7 +83,8 @@ function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario 
     const { stream: named, ...unnamed } = fault;
     const own = kept.filter((each) => named === undefined || [named].flat().includes(each));
     if (kind === 'update' || isOfLeaders(kind)) return { ...unnamed, stream: own };
-    const held = kept.find((each) => roles[each] === 'leader') ?? kept.find((each) => each in roles);
+    const held =
+      kept.find((each) => roles[each] === 'leader') ?? kept.find((each) => each in roles);
     if (!isMemberKind(kind) || held === undefined) return unnamed;
     return { ...unnamed, [kind]: roles[held], stream: held };
   });

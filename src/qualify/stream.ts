@@ -10,7 +10,15 @@ import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { Selection } from '../verify/selection.js';
-import { factsOfConfig, FULL, hasSameLimits, ignoredKey, refusingLimits, replicasOf, selectionOf } from './config.js';
+import {
+  factsOfConfig,
+  FULL,
+  hasSameLimits,
+  ignoredKey,
+  refusingLimits,
+  replicasOf,
+  selectionOf,
+} from './config.js';
 import type { StreamConfig } from './config.js';
 import { Ledger, type Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
@@ -94,7 +102,9 @@ export class TestedStream {
 
   /** Whether a copy applies the limits of the latest update. */
   isCurrent(copy: { readonly config: Json }): boolean {
-    return this.#history.some(({ config, isReplaced }) => !isReplaced && hasSameLimits(config, copy.config));
+    return this.#history.some(
+      ({ config, isReplaced }) => !isReplaced && hasSameLimits(config, copy.config),
+    );
   }
 
   /**
@@ -102,7 +112,9 @@ export class TestedStream {
    * So the old limits end only when every server answers, and every copy has the new ones.
    */
   observe(monitor: ClusterMonitor): void {
-    const ending = this.#history.filter(({ isReplaced, untilMs }) => isReplaced && untilMs === null);
+    const ending = this.#history.filter(
+      ({ isReplaced, untilMs }) => isReplaced && untilMs === null,
+    );
     if (ending.length === 0 || !monitor.answersEverywhere) return;
     if (![...monitor.copiesOf(this.name).values()].every((copy) => this.isCurrent(copy))) return;
     for (const revision of ending) revision.untilMs = Date.now();

@@ -35,7 +35,10 @@ function addCompareCommand(nats: Command): void {
     });
   const examples = [
     ['the recipes for known bugs', 'nats compare 2.14.0 2.15.2'],
-    ['your own streams and server configuration', 'nats compare 2.14.0 2.15.2 ours.yaml --config nats.conf'],
+    [
+      'your own streams and server configuration',
+      'nats compare 2.14.0 2.15.2 ours.yaml --config nats.conf',
+    ],
   ] as const;
   withHelp(addOutputFlags(command), examples, COMPARE_CODES);
 }

@@ -31,7 +31,10 @@ export function addSweepCommand(program: Command): void {
     )
     .addOption(
       withoutVariable(
-        new Option('--on <driver>', 'the simulator (default) or real servers').choices(['sim', 'nats']),
+        new Option('--on <driver>', 'the simulator (default) or real servers').choices([
+          'sim',
+          'nats',
+        ]),
       ),
     )
     .option('--seeds <n>', 'how many seeds; or give --time-limit or --until-plateau')
@@ -81,5 +84,9 @@ export function addSweepCommand(program: Command): void {
       const { sweep } = await import('../sweep/sweep.js');
       process.exitCode = await sweep(scenario, flags, command);
     });
-  withHelp(addOutputFlags(addConnectionFlags(addServerFlags(command), VIA)), EXAMPLES, VERDICT_CODES);
+  withHelp(
+    addOutputFlags(addConnectionFlags(addServerFlags(command), VIA)),
+    EXAMPLES,
+    VERDICT_CODES,
+  );
 }

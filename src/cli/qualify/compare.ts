@@ -60,7 +60,11 @@ export async function natsCompare(
   progress[Symbol.dispose]();
   const comparison = comparisonOf(rows, { ...versions, runs, elapsedMs: progress.elapsedMs });
   files.finish(comparison, () => comparisonJunit(comparison));
-  const text = renderComparison(comparison, files.hasRuns ? files.path : null, flags.quiet === true);
+  const text = renderComparison(
+    comparison,
+    files.hasRuns ? files.path : null,
+    flags.quiet === true,
+  );
   process.stdout.write(flags.json === true ? jsonLine(comparison) : text);
   return CODES[comparison.result];
 }

@@ -40,7 +40,11 @@ export class EvidenceFiles implements Disposable {
    * @param command  names the folder in that case
    * Errors: usage, before anything is run, if something is not writable.
    */
-  static async open(flags: Flags, command: string, reads: readonly string[]): Promise<EvidenceFiles> {
+  static async open(
+    flags: Flags,
+    command: string,
+    reads: readonly string[],
+  ): Promise<EvidenceFiles> {
     const { outDir } = flags;
     const options = { writes: [SUMMARY_FILE], reads, onWarning: warn };
     const folder = await (outDir === undefined

@@ -35,7 +35,11 @@ export async function runWithStreams(
   const runOnce = async (): Promise<StreamsRun> => {
     let phase: RunPhase = 'starting';
     using _ = new Progress(flags, () => [phase]);
-    return await runStreams(plan, { setup, signal: signals.asked, onPhase: (now) => (phase = now) });
+    return await runStreams(plan, {
+      setup,
+      signal: signals.asked,
+      onPhase: (now) => (phase = now),
+    });
   };
   const run = await runOnce();
   const { verdict } = run.summary;
@@ -61,7 +65,8 @@ function withFlags({ raw, where }: ScenarioSource, flags: RunFlags): ScenarioSou
   const { seed, timeLimit, fault = [] } = flags;
   if (timeLimit !== undefined) parsePositiveDuration('--time-limit', timeLimit);
   const { faults: own = [] } = objectOf(raw);
-  if (!Array.isArray(own)) refuseGiven({ '--fault': fault }, ': the scenario has no list of faults');
+  if (!Array.isArray(own))
+    refuseGiven({ '--fault': fault }, ': the scenario has no list of faults');
   const listed: unknown[] = Array.isArray(own) ? own : [];
   const isTyped = (path: string): boolean =>
     Number(/^faults\[(\d+)/.exec(path)?.[1]) >= listed.length && fault.length > 0;

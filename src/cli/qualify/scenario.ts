@@ -10,7 +10,10 @@ import { scenarioFile } from '../packaged.js';
 export function seededScenario(word: string, options: PlanOptions): (seed: number) => StreamsPlan {
   const { raw, where } = scenarioSource(scenarioFile(word).path, options.readFile);
   if (!hasStreams(raw))
-    throw ruleError(plain(word), 'it lists no streams; lockstep run --on nats runs such a scenario');
+    throw ruleError(
+      plain(word),
+      'it lists no streams; lockstep run --on nats runs such a scenario',
+    );
   // The streams' files are read once, and the faults are generated for each seed.
   const { streams } = planStreams({ raw, where }, options).scenario;
   return (seed) => planStreams({ raw: { ...objectOf(raw), streams, seed }, where }, options);

@@ -26,11 +26,16 @@ export function givenServerFlags({ natsServer, upgradeTo, config }: ServerFlags)
 }
 
 /** Dispose of it after the servers have ended. Errors: usage. */
-export function openSetup({ natsServer, upgradeTo, config }: ServerFlags): ServerSetup & Disposable {
+export function openSetup({
+  natsServer,
+  upgradeTo,
+  config,
+}: ServerFlags): ServerSetup & Disposable {
   const lack = natsServer === undefined ? lacksServer(process.env) : null;
   if (lack !== null) throw new LockstepError('usage', lack);
   const binaries = {
-    binary: natsServer === undefined ? findServer(process.env)! : binaryOf('--nats-server', natsServer),
+    binary:
+      natsServer === undefined ? findServer(process.env)! : binaryOf('--nats-server', natsServer),
     upgradeTo: upgradeTo === undefined ? undefined : binaryOf('--upgrade-to', upgradeTo),
   };
   const file = config === undefined ? null : new ServerConfigFile(config);

@@ -101,5 +101,9 @@ function limitsOf(flags: SweepFlags): Limits {
 function progressOf({ phase, results, groups }: StreamsSweep): string[] {
   const shrunk = [...groups.values()].filter((group) => group.shrunk !== null).length;
   const found = `${counted(groups.size, 'kind')} of finding`;
-  return [counted(results.length, 'cluster'), found, ...(phase === 'shrinking' ? [`${shrunk} shrunk`] : [])];
+  return [
+    counted(results.length, 'cluster'),
+    found,
+    ...(phase === 'shrinking' ? [`${shrunk} shrunk`] : []),
+  ];
 }

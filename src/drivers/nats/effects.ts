@@ -206,7 +206,8 @@ export function cannotOnServers(action: FaultAction, setting: Setting): string |
   if (setting.ownership === 'external' && effect.notExternal !== undefined)
     return effect.notExternal;
   const needsOrigin =
-    factsOf(action.kind).strikes === 'origin' || ('between' in action && action.between !== 'peers');
+    factsOf(action.kind).strikes === 'origin' ||
+    ('between' in action && action.between !== 'peers');
   if (setting.workload === 'streams' && needsOrigin)
     return 'a scenario with streams has no separate server for an origin';
   return effect.refuses?.(action, setting) ?? null;

@@ -43,14 +43,19 @@ export function comparisonOf(
 }
 
 /** @param logs  the folder with the failed runs; null: it has none */
-export function renderComparison(comparison: Comparison, logs: string | null, quiet: boolean): string {
+export function renderComparison(
+  comparison: Comparison,
+  logs: string | null,
+  quiet: boolean,
+): string {
   const { result, old, new: next, rows, elapsedMs } = comparison;
   const head = `${result}: nats-server ${next} compared with ${old}, in ${duration(elapsedMs, 0)}`;
   if (quiet) return printed([head]);
   const cells = rows.map(({ name, result, cells }) => {
     const texts = cells.map(cellText);
     // A row of one direction stands in the column of the version that it ends with.
-    const columns = texts.length === 2 ? texts : name.endsWith('upgrade') ? ['', ...texts] : [...texts, ''];
+    const columns =
+      texts.length === 2 ? texts : name.endsWith('upgrade') ? ['', ...texts] : [...texts, ''];
     return [result, name, ...columns];
   });
   const gaps = rows.flatMap(({ name, cells }) =>
@@ -61,7 +66,9 @@ export function renderComparison(comparison: Comparison, logs: string | null, qu
     '',
     ...table([['result', 'scenario', `failed on ${old}`, `failed on ${next}`], ...cells]),
     ...(gaps.length === 0 ? [] : ['', ...gaps]),
-    ...(logs === null ? [] : ['', `The scenario and the logs of each first failure are in ${logs}.`]),
+    ...(logs === null
+      ? []
+      : ['', `The scenario and the logs of each first failure are in ${logs}.`]),
   ]);
 }
 

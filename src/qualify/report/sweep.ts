@@ -41,7 +41,15 @@ export function summaryOf(
   const findings = [...sweep.groups.values()].map((group): GroupSummary => {
     const { finding, traits, streams, shrunk, run } = group;
     const seeds = [...group.seeds].sort((one, other) => one - other);
-    return { ...finding, traits, seeds, streams, shrunk, run: run.summary, replay: replayOf(group) };
+    return {
+      ...finding,
+      traits,
+      seeds,
+      streams,
+      shrunk,
+      run: run.summary,
+      replay: replayOf(group),
+    };
   });
   return {
     schema: 1,
@@ -119,7 +127,9 @@ function groupLines(group: GroupSummary, clusters: number): string[] {
   const cut = shrunk?.isMinimal === false ? '; shrinking was cut short' : '';
   return [
     ...section('example', [stream === null ? text : `${stream}: ${text}`]),
-    ...section('seen', [stream === null ? `in ${where}` : `on ${counted(streams, 'stream')} in ${where}`]),
+    ...section('seen', [
+      stream === null ? `in ${where}` : `on ${counted(streams, 'stream')} in ${where}`,
+    ]),
     ...section('shrunk', rate === null ? [] : [`${size}; ${rate}${cut}`]),
     ...section('replay', [replay]),
   ];

@@ -143,7 +143,9 @@ function followerOf<T extends { readonly slot: Slot }>(
   leader: T,
   { living, isFrozen, hasCopy = () => true, lastOf }: LivingMembers<T>,
 ): T | null {
-  const followers = living.filter((member) => member !== leader && !isFrozen(member) && hasCopy(member));
+  const followers = living.filter(
+    (member) => member !== leader && !isFrozen(member) && hasCopy(member),
+  );
   const [first = null, ...others] = followers;
   if (first === null || which === 'first') return first;
   const sign = which === 'ahead' ? 1 : -1;

@@ -71,7 +71,9 @@ export function referenceTables(row: (...cells: readonly string[]) => string): r
       page: 'docs/scenario-keys.md',
       name: 'stream-keys',
       columns: ['key', 'description'],
-      rows: listKeys(streamsJsonSchema() as Schema, '').map(([path, text]) => row(`\`${path}\``, text)),
+      rows: listKeys(streamsJsonSchema() as Schema, '').map(([path, text]) =>
+        row(`\`${path}\``, text),
+      ),
     },
     {
       page: 'docs/invariants.md',

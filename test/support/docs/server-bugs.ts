@@ -24,6 +24,16 @@ const BUGS: Readonly<Record<string, readonly [title: string, text: string]>> = {
       'room, it stores later ones under their sequences, with lag 0 and a healthy `/healthz`. ' +
       'This has not been reported upstream.',
   ],
+  'nats/scaled-mirror': [
+    'A mirror stops when it scales up',
+    'After `num_replicas` of a mirror goes from 1 to 3, it takes no more messages, with lag 0 and ' +
+      'no error. A sweep found this, and it is not matched to an upstream report.',
+  ],
+  'nats/lifted-limit': [
+    'A lifted limit comes back at a restart',
+    'A stream once had `max_msgs`. After a restart the servers apply that limit again, and remove ' +
+      'acknowledged messages. A sweep found this, and it is not matched to an upstream report.',
+  ],
   'nats/kill-all': [
     'A new stream vanishes when all servers are killed',
     `After the restart no server has the stream. ${bySymptom(6888)}`,
@@ -54,9 +64,14 @@ export function serverBugs(): Part {
     const rows = [
       ['recipe', ...cells.map(([version]) => version)],
       ['---', ...cells.map(() => '---')],
-      [`\`${recipe}\``, ...cells.map(([, cell]) => (cell.failed > 0 ? `**${cellText(cell)}**` : cellText(cell)))],
+      [
+        `\`${recipe}\``,
+        ...cells.map(([, cell]) => (cell.failed > 0 ? `**${cellText(cell)}**` : cellText(cell))),
+      ],
     ];
-    return [`## ${title}`, text, rows.map((row) => `| ${row.join(' | ')} |`).join('\n')].join('\n\n');
+    return [`## ${title}`, text, rows.map((row) => `| ${row.join(' | ')} |`).join('\n')].join(
+      '\n\n',
+    );
   });
   return { page: 'docs/server-bugs.md', name: 'bugs', text: sections.join('\n\n') };
 }

@@ -12,7 +12,7 @@ function offered(line: string): string[] {
 describe('cli: completion', () => {
   it.each([
     ['re', ['replay', 'report']],
-    ['nats ', ['install', 'up', 'help']],
+    ['nats ', ['install', 'up', 'compare', 'help']],
     ['run main', ['main-job']],
     ['sweep --seeds 5 tail', ['tail-gap']],
     ['run --on ', ['threads', 'sim', 'nats']],

@@ -54,7 +54,15 @@ describe('a stream without limits', () => {
     ['one in the middle', holding(published, [1, 3, 4]), 'lost'],
     ['the newest message', holding(published, [1, 2, 3]), 'lost'],
     ['everything', [], 'lost'],
-    ['the right sequences', [[1, first], [2, third], [3, fourth]], 'shifted'],
+    [
+      'the right sequences',
+      [
+        [1, first],
+        [2, third],
+        [3, fourth],
+      ],
+      'shifted',
+    ],
     ['only published messages', [...whole, [5, null]], 'changed'],
     ['each message once', [...whole, [5, second]], 'duplicated'],
   ])('fails if one replica lacks %s', (_, held, symptom) => {
@@ -84,14 +92,29 @@ describe('limits', () => {
     ['max_msgs removes the oldest', [period({ max_msgs: 3 })], [8, 9, 10], []],
     ['but not one more', [period({ max_msgs: 3 })], [9, 10], ['lost']],
     ['and none after one that stayed', [period({ max_msgs: 3 })], [1, 8, 9, 10], ['lost']],
-    ['discard: new removes nothing', [period({ max_msgs: 3, discard: 'new' })], [8, 9, 10], ['lost']],
+    [
+      'discard: new removes nothing',
+      [period({ max_msgs: 3, discard: 'new' })],
+      [8, 9, 10],
+      ['lost'],
+    ],
     ['max_msg_size removes nothing', [period({ max_msg_size: 20 })], [10], ['lost']],
     ['max_age removes old messages', [period({ max_age: 5e9 }, 9 * SECOND)], [6, 7, 8, 9, 10], []],
     ['but no young one', [period({ max_age: 5e9 }, 9 * SECOND)], [9, 10], ['lost']],
     ['a subject keeps its newest', [period({ max_msgs_per_subject: 1 })], [9, 10], []],
     ['each subject does', [period({ max_msgs_per_subject: 1 })], [10], ['lost']],
-    ['a lifted limit removed some', [period({ max_msgs: 2 }, 3 * SECOND), period({})], [3, 4, 5, 6, 7, 8, 9, 10], []],
-    ['but none after its end', [period({ max_msgs: 2 }, 3 * SECOND), period({})], [9, 10], ['lost']],
+    [
+      'a lifted limit removed some',
+      [period({ max_msgs: 2 }, 3 * SECOND), period({})],
+      [3, 4, 5, 6, 7, 8, 9, 10],
+      [],
+    ],
+    [
+      'but none after its end',
+      [period({ max_msgs: 2 }, 3 * SECOND), period({})],
+      [9, 10],
+      ['lost'],
+    ],
   ])('%s', (_, periods, seqs, symptoms) => {
     expect(symptomsOf(check(published, [holding(published, seqs)], { periods }))).toEqual(symptoms);
   });
@@ -115,7 +138,8 @@ describe('limits', () => {
         return { ...message, size: prng.pick('size', [16, 200]) };
       });
       const key = prng.pick('key', ['max_msgs', 'max_bytes', 'max_msgs_per_subject'] as const);
-      const limit = key === 'max_bytes' ? prng.between('bytes', 300, 3_000) : prng.between('n', 1, 12);
+      const limit =
+        key === 'max_bytes' ? prng.between('bytes', 300, 3_000) : prng.between('n', 1, 12);
       const kept = stream.filter((message, at) => {
         const rest = stream.slice(at);
         const used = {

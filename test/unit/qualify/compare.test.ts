@@ -35,7 +35,14 @@ it("a user's streams also go through the upgrade and the rollback", () => {
   const planOf = () => planExplicit({ version: 1, name: 'a', streams, faults: [] }, false);
   const rows = rowsOf([{ name: 'a', planOf, isUpgraded: true }], { binary: '1', upgradeTo: '2' });
   const ways = rows.map(({ cells }) => cells.map(({ setup }) => [setup.binary, setup.upgradeTo]));
-  expect(ways).toEqual([[['1', undefined], ['2', undefined]], [['1', '2']], [['2', '1']]]);
+  expect(ways).toEqual([
+    [
+      ['1', undefined],
+      ['2', undefined],
+    ],
+    [['1', '2']],
+    [['2', '1']],
+  ]);
   const targets = rows[1]!.planOf(1).faults.map(({ action, target }) => [action.kind, target]);
   expect(targets).toEqual(['r1', 'r2', 'r3'].map((slot) => ['upgrade', { kind: 'slot', slot }]));
 });

@@ -35,7 +35,9 @@ describe('a scenario with streams', () => {
 
   it("publishes to the stream's subjects, and to those that its mirrors select", () => {
     const mirror = { name: 'M', mirror: { name: 'S', filter_subject: 's.eu.*' } };
-    const plan = planOf({ streams: [{ config: { name: 'S', subjects: ['s.>'] } }, { config: mirror }] });
+    const plan = planOf({
+      streams: [{ config: { name: 'S', subjects: ['s.>'] } }, { config: mirror }],
+    });
     expect(plan.streams[0]!.workload!.subjects).toEqual(['s.a', 's.b', 's.eu.a', 's.eu.b']);
   });
 

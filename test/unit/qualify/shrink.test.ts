@@ -25,7 +25,11 @@ const SCENARIO: ExplicitScenario = {
 /** M loses messages if `fails` says so. Each fault hits the server that leads M. */
 function runOf(scenario: ExplicitScenario, fails: (kinds: string[]) => boolean): StreamsRun {
   const plan = planExplicit(scenario, false);
-  const faults = plan.faults.map(({ id, action }) => ({ id, kind: action.kind, roles: { M: 'leader' } }));
+  const faults = plan.faults.map(({ id, action }) => ({
+    id,
+    kind: action.kind,
+    roles: { M: 'leader' },
+  }));
   const lost = { name: 'M', verdict: 'violated', symptom: 'lost', traits: '', reasons: [] };
   const streams = fails(faults.map(({ kind }) => kind)) ? [lost] : [];
   const summary = { reasons: [], faults, streams } as unknown as StreamsSummary;
@@ -34,14 +38,15 @@ function runOf(scenario: ExplicitScenario, fails: (kinds: string[]) => boolean):
 
 function shrunk(fails: (kinds: string[]) => boolean, runsLeft = Infinity): Promise<Shrunk> {
   const run = runOf(SCENARIO, () => true);
-  return shrink(
-    { run, finding: findingsOf(run.summary)[0]! },
-    (scenario) => Promise.resolve(runsLeft-- > 0 ? runOf(scenario, fails) : null),
+  return shrink({ run, finding: findingsOf(run.summary)[0]! }, (scenario) =>
+    Promise.resolve(runsLeft-- > 0 ? runOf(scenario, fails) : null),
   );
 }
 
 it('keeps the stream, its origin and the faults that it takes, aimed by role', async () => {
-  const { run, ...rate } = await shrunk((kinds) => kinds.includes('update') && kinds.includes('kill'));
+  const { run, ...rate } = await shrunk(
+    (kinds) => kinds.includes('update') && kinds.includes('kill'),
+  );
   expect(run.plan.streams.map(({ config }) => config.name)).toEqual(['B', 'M']);
   expect(run.plan.scenario.faults).toEqual([
     { id: 'scale', update: { num_replicas: 3 }, stream: ['M'], at: '3s' },

@@ -42,18 +42,28 @@ function run(scenario: string, ...flags: string[]): ReturnType<typeof command> {
 }
 
 onServers('streams on servers', () => {
-  it.skipIf(lacksVersions).concurrent('2.14.0 has the bug of 8152, and 2.14.1 does not', async () => {
-    const words = ['nats', 'compare', WITH_8152!, FIXED!, 'nats/refused-skip', '--runs', '1'];
-    const { code, json, stdout } = await command(words);
-    const cells = [{ failed: 1, symptoms: ['stuck'] }, { held: 1 }];
-    expect((json as Comparison).rows).toMatchObject([{ result: 'better', cells }]);
-    expect(code).toBe(0);
-    const shown = blockOf('README.md', '$ lockstep nats compare').split('\n').slice(2, 5);
-    expect(shapeOf(stdout).slice(1, 4)).toEqual(shapeOf(shown.join('\n')));
-  });
+  it.skipIf(lacksVersions).concurrent(
+    '2.14.0 has the bug of 8152, and 2.14.1 does not',
+    async () => {
+      const words = ['nats', 'compare', WITH_8152!, FIXED!, 'nats/refused-skip', '--runs', '1'];
+      const { code, json, stdout } = await command(words);
+      const cells = [{ failed: 1, symptoms: ['stuck'] }, { held: 1 }];
+      expect((json as Comparison).rows).toMatchObject([{ result: 'better', cells }]);
+      expect(code).toBe(0);
+      const shown = blockOf('README.md', '$ lockstep nats compare').split('\n').slice(2, 5);
+      expect(shapeOf(stdout).slice(1, 4)).toEqual(shapeOf(shown.join('\n')));
+    },
+  );
 
   it.concurrent('a sweep finds the shifted mirror, shrinks it and keeps the evidence', async () => {
-    const { code, json, dir } = await command(['sweep', 'nats/full-mirror', '--on', 'nats', '--seeds', '1']);
+    const { code, json, dir } = await command([
+      'sweep',
+      'nats/full-mirror',
+      '--on',
+      'nats',
+      '--seeds',
+      '1',
+    ]);
     const { findings } = json as StreamsSweepSummary;
     const shrunk = { failed: 5, repeats: 5, isMinimal: true };
     expect(findings).toMatchObject([{ symptom: 'shifted', stream: 'MIRROR', shrunk }]);
@@ -67,15 +77,18 @@ onServers('streams on servers', () => {
     expect(read('junit.xml')).toContain('failures="1"');
   });
 
-  it.skipIf(lacksVersions).concurrent('a rolling upgrade restarts each server with the new binary', async () => {
-    const flags = ['--nats-server', WITH_8152!, '--upgrade-to', FIXED!];
-    const { json } = await run('nats/rolling-upgrade', ...flags);
-    const { verdict, faults, streams, endedOn } = json as StreamsSummary;
-    expect(faults.map(({ server }) => server)).toEqual(['n1', 'n2', 'n3']);
-    expect(endedOn).toEqual({ n1: '2.14.1', n2: '2.14.1', n3: '2.14.1' });
-    expect(streams.map(({ servers }) => servers.length)).toEqual([3, 3, 1, 3, 3]);
-    expect(verdict).toBe('held');
-  });
+  it.skipIf(lacksVersions).concurrent(
+    'a rolling upgrade restarts each server with the new binary',
+    async () => {
+      const flags = ['--nats-server', WITH_8152!, '--upgrade-to', FIXED!];
+      const { json } = await run('nats/rolling-upgrade', ...flags);
+      const { verdict, faults, streams, endedOn } = json as StreamsSummary;
+      expect(faults.map(({ server }) => server)).toEqual(['n1', 'n2', 'n3']);
+      expect(endedOn).toEqual({ n1: '2.14.1', n2: '2.14.1', n3: '2.14.1' });
+      expect(streams.map(({ servers }) => servers.length)).toEqual([3, 3, 1, 3, 3]);
+      expect(verdict).toBe('held');
+    },
+  );
 
   it.concurrent('acknowledged messages in a truncated block are lost', async () => {
     const faults = [{ truncate: 'r1', at: '1s', restartAfter: '10ms' }];
@@ -86,7 +99,9 @@ onServers('streams on servers', () => {
   it.concurrent('a stream in memory promises nothing beyond its only server', async () => {
     const streams = [...ONE, { config: { name: 'M', storage: 'memory' } }];
     const faults = [{ stop: 'r1', at: '500ms' }];
-    const { code, json } = await run(scenarioOf({ streams, faults, expect: { stallAtMost: '5s' } }));
+    const { code, json } = await run(
+      scenarioOf({ streams, faults, expect: { stallAtMost: '5s' } }),
+    );
     const verdicts = (json as StreamsSummary).streams.map(({ verdict }) => verdict);
     expect([code, verdicts]).toEqual([2, ['held', 'inconclusive']]);
   });
@@ -115,14 +130,21 @@ onServers('streams on servers', () => {
     expect([code, stderr.trimEnd().split('\n')]).toEqual([64, [expect.stringMatching(reason)]]);
   });
 
-  it.concurrent("a server's configuration applies, apart from its users and its ports", async () => {
-    const lines = ['max_payload: 100', 'authorization { user: a, password: b }', 'websocket { port: 1 }'];
-    const streams = [{ config: { name: 'S' }, publish: { size: [16, 200] } }];
-    const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
-    const [stream] = (json as StreamsSummary).streams;
-    expect(stream).toMatchObject({ verdict: 'held' });
-    expect(stream!.unacknowledged).toBeGreaterThan(0);
-    const refused = await run(scenarioOf({}), '--quiet', '--config', fileOf('max_paylod: 100'));
-    expect([refused.code, refused.stderr]).toEqual([64, expect.stringContaining('max_paylod')]);
-  });
+  it.concurrent(
+    "a server's configuration applies, apart from its users and its ports",
+    async () => {
+      const lines = [
+        'max_payload: 100',
+        'authorization { user: a, password: b }',
+        'websocket { port: 1 }',
+      ];
+      const streams = [{ config: { name: 'S' }, publish: { size: [16, 200] } }];
+      const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
+      const [stream] = (json as StreamsSummary).streams;
+      expect(stream).toMatchObject({ verdict: 'held' });
+      expect(stream!.unacknowledged).toBeGreaterThan(0);
+      const refused = await run(scenarioOf({}), '--quiet', '--config', fileOf('max_paylod: 100'));
+      expect([refused.code, refused.stderr]).toEqual([64, expect.stringContaining('max_paylod')]);
+    },
+  );
 });
