@@ -28,9 +28,11 @@ export class SegmentWriter {
   view = viewOf(this.bytes);
   at = 0;
   readonly #allocate: (size: number) => Uint8Array;
+  readonly #segmentBytes: number;
 
-  constructor(allocate: (size: number) => Uint8Array) {
+  constructor(allocate: (size: number) => Uint8Array, segmentBytesMax = SEGMENT_BYTES) {
     this.#allocate = allocate;
+    this.#segmentBytes = Math.min(SEGMENT_BYTES, segmentBytesMax);
   }
 
   /** Whether a record can join `count` others that begin at `from`. They share one segment. */
@@ -42,7 +44,7 @@ export class SegmentWriter {
   /** Begins a new segment if this one has no room for this many bytes. */
   reserve(size: number): void {
     if (this.at + size <= this.bytes.length) return;
-    this.bytes = this.#allocate(Math.max(SEGMENT_BYTES, size));
+    this.bytes = this.#allocate(Math.max(this.#segmentBytes, size));
     this.view = viewOf(this.bytes);
     this.at = 0;
   }

@@ -18,6 +18,8 @@ import {
 import { isDeliveryReply, ReplySubject } from './reply-subject.js';
 
 const DECODER = new TextDecoder();
+/** A segment stays in memory until all of it is taken, so a small buffer needs small segments. */
+const SEGMENTS_PER_BUFFER = 8;
 
 export class ReaderIntake {
   /** Set if deliveries are missing or cannot be read. Later deliveries are then ignored. */
@@ -28,7 +30,7 @@ export class ReaderIntake {
   readonly #goOn: (subject: string) => void;
   readonly #reply = new ReplySubject();
   readonly #batchBytesMax: number;
-  readonly #writer = new SegmentWriter((size) => new Uint8Array(size));
+  readonly #writer: SegmentWriter;
   readonly #queue: (ReadBatch | FlowRequest)[] = [];
   #delivered = 0;
   #last = 0;
@@ -44,7 +46,14 @@ export class ReaderIntake {
    * @param goOn  publishes a flow-control reply
    * @param bytesPerSecond  limits a batch to what a quarter of a second may deliver
    */
-  constructor(to: number, goOn: (subject: string) => void, bytesPerSecond = Infinity) {
+  constructor(
+    to: number,
+    goOn: (subject: string) => void,
+    bytesPerSecond = Infinity,
+    bufferBytes = Infinity,
+  ) {
+    const segmentBytes = Math.ceil(bufferBytes / SEGMENTS_PER_BUFFER);
+    this.#writer = new SegmentWriter((size) => new Uint8Array(size), segmentBytes);
     this.#batchBytesMax = Math.min(PIECE_BYTES_MAX, bytesPerSecond / 4);
     this.#to = to;
     this.#goOn = goOn;

@@ -259,7 +259,7 @@ class ConsumerReader implements StreamReader {
       // A window never shrinks, so a new consumer takes over once the buffer is empty.
       else if (!intake.isAtEnd) intake.fault ??= 'the flow-control window is too large';
     };
-    const intake = new ReaderIntake(to, goOn, bytesPerSecond ?? Infinity);
+    const intake = new ReaderIntake(to, goOn, bytesPerSecond ?? Infinity, bufferBytes);
     const listening = this.#listen(intake);
     const isPaced = this.#isPaced;
     this.#serving = { name, listening, intake, connection: this.#access.connections, isPaced };
