@@ -18,10 +18,13 @@ import {
   type FaultTrigger,
 } from './fault-point.js';
 import { inject, type FaultTarget } from './inject.js';
+import { LagMeter } from './lag.js';
 import { withoutIds } from './sites.js';
 
 /** The test's last message waits for the point until the services have been idle for this long. */
 const IDLE_MS = 300;
+/** A kill that comes later than this after its frame misses even a slow write. */
+const LATE_MS = 15;
 const FOR_THE_POINT = { withinMs: 10_000, everyMs: 10 };
 
 export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
@@ -34,6 +37,9 @@ export class ArmedFault {
   readonly #options: ArmOptions;
   readonly #target: FaultTarget;
   readonly #parts: TestParts;
+  /** Null: the fault does not race with the service. */
+  readonly #lag: LagMeter | null;
+  #isLate = false;
   #state: 'armed' | 'injecting' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
   #count = 0;
@@ -48,6 +54,8 @@ export class ArmedFault {
     this.#options = options;
     this.#target = target;
     this.#parts = target.parts;
+    this.#lag = FRAME_FAULTS[point.fault]?.passes === true ? new LagMeter() : null;
+    this.#parts.signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     this.#parts.traffic.intercept = (step) => this.#intercept(step);
   }
 
@@ -73,6 +81,11 @@ export class ArmedFault {
   /** Whether the test's requests must outwait the service, because a retry would repair the damage. */
   get needsPatience(): boolean {
     return this.#point.fault === 'losePublish';
+  }
+
+  /** Whether a kill after a frame may have come too late, because this process was held up. */
+  get isLate(): boolean {
+    return this.#isLate;
   }
 
   /** What else a reader of a failure should know; null: nothing. */
@@ -175,6 +188,7 @@ export class ArmedFault {
     if (!isCounted || !this.#isDue()) return true;
     this.#step = step;
     this.#injection = this.#inject(step.service);
+    this.#isLate = (this.#lag?.lagMs ?? 0) > LATE_MS;
     return FRAME_FAULTS[fault]?.passes ?? true;
   }
 

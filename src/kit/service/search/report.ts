@@ -19,6 +19,8 @@ export interface Trial {
   readonly recoveryMs: number | null;
   /** The streams and subjects that gave a service work before the fault, but none after it. */
   readonly idleSources: readonly string[];
+  /** Whether a kill after a frame may have come too late, because the machine was busy. */
+  readonly isLate: boolean;
   /** How often a service exited by itself and was restarted. */
   readonly exits: number;
   readonly elapsedMs: number;
@@ -74,12 +76,13 @@ export class SearchError extends Error {
 
 /** @internal */
 export function passLines(trials: readonly Trial[], elapsedMs: number): string[] {
-  const rows = trials.flatMap(({ point, reached, recoveryMs, exits }) => {
+  const rows = trials.flatMap(({ point, reached, recoveryMs, isLate, exits }) => {
     if (point === null || !reached) return [];
     const recovery =
       recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`;
     const exited = exits === 0 ? '' : `, exited ${counted(exits, 'time')}`;
-    return [['', printable(pointText(point)), recovery + exited]];
+    const late = isLate ? ', but the kill may have come too late' : '';
+    return [['', printable(pointText(point)), recovery + exited + late]];
   });
   return [
     `passed at ${counted(rows.length, 'fault point')} in ${duration(elapsedMs)}`,

@@ -155,6 +155,7 @@ export class Search {
     for (const point of plan?.points ?? []) {
       if (last.failure !== null) break;
       last = await this.#runTrial(servers, point);
+      if (last.failure === null && last.trial.isLate) last = await this.#runTrial(servers, point);
       this.#trials.push(last.trial);
     }
     const failure = last.failure === null ? null : await this.#repeat(servers, last.trial);
@@ -193,6 +194,7 @@ export class Search {
       reached: nats.parts.isUnderFault(),
       recoveryMs: nats.armed?.recoveryMs ?? null,
       idleSources: nats.armed?.idleSources ?? [],
+      isLate: nats.armed?.isLate ?? false,
       exits: nats.services.reduce((sum, { exits }) => sum + exits, 0),
       elapsedMs: Date.now() - fromMs,
     } as const;

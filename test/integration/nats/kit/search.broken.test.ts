@@ -289,6 +289,24 @@ onServers('the search', () => {
     });
   });
 
+  it('a kill that may have come too late is tried again, and the pass says so', async () => {
+    const blocked = new Int32Array(new SharedArrayBuffer(4));
+    let trials = 0;
+    const test: SearchedTest = async ({ nats }) => {
+      trials++;
+      const stream = await nats.stream(JOBS);
+      await nats.stream({ name: 'RESULTS', subjects: ['results'] });
+      const worker = await startWorker(nats, { MODE: 'publishes once' });
+      const busy = setInterval(() => Atomics.wait(blocked, 0, 0, 20), 1);
+      await stream.publish(jobs(1));
+      await worker.logged('done 1').finally(() => clearInterval(busy));
+      await nats.settled({ quiet: '10ms', ignore: ['worker'] });
+    };
+    const { lines } = await search(test, { only: ['killAfterPublish'] });
+    expect(lines[1]).toContain('may have come too late');
+    expect(trials).toBe(5);
+  });
+
   it.each([
     { only: ['sigtem'] },
     { only: 'sigterm' },
