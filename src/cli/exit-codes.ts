@@ -102,7 +102,7 @@ export const SERVERS_CODES: readonly ExitCode[] = [
 ];
 
 export const COMPARE_CODES: readonly ExitCode[] = [
-  { code: EXIT.held, name: 'no worse', meaning: 'no stream fails only on the new version' },
+  { code: EXIT.held, name: 'no worse', meaning: 'no symptom shows only on the new version' },
   { code: EXIT.violated, name: 'worse', meaning: 'one does, or the upgrade or the rollback fails' },
   {
     code: EXIT.inconclusive,

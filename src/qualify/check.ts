@@ -8,7 +8,7 @@ import type { Evidence } from '../base/decision.js';
 import { counted, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
 import type { Published } from './ledger.js';
-import { removable, removesMessages, type Entry, type LimitPeriod } from './limits.js';
+import { removable, removesMessages, writesMarkers, type Entry, type LimitPeriod } from './limits.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
 const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
@@ -32,7 +32,7 @@ export interface Expectation {
   readonly periods: readonly LimitPeriod[];
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
-  /** The furthest state that a server reported during the run. */
+  /** The furthest state that a server reported before any message was seen to go. */
   readonly seen: { readonly last: number; readonly messages: number };
 }
 
@@ -51,6 +51,10 @@ export interface Checked {
   readonly removed: number;
   /** The sequences of unanswered messages that were stored. */
   readonly found: ReadonlyMap<Published, number>;
+  /** Whether the server adds delete markers, which take sequences. */
+  readonly hasMarkers: boolean;
+  /** Whether more sequences are unaccounted for than messages went unanswered. */
+  readonly hasForeignSequences: boolean;
   /** Sequences that the stream's own limits can have removed. */
   readonly mayBeGone: (seq: number) => boolean;
 }
@@ -71,7 +75,11 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     const subject = subjectOf(entry.message);
     return subject === null ? [] : [{ ...entry, subject }];
   });
-  const unknown = holesIn(placed, published.length - placed.length);
+  const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
+  const unplaced = hasMarkers ? Infinity : published.length - placed.length;
+  const holes = holesIn(placed, unplaced + 1);
+  const hasForeignSequences = holes.length > unplaced;
+  const unknown = holes.slice(Number(hasForeignSequences));
   const largest = maxOf([0, ...published.map(({ size }) => size)]);
   const { asOldest, fromSubject } = removable(periods, entries, unknown, largest);
   // A sequence that was acknowledged twice has lost one of its messages, whatever the limits are.
@@ -107,6 +115,8 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     matched,
     removed,
     found,
+    hasMarkers,
+    hasForeignSequences,
     mayBeGone: (seq) => asOldest.has(seq) || fromSubject.has(seq),
   };
 }

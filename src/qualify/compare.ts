@@ -67,16 +67,24 @@ export function rowsOf(
   });
 }
 
-/** Fills the cells. */
+/** Fills the cells. Errors: usage, if both versions refuse a scenario. */
 export async function compare(rows: readonly Row[], options: CompareOptions): Promise<void> {
-  const { runs, clusters, signal, onFailure } = options;
+  const { runs, clusters, onFailure } = options;
+  const refused = new AbortController();
+  const refusing = new Set<Cell>();
+  const signal = AbortSignal.any([options.signal, refused.signal]);
   const runOnce = async (row: Row, cell: Cell, seed: number): Promise<void> => {
     if (signal.aborted) return;
     const run = await runStreams(row.planOf(seed), { setup: cell.setup, signal }).catch(
-      (error: unknown) => toErrorData(error).message,
+      (error: unknown) => {
+        refusing.add(cell);
+        cell.gaps.push(toErrorData(error).message);
+        if (row.cells.length === 2 && row.cells.every((each) => refusing.has(each)))
+          refused.abort(error);
+        return null;
+      },
     );
-    if (signal.aborted) return;
-    if (typeof run === 'string') return void cell.gaps.push(run);
+    if (run === null || signal.aborted) return;
     const findings = findingsOf(run.summary);
     for (const finding of findings) cell.findings.push(finding);
     if (run.summary.verdict === 'held') cell.held++;
@@ -90,15 +98,16 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
       rows.flatMap((row) => row.cells.map((cell) => limit(runOnce, row, cell, seed))),
     ),
   );
+  refused.signal.throwIfAborted();
 }
 
-/** One stream that fails only on the new version is worse, also if another one fails on both. */
+/** A symptom that a stream shows only on the new version is worse, whatever fails on both. */
 export function resultOf({ cells }: Pick<Row, 'cells'>, runs: number): RowResult {
   if (cells.some(({ held, failed }) => failed === 0 && held < runs)) return 'undecided';
   const [old, next] = cells;
   if (next === undefined) return old.failed > 0 ? 'fails' : 'holds';
-  const isKnown = ({ stream }: Finding): boolean =>
-    old.findings.some((finding) => finding.stream === stream);
+  const isKnown = ({ stream, symptom }: Finding): boolean =>
+    old.findings.some((finding) => finding.stream === stream && finding.symptom === symptom);
   if (!next.findings.every(isKnown)) return 'worse';
   if (next.failed > 0) return 'fails on both';
   return old.failed > 0 ? 'better' : 'holds on both';

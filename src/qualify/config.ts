@@ -67,6 +67,11 @@ export function originOf(config: Json): string | null {
   return textOf(objectOf(config['mirror'])['name']) || null;
 }
 
+/** The subject that has this token in place of each wildcard of a pattern. */
+export function filled(pattern: string, token: string): string {
+  return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, token);
+}
+
 export function replicasOf(config: Json): number {
   return Math.max(1, numberOf(config['num_replicas']));
 }

@@ -33,6 +33,8 @@ export interface FaultOutcome {
   /** The streams of which that server held a copy, by its role. */
   roles: Record<string, 'leader' | 'follower'>;
   reason: string | null;
+  /** An update whose streams had these values already. */
+  changedNothing?: boolean;
 }
 
 export interface ScheduleOptions {
@@ -140,7 +142,8 @@ export class FaultSchedule {
         if (signal.aborted || (await this.#injector.inject(at))) return;
       } while (performance.now() < deadlineMs && (await passes(RETRY_MS, signal)));
     } catch (error) {
-      return onError(new LockstepError('harness', `${fault.id}: ${toErrorData(error).message}`));
+      onError(new LockstepError('harness', `${fault.id}: ${toErrorData(error).message}`));
+      return;
     }
     const seen = outcome.reason ?? (await this.#obstacle(fault));
     outcome.reason = `it was not possible within ${duration(TARGET_WAIT_MS)}: ${seen}`;
@@ -199,7 +202,7 @@ export class FaultSchedule {
   }
 
   #faultedStreams(): FaultedStreams {
-    const { plan, own, admin, monitor, onError } = this.#options;
+    const { plan, own, admin, monitor, streams, onError } = this.#options;
     const namesOf = ({ id }: FaultPlan): readonly string[] => this.#progress.get(id)!.fault.streams;
     const slotOn = (server: string | null): Slot | null =>
       slotsOf(plan.servers).find((slot) => own.serverOf(slot) === server) ?? null;
@@ -219,8 +222,10 @@ export class FaultSchedule {
               (error: unknown) => toErrorData(error).message,
             ),
         ),
-      update: (fault, changes) =>
-        this.#onStreams(
+      update: (fault, changes) => {
+        const has = (name: string): boolean => streams.get(name)!.has(changes);
+        this.#progress.get(fault.id)!.outcome.changedNothing ??= namesOf(fault).every(has);
+        return this.#onStreams(
           fault,
           () => true,
           (stream) =>
@@ -230,7 +235,8 @@ export class FaultSchedule {
               onError(new LockstepError('usage', `${plan.placeOf(where)}: ${where}: ${message}`));
               return message;
             }),
-        ),
+        );
+      },
     };
   }
 

@@ -8,6 +8,7 @@ import { messagesOf, subjectOf } from '../nats/jetstream/batches.js';
 import { batchesOf, openConsumerReader } from '../nats/jetstream/stream-reader.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
+import { headerOf } from '../verify/record-compare.js';
 import { checkCopies, type Checked, type Copy, type DataSymptom } from './check.js';
 import type { Published } from './ledger.js';
 import { Recovery, type Obstacle, type ProgressSymptom, type RecoveryOptions } from './recovery.js';
@@ -131,18 +132,27 @@ class StreamJudge {
         verdict: obstacle.symptom === 'vanished' ? 'violated' : 'stalled',
         ...obstacle,
       });
-    else if (checked.matched + failures.length + reasons.length === 0)
-      reasons.push(undecided('its limits left no message to compare'));
-    return [...reasons, ...failures.map(undecided)];
+    const doubts = reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : [];
+    return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
+  }
+
+  /** Why a stream in which nothing is wrong does not pass. */
+  #doubtsOf({ matched, hasForeignSequences }: Checked): string[] {
+    const { publisher, origin } = this.stream;
+    if (matched === 0) return ['its limits left no message to compare'];
+    if (origin !== null) return [];
+    if (!publisher.hasLoadStored)
+      return [`it acknowledged no message of the load: ${publisher.lastError}`];
+    return hasForeignSequences ? ['it has used sequences that no published message explains'] : [];
   }
 
   /** Nothing is promised of a stream after a majority of its copies was erased. */
   #unlessErased(reasons: Reason[]): Reason[] {
     const { config, fewestReplicas } = this.stream;
     const storage = config['storage'] === 'memory' ? 'memory' : 'file';
-    const erased = this.#options.monitor.erasedAtOnce[storage];
+    const erased = this.#options.monitor.erasedAtOnce(this.stream.name, storage);
     if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;
-    const why = `${counted(erased, 'server')} lost all ${storage} storage at once`;
+    const why = `${counted(erased, 'server')} with a copy lost all ${storage} storage at once`;
     const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive`;
     return [text, ...reasons.map((reason) => reason.text)].map(undecided);
   }
@@ -165,7 +175,7 @@ class StreamJudge {
         published: ledger.messages,
         subjectOf,
         periods,
-        seen: monitor.furthest(name),
+        seen: monitor.fullest(name),
       };
       return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
     };
@@ -184,6 +194,8 @@ class StreamJudge {
       ? []
       : batchesOf(await openConsumerReader(access, request))) {
       for (const stored of messagesOf(batch)) {
+        // The server itself writes a marker for a subject whose last message expired.
+        if (headerOf(stored.headers, 'Nats-Marker-Reason') !== null) continue;
         const message = ledger.identify(stored.payload);
         const isSame = message !== null && this.stream.subjectOf(message) === subjectOf(stored);
         held.set(stored.seq, isSame ? message : null);

@@ -3,6 +3,7 @@
  * configuration that the stream had during the run.
  */
 import { maxOf } from '../base/collections.js';
+import { numberOf } from '../base/json.js';
 import type { StoredMessage } from '../core/stream/types.js';
 import { discardsOld, expiryOf, roomFor, storedBytes } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
@@ -34,6 +35,10 @@ export interface Removable {
 
 export function removesMessages({ facts }: LimitPeriod): boolean {
   return discardsOld(facts) || facts.maxPerSubject > 0 || facts.maxAgeMs > 0;
+}
+
+export function writesMarkers({ facts }: LimitPeriod): boolean {
+  return numberOf(facts.config['subject_delete_marker_ttl']) > 0;
 }
 
 /**

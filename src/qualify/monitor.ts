@@ -19,10 +19,18 @@ export class ClusterMonitor {
   /** By server. One that is down or does not answer has no entry. */
   readonly #views = new Map<string, ReadonlyMap<string, ConfiguredStream>>();
   readonly #furthest = new Map<string, Progress>();
-  /** Servers that lost their copies and have not been healthy since. */
-  readonly #erased = { memory: new Set<string>(), file: new Set<string>() };
-  /** The most servers that were without their copies at the same time. */
-  readonly erasedAtOnce: Record<Storage, number> = { memory: 0, file: 0 };
+  readonly #fullest = new Map<string, StreamState>();
+  /** By server: the streams that it had when it last answered. */
+  readonly #held = new Map<string, readonly string[]>();
+  /** Servers that lost their copies and have not been healthy since, with those streams. */
+  readonly #erased: Record<Storage, Map<string, readonly string[]>> = {
+    memory: new Map(),
+    file: new Map(),
+  };
+  readonly #erasedAtOnce: Record<Storage, Map<string, number>> = {
+    memory: new Map(),
+    file: new Map(),
+  };
   /** The total time by which this thread was late. The routes between the servers wait for it. */
   lateMs = 0;
 
@@ -54,8 +62,18 @@ export class ClusterMonitor {
   }
 
   erased(server: string, storage: Storage): void {
-    const { size } = this.#erased[storage].add(server);
-    this.erasedAtOnce[storage] = Math.max(this.erasedAtOnce[storage], size);
+    const erased = this.#erased[storage];
+    const streams = new Set([...(erased.get(server) ?? []), ...(this.#held.get(server) ?? [])]);
+    erased.set(server, [...streams]);
+    for (const stream of streams) {
+      const count = [...erased.values()].filter((names) => names.includes(stream)).length;
+      this.#erasedAtOnce[storage].set(stream, Math.max(count, this.erasedAtOnce(stream, storage)));
+    }
+  }
+
+  /** The most copies of a stream that were erased at the same time. */
+  erasedAtOnce(stream: string, storage: Storage): number {
+    return this.#erasedAtOnce[storage].get(stream) ?? 0;
   }
 
   /** By server: its own copy. */
@@ -83,15 +101,32 @@ export class ClusterMonitor {
     return getOrInsert(this.#furthest, stream, () => ({ last: 0, messages: 0 }));
   }
 
+  /** The furthest state before any message was seen to go. */
+  fullest(stream: string): Progress {
+    return this.#fullest.get(stream) ?? { last: 0, messages: 0 };
+  }
+
+  #advance(stream: string, state: StreamState): void {
+    const before = this.furthest(stream);
+    if (state.last <= before.last) return;
+    this.#furthest.set(stream, state);
+    const fullest = this.#fullest.get(stream) ?? state;
+    const hasKeptAll =
+      fullest.messages === 0 || (state.first <= fullest.first && state.messages >= fullest.messages);
+    if (hasKeptAll) this.#fullest.set(stream, state);
+  }
+
   async #poll(server: NatsServer): Promise<void> {
     const { name } = server;
     const isRunning = (): boolean => server.isUp && !server.isInTransition;
     const view = isRunning() ? await streamsOn(server, ACCOUNT) : null;
-    if (view === null || !isRunning()) return this.gone(name);
-    this.#views.set(name, view);
-    for (const [stream, { state }] of view) {
-      if (state.last > this.furthest(stream).last) this.#furthest.set(stream, state);
+    if (view === null || !isRunning()) {
+      this.gone(name);
+      return;
     }
+    this.#views.set(name, view);
+    this.#held.set(name, [...view.keys()]);
+    for (const [stream, { state }] of view) this.#advance(stream, state);
     if (!this.#erased.memory.has(name) || (await complaintOf(server)) !== null) return;
     if (isRunning()) for (const erased of Object.values(this.#erased)) erased.delete(name);
   }

@@ -1,5 +1,6 @@
 /** Turns a scenario with `streams` into a plan, or into one line that says what is wrong. */
 import { ruleError, usageError } from '../base/errors.js';
+import { objectOf, textOf } from '../base/json.js';
 import { FAULTS_MAX } from '../base/limits.js';
 import { slotsOf } from '../base/member.js';
 import { plain } from '../base/one-line.js';
@@ -14,7 +15,7 @@ import { placed, TIME_LIMIT_DEFAULT_MS } from '../scenario/parse.js';
 import { issueError } from '../scenario/schema-errors.js';
 import type { FaultPlan } from '../scenario/types.js';
 import { matches } from '../verify/selection.js';
-import { checkChanges, configOf, originOf, replicasOf, selectionOf } from './config.js';
+import { checkChanges, configOf, filled, originOf, replicasOf, selectionOf } from './config.js';
 import type { StreamConfig } from './config.js';
 import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
@@ -37,6 +38,8 @@ export interface Workload {
   readonly rate: number;
   readonly sizes: readonly number[];
   readonly subjects: readonly string[];
+  /** Patterns from which subjects are made that are used only once. */
+  readonly wildcards: readonly string[];
 }
 
 export interface StreamPlan {
@@ -150,6 +153,7 @@ function planStream(
   if (named(config.name) !== stream)
     throw ruleError(`${where}.config.name`, `another stream is named ${plain(config.name)}`);
   checkReplicas(`${where}.config`, replicasOf(config), servers);
+  checkRepublish(where, config, all);
   const origin = named(originOf(config));
   if (origin === undefined) return { where, config, workload: workloadOf(where, stream, all) };
   if (publish !== undefined)
@@ -170,8 +174,7 @@ function workloadOf(
   { config, publish = {} }: ExplicitScenario['streams'][number],
   all: ExplicitScenario['streams'],
 ): Workload {
-  const { subjects: listed } = config;
-  const patterns = Array.isArray(listed) && listed.length > 0 ? listed.map(String) : [config.name];
+  const patterns = patternsOf(config);
   const isTaken = (subject: string): boolean =>
     !/[\s*>]/.test(subject) && patterns.some((pattern) => matches(pattern, subject));
   const stray = publish.subjects?.find((subject) => !isTaken(subject));
@@ -193,12 +196,32 @@ function workloadOf(
     rate: parseCount(`${where}.publish.rate`, rate, { min: 1, max: RATE.max }),
     sizes,
     subjects: publish.subjects ?? [...new Set(examples)],
+    wildcards: publish.subjects ? [] : patterns.filter((each) => filled(each, 'a') !== each),
   };
+}
+
+/** A stream without subjects takes those of its name. */
+function patternsOf({ name, subjects }: StreamConfig): string[] {
+  return Array.isArray(subjects) && subjects.length > 0 ? subjects.map(String) : [name];
+}
+
+/** Errors: usage, if a stream would pass its messages on to another one of the scenario. */
+function checkRepublish(where: string, config: StreamConfig, all: ExplicitScenario['streams']): void {
+  const dest = textOf(objectOf(config['republish'])['dest']).replaceAll(/\{\{.*?\}\}|\$\d+/g, '*');
+  const takes = ({ config: other }: (typeof all)[number]): boolean =>
+    originOf(other) === null &&
+    patternsOf(other).some(
+      (pattern) => matches(pattern, filled(dest, 'a')) || matches(dest, filled(pattern, 'a')),
+    );
+  const taker = dest === '' || dest === '>' ? undefined : all.find(takes);
+  if (taker === undefined) return;
+  const rule = `${plain(taker.config.name)} would store these messages too; write republish: null`;
+  throw ruleError(`${where}.config.republish`, rule);
 }
 
 /** Subjects that match a pattern. */
 function examplesOf(pattern: string): string[] {
-  return ['a', 'b'].map((token) => pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, token));
+  return ['a', 'b'].map((token) => filled(pattern, token));
 }
 
 function planFaults(

@@ -4,12 +4,15 @@ import type { Prng } from '../base/prng.js';
 import { passes } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { publishOnce } from '../nats/jetstream/publish.js';
+import { filled } from './config.js';
 import { SIZE_MIN, type Ledger, type Published } from './ledger.js';
 import type { Workload } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
 /** While this many messages wait for a response, new ones are left out. */
 const PENDING_MAX = 256;
+/** One message in this many gets a subject of its own. */
+const UNIQUE_EVERY = 5;
 
 export class Publisher {
   readonly #admin: JetStreamAdmin;
@@ -18,6 +21,8 @@ export class Publisher {
   readonly #prng: Prng;
   /** The latest message on each subject that `mark` got acknowledged. */
   markers: readonly Published[] = [];
+  /** Whether a message other than a marker was acknowledged. */
+  hasLoadStored = false;
   lastError = 'no response';
 
   constructor(admin: JetStreamAdmin, ledger: Ledger, workload: Workload, prng: Prng) {
@@ -29,20 +34,18 @@ export class Publisher {
 
   /** Publishes at the workload's rate until the signal, and then waits for the responses. */
   async run(signal: AbortSignal): Promise<void> {
-    const { rate, sizes, subjects } = this.#workload;
+    const { rate, sizes } = this.#workload;
     const pending = new Set<Promise<unknown>>();
     const startedMs = performance.now();
     let due = 0;
     while (await passes(1_000 / rate, signal)) {
       for (; due < ((performance.now() - startedMs) * rate) / 1_000; due++) {
-        const [subject, size] = [
-          this.#prng.pick('subject', subjects),
-          this.#prng.pick('size', sizes),
-        ];
+        const [subject, size] = [this.#nextSubject(due), this.#prng.pick('size', sizes)];
         if (pending.size === PENDING_MAX) continue;
-        const sent: Promise<unknown> = this.#publish(subject, size).then(() =>
-          pending.delete(sent),
-        );
+        const sent: Promise<void> = this.#publish(subject, size).then(({ seq }) => {
+          this.hasLoadStored ||= seq !== null;
+          pending.delete(sent);
+        });
         pending.add(sent);
       }
     }
@@ -62,6 +65,14 @@ export class Publisher {
     }
     this.markers = markers;
     return true;
+  }
+
+  /** A limit for each subject never removes the only message of one, so its loss shows. */
+  #nextSubject(nth: number): string {
+    const { subjects, wildcards } = this.#workload;
+    const subject = this.#prng.pick('subject', subjects);
+    if (wildcards.length === 0 || nth % UNIQUE_EVERY !== 0) return subject;
+    return filled(this.#prng.pick('wildcard', wildcards), `once${nth}`);
   }
 
   async #publish(subject: string, size: number): Promise<Published> {

@@ -233,6 +233,8 @@ class Runner {
   }
 
   #noteMissedFaults(): void {
+    if (this.faults.length > 0 && this.faults.every(({ changedNothing }) => changedNothing))
+      this.reasons.push({ verdict: 'uncovered', text: 'no update changed a configuration' });
     for (const { id, kind, status, reason } of this.faults) {
       if (status === 'installed') continue;
       const isUnknown = status === 'indeterminate';
@@ -244,9 +246,9 @@ class Runner {
 
   /** A server that was killed from outside says nothing about the servers. */
   #noteCrashes({ servers }: OwnServers): void {
-    for (const { name, died, hasCrashed, failedStart } of servers.servers) {
-      if (failedStart !== null)
-        this.reasons.push({ verdict: 'violated', text: `${name} does not start: ${failedStart}` });
+    for (const { name, died, hasCrashed, failure } of servers.servers) {
+      if (failure !== null)
+        this.reasons.push({ verdict: 'violated', text: `${name} ${failure}` });
       else if (died !== null)
         this.reasons.push({
           verdict: hasCrashed ? 'violated' : 'harness',

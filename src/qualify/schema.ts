@@ -17,7 +17,7 @@ const publish = z
       .min(1)
       .optional()
       .describe(
-        'subjects to pick from; default: those of the stream, with `a` or `b` for wildcards',
+        'subjects to pick from; default: those of the stream, with `a`, `b` or a unique word for wildcards',
       ),
   })
   .describe('the messages that lockstep publishes to the stream; not for a mirror');

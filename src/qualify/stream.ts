@@ -1,4 +1,5 @@
 /** One stream of a run: the configurations that it had, and the messages that it should hold. */
+import { isDeepStrictEqual } from 'node:util';
 import { minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
@@ -100,6 +101,12 @@ export class TestedStream {
     return `mirror, ${size}${limit === undefined ? '' : `, ${limit}`}`;
   }
 
+  /** Whether an update with these changes would leave the configuration as it is. */
+  has(changes: Json): boolean {
+    const before = { num_replicas: 1, ...this.#config };
+    return isDeepStrictEqual({ ...before, ...changes }, before);
+  }
+
   /** Whether a copy applies the limits of the latest update. */
   isCurrent(copy: { readonly config: Json }): boolean {
     return this.#history.some(
@@ -164,7 +171,7 @@ export class TestedStream {
 
   async #update(changes: Json): Promise<string | null> {
     const config = { ...this.#config, ...changes, name: this.name };
-    const isRetry = JSON.stringify(this.#history.at(-1)!.config) === JSON.stringify(config);
+    const isRetry = isDeepStrictEqual(this.#history.at(-1)!.config, config);
     if (!isRetry) this.#history.push({ config, isReplaced: false, untilMs: null });
     let answer: Json;
     try {

@@ -5,6 +5,7 @@ import { LockstepError, ruleError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { lacksServer } from '../../drivers/nats/driver.js';
 import type { ServerSetup } from '../../drivers/nats/own-servers.js';
+import { isSameFile } from '../../io/output-file.js';
 import { requirePosix } from '../../io/platform.js';
 import { commandLine } from '../../io/program.js';
 import { BINARY, cacheFolder } from '../../nats/servers/cache.js';
@@ -38,6 +39,8 @@ export function openSetup({
       natsServer === undefined ? findServer(process.env)! : binaryOf('--nats-server', natsServer),
     upgradeTo: upgradeTo === undefined ? undefined : binaryOf('--upgrade-to', upgradeTo),
   };
+  if (binaries.upgradeTo !== undefined && isSameFile(binaries.binary, binaries.upgradeTo))
+    throw ruleError(plain(upgradeTo!), 'both versions are this program; name two different ones');
   const file = config === undefined ? null : new ServerConfigFile(config);
   const keys = file === null ? [] : [...readFileSync(file.path, 'utf8').matchAll(OUTWARD)];
   const odd = keys.map(([, key]) => key!).find((key) => key !== key.toLowerCase());

@@ -82,6 +82,8 @@ export class ServerInjector {
     if (refusal !== null) return this.#refused(at, refusal);
     const effect = effectOf(fault.action.kind);
     invariant(typeof effect !== 'string', 'an unsupported fault is never due');
+    // An operator upgrades the next server only when the last one is back.
+    if (fault.action.kind === 'upgrade' && this.ended.size > 0) return false;
     const target = resolveFault(fault, this.#view(fault));
     if (target === null || this.#lifecycle.isStopped) return false;
     return this.#lifecycle.injectAsync(fault, target, (injection) =>
@@ -124,6 +126,10 @@ export class ServerInjector {
     if (losesDisk) this.wiped.add(slot);
     streams.gone(slot);
     await end(server);
+    if (server.failure !== null) {
+      const text = `nats-server ${server.name} ${server.failure}`;
+      onEvent({ kind: 'violation', property: 'orderly stop', slot, seq: null, text, atMs: now() });
+    }
     if (losesDisk) rmSync(server.storeDir, { recursive: true, force: true });
     onEvent({ kind: 'exit', slot, atMs: now(), fault: true, by: fault.id, reason: ends! });
     this.#lifecycle.restartLater(fault, slot, (done) => {

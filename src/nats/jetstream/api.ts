@@ -215,7 +215,8 @@ export class JetStreamApi {
         opt_start_seq: startSeq,
         // Nothing is acknowledged, so the server stops after `atMost` messages.
         ...(atMost === undefined
-          ? { ack_policy: 'none' }
+          ? // Without a value the stream's `consumer_limits` would set one, which this policy forbids.
+            { ack_policy: 'none', max_ack_pending: -1 }
           : { ack_policy: 'explicit', max_ack_pending: atMost }),
         replay_policy: 'instant',
         max_deliver: 1,

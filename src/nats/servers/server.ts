@@ -32,7 +32,7 @@ import {
 } from './config.js';
 import { keepFolder, makeFolder } from './folder.js';
 import { Holds } from './holds.js';
-import { OwnedProcess } from './owned-process.js';
+import { OwnedProcess, type Shutdown } from './owned-process.js';
 
 /** The options for starting a `NatsServer`. */
 export interface ServerOptions {
@@ -51,6 +51,7 @@ export interface ServerOptions {
 }
 
 const START_WITHIN_MS = 20_000;
+const STOP_WITHIN_MS = 60_000;
 /** More than the server's default `lame_duck_duration` of two minutes. */
 const LAME_DUCK_WITHIN_MS = 150_000;
 const VERSION_WITHIN_MS = 10_000;
@@ -62,7 +63,7 @@ const LOG_SHOWN = 400;
 const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
 
 /** Another process may get a server's port while the server is down. */
-const PORT_TAKEN = /address already in use/;
+const PORT_TAKEN = 'address already in use';
 
 /** Looks at LOCKSTEP_NATS_SERVER, then on the PATH, then in the cache; null: there is none. */
 export function findServer(env: Environment): string | null {
@@ -97,8 +98,8 @@ export class NatsServer implements AsyncDisposable {
   readonly #options: ServerOptions;
   /** @internal The program of the next start. */
   binary: string;
-  /** @internal Its last words, if it exited during a start for a reason of its own. */
-  failedStart: string | null = null;
+  /** @internal How a start or an orderly stop went wrong by the server's own fault. */
+  failure: string | null = null;
   #ports: Ports | null = null;
   #process: OwnedProcess | null = null;
   /** Resolves when the last queued stop or restart is over; null: none is in progress. */
@@ -212,17 +213,17 @@ export class NatsServer implements AsyncDisposable {
 
   /** Crashes the server with SIGKILL. Written data survives. Resolves when the process has ended. */
   kill(): Promise<void> {
-    return this.#enqueue(() => this.#end('SIGKILL'));
+    return this.#enqueue(async () => void (await this.#end('SIGKILL')));
   }
 
   /** Like an operator's stop: the server saves its state. Resolves when the process has ended. */
   stop(): Promise<void> {
-    return this.#enqueue(() => this.#end('SIGTERM'));
+    return this.#enqueue(() => this.#endInOrder('SIGTERM', STOP_WITHIN_MS));
   }
 
   /** The server hands over its leaderships, warns and closes its clients, and then exits. */
   stopAsLameDuck(): Promise<void> {
-    return this.#enqueue(() => this.#end('SIGUSR2', LAME_DUCK_WITHIN_MS));
+    return this.#enqueue(() => this.#endInOrder('SIGUSR2', LAME_DUCK_WITHIN_MS));
   }
 
   /**
@@ -290,7 +291,7 @@ export class NatsServer implements AsyncDisposable {
   /** Closes the server permanently: a later restart fails. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
-    await this.stop();
+    await this.#enqueue(async () => void (await this.#end('SIGTERM')));
     if (!this.#isKept) rmSync(this.dir, { recursive: true, force: true });
   }
 
@@ -356,7 +357,8 @@ export class NatsServer implements AsyncDisposable {
     if (signal?.aborted !== true && !refusesFile) this.keep();
     else rmSync(this.dir, { recursive: true, force: true });
     refuseIfEnded(signal);
-    if (server.refused && !PORT_TAKEN.test(endOf(log))) this.failedStart = lastWordsIn(log);
+    if (server.refused && !endOf(log).includes(PORT_TAKEN))
+      this.failure ??= `does not start: ${lastWordsIn(log)}`;
     if (refusesFile) {
       const why = refusalIn(log, this.dir, configFile);
       throw new LockstepError(
@@ -382,12 +384,23 @@ export class NatsServer implements AsyncDisposable {
     writeFileSync(this.configPath, `${lines.join('\n')}\n`);
   }
 
-  async #end(signal: NodeJS.Signals, withinMs?: number): Promise<void> {
+  async #endInOrder(signal: NodeJS.Signals, withinMs: number): Promise<void> {
+    const logged = textIn(this.logFile).length;
+    const shutdown = await this.#end(signal, withinMs);
+    const log = textIn(this.logFile).slice(logged).trimEnd();
+    if (shutdown === 'killed') this.failure ??= `does not stop within ${withinMs / 1_000} s`;
+    // Before 2.11 a server exits with 1 after SIGTERM, so its log decides.
+    else if (shutdown === 'failed' && !log.includes(IN_ORDER))
+      this.failure ??= `crashed while it stopped: ${lastWordsIn(log)}`;
+  }
+
+  /** Undefined: it was not running. */
+  async #end(signal: NodeJS.Signals, withinMs?: number): Promise<Shutdown | undefined> {
     const server = this.#process;
     this.#process = null;
     if (this.#ports !== null) this.#ports = { ...this.#ports, route: null };
     this.#freezes.releaseAll();
-    await server?.end(signal, withinMs);
+    return await server?.end(signal, withinMs);
   }
 }
 

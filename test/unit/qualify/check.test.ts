@@ -125,6 +125,14 @@ describe('limits', () => {
     expect(symptomsOf(check(open, [holding(open, [9, 10])], { periods }))).toEqual([]);
   });
 
+  it('notices sequences that were used for other messages', () => {
+    const periods = [period({ max_msgs: 2 })];
+    const moved = published.map((each) => ({ ...each, seq: each.seq! + (each.seq! > 5 ? 30 : 0) }));
+    const held: Held = moved.slice(-2).map((message) => [message.seq, message]);
+    expect(check(moved, [held], { periods }).hasForeignSequences).toBe(true);
+    expect(check(published, [holding(published, [9, 10])], { periods }).hasForeignSequences).toBe(false);
+  });
+
   it('no limit explains a sequence that was acknowledged twice', () => {
     const again = published.with(1, { ...published[1]!, seq: 1 });
     const periods = [period({ max_msgs: 3 })];

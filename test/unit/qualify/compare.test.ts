@@ -30,6 +30,12 @@ it.each<[Row['cells'], string, string]>([
   expect(comparisonOf([{ name: 'a', cells } as Row], about).result).toBe(overall);
 });
 
+it('a new symptom of a stream that failed before is worse', () => {
+  const lost = cell(1, 'A');
+  const vanished: Cell = { ...lost, findings: [{ ...lost.findings[0]!, symptom: 'vanished' }] };
+  expect(resultOf({ cells: [lost, vanished] }, RUNS)).toBe('worse');
+});
+
 it("a user's streams also go through the upgrade and the rollback", () => {
   const streams = [{ config: { name: 'A' } }];
   const planOf = () => planExplicit({ version: 1, name: 'a', streams, faults: [] }, false);

@@ -50,6 +50,10 @@ describe('a scenario with streams', () => {
     ['streams[0].config.num_replicas', withConfig({ num_replicas: 5 })],
     ['streams[0].config.mirror', withConfig({ mirror: { name: 'S' } })],
     ['streams[0].config.mirror.external', withConfig({ mirror: { name: 'T', external: {} } })],
+    [
+      'streams[1].config.republish',
+      { streams: [...ONE, { config: { name: 'T', republish: { src: 'T', dest: 'S' } } }] },
+    ],
     ['streams[0].info', { streams: [{ info: 'test/fixtures/nats/ORDERS.gaps.json' }] }],
     ['streams[0].publish.size', { streams: [{ ...ONE[0], publish: { size: 3 } }] }],
     ['streams[0].publish.subjects', { streams: [{ ...ONE[0], publish: { subjects: ['T'] } }] }],

@@ -1,8 +1,9 @@
 /** Scenarios with `streams` on real servers, through the commands. The bugs are those of releases. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { findServer } from '../../../../src/nats/servers/server.js';
 import type { Comparison } from '../../../../src/qualify/report/compare.js';
 import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';
@@ -35,6 +36,14 @@ async function command(words: readonly string[]): Promise<Ended & { dir: string;
   const isWritten = readdirSync(dir).includes('summary.json');
   const json: unknown = isWritten && JSON.parse(readFileSync(join(dir, 'summary.json'), 'utf8'));
   return { ...ended, dir, json };
+}
+
+/** A server behind a shell script, whose `$server` is the real one. */
+function wrapped(script: string): string {
+  const head = `#!/bin/sh\nserver='${findServer(process.env)!}'\n[ "$1" = --version ] && exec "$server" "$1"`;
+  const path = fileOf(`${head}\n${script}\n`);
+  chmodSync(path, 0o755);
+  return path;
 }
 
 function run(scenario: string, ...flags: string[]): ReturnType<typeof command> {
@@ -115,6 +124,30 @@ onServers('streams on servers', () => {
     const [, mirror] = (json as StreamsSummary).streams;
     expect(mirror!.symptom).toBeNull();
     if (mirror!.verdict === 'held') expect(mirror!.removedByLimits).toBeGreaterThan(0);
+  });
+
+  it.concurrent('a bucket that loses its blocks fails, although its keys are rewritten', async () => {
+    const limits = { max_msgs_per_subject: 1, consumer_limits: { max_ack_pending: 1_000 } };
+    const streams = [{ config: { name: 'KV', subjects: ['kv.>'], ...limits } }];
+    const scenario = scenarioOf({ streams, faults: [{ stop: 'r1', at: '2s', restartAfter: '1ms' }] });
+    const forgetful = wrapped('find "$(dirname "$2")" -name "*.blk" -delete; exec "$server" "$@"');
+    const [sound, broken] = await Promise.all([run(scenario), run(scenario, '--nats-server', forgetful)]);
+    expect([sound.code, broken.code]).toEqual([0, 1]);
+  });
+
+  it.concurrent('a crash during an orderly stop is a finding', async () => {
+    const trap = `trap 'kill -9 $child; echo "panic: planted"; exit 2' TERM`;
+    const crashing = wrapped(`${trap}\n"$server" "$@" & child=$!\nwait $child`);
+    const faults = [{ stop: 'r1', at: '500ms', restartAfter: '1ms' }];
+    const { code, stdout } = await run(scenarioOf({ faults }), '--nats-server', crashing);
+    expect([code, stdout]).toEqual([1, expect.stringContaining('panic: planted')]);
+  });
+
+  it.concurrent.each([
+    ['refuses its whole load', { streams: [{ config: { name: 'S', max_msg_size: 100 } }] }, 2],
+    ['is updated to what it was', { faults: [{ update: { num_replicas: 1 }, at: '1ms' }] }, 4],
+  ])('a stream that %s does not pass', async (_, fields, code) => {
+    expect((await run(scenarioOf(fields))).code).toBe(code);
   });
 
   it.concurrent('a run that its time limit ends does not pass', async () => {

@@ -1,0 +1,35 @@
+/** What the monitor remembers of the servers' reports. */
+import { expect, it } from 'vitest';
+import type { NatsServer } from '../../../src/nats/servers/server.js';
+import { ClusterMonitor } from '../../../src/qualify/monitor.js';
+
+type States = Record<string, { first_seq: number; last_seq: number; messages: number }>;
+
+function serverWith(name: string, states: States): NatsServer {
+  const monitor = () => {
+    const streams = Object.entries(states).map(([stream, state]) => ({ name: stream, state }));
+    return Promise.resolve({ account_details: [{ stream_detail: streams }] });
+  };
+  return { name, isUp: true, isInTransition: false, monitor } as unknown as NatsServer;
+}
+
+it('remembers what a stream held before a purge, however far it grows afterwards', async () => {
+  const states: States = { M: { first_seq: 1, last_seq: 70, messages: 70 } };
+  const monitor = new ClusterMonitor([serverWith('n1', states)]);
+  await monitor.refresh();
+  states['M'] = { first_seq: 71, last_seq: 200, messages: 130 };
+  await monitor.refresh();
+  expect(monitor.fullest('M')).toMatchObject({ last: 70, messages: 70 });
+  expect(monitor.furthest('M').last).toBe(200);
+});
+
+it('counts an erased server only for the streams that it held', async () => {
+  const state = { first_seq: 1, last_seq: 1, messages: 1 };
+  const servers = [serverWith('n1', { A: state, B: state }), serverWith('n2', { B: state })];
+  const monitor = new ClusterMonitor(servers);
+  await monitor.refresh();
+  monitor.erased('n2', 'file');
+  expect([monitor.erasedAtOnce('A', 'file'), monitor.erasedAtOnce('B', 'file')]).toEqual([0, 1]);
+  monitor.erased('n1', 'file');
+  expect([monitor.erasedAtOnce('B', 'file'), monitor.erasedAtOnce('B', 'memory')]).toEqual([2, 0]);
+});
