@@ -9,3 +9,4 @@ streams:
   - config: { name: MIRROR, mirror: { name: ORDERS }, max_msgs: 5, discard: new }
 faults:
   - { update: { max_msgs: -1 }, stream: MIRROR, at: 3s }
+expect: { stallAtMost: 30s }

@@ -8,7 +8,13 @@ import type { Evidence } from '../base/decision.js';
 import { counted, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
 import type { Published } from './ledger.js';
-import { removable, removesMessages, writesMarkers, type Entry, type LimitPeriod } from './limits.js';
+import {
+  removable,
+  removesMessages,
+  writesMarkers,
+  type Entry,
+  type LimitPeriod,
+} from './limits.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
 const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;

@@ -151,7 +151,7 @@ function checkFeatures(where: string, config: Json): void {
   const { retention } = config;
   if (retention !== 'interest' && retention !== 'workqueue') return;
   const why = `the replicas of a stream with ${retention} retention cannot be read unchanged`;
-  throw ruleError(`${where}.retention`, `${why}; write limits`);
+  throw ruleError(`${where}.retention`, `${why}; write config: { retention: limits }`);
 }
 
 function withoutKeys(json: Json, isLeftOut: (key: string, value: unknown) => boolean): Json {

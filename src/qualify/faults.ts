@@ -184,7 +184,7 @@ export class FaultSchedule {
     if (factsOf(kind).losesDisk === true) monitor.erased(server, 'file');
   }
 
-  #recordFault({ id, state, slot, atMs, reason }: FaultEvent): void {
+  #recordFault({ id, state, slot, links, atMs, reason }: FaultEvent): void {
     const progress = this.#progress.get(id)!;
     if (state === 'healed') {
       progress.isHealed = true;

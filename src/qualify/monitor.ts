@@ -112,7 +112,8 @@ export class ClusterMonitor {
     this.#furthest.set(stream, state);
     const fullest = this.#fullest.get(stream) ?? state;
     const hasKeptAll =
-      fullest.messages === 0 || (state.first <= fullest.first && state.messages >= fullest.messages);
+      fullest.messages === 0 ||
+      (state.first <= fullest.first && state.messages >= fullest.messages);
     if (hasKeptAll) this.#fullest.set(stream, state);
   }
 

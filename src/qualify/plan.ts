@@ -206,7 +206,11 @@ function patternsOf({ name, subjects }: StreamConfig): string[] {
 }
 
 /** Errors: usage, if a stream would pass its messages on to another one of the scenario. */
-function checkRepublish(where: string, config: StreamConfig, all: ExplicitScenario['streams']): void {
+function checkRepublish(
+  where: string,
+  config: StreamConfig,
+  all: ExplicitScenario['streams'],
+): void {
   const dest = textOf(objectOf(config['republish'])['dest']).replaceAll(/\{\{.*?\}\}|\$\d+/g, '*');
   const takes = ({ config: other }: (typeof all)[number]): boolean =>
     originOf(other) === null &&

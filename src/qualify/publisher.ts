@@ -9,6 +9,7 @@ import { SIZE_MIN, type Ledger, type Published } from './ledger.js';
 import type { Workload } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
+const TICK_MIN_MS = 20;
 /** While this many messages wait for a response, new ones are left out. */
 const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
@@ -32,19 +33,23 @@ export class Publisher {
     this.#prng = prng;
   }
 
-  /** Publishes at the workload's rate until the signal, and then waits for the responses. */
-  async run(signal: AbortSignal): Promise<void> {
+  /**
+   * Publishes at the workload's rate until the signal, and then waits for the responses. A late
+   * tick is not made up for, so that a busy machine does not turn the load into bursts.
+   *
+   * @param onStarted  called when the first message has its outcome
+   */
+  async run(signal: AbortSignal, onStarted: () => void): Promise<void> {
     const { rate, sizes } = this.#workload;
-    const pending = new Set<Promise<unknown>>();
-    const startedMs = performance.now();
-    let due = 0;
-    while (await passes(1_000 / rate, signal)) {
-      for (; due < ((performance.now() - startedMs) * rate) / 1_000; due++) {
-        const [subject, size] = [this.#nextSubject(due), this.#prng.pick('size', sizes)];
-        if (pending.size === PENDING_MAX) continue;
+    const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
+    const pending = new Set<Promise<void>>();
+    for (let nth = 0; await passes((1_000 * perTick) / rate, signal); ) {
+      for (let left = perTick; left > 0 && pending.size < PENDING_MAX; left--) {
+        const [subject, size] = [this.#nextSubject(nth++), this.#prng.pick('size', sizes)];
         const sent: Promise<void> = this.#publish(subject, size).then(({ seq }) => {
           this.hasLoadStored ||= seq !== null;
           pending.delete(sent);
+          onStarted();
         });
         pending.add(sent);
       }

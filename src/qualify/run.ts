@@ -222,8 +222,13 @@ class Runner {
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     const origins = streams.filter(({ origin }) => origin === null);
-    const publishing = origins.map(({ publisher }) => publisher.run(stop.signal));
+    const publishing: Promise<void>[] = [];
+    const started = origins.map(
+      ({ publisher }) =>
+        new Promise<void>((resolve) => publishing.push(publisher.run(stop.signal, resolve))),
+    );
     try {
+      await unlessAborted(Promise.all(started), signal);
       const faults = schedule.run(signal).then(() => passes(TAIL_MS, signal));
       await Promise.all([faults, passes(this.#plan.durationMs, signal)]);
     } finally {
@@ -247,8 +252,7 @@ class Runner {
   /** A server that was killed from outside says nothing about the servers. */
   #noteCrashes({ servers }: OwnServers): void {
     for (const { name, died, hasCrashed, failure } of servers.servers) {
-      if (failure !== null)
-        this.reasons.push({ verdict: 'violated', text: `${name} ${failure}` });
+      if (failure !== null) this.reasons.push({ verdict: 'violated', text: `${name} ${failure}` });
       else if (died !== null)
         this.reasons.push({
           verdict: hasCrashed ? 'violated' : 'harness',

@@ -7,7 +7,7 @@ const size = z.union([z.number(), line], 'a size in bytes, such as 128 or 64KiB'
 
 const publish = z
   .strictObject({
-    rate: count.optional().describe('messages a second, up to 1,000; default 20'),
+    rate: count.optional().describe('at most this many messages a second, up to 1,000; default 20'),
     size: z
       .union([size, z.array(size).min(1)], 'a size such as 128 or 64KiB, or a list of sizes')
       .optional()

@@ -74,6 +74,7 @@ export class EvidenceFiles implements Disposable {
     const comments = [
       `${summary.verdict} on nats-server ${versionText(summary)}`,
       ...findingsOf(summary).map(({ stream, text }) => `${stream ?? 'server'}: ${text}`),
+      `replay: ${replay}`,
     ];
     const header = comments.map((line) => `# ${printable(line)}\n`).join('');
     const scenario = stringify(plan.scenario, { aliasDuplicateObjects: false });

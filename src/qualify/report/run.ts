@@ -42,7 +42,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('faults', few(faults.map(faultText))),
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
-    ...section('messages', streams.length === 0 ? [] : [messagesText(streams)]),
+    ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
     ...section('/healthz', verdict === 'held' && health.length === 0 ? [] : orOk(health, streams)),
     ...section('logs', verdict === 'held' ? [] : [options.logs]),
   ];
@@ -79,22 +79,23 @@ function streamLines({ name, traits, verdict, symptom, reasons }: StreamResult):
 
 function faultText({ kind, status, server, atMs, changedNothing }: FaultOutcome): string {
   const what = server === null ? kind : `${kind} ${server}`;
-  if (status === 'installed') 
+  if (status === 'installed')
     return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : ''}`;
   return `${what} ${status === 'indeterminate' ? 'may not have happened' : 'did not happen'}`;
 }
 
-function messagesText(streams: readonly StreamResult[]): string {
+function messageLines(streams: readonly StreamResult[]): string[] {
   const published = streams.filter(({ origin }) => origin === null);
   const removed = sumOf(streams, ({ removedByLimits }) => removedByLimits);
   const replicas = counted(
     sumOf(streams, ({ servers }) => servers.length),
     'replica',
   );
-  return (
-    `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged, ` +
-    `${grouped(sumOf(published, ({ unacknowledged }) => unacknowledged))} not; ` +
-    `${grouped(sumOf(streams, ({ matched }) => matched))} copies found on ${replicas}` +
-    (removed === 0 ? '' : `, ${grouped(removed)} removed by limits`)
-  );
+  const unacknowledged = sumOf(published, (stream) => stream.unacknowledged);
+  return [
+    `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
+      (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`),
+    `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
+      (removed === 0 ? '' : `; limits had removed ${grouped(removed)}`),
+  ];
 }

@@ -130,7 +130,9 @@ describe('limits', () => {
     const moved = published.map((each) => ({ ...each, seq: each.seq! + (each.seq! > 5 ? 30 : 0) }));
     const held: Held = moved.slice(-2).map((message) => [message.seq, message]);
     expect(check(moved, [held], { periods }).hasForeignSequences).toBe(true);
-    expect(check(published, [holding(published, [9, 10])], { periods }).hasForeignSequences).toBe(false);
+    expect(check(published, [holding(published, [9, 10])], { periods }).hasForeignSequences).toBe(
+      false,
+    );
   });
 
   it('no limit explains a sequence that was acknowledged twice', () => {

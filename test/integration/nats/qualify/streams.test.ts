@@ -64,21 +64,30 @@ onServers('streams on servers', () => {
     },
   );
 
-  it.concurrent('a sweep finds the shifted mirror, shrinks it and keeps the evidence', async () => {
-    const { code, json, dir } = await command([
-      'sweep',
-      'nats/full-mirror',
-      '--on',
-      'nats',
-      '--seeds',
-      '1',
-    ]);
-    const { findings } = json as StreamsSweepSummary;
-    const shrunk = { failed: 5, repeats: 5, isMinimal: true };
-    expect(findings).toMatchObject([{ symptom: 'shifted', stream: 'MIRROR', shrunk }]);
-    expect(findings[0]!.run.faults).toEqual([]);
+  it.concurrent('a mirror that was full for a moment shifts its sequences', async () => {
+    // If two refused messages reach the mirror at once, it gets stuck instead.
+    const flags = ['--on', 'nats', '--seeds', '3', '--shrink-limit', '1ms'];
+    const { code, json } = await command(['sweep', 'nats/full-mirror', ...flags]);
+    const { seeds, findings } = json as StreamsSweepSummary;
+    expect(seeds.map(({ heldStreams }) => heldStreams)).toEqual([1, 1, 1]);
+    expect(findings).toContainEqual(expect.objectContaining({ symptom: 'shifted', stream: 'MIRROR' }));
     expect(code).toBe(1);
-    const name = 'shifted-mirror-1-replica-discard-new-1';
+  });
+
+  it.concurrent('a sweep shrinks a loss to its stream and fault, and keeps the evidence', async () => {
+    const streams = [...ONE, { config: { name: 'OTHER' } }];
+    const faults = [
+      { reload: 'r1', at: '1ms' },
+      { truncate: 'r1', stream: 'S', at: '1s', restartAfter: '10ms' },
+    ];
+    const scenario = scenarioOf({ streams, faults });
+    const { code, json, dir } = await command(['sweep', scenario, '--on', 'nats', '--seeds', '1']);
+    const shrunk = { failed: 5, repeats: 5, isMinimal: true };
+    const smallest = { streams: [{ name: 'S' }], faults: [{ kind: 'truncate' }] };
+    const { findings } = json as StreamsSweepSummary;
+    expect(findings).toMatchObject([{ symptom: 'lost', shrunk, run: smallest }]);
+    expect(code).toBe(1);
+    const name = 'lost-stream-1-replica-1';
     const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
     expect(read(`replay-${name}.yaml`)).toMatch(/^# violated on nats-server \d/);
     expect(read(`log-${name}-n1.txt`)).toContain('Starting nats-server');
@@ -98,12 +107,6 @@ onServers('streams on servers', () => {
       expect(verdict).toBe('held');
     },
   );
-
-  it.concurrent('acknowledged messages in a truncated block are lost', async () => {
-    const faults = [{ truncate: 'r1', at: '1s', restartAfter: '10ms' }];
-    const { code, json } = await run(scenarioOf({ faults }));
-    expect([code, (json as StreamsSummary).streams[0]!.symptom]).toEqual([1, 'lost']);
-  });
 
   it.concurrent('a stream in memory promises nothing beyond its only server', async () => {
     const streams = [...ONE, { config: { name: 'M', storage: 'memory' } }];
@@ -126,14 +129,25 @@ onServers('streams on servers', () => {
     if (mirror!.verdict === 'held') expect(mirror!.removedByLimits).toBeGreaterThan(0);
   });
 
-  it.concurrent('a bucket that loses its blocks fails, although its keys are rewritten', async () => {
-    const limits = { max_msgs_per_subject: 1, consumer_limits: { max_ack_pending: 1_000 } };
-    const streams = [{ config: { name: 'KV', subjects: ['kv.>'], ...limits } }];
-    const scenario = scenarioOf({ streams, faults: [{ stop: 'r1', at: '2s', restartAfter: '1ms' }] });
-    const forgetful = wrapped('find "$(dirname "$2")" -name "*.blk" -delete; exec "$server" "$@"');
-    const [sound, broken] = await Promise.all([run(scenario), run(scenario, '--nats-server', forgetful)]);
-    expect([sound.code, broken.code]).toEqual([0, 1]);
-  });
+  it.concurrent(
+    'a bucket that loses its blocks fails, although its keys are rewritten',
+    async () => {
+      const limits = { max_msgs_per_subject: 1, consumer_limits: { max_ack_pending: 1_000 } };
+      const streams = [{ config: { name: 'KV', subjects: ['kv.>'], ...limits } }];
+      const scenario = scenarioOf({
+        streams,
+        faults: [{ stop: 'r1', at: '2s', restartAfter: '1ms' }],
+      });
+      const forgetful = wrapped(
+        'find "$(dirname "$2")" -name "*.blk" -delete; exec "$server" "$@"',
+      );
+      const [sound, broken] = await Promise.all([
+        run(scenario),
+        run(scenario, '--nats-server', forgetful),
+      ]);
+      expect([sound.code, broken.code]).toEqual([0, 1]);
+    },
+  );
 
   it.concurrent('a crash during an orderly stop is a finding', async () => {
     const trap = `trap 'kill -9 $child; echo "panic: planted"; exit 2' TERM`;
@@ -167,11 +181,11 @@ onServers('streams on servers', () => {
     "a server's configuration applies, apart from its users and its ports",
     async () => {
       const lines = [
-        'max_payload: 100',
+        'max_payload: 5000',
         'authorization { user: a, password: b }',
         'websocket { port: 1 }',
       ];
-      const streams = [{ config: { name: 'S' }, publish: { size: [16, 200] } }];
+      const streams = [{ config: { name: 'S' }, publish: { size: [16, 8_000] } }];
       const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
       const [stream] = (json as StreamsSummary).streams;
       expect(stream).toMatchObject({ verdict: 'held' });
