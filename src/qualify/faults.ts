@@ -30,6 +30,8 @@ export interface FaultOutcome {
   /** Milliseconds since every stream had its first message. */
   atMs: number | null;
   server: string | null;
+  /** For a partition: the separated replicas. */
+  links?: string;
   /** The streams of which that server held a copy, by its role. */
   roles: Record<string, 'leader' | 'follower'>;
   reason: string | null;
@@ -191,6 +193,7 @@ export class FaultSchedule {
       return;
     }
     const server = slot === null ? null : this.#options.own.serverOf(slot);
+    if (links !== undefined) progress.outcome.links = links.text;
     const roles = this.#roles.get(server ?? '') ?? {};
     Object.assign(progress.outcome, {
       status: state,

@@ -43,7 +43,7 @@ export class Publisher {
     const { rate, sizes } = this.#workload;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
     const pending = new Set<Promise<void>>();
-    for (let nth = 0; await passes((1_000 * perTick) / rate, signal); ) {
+    for (let nth = 0; await passes((1_000 * perTick) / rate, signal);) {
       for (let left = perTick; left > 0 && pending.size < PENDING_MAX; left--) {
         const [subject, size] = [this.#nextSubject(nth++), this.#prng.pick('size', sizes)];
         const sent: Promise<void> = this.#publish(subject, size).then(({ seq }) => {

@@ -11,7 +11,7 @@ const EXAMPLES: readonly Example[] = [
   ['five replicas, messages of 1 KiB', 'bench --replicas 5 --size 1KiB'],
   ['the same work and the same faults on real servers, in turns', 'bench --beside nats-server'],
   ['your own cluster, with streams that are removed', 'bench --on nats --cluster nats://a:4222'],
-  ['how fast a scenario of yours is played', 'bench a.yaml'],
+  ['how fast a scenario of yours runs', 'bench a.yaml'],
   ['did anything become slower', 'bench --compare before/bench.json'],
   ['more runs, for figures that are to be quoted', 'bench --thorough --out-dir figures'],
 ];
@@ -39,7 +39,7 @@ export function addBenchCommand(program: Command): void {
     .option('--messages <n>', 'mirrored as fast as possible; default 1,000,000, fewer on servers')
     .option(
       '--rate <n>',
-      'messages a second while faults strike (default 1,000); with --cluster also a limit',
+      'messages a second during faults (default 1,000); with --cluster also a limit',
     )
     .option('--skip <encoding>', 'of a gap: entries or range; default both')
     .option(

@@ -76,7 +76,7 @@ function writeNew({ path, text }: StartFile): 'wrote' | 'kept' {
 
 function nextLines({ add, exec }: PackageManager): string[] {
   return [
-    `play it:       ${commandLine(['run', 'lockstep.yaml'])}`,
+    `run it:        ${commandLine(['run', 'lockstep.yaml'])}`,
     `add packages:  ${add} ${PACKAGES}`,
     `get a server:  ${commandLine(['nats', 'install'])}`,
     `test it:       ${exec} vitest run lockstep.test.ts lockstep-service.test.ts`,

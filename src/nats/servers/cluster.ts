@@ -170,7 +170,10 @@ async function openProxies(
   for (const from of names) {
     for (const to of names) {
       if (from === to) continue;
-      proxies.set(`${from}>${to}`, await RouteProxy.open(() => portOf(to)));
+      const proxy = await RouteProxy.open(() => portOf(to));
+      proxies.set(`${from}>${to}`, proxy);
+      proxy.opposite = proxies.get(`${to}>${from}`) ?? null;
+      if (proxy.opposite !== null) proxy.opposite.opposite = proxy;
     }
   }
   return proxies;

@@ -16,6 +16,12 @@ export interface Tap extends Readonly<Record<Way, Duplex>> {
   close(unsent: Buffer | null): void;
 }
 
+/**
+ * Two servers that dial each other at the same moment each close the other's connection as a
+ * duplicate, and retry. A late proxy would pass both on together every time, so one has to wait.
+ */
+const HEAD_START_MS = 500;
+
 export class RouteProxy implements AsyncDisposable {
   readonly #listener: Server;
   readonly #target: () => number | null;
@@ -23,6 +29,11 @@ export class RouteProxy implements AsyncDisposable {
   /** How many cuts hold each direction, and how many reject. Overlapping cuts end one by one. */
   readonly #held = { there: 0, back: 0 };
   #rejecting = 0;
+  /** The proxy through which the other server dials this one. */
+  opposite: RouteProxy | null = null;
+  #connectedMs = -Infinity;
+  /** Connections that wait for the head start of the opposite proxy. */
+  readonly #waiting = new Map<Socket, NodeJS.Timeout>();
   readonly #openTap: (() => Tap) | null;
 
   private constructor(target: () => number | null, openTap: (() => Tap) | null) {
@@ -78,6 +89,10 @@ export class RouteProxy implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const closed = once(this.#listener, 'close');
     this.#listener.close();
+    for (const [socket, timer] of this.#waiting) {
+      clearTimeout(timer);
+      socket.destroy();
+    }
     for (const passage of this.#passages) passage.reset();
     await closed;
   }
@@ -99,11 +114,25 @@ export class RouteProxy implements AsyncDisposable {
       near.resetAndDestroy();
       return;
     }
+    if (this.opposite !== null && performance.now() < this.opposite.#connectedMs + HEAD_START_MS) {
+      this.#acceptLater(near);
+      return;
+    }
+    this.#connectedMs = performance.now();
     const passage = new Passage(near, (ended) => this.#passages.delete(ended));
     this.#passages.add(passage);
     // Opening a connection needs packets in both directions.
     if (this.#held.there === 0 && this.#held.back === 0) passage.connect(port, this.#openTap);
     else passage.starve();
+  }
+
+  #acceptLater(near: Socket): void {
+    const ignore = (): void => undefined;
+    const accept = (): void => {
+      this.#waiting.delete(near);
+      if (!near.destroyed) this.#accept(near.off('error', ignore));
+    };
+    this.#waiting.set(near.on('error', ignore), setTimeout(accept, HEAD_START_MS));
   }
 }
 

@@ -77,8 +77,8 @@ function streamLines({ name, traits, verdict, symptom, reasons }: StreamResult):
   return [head, ...reasons.map((reason) => `  ${reason}`)];
 }
 
-function faultText({ kind, status, server, atMs, changedNothing }: FaultOutcome): string {
-  const what = server === null ? kind : `${kind} ${server}`;
+function faultText({ kind, status, server, links, atMs, changedNothing }: FaultOutcome): string {
+  const what = `${kind} ${server ?? links ?? ''}`.trimEnd();
   if (status === 'installed')
     return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : ''}`;
   return `${what} ${status === 'indeterminate' ? 'may not have happened' : 'did not happen'}`;

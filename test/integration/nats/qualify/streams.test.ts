@@ -70,30 +70,42 @@ onServers('streams on servers', () => {
     const { code, json } = await command(['sweep', 'nats/full-mirror', ...flags]);
     const { seeds, findings } = json as StreamsSweepSummary;
     expect(seeds.map(({ heldStreams }) => heldStreams)).toEqual([1, 1, 1]);
-    expect(findings).toContainEqual(expect.objectContaining({ symptom: 'shifted', stream: 'MIRROR' }));
+    expect(findings).toContainEqual(
+      expect.objectContaining({ symptom: 'shifted', stream: 'MIRROR' }),
+    );
     expect(code).toBe(1);
   });
 
-  it.concurrent('a sweep shrinks a loss to its stream and fault, and keeps the evidence', async () => {
-    const streams = [...ONE, { config: { name: 'OTHER' } }];
-    const faults = [
-      { reload: 'r1', at: '1ms' },
-      { truncate: 'r1', stream: 'S', at: '1s', restartAfter: '10ms' },
-    ];
-    const scenario = scenarioOf({ streams, faults });
-    const { code, json, dir } = await command(['sweep', scenario, '--on', 'nats', '--seeds', '1']);
-    const shrunk = { failed: 5, repeats: 5, isMinimal: true };
-    const smallest = { streams: [{ name: 'S' }], faults: [{ kind: 'truncate' }] };
-    const { findings } = json as StreamsSweepSummary;
-    expect(findings).toMatchObject([{ symptom: 'lost', shrunk, run: smallest }]);
-    expect(code).toBe(1);
-    const name = 'lost-stream-1-replica-1';
-    const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
-    expect(read(`replay-${name}.yaml`)).toMatch(/^# violated on nats-server \d/);
-    expect(read(`log-${name}-n1.txt`)).toContain('Starting nats-server');
-    expect(read(`log-${name}-n1-config.txt`)).toContain('password: "***"');
-    expect(read('junit.xml')).toContain('failures="1"');
-  });
+  it.concurrent(
+    'a sweep shrinks a loss to its stream and fault, and keeps the evidence',
+    async () => {
+      const streams = [...ONE, { config: { name: 'OTHER' } }];
+      const faults = [
+        { reload: 'r1', at: '1ms' },
+        { truncate: 'r1', stream: 'S', at: '1s', restartAfter: '10ms' },
+      ];
+      const scenario = scenarioOf({ streams, faults });
+      const { code, json, dir } = await command([
+        'sweep',
+        scenario,
+        '--on',
+        'nats',
+        '--seeds',
+        '1',
+      ]);
+      const shrunk = { failed: 5, repeats: 5, isMinimal: true };
+      const smallest = { streams: [{ name: 'S' }], faults: [{ kind: 'truncate' }] };
+      const { findings } = json as StreamsSweepSummary;
+      expect(findings).toMatchObject([{ symptom: 'lost', shrunk, run: smallest }]);
+      expect(code).toBe(1);
+      const name = 'lost-stream-1-replica-1';
+      const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
+      expect(read(`replay-${name}.yaml`)).toMatch(/^# violated on nats-server \d/);
+      expect(read(`log-${name}-n1.txt`)).toContain('Starting nats-server');
+      expect(read(`log-${name}-n1-config.txt`)).toContain('password: "***"');
+      expect(read('junit.xml')).toContain('failures="1"');
+    },
+  );
 
   it.skipIf(lacksVersions).concurrent(
     'a rolling upgrade restarts each server with the new binary',

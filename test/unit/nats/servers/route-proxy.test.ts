@@ -108,3 +108,16 @@ it('proxy: the other server is down: reset', async () => {
   port = null;
   await expect(dial().then(next)).rejects.toMatchObject({ code: 'ECONNRESET' });
 });
+
+it('proxy: of two servers that dial each other at once, the second is connected later', async () => {
+  await using opposite = await RouteProxy.open(() => port);
+  proxy.opposite = opposite;
+  const accepted: number[] = [];
+  echo.on('connection', () => accepted.push(performance.now()));
+  const dialedMs = performance.now();
+  const first = connect(Number(new URL(opposite.url).port), '127.0.0.1');
+  clients.push(first.on('error', () => undefined));
+  await ask(first, 'a');
+  expect(await ask(await dial(), 'b')).toBe('b');
+  expect(accepted[1]! - dialedMs).toBeGreaterThanOrEqual(500);
+});
