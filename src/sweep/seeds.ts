@@ -113,7 +113,7 @@ export async function playPlan(
   const driver = simDriverWith({
     hasher,
     planted,
-    taps: observer,
+    observers: observer,
     onFault: (cell, id) => injected.push([cell, id]),
     onHealed: (cells) => (healedCells = cells),
   });

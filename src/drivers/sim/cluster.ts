@@ -26,7 +26,7 @@ import type { SeedFailure } from '../../run/seed-report.js';
 export interface SimOptions {
   /** Default: the conditions of the plan. */
   readonly conditions?: Conditions;
-  readonly taps?: WorldObservers | undefined;
+  readonly observers?: WorldObservers | undefined;
   /** Faults may be added during the run, and with them members. */
   readonly takesMore?: boolean | undefined;
   /** As in the plan of a world. */
@@ -66,10 +66,10 @@ export class SimCluster implements RunningCluster {
         planted: options.planted,
       },
       slots: options.takesMore === true ? Math.max(REPLICAS_MAX, plan.replicas) : undefined,
-      conditions: options.conditions ?? conditionsOf(plan, options.taps),
+      conditions: options.conditions ?? conditionsOf(plan, options.observers),
       hasher,
       onEvent,
-      taps: options.taps,
+      observers: options.observers,
       armed: (node, view) => {
         this.#injector.fireDue(node, view);
       },
@@ -181,8 +181,8 @@ export class SimCluster implements RunningCluster {
 
 function conditionsOf(
   { seed, conditions, timing }: Plan,
-  taps: WorldObservers | undefined,
+  observers: WorldObservers | undefined,
 ): Conditions {
   if (conditions === undefined) return timing === undefined ? CALM : SERVERS;
-  return drawConditions(createPrng(seed, taps?.onDraw).fork('conditions'));
+  return drawConditions(createPrng(seed, observers?.onDraw).fork('conditions'));
 }

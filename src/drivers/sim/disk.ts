@@ -59,7 +59,7 @@ export class SimDisk implements JournalView {
   readonly #counts = { slowed: 0, waited: 0, failed: 0, cutOff: 0 };
   /** Requests that wait for room, in order. */
   #waiting: Request[] = [];
-  readonly #agenda: EventQueue;
+  readonly #eventQueue: EventQueue;
   readonly #prng: Prng;
   readonly #journal: CheckedJournal;
   readonly #violated: CheckedJournalOptions['violated'];
@@ -78,8 +78,8 @@ export class SimDisk implements JournalView {
   /** The next crash leaves a part of the write that is under way. */
   #tears = false;
 
-  constructor(agenda: EventQueue, speed: DiskSpeed, options: CheckedJournalOptions) {
-    this.#agenda = agenda;
+  constructor(eventQueue: EventQueue, speed: DiskSpeed, options: CheckedJournalOptions) {
+    this.#eventQueue = eventQueue;
     this.#prng = options.prng;
     this.#speed = speed;
     this.#violated = options.violated;
@@ -150,7 +150,7 @@ export class SimDisk implements JournalView {
     const request = this.#request('write', fromUs);
     this.#underWay.push({ write, request, completed });
     if (this.#tear !== null && write.entries.length > 0) this.#tearThis(this.#tear);
-    this.#agenda.at(this.#lastDoneUs, this.#end, request);
+    this.#eventQueue.at(this.#lastDoneUs, this.#end, request);
   }
 
   /** Ends a turn: the journal writes what the turn handed over. */
@@ -226,14 +226,14 @@ export class SimDisk implements JournalView {
       refusesWrites: () => this.#refusesWrites,
       sync: (ended) => {
         if (this.#lastRequest?.isDone !== false) {
-          const request = this.#request('sync', this.#agenda.nowUs);
-          this.#agenda.at(this.#lastDoneUs, this.#end, request);
+          const request = this.#request('sync', this.#eventQueue.nowUs);
+          this.#eventQueue.at(this.#lastDoneUs, this.#end, request);
         }
         this.#lastRequest!.syncs.push(ended);
       },
       after: (ms, due) => {
         let life: number | null = this.#life;
-        this.#agenda.after(ms * 1_000, () => {
+        this.#eventQueue.after(ms * 1_000, () => {
           if (life === this.#life) due();
         });
         return () => {
@@ -291,8 +291,8 @@ export class SimDisk implements JournalView {
     this.#tear = null;
     const life = this.#life;
     const tearing = this.#tearing;
-    const { nowUs } = this.#agenda;
-    this.#agenda.at(nowUs + Math.floor((this.#lastDoneUs - nowUs) / 2), () => {
+    const { nowUs } = this.#eventQueue;
+    this.#eventQueue.at(nowUs + Math.floor((this.#lastDoneUs - nowUs) / 2), () => {
       if (life !== this.#life || tearing !== this.#tearing) return;
       this.#tears = true;
       this.#counts.cutOff++;

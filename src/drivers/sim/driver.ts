@@ -30,9 +30,9 @@ export function simDriverWith(options: SimDriverOptions): Driver {
     playHealed: async (plan, given) => {
       checkPlan(plan);
       const { playHealed } = await (healedRun ??= import('./healed/run.js'));
-      const { taps, planted } = options;
+      const { observers, planted } = options;
       const made = { ...plan, origin: madeOrigin('sim', plan), heal: plan.heal! };
-      const { cells, ...healed } = await playHealed(made, { ...given, taps, planted });
+      const { cells, ...healed } = await playHealed(made, { ...given, observers, planted });
       options.onHealed?.(cells);
       return healed;
     },

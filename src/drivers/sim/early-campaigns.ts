@@ -11,7 +11,7 @@ import type { EventQueue } from './event-queue.js';
 import type { EarlyCampaigns, SimNode } from './node.js';
 
 export class Campaigning {
-  readonly #agenda: EventQueue;
+  readonly #eventQueue: EventQueue;
   readonly #prng: Prng;
   readonly #after: EarlyCampaigns;
   /** The latest term in which each member refused its vote. */
@@ -20,8 +20,8 @@ export class Campaigning {
   /** When the latest turn of each member ended, and whether it led then. */
   readonly #turned = new Map<Slot, { readonly atUs: number; readonly led: boolean }>();
 
-  constructor(agenda: EventQueue, prng: Prng, after: EarlyCampaigns) {
-    this.#agenda = agenda;
+  constructor(eventQueue: EventQueue, prng: Prng, after: EarlyCampaigns) {
+    this.#eventQueue = eventQueue;
     this.#prng = prng;
     this.#after = after;
   }
@@ -38,7 +38,7 @@ export class Campaigning {
   turned(node: SimNode): void {
     if (node.replica === null) return;
     const { term, role, leader: deadLeader } = node.replica.log;
-    const { nowUs: atUs } = this.#agenda;
+    const { nowUs: atUs } = this.#eventQueue;
     const before = this.#turned.get(node.slot);
     this.#turned.set(node.slot, { atUs, led: role === 'leader' });
     if (before === undefined || before.led) return;
@@ -63,6 +63,6 @@ export class Campaigning {
   /** A member that heard a leader by then, or met a later term, does not obey the order. */
   #campaignAfter(ms: number, node: SimNode, term: number): void {
     const order = { type: 'campaign', term, deadLeader: null } as const;
-    this.#agenda.after(ms * 1_000, () => node.order(order));
+    this.#eventQueue.after(ms * 1_000, () => node.order(order));
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Virtual time: a queue of items, ordered by time and then by order of entry. Times are whole
- * microseconds, so that sums are exact on every engine. The agenda never reads a real clock.
+ * microseconds, so that sums are exact on every engine. The event queue never reads a real clock.
  */
 
 interface Item {

@@ -39,7 +39,7 @@ export class SimLink<T> implements Touched {
   /** Nothing gets through, not even messages under way. */
   cut = false;
   readonly given: ScriptedMessageFaults;
-  readonly #agenda: EventQueue;
+  readonly #eventQueue: EventQueue;
   readonly #prng: Prng;
   readonly #ends: LinkEnds<T>;
   readonly #fates: LinkMessageFaults;
@@ -53,18 +53,18 @@ export class SimLink<T> implements Touched {
   #echoByUs = 0;
   readonly #arrive = (payload: T): void => {
     if (this.cut) this.#dropAtCut(payload);
-    else if (this.#agenda.nowUs >= this.#cloggedUntilUs) this.#ends.deliver(payload);
-    else this.#agenda.at(this.#cloggedUntilUs, this.#arrive, payload);
+    else if (this.#eventQueue.nowUs >= this.#cloggedUntilUs) this.#ends.deliver(payload);
+    else this.#eventQueue.at(this.#cloggedUntilUs, this.#arrive, payload);
   };
 
   constructor(
-    agenda: EventQueue,
+    eventQueue: EventQueue,
     prng: Prng,
     conditions: LinkConditions,
     ends: LinkEnds<T>,
     fates: LinkMessageFaults = { name: '', given: [] },
   ) {
-    this.#agenda = agenda;
+    this.#eventQueue = eventQueue;
     this.#prng = prng;
     this.conditions = conditions;
     this.#ends = ends;
@@ -133,7 +133,7 @@ export class SimLink<T> implements Touched {
   /** @param byUs  extra delay of an overtaken message; null or 0 keeps the order */
   #carry(payload: T, fromUs: number, byUs: number | null): void {
     const arriving = this.#ends.copy(payload);
-    this.#agenda.at(this.#arrivalUs(fromUs, byUs ?? 0), this.#arrive, arriving);
+    this.#eventQueue.at(this.#arrivalUs(fromUs, byUs ?? 0), this.#arrive, arriving);
   }
 
   #arrivalUs(fromUs: number, byUs: number): number {
@@ -182,6 +182,6 @@ export class SimLink<T> implements Touched {
   #tell(fate: MessageFaultKind, byUs: number): void {
     this.#struck++;
     const { name, onFate } = this.#fates;
-    onFate?.({ link: name, nth: this.#sent, fate, byUs }, this.#agenda.nowMs);
+    onFate?.({ link: name, nth: this.#sent, fate, byUs }, this.#eventQueue.nowMs);
   }
 }

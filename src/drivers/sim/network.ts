@@ -24,14 +24,14 @@ export interface NodeLinks {
 }
 
 export interface WiringOptions {
-  readonly agenda: EventQueue;
+  readonly eventQueue: EventQueue;
   /** Draws for the links only. */
   readonly draws: Prng;
   readonly conditions: Conditions;
   /** By slot. A link leads to whichever member holds the slot when a message arrives. */
   readonly nodes: readonly SimNode[];
   readonly fates: readonly MessageFault[];
-  readonly taps: WorldObservers;
+  readonly observers: WorldObservers;
   readonly toOrigin: (from: Member, command: OriginCommand) => void;
   readonly toConductor: (view: MemberView) => void;
   readonly order: (node: SimNode, order: ConductorOrder) => void;
@@ -46,11 +46,11 @@ type MakeLink = <T>(
 ) => SimLink<T>;
 
 export function connectAll(options: WiringOptions): ReadonlyMap<Slot, NodeLinks> {
-  const { agenda, conditions, nodes, fates, taps, draws } = options;
+  const { eventQueue, conditions, nodes, fates, observers, draws } = options;
   const link: MakeLink = (from, to, kind, ends) => {
     const name = `${from} to ${to}`;
-    const own = { name, given: fates, onFate: taps.onFate };
-    return new SimLink(agenda, draws.fork(name), conditions[kind], ends, own);
+    const own = { name, given: fates, onFate: observers.onFate };
+    return new SimLink(eventQueue, draws.fork(name), conditions[kind], ends, own);
   };
   return new Map(nodes.map((node) => [node.slot, tie(node, options, link)]));
 }
@@ -118,7 +118,7 @@ function tie(node: SimNode, options: WiringOptions, link: MakeLink): NodeLinks {
 
 /** Returns the ends of a link. If an observer is set, it receives the outcome of each message. */
 function heard<T>(
-  { agenda, taps: { onCrossing } }: WiringOptions,
+  { eventQueue, observers: { onCrossing } }: WiringOptions,
   from: string,
   to: string,
   ends: Omit<LinkEnds<T>, 'dropped'> & { readonly crossed: (payload: T) => Crossed },
@@ -126,7 +126,7 @@ function heard<T>(
   const { copy, deliver, crossed } = ends;
   if (onCrossing === undefined) return { copy, deliver };
   const tell = (payload: T, became: Became): void => {
-    onCrossing({ atMs: agenda.nowMs, from, to, became, ...crossed(payload) });
+    onCrossing({ atMs: eventQueue.nowMs, from, to, became, ...crossed(payload) });
   };
   return {
     copy,

@@ -67,7 +67,7 @@ export interface NodeOutputs extends Reader<SimNode> {
 }
 
 export interface NodeOptions {
-  readonly agenda: EventQueue;
+  readonly eventQueue: EventQueue;
   readonly slot: Slot;
   readonly member: Member;
   readonly members: readonly Member[];
@@ -102,7 +102,7 @@ export class SimNode implements Watched {
   slowUs = 0;
   readMs = 0;
   readonly #options: NodeOptions;
-  readonly #agenda: EventQueue;
+  readonly #eventQueue: EventQueue;
   readonly #prng: Prng;
   readonly #inbox: Queues<SimNode>;
   /** Speed of the member's clock, per 1,000. `#hurriedBy` is what faults add to it. */
@@ -125,21 +125,21 @@ export class SimNode implements Watched {
   #turnAtUs: number | null = null;
   /** Does nothing if the turn was postponed, or was meant for an earlier life. */
   readonly #turnOf = (life: number): void => {
-    if (life === this.#life && this.#turnAtUs === this.#agenda.nowUs) this.#turn();
+    if (life === this.#life && this.#turnAtUs === this.#eventQueue.nowUs) this.#turn();
   };
 
   constructor(options: NodeOptions) {
     this.#options = options;
-    this.#agenda = options.agenda;
+    this.#eventQueue = options.eventQueue;
     this.slot = options.slot;
     this.member = options.member;
     this.memory = new SimMemory(options.plan.load?.adjacent);
     this.#prng = options.prng;
     this.#inbox = new Queues<SimNode>(this, options.outputs);
-    const { agenda, conditions, hasher, termOf } = options;
+    const { eventQueue, conditions, hasher, termOf } = options;
     const { driftPerMille } = conditions;
     this.#clockRate = 1_000 + this.#prng.between('drift', -driftPerMille, driftPerMille);
-    this.disk = new SimDisk(agenda, conditions, {
+    this.disk = new SimDisk(eventQueue, conditions, {
       prng: this.#prng.fork('disk'),
       hasher,
       termOf,
@@ -178,7 +178,7 @@ export class SimNode implements Watched {
   }
 
   get isFrozen(): boolean {
-    return this.#busyUntilUs - this.#agenda.nowUs > this.#turnUs;
+    return this.#busyUntilUs - this.#eventQueue.nowUs > this.#turnUs;
   }
 
   /** Starts from what the disk holds. */
@@ -186,7 +186,7 @@ export class SimNode implements Watched {
     const { member, members, plan, hasher } = this.#options;
     const { preVote = true, checkQuorum = true, beatsCommits, limits = {} } = plan.tuning ?? {};
     const life = ++this.#life;
-    this.#busyUntilUs = this.#agenda.nowUs;
+    this.#busyUntilUs = this.#eventQueue.nowUs;
     this.#turnAtUs = null;
     this.#host = this.#blameReplica(
       () =>
@@ -233,7 +233,7 @@ export class SimNode implements Watched {
   freeze(forUs: number): void {
     this.#heldUp = this.#inTurn;
     if (this.#inTurn) this.#aheadUs += forUs;
-    else this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#agenda.nowUs + forUs);
+    else this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#eventQueue.nowUs + forUs);
   }
 
   /** How much faster faults make the clock, per 1,000. */
@@ -251,7 +251,7 @@ export class SimNode implements Watched {
   }
 
   thaw(): void {
-    this.#busyUntilUs = Math.min(this.#busyUntilUs, this.#agenda.nowUs);
+    this.#busyUntilUs = Math.min(this.#busyUntilUs, this.#eventQueue.nowUs);
     this.#turnAtUs = null;
     this.wake();
   }
@@ -259,7 +259,7 @@ export class SimNode implements Watched {
   receive(message: Message): void {
     const { campaigns } = this.#options.plan;
     if (message.type !== 'timeoutNow' || campaigns === undefined) return this.#take(message);
-    this.#agenda.after(campaigns.transfer * 1_000, () => this.#take(message));
+    this.#eventQueue.after(campaigns.transfer * 1_000, () => this.#take(message));
   }
 
   #take(message: Message): void {
@@ -291,10 +291,10 @@ export class SimNode implements Watched {
   /** Schedules a turn for as soon as the member is free. */
   wake(): void {
     if (this.#host === null || this.#inTurn) return;
-    const atUs = Math.max(this.#agenda.nowUs, this.#busyUntilUs);
+    const atUs = Math.max(this.#eventQueue.nowUs, this.#busyUntilUs);
     if (this.#turnAtUs !== null && this.#turnAtUs <= atUs) return;
     this.#turnAtUs = atUs;
-    this.#agenda.at(atUs, this.#turnOf, this.#life);
+    this.#eventQueue.at(atUs, this.#turnOf, this.#life);
   }
 
   get #speed(): number {
@@ -306,20 +306,20 @@ export class SimNode implements Watched {
   }
 
   get #localUs(): number {
-    return this.#agenda.nowUs + this.#aheadUs;
+    return this.#eventQueue.nowUs + this.#aheadUs;
   }
 
   #turn(): void {
     this.#turnAtUs = null;
     const host = this.#host;
     if (host === null) return;
-    if (this.#busyUntilUs > this.#agenda.nowUs) return this.wake();
+    if (this.#busyUntilUs > this.#eventQueue.nowUs) return this.wake();
     const more = this.#takeTurn(host);
     this.disk.flush();
     this.#busyUntilUs = this.#localUs + this.#turnUs;
     this.#aheadUs = 0;
     if (this.#host === null) return;
-    if (this.#heldUp) this.#agenda.at(this.#busyUntilUs, () => this.settle());
+    if (this.#heldUp) this.#eventQueue.at(this.#busyUntilUs, () => this.settle());
     else this.settle();
     this.#heldUp = false;
     if (this.replica?.failed === null) this.#options.outputs.worked(this, host.replica, more);
@@ -354,14 +354,14 @@ export class SimNode implements Watched {
   #tickLater(life: number): void {
     const ticking = ++this.#ticking;
     const tickUs = Math.ceil((TICK_MS * 1_000_000) / this.#speed);
-    const startUs = this.#agenda.nowUs + 1;
+    const startUs = this.#eventQueue.nowUs + 1;
     let count = 0;
     const tick = (): void => {
       if (life !== this.#life || ticking !== this.#ticking || this.#host === null) return;
       this.wake();
-      this.#agenda.at(startUs + ++count * tickUs, tick);
+      this.#eventQueue.at(startUs + ++count * tickUs, tick);
     };
-    this.#agenda.at(startUs + ++count * tickUs, tick);
+    this.#eventQueue.at(startUs + ++count * tickUs, tick);
   }
 
   #io(): HostIo {

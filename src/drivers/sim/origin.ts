@@ -33,7 +33,7 @@ export class SimOrigin {
   readonly #ledger = new Ledger();
   readonly #plan: WorldPlan;
   readonly #hasher: Hasher;
-  readonly #agenda: EventQueue;
+  readonly #eventQueue: EventQueue;
   readonly #outputs: OriginOutputs;
   /** Commands that arrived before the origin began to serve. */
   #waiting: { readonly from: Member; readonly command: OriginCommand }[] = [];
@@ -47,8 +47,8 @@ export class SimOrigin {
   #saidFirst = false;
   #saidHandedOut = false;
 
-  constructor(agenda: EventQueue, plan: WorldPlan, hasher: Hasher, outputs: OriginOutputs) {
-    this.#agenda = agenda;
+  constructor(eventQueue: EventQueue, plan: WorldPlan, hasher: Hasher, outputs: OriginOutputs) {
+    this.#eventQueue = eventQueue;
     this.#plan = plan;
     this.#hasher = hasher;
     this.#outputs = outputs;
@@ -74,7 +74,7 @@ export class SimOrigin {
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const { from, command } of waiting) {
-      this.service.command(from, command, this.#agenda.nowMs);
+      this.service.command(from, command, this.#eventQueue.nowMs);
     }
     this.#pump();
   }
@@ -84,7 +84,7 @@ export class SimOrigin {
       this.#waiting.push({ from, command });
       return;
     }
-    this.service.command(from, command, this.#agenda.nowMs);
+    this.service.command(from, command, this.#eventQueue.nowMs);
     this.#pump();
   }
 
@@ -97,7 +97,7 @@ export class SimOrigin {
 
   /** Applies a fault. Returns false if there is nothing to act on at this moment. */
   strike(action: OriginAction): boolean {
-    return applyOriginFault(this.service, action, this.#agenda.nowMs, (replan, life) =>
+    return applyOriginFault(this.service, action, this.#eventQueue.nowMs, (replan, life) =>
       this.#makeContent(replan(this.#plan.origin), life),
     );
   }
@@ -130,7 +130,7 @@ export class SimOrigin {
     this.#published = Math.min(most, this.#published + (burst?.messages ?? most));
     this.service.publishUpTo(this.#published);
     if (burst === null || this.#published === most) return;
-    this.#agenda.after(burst.everyMs * 1_000, () => {
+    this.#eventQueue.after(burst.everyMs * 1_000, () => {
       if (!this.#bursts) return;
       this.#publishBurst(burst);
       this.#pump();
@@ -138,7 +138,7 @@ export class SimOrigin {
   }
 
   #pump(): void {
-    const nowMs = this.#agenda.nowMs;
+    const nowMs = this.#eventQueue.nowMs;
     for (const addressed of this.service.pump(nowMs)) this.#outputs.send(addressed);
     this.#tell();
     const dueMs = this.service.nextDueMs(nowMs);
@@ -147,9 +147,9 @@ export class SimOrigin {
   }
 
   #pumpAt(dueUs: number): void {
-    const atUs = Math.max(dueUs, this.#agenda.nowUs + LATER_US);
+    const atUs = Math.max(dueUs, this.#eventQueue.nowUs + LATER_US);
     this.#dueUs = atUs;
-    this.#agenda.at(atUs, this.#pumpOf, atUs);
+    this.#eventQueue.at(atUs, this.#pumpOf, atUs);
   }
 
   #tell(): void {

@@ -34,11 +34,11 @@ export class StepBudget {
   /** Lets virtual time pass, as far as the budget reaches. */
   run(world: SimWorld, forMs: number): void {
     if (this.exceeded !== null) return;
-    const { agenda } = world;
+    const { eventQueue } = world;
     const steps = Math.round(this.#fixed + this.#perMs * world.nowMs);
-    agenda.happenedMax = steps - this.#commands / COMMANDS_PER_STEP;
+    eventQueue.happenedMax = steps - this.#commands / COMMANDS_PER_STEP;
     world.run(forMs);
-    if (agenda.happened < agenda.happenedMax) return;
+    if (eventQueue.happened < eventQueue.happenedMax) return;
     const text = `not finished after ${grouped(steps)} simulator steps; sim.maxSteps sets the budget`;
     this.exceeded = { verdict: 'inconclusive', property: STEP_BUDGET, text };
   }

@@ -1,6 +1,6 @@
 /**
  * A whole cluster in one thread: the members, the origin and the conductor, joined by simulated
- * links. The order of events depends only on the agenda and on the draws of one seed, labelled by
+ * links. The order of events depends only on the event queue and on the draws of one seed, labelled by
  * link, disk and member. The world uses no clock, timer, promise or hash-table order, so the same
  * plan and conditions give the same events.
  */
@@ -47,7 +47,7 @@ export interface WorldOptions {
   readonly reported?: (node: SimNode, event: ReplicaEvent) => void;
   /** Scripted message faults, on top of those that the links draw. */
   readonly fates?: readonly MessageFault[] | undefined;
-  readonly taps?: WorldObservers | undefined;
+  readonly observers?: WorldObservers | undefined;
 }
 
 /** The state last reported of a member, and when it was reported. */
@@ -66,7 +66,7 @@ const VIEW_EVERY_US = 50_000;
 const WATCH_US = 30_000;
 
 export class SimWorld {
-  readonly agenda = new EventQueue();
+  readonly eventQueue = new EventQueue();
   /** By slot: its member, or one that is not seated if it has none. */
   readonly nodes: SimNode[];
   /** Every member that there ever was. */
@@ -87,24 +87,33 @@ export class SimWorld {
   readonly #ties: ReadonlyMap<Slot, NodeLinks>;
   readonly #seen = new Map<Slot, Seen>();
   readonly #conduct = (conductor: Conductor): void => {
-    for (const order of conductor.tick(this.agenda.nowMs)) {
-      this.tiesOf(this.nodeOf(order.to)).orders.send(order, this.agenda.nowUs);
+    for (const order of conductor.tick(this.eventQueue.nowMs)) {
+      this.tiesOf(this.nodeOf(order.to)).orders.send(order, this.eventQueue.nowUs);
     }
     this.#conductLater(conductor);
   };
 
   constructor(options: WorldOptions) {
-    const { plan, conditions, hasher, onEvent, armed, reported, fates = [], taps = {} } = options;
+    const {
+      plan,
+      conditions,
+      hasher,
+      onEvent,
+      armed,
+      reported,
+      fates = [],
+      observers = {},
+    } = options;
     this.#onEvent = onEvent;
     this.#armed = armed;
     this.#reported = reported;
-    const { agenda } = this;
+    const { eventQueue } = this;
     const members = foundersOf(plan.replicas);
     const outputs = this.#outputs();
     this.conductorFaults = new ConductorFaults(members);
-    const prng = createPrng(plan.seed, taps.onDraw);
+    const prng = createPrng(plan.seed, observers.onDraw);
     const termOf = (index: number): number => this.#watch.termOf(index);
-    const common = { agenda, members, plan, conditions, hasher, outputs, termOf };
+    const common = { eventQueue, members, plan, conditions, hasher, outputs, termOf };
     this.#create = (member) => {
       const slot = slotOf(member);
       const node = new SimNode({
@@ -119,30 +128,30 @@ export class SimWorld {
       return node;
     };
     this.nodes = foundersOf(options.slots ?? plan.slots ?? plan.replicas).map(this.#create);
-    this.origin = new SimOrigin(agenda, plan, hasher, {
+    this.origin = new SimOrigin(eventQueue, plan, hasher, {
       send: ({ to, frame }) => this.#frame(this.nodeOf(to), frame),
-      firstDelivery: () => onEvent({ kind: 'firstDelivery', atMs: agenda.nowMs }),
-      handedOut: () => onEvent({ kind: 'handedOut', atMs: agenda.nowMs }),
+      firstDelivery: () => onEvent({ kind: 'firstDelivery', atMs: eventQueue.nowMs }),
+      handedOut: () => onEvent({ kind: 'handedOut', atMs: eventQueue.nowMs }),
     });
     const run = watchedRun(plan, hasher, {
       nodeOf: (member) => this.nodeOf(member),
       linkFaults: (from, to) => this.tiesOf(this.nodeOf(from)).peers.get(to)?.faults ?? null,
     });
     this.#watch = new Watch(run, (violation) =>
-      onEvent({ kind: 'violation', ...violation, seq: null, atMs: agenda.nowMs }),
+      onEvent({ kind: 'violation', ...violation, seq: null, atMs: eventQueue.nowMs }),
     );
     const conducts = plan.election !== 'timers' && run.hasRaft;
     this.#conductor = conducts ? new Conductor({ members, ...CONDUCTOR_TIMES }) : null;
     this.#ties = connectAll({
-      agenda,
+      eventQueue,
       conditions,
       fates,
-      taps,
+      observers,
       draws: prng.fork('links'),
       nodes: this.nodes,
       toOrigin: (from, command) => this.origin.command(from, command),
       toConductor: (view) => {
-        const { nowMs } = agenda;
+        const { nowMs } = eventQueue;
         this.#conductor?.view(this.conductorFaults.told(view, nowMs), nowMs);
       },
       order: (node, order) => this.#order(node, order),
@@ -150,12 +159,12 @@ export class SimWorld {
 
     this.#begin(prng.fork('start'));
     const { campaigns } = plan;
-    this.#campaigning = campaigns && new Campaigning(agenda, prng.fork('campaigns'), campaigns);
+    this.#campaigning = campaigns && new Campaigning(eventQueue, prng.fork('campaigns'), campaigns);
     this.#campaigning?.begins(this.nodes[0]!);
   }
 
   get nowMs(): number {
-    return this.agenda.nowMs;
+    return this.eventQueue.nowMs;
   }
 
   node(slot: Slot): SimNode {
@@ -177,7 +186,7 @@ export class SimWorld {
   }
 
   run(forMs: number): void {
-    this.agenda.runUntil(this.agenda.nowUs + Math.round(forMs * 1_000));
+    this.eventQueue.runUntil(this.eventQueue.nowUs + Math.round(forMs * 1_000));
   }
 
   /** The member has ended. The conductor ignores it until it restarts. */
@@ -291,24 +300,24 @@ export class SimWorld {
 
   /** A late frame leaves on its own, so that the frames after it do not wait for it. */
   #frame(node: SimNode, frame: OriginFrame): void {
-    const { agenda } = this;
+    const { eventQueue } = this;
     this.#watch.of(node).on.served?.(frame);
     const { frame: said, lateByUs } = this.origin.frames.leaving(frame);
-    const send = (): void => this.tiesOf(node).fromOrigin.send(said, agenda.nowUs);
+    const send = (): void => this.tiesOf(node).fromOrigin.send(said, eventQueue.nowUs);
     if (lateByUs === 0) send();
-    else agenda.after(lateByUs, send);
+    else eventQueue.after(lateByUs, send);
   }
 
   /** Members start at different moments of a tick. */
   #begin(prng: Prng): void {
     for (const node of this.nodes) {
-      this.agenda.after(prng.below(node.slot, 10_000), () => this.restart(node));
+      this.eventQueue.after(prng.below(node.slot, 10_000), () => this.restart(node));
     }
     if (this.#conductor !== null) this.#conductLater(this.#conductor);
   }
 
   #conductLater(conductor: Conductor): void {
-    this.agenda.at(this.agenda.nowUs + CONDUCT_EVERY_MS * 1_000, this.#conduct, conductor);
+    this.eventQueue.at(this.eventQueue.nowUs + CONDUCT_EVERY_MS * 1_000, this.#conduct, conductor);
   }
 
   #order(node: SimNode, order: ConductorOrder): void {
@@ -318,21 +327,21 @@ export class SimWorld {
       node.order({ type: 'campaign', term, deadLeader });
       return;
     }
-    this.#seen.get(node.slot)!.watchUntilUs = this.agenda.nowUs + WATCH_US;
+    this.#seen.get(node.slot)!.watchUntilUs = this.eventQueue.nowUs + WATCH_US;
     node.order({ type: 'probe' });
   }
 
   /** If the member was held up, its event is reported when the member resumes. */
   #report(node: SimNode, event: ReplicaEvent, atUs: number): void {
     const { slot } = node;
-    const { nowUs, nowMs } = this.agenda;
+    const { nowUs, nowMs } = this.eventQueue;
     if (atUs <= nowUs) this.#onEvent({ kind: 'replica', slot, atMs: nowMs, event });
-    else this.agenda.at(atUs, () => this.#report(node, event, atUs));
+    else this.eventQueue.at(atUs, () => this.#report(node, event, atUs));
   }
 
   /** Reports progress at once. Sends the view when it changes and every 50 ms. */
   #view(node: SimNode, replica: Replica): void {
-    const { nowUs, nowMs } = this.agenda;
+    const { nowUs, nowMs } = this.eventQueue;
     const { slot } = node;
     const seen = this.#seen.get(slot)!;
     const last = replica.store.lastSeq;

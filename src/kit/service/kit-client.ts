@@ -35,7 +35,7 @@ export class KitClient implements AsyncDisposable {
   }
 
   /** As `ask`, but it tries again while the servers elect a leader. */
-  askPatiently<T>(request: (admin: JetStreamAdmin) => Promise<T>): Promise<T> {
+  requestWithRetries<T>(request: (admin: JetStreamAdmin) => Promise<T>): Promise<T> {
     return withRetries(() => this.ask(request));
   }
 

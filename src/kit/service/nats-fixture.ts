@@ -346,9 +346,9 @@ export class NatsFixture implements AsyncDisposable {
       const problems = await healings.all();
       if (problems.length > 0) throw new LockstepError('harness', problems.join('; '));
       await this.#servers.untilJoined();
-      const names = await client.askPatiently((admin) => admin.streamNames());
+      const names = await client.requestWithRetries((admin) => admin.streamNames());
       await Promise.all(
-        names.map((name) => client.askPatiently((admin) => admin.deleteStream(name))),
+        names.map((name) => client.requestWithRetries((admin) => admin.deleteStream(name))),
       );
       this.#place.release();
     } finally {

@@ -25,7 +25,7 @@ export async function readContents(
 ): Promise<StreamContents> {
   const record = traffic.stream(name);
   const recordedLast = record.last;
-  const info = await client.askPatiently((admin) => admin.streamInfo(name));
+  const info = await client.requestWithRetries((admin) => admin.streamInfo(name));
   const state = describe(info);
   const held = await readRange(name, client, state);
   for (const message of held) record.add(message, 'stream');
@@ -52,7 +52,7 @@ export function assignedSequences(streamInfo: Json): IntervalSet {
 
 /** The messages that a stream holds at present. */
 export async function readHeld(name: string, client: KitClient): Promise<StreamMessage[]> {
-  return readRange(name, client, await client.askPatiently((admin) => admin.stream(name)));
+  return readRange(name, client, await client.requestWithRetries((admin) => admin.stream(name)));
 }
 
 /** Each request skips a gap. The requests at a time double while they find distinct messages. */
@@ -64,7 +64,9 @@ async function readRange(
   const messages: StreamMessage[] = [];
   for (let next = Math.max(1, first), width = 1; next <= last;) {
     const seqs = Array.from({ length: Math.min(width, last - next + 1) }, (_, at) => next + at);
-    const reads = seqs.map((seq) => client.askPatiently((admin) => admin.messageFrom(name, seq)));
+    const reads = seqs.map((seq) =>
+      client.requestWithRetries((admin) => admin.messageFrom(name, seq)),
+    );
     const before = messages.length;
     for (const stored of await Promise.all(reads)) {
       if (stored === null || stored.seq > last) return messages;

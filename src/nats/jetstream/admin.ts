@@ -66,10 +66,9 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     await this.request(`CONSUMER.LEADER.STEPDOWN.${stream}.${consumer}`);
   }
 
-  /** Names of consumers, including those without a leader. First page only. */
+  /** Names of consumers, including those without a leader. */
   async consumerNames(stream: string): Promise<string[]> {
-    const { consumers } = await this.request(`CONSUMER.NAMES.${stream}`);
-    return Array.isArray(consumers) ? consumers.map(String) : [];
+    return (await this.list(`CONSUMER.NAMES.${stream}`, 'consumers')).map(String);
   }
 
   /** Makes JetStream's meta leader step down. The connection must belong to the system account. */

@@ -3,7 +3,8 @@
  * delete consumers of our own. Nothing here can change a stream.
  */
 import { randomUUID } from 'node:crypto';
-import { listOf, objectOf, type Json } from '../../base/json.js';
+import { pushAll } from '../../base/collections.js';
+import { listOf, numberOf, objectOf, type Json } from '../../base/json.js';
 import { API_ERROR } from '../assumptions.js';
 import type { NatsConnection } from 'nats';
 import { SEQ_MAX } from '../../base/limits.js';
@@ -119,10 +120,8 @@ export class JetStreamApi {
     return this.settings.apiPrefix;
   }
 
-  /** Names of streams, first page only. */
   async streamNames(): Promise<string[]> {
-    const { streams } = await this.request('STREAM.NAMES');
-    return Array.isArray(streams) ? streams.filter((name) => typeof name === 'string') : [];
+    return (await this.list('STREAM.NAMES', 'streams')).map(String);
   }
 
   /**
@@ -243,16 +242,27 @@ export class JetStreamApi {
     return this.request(`CONSUMER.INFO.${stream}.${name}`);
   }
 
-  /** The server's descriptions of consumers, first page only. */
+  /** The server's descriptions of consumers. */
   async consumers(stream: string): Promise<readonly Json[]> {
-    const { consumers } = await this.request(`CONSUMER.LIST.${stream}`);
-    return listOf(consumers);
+    return listOf(await this.list(`CONSUMER.LIST.${stream}`, 'consumers'));
   }
 
   /** A consumer that is already gone counts as deleted. */
   async deleteConsumer(stream: string, name: string): Promise<void> {
     const asked = this.request(`CONSUMER.DELETE.${stream}.${name}`);
     await unlessApiError(asked, API_ERROR.consumerNotFound, API_ERROR.streamNotFound);
+  }
+
+  /** All pages of a list. */
+  protected async list(path: string, field: string): Promise<unknown[]> {
+    const items: unknown[] = [];
+    for (;;) {
+      const answer = await this.request(path, items.length === 0 ? {} : { offset: items.length });
+      const page: unknown = answer[field];
+      if (!Array.isArray(page) || page.length === 0) return items;
+      pushAll(items, page);
+      if (items.length >= numberOf(answer['total'])) return items;
+    }
   }
 
   protected async request(path: string, body: Json = {}): Promise<Json> {

@@ -96,7 +96,7 @@ export async function runReplay(
     transcript.onEvent(event);
     events.push(event);
   };
-  const report = await of.play(hasher, { ...transcript.taps, onEvent }, signal);
+  const report = await of.play(hasher, { ...transcript.observers, onEvent }, signal);
   const { seed, expected, scripted } = of;
   const about = { schema: 1, seed, expected, scripted } as const;
   if (until === null || signal?.aborted === true) {

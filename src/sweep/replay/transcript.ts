@@ -43,7 +43,7 @@ export class Transcript {
     return this.#events;
   }
 
-  readonly taps: WorldObservers = {
+  readonly observers: WorldObservers = {
     onCrossing: (crossing) => this.#crossing(crossing),
     onFate: (fate, atMs) => this.#fate(fate, atMs),
   };

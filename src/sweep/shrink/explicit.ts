@@ -14,7 +14,7 @@ import type { SeedFailure } from '../../run/seed-report.js';
 export async function explicitRun(
   drawn: Scenario,
   failure: SeedFailure,
-  play: (of: Scenario, taps?: WorldObservers) => Promise<SeedFailure | null>,
+  play: (of: Scenario, observers?: WorldObservers) => Promise<SeedFailure | null>,
 ): Promise<Scenario> {
   const { conditions, ...sim } = drawn.sim!;
   if (conditions === 'drawn') return drawn;

@@ -93,8 +93,8 @@ export async function shrinkScenario(
   };
   const { failure, simulatedMs } = await play(failing);
   if (failure === null) return null;
-  const failureOf = async (of: Scenario, taps?: WorldObservers): Promise<SeedFailure | null> =>
-    (await play(of, taps)).failure;
+  const failureOf = async (of: Scenario, observers?: WorldObservers): Promise<SeedFailure | null> =>
+    (await play(of, observers)).failure;
   const stated = isHealed(failing) ? await explicitRun(failing, failure, failureOf) : failing;
   // A candidate that is ended early is inconclusive, which must not look like the failure.
   const endMs = failure.verdict === 'inconclusive' ? undefined : simulatedMs * 1.25 + LONGER_MS;

@@ -127,7 +127,7 @@ describe('sim: catch-up over slow links', () => {
         for (const entry of message.entries) bytes += entry.bytes.length;
     };
     const { summary } = await play(plan, {
-      driver: simDriverWith({ taps: { onCrossing } }),
+      driver: simDriverWith({ observers: { onCrossing } }),
       hasher,
       replay: '',
     });

@@ -190,8 +190,10 @@ const OPTIONS = { hasher, readFile: noFile };
 
 describe('sim: shrink: runs', () => {
   it('a drawn run with its fates stated gives the same events, byte for byte', async () => {
-    const failureOf = async (of: Scenario, taps?: WorldObservers): Promise<SeedFailure | null> =>
-      (await playOf(drawnPlan(of), { taps })).failure;
+    const failureOf = async (
+      of: Scenario,
+      observers?: WorldObservers,
+    ): Promise<SeedFailure | null> => (await playOf(drawnPlan(of), { observers })).failure;
     const failure = await failureOf(BLOCKED);
     expect(failure).toMatchObject({ verdict: 'stalled' });
     const stated = await explicitRun(BLOCKED, failure!, failureOf);

@@ -6,9 +6,9 @@ import type { EventQueue } from '../../../src/drivers/sim/event-queue.js';
 
 const hasher = await loadHasher();
 
-export function createDisk(agenda: EventQueue, seed = 1): SimDisk {
+export function createDisk(eventQueue: EventQueue, seed = 1): SimDisk {
   return new SimDisk(
-    agenda,
+    eventQueue,
     { writeMinUs: 10, writeMaxUs: 100 },
     {
       prng: createPrng(seed),

@@ -71,7 +71,7 @@ export async function playOf(
   plan: Plan,
   options: {
     readonly onEvent?: RunObserver['onEvent'];
-    readonly taps?: WorldObservers | undefined;
+    readonly observers?: WorldObservers | undefined;
   } = {},
 ): Promise<HealedReport> {
   const installed: Record<string, number> = {};
@@ -82,7 +82,7 @@ export async function playOf(
     installed[kind] = (installed[kind] ?? 0) + 1;
   };
   return {
-    ...(await playPlan(plan, hasher, { observer: { ...options.taps, onEvent } })),
+    ...(await playPlan(plan, hasher, { observer: { ...options.observers, onEvent } })),
     installed,
   };
 }

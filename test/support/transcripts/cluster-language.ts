@@ -160,16 +160,16 @@ export class ClusterLanguage implements Language {
   /** The world is made at the first command that needs it. */
   #begun(): SimWorld {
     if (this.#world !== null) return this.#world;
-    const { taps, onEvent } = this.#transcript;
+    const { observers, onEvent } = this.#transcript;
     // The conductor would elect by itself: what it says reaches nobody and is not told.
     const onCrossing: WorldObservers['onCrossing'] = (crossing) => {
-      if (crossing.from !== 'conductor') taps.onCrossing!(crossing);
+      if (crossing.from !== 'conductor') observers.onCrossing!(crossing);
     };
     const world = new SimWorld({
       plan: this.#plan!,
       conditions: CONDITIONS,
       hasher,
-      taps: { onCrossing },
+      observers: { onCrossing },
       onEvent: (event) => {
         onEvent(event);
         if (event.kind === 'violation') this.#violation ??= `${event.property}: ${event.text}`;

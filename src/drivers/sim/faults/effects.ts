@@ -107,11 +107,11 @@ const EFFECTS: { readonly [K in KindOn<'sim'>]: Effect<K> } = {
     undo(() => node.hurry(-perMille));
   },
   clog({ way, forMs }, { world, node }) {
-    for (const link of linksOf(world, node, way)) link.clog(world.agenda.nowUs + usOf(forMs));
+    for (const link of linksOf(world, node, way)) link.clog(world.eventQueue.nowUs + usOf(forMs));
   },
   clogOrigin({ forMs }, { world, node }) {
     const { toOrigin, fromOrigin } = world.tiesOf(node);
-    for (const link of [toOrigin, fromOrigin]) link.clog(world.agenda.nowUs + usOf(forMs));
+    for (const link of [toOrigin, fromOrigin]) link.clog(world.eventQueue.nowUs + usOf(forMs));
   },
   echo({ times, afterMs }, { world, node }) {
     for (const link of linksOf(world, node, 'out')) link.echo(times, usOf(afterMs));

@@ -63,7 +63,7 @@ export class FaultExecutor {
     this.lifecycle = new FaultLifecycle({
       clock: {
         now: () => world.nowMs,
-        later: (afterMs, happen) => world.agenda.after(usOf(afterMs), happen),
+        later: (afterMs, happen) => world.eventQueue.after(usOf(afterMs), happen),
       },
       budget: hasSafetyPhase ? null : this.budget,
       onEvent,
@@ -165,7 +165,7 @@ export class FaultExecutor {
     const restartMs = restartMsOf(fault.action);
     if (restartMs === null) return;
     const done = (): void => this.lifecycle.report(fault, replicaTarget(node.slot), 'healed');
-    this.#world.agenda.after(usOf(restartMs), () => {
+    this.#world.eventQueue.after(usOf(restartMs), () => {
       if (node.isSeated) this.roster.rejoin(node.slot, { by: fault.id, done });
     });
   }

@@ -72,14 +72,14 @@ export class SimMemberHost implements MemberHost {
 
   /** A change may begin in the turn of the very member that it ends. */
   #afterTurn(happen: () => void): void {
-    this.#world.agenda.after(0, happen);
+    this.#world.eventQueue.after(0, happen);
   }
 
   /** Deposed leaders and those that were just elected get the order, too: raft has to cope. */
   #orderSoon(): void {
     if (this.#isOrdering) return;
     this.#isOrdering = true;
-    this.#world.agenda.after(CONDUCT_EVERY_MS * 1_000, () => {
+    this.#world.eventQueue.after(CONDUCT_EVERY_MS * 1_000, () => {
       this.#isOrdering = false;
       const { order } = this.roster;
       if (order === null) return;

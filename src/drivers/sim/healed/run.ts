@@ -24,7 +24,7 @@ import { NOTHING_COMPARED, type SeedFailure, type Cells } from '../../../run/see
 import { StepBudget } from '../step-budget.js';
 
 interface HealedOptions extends HealOptions {
-  readonly taps?: WorldObservers | undefined;
+  readonly observers?: WorldObservers | undefined;
   /** As in the plan of a world. */
   readonly planted?: boolean | undefined;
 }
@@ -52,7 +52,7 @@ export async function playHealed(
   plan: HealedPlan,
   options: HealedOptions,
 ): Promise<Healed & { readonly cells: Cells }> {
-  const { hasher, onEvent, taps, planted } = options;
+  const { hasher, onEvent, observers, planted } = options;
   const budget = new StepBudget(plan, plan.origin);
   let failure: SeedFailure | null = null;
   let excuse: Exemption | null = null;
@@ -64,7 +64,7 @@ export async function playHealed(
     failure ??= { verdict: 'violated', property: event.property, text: event.text };
   };
   const { fates } = plan.heal;
-  const conditions = conditionsOf(plan, taps);
+  const conditions = conditionsOf(plan, observers);
   const world = new SimWorld({
     plan: { ...plan, ...plan.heal, planted },
     conditions,
@@ -75,7 +75,7 @@ export async function playHealed(
       faults.reported(node, event);
     },
     fates,
-    taps,
+    observers,
   });
   const faults: HealedFaults = new HealedFaults(world, plan, told);
   const outcome = new HealedOutcome(plan, world, faults);
@@ -114,10 +114,10 @@ export async function playHealed(
 /** Conditions that the scenario states, or those that its seed draws, or calm ones. */
 function conditionsOf(
   { seed, conditions, heal }: HealedPlan,
-  taps: WorldObservers | undefined,
+  observers: WorldObservers | undefined,
 ): Conditions {
   if (conditions === undefined) return { ...CALM, ...heal.conditions };
-  return drawConditions(createPrng(seed, taps?.onDraw).fork('conditions'));
+  return drawConditions(createPrng(seed, observers?.onDraw).fork('conditions'));
 }
 
 /** Adds the cells that no fault reports: writes torn by a crash, and the excuse of a stall. */
@@ -155,7 +155,7 @@ async function runPhases(
     world.nowMs,
     world.nodes.flatMap(({ slot, isAlive, isSeated }) => (isAlive && isSeated ? slot : [])),
   );
-  world.agenda.after(plan.heal.restMs * 1_000, () => {
+  world.eventQueue.after(plan.heal.restMs * 1_000, () => {
     world.origin.publishAll();
   });
   const limitMs = catchUpLimitMs(plan);

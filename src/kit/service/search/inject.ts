@@ -82,7 +82,7 @@ async function partition(service: Service, length: string, { signal }: TestParts
 }
 
 async function stepDownConsumers(stream: Stream, { parts, servers }: FaultTarget): Promise<void> {
-  const all = await parts.client.askPatiently(listConsumers);
+  const all = await parts.client.requestWithRetries(listConsumers);
   const own = all.filter((each) => each.stream === stream.name && isReplicated(each.info));
   if (own.length === 0) throw new Error(`${stream.name} has no replicated consumer`);
   await Promise.all(own.map(({ name }) => servers.stepDown(stream.consumer(name))));

@@ -70,10 +70,10 @@ export async function observeBaseline(nats: NatsFixture): Promise<Baseline> {
   }
   const groups = new Map(nats.services.map(({ name, group }) => [name, group]));
   for (const step of traffic.steps) services.get(groups.get(step.service)!)?.push(step);
-  const consumers = await client.askPatiently(listConsumers);
-  const names = await client.askPatiently((admin) => admin.streamNames());
+  const consumers = await client.requestWithRetries(listConsumers);
+  const names = await client.requestWithRetries((admin) => admin.streamNames());
   const streams = names.map(async (name) => {
-    const info = await client.askPatiently((admin) => admin.streamInfo(name));
+    const info = await client.requestWithRetries((admin) => admin.streamInfo(name));
     const { subjects = [] } = objectOf(info['config']) as { subjects?: string[] };
     const own = consumers.filter(({ stream }) => stream === name);
     const hasReplicatedConsumer = own.some((consumer) => isReplicated(consumer.info));

@@ -41,14 +41,14 @@ function inMemory(): Kept {
 }
 
 function simulated(): Kept {
-  const agenda = new EventQueue();
-  const disk = createDisk(agenda);
+  const eventQueue = new EventQueue();
+  const disk = createDisk(eventQueue);
   return {
     start: (completed) => {
       const journal: Journal = {
         recover: () => disk.recover(),
         write: (given) => {
-          disk.write(given, agenda.nowUs, completed);
+          disk.write(given, eventQueue.nowUs, completed);
         },
         flush: () => disk.flush(),
         tear: () => undefined,
@@ -57,7 +57,7 @@ function simulated(): Kept {
       return { journal, found: journal.recover() };
     },
     wait: () => {
-      agenda.runUntil(agenda.nowUs + 10_000);
+      eventQueue.runUntil(eventQueue.nowUs + 10_000);
       return Promise.resolve();
     },
     kill: () => {

@@ -123,11 +123,11 @@ describe('replica: catch-up', () => {
 describe('replica: start from a cut', () => {
   /** The journal that a member's writes leave. */
   function journalOf({ writes }: StageMember): RaftJournal {
-    const agenda = new EventQueue();
-    const disk = createDisk(agenda);
-    for (const write of writes) disk.write(write, agenda.nowUs, () => undefined);
+    const eventQueue = new EventQueue();
+    const disk = createDisk(eventQueue);
+    for (const write of writes) disk.write(write, eventQueue.nowUs, () => undefined);
     disk.flush();
-    agenda.runUntil(1e9);
+    eventQueue.runUntil(1e9);
     disk.crash();
     return disk.recover()!;
   }

@@ -18,7 +18,7 @@ describe('sim: faults: reported strikes', () => {
       const cutAt: number[] = [];
       const fault = { partition, between, at: `${FROM_MS}ms`, for: `${FOR_MS}ms` };
       const { failure, installed } = await playOf(healedPlan({ faults: [fault] }), {
-        taps: {
+        observers: {
           onCrossing: ({ atMs, became }) => {
             if (became === 'cut') cutAt.push(atMs);
           },

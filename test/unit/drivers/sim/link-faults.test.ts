@@ -12,25 +12,25 @@ interface Carried {
 
 /** Twenty messages, one each 10 us; when which of them arrived, and what did not. */
 function carry(conditions: Partial<LinkConditions>, given: readonly MessageFault[] = []): Carried {
-  const agenda = new EventQueue();
+  const eventQueue = new EventQueue();
   const came: string[] = [];
   const fates: MessageFault[] = [];
   const link = new SimLink<number>(
-    agenda,
+    eventQueue,
     createPrng(4),
     { ...CALM.peers, ...conditions },
     {
       copy: (value) => value,
-      deliver: (value) => void came.push(`${agenda.nowUs} ${value}`),
-      dropped: (value, why) => void came.push(`${agenda.nowUs} ${value} ${why}`),
+      deliver: (value) => void came.push(`${eventQueue.nowUs} ${value}`),
+      dropped: (value, why) => void came.push(`${eventQueue.nowUs} ${value} ${why}`),
     },
     { name: 'r1 to r2', given, onFate: (fate) => fates.push(fate) },
   );
   for (let value = 1; value <= 20; value++) {
-    agenda.runUntil(value * 10);
-    link.send(value, agenda.nowUs);
+    eventQueue.runUntil(value * 10);
+    link.send(value, eventQueue.nowUs);
   }
-  agenda.runUntil(1_000_000);
+  eventQueue.runUntil(1_000_000);
   return { came, fates };
 }
 

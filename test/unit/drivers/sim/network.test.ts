@@ -11,53 +11,53 @@ import { CALM } from '../../../../src/drivers/sim/conditions.js';
 import { SimLink } from '../../../../src/drivers/sim/link.js';
 
 interface Stage {
-  readonly agenda: EventQueue;
+  readonly eventQueue: EventQueue;
   readonly link: SimLink<string>;
   /** What arrived, with its moment in microseconds. */
   readonly came: string[];
 }
 
 function stage(): Stage {
-  const agenda = new EventQueue();
+  const eventQueue = new EventQueue();
   const came: string[] = [];
-  const link = new SimLink<string>(agenda, createPrng(1), CALM.peers, {
+  const link = new SimLink<string>(eventQueue, createPrng(1), CALM.peers, {
     copy: (text) => text,
-    deliver: (text) => void came.push(`${text} ${agenda.nowUs}`),
+    deliver: (text) => void came.push(`${text} ${eventQueue.nowUs}`),
   });
-  return { agenda, link, came };
+  return { eventQueue, link, came };
 }
 
 describe('sim: link: clog', () => {
   it('holds pending and new messages, then releases them at once, in order', () => {
-    const { agenda, link, came } = stage();
+    const { eventQueue, link, came } = stage();
     link.send('under way', 0);
     link.clog(5_000);
     link.clog(4_000);
     for (const [at, text] of ['one', 'two', 'three'].entries()) link.send(text, at * 1_000);
-    agenda.runUntil(4_999);
+    eventQueue.runUntil(4_999);
     expect(came).toEqual([]);
-    agenda.runUntil(5_000);
+    eventQueue.runUntil(5_000);
     expect(came).toEqual(['under way 5000', 'one 5000', 'two 5000', 'three 5000']);
   });
 
   it('a cut of a clogged link loses the held messages', () => {
-    const { agenda, link, came } = stage();
+    const { eventQueue, link, came } = stage();
     link.clog(5_000);
     link.send('held', 0);
-    agenda.runUntil(1_000);
+    eventQueue.runUntil(1_000);
     link.cut = true;
-    agenda.runUntil(6_000);
+    eventQueue.runUntil(6_000);
     expect(came).toEqual([]);
   });
 
   it('mended, it holds no new message; held messages arrive at their time', () => {
-    const { agenda, link, came } = stage();
+    const { eventQueue, link, came } = stage();
     link.clog(5_000);
     link.send('held', 0);
-    agenda.runUntil(1_000);
+    eventQueue.runUntil(1_000);
     link.mend(CALM.peers);
-    link.send('new', agenda.nowUs);
-    agenda.runUntil(6_000);
+    link.send('new', eventQueue.nowUs);
+    eventQueue.runUntil(6_000);
     expect(came.map((text) => text.split(' ')[0])).toEqual(['new', 'held']);
     expect(came[1]).toBe('held 5000');
   });
@@ -65,12 +65,12 @@ describe('sim: link: clog', () => {
 
 describe('sim: link: echo', () => {
   it('the next messages come again much later, without delaying others', () => {
-    const { agenda, link, came } = stage();
+    const { eventQueue, link, came } = stage();
     link.echo(2, 500_000);
     for (const text of ['one', 'two', 'three']) link.send(text, 0);
-    agenda.runUntil(1_000);
+    eventQueue.runUntil(1_000);
     expect(came.map((text) => text.split(' ')[0])).toEqual(['one', 'two', 'three']);
-    agenda.runUntil(600_000);
+    eventQueue.runUntil(600_000);
     expect(
       came
         .slice(3)

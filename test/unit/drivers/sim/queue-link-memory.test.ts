@@ -8,38 +8,38 @@ import { copyFrame, copyMessage } from '../../../../src/drivers/sim/copies.js';
 import { SimLink } from '../../../../src/drivers/sim/link.js';
 import { SimMemory } from '../../../../src/drivers/sim/memory.js';
 
-describe('sim: agenda', () => {
+describe('sim: event queue', () => {
   it('events run by time, then in order of entry; the clock shows the time of each', () => {
-    const agenda = new EventQueue();
+    const eventQueue = new EventQueue();
     const happened: string[] = [];
-    const note = (name: string) => () => happened.push(`${name} ${agenda.nowUs}`);
+    const note = (name: string) => () => happened.push(`${name} ${eventQueue.nowUs}`);
     for (const [name, atUs] of [
       ['c', 30],
       ['a', 10],
       ['b', 20],
       ['a again', 10],
     ] as const) {
-      agenda.at(atUs, note(name));
+      eventQueue.at(atUs, note(name));
     }
-    agenda.at(20, () => {
-      agenda.at(5, note('past'));
-      agenda.after(5, note('later'));
+    eventQueue.at(20, () => {
+      eventQueue.at(5, note('past'));
+      eventQueue.after(5, note('later'));
     });
-    agenda.at(41, note('not yet'));
-    agenda.runUntil(40);
+    eventQueue.at(41, note('not yet'));
+    eventQueue.runUntil(40);
     expect(happened).toEqual(['a 10', 'a again 10', 'b 20', 'past 20', 'later 25', 'c 30']);
-    expect([agenda.nowUs, agenda.nowMs, agenda.happened]).toEqual([40, 0.04, 7]);
+    expect([eventQueue.nowUs, eventQueue.nowMs, eventQueue.happened]).toEqual([40, 0.04, 7]);
   });
 
   it('a thousand moments in any order come out sorted', () => {
-    const agenda = new EventQueue();
+    const eventQueue = new EventQueue();
     const prng = createPrng(3);
     const came: number[] = [];
     for (let count = 0; count < 1_000; count++) {
       const atUs = prng.below('at', 300);
-      agenda.at(atUs, () => came.push(atUs));
+      eventQueue.at(atUs, () => came.push(atUs));
     }
-    agenda.runUntil(300);
+    eventQueue.runUntil(300);
     expect(came).toHaveLength(1_000);
     expect(came).toEqual([...came].sort((a, b) => a - b));
   });
@@ -47,15 +47,15 @@ describe('sim: agenda', () => {
 
 describe('sim: link', () => {
   function carried(change: Partial<LinkConditions>): number[] {
-    const agenda = new EventQueue();
+    const eventQueue = new EventQueue();
     const came: number[] = [];
     const ends = {
       copy: (value: number) => value,
       deliver: (value: number) => void came.push(value),
     };
-    const link = new SimLink(agenda, createPrng(1), { ...CALM.peers, ...change }, ends);
+    const link = new SimLink(eventQueue, createPrng(1), { ...CALM.peers, ...change }, ends);
     for (let value = 0; value < 200; value++) link.send(value, value);
-    agenda.runUntil(1_000_000);
+    eventQueue.runUntil(1_000_000);
     return came;
   }
   const all = Array.from({ length: 200 }, (_, at) => at);
@@ -77,17 +77,17 @@ describe('sim: link', () => {
   });
 
   it('a cut also loses messages in flight; mended, the link carries again', () => {
-    const agenda = new EventQueue();
+    const eventQueue = new EventQueue();
     const came: string[] = [];
     const ends = { copy: (text: string) => text, deliver: (text: string) => void came.push(text) };
-    const link = new SimLink(agenda, createPrng(1), CALM.peers, ends);
+    const link = new SimLink(eventQueue, createPrng(1), CALM.peers, ends);
     link.send('under way', 0);
     link.cut = true;
     link.send('cut off', 0);
-    agenda.runUntil(1_000);
+    eventQueue.runUntil(1_000);
     link.cut = false;
-    link.send('mended', agenda.nowUs);
-    agenda.runUntil(2_000);
+    link.send('mended', eventQueue.nowUs);
+    eventQueue.runUntil(2_000);
     expect(came).toEqual(['mended']);
   });
 
