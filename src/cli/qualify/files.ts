@@ -16,7 +16,7 @@ import type { SummaryFlags } from '../output-flags.js';
 import { warn } from '../warn.js';
 import { givenServerFlags, type ServerFlags } from './servers.js';
 
-type Flags = SummaryFlags & Pick<ServerFlags, 'config'>;
+type Flags = SummaryFlags & ServerFlags;
 
 /** A file name has up to 255 bytes. */
 const LABEL_MAX = 150;
@@ -69,7 +69,8 @@ export class EvidenceFiles implements Disposable {
     const name = replayName(label.slice(0, LABEL_MAX), plan.seed);
     const upgradeTo = summary.upgradeTo === null ? undefined : setup.upgradeTo;
     const flags = { natsServer: setup.binary, ...(upgradeTo !== undefined && { upgradeTo }) };
-    const words = wordsOf({ '--on': 'nats', ...givenServerFlags({ ...this.#flags, ...flags }) });
+    // A version that the user typed is shorter than its path.
+    const words = wordsOf({ '--on': 'nats', ...givenServerFlags({ ...flags, ...this.#flags }) });
     const replay = commandLine(['run', join(this.path, `${name}.yaml`), ...words]);
     const comments = [
       `${summary.verdict} on nats-server ${versionText(summary)}`,

@@ -130,7 +130,9 @@ function groupLines(group: GroupSummary, clusters: number): string[] {
     ...section('seen', [
       stream === null ? `in ${where}` : `on ${counted(streams, 'stream')} in ${where}`,
     ]),
-    ...section('shrunk', rate === null ? [] : [`${size}; ${rate}${cut}`]),
+    ...section('shrunk', [
+      rate === null ? 'no, because shrinking was cut short' : `${size}; ${rate}${cut}`,
+    ]),
     ...section('replay', [replay]),
   ];
 }
