@@ -72,7 +72,7 @@ onServers('cli: init', () => {
 
 describe('cli: init', () => {
   it('writes a workflow whose commands for the scenario pass', async () => {
-    expect(await init()).toMatch(/^(wrote .*\n){6}\nplay it: +npx lockstep run /);
+    expect(await init()).toMatch(/^(wrote .*\n){6}\nrun it: +npx lockstep run /);
     const commands = workflowCommands();
     expect(commands).toEqual([
       'npm ci',
