@@ -16,7 +16,7 @@ export interface Membership {
   readonly noAdvertise?: boolean;
 }
 
-/** Ports that a server chose at its first start. The client's and the monitor's stay the same. */
+/** Ports that a server got at its first start. The client's and the monitor's stay the same. */
 export interface Ports {
   readonly client: number;
   readonly monitor: number;
@@ -31,8 +31,7 @@ export interface OurLines {
   /** Null: no JetStream. */
   readonly store: Store | null;
   readonly membership: Membership | undefined;
-  /** Null: the server has not chosen any yet. */
-  readonly ports: Ports | null;
+  readonly ports: Ports;
 }
 
 /**
@@ -62,8 +61,7 @@ export interface Store {
  * keys in any order, so every name of a setting gets the value.
  */
 export function ourLines({ name, dir, store, membership, ports }: OurLines): string[] {
-  const client = ports?.client ?? -1;
-  const monitor = ports?.monitor ?? -1;
+  const { client, monitor } = ports;
   return [
     `server_name: ${name}`,
     `listen: "${HOST}:${client}", host: "${HOST}", net: "${HOST}", port: ${client}`,

@@ -3,6 +3,7 @@
  * Its log is kept if it fails.
  */
 import { execFile } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import {
   accessSync,
   constants,
@@ -62,7 +63,12 @@ const LOG_SHOWN = 400;
 /** The first line of a crash, before its long stack trace. */
 const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
 
-/** Another process may get a server's port while the server is down. */
+/**
+ * A server keeps its ports when it restarts. They lie below the range from which the system gives
+ * ports to outgoing connections, or one of those could take them while the server is down.
+ */
+const PORTS = { min: 10_000, below: 32_768 };
+const PORT_TRIES = 20;
 const PORT_TAKEN = 'address already in use';
 
 /** Looks at LOCKSTEP_NATS_SERVER, then on the PATH, then in the cache; null: there is none. */
@@ -110,6 +116,7 @@ export class NatsServer implements AsyncDisposable {
   #ours: readonly string[] = [];
   /** False: our lines replace the caller's settings of JetStream. */
   keepsLimits = true;
+  #portsTried = 0;
   #isKept = false;
   #isClosed = false;
   #onDeath: () => void = () => undefined;
@@ -213,7 +220,7 @@ export class NatsServer implements AsyncDisposable {
 
   /** Crashes the server with SIGKILL. Written data survives. Resolves when the process has ended. */
   kill(): Promise<void> {
-    return this.#enqueue(async () => void (await this.#end('SIGKILL')));
+    return this.#enqueue(() => this.#end('SIGKILL'));
   }
 
   /** Like an operator's stop: the server saves its state. Resolves when the process has ended. */
@@ -291,7 +298,7 @@ export class NatsServer implements AsyncDisposable {
   /** Closes the server permanently: a later restart fails. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
-    await this.#enqueue(async () => void (await this.#end('SIGTERM')));
+    await this.#enqueue(() => this.#end('SIGTERM'));
     if (!this.#isKept) rmSync(this.dir, { recursive: true, force: true });
   }
 
@@ -305,14 +312,14 @@ export class NatsServer implements AsyncDisposable {
   }
 
   /** Stops and restarts run one after the other, so that two processes never share the store. */
-  #enqueue(change: () => Promise<void>): Promise<void> {
+  async #enqueue(change: () => Promise<unknown>): Promise<void> {
     const changed = this.#transition?.then(change) ?? change();
     const finish = (): void => {
       if (this.#transition === transition) this.#transition = null;
     };
     const transition = changed.then(finish, finish);
     this.#transition = transition;
-    return changed;
+    await changed;
   }
 
   async #start(signal?: AbortSignal): Promise<void> {
@@ -320,7 +327,7 @@ export class NatsServer implements AsyncDisposable {
     const { jetStream = true, membership } = this.#options;
     const { binary, name, dir, storeDir, keepsLimits } = this;
     const store = jetStream ? { dir: storeDir, keepsLimits } : null;
-    this.#ours = ourLines({ name, dir, store, membership, ports: this.#ports });
+    this.#ours = ourLines({ name, dir, store, membership, ports: this.#ports ?? randomPorts() });
     this.#configure();
     for (const file of portsFilesIn(dir)) rmSync(file);
     const flags = jetStream ? ['-js'] : [];
@@ -347,6 +354,11 @@ export class NatsServer implements AsyncDisposable {
     const { ended } = server;
     await this.#end('SIGKILL');
     const log = this.#log;
+    const isPortTaken = endOf(log).includes(PORT_TAKEN);
+    if (isPortTaken && this.#ports === null && ++this.#portsTried < PORT_TRIES) {
+      rmSync(this.logFile);
+      return this.#start(signal);
+    }
     if (this.keepsLimits && log.includes(TWO_STORES)) {
       this.keepsLimits = false;
       rmSync(this.logFile);
@@ -357,7 +369,7 @@ export class NatsServer implements AsyncDisposable {
     if (signal?.aborted !== true && !refusesFile) this.keep();
     else rmSync(this.dir, { recursive: true, force: true });
     refuseIfEnded(signal);
-    if (server.refused && !endOf(log).includes(PORT_TAKEN))
+    if (server.refused && !isPortTaken)
       this.failure ??= `does not start: ${lastWordsIn(log)}`;
     if (refusesFile) {
       const why = refusalIn(log, this.dir, configFile);
@@ -402,6 +414,11 @@ export class NatsServer implements AsyncDisposable {
     this.#freezes.releaseAll();
     return await server?.end(signal, withinMs);
   }
+}
+
+function randomPorts(): Ports {
+  const pick = (): number => randomInt(PORTS.min, PORTS.below);
+  return { client: pick(), monitor: pick(), route: null };
 }
 
 /** The file is named after the program and its process id. Upstream: server.go, logPorts. */

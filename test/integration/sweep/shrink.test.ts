@@ -237,7 +237,10 @@ describe('sim: shrink: runs', () => {
     expect(left).toHaveLength(2);
     expect(left.some(({ failPropose }) => failPropose !== undefined)).toBe(true);
     expect(shrunk.plan.origin.synthetic).not.toHaveProperty('gaps');
-    expect(Object.keys(shrunk.plan.sim!)).toEqual(['healAfter']);
+    const { conditions, ...calm } = shrunk.plan.sim!;
+    expect(Object.keys(calm)).toEqual(['healAfter']);
+    // With six messages the failure may depend on the timing of a link. Only then does it stay.
+    expect(await refusedLater({ ...shrunk.plan, sim: calm })).toBe(conditions === undefined);
   });
 
   it('a run that ends early does not fail for later events', async () => {
