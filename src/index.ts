@@ -1,5 +1,5 @@
 /**
- * lockstep as a library: read a scenario, play it on a driver, look at what came of it.
+ * lockstep as a library: read a scenario, run it on a driver and inspect the result.
  *
  * @module lockstep
  */

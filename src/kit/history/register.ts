@@ -34,6 +34,7 @@ export function checkRegister(history: History, options: RegisterOptions = {}): 
     calls,
     model,
   }));
+  const written = new Map(Array.from(all.byKey, ([key, calls]) => [key, firstWrites(calls)]));
   const { violations, searched } = checkPartitions(partitions, new Budget(options));
   const provesChange = (call: Call): boolean => {
     const effect = effectOf(call);
@@ -42,7 +43,6 @@ export function checkRegister(history: History, options: RegisterOptions = {}): 
       : effect.value !== initial;
   };
   // A compare-and-set that expects an impossible value fails whatever the service has lost.
-  const written = new Map(Array.from(all.byKey, ([key, calls]) => [key, firstWrites(calls)]));
   const showsValue = (call: Call): boolean => {
     if (!isRead(call)) return false;
     const effect = effectOf(call);

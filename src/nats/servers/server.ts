@@ -369,8 +369,7 @@ export class NatsServer implements AsyncDisposable {
     if (signal?.aborted !== true && !refusesFile) this.keep();
     else rmSync(this.dir, { recursive: true, force: true });
     refuseIfEnded(signal);
-    if (server.refused && !isPortTaken)
-      this.failure ??= `does not start: ${lastWordsIn(log)}`;
+    if (server.refused && !isPortTaken) this.failure ??= `does not start: ${lastWordsIn(log)}`;
     if (refusesFile) {
       const why = refusalIn(log, this.dir, configFile);
       throw new LockstepError(

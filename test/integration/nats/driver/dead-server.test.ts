@@ -34,7 +34,14 @@ onServers('a server that ends by itself', () => {
     const [verdict, why] = found;
     expect([summary.verdict, reasons]).toEqual([
       verdict,
-      [{ verdict, text: expect.stringMatching(`^r2 crashed without an injected fault: nats-server n2 ${why}`) as string }],
+      [
+        {
+          verdict,
+          text: expect.stringMatching(
+            `^r2 crashed without an injected fault: nats-server n2 ${why}`,
+          ) as string,
+        },
+      ],
     ]);
     expect(summary.replicas.map(({ id }) => id)).toEqual(['r1', 'r3']);
     expect(summary.messages).toMatchObject({ ok: 601, unknown: 0 });
