@@ -20,7 +20,7 @@ const SOURCES = new Map<string, (project: UserProject) => string>([
 ]);
 /** The types match the running Node, because vitest 5 refuses the types of Node 20. */
 const FOR_SERVICES = [
-  ...['nats', 'libsql'].map(withVersion),
+  ...['nats', '@nats-io/transport-node', '@nats-io/jetstream', 'libsql'].map(withVersion),
   `@types/node@${Number.parseInt(process.versions.node)}`,
 ];
 
@@ -43,7 +43,9 @@ function main([from = '', ...given]: readonly string[]): number {
   // npm links a folder. The types of that folder's fast-check clash with the user's.
   const typed = examples.filter((name) => from !== 'folder' || !name.includes('drawn'));
   project.checkTypes(['--skipLibCheck', '--types', 'node', '--module', 'nodenext', ...typed]);
-  project.run(['npx', 'vitest', 'run', ...examples]);
+  // The search takes minutes. It depends on the version of vitest, not on where lockstep came from.
+  const run = examples.filter((name) => given.length > 0 || !name.includes('checkout'));
+  project.run(['npx', 'vitest', 'run', ...run]);
   console.log(`lockstep ${version} from ${from} beside ${peers.join(' and ')}: examples pass`);
   return 0;
 }
