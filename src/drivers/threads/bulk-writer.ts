@@ -1,7 +1,7 @@
 /**
- * Writes large amounts to a file, through the page cache or past it (O_DIRECT), whichever is faster
- * at the moment. The cache usually is. But a virtual machine that has returned its free memory to
- * its host pays more for a fresh page than for writing it to a fast disk.
+ * Writes large amounts to a file, through the page cache or past it (O_DIRECT), whichever costs
+ * less at the moment. The cache usually does. But a virtual machine that has returned its free
+ * memory to its host pays more for a fresh page than for writing it to a fast disk.
  *
  * Either way the bytes outlive the process once a call returns, and a power loss only after a sync.
  * Only whole blocks of new bytes bypass the cache, so no earlier byte is written again.
@@ -17,16 +17,21 @@ const PIECE_BYTES = 2 * 1024 * 1024;
 /** The weight of the latest piece in the cost of its route. */
 const WEIGHT = 0.25;
 /** With each piece the cost of the other route shrinks by this factor, until it is tried again. */
-const FADING = 0.98;
+const FADING = 0.99;
+/**
+ * The cache has to be this many times faster. A cached write keeps a processor busy, and the disk
+ * still has to write it later. During a direct write another replica can use the processor.
+ */
+const CACHED_LEAD = 2;
 
 export type Route = 'cached' | 'direct';
 
-/** Chooses the route that recently took less time for a byte. */
+/** Chooses a route by the time that each recently took for a byte. */
 export class RouteChooser {
   readonly #cost = { cached: 0, direct: 0 };
 
   get next(): Route {
-    return this.#cost.direct < this.#cost.cached ? 'direct' : 'cached';
+    return this.#cost.direct < this.#cost.cached * CACHED_LEAD ? 'direct' : 'cached';
   }
 
   record(route: Route, msPerByte: number): void {
@@ -37,7 +42,7 @@ export class RouteChooser {
 }
 
 /** One for each thread. A resizable buffer is mapped by itself, so it begins at a page. */
-let aligned: Uint8Array | undefined;
+let aligned: Buffer | undefined;
 
 export class BulkWriter {
   readonly #cached: number;
@@ -81,10 +86,11 @@ export class BulkWriter {
   /** Returns false if the file system does not take direct writes of this alignment. */
   #writeDirectly(parts: readonly Uint8Array[], at: number): boolean {
     if (this.#direct === null) return false;
-    aligned ??= new Uint8Array(new ArrayBuffer(PIECE_BYTES, { maxByteLength: PIECE_BYTES }));
+    aligned ??= Buffer.from(new ArrayBuffer(PIECE_BYTES, { maxByteLength: PIECE_BYTES }));
     let size = 0;
     for (const part of parts) {
-      aligned.set(part, size);
+      // `set` and `copy` read shared memory a word at a time; `fill` is a plain memcpy.
+      if (part.length > 0) aligned.fill(part, size, size + part.length);
       size += part.length;
     }
     try {

@@ -48,3 +48,13 @@ it('nearly all pieces take the faster route, also after the other one became fas
     expect(taken.filter((route) => route === faster).length).toBeGreaterThan(950);
   }
 });
+
+it('the cache is left alone while it is only a little faster', () => {
+  const routes = new RouteChooser();
+  const taken = Array.from({ length: 1_000 }, () => {
+    const route = routes.next;
+    routes.record(route, route === 'cached' ? 4 : 5);
+    return route;
+  });
+  expect(taken.filter((route) => route === 'direct').length).toBeGreaterThan(900);
+});
