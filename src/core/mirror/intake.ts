@@ -6,7 +6,15 @@
 import { LockstepError, invariant, toErrorData, type ErrorData } from '../../base/errors.js';
 import { ORIGIN_WINDOW_BYTES } from '../../base/limits.js';
 import { isSeq } from '../../base/seq.js';
-import { readSafe, validateMessages, viewOf, type MessagesFound } from '../stream/layout.js';
+import {
+  follows,
+  KIND_MESSAGE,
+  readSafe,
+  recordSize,
+  validateMessages,
+  viewOf,
+  type MessagesFound,
+} from '../stream/layout.js';
 import { Fifo } from './fifo.js';
 import type { OriginFrame } from './types.js';
 
@@ -115,25 +123,20 @@ export class Intake {
       const start = nth === 0 ? this.#at : 0;
       if (frame.type !== 'deliver' || frame.bytes.buffer !== buffer) break;
       if (frame.bytes.byteOffset + start !== begin + bytes || this.#faultOf(nth) !== null) break;
-      let at = start;
-      let index = nth === 0 ? this.#index : 0;
-      if (index === 0 && this.#fitsWhole(nth, after + count, count, bytes, bounds)) {
-        at = frame.bytes.length;
-        bytes += at;
-        count += frame.count;
-        index = frame.count;
-      }
-      const view = nth === 0 || index === frame.count ? this.#viewOfFirst() : viewOf(frame.bytes);
-      while (index < frame.count && count < bounds.count) {
-        const size = view.getUint32(at, true);
-        if (size > bounds.recordBytes || bytes + size > bounds.bytes) break;
-        if (readSafe(view, at + 8) !== after + count) break;
-        at += size;
-        bytes += size;
-        count++;
-        index++;
-      }
-      if (at > start) {
+      const read = nth === 0 ? this.#index : 0;
+      const room = {
+        count: Math.min(frame.count - read, bounds.count - count),
+        bytes: bounds.bytes - bytes,
+        recordBytes: bounds.recordBytes,
+      };
+      const taken =
+        read === 0 && this.#fitsWhole(nth, after + count, room)
+          ? { count: frame.count, bytes: frame.bytes.length }
+          : walk(viewOf(frame.bytes), start, after + count, room);
+      const index = read + taken.count;
+      count += taken.count;
+      bytes += taken.bytes;
+      if (taken.count > 0) {
         deliverySeq = frame.deliverySeq + index - 1;
         behind = frame.pending + frame.count - index;
       }
@@ -173,12 +176,11 @@ export class Intake {
   }
 
   /** Whether the nth frame, none of it read, can be taken without another walk over it. */
-  #fitsWhole(nth: number, after: number, count: number, bytes: number, bounds: RunBounds): boolean {
-    const frame = this.#frames.at(nth) as DeliverFrame;
+  #fitsWhole(nth: number, after: number, room: RunBounds): boolean {
+    const { count, bytes } = this.#frames.at(nth) as DeliverFrame;
     const { first, last, largest } = this.#found.at(nth)!;
-    if (first !== after + 1 || last !== after + frame.count) return false;
-    if (largest > bounds.recordBytes || count + frame.count > bounds.count) return false;
-    return bytes + frame.bytes.length <= bounds.bytes;
+    if (first !== after + 1 || last !== after + count) return false;
+    return largest <= room.recordBytes && count <= room.count && bytes.length <= room.bytes;
   }
 
   /** Each frame is walked once; the frames before the nth were found well-formed. */
@@ -189,6 +191,24 @@ export class Intake {
     this.#found.push(found);
     return null;
   }
+}
+
+/** The messages from `start` on that follow `after` one by one and fit the room. */
+function walk(
+  view: DataView,
+  start: number,
+  after: number,
+  room: RunBounds,
+): { readonly count: number; readonly bytes: number } {
+  let bytes = 0;
+  let count = 0;
+  for (; count < room.count; count++) {
+    const size = recordSize(view, start + bytes);
+    if (size > room.recordBytes || bytes + size > room.bytes) break;
+    if (!follows(view, start + bytes, KIND_MESSAGE, after + count)) break;
+    bytes += size;
+  }
+  return { count, bytes };
 }
 
 /** A number that is not one would pass as a gap of 2^64 (case F6). */

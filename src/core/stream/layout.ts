@@ -176,6 +176,30 @@ export function skipsInRow(view: DataView, start: number, expected: number, most
   return count;
 }
 
+/**
+ * How many messages stand at `start` that follow one another, the first one `expected`. `starts`
+ * receives the offset of each, and then the offset behind the last one.
+ *
+ * Every replica runs this loop for every message. It is a function of its own, because a new thread
+ * compiles a small function much sooner.
+ */
+export function messagesInRow(
+  view: DataView,
+  start: number,
+  expected: number,
+  most: number,
+  starts: Uint32Array,
+): number {
+  let at = start;
+  let count = 0;
+  for (; count < most && follows(view, at, KIND_MESSAGE, expected + count); count++) {
+    starts[count] = at;
+    at += recordSize(view, at);
+  }
+  starts[count] = at;
+  return count;
+}
+
 export function writeSkipRange(
   view: DataView,
   at: number,

@@ -66,15 +66,6 @@ export class RecordIndex {
   }
 
   /**
-   * A caller that walks records before it adds them may report where each begins, `nth` from 0 on:
-   * `append` then does not walk them again.
-   */
-  begins(nth: number, at: number): void {
-    const number = this.#count + nth;
-    if ((number & (STRIDE - 1)) === 0) this.#setMark(number / STRIDE, at);
-  }
-
-  /**
    * Adds records that lie at `at` … `at + size` of the bytes, sequences firstSeq … lastSeq, above
    * all that are here. Their sequences rise, not always by one; each is read from its record.
    */
@@ -86,8 +77,8 @@ export class RecordIndex {
       readonly firstSeq: number;
       readonly lastSeq: number;
       readonly count: number;
-      /** `begins` was called for each of them. */
-      readonly walked?: boolean;
+      /** Where each begins in the bytes, if the caller has walked them. */
+      readonly starts?: Uint32Array;
     },
   ): void {
     const start = bytes.byteOffset + at;
@@ -100,7 +91,8 @@ export class RecordIndex {
     }
     this.#runs[row + END] = start + size;
     this.#runs[row + LAST_SEQ] = run.lastSeq;
-    if (run.walked !== true) this.#mark(this.#views[memory]!, start, run.count);
+    if (run.starts === undefined) this.#mark(this.#views[memory]!, start, run.count);
+    else this.#markStarts(run.starts, bytes.byteOffset, run.count);
     this.#count += run.count;
   }
 
@@ -135,10 +127,10 @@ export class RecordIndex {
     const { at: start, number } = this.#seek(run, from);
     let at = start;
     let count = 0;
-    // From mark to mark as far as they fit: reading a record's size waits for main memory.
+    // Jumps to the furthest mark that fits: reading a record's size waits for main memory.
     const lastNumber = Math.min(number + countMax, this.#endNumber(run) - 1);
-    for (let mark = Math.ceil(number / STRIDE); mark * STRIDE <= lastNumber; mark++) {
-      if (this.#marks[mark]! - start > bytesMax) break;
+    const mark = this.#lastMarkUpTo(start + bytesMax, number, lastNumber);
+    if (mark * STRIDE >= number) {
       at = this.#marks[mark]!;
       count = mark * STRIDE - number;
     }
@@ -219,6 +211,12 @@ export class RecordIndex {
     }
   }
 
+  #markStarts(starts: Uint32Array, byteOffset: number, count: number): void {
+    for (let nth = -this.#count & (STRIDE - 1); nth < count; nth += STRIDE) {
+      this.#setMark((this.#count + nth) / STRIDE, byteOffset + starts[nth]!);
+    }
+  }
+
   #setMark(index: number, at: number): void {
     if (index === this.#marks.length) {
       const grown = new Uint32Array(index * 2);
@@ -226,6 +224,18 @@ export class RecordIndex {
       this.#marks = grown;
     }
     this.#marks[index] = at;
+  }
+
+  /** The last mark of the records `from` … `to` at or below an offset; else the one before them. */
+  #lastMarkUpTo(offset: number, from: number, to: number): number {
+    let low = Math.ceil(from / STRIDE);
+    let high = Math.floor(to / STRIDE) + 1;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#marks[middle]! <= offset) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
   }
 
   /** The first run whose last sequence is at or above seq; the number of runs when none is. */

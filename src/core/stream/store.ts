@@ -12,12 +12,12 @@ import {
   countOf,
   expectedOf,
   firstOf,
-  follows,
   KIND_IDENTITY,
   KIND_MESSAGE,
   KIND_RESET,
   KIND_SKIP,
   KIND_SKIP_RANGE,
+  messagesInRow,
   readIdentity,
   readMessage,
   recordKind,
@@ -63,10 +63,10 @@ const NAME_DECODER = new TextDecoder('utf-8', { ignoreBOM: true });
 const OUTCOME_BYTES = new Uint8Array(32);
 const OUTCOME_VIEW = viewOf(OUTCOME_BYTES);
 
-const PREFETCH_BYTES = 16 * 1024;
-const CACHE_LINE_BYTES = 64;
-/** Takes what prefetch reads, so that the compiler cannot drop the reads. */
-const PREFETCHED = new Uint8Array(1);
+/** A longer row of messages is taken in parts. */
+const ROW_MESSAGES_MAX = 2_048;
+/** Where the messages of a row begin. Written and read within one call. */
+const STARTS = new Uint32Array(ROW_MESSAGES_MAX + 1);
 
 export class Store {
   readonly #hasher: Hasher;
@@ -172,26 +172,15 @@ export class Store {
     tally: Tally,
   ): number {
     const before = this.#last;
-    const { byteOffset } = bytes;
-    let at = start;
-    let tail = start;
-    // A short run does not pay for a prefetch.
-    let fetched = start + PREFETCH_BYTES / 4;
-    let count = 0;
-    while (count < most && follows(view, at, KIND_MESSAGE, before + count)) {
-      this.#records.begins(count, byteOffset + at);
-      if (at >= fetched) fetched = prefetch(bytes, at);
-      tail = at;
-      at += recordSize(view, at);
-      count++;
-    }
+    const count = messagesInRow(view, start, before, Math.min(most, ROW_MESSAGES_MAX), STARTS);
     if (count === 0) return start;
+    const end = STARTS[count]!;
     this.#last = before + count;
-    this.#lastTime = timestampOf(view, tail);
-    const run = { firstSeq: before + 1, lastSeq: this.#last, count, walked: true };
-    this.#records.append(bytes, start, at - start, run);
+    this.#lastTime = timestampOf(view, STARTS[count - 1]!);
+    const run = { firstSeq: before + 1, lastSeq: this.#last, count, starts: STARTS };
+    this.#records.append(bytes, start, end - start, run);
     tally.stored += count;
-    return at;
+    return end;
   }
 
   /** Passes over the skips that follow last one by one, all at once; returns how many. */
@@ -288,18 +277,6 @@ export class Store {
     }
     return parts;
   }
-}
-
-/**
- * Pulls the next bytes into the processor's cache, and returns where they end. These reads overlap.
- * Those of a walk over records cannot, because each record says where the next one begins.
- */
-function prefetch(bytes: Uint8Array, from: number): number {
-  const end = Math.min(bytes.length, from + PREFETCH_BYTES);
-  let mixed = 0;
-  for (let at = from; at < end; at += CACHE_LINE_BYTES) mixed ^= bytes[at]!;
-  PREFETCHED[0] = mixed;
-  return end;
 }
 
 export function digestParts(message: StoredMessage, hasher: Hasher): PartDigests {

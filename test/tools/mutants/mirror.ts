@@ -4,6 +4,7 @@ import type { SwarmMutant } from './types.js';
 const MIRROR = 'src/core/mirror/mirror.js';
 const OPENING = 'src/core/mirror/consumer.js';
 const REPLICA = 'src/core/replica/replica.js';
+const LAYOUT = 'src/core/stream/layout.js';
 const STORE = 'src/core/stream/store.js';
 
 /** What a copy that is not the origin's shows as. */
@@ -32,9 +33,9 @@ export const MIRROR_MUTANTS: readonly SwarmMutant[] = [
         replace: 'return this.#takeNext(seq, seq - 1);',
       },
       {
-        file: STORE,
-        find: 'KIND_MESSAGE, before + count)',
-        replace: 'KIND_MESSAGE, Math.max(expectedOf(view, at), before + count))',
+        file: LAYOUT,
+        find: 'KIND_MESSAGE, expected + count)',
+        replace: 'KIND_MESSAGE, Math.max(expectedOf(view, at), expected + count))',
       },
     ],
     fires: [...UNLIKE_ORIGIN, 'frames followed'],

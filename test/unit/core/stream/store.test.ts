@@ -285,3 +285,12 @@ describe('store: running hash', () => {
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 });
+
+test('store: a row of messages longer than one walk -> each is found, and nothing after a hole', () => {
+  const store = storeOf(...messages(1, 3));
+  const applied = apply(store, ...messages(4, 5_000), message(5_002));
+  expect(applied).toEqual(outcome({ stored: 4_997, ...mismatch(5_001, 5_000) }));
+  const seqs = Array.from({ length: 5_000 }, (_, nth) => nth + 1);
+  expect(seqs.map((seq) => store.read(seq)?.seq)).toEqual(seqs);
+  expect(store.lastTime).toBe(store.read(5_000)?.timestamp);
+});
