@@ -56,9 +56,9 @@ export const HELD_OUT_STREAM: readonly TestedMutant[] = [
     source: 'data: a replica has the messages of the origin',
     edits: [
       {
-        file: 'src/core/stream/store.js',
-        find: 'begins(count, byteOffset + at)',
-        replace: 'begins(count, at)',
+        file: 'src/core/stream/records.js',
+        find: 'byteOffset + starts[nth]',
+        replace: 'starts[nth]',
       },
     ],
     test: 'test/unit/core/stream/store.test.ts',

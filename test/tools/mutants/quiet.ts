@@ -225,7 +225,7 @@ export const QUIET_MUTANTS: readonly SwarmMutant[] = [
     edits: [
       {
         file: 'src/core/stream/store.js',
-        find: 'timestampOf(view, tail)',
+        find: 'timestampOf(view, STARTS[count - 1])',
         replace: 'timestampOf(view, start)',
       },
     ],
