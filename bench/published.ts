@@ -3,7 +3,7 @@ import type { BenchResult } from '../src/bench/types.js';
 
 export const RESULT_FILE = 'results/bench.json';
 
-export const BESIDE_COMMAND = 'bench --beside nats-server --only mirror --messages 1e6 --runs 5';
+export const BESIDE_COMMAND = 'bench --beside nats-server --only mirror --messages 1e6 --runs 9';
 export const PLAIN_COMMAND = 'bench';
 
 /** The result of the plain command, so the file also serves `--compare`. */
