@@ -91,6 +91,7 @@ export class RunRecord {
   /** The most that any member has held. */
   readonly #reached = { last: 0, messages: 0 };
   #isCutShort = false;
+  #isAbandoned = false;
   #leader: Slot | null = null;
   /** Why the leader's mirror stopped; null: it is running. */
   #condition: Condition | null = null;
@@ -219,6 +220,12 @@ export class RunRecord {
     this.#originMessages = origin.messages;
     const paceMs = rate === null ? 0 : 1000 / rate;
     this.liveness.over(atMs, { last: origin.last, paceMs });
+  }
+
+  /** An error ended the run. Its times are reported, but its progress is not judged. */
+  abandoned(cluster: Pick<RunningCluster, 'now' | 'origin' | 'leader'>): void {
+    this.#isAbandoned = true;
+    this.ended(cluster);
   }
 
   /** The liveness phase of a healed run begins, and replicas that were down have restarted. */
@@ -531,6 +538,7 @@ export class RunRecord {
   }
 
   #livenessReasons(endedMs: number): Reason[] {
+    if (this.#isAbandoned) return [];
     const mirror = this.enforces('mirror') ? this.#mirrorReasons(endedMs) : [];
     if (!this.enforces('stallAtMost')) return mirror;
     // A mirror that was expected to stop but runs is reported only once.

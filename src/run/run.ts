@@ -139,7 +139,15 @@ export class Run {
   }
 
   async finish(): Promise<void> {
-    if (!(await this.open())) return;
+    try {
+      if (await this.open()) await this.#playToEnd();
+    } catch (error) {
+      this.#record.abandoned(this.#cluster);
+      throw error;
+    }
+  }
+
+  async #playToEnd(): Promise<void> {
     while (!this.#isOver()) {
       await this.#attend();
       await this.#pause();

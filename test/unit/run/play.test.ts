@@ -839,6 +839,17 @@ describe('play: verdicts', () => {
     expect([summary.messages.ok, summary.messages.lost, differences]).toEqual([10, 0, []]);
   });
 
+  it('an error ends the run: its times are measured, and the cluster is not blamed', async () => {
+    const fillDisk = (): never => {
+      throw new LockstepError('writeFailed', 'no room');
+    };
+    const plan = planOf({ expect: { mirror: 'diverged' } });
+    const played = await playOn(plan, { steps: [...STUCK, [40, fillDisk]] });
+    expect(verdictOf(played)).toEqual(['inconclusive', 2, ['inconclusive: no room']]);
+    expect(played.summary).toMatchObject({ elapsedMs: 40, messages: { ok: 0, unknown: 21 } });
+    expect(played.summary.stallMs).toBeGreaterThan(0);
+  });
+
   it('nothing was compared: all is unknown', async () => {
     const played = await playOn(planOf(), {
       steps: QUICK,
