@@ -1,6 +1,7 @@
-/** Finds the package manager of a user's project, and knows its commands. */
+/** The packages of a user's project: which ones it has, and the commands of their manager. */
 import { existsSync } from 'node:fs';
 import { attempt } from '../base/errors.js';
+import { isObject } from '../base/json.js';
 import { textIn } from '../io/directory.js';
 
 export interface PackageManager {
@@ -43,11 +44,21 @@ export function findPackageManager(): PackageManager {
   return { add: 'npm i -D', exec: 'npx', steps: ['run: npm ci'] };
 }
 
+/** Whether package.json in the working folder lists the package. */
+export function dependsOn(name: string): boolean {
+  return ['dependencies', 'devDependencies'].some((key) => {
+    const listed = manifestField(key);
+    return isObject(listed) && Object.hasOwn(listed, name);
+  });
+}
+
 /** Such as `pnpm@10.4.1`. */
 function declaredManager(): string | undefined {
-  const manifest = attempt(
-    () => JSON.parse(textIn('package.json').trim()) as Record<string, unknown>,
-  );
-  const declared = manifest?.['packageManager'];
+  const declared = manifestField('packageManager');
   return typeof declared === 'string' ? declared : undefined;
+}
+
+function manifestField(key: string): unknown {
+  const manifest = attempt((): unknown => JSON.parse(textIn('package.json').trim()));
+  return isObject(manifest) ? manifest[key] : undefined;
 }

@@ -11,7 +11,7 @@ import { packagePath } from '../../io/package.js';
 import { commandLine } from '../../io/program.js';
 import { table } from '../../base/text.js';
 import { PLAIN_CODES } from '../exit-codes.js';
-import { findPackageManager, type PackageManager } from '../package-manager.js';
+import { dependsOn, findPackageManager, type PackageManager } from '../package-manager.js';
 import { withHelp } from './help.js';
 
 interface StartFile {
@@ -21,7 +21,11 @@ interface StartFile {
 }
 
 /** Later versions of the client need Node 22. */
-const PACKAGES = 'vitest @nats-io/transport-node@3.3 @nats-io/jetstream@3.3';
+const PACKAGES = [
+  { name: 'vitest', version: '' },
+  { name: '@nats-io/transport-node', version: '@3.3' },
+  { name: '@nats-io/jetstream', version: '@3.3' },
+];
 
 export function addInitCommand(program: Command): void {
   const command = program
@@ -75,11 +79,14 @@ function writeNew({ path, text }: StartFile): 'wrote' | 'kept' {
 }
 
 function nextLines({ add, exec }: PackageManager): string[] {
+  const missing = PACKAGES.flatMap(({ name, version }) => (dependsOn(name) ? [] : name + version));
   return [
     `run it:        ${commandLine(['run', 'lockstep.yaml'])}`,
-    `add packages:  ${add} ${PACKAGES}`,
+    ...(missing.length === 0 ? [] : [`add packages:  ${add} ${missing.join(' ')}`]),
     `get a server:  ${commandLine(['nats', 'install'])}`,
     `test it:       ${exec} vitest run lockstep.test.ts lockstep-service.test.ts`,
-    'The tests and the workflow also need lockstep in package.json.',
+    ...(dependsOn('lockstep')
+      ? []
+      : ['The tests and the workflow also need lockstep in package.json.']),
   ];
 }

@@ -116,6 +116,16 @@ describe('cli: init', () => {
     });
   });
 
+  it('asks only for the packages that package.json lacks', async () => {
+    expect(await init()).toMatch(/ vitest @nats-io\/transport-node@.*also need lockstep/s);
+    const dependencies = { '@nats-io/transport-node': '3.3' };
+    const devDependencies = { lockstep: '*', vitest: '4' };
+    writeFileSync(join(dir, 'package.json'), JSON.stringify({ dependencies, devDependencies }));
+    const printed = await init();
+    expect(printed).toMatch(/^add packages: +npm i -D @nats-io\/jetstream@3\.3$/m);
+    expect(printed).not.toContain('also need lockstep');
+  });
+
   it('overwrites nothing', async () => {
     writeFileSync(join(dir, 'lockstep.yaml'), 'mine');
     symlinkSync('nowhere', join(dir, 'lockstep.test.ts'));
