@@ -50,6 +50,8 @@ export class ReportBuilder {
   #beganAt: number | null = null;
   #firstDeliveryMs: number | null = null;
   #lastMs = 0;
+  /** The first entry that a store rejected. Only the simulator also reports it as a violation. */
+  #rejected: Mark | null = null;
 
   /** Returns whether the event is of a kind that the report shows. */
   take(event: Json): boolean {
@@ -74,7 +76,9 @@ export class ReportBuilder {
     const lanes = [...this.#lanes.values()]
       .map((lane) => lane.build(this.#lastMs, originMs, freezesOf(lane.slot, faults)))
       .sort((a, b) => placeOf(a) - placeOf(b) || a.slot.localeCompare(b.slot, 'en'));
-    const timesMs = Array.from({ length: used }, (_, at) => (at + 1) * widthMs - originMs);
+    // The last bucket ends with the run. A later point would lie outside the charts.
+    const endOf = (bucket: number): number => Math.min((bucket + 1) * widthMs, this.#lastMs);
+    const timesMs = Array.from({ length: used }, (_, at) => endOf(at) - originMs);
     const failed = this.#failure;
     const skips = Array.from({ length: used }, (_, at) => this.#skips.get(at) ?? []).flat();
     const gaps = gapsOf(objectOf(this.#plan['origin']));
@@ -122,11 +126,9 @@ export class ReportBuilder {
     const marks = this.#marks.all();
     const isViolated = textOf(objectOf(this.#end['summary'])['verdict']) === 'violated';
     const isPlanned = textOf(objectOf(this.#plan['origin'])['kind']) === 'synthetic';
-    if (!isViolated || !isPlanned || this.#marks.hasFinding) return marks;
-    const unplanned = firstUnplanned(skips, gaps);
-    return unplanned === null
-      ? marks
-      : [...marks, unplanned].sort((one, other) => one.atMs - other.atMs);
+    if (!isViolated || this.#marks.hasFinding) return marks;
+    const found = (isPlanned ? firstUnplanned(skips, gaps) : null) ?? this.#rejected;
+    return found === null ? marks : [...marks, found].sort((one, other) => one.atMs - other.atMs);
   }
 
   #addPlan(plan: Json): void {
@@ -162,6 +164,7 @@ export class ReportBuilder {
         return true;
       case 'apply':
         this.#laneOf(slot).addApply(atMs, event);
+        this.#rejected ??= rejectedIn(atMs, slot, event);
         return true;
       case 'exit':
         this.#laneOf(slot).addExit(atMs);
@@ -254,6 +257,13 @@ export class ReportBuilder {
   #laneOf(slot: string): LaneBuilder {
     return getOrInsert(this.#lanes, slot, () => new LaneBuilder(slot, this.#axis));
   }
+}
+
+function rejectedIn(atMs: number, slot: string, apply: Json): Mark | null {
+  if ((numberOrNull(apply, 'mismatched') ?? 0) === 0) return null;
+  const last = numberOf(apply, 'last');
+  const text = `rejects a committed command that does not follow its last sequence, ${last}`;
+  return { atMs, kind: 'violation', slot, text, count: 1 };
 }
 
 function freezesOf(name: string, faults: readonly FaultBand[]): Interval[] {

@@ -18,6 +18,28 @@ const linesOf = (events: readonly Event[]): string[] =>
   events.map((event) => JSON.stringify(event));
 
 describe('page: report', () => {
+  it('a command that a store rejected is the finding of a violated run without another', () => {
+    const { marks, focus } = reportOf([
+      at(0, 'firstDelivery'),
+      at(10, 'apply', { slot: 'r1', index: 7, last: 5, mismatched: 0 }),
+      at(20, 'apply', { slot: 'r1', index: 8, last: 5, mismatched: 1 }),
+      at(21, 'apply', { slot: 'r2', index: 8, last: 5, mismatched: 1 }),
+      at(30, 'summary', { summary: { verdict: 'violated' } }),
+    ]);
+    expect(marks).toMatchObject([{ atMs: 20, kind: 'violation', slot: 'r1' }]);
+    expect(focus).not.toBeNull();
+  });
+
+  it('the last point of the charts lies within the run', () => {
+    const { timesMs, toMs, lanes } = reportOf([
+      at(0, 'role', { slot: 'r1', role: 'leader', term: 1 }),
+      at(0, 'firstDelivery'),
+      at(10.4, 'progress', { slot: 'r1', last: 16, messages: 6 }),
+    ]);
+    expect(timesMs.at(-1)).toBe(toMs);
+    expect(lanes[0]?.last.at(-1)).toBe(16);
+  });
+
   it('times count from the first delivery; lanes, faults and findings are those of the events', () => {
     const report = reportOf(LOST);
     const { faults, lanes, marks, skips, gaps } = report;
