@@ -167,6 +167,15 @@ describe('docs: commands', () => {
     expect(results(stdout)).toEqual(results(blockOf('docs/sweeps.md', '$ npx')));
   });
 
+  it('docs/scenarios.md: the scenario that fails on purpose shows why', async () => {
+    const words = 'run a1-a-ignored-refused-skip --details';
+    const { code, stdout } = await play('docs/scenarios.md', words, [
+      ['--details', '--details --on sim'],
+    ]);
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/refused skips 6 to 15.*rolled back from 16 to 5.*6 ok/s);
+  });
+
   it('docs/journals.md: a run is resumed', async () => {
     const words = 'run --origin synthetic:messages=1e6,rate=100000 --dir journals';
     const smaller: [string, string][] = [

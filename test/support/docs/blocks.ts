@@ -79,6 +79,7 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/scenarios.md': {
     'version: 1': 'test/unit/scenario/docs.test.ts',
+    'lockstep run a1-a': 'test/e2e/docs/commands.test.ts',
     'lockstep run --origin': 'test/e2e/docs/commands.test.ts',
   },
   'docs/servers.md': {
