@@ -5,7 +5,7 @@
 import { LockstepError } from '../../base/errors.js';
 import { grouped } from '../../base/text.js';
 import { SKIP_BYTES } from '../../core/stream/layout.js';
-import { restartMsOf } from '../../scenario/faults/catalog.js';
+import { factsOf, restartMsOf } from '../../scenario/faults/catalog.js';
 import { MACHINE_BYTES, originBytes } from '../../scenario/origins/origins.js';
 import type { MadeOriginPlan, Plan } from '../../scenario/types.js';
 
@@ -20,7 +20,8 @@ export function checkMemory(plan: Plan, isKept: boolean, machineBytes = MACHINE_
   const restarts = faults.filter(
     ({ action }) => action.kind !== 'wipe' && restartMsOf(action) !== null,
   );
-  const readers = isKept ? slots : Math.min(slots, restarts.length);
+  const restartsAll = restarts.some(({ action }) => factsOf(action.kind).strikes === 'all');
+  const readers = isKept || restartsAll ? slots : Math.min(slots, restarts.length);
   const stream = originBytes(origin);
   const skips = isKept && skip === 'entries' ? interiorSkips(origin) * SKIP_BYTES : 0;
   const needed = stream + readers * (stream + skips);

@@ -6,6 +6,7 @@ import { planOf } from '../../../support/threads/runs.js';
 /** About 100 MB. */
 const STREAM = { messages: 1_000, size: 100_000 };
 const RESTART = { kill: 'follower', at: '1ms', restartAfter: '1ms' };
+const RESTART_ALL = { killAll: true, at: '1ms', restartAfter: '1ms' };
 
 function withGap(after: number): object {
   return { origin: { synthetic: { ...STREAM, gaps: [{ after, count: 6_250_000 }] } } };
@@ -14,6 +15,7 @@ function withGap(after: number): object {
 it.each([
   ['one restart', 2, { faults: [RESTART] }, false],
   ['more restarts than replicas', 4, { faults: Array.from({ length: 5 }, () => RESTART) }, false],
+  ['a restart of all', 4, { beyondQuorum: true, faults: [RESTART_ALL] }, false],
   ['kept journals', 4, {}, true],
   ['kept journals of seven', 8, { replicas: 7 }, true],
   ['kept journals with 100 MB of skips', 7, withGap(1), true],
