@@ -177,7 +177,7 @@ function skipText({ skip, driver }: RunSummary): string {
   }
   const inBatches = `${grouped(batches)} ${batches === 1 ? 'batch' : 'batches'}`;
   return (
-    `${counted(sequences, 'sequence')} in ${inBatches}, ` +
+    `${counted(sequences, 'sequence')} proposed in ${inBatches}, ` +
     `largest ${grouped(largestBatch)}, ${grouped(refused)} refused`
   );
 }

@@ -1,4 +1,5 @@
 /** Counts events for the summary of a run. Its memory does not grow with the run. */
+import { counted } from '../base/text.js';
 import type { SkipEncoding } from '../core/mirror/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
 import type { RunSummary, Unseen } from './types.js';
@@ -14,6 +15,8 @@ export class Tally {
   #batches = 0;
   #largestBatch = 0;
   #mismatches = 0;
+  /** The last entry whose mismatches were counted. Every replica reports each entry. */
+  #mismatchedAt = 0;
   /** A refused skip that no rollback has followed yet, and the first one that was taken for done. */
   #refusedSkip: string | null = null;
   #ignoredSkip: string | null = null;
@@ -27,7 +30,7 @@ export class Tally {
   /** Describes the commands that replicas applied out of place. Null: there were none. */
   get mismatch(): string | null {
     if (this.#mismatches === 0) return null;
-    const text = `${this.#mismatches} committed commands did not follow the last sequence`;
+    const text = `${counted(this.#mismatches, 'committed command')} did not follow the last sequence`;
     if (this.#ignoredSkip === null) return text;
     return `${text}: the leader went on although its skip of ${this.#ignoredSkip} was refused`;
   }
@@ -49,6 +52,8 @@ export class Tally {
         if (event.inTicks !== null && event.cause !== 'leading') this.#retries++;
         return;
       case 'apply':
+        if (event.mismatched === 0 || event.index <= this.#mismatchedAt) return;
+        this.#mismatchedAt = event.index;
         this.#mismatches += event.mismatched;
         return;
       case 'propose':

@@ -159,7 +159,10 @@ export interface RunSummary {
   readonly messages: MessageCounts;
   readonly skip: {
     readonly encoding: SkipEncoding | 'direct';
-    /** These four are null on nats, where the driver does not see skips. */
+    /**
+     * These four count proposals, so a skip that is proposed again counts again. They are null on
+     * nats, where the driver does not see skips.
+     */
     readonly sequences: number | null;
     readonly batches: number | null;
     readonly largestBatch: number | null;

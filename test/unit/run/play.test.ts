@@ -421,6 +421,7 @@ describe('play: verdicts', () => {
               const outcome = { stored: 0, skipped: 0, seen: 0, mismatched: 3, last: 10 };
               const at = { index: 4, term: 1, count: 3, hash: 0n };
               puppet.replica('r2', { kind: 'apply', ...at, ...outcome });
+              puppet.replica('r3', { kind: 'apply', ...at, ...outcome });
             },
           ],
         ],
