@@ -1,9 +1,10 @@
 /**
  * A chunk ends at the next cut of its sender at the latest, unless it fits into the
  * distance between two cuts, or into a window that doubles with each chunk for that follower.
- * It leaves the receiver where the entries left the others. A member
- * whose log holds the chunk's last entry keeps its log. docs/journals.md.
+ * It begins where the receiver's store ends, and leaves it where the entries left the others. A
+ * member whose log holds the chunk's last entry keeps its log. docs/journals.md.
  */
+import { expectedOf, viewOf } from '../../../core/stream/layout.js';
 import { ofRun } from './invariant.js';
 
 /** A chunk may add the identity, and a range for a single skip is larger than the skip. */
@@ -24,6 +25,9 @@ export const chunksBounded = ofRun('chunks bounded', ({ limits }) => {
         if (node.disk.written.termAt(index) === term) {
           say(`${node.member} replaces a log that holds entry ${index} with a chunk`);
         }
+        const last = node.replica?.store.lastSeq;
+        const after = commands.count === 0 ? last : expectedOf(viewOf(commands.bytes), 0);
+        if (after !== last) say(`${node.member} is at ${last} and takes a chunk after ${after}`);
       }
       for (const { bytes } of entries) largest = Math.max(largest, bytes.length);
     },

@@ -8,6 +8,7 @@ import { bytesSentOnce } from './bytes-sent-once.js';
 import { campaigns } from './campaigns.js';
 import { changesKeepQuorum } from './changes-keep-quorum.js';
 import { chunksBounded } from './chunks-bounded.js';
+import { chunksGrow } from './chunks-grow.js';
 import { committedImmutable } from './committed-immutable.js';
 import { committedOnQuorum } from './committed-on-quorum.js';
 import { durableAnswers } from './durable-answers.js';
@@ -91,6 +92,7 @@ export const INVARIANTS = [
   campaigns,
   logBounded,
   chunksBounded,
+  chunksGrow,
   statusTrue,
   ticksFollowClock,
   framesFollowed,

@@ -7,7 +7,7 @@ import { toErrorData, type ErrorData } from '../../../base/errors.js';
 import type { Hasher } from '../../../base/hasher.js';
 import type { Prng } from '../../../base/prng.js';
 import { FileJournal } from '../../../core/journal/file-journal.js';
-import type { SyncMode } from '../../../core/journal/types.js';
+import type { ExpectedJournal, SyncMode } from '../../../core/journal/types.js';
 import type { Persist, RaftJournal } from '../../../core/raft/types.js';
 import type { Tuning } from '../../../scenario/sim-block.js';
 import { SimFileSystem, type Device, type FileWrite, type Survivors } from './file-system.js';
@@ -59,6 +59,8 @@ export class CheckedJournal {
   #completed: FileWrite | null = null;
   #synced: FileWrite | null = null;
   #vouched: FileWrite | null = null;
+  /** What `--resume` would require after a reboot: the journal's own last word on what is synced. */
+  #expected: ExpectedJournal | undefined;
 
   constructor(device: Device, options: CheckedJournalOptions) {
     this.#options = options;
@@ -132,7 +134,7 @@ export class CheckedJournal {
     );
     const triesDamage = this.#options.settings !== undefined && this.#vouched !== null;
     const damaged = triesDamage ? this.#files.clone(this.#trials, this.#vouched) : null;
-    this.#journal = this.#open(this.#files);
+    this.#journal = this.#open(this.#files, this.#expected);
     this.#recovered = tryRecovery(this.#journal);
     this.#checkRecovery(this.#recovered);
     if (damaged !== null) this.#tryDamage(damaged);
@@ -145,12 +147,13 @@ export class CheckedJournal {
     return isTorn;
   }
 
-  #open(disk: SimFileSystem): FileJournal {
+  #open(disk: SimFileSystem, expected?: ExpectedJournal): FileJournal {
     const { hasher, settings } = this.#options;
     return new FileJournal({
       disk,
       hasher,
       sync: this.#mode,
+      expected,
       ...(settings?.segmentBytes !== undefined && { segmentBytesMax: settings.segmentBytes }),
       completed: (ticket, error) => {
         if (error === null) this.#acknowledge(ticket);
@@ -162,6 +165,9 @@ export class CheckedJournal {
   #acknowledge(ticket: number): void {
     const { violated } = this.#options;
     if (this.error !== null) violated(`acknowledges write ${ticket} after a failure`);
+    const { position } = this.#journal;
+    if (position !== null && position.synced > 0)
+      this.#expected = { id: position.id, writes: position.synced };
     for (const pending of this.#pending) {
       if (pending.write.ticket > ticket) return;
       pending.isAcknowledged = true;
@@ -209,7 +215,7 @@ export class CheckedJournal {
     const { violated } = this.#options;
     const files = this.#files.clone(this.#trials);
     files.losePower('random', null);
-    const found = tryRecovery(this.#open(files));
+    const found = tryRecovery(this.#open(files, this.#expected));
     if (found instanceof Error)
       return violated(`could not be read after a power loss: ${found.message}`);
     const { term, vote } = this.durable;
