@@ -67,6 +67,23 @@ function ordersUntil(
   return orders;
 }
 
+/** Nobody leads, and each ordered member stays a candidate: how soon the first three are ordered. */
+function failingCampaigns(conductor: Conductor, fromMs: number, firstTerm: number): number[] {
+  const orderedAfter: number[] = [];
+  let [candidate, term] = ['', firstTerm];
+  for (let now = fromMs; orderedAfter.length < 3; now += 5) {
+    const views = THREE.map((member) =>
+      view(member, { term, role: member === candidate ? 'candidate' : 'follower' }),
+    );
+    tell(conductor, now, views);
+    const [order] = conductor.tick(now);
+    if (order?.type !== 'campaign') continue;
+    [candidate, term] = [order.to, term + 1];
+    orderedAfter.push(now - fromMs);
+  }
+  return orderedAfter;
+}
+
 describe('conductor: leader', () => {
   it('led: nothing is ordered, at any time', () => {
     const views = [leading(A), view(B, { leader: A }), view(C, { leader: A })];
@@ -262,23 +279,15 @@ describe('conductor: phases', () => {
   });
 
   it('a campaign is under way: it is left alone, twice as long each time', () => {
+    expect(failingCampaigns(conductorOf(), 0, 3)).toEqual([10, 10 + 110 + 200, 320 + 110 + 400]);
+  });
+
+  it('led again: the next loss of a leader takes as long as the first', () => {
     const conductor = conductorOf();
-    const orderedAt: number[] = [];
-    let [candidate, term] = ['', 3];
-    for (let now = 0; orderedAt.length < 3; now += 5) {
-      tell(
-        conductor,
-        now,
-        THREE.map((member) =>
-          view(member, { term, role: member === candidate ? 'candidate' : 'follower' }),
-        ),
-      );
-      const [order] = conductor.tick(now);
-      if (order?.type !== 'campaign') continue;
-      [candidate, term] = [order.to, term + 1];
-      orderedAt.push(now);
-    }
-    expect(orderedAt).toEqual([10, 10 + 110 + 200, 320 + 110 + 400]);
+    const first = failingCampaigns(conductor, 0, 3);
+    tell(conductor, 1_000, [leading(A, { term: 6 })]);
+    conductor.tick(1_000);
+    expect(failingCampaigns(conductor, 1_005, 6)).toEqual(first);
   });
 
   it('resting: after it everybody may be asked again', () => {

@@ -220,4 +220,27 @@ describe('records: head', () => {
   ])('records: head: %s', (_, from, countMax, bytesMax, expected) => {
     expect(head(from, countMax, bytesMax)).toEqual(expected);
   });
+
+  test('records: head: over many marks -> as many records as both bounds allow', () => {
+    const seqs = range(1, 150);
+    const long = indexOf([
+      { seqs: seqs.slice(0, 21), adjacent: false },
+      { seqs: seqs.slice(21), adjacent: false },
+    ]);
+    const bytesOf = (some: number[]): number =>
+      some.reduce((sum, seq) => sum + sizeOf(message(seq)), 0);
+    const upTo = (max: number): fc.Arbitrary<number> => fc.integer({ min: 1, max });
+    const byOne = fc.integer({ min: -1, max: 1 });
+    fc.assert(
+      fc.property(upTo(150), upTo(150), upTo(70), byOne, (from, countMax, fitting, more) => {
+        const run = seqs.slice(from - 1, from <= 21 ? 21 : undefined);
+        const bytesMax = bytesOf(run.slice(0, fitting)) + more;
+        const expected = run.slice(0, Math.min(countMax, fitting));
+        if (expected.length > 1 && bytesOf(expected) > bytesMax) expected.pop();
+        const slice = long.head(from, countMax, bytesMax)!;
+        expect([slice.count, read(slice.bytes)]).toEqual([expected.length, expected]);
+      }),
+      { numRuns: 300 },
+    );
+  });
 });
