@@ -64,4 +64,17 @@ export const JOURNAL_MUTANTS: readonly SwarmMutant[] = [
     edits: [{ file: 'src/core/journal/recovery.js', find: 'this.#vote = vote;', replace: '' }],
     focus: 'journals',
   },
+  {
+    id: 'D7',
+    title: 'a journal takes its identity from its last segment',
+    source: 'docs/journals.md',
+    edits: [
+      {
+        file: 'src/core/journal/recovery.js',
+        find: 'firstSalt ??= salt',
+        replace: 'firstSalt = salt',
+      },
+    ],
+    focus: 'journals',
+  },
 ];

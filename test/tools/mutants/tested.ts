@@ -1,6 +1,7 @@
 /**
  * Bugs that named tests find: of the checks themselves (H1 to H10), and those that a second line of
- * defence hides from every run of the whole (X5, P4), and those of the journal on disk (J).
+ * defence hides from every run of the whole (X5, P4), those of the journal on disk (J), and one that
+ * only costs time (W7).
  */
 import type { TestedMutant } from './types.js';
 
@@ -104,6 +105,56 @@ export const TESTED_MUTANTS: readonly TestedMutant[] = [
     ],
     test: 'test/unit/core/journal/recovery.test.ts',
     titled: 'a torn tail',
+  },
+  {
+    id: 'J5',
+    title: 'zeros written ahead replace a large write',
+    source: 'docs/journals.md',
+    edits: [
+      {
+        file: 'src/drivers/threads/folder-disk.js',
+        find: 'this.#size = Math.max(this.#size, at + bytes);',
+        replace: '',
+      },
+    ],
+    test: 'test/unit/drivers/threads/folder-disk.test.ts',
+    titled: 'leave their bytes',
+  },
+  {
+    id: 'J6',
+    title: 'the rest of a short write goes where its beginning went',
+    source: 'docs/journals.md',
+    edits: [{ file: 'src/drivers/threads/bulk-writer.js', find: 'at += written;', replace: '' }],
+    test: 'test/unit/drivers/threads/folder-disk.test.ts',
+    titled: 'leave their bytes',
+  },
+  {
+    id: 'J7',
+    title: 'a direct write that is refused counts as done',
+    source: 'docs/journals.md',
+    edits: [
+      {
+        file: 'src/drivers/threads/bulk-writer.js',
+        find: 'this.close();\n            return false;',
+        replace: 'return true;',
+      },
+    ],
+    test: 'test/unit/drivers/threads/folder-disk.test.ts',
+    titled: 'leave their bytes',
+  },
+  {
+    id: 'W7',
+    title: 'the back-off of the conductor outlasts an election',
+    source: 'docs/architecture.md',
+    edits: [
+      {
+        file: 'src/core/election/conductor.js',
+        find: 'leader;\n            this.#backoffMs = 2 * this.#options.orderMs;',
+        replace: 'leader;',
+      },
+    ],
+    test: 'test/unit/core/election/conductor.test.ts',
+    titled: 'as long as the first',
   },
   {
     id: 'H1',
