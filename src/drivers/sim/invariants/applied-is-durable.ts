@@ -1,5 +1,5 @@
 /**
- * A member applies only entries that its own disk holds, so that everything it has shown to others
+ * A replica applies only entries that its own disk holds, so that everything it has shown to others
  * is there after a crash. docs/mirror.md; etcd async_storage_writes_append_aba_race (a write that
  * completes late proves nothing for the entry that replaced the written one).
  */

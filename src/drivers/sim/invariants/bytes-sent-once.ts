@@ -1,6 +1,6 @@
 /**
  * However long a round trip takes, a leader sends no chunk while the last one is still on its way,
- * and repeats no large probe before the follower has answered one. docs/journals.md.
+ * and repeats no large probe before the follower has responded to one. docs/journals.md.
  */
 import type { Member } from '../../../base/member.js';
 import type { Replica } from '../../../core/replica/replica.js';

@@ -1,7 +1,7 @@
 /**
- * A member campaigns when its leader or the conductor rightly tells it to. After a time-out it asks
- * for pre-votes first, and only an ordered campaign may break a lease. A ballot ends when its
- * answers decide it, and not before. Raft dissertation, sections 3.4, 3.10 and 9.6.
+ * A replica campaigns when its leader or the election coordinator rightly tells it to. After a
+ * timeout it asks for pre-votes first, and only an ordered campaign may break a lease. A ballot
+ * ends when its responses decide it, and not before. Raft dissertation, sections 3.4, 3.10 and 9.6.
  */
 import type { Member } from '../../../base/member.js';
 import type { VoteReply } from '../../../core/raft/types.js';

@@ -1,7 +1,7 @@
 /**
- * A change of members costs no availability. A leader removes a voter only if it hears a majority of
- * the rest, and promotes only a learner that it hears and that has caught up. While another voter is
- * silent, it still takes the steps that it can. Raft dissertation, section 4.2.
+ * A membership change costs no availability. A leader removes a voter only if it hears a majority
+ * of the rest, and promotes only a learner that it hears and that has caught up. While another
+ * voter is silent, it still takes the steps that it can. Raft dissertation, section 4.2.
  */
 import type { Member } from '../../../base/member.js';
 import { decodeMembership, isMajority } from '../../../base/membership.js';

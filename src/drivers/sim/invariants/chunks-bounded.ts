@@ -1,8 +1,8 @@
 /**
- * A chunk ends at the next cut of its sender at the latest, unless it fits into the
- * distance between two cuts, or into a window that doubles with each chunk for that follower.
- * It begins where the receiver's store ends, and leaves it where the entries left the others. A
- * member whose log holds the chunk's last entry keeps its log. docs/journals.md.
+ * A chunk ends at the next checkpoint of its sender at the latest, unless it fits into the distance
+ * between two checkpoints, or into a window that doubles with each chunk for that follower. It
+ * begins where the receiver's store ends, and leaves it where the entries left the others. A replica
+ * whose log holds the chunk's last entry keeps its log. docs/journals.md.
  */
 import { expectedOf, viewOf } from '../../../core/stream/layout.js';
 import { ofRun } from './invariant.js';

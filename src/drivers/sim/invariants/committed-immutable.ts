@@ -1,6 +1,6 @@
 /**
- * Committed entries never change: all members commit the same entry at an index, and no journal
- * replaces an entry that its member has committed. Raft paper, section 5.4; nats-server pull
+ * Committed entries never change: all replicas commit the same entry at an index, and no journal
+ * replaces an entry that its replica has committed. Raft paper, section 5.4; nats-server pull
  * request 6944.
  */
 import type { Member } from '../../../base/member.js';

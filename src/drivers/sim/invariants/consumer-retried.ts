@@ -3,7 +3,7 @@
  * it waits only for the gate of 2 s and its jitter. After failed set-ups it also waits for the
  * backoff that they add up to. It never waits for a health check, and never forever.
  * docs/mirror.md, rules 4 to 6; nats-server pull request 8152, scheduleSetupMirrorConsumerRetry.
- * Times are scaled, and read in ticks of the member's own clock.
+ * Times are scaled, and read in ticks of the replica's own clock.
  */
 import { TICK_MS } from '../../../base/limits.js';
 import { ofLife } from './invariant.js';

@@ -1,6 +1,6 @@
 /**
- * A member's messages claim only what its disk holds: the term that they name, the vote that the
- * member gives to another or to itself, and the entries that it acknowledges. Raft paper, figure 2
+ * A replica's messages claim only what its disk holds: the term that they name, the vote that the
+ * replica gives to another or to itself, and the entries that it acknowledges. Raft paper, figure 2
  * ("updated on stable storage before responding"); akka-raft issue 62, nats-server issue 7564.
  */
 import { ofLife } from './invariant.js';

@@ -1,7 +1,7 @@
 /**
  * A leader sends each follower as much as its window allows, and no more. Until the logs are known
- * to match, it sends one probe or chunk for each answer. After that it sends no entry twice, unless
- * the follower refuses. Raft dissertation, section 10.2.2; etcd/raft, tracker.Progress.
+ * to match, it sends one probe or chunk for each response. After that it sends no entry twice,
+ * unless the follower refuses. Raft dissertation, section 10.2.2; etcd/raft, tracker.Progress.
  */
 import type { Member } from '../../../base/member.js';
 import type { RaftLimits } from '../../../core/raft/options.js';
@@ -89,7 +89,7 @@ class Flow {
 
   installs(chunkIndex: number | null): string | null {
     this.#chunkIndex = chunkIndex;
-    // The log has dropped everything that is under way, so the window begins anew.
+    // The log has dropped everything that is under way, so the window starts empty.
     this.#flights = [];
     this.#lostTrack();
     return this.#asks();
@@ -100,7 +100,7 @@ class Flow {
     if (prevIndex !== this.#sent) this.#flights = [];
     const fault = this.#misplaced(prevIndex, entries.length);
     this.#isOwed = false;
-    // Appends may follow a chunk at once. If the log outruns them, the leader asks anew.
+    // Appends may follow a chunk at once. If the log outruns them, the leader asks again.
     this.#isAnswered ||= prevIndex === this.#chunkIndex;
     this.#chunkIndex = null;
     this.#mayRewind = this.#mode !== 'streaming';

@@ -1,7 +1,7 @@
 /**
  * The frames of a consumer decide how far its mirror gets, and why the consumer ends. A mirror that
- * has room rests only when it has come that far and has given credit for it. It blames no frame
- * that was right. docs/mirror.md.
+ * has room rests only when it has come that far and has given credit for it. It reports no correct
+ * frame as an error. docs/mirror.md.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Answer } from '../../../core/mirror/create-response.js';

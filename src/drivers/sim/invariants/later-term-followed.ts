@@ -1,5 +1,5 @@
 /**
- * A member that has read a voter's message of a later term is in that term, whatever its role and
+ * A replica that has read a voter's message of a later term is in that term, whatever its role and
  * the type of the message, replies included. Requests that do not bind, or that a lease disregards,
  * are left out. Raft paper, section 5.1; dissertation, sections 6.2 and 9.6; akka-raft issue 46.
  */

@@ -1,8 +1,8 @@
 /**
  * Leader Completeness: an entry that was committed in a term is in the log of every leader of a
  * later term. Raft paper, figure 3 and section 5.4. With Log Matching, the last such entry stands
- * for all entries before it. A leader of an earlier term may still come to power late. It owes no
- * entries of later terms.
+ * for all entries before it. A leader of an earlier term may still come to power late. It need not
+ * hold entries of later terms.
  */
 import { ofRun } from './invariant.js';
 

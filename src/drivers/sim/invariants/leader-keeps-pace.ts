@@ -1,8 +1,8 @@
 /**
- * A leader commits an entry of its term in the turn in which it learns that a majority holds it,
- * and tells the followers that hold the whole log. It sends heartbeats at their interval, and
- * between those only after a commit. They release what every member holds.
- * Raft paper, figure 2, rules for leaders.
+ * A leader commits an entry of its term in the event-loop iteration in which it learns that a
+ * majority holds it, and tells the followers that hold the whole log. It sends heartbeats at their
+ * interval, and between those only after a commit. They release what every replica holds. Raft
+ * paper, figure 2, rules for leaders.
  */
 import { minOf } from '../../../base/collections.js';
 import type { Member } from '../../../base/member.js';

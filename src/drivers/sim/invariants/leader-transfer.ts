@@ -1,7 +1,7 @@
 /**
  * A leader with an order to step down does so, or hands over. If it may choose, it takes the
  * follower that holds most. It tells the target once, as soon as that holds the whole log, and
- * waits a full election time-out for it. Raft dissertation, section 3.10.
+ * waits a full election timeout for it. Raft dissertation, section 3.10.
  */
 import { maxOf } from '../../../base/collections.js';
 import type { Member } from '../../../base/member.js';

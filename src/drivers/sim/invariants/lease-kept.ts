@@ -1,6 +1,6 @@
 /**
- * With check-quorum, a member that leads, or has heard its leader within the shortest election
- * time-out, grants nobody a vote or a pre-vote, unless the campaign was ordered. Raft dissertation,
+ * With check-quorum, a replica that leads, or has heard its leader within the shortest election
+ * timeout, grants nobody a vote or a pre-vote, unless the campaign was ordered. Raft dissertation,
  * sections 4.2.3 and 6.2; etcd TestLeaderElectionWithCheckQuorum.
  */
 import { earnedGrants } from './vote-requests.js';

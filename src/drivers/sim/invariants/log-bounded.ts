@@ -1,7 +1,7 @@
 /**
  * A log keeps to its bounds: on uncommitted bytes, on all entries, on applied entries, and on the
- * distance between two cuts. It drops what every member holds, and within its bounds it keeps what
- * a follower may still need. src/base/limits.ts.
+ * distance between two checkpoints. It drops what every replica holds, and within its bounds it
+ * keeps what a follower may still need. src/base/limits.ts.
  */
 import type { Persist } from '../../../core/raft/types.js';
 import type { Replica } from '../../../core/replica/replica.js';

@@ -3,6 +3,7 @@
  * same order. No batch overtakes another, and no waiting batch is logged after a change of
  * leadership. nats-server issues 5543, 5666 and 7297 (cases A3 and B3).
  */
+import { counted } from '../../../base/text.js';
 import { expectedOf, viewOf } from '../../../core/stream/layout.js';
 import { ofLife } from './invariant.js';
 
@@ -22,7 +23,7 @@ export const loggedAsAccepted = ofLife('logged as accepted', (life, say) => {
       const next = accepted.shift();
       if (next?.count === count && next.follows === follows) return;
       const logged = textOf({ count, follows });
-      say(`${life.node.member} logged ${logged} in term ${term}, accepted was ${textOf(next)}`);
+      say(`${life.node.member} logged ${logged} in term ${term}, but had accepted ${textOf(next)}`);
     },
   };
 });
@@ -34,5 +35,7 @@ interface BatchSeen {
 }
 
 function textOf(batch: BatchSeen | undefined): string {
-  return batch === undefined ? 'nothing' : `${batch.count} commands behind ${batch.follows}`;
+  return batch === undefined
+    ? 'nothing'
+    : `${counted(batch.count, 'command')} after sequence ${batch.follows}`;
 }

@@ -1,6 +1,6 @@
 /**
- * A member goes by the last config entry of its log, committed or not: also after a truncation, a
- * chunk and a restart. Each cut records the config at its index. Only a voter campaigns.
+ * A replica goes by the last config entry of its log, committed or not: also after a truncation, a
+ * chunk and a restart. Each checkpoint records the config at its index. Only a voter campaigns.
  * Dissertation, section 4.1; scylladb issue 9551.
  */
 import type { Membership } from '../../../base/membership.js';

@@ -1,7 +1,7 @@
 /**
  * The term, and the vote within a term, never go back, not even after a restart. Commit and applied
- * never go back within one life, and applied <= commit <= last. Raft paper, figure 2 (persistent
- * and volatile state).
+ * never go back between two restarts, and applied <= commit <= last. Raft paper, figure 2
+ * (persistent and volatile state).
  */
 import type { Replica } from '../../../core/replica/replica.js';
 import { ofLife } from './invariant.js';

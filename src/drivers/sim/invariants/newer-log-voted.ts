@@ -1,5 +1,5 @@
 /**
- * A member votes only for a candidate whose log is at least as new as its own: by last term, then
+ * A replica votes only for a candidate whose log is at least as new as its own: by last term, then
  * by length. The same holds for pre-votes: otherwise a candidate that can never win would campaign
  * again and again. Raft paper, section 5.4.1; dissertation, section 9.6; openraft a48a3282.
  */

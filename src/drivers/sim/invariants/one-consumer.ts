@@ -1,8 +1,8 @@
 /**
- * At most one consumer of the mirror lives. Only one member asks for consumers in a term. The
+ * At most one consumer of the mirror lives. Only one replica asks for consumers in a term. The
  * origin never goes back to a consumer older than the newest that it served, and it is informed of
  * each consumer that is closed. Rules 7 and 8 of docs/mirror.md; nats-server stream.go,
- * setupMirrorConsumer (a late answer to an older request makes no second consumer),
+ * setupMirrorConsumer (a late response to an older request makes no second consumer),
  * cancelMirrorConsumer.
  */
 import type { Member } from '../../../base/member.js';

@@ -1,7 +1,7 @@
 /**
- * A member obeys an order to campaign only if the order names the member's own term, and the member
- * neither leads nor hears a leader other than the one reported dead. Otherwise a late order would
- * cause an election that nobody needs. src/core/raft/raft.ts, campaign.
+ * A replica obeys an order to campaign only if the order names the replica's own term, and the
+ * replica neither leads nor hears a leader other than the one reported dead. Otherwise a late order
+ * would cause an election that nobody needs. src/core/raft/raft.ts, campaign.
  */
 import { ofLife } from './invariant.js';
 

@@ -1,8 +1,8 @@
 /**
  * Everything that a mirror does in a consumer comes from what the origin sent in the same consumer.
  * Messages that it proposes were delivered in it. A skip ends before one of these messages, or
- * where the origin's answer starts. Credit goes up to a delivery number that the consumer has. The
- * consumer starts no earlier than requested, and frames of an older one change nothing.
+ * where the origin's response starts. Credit goes up to a delivery number that the consumer has.
+ * The consumer starts no earlier than requested, and frames of an older one change nothing.
  * docs/mirror.md, rule 7; the schedule at src/core/mirror/mirror.ts, frame.
  */
 import { isSeq } from '../../../base/seq.js';

@@ -15,7 +15,7 @@ export const refusalRestores = ofLife('refusal restores', ({ node: { member } },
   let left: string | null = null;
   return {
     advances({ mirrorStanding }) {
-      if (left !== null) say(`${member} went on although ${left} was refused`);
+      if (left !== null) say(`${member} went on after the refusal of ${left}`);
       left = null;
       before = mirrorStanding;
     },

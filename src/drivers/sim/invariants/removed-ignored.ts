@@ -1,5 +1,5 @@
 /**
- * A leader is not deposed by a member that its log has removed. Dissertation, section 4.2.3;
+ * A leader is not deposed by a replica that its log has removed. Dissertation, section 4.2.3;
  * nats-server TestNRGRemovedPeerVoteDoesNotElectLeader.
  */
 import { everyoneIn } from '../../../base/membership.js';

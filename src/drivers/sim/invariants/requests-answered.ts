@@ -1,7 +1,8 @@
 /**
- * A member answers each request as the rules say, at the latest when its disk is idle. The answer
- * to a heartbeat waits for no entries: slow disks must not look like dead members. A follower takes
- * over its leader's commit index at once. Raft paper, figure 2, receiver implementations.
+ * A replica responds to each request as the rules say, at the latest when its disk is idle. The
+ * response to a heartbeat waits for no entries: slow disks must not look like dead replicas. A
+ * follower takes over its leader's commit index at once. Raft paper, figure 2, receiver
+ * implementations.
  */
 import type { Member } from '../../../base/member.js';
 import type { AppendRequest, Message, VoteRequest } from '../../../core/raft/types.js';

@@ -1,8 +1,8 @@
 /**
- * A member asks for a consumer at most once in 2 s (scaled), and never while an earlier one is open
- * or requested. After set-ups that failed in a row it also waits for 10 s for each of them, 120 s
- * at most. nats-server stream.go, sourceConsumerRetryThreshold, setupMirrorConsumer and
- * calculateRetryBackoff. Times are of the member's own clock, which it reads in ticks.
+ * A replica asks for a consumer at most once in 2 s (scaled), and never while an earlier one is
+ * open or requested. After set-ups that failed in a row it also waits for 10 s for each of them,
+ * 120 s at most. nats-server stream.go, sourceConsumerRetryThreshold, setupMirrorConsumer and
+ * calculateRetryBackoff. Times are of the replica's own clock, which it reads in ticks.
  */
 import { MIRROR_GATE_MS, TICK_MS } from '../../../base/limits.js';
 import type { MirrorCause } from '../../../core/mirror/types.js';

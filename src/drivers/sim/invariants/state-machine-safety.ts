@@ -1,6 +1,6 @@
 /**
- * State Machine Safety: no two members apply different commands at an index. Raft paper, figure 3
- * and section 5.4.3. Members are compared by running hash, which covers every command so far and
+ * State Machine Safety: no two replicas apply different commands at an index. Raft paper, figure 3
+ * and section 5.4.3. Replicas are compared by running hash, which covers every command so far and
  * its outcome.
  */
 import type { Member } from '../../../base/member.js';

@@ -1,7 +1,7 @@
 /**
- * The status of a member agrees with its events, its disk and the messages that it read. The
- * conductor, the triggers of faults and every report rely on it. After a failed write a member says
- * so, and sends its peers nothing more.
+ * The status of a replica agrees with its events, its disk and the messages that it read. The
+ * election coordinator, the triggers of faults and every report rely on it. After a failed write a
+ * replica says so, and sends its peers nothing more.
  */
 import type { Member } from '../../../base/member.js';
 import type { Role } from '../../../core/raft/types.js';

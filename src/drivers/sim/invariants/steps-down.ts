@@ -1,5 +1,5 @@
 /**
- * A leader steps down if, for the longest election time-out, no majority answered it or its disk
+ * A leader steps down if, for the longest election timeout, no majority responded to it or its disk
  * completed none of its writes. It gives neither reason sooner. Raft dissertation, section 6.2.
  */
 import { ofLife } from './invariant.js';

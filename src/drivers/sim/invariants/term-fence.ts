@@ -1,5 +1,5 @@
 /**
- * A member accepts a proposal only if the proposal names the term that the member leads now.
+ * A replica accepts a proposal only if the proposal names the term that the replica leads now.
  * docs/mirror.md, rule 3; nats-server pull request 8370 (case B2).
  */
 import { ofLife } from './invariant.js';

@@ -1,7 +1,7 @@
 /**
- * A member counts one tick for each turn that finds its clock in a later tick, and knows whether
- * messages of peers lay unread then. Every other invariant measures time in these ticks.
- * src/core/replica/host.ts.
+ * A replica counts one tick for each event-loop iteration that finds its clock in a later tick, and
+ * knows whether messages of peers lay unread then. Every other invariant measures time in these
+ * ticks. src/core/replica/host.ts.
  */
 import { TICK_MS } from '../../../base/limits.js';
 import { ofLife } from './invariant.js';

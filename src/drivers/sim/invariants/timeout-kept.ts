@@ -1,7 +1,7 @@
 /**
- * A voter that hears no leader and gives no vote campaigns within its longest election time-out.
- * Nothing else delays it, least of all a vote request that it refuses. A member that hears its
- * leader, gives a vote or has just campaigned waits at least for the shortest time-out. Otherwise
+ * A voter that hears no leader and gives no vote campaigns within its longest election timeout.
+ * Nothing else delays it, least of all a vote request that it refuses. A replica that hears its
+ * leader, gives a vote or has just campaigned waits at least for the shortest timeout. Otherwise
  * there would be no leader for long. Raft paper, section 5.2; nats-server
  * TestNRGUnsuccessfulVoteRequestDoesntResetElectionTimer.
  */

@@ -1,7 +1,7 @@
 /**
  * A leader that hands over accepts no proposals until the transfer is abandoned. Otherwise the
  * target would never hold the whole log. The leader orders the target to campaign only once the
- * target holds all of it. It gives up after one election time-out, because it accepts nothing for
+ * target holds all of it. It gives up after one election timeout, because it accepts nothing for
  * that long. Raft dissertation, section 3.10; docs/mirror.md, rule 8; hashicorp/raft
  * TestRaft_LeadershipTransferLeaderReplicationTimeout.
  */

@@ -98,12 +98,12 @@ describe('sim: invariants: raft', () => {
     // Writes of followers and entries of other terms do not count.
     expect([logged(r2, 3, 2, 5), logged(r1, 2, 9, 9)]).toEqual([null, null]);
     expect(logged(r1, 3, 1, 8)).toBe(
-      'r1.1 logged 1 commands behind 8 in term 3, accepted was 1 commands behind 7',
+      'r1.1 logged 1 command after sequence 8 in term 3, but had accepted 1 command after sequence 7',
     );
     r1.on('propose', { count: 1, first: 9, refused: null });
     r1.becomes('leader', 4);
     expect(logged(r1, 4, 1, 8)).toBe(
-      'r1.1 logged 1 commands behind 8 in term 4, accepted was nothing',
+      'r1.1 logged 1 command after sequence 8 in term 4, but had accepted nothing',
     );
   });
 

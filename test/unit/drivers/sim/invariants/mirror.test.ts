@@ -221,7 +221,7 @@ describe('sim: invariants: mirror: state', () => {
       if (restarts) r1.restarts();
     }
     expect([advances(), advances()]).toEqual([
-      'r1.1 went on although skips 6..15 was refused',
+      'r1.1 went on after the refusal of skips 6..15',
       null,
     ]);
   });
