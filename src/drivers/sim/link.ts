@@ -51,10 +51,16 @@ export class SimLink<T> implements Touched {
   #cloggedUntilUs = 0;
   #echoes = 0;
   #echoByUs = 0;
+  /** Messages that wait for the end of a clog, and others that were delivered before them. */
+  #held = 0;
+  #passed = 0;
   readonly #arrive = (payload: T): void => {
-    if (this.cut) this.#dropAtCut(payload);
-    else if (this.#eventQueue.nowUs >= this.#cloggedUntilUs) this.#ends.deliver(payload);
-    else this.#eventQueue.at(this.#cloggedUntilUs, this.#arrive, payload);
+    if (this.#held > 0 && !this.#isClogged) this.#passed++;
+    this.#reachEnd(payload);
+  };
+  readonly #release = (payload: T): void => {
+    this.#held--;
+    this.#reachEnd(payload);
   };
 
   constructor(
@@ -78,7 +84,7 @@ export class SimLink<T> implements Touched {
 
   /** Messages that were lost, duplicated, overtaken or cut off. */
   get faults(): number {
-    return this.#struck + this.#cutOff;
+    return this.#struck + this.#cutOff + this.#passed;
   }
 
   get struck(): number {
@@ -99,7 +105,10 @@ export class SimLink<T> implements Touched {
     this.#echoByUs = byUs;
   }
 
-  /** Sets these conditions and ends all faults and scripted message faults of this link. */
+  /**
+   * Sets these conditions and ends all faults and scripted message faults of this link. Messages
+   * that a clog holds keep their time, so new ones may overtake them.
+   */
   mend(conditions: LinkConditions): void {
     this.conditions = conditions;
     this.cut = false;
@@ -123,6 +132,17 @@ export class SimLink<T> implements Touched {
       this.#echoes--;
       this.#carry(payload, fromUs, this.#echoByUs);
     }
+  }
+
+  get #isClogged(): boolean {
+    return this.#eventQueue.nowUs < this.#cloggedUntilUs;
+  }
+
+  #reachEnd(payload: T): void {
+    if (this.cut) return this.#dropAtCut(payload);
+    if (!this.#isClogged) return this.#ends.deliver(payload);
+    this.#held++;
+    this.#eventQueue.at(this.#cloggedUntilUs, this.#release, payload);
   }
 
   #dropAtCut(payload: T): void {

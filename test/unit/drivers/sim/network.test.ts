@@ -38,6 +38,7 @@ describe('sim: link: clog', () => {
     expect(came).toEqual([]);
     eventQueue.runUntil(5_000);
     expect(came).toEqual(['under way 5000', 'one 5000', 'two 5000', 'three 5000']);
+    expect(link.faults).toBe(0);
   });
 
   it('a cut of a clogged link loses the held messages', () => {
@@ -60,6 +61,7 @@ describe('sim: link: clog', () => {
     eventQueue.runUntil(6_000);
     expect(came.map((text) => text.split(' ')[0])).toEqual(['new', 'held']);
     expect(came[1]).toBe('held 5000');
+    expect(link.faults).toBe(1);
   });
 });
 
