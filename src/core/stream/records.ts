@@ -211,6 +211,7 @@ export class RecordIndex {
     }
   }
 
+  /** Marks them without a walk. The first such record is the next at a multiple of the stride. */
   #markStarts(starts: Uint32Array, byteOffset: number, count: number): void {
     for (let nth = -this.#count & (STRIDE - 1); nth < count; nth += STRIDE) {
       this.#setMark((this.#count + nth) / STRIDE, byteOffset + starts[nth]!);

@@ -89,7 +89,7 @@ export class BulkWriter {
     aligned ??= Buffer.from(new ArrayBuffer(PIECE_BYTES, { maxByteLength: PIECE_BYTES }));
     let size = 0;
     for (const part of parts) {
-      // `set` and `copy` read shared memory a word at a time; `fill` is a plain memcpy.
+      // In Node 20, `set` and `copy` read shared memory a word at a time. `fill` uses memcpy.
       if (part.length > 0) aligned.fill(part, size, size + part.length);
       size += part.length;
     }
