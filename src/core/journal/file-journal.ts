@@ -243,13 +243,14 @@ export class FileJournal implements Journal {
   }
 
   /**
-   * Stops the journal: no write completes after this.
+   * Stops the journal: no write completes after this. A running sync may fail after a write has
+   * failed, as on a full disk. Only the first failure is reported, but each is cleaned up.
    *
    * @param isUnsynced  a sync failed. The system may then show bytes that the disk does not hold,
    *   so everything since the last sync is removed, as far as the disk allows.
    */
   #fail(ticket: number, error: unknown, isUnsynced: boolean): void {
-    if (this.#state !== 'open') return;
+    const isFirst = this.#state === 'open';
     this.#state = 'failed';
     this.#cancelTimer?.();
     try {
@@ -258,6 +259,7 @@ export class FileJournal implements Journal {
     } catch {
       // The disk is failing. The next start checks what is left on it.
     }
+    if (!isFirst) return;
     const text = error instanceof Error ? error.message : String(error);
     this.#options.completed(ticket, { code: 'writeFailed', message: `the journal: ${text}` });
   }

@@ -80,6 +80,19 @@ it('nothing is written after a failed sync', async () => {
   expect(started(own).found?.entries).toEqual([entry(1, 1, 800)]);
 });
 
+it('a sync that fails after a refused write leaves nothing unsynced either', async () => {
+  const own = folder();
+  const { append } = started(own, 1_500);
+  await append(1);
+  disk.error = new Error('ENOSPC');
+  void append(2);
+  // The next write needs a new segment, and its name is taken.
+  fs.writeFileSync(`${own}/00000002.log`, '');
+  expect(await append(3)).toMatchObject({ code: 'writeFailed' });
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(started(own).found?.entries).toEqual([entry(1, 1, 800)]);
+});
+
 it.each(['50ms', 'never'] as const)(
   'sync %s: a change of members completes after a sync',
   async (sync) => {
