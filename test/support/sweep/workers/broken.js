@@ -1,4 +1,6 @@
 /** A worker of a sweep that ends on some seeds: 13 exits, 21 needs too much memory, 9999 hangs. */
+import './imported.js';
+
 let played = 0;
 
 export default function play({ seed }) {

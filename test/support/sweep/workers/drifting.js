@@ -1,4 +1,5 @@
 /** A worker of a sweep in which one draw and one event of seed 3 depend on what came before. */
+import './imported.js';
 import { Trace } from '../../../../dist/src/sweep/trace.js';
 
 let played = 0;
