@@ -1,7 +1,7 @@
 /** The packages of a user's project: which ones it has, and the commands of their manager. */
 import { existsSync } from 'node:fs';
 import { attempt } from '../base/errors.js';
-import { isObject } from '../base/json.js';
+import { objectOf, type Json } from '../base/json.js';
 import { textIn } from '../io/directory.js';
 
 export interface PackageManager {
@@ -46,19 +46,17 @@ export function findPackageManager(): PackageManager {
 
 /** Whether package.json in the working folder lists the package. */
 export function dependsOn(name: string): boolean {
-  return ['dependencies', 'devDependencies'].some((key) => {
-    const listed = manifestField(key);
-    return isObject(listed) && Object.hasOwn(listed, name);
-  });
+  const { dependencies, devDependencies } = readManifest();
+  return [dependencies, devDependencies].some((listed) => Object.hasOwn(objectOf(listed), name));
 }
 
 /** Such as `pnpm@10.4.1`. */
 function declaredManager(): string | undefined {
-  const declared = manifestField('packageManager');
+  const declared = readManifest()['packageManager'];
   return typeof declared === 'string' ? declared : undefined;
 }
 
-function manifestField(key: string): unknown {
-  const manifest = attempt((): unknown => JSON.parse(textIn('package.json').trim()));
-  return isObject(manifest) ? manifest[key] : undefined;
+/** Empty if package.json is missing or damaged. */
+function readManifest(): Json {
+  return objectOf(attempt((): unknown => JSON.parse(textIn('package.json').trim())));
 }

@@ -1,8 +1,8 @@
 /**
- * A mirror waits 30 s for a response and 10 s for any later frame, no shorter and no longer. It
- * asks again at the tick that it announced, after gate, backoff and jitter. Its status has the
- * set-ups that failed in a row, and an error. Times are scaled. nats-server stream.go,
- * setupMirrorConsumer and sourceHealthCheckInterval.
+ * A mirror waits exactly 30 s for a response, and exactly 10 s for each later frame. It retries at
+ * the tick that it announced, which includes the gate, backoff and jitter. Its status shows an error
+ * and how many set-ups failed in a row. Times are scaled. nats-server stream.go, setupMirrorConsumer
+ * and sourceHealthCheckInterval.
  */
 import { TICK_MS } from '../../../base/limits.js';
 import type { Opening } from '../../../core/mirror/types.js';
