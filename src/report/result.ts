@@ -1,9 +1,11 @@
 /**
- * A run in about ten lines: the verdict, its reasons, the faults, what the replicas hold, and where
- * to look for more.
+ * A run in about ten lines: the verdict, its reasons, the skips, the faults, what the replicas
+ * hold, and where to look for more.
  */
+import type { SkipSpan } from '../run/skip-spans.js';
 import type { Difference, FaultSummary, RunSummary } from '../run/types.js';
 import { verdictLines } from './run-verdict.js';
+import { skipLines } from './skip-lines.js';
 import { messagesText, stallText, type RunExtras, STATUS_WORDS } from './terminal.js';
 import { duration, grouped, joinLines, listed, printable, section } from '../base/text.js';
 
@@ -13,6 +15,7 @@ const SHOWN = 3;
 export interface ResultExtras extends Omit<RunExtras, 'isBrief'> {
   /** Where the details of this run are. */
   readonly look: string;
+  readonly skips: readonly SkipSpan[];
 }
 
 /** Lines end with a newline. Text of the user or of a stream is escaped. */
@@ -26,6 +29,7 @@ export function renderResult(summary: RunSummary, extras: ResultExtras): string 
     ...section('scenario', [
       `${printable(extras.name)}, on ${driver}, seed ${seed}, ${duration(elapsedMs)}`,
     ]),
+    ...section('skipped', skipLines(summary, extras.skips)),
     ...section('faults', few(worstFirst(summary.faults).map(faultText), 'faults')),
     ...section('messages', [
       `${messagesText(summary, extras.comparedInMs)}${ofReplicas(replicas.map(({ id }) => id))}`,

@@ -7,6 +7,7 @@ import { beyondLimit } from '../base/duration-text.js';
 import type { Difference, FaultSummary, Reason, RunSummary, FaultStatus } from '../run/types.js';
 import type { RunTimeline } from '../run/timeline.js';
 import { verdictLines } from './run-verdict.js';
+import { skipText } from './skip-lines.js';
 import { counted, duration, grouped, joinLines, listed, printable, table } from '../base/text.js';
 
 const MOMENTS_SHOWN = 12;
@@ -168,18 +169,6 @@ export function stallText(
 function sinceText(fromMs: number | null): string {
   if (fromMs === null) return '';
   return fromMs < 0 ? ', at the start' : `, starting at ${duration(fromMs)}`;
-}
-
-function skipText({ skip, driver }: RunSummary): string {
-  const { sequences, batches, largestBatch, refused } = skip;
-  if (sequences === null || batches === null || largestBatch === null || refused === null) {
-    return `not seen on ${driver}`;
-  }
-  const inBatches = `${grouped(batches)} ${batches === 1 ? 'batch' : 'batches'}`;
-  return (
-    `${counted(sequences, 'sequence')} proposed in ${inBatches}, ` +
-    `largest ${grouped(largestBatch)}, ${grouped(refused)} refused`
-  );
 }
 
 function mirrorText({ mirror, driver }: RunSummary): string {

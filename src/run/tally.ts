@@ -2,6 +2,7 @@
 import { counted } from '../base/text.js';
 import type { SkipEncoding } from '../core/mirror/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
+import { isSkip } from './skip-spans.js';
 import type { RunSummary, Unseen } from './types.js';
 
 export class Tally {
@@ -93,7 +94,7 @@ export class Tally {
   }
 
   #proposal(event: Extract<ReplicaEvent, { kind: 'propose' }>): void {
-    if (event.what === 'messages' || event.what === 'identity') return;
+    if (!isSkip(event)) return;
     const skip = `${event.first}..${event.last} in term ${event.term}`;
     if (event.refused !== null) {
       this.#refused++;

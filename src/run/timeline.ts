@@ -2,10 +2,35 @@
  * The run for a human reader: who led when, and when something was refused, rolled back, retried or
  * ended. Memory is bounded: the first moments are kept in words, the others only counted.
  */
-import type { Slot } from '../base/member.js';
+import { TICK_MS } from '../base/limits.js';
+import { slotOf, type Slot } from '../base/member.js';
+import { counted, duration, grouped } from '../base/text.js';
+import type { MirrorCause } from '../core/mirror/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
+import { SkipSpans, type SkipSpan } from './skip-spans.js';
 
 const MOMENTS_MAX = 200;
+
+/** Why a mirror rolled back or asks for a new consumer. Events carry the keys. */
+const CAUSES: Readonly<Record<MirrorCause, string>> = {
+  mismatch: 'sequence mismatch',
+  lostDelivery: 'a delivery was lost',
+  silence: 'the consumer went silent',
+  createRefused: 'the origin refused the consumer',
+  createTimeout: 'the origin did not respond',
+  malformedAnswer: 'malformed response',
+  malformedDelivery: 'malformed delivery',
+  skipRefused: 'a skip was refused',
+  setupSkipRefused: "the skip to the consumer's start was refused",
+  messageRefused: 'a message was refused',
+  identityRefused: "the origin's identity was refused",
+  transferAbandoned: 'the step-down was abandoned',
+  leading: 'became the leader',
+  notLeading: 'no longer the leader',
+  unconfigured: 'the mirror was removed',
+  blocked: 'the mirror is blocked',
+  diverged: 'the mirror has diverged',
+};
 
 /** One slot's time as leader; `toMs` is null if it led to the end. */
 export interface LeaderSpan {
@@ -23,6 +48,8 @@ export interface Moment {
 
 export interface RunTimeline {
   readonly leaders: readonly LeaderSpan[];
+  /** Who proposed which skipped sequences; at most the first 200 spans. */
+  readonly skips: readonly SkipSpan[];
   /** In order of time. */
   readonly moments: readonly Moment[];
   /** How many more moments there were. */
@@ -33,11 +60,13 @@ export class Timeline {
   readonly #ended: LeaderSpan[] = [];
   readonly #leading = new Map<Slot, LeaderSpan>();
   readonly #moments: Moment[] = [];
+  readonly #skips = new SkipSpans();
   #omitted = 0;
 
   /** Times are milliseconds of one clock. One slot may be reported completely before the next. */
   add(slot: Slot, atMs: number, event: ReplicaEvent): void {
     if (event.kind === 'role') this.#role(slot, atMs, event);
+    this.#skips.add(slot, event);
     const text = momentText(event);
     if (text !== null) this.note(atMs, slot, text);
   }
@@ -63,6 +92,7 @@ export class Timeline {
     const moments = this.#moments.map((moment) => ({ ...moment, atMs: moment.atMs - zeroMs }));
     return {
       leaders: leaders.sort((one, other) => one.term - other.term),
+      skips: this.#skips.report(),
       moments: moments.sort((one, other) => one.atMs - other.atMs),
       omitted: this.#omitted,
     };
@@ -86,20 +116,31 @@ function momentText(event: ReplicaEvent): string | null {
   switch (event.kind) {
     case 'propose': {
       if (event.refused === null) return null;
-      return `refused ${event.what} ${event.first} to ${event.last}: ${event.refused.code}`;
+      const range = `${grouped(event.first)} to ${grouped(event.last)}`;
+      return `refused ${event.what} ${range}: ${event.refused.code}`;
     }
     case 'rollback':
-      return `rolled back from ${event.from.seq} to ${event.to.seq}: ${event.cause}`;
+      return `${rollbackText(event.from.seq, event.to.seq)}: ${CAUSES[event.cause]}`;
     case 'retry':
       if (event.inTicks === null || event.cause === 'leading') return null;
-      return `retry ${event.attempt} in ${event.inTicks} ticks: ${event.cause}`;
+      return `${retryText(event.inTicks, event.attempt)}: ${CAUSES[event.cause]}`;
     case 'condition':
       return event.condition === 'running' ? null : `${event.condition}: ${event.reason}`;
     case 'catchUp':
-      return `receives the leader's snapshot after sequence ${event.after}`;
+      return `receives the leader's snapshot after sequence ${grouped(event.after)}`;
     case 'transfer':
-      return `transfer to ${event.to} ${event.state}`;
+      return `leadership transfer to ${slotOf(event.to)} ${event.state}`;
     default:
       return null;
   }
+}
+
+function rollbackText(from: number, to: number): string {
+  if (from === to) return `cursor stays at ${grouped(to)}`;
+  return `${from > to ? 'rolled back' : 'cursor moved'} from ${grouped(from)} to ${grouped(to)}`;
+}
+
+function retryText(inTicks: number, failures: number): string {
+  const text = `new consumer in ${duration(inTicks * TICK_MS)}`;
+  return failures === 0 ? text : `${text}, after ${counted(failures, 'failed attempt')}`;
 }

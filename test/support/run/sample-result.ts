@@ -57,9 +57,10 @@ export const timeline: RunTimeline = {
     { slot: 'r1', term: 1, fromMs: 0, toMs: 210 },
     { slot: 'r2', term: 2, fromMs: 214, toMs: null },
   ],
+  skips: [],
   moments: [
     { atMs: 210, who: 'r1', text: 'refused skips 50001 to 60000: transferring' },
-    { atMs: 1_250, who: 'r2', text: 'retry 1 in 5 ticks: silence' },
+    { atMs: 1_250, who: 'r2', text: 'new consumer in 50 ms: the consumer went silent' },
   ],
   omitted: 0,
 };

@@ -5,7 +5,10 @@ import type { Difference, FaultSummary, Reason, RunSummary } from '../../../src/
 import { extras, summary } from '../../support/run/sample-result.js';
 
 const shown = (run: Partial<RunSummary>, more: Partial<typeof extras> = {}): string[] =>
-  renderResult({ ...summary, ...run }, { ...extras, ...more, look: 'out/report.html' }).split('\n');
+  renderResult(
+    { ...summary, ...run },
+    { ...extras, ...more, skips: [], look: 'out/report.html' },
+  ).split('\n');
 
 it('the verdict comes first, the replay last, and missed faults before installed ones', () => {
   expect(shown({})).toEqual([

@@ -52,7 +52,7 @@ test('report: terminal: a run that held -> everything, in this order', () => {
     '',
     'events',
     '  210 ms  r1  refused skips 50001 to 60000: transferring',
-    '   1.3 s  r2  retry 1 in 5 ticks: silence',
+    '   1.3 s  r2  new consumer in 50 ms: the consumer went silent',
     '',
     'faults',
     '                                       at  new leader  first message  caught up',

@@ -113,6 +113,7 @@ describe('play: held', () => {
       differences: [],
       timeline: {
         leaders: [{ slot: 'r1', term: 1, fromMs: -1, toMs: null }],
+        skips: [],
         moments: [],
         omitted: 0,
       },

@@ -25,6 +25,7 @@ test('timeline: leaders -> one span for each leadership, also of one slot twice'
       { slot: 'r1', term: 3, fromMs: 30, toMs: 50 },
       { slot: 'r3', term: 4, fromMs: 60, toMs: null },
     ],
+    skips: [],
     moments: [{ atMs: 50, who: 'r1', text: 'ended: kill' }],
     omitted: 0,
   });
@@ -50,13 +51,21 @@ test('timeline: moments -> in words, by time, without routine events', () => {
   timeline.add('r1', 15, { kind: 'retry', cause: 'leading', attempt: 0, inTicks: 1 });
   timeline.add('r1', 16, { kind: 'transfer', state: 'abandoned', to: 'r2.1' });
   timeline.add('r1', 17, { kind: 'commit', index: 1, term: 1 });
-  expect(timeline.report(0)).toEqual({
+  timeline.add('r1', 18, { kind: 'rollback', cause: 'mismatch', from: cursor, to: cursor, lag: 0 });
+  timeline.add('r1', 19, { kind: 'retry', cause: 'mismatch', attempt: 0, inTicks: 1 });
+  expect(timeline.report(0)).toMatchObject({
     leaders: [],
     moments: [
       { atMs: 10, who: 'r1', text: 'refused skips 6 to 9: overrun' },
-      { atMs: 12, who: 'r1', text: 'rolled back from 9 to 5: skipRefused' },
-      { atMs: 13, who: 'r1', text: 'retry 1 in 10 ticks: skipRefused' },
-      { atMs: 16, who: 'r1', text: 'transfer to r2.1 abandoned' },
+      { atMs: 12, who: 'r1', text: 'rolled back from 9 to 5: a skip was refused' },
+      {
+        atMs: 13,
+        who: 'r1',
+        text: 'new consumer in 100 ms, after 1 failed attempt: a skip was refused',
+      },
+      { atMs: 16, who: 'r1', text: 'leadership transfer to r2 abandoned' },
+      { atMs: 18, who: 'r1', text: 'cursor stays at 5: sequence mismatch' },
+      { atMs: 19, who: 'r1', text: 'new consumer in 10 ms: sequence mismatch' },
       { atMs: 30, who: 'r2', text: 'blocked: at 7' },
     ],
     omitted: 0,
