@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Command, Option } from 'commander';
 import { TEST_DRIVERS } from '../drivers/driver-names.js';
-import { EXTENSIONS, packagedNames } from './packaged.js';
+import { allNames, EXTENSIONS } from './packaged.js';
 import { FLAG_WORDS } from './flag-choices.js';
 
 /** Values of flags that are not declared to commander as choices. */
@@ -12,7 +12,7 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   '--on': TEST_DRIVERS,
   '--replicas': ['1', '3', '5', '7'],
 };
-const TAKE_FILES = ['run', 'sweep', 'bench'];
+const TAKE_FILES = ['run', 'check', 'sweep', 'bench'];
 const TAKE_SCENARIOS = [...TAKE_FILES, 'scenarios'];
 
 export type Shell = 'bash' | 'zsh' | 'fish';
@@ -57,7 +57,7 @@ export function candidates(program: Command, words: readonly string[]): Candidat
     name: each.name(),
     description: each.description(),
   }));
-  const scenarios = TAKE_SCENARIOS.includes(command.name()) ? packagedNames() : [];
+  const scenarios = TAKE_SCENARIOS.includes(command.name()) ? allNames() : [];
   const ours = [...names, ...scenarios.map((name) => ({ name }))].filter(beginning);
   // Without names of lockstep the shell completes files by itself.
   if (ours.length === 0 || !TAKE_FILES.includes(command.name())) return ours;

@@ -44,6 +44,7 @@ export function addConnectionFlags(
   server: readonly [flag: string, text: string] = LIVE_ORIGIN,
 ): Command {
   return command
+    .optionsGroup('Connection, as in natscli:')
     .option(...server)
     .option('--context <name>', 'a natscli context, or the file of one (NATS_CONTEXT)')
     .option('--no-context', 'ignore the selected context')

@@ -120,6 +120,12 @@ export const INSTALL_CODES: readonly ExitCode[] = [
   { code: 130, name: 'interrupted', meaning: 'by Ctrl-C; 143 after SIGTERM, 129 after SIGHUP' },
 ];
 
+export const CHECK_CODES: readonly ExitCode[] = [
+  { code: 0, name: 'valid', meaning: 'every file can be run' },
+  { ...USAGE, meaning: 'a file is wrong: one line for each says where, and what to write' },
+  HARNESS,
+];
+
 export const WORKER_CODES: readonly ExitCode[] = [
   {
     code: 0,

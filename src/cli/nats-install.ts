@@ -1,10 +1,11 @@
 /** `lockstep nats install`: puts a nats-server into the cache that commands and tests use. */
 import { attempt, ruleError, usageError } from '../base/errors.js';
-import { printable, quoted } from '../base/text.js';
+import { printed, quoted } from '../base/text.js';
 import { isSameFile } from '../io/output-file.js';
 import { requirePosix } from '../io/platform.js';
-import { cacheFolder, DEFAULT_VERSION } from '../nats/servers/cache.js';
-import { installServer } from '../nats/servers/install.js';
+import { commandLine } from '../io/program.js';
+import { cacheFolder, currentVersion, DEFAULT_VERSION, versionIn } from '../nats/servers/cache.js';
+import { installServer, latestVersion } from '../nats/servers/install.js';
 import { OFFICIAL_RELEASES } from '../nats/servers/release.js';
 import { findServer } from '../nats/servers/server.js';
 import { Signals } from './signals.js';
@@ -13,16 +14,21 @@ import { warn } from './warn.js';
 export interface InstallFlags {
   readonly downloadUrl?: string;
   readonly go?: boolean;
+  readonly default?: boolean;
+  /** Not a flag of this command, but a likely mistake. */
+  readonly version?: string | true;
 }
-
-const VERSION = /^v?(2\.\d{1,4}\.\d{1,4}(?:-[a-z\d.-]{1,40})?)$/i;
 
 /** Returns the exit code. */
 export async function natsInstall(word: string, flags: InstallFlags): Promise<number> {
   requirePosix('installing a nats-server');
-  const version = VERSION.exec(word)?.[1];
-  if (version === undefined) {
-    throw usageError('nats install', word, `a version such as ${DEFAULT_VERSION}`);
+  if (flags.version !== undefined) {
+    const command = installCommand(versionIn(String(flags.version)) ?? DEFAULT_VERSION);
+    throw ruleError('--version', `write the version without a flag: ${command}`);
+  }
+  const named = versionIn(word);
+  if (named === undefined && word !== 'latest') {
+    throw usageError('nats install', word, `latest or a version such as ${DEFAULT_VERSION}`);
   }
   const source = flags.go === true ? 'go' : parseUrl(flags.downloadUrl ?? OFFICIAL_RELEASES);
   const cache = cacheFolder(process.env);
@@ -33,14 +39,32 @@ export async function natsInstall(word: string, flags: InstallFlags): Promise<nu
   using signals = new Signals();
   const signal = signals.asked;
   try {
-    const binary = await installServer({ cache, version, source, signal, onCacheMiss });
-    process.stdout.write(`nats-server ${version} is installed: ${printable(binary)}\n`);
-    noteIfShadowed(binary);
+    const version = named ?? (await latestVersion(source, signal));
+    const asDefault = flags.default === true;
+    const before = currentVersion(cache);
+    const binary = await installServer({ cache, version, source, asDefault, signal, onCacheMiss });
+    const after = currentVersion(cache);
+    const installed = `nats-server ${version} is installed: ${binary}`;
+    process.stdout.write(printed([installed, defaultText(version, before, after)]));
+    if (after === version) noteIfShadowed(binary);
     return 0;
   } catch (error) {
     if (signal.aborted) return signals.exitCode;
     throw error;
   }
+}
+
+function installCommand(...words: readonly string[]): string {
+  return commandLine(['nats', 'install', ...words]);
+}
+
+/** Reports the default server before and after the installation of a version. */
+function defaultText(version: string, before: string | null, after: string | null): string {
+  if (after !== null && after !== version)
+    return `The default stays ${after}. To change it: ${installCommand(version, '--default')}`;
+  if (before === version) return 'It is the default for all your projects.';
+  const former = before === null ? 'which had none' : `in place of ${before}`;
+  return `It is now the default for all your projects, ${former}.`;
 }
 
 /** Errors: usage, without the text, which may hold a password. */

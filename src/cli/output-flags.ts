@@ -11,6 +11,11 @@ export interface OutputFlags {
 /** Prints nothing and is not a terminal. */
 const SILENT: StatusStream = { isTTY: false, columns: 0, write: () => true };
 
+/** Lists the next options, and --help itself, under one heading. */
+export function startOutputGroup(command: Command): Command {
+  return command.optionsGroup('Output:').helpOption(true);
+}
+
 export function addOutputFlags(command: Command): Command {
   return command
     .addOption(

@@ -6,7 +6,7 @@ import { plain } from '../base/one-line.js';
 import { namesIn } from '../io/directory.js';
 import { packagePath } from '../io/package.js';
 import { STANDARD_INPUT } from '../io/source.js';
-import { nearest } from '../io/usage-errors.js';
+import { meant, nearest } from '../io/usage-errors.js';
 
 /** Of scenario files. */
 export const EXTENSIONS: readonly string[] = ['.yaml', '.yml', '.json'];
@@ -50,10 +50,11 @@ export interface ScenarioFile {
 /**
  * Finds the file for a word: a file with that path, otherwise the scenario of lockstep with that
  * name. Errors: usage, if there is neither.
+ *
+ * @param usable  the scenarios of lockstep that an error may suggest
  */
-export function scenarioFile(word: string): ScenarioFile {
-  const names = allNames();
-  const isPackaged = names.includes(word);
+export function scenarioFile(word: string, usable: readonly string[] = allNames()): ScenarioFile {
+  const isPackaged = allNames().includes(word);
   if (isFile(word)) {
     const other = `lockstep scenarios ${word} prints the one that comes with lockstep`;
     return { path: word, note: isPackaged ? `running your file ./${word}; ${other}` : null };
@@ -65,7 +66,7 @@ export function scenarioFile(word: string): ScenarioFile {
   }
   // For other problems with the path, reading the file reports the error.
   if (word === '' || word === STANDARD_INPUT || !isMissing(word)) return { path: word, note: null };
-  throw new LockstepError('usage', `scenario: ${plain(word)}: no such file${hint(word, names)}`);
+  throw new LockstepError('usage', `scenario: ${plain(word)}: no such file${hint(word, usable)}`);
 }
 
 /** Suggests a similar file in the same folder, or a scenario of lockstep. */
@@ -76,7 +77,14 @@ function hint(word: string, names: readonly string[]): string {
     word,
     files.map((file) => join(folder, file)),
   );
-  return near === '' ? nearest(basename(word, extname(word)), names) : near;
+  return near === '' ? nearestName(word, names) : near;
+}
+
+/** Suggests a scenario of lockstep. Folders are ignored, so `kill-all` finds `nats/kill-all`. */
+export function nearestName(word: string, names: readonly string[]): string {
+  const short = names.map((name) => basename(name));
+  const near = meant(basename(word, extname(word)), short);
+  return near === undefined ? '' : `; did you mean ${names[short.indexOf(near)]!}?`;
 }
 
 function isFile(path: string): boolean {

@@ -4,8 +4,7 @@ import { isObject } from '../base/json.js';
 import { joinLines, jsonLine, table } from '../base/text.js';
 import { readInput } from '../io/input-file.js';
 import { scenarioSource } from '../scenario/parse.js';
-import { nearest } from '../io/usage-errors.js';
-import { allNames, packagedFile } from './packaged.js';
+import { allNames, nearestName, packagedFile } from './packaged.js';
 
 export interface ScenariosFlags {
   readonly json?: boolean;
@@ -21,7 +20,7 @@ export function scenarios(name: string | undefined, { json }: ScenariosFlags): s
 function textOf(name: string): string {
   const names = allNames();
   if (names.includes(name)) return readInput(packagedFile(name));
-  throw usageError('scenarios', name, `a scenario of lockstep${nearest(name, names)}`);
+  throw usageError('scenarios', name, `a scenario of lockstep${nearestName(name, names)}`);
 }
 
 function listed(): { readonly name: string; readonly title: string }[] {

@@ -8,6 +8,7 @@ export const CONFIG_FLAG = [
 
 export function addServerFlags(command: Command): Command {
   return command
+    .optionsGroup('Servers that lockstep starts:')
     .option('--nats-server <server>', 'on nats: a path, or a version from lockstep nats install')
     .option('--upgrade-to <server>', 'on nats: the same for the fault upgrade')
     .option(CONFIG_FLAG[0], `on nats: ${CONFIG_FLAG[1]}`);

@@ -4,7 +4,7 @@ import type { BenchFlags } from '../bench/request.js';
 import { addConnectionFlags } from '../connection-flags.js';
 import { BENCH_CODES } from '../exit-codes.js';
 import { withHelp, type Example } from './help.js';
-import { addOutputFlags } from '../output-flags.js';
+import { addOutputFlags, startOutputGroup } from '../output-flags.js';
 
 const EXAMPLES: readonly Example[] = [
   ['measure a cluster of worker threads, within a minute', 'bench'],
@@ -21,6 +21,7 @@ export function addBenchCommand(program: Command): void {
     .command('bench')
     .description('measure throughput, and what a fault costs')
     .argument('[scenario]', 'measures this one; a file, or a name that lockstep scenarios lists')
+    .optionsGroup('Workload:')
     .option(
       '--on <driver>',
       'threads; nats: real servers; sim: how fast virtual time is',
@@ -31,9 +32,6 @@ export function addBenchCommand(program: Command): void {
         'nats-server',
       ]),
     )
-    .option('--cluster [url]', 'on nats: an existing cluster; without a url that of -s')
-    .option('--allow-faults', 'with --cluster: allow step-downs of the leaders of its own streams')
-    .option('--cluster-name <name>', 'with --cluster: its name, which confirms --allow-faults')
     .option('--replicas <n>', '1, 3, 5 or 7; default 3')
     .option('--size <bytes>', 'of a message: 128 (default) or 64KiB')
     .option('--messages <n>', 'mirrored as fast as possible; default 1,000,000, fewer on servers')
@@ -42,6 +40,7 @@ export function addBenchCommand(program: Command): void {
       'messages a second during faults (default 1,000); with --cluster also a limit',
     )
     .option('--skip <encoding>', 'of a gap: entries or range; default both')
+    .optionsGroup('Measurements:')
     .option(
       '--runs <n>',
       'of each measurement; default 3, fewer on servers, more if --compare needs them',
@@ -49,11 +48,16 @@ export function addBenchCommand(program: Command): void {
     .option('--only <name>', 'one measurement, such as mirror, commit or kill')
     .option('--compare <file>', 'the bench.json of an earlier run: says what became slower')
     .option('--thorough', 'more messages and seven runs that take turns: some minutes')
-    .option('--quick', 'one short run of each: shows that everything runs, not how fast')
+    .option('--quick', 'one short run of each: shows that everything runs, not how fast');
+  startOutputGroup(command)
     .option('--json', 'print the figures as JSON alone')
     .option('--out-dir <dir>', 'keep them there, in bench.json');
   withHelp(command, EXAMPLES, BENCH_CODES);
-  addOutputFlags(command);
+  addOutputFlags(command)
+    .optionsGroup('Your own cluster:')
+    .option('--cluster [url]', 'on nats: an existing cluster; without a url that of -s')
+    .option('--allow-faults', 'with --cluster: allow step-downs of the leaders of its own streams')
+    .option('--cluster-name <name>', 'with --cluster: its name, which confirms --allow-faults');
   addConnectionFlags(command).action(async (scenario: string | undefined, flags: BenchFlags) => {
     const { bench } = await import('../bench/bench.js');
     process.exitCode = await bench(scenario, flags);

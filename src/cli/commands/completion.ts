@@ -9,6 +9,7 @@ const SHELLS: readonly Shell[] = ['bash', 'zsh', 'fish'];
 export function addCompletionCommand(program: Command): void {
   const command = program
     .command('completion')
+    .summary('print the completion script of a shell')
     .description('print the completion script of a shell, for a lockstep on the PATH')
     .addArgument(new Argument('<shell>', 'the shell to complete in').choices(SHELLS))
     .action(async (shell: Shell) => {

@@ -30,6 +30,7 @@ const PACKAGES = [
 export function addInitCommand(program: Command): void {
   const command = program
     .command('init')
+    .summary('write sample tests and a CI workflow')
     .description('write a scenario, a service, their tests and a CI workflow; overwrites nothing')
     .action(() => {
       const manager = findPackageManager();

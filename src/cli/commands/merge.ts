@@ -10,6 +10,7 @@ import type { MergeFlags } from '../sweep/merge.js';
 export function addMergeCommand(program: Command): void {
   const command = program
     .command('merge')
+    .summary('combine the shards of a sweep')
     .description('combine the summaries of the shards of a sweep')
     .argument('<file...>', 'the summaries of all shards (JSON); - for standard input')
     .option('--details', 'print the coverage by role and phase, and the faults by kind')

@@ -1,8 +1,9 @@
-/** `lockstep nats`: installs nats-servers, compares two versions, and starts a temporary cluster. */
-import type { Command } from 'commander';
+/** `lockstep nats`: installs and lists nats-servers, compares two versions, and starts a temporary cluster. */
+import { Option, type Command } from 'commander';
 import { DEFAULT_VERSION } from '../../nats/servers/cache.js';
-import { COMPARE_CODES, INSTALL_CODES, SERVERS_CODES } from '../exit-codes.js';
+import { COMPARE_CODES, INSTALL_CODES, PLAIN_CODES, SERVERS_CODES } from '../exit-codes.js';
 import type { InstallFlags } from '../nats-install.js';
+import type { ListFlags } from '../nats-list.js';
 import type { UpFlags } from '../nats-up.js';
 import { addOutputFlags } from '../output-flags.js';
 import type { CompareFlags } from '../qualify/compare.js';
@@ -12,13 +13,15 @@ import { withHelp } from './help.js';
 export function addNatsCommand(program: Command): void {
   const nats = program.command('nats').description('real nats-servers on this machine');
   addInstallCommand(nats);
-  addUpCommand(nats);
+  addListCommand(nats);
   addCompareCommand(nats);
+  addUpCommand(nats);
 }
 
 function addCompareCommand(nats: Command): void {
   const command = nats
     .command('compare')
+    .summary('test two versions of nats-server, and the upgrade')
     .description('run scenarios on two versions, and through the rolling upgrade between them')
     .argument('<old>', 'the path of a nats-server, or a version from lockstep nats install')
     .argument('<new>', 'the same for the version to compare with it')
@@ -46,24 +49,41 @@ function addCompareCommand(nats: Command): void {
 function addInstallCommand(nats: Command): void {
   const command = nats
     .command('install')
+    .summary('download a nats-server')
     .description('put a nats-server into the cache that commands and tests use')
-    .argument('[version]', 'a release of nats-server', DEFAULT_VERSION)
+    .argument('[version]', 'a release of nats-server, or latest', DEFAULT_VERSION)
+    .option('--default', 'use it wherever a command or a test names no server')
     .option('--download-url <url>', 'a mirror of the official releases')
     .option('--go', 'build it with Go instead of downloading a release')
+    .addOption(new Option('--version [version]').hideHelp())
     .action(async (version: string, flags: InstallFlags) => {
       const { natsInstall } = await import('../nats-install.js');
       process.exitCode = await natsInstall(version, flags);
     });
   const examples = [
     ['the official release, checked against its SHA-256', 'nats install'],
-    ['another version, built from source', 'nats install 2.14.0 --go'],
+    ['an old version to compare with, built from source', 'nats install 2.14.0 --go'],
+    ['the newest release, for all tests', 'nats install latest --default'],
   ] as const;
   withHelp(command, examples, INSTALL_CODES);
+}
+
+function addListCommand(nats: Command): void {
+  const command = nats
+    .command('list')
+    .description('list the installed servers, and mark the one in use')
+    .option('--json', 'print the list as one line of JSON')
+    .action(async (flags: ListFlags) => {
+      const { natsList } = await import('../nats-list.js');
+      process.stdout.write(await natsList(flags));
+    });
+  withHelp(command, [['which version do my tests use', 'nats list']], PLAIN_CODES);
 }
 
 function addUpCommand(nats: Command): void {
   const command = nats
     .command('up')
+    .summary('start a throw-away cluster')
     .description('start a throw-away cluster with JetStream; Ctrl-C stops and removes it')
     .option('--servers <n>', '1, 3 or 5', '3')
     .option('--for <duration>', 'stop after this long')

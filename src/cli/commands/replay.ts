@@ -8,6 +8,7 @@ import type { ReplayFlags } from '../sweep/replay.js';
 export function addReplayCommand(program: Command): void {
   const command = program
     .command('replay')
+    .summary('run a failed seed again from its replay file')
     .description('run a replay file in the simulator and print its last messages')
     .argument('<file>', 'what lockstep sweep --shrink wrote, or a scenario; - for standard input')
     .option('--until <event>', 'stop before this fault, message fault or event number')

@@ -7,6 +7,7 @@ import { withHelp } from './help.js';
 export function addScenariosCommand(program: Command): void {
   const command = program
     .command('scenarios')
+    .summary('list the packaged scenarios, or print one')
     .description('list the scenarios that come with lockstep, or print one')
     .argument('[name]', 'the scenario to print')
     .option('--json', 'print the list as one line of JSON')

@@ -3,7 +3,7 @@ import { CommanderError, Option, type Command } from 'commander';
 import { unknown, VERIFY_FORMATS } from '../../verify/report/formats.js';
 import { ALREADY_PRINTED, NAGIOS_UNKNOWN, VERIFY_CODES } from '../exit-codes.js';
 import { withHelp } from './help.js';
-import { addOutputFlags } from '../output-flags.js';
+import { addOutputFlags, startOutputGroup } from '../output-flags.js';
 import type { VerifyFlags } from '../verify/verify.js';
 import { addConnectionFlags } from '../connection-flags.js';
 
@@ -12,23 +12,26 @@ const NAGIOS_CODES = '  With --format nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNK
 export function addVerifyCommand(program: Command): void {
   const command = program
     .command('verify')
+    .summary('compare a live mirror with its origin')
     .description('compare a stream with its origin or its sources; changes no stream')
     .argument(
       '<stream>',
       'a mirror or a stream with sources; with --replicas any replicated stream',
     )
+    .optionsGroup('Streams:')
+    .option('--replicas', 'read every replica and compare them with each other')
     .option('--origin <name>', 'the origin of a promoted mirror, or the one source to compare')
     .option('--origin-context <name>', 'a natscli context that reaches the origin')
     .option(
       '--sys-context <name>',
       'a natscli context of the system account, to get the counts of each server',
     )
+    .optionsGroup('Reading:')
     .addOption(
       new Option('--depth <depth>', 'how much to read; a stream with sources defaults to full')
         .choices(['state', 'sample', 'full'])
         .default('state'),
     )
-    .option('--replicas', 'read every replica and compare them with each other')
     .option('--from <seq>', 'the first sequence to compare')
     .option('--to <seq>', "the last sequence to compare; default: the mirror's last")
     .option('--rate <size>', 'bytes per second to read from each stream; 0 for no limit', '10MiB')
@@ -36,14 +39,15 @@ export function addVerifyCommand(program: Command): void {
       '--resume <file>',
       'continue an earlier comparison; written if one ends early, removed once complete',
     )
+    .addOption(new Option('--seed <location>').hideHelp())
+    .option('--watch <duration>', 'repeat the comparison after this long');
+  startOutputGroup(command)
     .addOption(
       new Option('--format <format>', 'the output format')
         .choices([...VERIFY_FORMATS])
         .default('text'),
     )
-    .addOption(new Option('--seed <location>').hideHelp())
     .option('--strict', 'exit 1 also for differences that are explained')
-    .option('--watch <duration>', 'repeat the comparison after this long')
     .option('--junit <file>', 'write a JUnit report to this file')
     .option('--dry-run', 'print the planned requests, and compare nothing')
     .option(

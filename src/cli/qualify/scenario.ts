@@ -4,11 +4,12 @@ import { objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { planStreams, type PlanOptions, type StreamsPlan } from '../../qualify/plan.js';
 import { hasStreams, scenarioSource } from '../../scenario/parse.js';
-import { scenarioFile } from '../packaged.js';
+import { recipeNames, scenarioFile } from '../packaged.js';
 
 /** Returns the plan for each seed. Errors: usage, already from this call. */
 export function seededScenario(word: string, options: PlanOptions): (seed: number) => StreamsPlan {
-  const { raw, where } = scenarioSource(scenarioFile(word).path, options.readFile);
+  const { path } = scenarioFile(word, recipeNames());
+  const { raw, where } = scenarioSource(path, options.readFile);
   if (!hasStreams(raw))
     throw ruleError(
       plain(word),

@@ -17,12 +17,18 @@ import { planOf, playedFile, type RunFlags } from './plan.js';
 import { printDriverDiff, printRun } from './report.js';
 import { Signals } from '../signals.js';
 
-export async function run(scenario: string | undefined, flags: RunFlags): Promise<number> {
+/** @param hasDriver  whether --on or LOCKSTEP_ON was given; if not, `streams` selects nats */
+export async function run(
+  scenario: string | undefined,
+  flags: RunFlags,
+  hasDriver: boolean,
+): Promise<number> {
   const file = playedFile(scenario, flags);
-  const source = file && flags.on.trim() === 'nats' ? scenarioSource(file.path, readInput) : null;
+  const mayUseServers = !hasDriver || flags.on.trim() === 'nats';
+  const source = file && mayUseServers ? scenarioSource(file.path, readInput) : null;
   if (source !== null && hasStreams(source.raw)) {
     const { runWithStreams } = await import('../qualify/run.js');
-    return await runWithStreams(scenario!, source, flags);
+    return await runWithStreams(scenario!, source, { ...flags, on: 'nats' });
   }
   using setup = setupOf(flags);
   const drivers = driversOf(flags, setup);

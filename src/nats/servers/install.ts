@@ -3,14 +3,15 @@
  * failed or concurrent installation never leaves half a server where tests look for one.
  */
 import { execFile, type ExecFileException } from 'node:child_process';
-import { mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { LockstepError } from '../../base/errors.js';
+import { plain } from '../../base/one-line.js';
 import { makeDirectory } from '../../io/directory.js';
 import { cannotWrite } from '../../io/output-file.js';
-import { BINARY, CURRENT } from './cache.js';
-import { downloadVerified, releaseName } from './release.js';
+import { BINARY, CHOSEN, CURRENT, currentVersion, DEFAULT_VERSION, versionIn } from './cache.js';
+import { downloadVerified, latestRelease, releaseName } from './release.js';
 import { versionOf } from './server.js';
 
 export interface Installation {
@@ -19,6 +20,8 @@ export interface Installation {
   readonly version: string;
   /** Where the releases are, or `go` for a build from source. */
   readonly source: URL | 'go';
+  /** Whether the user asked for this version as the default. */
+  readonly asDefault: boolean;
   readonly signal: AbortSignal;
   /** Called before the download or the build, which a cached version does not need. */
   readonly onCacheMiss: () => void;
@@ -27,9 +30,9 @@ export interface Installation {
 const GO_MODULE = 'github.com/nats-io/nats-server/v2';
 const TOOL_WITHIN_MS = 1_200_000;
 
-/** Makes the version the current one, and returns its binary. Errors: usage; harness. */
+/** Returns the binary. Errors: usage; harness. */
 export async function installServer(installation: Installation): Promise<string> {
-  const { cache, version, signal, onCacheMiss } = installation;
+  const { cache, version, asDefault, signal, onCacheMiss } = installation;
   const binary = join(cache, version, BINARY);
   let staging: string | null = null;
   try {
@@ -41,14 +44,37 @@ export async function installServer(installation: Installation): Promise<string>
       makeDirectory(dirname(binary));
       renameSync(join(staging, BINARY), binary);
     }
-    symlinkSync(version, join(staging, CURRENT));
-    renameSync(join(staging, CURRENT), join(cache, CURRENT));
+    if (asDefault) writeFileSync(join(cache, version, CHOSEN), '');
+    if (asDefault || replacesDefault(cache, version)) {
+      symlinkSync(version, join(staging, CURRENT));
+      renameSync(join(staging, CURRENT), join(cache, CURRENT));
+    }
     return binary;
   } catch (error) {
     throw cannotWrite(null, cache, error);
   } finally {
     if (staging !== null) rmSync(staging, { recursive: true, force: true, maxRetries: 3 });
   }
+}
+
+/**
+ * The default is the version that the user chose. Until then it is the one that lockstep is tested
+ * with, or else the first that was installed. So a version for a comparison replaces no other.
+ */
+function replacesDefault(cache: string, version: string): boolean {
+  if (currentVersion(cache) === null) return true;
+  return version === DEFAULT_VERSION && !existsSync(join(cache, CURRENT, CHOSEN));
+}
+
+/** Asks the source for its newest release. Errors: usage; harness. */
+export async function latestVersion(source: URL | 'go', signal: AbortSignal): Promise<string> {
+  if (source !== 'go') return await latestRelease(source, signal);
+  const words = ['list', '-m', '-f', '{{.Version}}', `${GO_MODULE}@latest`];
+  // Inside a user's module, Go would follow that module's settings, such as its vendor folder.
+  const tag = (await runTool('go', words, { cwd: '/', signal })).trim();
+  const version = versionIn(tag);
+  if (version !== undefined) return version;
+  throw new LockstepError('harness', `go list printed ${plain(tag)}, which is not a version`);
 }
 
 /** Leaves a binary in the folder that runs here and reports the right version. */
@@ -69,13 +95,14 @@ async function prepare(dir: string, { version, source, signal }: Installation): 
   throw new LockstepError('harness', text);
 }
 
+/** Returns the tool's output. */
 async function runTool(
   tool: string,
   words: readonly string[],
   options: { cwd?: string; env?: NodeJS.ProcessEnv; signal: AbortSignal },
-): Promise<void> {
+): Promise<string> {
   try {
-    await promisify(execFile)(tool, words, { ...options, timeout: TOOL_WITHIN_MS });
+    return (await promisify(execFile)(tool, words, { ...options, timeout: TOOL_WITHIN_MS })).stdout;
   } catch (error) {
     const { code, killed, stderr = '' } = error as ExecFileException;
     if (code === 'ENOENT') {

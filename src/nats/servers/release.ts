@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { LockstepError, toErrorData } from '../../base/errors.js';
+import { versionIn } from './cache.js';
 
 export const OFFICIAL_RELEASES = 'https://github.com/nats-io/nats-server/releases/download';
 
@@ -41,6 +42,18 @@ export async function downloadVerified(
   if (actual === published) return bytes;
   const text = `${name} was not installed: its SHA-256 is ${actual} instead of ${published}`;
   throw new LockstepError('harness', text);
+}
+
+/** Reads the newest version from the names in its SHA256SUMS. Errors: usage; harness. */
+export async function latestRelease(releases: URL, signal: AbortSignal): Promise<string> {
+  // GitHub has `releases/latest/download` beside `releases/download`. Other sites have a folder.
+  const site = new URL(releases);
+  const folder = `${site.pathname.replace(/\/$/, '')}/latest`;
+  site.pathname = folder.replace(/\/releases\/download\/latest$/, '/releases/latest/download');
+  const sums = (await download(site, 'SHA256SUMS', signal)).toString();
+  const version = versionIn(/nats-server-(v\S+?)-linux-/.exec(sums)?.[1] ?? '');
+  if (version !== undefined) return version;
+  throw new LockstepError('usage', 'the latest SHA256SUMS lists no nats-server; name a version');
 }
 
 async function download(releases: URL, path: string, signal: AbortSignal): Promise<Buffer> {

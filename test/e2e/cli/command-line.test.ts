@@ -21,6 +21,20 @@ const BAD: readonly (readonly [what: string, args: readonly string[], says: RegE
   ['unknown flag', ['run', '--frob'], /--frob/],
   ['unknown command', ['frob'], /frob/],
   ['a slip in a command', ['runn'], /'runn'; did you mean run\?/],
+  ['a command without its group', ['compare', 'a', 'b'], /'compare'; did you mean nats compare\?/],
+  ['another one, with a flag', ['install', '--go'], /'install'; did you mean nats install\?/],
+  [
+    'a version after a command',
+    ['nats', 'up', '--version', '2.14.0'],
+    /unknown option '--version'/,
+  ],
+  ['a recipe without its folder', ['run', 'refused-skip'], /did you mean nats\/refused-skip\?/],
+  ['streams on threads', ['run', 'nats/kill-all', '--on', 'threads'], /streams: .* --on nats/],
+  [
+    'streams select nats without --on',
+    ['run', 'nats/kill-all', '--nats-server', '0.0.1'],
+    /--nats-server: 0\.0\.1 is not installed/,
+  ],
   ['a slip in a flag', ['run', '--sed', '5'], /'--sed'; did you mean --seed\?/],
   ['no command of a group', ['nats'], /no command is given; lockstep nats --help/],
   ['help for no command', ['help', 'frob'], /unknown command 'frob'/],
@@ -110,6 +124,21 @@ describe('command line: the name alone', () => {
     expect([code, stderr]).toEqual([0, '']);
     expect(stdout.trimEnd().split('\n')).toHaveLength(13);
     expect(stdout).toContain(`\n  ${PROGRAM} run  `);
+  });
+});
+
+describe('command line: --help', () => {
+  it('begins with the first steps, and lists every command under its job', async () => {
+    const { stdout } = await lockstepHere(['--help']);
+    expect(stdout).toMatch(/^First steps:\n.* run /);
+    expect(stdout).toMatch(/^Test real NATS servers:\n {2}verify .*\n {2}nats install /m);
+    expect(stdout).not.toMatch(/^Commands:/m);
+  });
+
+  it.each(['run', 'sweep', 'bench', 'verify', 'worker'])('%s groups its options', async (name) => {
+    const { stdout } = await lockstepHere([name, '--help']);
+    expect(stdout).toMatch(/^Output:\n[^]*^Connection/m);
+    expect(stdout).not.toMatch(/^Options:/m);
   });
 });
 

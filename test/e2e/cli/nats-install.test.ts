@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { releaseName } from '../../../src/nats/servers/release.js';
+import { latestRelease, releaseName } from '../../../src/nats/servers/release.js';
 import { findServer, versionOf } from '../../../src/nats/servers/server.js';
 import { EXIT } from '../../../src/run/types.js';
 
@@ -51,10 +51,16 @@ function publish(version: string, reported = version): void {
   routes.set('/archive', (to) => to.end(archive));
 }
 
-async function install(
-  words: string[] = [],
-  variables = {},
-): Promise<{ code: unknown; stderr: string }> {
+interface Ended {
+  readonly code: unknown;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+const install = (words: string[] = [], variables = {}): Promise<Ended> =>
+  nats(['install', ...words], variables);
+
+async function nats(words: string[], variables = {}): Promise<Ended> {
   const { port } = mirror.address() as AddressInfo;
   const env = {
     PATH: process.env['PATH'],
@@ -62,10 +68,10 @@ async function install(
     LOCKSTEP_DOWNLOAD_URL: `http://me:secret%40@127.0.0.1:${port}/nats/`,
     ...variables,
   };
-  const command = ['dist/src/cli/main.js', 'nats', 'install', ...words];
+  const command = ['dist/src/cli/main.js', 'nats', ...words];
   return new Promise((resolve) => {
-    child = execFile(process.execPath, command, { env }, (error, _, stderr) => {
-      resolve({ code: error === null ? 0 : error.code, stderr });
+    child = execFile(process.execPath, command, { env }, (error, stdout, stderr) => {
+      resolve({ code: error === null ? 0 : error.code, stdout, stderr });
     });
   });
 }
@@ -74,15 +80,73 @@ const cached = (): string[] => readdirSync(join(dir, 'lockstep/nats-server')).so
 const found = (): string => findServer({ XDG_CACHE_HOME: dir })!;
 
 describe('cli: nats install', () => {
-  it('selects the version installed last, and downloads each once', async () => {
+  it('changes the default only on request, and downloads each version once', async () => {
     publish('2.15.2');
     expect(await install()).toMatchObject({ code: 0 });
     publish('2.14.0');
-    await install(['v2.14.0']);
-    expect(await versionOf(found())).toBe('2.14.0');
-    routes.clear();
-    await install();
+    expect((await install(['v2.14.0'])).stdout).toMatch(/stays 2.15.2.* 2.14.0 --default\n$/);
     expect(await versionOf(found())).toBe('2.15.2');
+    routes.clear();
+    expect((await install(['2.14.0', '--default'])).stdout).toContain('in place of 2.15.2');
+    expect((await install()).stdout).toContain('stays 2.14.0');
+    expect(await versionOf(found())).toBe('2.14.0');
+  });
+
+  it('uses the first version only until the tested one is installed', async () => {
+    publish('2.14.0');
+    expect((await install(['2.14.0'])).stdout).toContain('It is now the default');
+    expect(await versionOf(found())).toBe('2.14.0');
+    publish('2.15.2');
+    await install(['2.15.2']);
+    expect(await versionOf(found())).toBe('2.15.2');
+  });
+
+  it('replaces a default whose folder was deleted', async () => {
+    publish('2.14.0');
+    await install(['2.14.0', '--default']);
+    rmSync(join(dir, 'lockstep/nats-server/2.14.0'), { recursive: true });
+    publish('2.14.1');
+    await install(['2.14.1']);
+    expect(await versionOf(found())).toBe('2.14.1');
+  });
+
+  it('finds the latest release, also where GitHub keeps it', async () => {
+    publish('2.16.0-RC.1');
+    const sums: Route = (to) => to.end('0  nats-server-v2.16.0-RC.1-linux-amd64.tar.gz\n');
+    routes.set('/nats/latest/SHA256SUMS', sums);
+    await install(['latest']);
+    expect(await versionOf(found())).toBe('2.16.0-RC.1');
+
+    routes.set('/releases/latest/download/SHA256SUMS', sums);
+    const { port } = mirror.address() as AddressInfo;
+    const site = new URL(`http://me:secret%40@127.0.0.1:${port}/releases/download`);
+    expect(await latestRelease(site, new AbortController().signal)).toBe('2.16.0-RC.1');
+  });
+
+  it('lists the versions in order, and the server that takes precedence', async () => {
+    const list = async (variables = {}): Promise<string> =>
+      (await nats(['list'], { PATH: '', ...variables })).stdout.replace(/ +\/\S+ */g, ' ');
+    expect(await list()).toContain('nats install');
+    for (const version of ['2.15.2', '2.9.10', '2.15.2-RC.1']) {
+      publish(version);
+      await install([version]);
+    }
+    expect(await list()).toBe('2.9.10 \n2.15.2-RC.1 \n2.15.2 default, in use\n');
+
+    publish('2.14.0');
+    const PATH = join(dir, releaseName('2.14.0', process.platform, process.arch));
+    expect(await list({ PATH })).toMatch(/2.15.2 default\n2.14.0 in use, from PATH\n$/);
+    const { servers } = JSON.parse((await nats(['list', '--json'], { PATH })).stdout) as {
+      servers: unknown[];
+    };
+    const path = join(PATH, 'nats-server');
+    expect(servers[3]).toEqual({
+      version: '2.14.0',
+      path,
+      source: 'PATH',
+      default: false,
+      inUse: true,
+    });
   });
 
   it('can run twice at once, and replaces a damaged server', async () => {
@@ -118,7 +182,7 @@ describe('cli: nats install', () => {
     publish('2.15.2');
     damage();
     const result = await install();
-    expect(result).toEqual({ code, stderr: expect.stringContaining(named) });
+    expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(named) });
     expect(result.stderr).not.toContain('secret');
     expect(cached()).toEqual([]);
   });
@@ -126,11 +190,14 @@ describe('cli: nats install', () => {
   it.each([
     [['../2.15.2'], {}, '../2.15.2'],
     [['--download-url', 'a folder'], {}, '--download-url'],
+    [['--version', '2.14.0'], {}, 'nats install 2.14.0'],
+    [['latest'], {}, '/nats/latest/SHA256SUMS does not exist'],
     [['--go'], { PATH: '/nowhere' }, 'PATH'],
     [[], { XDG_CACHE_HOME: '' }, 'XDG_CACHE_HOME'],
   ])('refuses %j with %j', async (words, variables, named) => {
     expect(await install(words, variables)).toEqual({
       code: 64,
+      stdout: '',
       stderr: expect.stringContaining(named),
     });
   });

@@ -11,8 +11,9 @@ function offered(line: string): string[] {
 
 describe('cli: completion', () => {
   it.each([
-    ['re', ['replay', 'report']],
-    ['nats ', ['install', 'up', 'compare', 'help']],
+    ['re', ['report', 'replay']],
+    ['nats ', ['install', 'list', 'compare', 'up', 'help']],
+    ['check nats/kill', ['nats/kill-all']],
     ['run main', ['main-job']],
     ['sweep --seeds 5 tail', ['tail-gap']],
     ['run --on ', ['threads', 'sim', 'nats']],

@@ -70,7 +70,7 @@ describe('a scenario with streams', () => {
   });
 
   it.each([
-    ['run nats/full-mirror', 'with --on nats'],
+    ['run nats/full-mirror --on sim', 'with --on nats'],
     ['run nats/full-mirror --on sim', 'with --on nats'],
     ['sweep nats/full-mirror --seeds 1', 'with --on nats'],
     ['run nats/full-mirror --on nats --cluster', 'only on servers that lockstep starts'],
