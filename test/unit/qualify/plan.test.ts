@@ -71,7 +71,6 @@ describe('a scenario with streams', () => {
 
   it.each([
     ['run nats/full-mirror --on sim', 'with --on nats'],
-    ['run nats/full-mirror --on sim', 'with --on nats'],
     ['sweep nats/full-mirror --seeds 1', 'with --on nats'],
     ['run nats/full-mirror --on nats --cluster', 'only on servers that lockstep starts'],
     ['run nats/full-mirror --on nats --nats-server 0.0.1', 'nats install 0.0.1'],
