@@ -190,6 +190,8 @@ export interface StreamNames {
   readonly mirror?: string;
 }
 
+const NO_MISMATCH = 'only the store of a cluster of one rejects a sequence that it has';
+
 /**
  * Why a fault makes no sense for members of lockstep's own, or for a cluster of one; null: it does.
  */
@@ -202,6 +204,7 @@ export function cannotAlone(
   if (needs === 'conductor' && election === 'timers') return 'election: timers has no conductor';
   if (changesMembers(action) && slots > REPLICAS_MAX)
     return `members change only in clusters of up to ${REPLICAS_MAX}`;
+  if (needs === 'noRaft') return slots > 1 ? NO_MISMATCH : null;
   if (slots > 1) return null;
   if (changesMembers(action))
     return 'a cluster of one has raft only if the faults that it starts with add a replica';

@@ -1,6 +1,6 @@
 /**
  * Which leader proposed which skipped sequences, and which batch was refused. Accepted batches that
- * follow one another in a term are one span. Memory is bounded: only the first spans are kept.
+ * follow one another in one consumer are one span. Only the first spans are kept.
  */
 import type { Slot } from '../base/member.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
@@ -34,6 +34,7 @@ export class SkipSpans {
 
   add(slot: Slot, event: ReplicaEvent): void {
     if (event.kind === 'propose') this.#proposed(slot, event);
+    if (event.kind === 'opening') this.#open.delete(slot);
     if (event.kind === 'rollback') this.#rolledBack(slot, event.to.seq);
   }
 

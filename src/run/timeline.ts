@@ -124,6 +124,8 @@ function momentText(event: ReplicaEvent): string | null {
     case 'retry':
       if (event.inTicks === null || event.cause === 'leading') return null;
       return `${retryText(event.inTicks, event.attempt)}: ${CAUSES[event.cause]}`;
+    case 'opening':
+      return event.cause === 'unconfigured' ? `closed its consumer: ${CAUSES[event.cause]}` : null;
     case 'condition':
       return event.condition === 'running' ? null : `${event.condition}: ${event.reason}`;
     case 'catchUp':

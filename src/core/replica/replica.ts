@@ -22,6 +22,7 @@ import { DirectLog } from './direct.js';
 import type { CommandLog } from './log.js';
 import { Machine } from './state-machine.js';
 import { ProposeFaults } from './propose-faults.js';
+import { StoreAhead } from './store-ahead.js';
 import type { Input, Ready, Refusal, ReplicaEvent, ReplicaStatus } from './types.js';
 
 /** Bounds of one replica; base/limits.ts says what each one bounds. */
@@ -84,6 +85,16 @@ export class Replica {
   /** The term in which this member opened its mirror; null while it does not serve. */
   #servingTerm: number | null = null;
   readonly #proposeFaults: ProposeFaults;
+  readonly #storeAhead = new StoreAhead({
+    mirror: () => this.#mirror.status(),
+    isReceiving: () => this.#mirror.phase === 'receiving',
+    storeLast: () => this.store.lastSeq,
+    propose: (term, proposal) => {
+      const { accepted } = this.#log.propose(term, proposal);
+      if (accepted) this.#reportProposal(term, proposal, null);
+      return accepted;
+    },
+  });
   #failed: ErrorData | null = null;
   #commitSeen: number;
   #membershipSeen = 0;
@@ -128,7 +139,7 @@ export class Replica {
       batchBytesMax: limits.batchBytesMax,
       ports: {
         propose: (term, batch) => this.#propose(term, batch),
-        room: () => this.#log.uncommittedRoom(),
+        room: () => (this.#storeAhead.holdsMirror ? 0 : this.#log.uncommittedRoom()),
         storeLast: () => this.store.lastSeq,
         storeMessages: () => this.store.state().messages,
         storeIdentity: () => this.store.identity,
@@ -158,6 +169,11 @@ export class Replica {
   /** The phase of the mirror's opening; null: there is no opening. */
   get openingPhase(): OpeningPhase | null {
     return this.#mirror.phase;
+  }
+
+  /** What the fault `storeAhead` does to the mirror at present. */
+  get storeAhead(): Pick<StoreAhead, 'holdsMirror' | 'silencesMirror'> {
+    return this.#storeAhead;
   }
 
   /** Messages that the store took, skips not counted. */
@@ -200,6 +216,8 @@ export class Replica {
         this.#log.step(input.message);
         break;
       case 'origin':
+        if (this.#storeAhead.silencesMirror) break;
+        this.#storeAhead.frame(input.frame);
         this.#mirror.frame(input.frame);
         break;
       case 'persisted':
@@ -224,7 +242,11 @@ export class Replica {
       case 'configure':
         this.#mirror.configure(input.mirror);
         break;
+      case 'storeAhead':
+        this.#storeAhead.arm(input.isHidden);
+        break;
       default:
+        if (input.type === 'failNoMore') this.#storeAhead.disarm();
         this.#proposeFaults.arm(input);
         break;
     }
@@ -291,25 +313,28 @@ export class Replica {
     if (isOverrun && this.#log.stepDown(null, 'overrun')) {
       return { accepted: false, code: 'notLeader' };
     }
-    if (this.#direct && !this.#follows(batch)) return { accepted: false, code: 'mismatch' };
+    if (this.#direct && !this.#follows(batch)) return this.#mismatch(term, batch);
     return this.#log.propose(term, batch);
   }
 
-  /** An ignored refusal is reported here, because the mirror never learns of it. */
   #refuse(term: number, proposal: Proposal, { code, isIgnored }: Refusal): ProposalResult {
-    const { what, first, last, count } = proposal;
+    const { what } = proposal;
     if (isIgnored !== true || what === 'messages' || what === 'identity')
       return { accepted: false, code };
-    this.#events.push({
-      kind: 'propose',
-      what,
-      term,
-      first,
-      last,
-      count,
-      refused: refusal(code, proposal),
-    });
+    this.#reportProposal(term, proposal, refusal(code, proposal));
     return { accepted: true };
+  }
+
+  #mismatch(term: number, proposal: Proposal): ProposalResult {
+    if (!this.#storeAhead.hidesMismatch()) return { accepted: false, code: 'mismatch' };
+    this.#reportProposal(term, proposal, refusal('mismatch', proposal));
+    return { accepted: true };
+  }
+
+  /** Reports a proposal or a refusal that a fault keeps from the mirror, which reports all others. */
+  #reportProposal(term: number, proposal: Proposal, refused: ErrorData | null): void {
+    const { what, first, last, count } = proposal;
+    this.#events.push({ kind: 'propose', what, term, first, last, count, refused });
   }
 
   /**

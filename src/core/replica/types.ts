@@ -47,6 +47,8 @@ export type Input =
   | { readonly type: 'probe' }
   /** Sets or removes the mirror's configuration. */
   | { readonly type: 'configure'; readonly mirror: boolean }
+  /** Stores the next delivered message before the mirror proposes it (store-ahead.ts). */
+  | { readonly type: 'storeAhead'; readonly isHidden: boolean }
   | ProposeFault;
 
 /** Faults of what a member proposes. Two of them add up. */
@@ -55,7 +57,7 @@ export type ProposeFault =
   | ({ readonly type: 'failPropose'; readonly count: number } & Refusal)
   /** Refuses each other proposal with this chance on top; a negative value takes it back. */
   | { readonly type: 'failByChance'; readonly perMillion: number; readonly code: RefusalCode }
-  /** Ends all refusals, and the overrun of a leader. */
+  /** Ends all refusals and the overrun of a leader, and disarms `storeAhead`. */
   | { readonly type: 'failNoMore' }
   /**
    * Refuses the next proposal that finds more than `entries` entries not applied; then the leader

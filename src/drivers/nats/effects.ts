@@ -71,6 +71,8 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
   flap: 'a server that steps down cannot be made to win the next election',
   overrun: "the limit of a server's log cannot be set",
   failPropose: "a server's proposals cannot be rejected from outside",
+  storeAhead: "a mirror's store cannot be written from outside",
+  removeMirror: 'a server cannot be made to remove a mirror in the middle of a delivery',
   kill: { ...CRASH, how: 'Sends SIGKILL.' },
   killAll: { ...CRASH, how: "Sends SIGKILL to every replica's server. An `origin` keeps running." },
   wipe: { ...CRASH, how: 'Sends SIGKILL and deletes the store.' },

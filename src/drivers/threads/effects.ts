@@ -101,6 +101,13 @@ const EFFECTS: { readonly [K in KindOn<'threads'>]: Effect<ActionOf<K>> } = {
       later(forMs, () => host.input({ type: 'failByChance', perMillion: -perMillion, code }));
     },
   },
+  storeAhead: { inside: ({ isHidden }, { host }) => host.input({ type: 'storeAhead', isHidden }) },
+  removeMirror: {
+    inside({ forMs }, { host, later }) {
+      host.input({ type: 'configure', mirror: false });
+      later(forMs, () => host.input({ type: 'configure', mirror: true }));
+    },
+  },
   kill: { ends: 'now', inside: () => process.exit(0) },
   wipe: { ends: 'now', inside: () => process.exit(0) },
   killAll: { ends: 'now' },

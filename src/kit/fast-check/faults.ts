@@ -87,6 +87,8 @@ const FAULTS = {
   reload: ({ member }) => ({ reload: member }),
   metaStepDown: () => ({ metaStepDown: 'meta' }),
   stop: ({ member, forMs }) => ({ stop: member, restartAfter: `${forMs}ms` }),
+  storeAhead: 'it needs a cluster of one',
+  removeMirror: 'it reproduces one reported case',
   upgrade: 'it needs a second binary',
   truncate: 'no server promises to survive it',
   update: 'it needs a scenario with streams',

@@ -2,9 +2,10 @@
  * Whether a fault that waits for traffic hit any. Faults of one kind are used up in order. So a
  * later fault has fired only if more hits were counted than the earlier ones take.
  */
+import type { ReplicaEvent } from '../../core/replica/types.js';
 import type { OriginHits } from '../types.js';
 import { factsOf } from '../../scenario/faults/catalog.js';
-import type { FaultAction, FaultPlan } from '../../scenario/types.js';
+import type { FaultAction, FaultKind, FaultPlan } from '../../scenario/types.js';
 
 /** An installed fault, and how often it is known to have fired. */
 export interface CountedFault {
@@ -30,6 +31,12 @@ export function countRefusal(armed: readonly CountedFault[], atMs: number): void
     one.hits++;
     if (times !== Infinity) return;
   }
+}
+
+/** The kind of fault on a mirror whose situation this event proves; null: none. */
+export function hitBy(event: ReplicaEvent): FaultKind | null {
+  if (event.kind === 'propose' && event.refused?.code === 'mismatch') return 'storeAhead';
+  return event.kind === 'opening' && event.cause === 'unconfigured' ? 'removeMirror' : null;
 }
 
 /** Counts from elsewhere. A fault that nobody counts is taken to have fired. */

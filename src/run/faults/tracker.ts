@@ -13,9 +13,9 @@ import { StepDowns } from './step-downs.js';
 import type { Driver, FaultEvent, MemberChange, RunningCluster } from '../driver.js';
 import { HoldBack } from './hold-back.js';
 import { selectionText, targetWord } from '../../scenario/faults/links.js';
-import { hasHit, countRefusal, type Counted } from './fault-hits.js';
+import { hasHit, hitBy, countRefusal, type Counted } from './fault-hits.js';
 import { whyNotInjected, whyNotSeen } from '../supported-faults.js';
-import type { FaultPlan, Plan, Trigger } from '../../scenario/types.js';
+import type { FaultKind, FaultPlan, Plan, Trigger } from '../../scenario/types.js';
 import { durationMs, factsOf, holdsMs, isMembershipAction } from '../../scenario/faults/catalog.js';
 
 interface FaultRecord {
@@ -191,6 +191,8 @@ export class FaultTracker {
     if (event.kind === 'propose' && event.refused !== null) {
       this.#refused(slot, atMs, event.refused.code);
     }
+    const kind = hitBy(event);
+    if (kind !== null) this.#hitOnce(slot, atMs, kind);
     if (event.kind !== 'role') return;
     if (event.cause === 'overrun') this.#overrun(slot);
     if (event.role === 'leader') this.#recovery.leader(slot, atMs);
@@ -203,6 +205,16 @@ export class FaultTracker {
       return isOf && (overMs === null || atMs <= overMs);
     });
     countRefusal(armed, atMs);
+  }
+
+  /** One event proves one fault: the first that is still in effect and has not fired. */
+  #hitOnce(slot: Slot, atMs: number, kind: FaultKind): void {
+    const record = this.#faults.find(({ fault, target, hits, overMs }) => {
+      return (
+        fault.action.kind === kind && target === slot && hits === 0 && atMs <= (overMs ?? atMs)
+      );
+    });
+    if (record !== undefined) record.hits = 1;
   }
 
   /** This leader stepped down because it was overrun. */
@@ -353,7 +365,7 @@ export class FaultTracker {
     return this.#record(id).status !== 'waiting';
   }
 
-  /** When a fault or `holdBack` kept the origin from sending anything. */
+  /** When a fault or `holdBack` kept all messages from the mirror. */
   silences(): Span[] {
     const stalls = this.#faults.flatMap(({ fault: { action }, atMs }) =>
       factsOf(action.kind).silences && atMs !== null

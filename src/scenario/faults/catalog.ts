@@ -72,7 +72,7 @@ export interface KindFacts {
   readonly deposes?: 'leaves' | 'returns';
   /** Work goes on more slowly, so the fault excuses a stall only if its delay or loss is large. */
   readonly onlySlows?: true;
-  /** The origin sends nothing for as long as the fault lasts. */
+  /** Nothing reaches the mirror for as long as the fault lasts. */
   readonly silences?: true;
   /** Members are down or cut off for as long as the fault lasts. */
   readonly holds?: true;
@@ -92,9 +92,10 @@ export interface KindFacts {
   /** Exists on this driver only. */
   readonly only?: 'sim' | 'nats';
   /**
-   * A cluster of one has no raft and no peers. A cluster that elects by timers has no conductor.
+   * A cluster of one has no raft and no peers; any other has both. A cluster that elects by timers
+   * has no conductor.
    */
-  readonly needs?: 'raft' | 'peers' | 'conductor';
+  readonly needs?: 'raft' | 'noRaft' | 'peers' | 'conductor';
 }
 
 const FOR = '500ms';
@@ -152,6 +153,28 @@ export const KINDS = {
     keepsWorking: true,
     countedBy: 'member',
     onlySlows: true,
+  },
+  storeAhead: {
+    strikes: 'leader',
+    about:
+      "Stores the next delivered message without the mirror's knowledge, so that the store " +
+      'rejects it as a sequence mismatch. With `onMismatch: wait` the mirror hears nothing until ' +
+      'its health check. It requires `replicas: 1`.',
+    needs: 'noRaft',
+    takes: { onMismatch: 'retry (default) or wait' },
+    plan: ({ fault }) => ({ isHidden: fault.onMismatch === 'wait' }),
+    keepsWorking: true,
+    countedBy: 'member',
+  },
+  removeMirror: {
+    strikes: 'leader',
+    about:
+      "Removes the leader's mirror configuration, and restores it afterwards. It counts only if " +
+      'the mirror had a consumer.',
+    ...LASTS,
+    keepsWorking: true,
+    countedBy: 'member',
+    silences: true,
   },
   kill: {
     ...RESTARTS,

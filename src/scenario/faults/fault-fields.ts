@@ -35,6 +35,9 @@ export const PARAMETERS = {
   onRefusedSkip: z
     .enum(['rollBack', 'ignore'])
     .describe('ignore: the leader goes on, as nats-server did before pull request 8152'),
+  onMismatch: z
+    .enum(['retry', 'wait'])
+    .describe('wait: no retry at once, as in nats-server before pull request 8152'),
   between: z
     .enum(['peers', 'origin', 'all'])
     .describe('links to other members, to the origin, or both'),

@@ -26,6 +26,8 @@ const WAYS: Readonly<Record<string, Way>> = {
     skip: { sequences: 25_000, batches: 3, largestBatch: 10_000, refused: 1 },
     ...TWO_LEADERS,
   },
+  'a1-d-seen-sequence-retried': { mirror: { openings: 2, rollbacks: 1, retries: 1 } },
+  'a1-e-mirror-removed': { skip: { batches: 3 }, mirror: { openings: 2 }, ...ONE_LEADER },
   'a1-c-refused-set-up-skip': {
     skip: { batches: 1, refused: 1 },
     mirror: { openings: 3, rollbacks: 1, retries: 2 },

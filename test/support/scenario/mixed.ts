@@ -30,10 +30,14 @@ const LINKS = [
 
 type Draw = (prng: Prng) => object;
 
+/** test/integration/sim/mirror-faults.test.ts mixes these, in the clusters that they need. */
+const OF_MIRRORS: readonly FaultKind[] = ['storeAhead', 'removeMirror'];
+
 /** Those that more than one driver can play. */
-export const DRAWN_KINDS = FAULT_KINDS.filter(
-  (kind) => factsOf(kind).only === undefined && factsOf(kind).strikes !== 'all',
-);
+export const DRAWN_KINDS = FAULT_KINDS.filter((kind) => {
+  const { only, strikes } = factsOf(kind);
+  return only === undefined && strikes !== 'all' && !OF_MIRRORS.includes(kind);
+});
 
 /** Of those that take more than a target and a time. */
 const FAULTS: Readonly<Partial<Record<FaultKind, Draw>>> = {

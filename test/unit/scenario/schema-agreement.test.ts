@@ -19,6 +19,8 @@ const UNSAYABLE = [
   /after the last message|at most 500h|a range such as|a rising range|above zero/,
   /tolerates \d+|the \d+ replicas|no replica twice|transfer leadership to itself/,
   /no such file|in all, from|deleted sequences that|a gap within|overlaps no other/,
+  // A pattern checks the digits of a count that is written as text, but not its size.
+  /"\d{16,}" is not a whole number from/,
 ];
 
 function refusalOf(raw: unknown): string | null {

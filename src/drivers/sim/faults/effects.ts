@@ -7,6 +7,7 @@ import type { ReplicaEvent } from '../../../core/replica/types.js';
 import { KINDS } from '../../../scenario/faults/catalog.js';
 import type { TouchedLinks } from '../../../scenario/faults/links.js';
 import type { KindOn } from '../../../run/faults/effect-table.js';
+import { hitBy } from '../../../run/faults/fault-hits.js';
 import { flapInputs, transferTarget } from '../../../run/faults/target.js';
 import type {
   ActionOf,
@@ -72,6 +73,15 @@ const EFFECTS: { readonly [K in KindOn<'sim'>]: Effect<K> } = {
       // A member that restarted since then knows nothing of it.
       if (node.life === life) node.order({ type: 'failByChance', perMillion: -perMillion, code });
     });
+  },
+  storeAhead({ isHidden }, { node, give, countsAt }) {
+    countsAt((event) => hitBy(event) === 'storeAhead');
+    give(node, { type: 'storeAhead', isHidden });
+  },
+  removeMirror(_, { node, give, undo, countsAt }) {
+    countsAt((event) => hitBy(event) === 'removeMirror');
+    give(node, { type: 'configure', mirror: false });
+    undo(() => node.order({ type: 'configure', mirror: true }));
   },
   kill: (_, { node, crash }) => crash(node),
   outOfMemory: (_, { node, crash }) => crash(node),

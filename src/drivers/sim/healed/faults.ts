@@ -121,6 +121,7 @@ export class HealedFaults {
       node.thaw();
       if (!this.wiped.has(node)) world.restart(node);
       node.order({ type: 'failNoMore' });
+      node.order({ type: 'configure', mirror: true });
       if (!this.#plan.heal.core.includes(at)) this.#leaveOut(node, at);
     });
     const { lifecycle } = this.#executor;

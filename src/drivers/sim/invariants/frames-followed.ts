@@ -65,7 +65,8 @@ export const framesFollowed = ofLife('frames followed', ({ run }, say) => {
   };
 });
 
-function hasRoom({ log, applied }: Replica, { limits }: Run): boolean {
+function hasRoom({ log, applied, storeAhead }: Replica, { limits }: Run): boolean {
+  if (storeAhead.holdsMirror) return false;
   if (log.lastIndex - applied >= Math.floor(limits.logEntriesMax / 2)) return false;
   return log.status().uncommittedBytes + limits.batchBytesMax <= limits.uncommittedBytesMax;
 }

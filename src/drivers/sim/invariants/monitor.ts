@@ -3,6 +3,7 @@
  * is reported, because later ones would only follow from it.
  */
 import type { Member, Slot } from '../../../base/member.js';
+import type { OriginFrame } from '../../../core/mirror/types.js';
 import type { Message, Persist } from '../../../core/raft/types.js';
 import type { Replica } from '../../../core/replica/replica.js';
 import type { ReplicaEvent } from '../../../core/replica/types.js';
@@ -105,7 +106,12 @@ class WatchedLife implements Life {
     return this.node.ticks - this.#heardAt < this.run.leaseTicks ? leader : null;
   }
 
+  takesIn(frame: OriginFrame): void {
+    if (!this.#isMirrorSilenced) this.on.takesIn?.(frame);
+  }
+
   reported(event: ReplicaEvent): void {
+    if (event.kind === 'propose' && this.#isMirrorSilenced) return;
     if (event.kind === 'apply') this.#applied[event.index] = event.term;
     else if (event.kind === 'role') {
       this.leads = event.role === 'leader' ? event.term : null;
@@ -161,6 +167,11 @@ class WatchedLife implements Life {
       this.on.committed?.({ index, term: this.node.disk.written.termAt(index) ?? 0 }, term);
     }
     this.#commit = commit;
+  }
+
+  /** A fault hides a refusal and all frames from the mirror, which cannot be blamed for them. */
+  get #isMirrorSilenced(): boolean {
+    return this.node.replica?.storeAhead.silencesMirror === true;
   }
 
   /** The log before the entries of a write. A chunk in the write replaces the written log. */

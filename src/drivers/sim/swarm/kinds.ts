@@ -49,6 +49,8 @@ export const DRAWS = {
     ...dose(given),
     code: given.prng.pick('code', ['overrun', 'writeFailed']),
   })),
+  storeAhead: null,
+  removeMirror: null,
   kill: row(10, (given) => ({ kill: given.who, ...restart(given) })),
   // The simulator runs it as a kill.
   outOfMemory: null,
