@@ -8,7 +8,7 @@ version: 1
 name: the mirror is removed while a message is in hand
 origin: { synthetic: { messages: 100, rate: 1000, gaps: [{ after: 20, count: 25000 }] } }
 faults:
-  - { link: all, between: origin, latency: 5ms, at: 0ms, for: 100ms }
+  - { link: all, between: origin, latency: 5ms, at: 0ms, for: 100ms, on: [threads, sim] }
   - { removeMirror: leader, when: { skipped: 10000 }, for: 200ms }
 expect:
   stallAtMost: 1s
