@@ -1,5 +1,5 @@
 /** What `lockstep init` writes, used as it is told to be. */
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -26,6 +26,7 @@ interface Workflow {
 let dir = '';
 beforeEach(() => {
   dir = mkdtempSync(join('dist', 'init-'));
+  execFileSync('git', ['init', '--quiet'], { cwd: dir });
   mkdirSync(join(dir, 'node_modules', '.bin'), { recursive: true });
   symlinkSync(resolve('.'), join(dir, 'node_modules', 'lockstep'));
   symlinkSync(resolve('node_modules/vitest'), join(dir, 'node_modules', 'vitest'));
@@ -43,11 +44,25 @@ afterEach(() => {
   rmSync(dir, { recursive: true });
 });
 
-async function init(): Promise<string> {
-  const { stdout } = await run(process.execPath, [resolve('dist/src/cli/main.js'), 'init'], {
-    cwd: dir,
-  });
-  return stdout;
+/** Returns the output, and then the warnings. */
+async function init(folder = '.', variables = {}): Promise<string> {
+  const { stdout, stderr } = await run(
+    process.execPath,
+    [resolve('dist/src/cli/main.js'), 'init'],
+    {
+      cwd: join(dir, folder),
+      env: { ...process.env, ...variables },
+    },
+  );
+  return stdout + stderr;
+}
+
+function dependOn(lockstep: string, folder = '.'): void {
+  mkdirSync(join(dir, folder), { recursive: true });
+  writeFileSync(
+    join(dir, folder, 'package.json'),
+    JSON.stringify({ devDependencies: { lockstep } }),
+  );
 }
 
 function workflowCommands(): string[] {
@@ -95,7 +110,7 @@ describe('cli: init', () => {
     writeFileSync(join(dir, file), text);
     await init();
     expect(workflowCommands()).toContain(install);
-    expect(readFileSync(join(dir, WORKFLOW), 'utf8')).not.toMatch(/\bnp[mx]\b/);
+    expect(readFileSync(join(dir, WORKFLOW), 'utf8')).not.toMatch(/\bnpx\b|\bnpm ci/);
   });
 
   it('without a server its test fails, and plain tests say once why they are skipped', async () => {
@@ -117,13 +132,50 @@ describe('cli: init', () => {
   });
 
   it('asks only for the packages that package.json lacks', async () => {
-    expect(await init()).toMatch(/ vitest @nats-io\/transport-node@.*also need lockstep/s);
+    expect(await init()).toMatch(/ vitest@4 @nats-io\/transport-node@.*also need lockstep/s);
     const dependencies = { '@nats-io/transport-node': '3.3' };
     const devDependencies = { lockstep: '*', vitest: '4' };
     writeFileSync(join(dir, 'package.json'), JSON.stringify({ dependencies, devDependencies }));
     const printed = await init();
     expect(printed).toMatch(/^add packages: +npm i -D @nats-io\/jetstream@3\.3$/m);
     expect(printed).not.toContain('also need lockstep');
+  });
+
+  it('asks for a server only if there is none', async () => {
+    const none = { PATH: '', XDG_CACHE_HOME: resolve(dir), LOCKSTEP_NATS_SERVER: '' };
+    expect(await init('.', none)).toContain('get a server');
+    const some = { LOCKSTEP_NATS_SERVER: process.execPath };
+    expect(await init('.', some)).not.toContain('get a server');
+  });
+
+  it('in a package of a workspace, writes the workflow at the top of the repository', async () => {
+    dependOn('file:lockstep.tgz', 'js/apps/shop');
+    writeFileSync(join(dir, 'js/pnpm-workspace.yaml'), 'packages: [apps/*]');
+    writeFileSync(join(dir, 'js/package.json'), '{ "packageManager": "pnpm@10.4.1+sha512.0" }');
+    const printed = await init('js/apps/shop');
+    expect(printed).toContain('pnpm exec lockstep run lockstep.yaml');
+    expect(printed).not.toMatch(/\bnp[mx]\b|lockstep: /);
+
+    const text = readFileSync(join(dir, '.github/workflows/lockstep-js-apps-shop.yml'), 'utf8');
+    const job = (parse(text) as Workflow).jobs['faults']!;
+    expect(job).toMatchObject({ defaults: { run: { 'working-directory': 'js/apps/shop' } } });
+    expect(job.steps.slice(2, 4)).toEqual([
+      { run: 'npm install --global pnpm@10.4.1' },
+      { run: 'pnpm install --frozen-lockfile', 'working-directory': 'js' },
+    ]);
+    expect(job.steps.at(-1)).toMatchObject({
+      with: { path: 'js/apps/shop/lockstep-out\njs/apps/shop/.lockstep\n' },
+    });
+  });
+
+  it.each([
+    ['file:../lockstep/lockstep.tgz', /cannot install file:\.\.\/lockstep.* into the repository/],
+    ['link:../lockstep', /cannot install link:/],
+    ['file:lockstep.tgz', /needs lockstep\.tgz, which git ignores/],
+  ])('warns that a checkout lacks %s', async (spec, warning) => {
+    writeFileSync(join(dir, '.gitignore'), '*.tgz');
+    dependOn(spec);
+    expect(await init()).toMatch(warning);
   });
 
   it('overwrites nothing', async () => {

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 
 const PAGES = [
   'README.md',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
   ...readdirSync('docs')
