@@ -1,13 +1,14 @@
 /** `lockstep nats up`: starts a temporary cluster of nats-servers for experiments. */
+import { changeLines } from '../base/config-changes.js';
 import { LockstepError, toErrorData, usageError } from '../base/errors.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { lacksServer } from '../drivers/nats/driver.js';
+import { sealFile, type SealedConfig } from '../nats/config/seal.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
 import { settlesWithin, unlessAborted } from '../io/waits.js';
 import { findServer, type NatsServer } from '../nats/servers/server.js';
 import { jsonLine, listed, printable } from '../base/text.js';
 import { EXIT } from '../run/types.js';
-import { ServerConfigFile } from './server-config.js';
 import { Signals } from './signals.js';
 
 export interface UpFlags {
@@ -21,40 +22,26 @@ interface UpRequest {
   readonly servers: ClusterSize;
   /** Null: until a signal arrives. */
   readonly forMs: number | null;
-  readonly configFile: string | undefined;
+  readonly sealed: SealedConfig | undefined;
   readonly binary: string;
 }
 
-export async function natsUp(flags: UpFlags): Promise<number> {
-  using config = flags.config === undefined ? null : new ServerConfigFile(flags.config);
-  const request = requestOf(flags, config?.path);
-  return await up(request, flags.json === true);
-}
-
 /** Returns the exit code: that of the signal, if it came before the servers were ready. */
-async function up(request: UpRequest, asJson: boolean): Promise<number> {
+export async function natsUp(flags: UpFlags): Promise<number> {
+  const request = requestOf(flags);
   using signals = new Signals();
   try {
     await using cluster = await NatsCluster.start({ ...request, signal: signals.asked });
-    printReplaced(request.configFile, cluster);
-    process.stdout.write(asJson ? jsonLine(placesOf(cluster)) : textOf(cluster, request));
+    const changes = request.sealed?.changes;
+    if (changes !== undefined)
+      process.stderr.write(`lockstep: ${printable(changeLines(changes).join('; '))}\n`);
+    const places = { ...placesOf(cluster), config: changes ?? null };
+    process.stdout.write(flags.json === true ? jsonLine(places) : textOf(cluster, request));
     return await stand(cluster, request.forMs, signals.asked);
   } catch (error) {
     if (toErrorData(error).code === 'interrupted') return signals.exitCode;
     throw error;
   }
-}
-
-/**
- * Prints which settings of the user's file do not apply, because servers on one machine cannot
- * share them.
- */
-function printReplaced(file: string | undefined, { servers }: NatsCluster): void {
-  if (file === undefined) return;
-  const isLimited = servers.every(({ keepsLimits }) => keepsLimits);
-  const limits = isLimited ? '' : '; without its store_dir the limits of JetStream would be kept';
-  const text = `${file}: is used; lockstep itself sets ports, names, folders and routes${limits}`;
-  process.stderr.write(`lockstep: ${printable(text)}\n`);
 }
 
 /**
@@ -85,13 +72,17 @@ function printDeath(server: NatsServer, servers: readonly NatsServer[]): void {
 }
 
 /** Errors: usage. */
-function requestOf(flags: UpFlags, configFile: string | undefined): UpRequest {
+function requestOf(flags: UpFlags): UpRequest {
   const servers = CLUSTER_SIZES.find((size) => String(size) === flags.servers);
   if (servers === undefined) throw usageError('--servers', flags.servers, '1, 3 or 5');
   const forMs = flags.for === undefined ? null : parsePositiveDuration('--for', flags.for);
   const lack = lacksServer(process.env);
   if (lack !== null) throw new LockstepError('usage', lack);
-  return { servers, forMs, configFile, binary: findServer(process.env)! };
+  const sealed =
+    flags.config === undefined
+      ? undefined
+      : sealFile(flags.config, { option: '--config', accounts: 'file' });
+  return { servers, forMs, sealed, binary: findServer(process.env)! };
 }
 
 function placesOf({ version, urls, servers }: NatsCluster): object {

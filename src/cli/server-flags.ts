@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 export const CONFIG_FLAG = [
   '--config <file>',
-  'a configuration file that every server includes',
+  'a nats.conf, whose limits and JetStream settings every server gets',
 ] as const;
 
 export function addServerFlags(command: Command): Command {

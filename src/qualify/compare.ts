@@ -49,10 +49,10 @@ export function emptyCell(setup: ServerSetup): Cell {
 /** A scenario with the fault `upgrade` has a row for each direction. */
 export function rowsOf(
   scenarios: readonly ComparedScenario[],
-  { binary: old, upgradeTo: next, configFile }: ServerSetup & { readonly upgradeTo: string },
+  { binary: old, upgradeTo: next, sealed }: ServerSetup & { readonly upgradeTo: string },
 ): Row[] {
   const cell = (binary: string, upgradeTo?: string): Cell =>
-    emptyCell({ binary, upgradeTo, configFile });
+    emptyCell({ binary, upgradeTo, sealed });
   const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
     { name: `${name}: upgrade`, planOf, cells: [cell(old, next)] },
     { name: `${name}: rollback`, planOf, cells: [cell(next, old)] },

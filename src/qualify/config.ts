@@ -129,9 +129,11 @@ export function ignoredKey(sent: Json, answer: Json): string | undefined {
 function fromInfo(where: string, path: string, readFile: ReadFile): Json {
   const parsed = parseNamed({ path: shownPath(path), text: readText(where, path, readFile) });
   const config = objectOf(objectOf(parsed)['config'] ?? parsed);
-  if (typeof config['name'] !== 'string') {
+  const isConsumer = 'ack_policy' in config || 'durable_name' in config;
+  if (isConsumer || typeof config['name'] !== 'string') {
+    const what = isConsumer ? 'a consumer, not a stream' : 'no stream';
     const advice = 'save the output of nats stream info NAME --json';
-    throw ruleError(where, `${shownPath(path)} describes no stream; ${advice}`);
+    throw ruleError(where, `${shownPath(path)} describes ${what}; ${advice}`);
   }
   const { mirror, metadata } = config;
   return {

@@ -3,6 +3,7 @@
  * gives each stream its own verdict.
  */
 import { setMaxListeners } from 'node:events';
+import type { ConfigChanges } from '../base/config-changes.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
 import { duration } from '../base/text.js';
@@ -40,6 +41,8 @@ export interface StreamsSummary {
   /** The version of nats-server, and the one of the fault `upgrade`. */
   readonly version: string;
   readonly upgradeTo: string | null;
+  /** The settings of `--config` that did not apply; null: no file was given. */
+  readonly config: ConfigChanges | null;
   /** By server: the version that it reported at the end. */
   readonly endedOn: Readonly<Record<string, string>>;
   readonly faults: readonly FaultOutcome[];
@@ -84,6 +87,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     seed: plan.seed,
     servers: plan.servers,
     ...versions,
+    config: options.setup.sealed?.changes ?? null,
     endedOn,
     faults,
     streams,

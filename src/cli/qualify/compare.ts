@@ -15,7 +15,7 @@ import { Signals } from '../signals.js';
 import { EvidenceFiles } from './files.js';
 import { Progress } from './progress.js';
 import { seededScenario } from './scenario.js';
-import { binaryOf, openSetup } from './servers.js';
+import { binaryOf, serverSetupOf } from './servers.js';
 
 export interface CompareFlags extends SummaryFlags {
   readonly runs: string;
@@ -39,7 +39,7 @@ export async function natsCompare(
   };
   const reads: string[] = [];
   const scenarios = scenariosOf(words, reads);
-  using setup = openSetup({ ...flags, ...binaries });
+  const setup = serverSetupOf({ ...flags, ...binaries }, reads);
   using files = await EvidenceFiles.open(flags, 'compare', reads);
   using signals = new Signals();
   const rows = rowsOf(scenarios, { ...setup, upgradeTo: binaries.upgradeTo });
@@ -58,7 +58,8 @@ export async function natsCompare(
     },
   });
   progress[Symbol.dispose]();
-  const comparison = comparisonOf(rows, { ...versions, runs, elapsedMs: progress.elapsedMs });
+  const about = { config: setup.sealed?.changes ?? null, runs, elapsedMs: progress.elapsedMs };
+  const comparison = comparisonOf(rows, { ...versions, ...about });
   files.finish(comparison, () => comparisonJunit(comparison));
   const text = renderComparison(
     comparison,

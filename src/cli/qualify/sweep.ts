@@ -21,7 +21,7 @@ import type { SweepFlags } from '../sweep/request.js';
 import { EvidenceFiles } from './files.js';
 import { Progress } from './progress.js';
 import { seededScenario } from './scenario.js';
-import { openSetup } from './servers.js';
+import { serverSetupOf } from './servers.js';
 
 const SHRINK_LIMIT_DEFAULT = '10m';
 const SIMULATED = 'it belongs to the simulator';
@@ -60,7 +60,7 @@ export async function sweepOnNats(
     scenario === undefined
       ? (seed: number) => planExplicit(generateScenario(seed), false)
       : seededScenario(scenario, { readFile: listing(reads), canUpgrade });
-  using setup = openSetup(flags);
+  const setup = serverSetupOf(flags, reads);
   const version = await versionOf(setup.binary);
   using files = await EvidenceFiles.open(flags, 'sweep-on-nats', reads);
   using signals = new Signals();
@@ -74,7 +74,7 @@ export async function sweepOnNats(
   using progress = new Progress(flags, () => progressOf(sweep));
   await sweep.run();
   progress[Symbol.dispose]();
-  const about = { version, elapsedMs: progress.elapsedMs };
+  const about = { version, config: setup.sealed?.changes ?? null, elapsedMs: progress.elapsedMs };
   const summary = summaryOf(sweep, about, (group) => replays.get(group)!);
   files.finish(summary, () => streamsSweepJunit(summary));
   const color = hasColor(flags, process.stdout, process.env);

@@ -9,7 +9,7 @@ import { parseServerUrl, withLogin, type ConnectionGiven } from '../../nats/conn
 import type { ConnectionFlags } from '../connection-flags.js';
 import { connectionOf } from '../connection-options.js';
 import { refuseGiven, wordsOf } from '../flag-rules.js';
-import { givenServerFlags, openSetup, type ServerFlags } from '../qualify/servers.js';
+import { givenServerFlags, serverSetupOf, type ServerFlags } from '../qualify/servers.js';
 
 export interface DriverFlags extends ConnectionFlags, ServerFlags {
   /** Names of drivers, separated by commas. */
@@ -21,11 +21,11 @@ export interface DriverFlags extends ConnectionFlags, ServerFlags {
 }
 
 /** Null: no flag chooses the servers. Errors: usage. */
-export function setupOf(flags: DriverFlags): (ServerSetup & Disposable) | null {
+export function setupOf(flags: DriverFlags, reads: string[]): ServerSetup | null {
   const given = givenServerFlags(flags);
   if (!namesOf(flags).includes('nats')) refuseGiven(given, ' belongs to --on nats');
   if (flags.cluster !== undefined) refuseGiven(given, ': with --cluster no server is started');
-  return wordsOf(given).length === 0 ? null : openSetup(flags);
+  return wordsOf(given).length === 0 ? null : serverSetupOf(flags, reads);
 }
 
 /** Returns the drivers in the given order. Errors: usage. */

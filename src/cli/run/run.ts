@@ -30,9 +30,9 @@ export async function run(
     const { runWithStreams } = await import('../qualify/run.js');
     return await runWithStreams(scenario!, source, { ...flags, on: 'nats' });
   }
-  using setup = setupOf(flags);
-  const drivers = driversOf(flags, setup);
   const reads: string[] = [];
+  const setup = setupOf(flags, reads);
+  const drivers = driversOf(flags, setup);
   const asked = planOf(file?.path, flags, drivers, listing(reads));
   const plan = flags.resume === true ? withOptionalFaults(asked) : asked;
   // Every driver checks the plan before any of them plays.

@@ -23,6 +23,10 @@ export interface ManagedClusterOptions extends Omit<OwnServersOptions, 'count' |
   readonly streams?: StreamNames | undefined;
 }
 
+/** Unlike any tag of a user's file. */
+const ORIGIN_TAG = 'lockstep-origin';
+const MIRROR_TAG = 'lockstep-mirror';
+
 export class ManagedCluster implements Deployment {
   readonly names: RunNames;
   readonly servers: NatsCluster;
@@ -56,15 +60,15 @@ export class ManagedCluster implements Deployment {
         : [`nats-server ${version} does not report mirror consumers, so none is counted`]),
     ];
     this.placing = {
-      origin: { num_replicas: 1, placement: { tags: ['origin'] } },
-      mirror: { num_replicas: replicas, placement: { tags: ['mirror'] } },
+      origin: { num_replicas: 1, placement: { tags: [ORIGIN_TAG] } },
+      mirror: { num_replicas: replicas, placement: { tags: [MIRROR_TAG] } },
     };
   }
 
   /** Errors: those of OwnServers.start. */
   static async start(options: ManagedClusterOptions): Promise<ManagedCluster> {
     const count = options.replicas + 1;
-    const tagOf = (name: string): string => (name === `n${count}` ? 'origin' : 'mirror');
+    const tagOf = (name: string): string => (name === `n${count}` ? ORIGIN_TAG : MIRROR_TAG);
     return new ManagedCluster(await OwnServers.start({ ...options, count, tagOf }), options);
   }
 

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { LockstepError } from '../../base/errors.js';
-import { accountsConfig } from '../../nats/servers/config.js';
+import { accountsConfig } from '../../nats/config/accounts.js';
 import type { User } from './proxy/admission.js';
 
 /** vitest runs five concurrent tests of a file at a time, unless it is configured differently. */

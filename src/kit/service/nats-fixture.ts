@@ -6,6 +6,7 @@ import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { getOrInsert } from '../../base/collections.js';
 import { LockstepError, ruleError } from '../../base/errors.js';
+import type { Redactor } from '../../base/redactor.js';
 import { disposeAll } from '../../io/closing.js';
 import { refusal } from '../../io/usage-errors.js';
 import type { Settings } from '../../nats/connect/settings.js';
@@ -58,6 +59,8 @@ export interface Place {
   /** The user for clients without credentials; null: clients need their own. */
   readonly user: User | null;
   readonly settings: Settings;
+  /** Knows the credentials of the servers. */
+  readonly redactor: Redactor;
   /** Called once the account has no streams. */
   readonly release: () => void;
 }
@@ -121,7 +124,7 @@ export class NatsFixture implements AsyncDisposable {
 
   /** @internal */
   static async open(place: Place): Promise<NatsFixture> {
-    const traffic = new Traffic();
+    const traffic = new Traffic(place.redactor);
     const proxies = await ClientProxies.open(place, new ClientObserver(traffic, null));
     return new NatsFixture(place, traffic, proxies);
   }

@@ -451,7 +451,7 @@ export class Service implements AsyncDisposable {
   }
 
   get #tail(): string {
-    const tail = logTail(this.#parts.traffic.redact(this.log));
+    const tail = logTail(this.#parts.traffic.redactor.redact(this.log));
     if (!this.proxies.observer.wasRefused) return tail;
     return `a server refused its credentials (define its user in natsOptions.config), and ${tail}`;
   }
@@ -462,6 +462,8 @@ export class Service implements AsyncDisposable {
       ([name]) => !/^(VITEST|NODE_TEST_)/.test(name),
     );
     const own = typeof env === 'function' ? env(urls) : env;
+    for (const value of Object.values({ ...process.env, ...own }))
+      this.#parts.traffic.redactor.addUrlsIn(String(value));
     // Python buffers output to a file, so a line such as "ready" would not appear.
     return {
       PYTHONUNBUFFERED: '1',

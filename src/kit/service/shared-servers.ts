@@ -2,9 +2,12 @@
  * Real servers that the tests of a file share. Each test has its own account. The faults of a test
  * are healed before the next test gets the servers.
  */
-import { SHORT_LAME_DUCK } from '../../nats/servers/config.js';
-import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
+import { changeLines } from '../../base/config-changes.js';
+import { LockstepError, usageError } from '../../base/errors.js';
+import { Redactor } from '../../base/redactor.js';
+import { printable } from '../../base/text.js';
 import { closingOnError } from '../../io/closing.js';
+import { sealFile, type SealedConfig } from '../../nats/config/seal.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { untilPlaceable } from '../../nats/jetstream/placement.js';
 import { lacksServer } from '../../drivers/nats/driver.js';
@@ -23,7 +26,8 @@ export interface NatsOptions {
   readonly servers?: number;
   /**
    * The path of a configuration file for every server: accounts, users, TLS, limits. Clients then
-   * need credentials from it, and tests use one account in turn.
+   * need credentials from it, and tests use one account in turn. Settings that would reach outside
+   * the test are left out, and named.
    */
   readonly config?: string;
   /** The test's own credentials, if `config` requires any. */
@@ -38,11 +42,19 @@ export class SharedServers implements AsyncDisposable {
   /** Null: the user's configuration determines who may connect. */
   readonly #accounts: Accounts | null;
   readonly #login: Login;
+  /** Those of the user's configuration. */
+  readonly #secrets: readonly string[];
   readonly #partitions: Partitions = new Set();
   /** Whether a test is using the single account of the user's configuration. */
   #isTaken = false;
 
-  private constructor(cluster: NatsCluster, accounts: Accounts | null, login: Login) {
+  private constructor(
+    cluster: NatsCluster,
+    accounts: Accounts | null,
+    login: Login,
+    sealed: SealedConfig | undefined,
+  ) {
+    this.#secrets = sealed?.secrets ?? [];
     this.#cluster = cluster;
     this.#accounts = accounts;
     this.#login = login;
@@ -57,14 +69,16 @@ export class SharedServers implements AsyncDisposable {
     }
     const lack = lacksServer(process.env);
     if (lack !== null) throw new LockstepError('usage', lack);
-    const accounts = configFile === undefined ? new Accounts() : null;
-    const config =
-      accounts === null ? { configFile } : { config: accounts.config + SHORT_LAME_DUCK };
-    const given = { servers, binary: findServer(process.env)!, noAdvertise: true, ...config };
-    const cluster = await NatsCluster.start(given).catch((error: unknown) => {
-      throw ofOption(error);
-    });
-    const shared = new SharedServers(cluster, accounts, login);
+    const sealed =
+      configFile === undefined
+        ? undefined
+        : sealFile(configFile, { option: 'natsOptions.config', accounts: 'file' });
+    const accounts = sealed === undefined ? new Accounts() : null;
+    const given = { servers, binary: findServer(process.env)!, sealed, config: accounts?.config };
+    const cluster = await NatsCluster.start({ ...given, noAdvertise: true });
+    if (sealed !== undefined)
+      console.warn(printable(`lockstep: ${changeLines(sealed.changes).join('; ')}`));
+    const shared = new SharedServers(cluster, accounts, login, sealed);
     await closingOnError(cluster, async () => {
       await untilRouted(cluster.servers);
       await untilPlaceable(shared.#settingsOf(accounts?.first ?? null), servers);
@@ -86,8 +100,10 @@ export class SharedServers implements AsyncDisposable {
       this.#isTaken = false;
       if (user !== null) accounts?.give(user);
     };
+    const redactor = new Redactor(this.#secrets);
+    redactor.add(this.#login.password ?? '');
     const place = { cluster: this.#cluster, partitions: this.#partitions, user, settings, release };
-    return NatsFixture.open(place).catch((error: unknown) => {
+    return NatsFixture.open({ ...place, redactor }).catch((error: unknown) => {
       release();
       throw error;
     });
@@ -116,11 +132,4 @@ export interface Login {
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
-}
-
-/** Reports nats-server's errors about the file under the name of the option. */
-function ofOption(error: unknown): unknown {
-  const { code, message } = toErrorData(error);
-  if (code !== 'usage') return error;
-  return new LockstepError(code, message.replace(/^--config /, 'natsOptions.config: '));
 }

@@ -57,7 +57,7 @@ export function captureTimeline(nats: NatsFixture): Timeline {
     output.lines().map(({ atMs, text }): TimedEvent => {
       return {
         atMs,
-        body: { kind: 'log', slot, text: traffic.redact(stripVTControlCharacters(text)) },
+        body: { kind: 'log', slot, text: traffic.redactor.redact(stripVTControlCharacters(text)) },
       };
     }),
   );
@@ -66,12 +66,15 @@ export function captureTimeline(nats: NatsFixture): Timeline {
     .flatMap(({ name, text }) => leadersIn(name, text, nats.account));
   return new Timeline(faults, {
     steps: [...traffic.steps],
-    redact: (text) => traffic.redact(text),
+    redact: traffic.redactor.redact,
     trigger: nats.armed?.step ?? null,
     context: [...lines, ...leaders]
       .map(({ atMs, body }) => ({ atMs: atMs - faults.zeroMs, body }))
       .filter(({ atMs }) => atMs >= 0 && atMs <= timestamp() - faults.zeroMs),
-    logs: logs.map(({ name, text }) => ({ file: `log-${name}.txt`, text: traffic.redact(text) })),
+    logs: logs.map(({ name, text }) => ({
+      file: `log-${name}.txt`,
+      text: traffic.redactor.redact(text),
+    })),
   });
 }
 

@@ -35,18 +35,19 @@ export class ClientInsides {
   }
 
   /**
-   * Adds servers that the client can connect to, including those that its server reports now and
-   * later. The current server becomes the last in the list.
+   * Adds servers that the client can connect to. The current server becomes the last in the list.
+   *
+   * @param discovers  also adds those that its server announces, now and later
    */
-  widen(servers: readonly string[]): void {
+  widen(servers: readonly string[], discovers: boolean): void {
     const { options, protocol } = this.#client;
     const pool = protocol.servers;
     for (const server of servers) pool.addServer(server);
     const known = pool.getServers();
     for (const server of known) if (isIP(server.hostname) === 0) server.tlsName = server.hostname;
     if (options.tls) delete (options.tls as { servername?: string }).servername;
-    options.ignoreClusterUpdates = false;
-    pool.update(this.#client.info!);
+    options.ignoreClusterUpdates = !discovers;
+    if (discovers) pool.update(this.#client.info!);
     pool.updateTLSName();
     known.push(known.shift()!);
   }

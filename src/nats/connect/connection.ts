@@ -58,7 +58,8 @@ async function firstToAnswer(
     try {
       const one = { servers: [server], ignoreClusterUpdates: true };
       const connection = await connect({ ...options, ...one, ...tlsNameOf(server, options) });
-      new ClientInsides(connection).widen(servers.filter((other) => other !== server));
+      const others = servers.filter((other) => other !== server);
+      new ClientInsides(connection).widen(others, settings.isFixed !== true);
       return connection;
     } catch (error) {
       const refusal = refusalOf(error, { ...settings, servers });

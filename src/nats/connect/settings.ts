@@ -16,6 +16,8 @@ import { resolveLogin, type Who } from './login.js';
 export interface Settings extends Who {
   /** Urls without credentials, at least one. */
   readonly servers: readonly string[];
+  /** True: the addresses that a server announces are ignored. */
+  readonly isFixed?: boolean;
   /** Paths of files. */
   readonly tlsCert: string | null;
   readonly tlsKey: string | null;
@@ -97,13 +99,17 @@ export function settingsOfContext(context: string, env: Environment, timeoutMs?:
   return resolveSettings(given, { XDG_CONFIG_HOME: env['XDG_CONFIG_HOME'] }, env);
 }
 
-/** Settings for our own servers. No variable and no context applies. Errors: usage. */
+/**
+ * Settings for our own servers. No variable and no context applies, and no other address is used.
+ * Errors: usage.
+ */
 export function settingsFor(
   servers: readonly string[],
   { password, ...given }: Omit<ConnectionGiven, 'password'> & { readonly password?: string } = {},
 ): Settings {
   const secret = password === undefined ? {} : { password: new Secret(password) };
-  return resolveSettings({ ...given, ...secret, servers, noContext: true }, {});
+  const settings = resolveSettings({ ...given, ...secret, servers, noContext: true }, {});
+  return { ...settings, isFixed: true };
 }
 
 function contextFor(

@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import { disposeAll } from '../../io/closing.js';
+import type { SealedConfig } from '../config/seal.js';
 import { settingsFor } from '../connect/settings.js';
 import { untilPlaceable } from '../jetstream/placement.js';
 import { poll, refuseIfEnded } from '../../io/waits.js';
@@ -20,13 +21,12 @@ export interface ClusterOptions {
   readonly servers: number;
   /** Path of nats-server. */
   readonly binary: string;
-  /**
-   * Lines for every server's configuration file (accounts, users, TLS), or a function that returns
-   * them for a server's name.
-   */
-  readonly config?: string | ((name: string) => string);
-  /** Path of a user's file that every server includes. */
-  readonly configFile?: string | undefined;
+  /** Lines for every server's configuration: accounts, users, TLS. */
+  readonly config?: string | undefined;
+  /** The settings of a user's file. */
+  readonly sealed?: SealedConfig | undefined;
+  /** The tag by which streams are placed on a server. */
+  readonly tagOf?: ((name: string) => string) | undefined;
   /** Clients use only the servers that they were given, and learn of no others. */
   readonly noAdvertise?: boolean;
   /** Ends the start with the error `interrupted`, and leaves nothing of the cluster. */
@@ -62,7 +62,7 @@ export class NatsCluster implements AsyncDisposable {
    * servers refuse the user's file; interrupted.
    */
   static async start(options: ClusterOptions): Promise<NatsCluster> {
-    const { binary, config = '', configFile, noAdvertise = false, signal } = options;
+    const { binary, config = '', sealed, tagOf, noAdvertise = false, signal } = options;
     const version = await versionOf(binary, signal);
     const names = Array.from({ length: options.servers }, (_, at) => `n${at + 1}`);
     const running = new Map<string, NatsServer>();
@@ -74,8 +74,8 @@ export class NatsCluster implements AsyncDisposable {
         const routes = names.flatMap((to) => proxies.get(`${name}>${to}`)?.url ?? []);
         // A server without routes is not part of a cluster.
         const place = routes.length > 0 && { membership: { cluster, name, routes, noAdvertise } };
-        const lines = typeof config === 'string' ? config : config(name);
-        const given = { binary, config: lines, configFile, signal, ...place };
+        const tags = tagOf === undefined ? [] : [tagOf(name)];
+        const given = { binary, config, sealed, tags, signal, ...place };
         running.set(name, await NatsServer.start(given));
       }),
     );
@@ -84,7 +84,7 @@ export class NatsCluster implements AsyncDisposable {
     try {
       for (const each of started) if (each.status === 'rejected') throw each.reason;
       await whole.ready(signal);
-      const admitsAnybody = options.config === undefined && options.configFile === undefined;
+      const admitsAnybody = options.config === undefined && sealed === undefined;
       if (admitsAnybody && options.servers > 1) {
         await untilPlaceable(settingsFor(whole.urls), options.servers, signal);
       }

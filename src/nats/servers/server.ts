@@ -4,33 +4,21 @@
  */
 import { execFile } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import {
-  accessSync,
-  constants,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, constants, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import type { ConfigChanges } from '../../base/config-changes.js';
 import { attempt, LockstepError, toErrorData } from '../../base/errors.js';
+import type { Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { textIn } from '../../io/directory.js';
 import type { Environment } from '../../io/environment.js';
 import { poll, refuseIfEnded } from '../../io/waits.js';
+import { STORE_DIR, type Membership } from '../config/build.js';
+import { sealFile, type SealedConfig } from '../config/seal.js';
 import { BINARY, cacheFolder, CURRENT } from './cache.js';
-import {
-  includeLine,
-  JETSTREAM_ON,
-  ourLines,
-  refusalIn,
-  TWO_STORES,
-  type Membership,
-  type Ports,
-} from './config.js';
+import { ConfigFile } from './config-file.js';
 import { keepFolder, makeFolder } from './folder.js';
 import { Holds } from './holds.js';
 import { OwnedProcess, type Shutdown } from './owned-process.js';
@@ -39,16 +27,34 @@ import { OwnedProcess, type Shutdown } from './owned-process.js';
 export interface ServerOptions {
   /** Path of nats-server. */
   readonly binary: string;
-  /** Lines of a configuration file: accounts, users, TLS. They follow `configFile`. */
+  /**
+   * Lines of a configuration file: accounts, users, TLS. Each setting replaces the same one of
+   * `configFile`. All of them apply, except the server's name, ports and folders.
+   */
   readonly config?: string;
-  /** Path of a user's file. If the server rejects it, that is a usage error. */
+  /**
+   * Path of a user's file. Only its settings that stay on this machine apply. If the server rejects
+   * it, that is a usage error.
+   */
   readonly configFile?: string | undefined;
+  /** @internal In place of `configFile`: a file that was read once for many servers. */
+  readonly sealed?: SealedConfig | undefined;
+  /** @internal Tags by which streams are placed on it. */
+  readonly tags?: readonly string[];
   /** Whether JetStream is enabled. Default true. */
   readonly jetStream?: boolean;
   /** Makes the server part of a cluster. By default it runs alone. */
   readonly membership?: Membership;
   /** Ends the start with the error `interrupted`. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** Ports that a server got at its first start. The client's and the monitor's stay the same. */
+interface Ports {
+  readonly client: number;
+  readonly monitor: number;
+  /** Port for routes; null: the server is alone, or not running. */
+  readonly route: number | null;
 }
 
 const START_WITHIN_MS = 20_000;
@@ -111,10 +117,13 @@ export class NatsServer implements AsyncDisposable {
   /** Resolves when the last queued stop or restart is over; null: none is in progress. */
   #transition: Promise<void> | null = null;
   readonly #freezes = new Holds(() => this.#process?.thaw());
-  /** The caller's lines. Ours follow, and later lines win. */
-  #config: string;
-  #ours: readonly string[] = [];
-  /** False: our lines replace the caller's settings of JetStream. */
+  /** The caller's lines. */
+  #lines: string;
+  #sealed: SealedConfig | undefined;
+  #config: ConfigFile | null = null;
+  /** The program that was seen to run with the user's settings. */
+  #confirmed: string | null = null;
+  /** @deprecated Always true: the caller's settings of JetStream are kept. */
   keepsLimits = true;
   #portsTried = 0;
   #isKept = false;
@@ -128,9 +137,7 @@ export class NatsServer implements AsyncDisposable {
     this.name = options.membership?.name ?? 'n1';
     this.binary = options.binary;
     this.dir = makeFolder();
-    const { config = '', configFile } = options;
-    const included = configFile === undefined ? [] : [includeLine(this.dir, configFile)];
-    this.#config = [...included, config].join('\n');
+    this.#lines = options.config ?? '';
   }
 
   /**
@@ -140,7 +147,12 @@ export class NatsServer implements AsyncDisposable {
    */
   static async start(options: ServerOptions): Promise<NatsServer> {
     const server = new NatsServer(options);
-    await server.#start(options.signal);
+    try {
+      await server.#start(options.signal);
+    } catch (error) {
+      await server[Symbol.asyncDispose]();
+      throw error;
+    }
     return server;
   }
 
@@ -163,7 +175,7 @@ export class NatsServer implements AsyncDisposable {
 
   /** The store of JetStream. */
   get storeDir(): string {
-    return join(this.dir, 'store');
+    return join(this.dir, STORE_DIR);
   }
 
   /** Id of the process; null: lockstep stopped it. */
@@ -205,7 +217,17 @@ export class NatsServer implements AsyncDisposable {
 
   /** The configuration that lockstep wrote for it. */
   get configPath(): string {
-    return join(this.dir, 'server.conf');
+    return this.#config!.path;
+  }
+
+  /** @internal That configuration without passwords, tokens and keys. */
+  get shownConfig(): string {
+    return this.#config!.shown;
+  }
+
+  /** The settings of `configFile` that do not apply; null: there is no such file. */
+  get configChanges(): ConfigChanges | null {
+    return this.#sealed?.changes ?? null;
   }
 
   get logFile(): string {
@@ -267,8 +289,8 @@ export class NatsServer implements AsyncDisposable {
    * Errors: timeout, if the server does not reload.
    */
   async reload(config?: string): Promise<void> {
-    this.#config = config ?? this.#config;
-    this.#configure();
+    this.#lines = config ?? this.#lines;
+    this.#configure(this.#started).write();
     const loadedAt = async (): Promise<string | undefined> =>
       (await this.monitor<{ readonly config_load_time?: string }>('varz')).config_load_time;
     const before = await loadedAt();
@@ -299,7 +321,8 @@ export class NatsServer implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     await this.#enqueue(() => this.#end('SIGTERM'));
-    if (!this.#isKept) rmSync(this.dir, { recursive: true, force: true });
+    if (this.#isKept) this.#config?.hideSecrets();
+    else rmSync(this.dir, { recursive: true, force: true });
   }
 
   get #log(): string {
@@ -324,14 +347,16 @@ export class NatsServer implements AsyncDisposable {
 
   async #start(signal?: AbortSignal): Promise<void> {
     if (this.#isClosed) throw new LockstepError('harness', `${this.name} was closed`);
-    const { jetStream = true, membership } = this.#options;
-    const { binary, name, dir, storeDir, keepsLimits } = this;
-    const store = jetStream ? { dir: storeDir, keepsLimits } : null;
-    this.#ours = ourLines({ name, dir, store, membership, ports: this.#ports ?? randomPorts() });
-    this.#configure();
+    const { binary, dir } = this;
+    const config = this.#configure(this.#ports ?? randomPorts());
+    if (this.#ports === null) {
+      config.copyAccounts();
+      await config.refuseMisspelt(binary);
+    }
+    config.write();
     for (const file of portsFilesIn(dir)) rmSync(file);
-    const flags = jetStream ? ['-js'] : [];
-    const server = new OwnedProcess(binary, ['-c', this.configPath, ...flags], this.logFile);
+    const logged = textIn(this.logFile).length;
+    const server = new OwnedProcess(binary, ['-c', config.path], this.logFile);
     this.#process = server;
     for (let waitedMs = 0; waitedMs < START_WITHIN_MS; waitedMs += LOOK_EVERY_MS) {
       // The server writes its ports to a file once it accepts connections.
@@ -340,6 +365,10 @@ export class NatsServer implements AsyncDisposable {
       if (chosen !== null) {
         this.#ports = chosen;
         void server.gone.then(() => this.#noteDeath(server));
+        if (this.#sealed === undefined || this.#confirmed === binary) return;
+        const varz = await this.monitor<Json>('varz');
+        config.confirm({ varz, log: textIn(this.logFile).slice(logged) });
+        this.#confirmed = binary;
         return;
       }
       if (server.ended !== null || signal?.aborted === true) break;
@@ -350,7 +379,6 @@ export class NatsServer implements AsyncDisposable {
 
   /** Errors: the reason why the server did not start. */
   async #giveUp(server: OwnedProcess, signal: AbortSignal | undefined): Promise<void> {
-    const { configFile } = this.#options;
     const { ended } = server;
     await this.#end('SIGKILL');
     const log = this.#log;
@@ -359,24 +387,12 @@ export class NatsServer implements AsyncDisposable {
       rmSync(this.logFile);
       return this.#start(signal);
     }
-    if (this.keepsLimits && log.includes(TWO_STORES)) {
-      this.keepsLimits = false;
-      rmSync(this.logFile);
-      return this.#start(signal);
-    }
     // A file that the server accepted at its first start is not to blame for a later one.
-    const refusesFile = configFile !== undefined && server.refused && this.#ports === null;
-    if (signal?.aborted !== true && !refusesFile) this.keep();
-    else rmSync(this.dir, { recursive: true, force: true });
+    const refusal = server.refused && this.#ports === null ? this.#config!.refusalIn(log) : null;
+    if (signal?.aborted !== true && refusal === null) this.keep();
     refuseIfEnded(signal);
     if (server.refused && !isPortTaken) this.failure ??= `does not start: ${lastWordsIn(log)}`;
-    if (refusesFile) {
-      const why = refusalIn(log, this.dir, configFile);
-      throw new LockstepError(
-        'usage',
-        `--config ${plain(configFile)}: nats-server refuses it: ${why}`,
-      );
-    }
+    if (refusal !== null) throw refusal;
     const reason = ended ?? `takes no connections after ${START_WITHIN_MS} ms`;
     throw new LockstepError('harness', `nats-server ${reason}; ${this.logFile}: ${endOf(log)}`);
   }
@@ -388,11 +404,17 @@ export class NatsServer implements AsyncDisposable {
     this.#onDeath();
   }
 
-  /** Writes everything to the file, because flags do not survive a reload on every version. */
-  #configure(): void {
-    const { jetStream = true } = this.#options;
-    const lines = [...(jetStream ? [JETSTREAM_ON] : []), this.#config, ...this.#ours];
-    writeFileSync(this.configPath, `${lines.join('\n')}\n`);
+  /** Everything is in the file, because flags do not survive a reload on every version. */
+  #configure(ports: Ports): ConfigFile {
+    const { jetStream = true, membership, tags = [], configFile, sealed } = this.#options;
+    const { name, dir } = this;
+    this.#sealed =
+      configFile === undefined
+        ? sealed
+        : sealFile(configFile, { option: 'configFile', accounts: 'file' });
+    const plan = { name, dir, ports, jetStream, membership, tags, lines: this.#lines };
+    this.#config = new ConfigFile(plan, this.#sealed);
+    return this.#config;
   }
 
   async #endInOrder(signal: NodeJS.Signals, withinMs: number): Promise<void> {

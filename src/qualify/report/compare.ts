@@ -1,5 +1,6 @@
 /** A comparison of two versions as data, for a terminal and as a JUnit report. */
-import { counted, duration, printed, table } from '../../base/text.js';
+import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
+import { counted, duration, printed, section, table } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { resultOf, type Cell, type Row, type RowResult } from '../compare.js';
 
@@ -20,6 +21,7 @@ export interface Comparison {
   readonly result: 'no worse' | 'worse' | 'inconclusive';
   readonly old: string;
   readonly new: string;
+  readonly config: ConfigChanges | null;
   readonly runs: number;
   readonly rows: readonly RowSummary[];
   readonly elapsedMs: number;
@@ -29,7 +31,7 @@ const AGAINST: readonly RowResult[] = ['worse', 'fails'];
 
 export function comparisonOf(
   rows: readonly Row[],
-  about: Pick<Comparison, 'old' | 'new' | 'runs' | 'elapsedMs'>,
+  about: Pick<Comparison, 'old' | 'new' | 'config' | 'runs' | 'elapsedMs'>,
 ): Comparison {
   const summaries = rows.map((row) => ({
     name: row.name,
@@ -63,6 +65,7 @@ export function renderComparison(
   );
   return printed([
     head,
+    ...section('config', changeLines(comparison.config)).map((line) => `  ${line}`),
     '',
     ...table([['result', 'scenario', `failed on ${old}`, `failed on ${next}`], ...cells]),
     ...(gaps.length === 0 ? [] : ['', ...gaps]),

@@ -1,5 +1,6 @@
 /** A run with `streams` for a terminal and as a JUnit report. */
 import { sumOf } from '../../base/collections.js';
+import { changeLines } from '../../base/config-changes.js';
 import { counted, duration, grouped, joinLines, printable, section } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { junitKindOf } from '../../report/run-junit.js';
@@ -39,6 +40,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
   const lines = [
     ...section('scenario', [`${summary.name}, seed ${seed}, ${duration(elapsedMs)}`]),
     ...section('servers', [`${summary.servers} of nats-server ${versionText(summary)}`]),
+    ...section('config', changeLines(summary.config)),
     ...section('faults', few(faults.map(faultText))),
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),

@@ -1,4 +1,5 @@
 /** A sweep on real servers as data, for a terminal and as a JUnit report. */
+import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
 import { counted, duration, grouped, joinLines, printable, section } from '../../base/text.js';
 import { junitCase, renderJunit } from '../../io/junit-suite.js';
 import { junitKindOf } from '../../report/run-junit.js';
@@ -25,6 +26,7 @@ export interface StreamsSweepSummary {
   readonly schema: 1;
   readonly verdict: Verdict;
   readonly version: string;
+  readonly config: ConfigChanges | null;
   readonly seeds: readonly SeedResult[];
   readonly streams: number;
   readonly heldStreams: number;
@@ -35,7 +37,7 @@ export interface StreamsSweepSummary {
 
 export function summaryOf(
   sweep: StreamsSweep,
-  about: Pick<StreamsSweepSummary, 'version' | 'elapsedMs'>,
+  about: Pick<StreamsSweepSummary, 'version' | 'config' | 'elapsedMs'>,
   replayOf: (group: Group) => string,
 ): StreamsSweepSummary {
   const findings = [...sweep.groups.values()].map((group): GroupSummary => {
@@ -81,6 +83,7 @@ export function renderStreamsSweep(
         `${counted(faults, 'fault')}, in ${duration(elapsedMs)}`,
     ]),
     ...section('streams', [`${grouped(heldStreams)} of ${grouped(streams)} passed`]),
+    ...section('config', changeLines(summary.config)),
     ...section('undecided', [...gaps.slice(0, GAPS_SHOWN), ...more]),
   ];
   const indented = (lines: readonly string[]) => lines.map((line) => `  ${printable(line)}`);

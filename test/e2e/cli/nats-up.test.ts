@@ -54,7 +54,7 @@ function withoutLast(dir: string): string {
   const file = join(dir, 'nats-server');
   const lines = [
     '#!/bin/sh',
-    '[ "$1" = -c ] && grep -q "server_name: n3" "$2" && exec sleep 1000',
+    '[ "$1" = -c ] && grep -q "server_name: .n3" "$2" && exec sleep 1000',
     `exec ${server} "$@"`,
   ];
   writeFileSync(file, `${lines.join('\n')}\n`, { mode: 0o755 });
@@ -63,45 +63,29 @@ function withoutLast(dir: string): string {
 
 onServer('nats up', () => {
   it.each([
-    ['accounts {', ":2: 'Unexpected EOF processing map.'"],
-    ['debug: false\nlimit: 1', ':2:1: unknown field "limit"'],
+    ['accounts {', ': FILE:1: the closing } is missing'],
+    ['include "more.conf"', ': FILE:1: include: DIR/more.conf: no such file'],
+    ['debug: false\nlimit: 1', ' FILE: nats-server refuses it: FILE:2: unknown field "limit"'],
     [
-      'include "more.conf"',
-      ": error parsing include file 'more.conf', open DIR/more.conf: no such file or directory",
+      'accounts { A {\n users: [[{ password: sesame }]] } }',
+      ' FILE: nats-server refuses it: FILE:2: Expected user entry to be a map/struct, got …',
     ],
-    ['http_base_path: "/x"\nwebsocket { port: 8080 }', 'websocket requires TLS configuration'],
-  ])('--config: refused in the words of the server: %j', async (lines, refusal) => {
+    [
+      'max_payload: 2MB, max_pending: 1MB',
+      ' FILE: nats-server refuses it: max_payload (2097152) cannot be higher than max_pending (1048576)',
+    ],
+  ])("--config: refused with the file's own line: %j", async (lines, refusal) => {
     const dir = ownFolder();
     const file = join(dir, 'u.conf');
     writeFileSync(file, `${lines}\n`);
     const ended = await lockstep(['nats', 'up', '--config', file], undefined, { TMPDIR: dir });
-    const said = `${refusal.startsWith(':') ? file : ''}${refusal.replace('DIR', dir)}`;
+    const said = refusal.replaceAll('FILE', file).replace('DIR', dir);
     expect(ended).toEqual({
       code: 64,
       stdout: '',
-      stderr: `lockstep: --config ${file}: nats-server refuses it: ${said}\n`,
+      stderr: `lockstep: --config${said}\n`,
     });
     expect(readdirSync(dir)).toEqual(['u.conf']);
-  });
-
-  it('--config: UTF-16 is read as any other text', async () => {
-    const dir = ownFolder();
-    const file = join(dir, 'u.conf');
-    const start = async (text: string): Promise<string> => {
-      writeFileSync(file, text, 'utf16le');
-      const { stderr } = await lockstep(['nats', 'up', '--config', file], undefined, {
-        TMPDIR: dir,
-      });
-      expect(readdirSync(dir)).toEqual(['u.conf']);
-      return stderr;
-    };
-    expect(await start('\ufeffdebug: false\r\nlimit: 1\r\n')).toMatch(
-      /^lockstep: --config .+u\.conf: nats-server refuses it: .+:2:1: unknown field "limit"\n$/,
-    );
-    expect(await start('\ufeffinclude "more.conf"\n')).toBe(
-      `lockstep: --config: ${file}: names files beside it, and a nats-server reads UTF-8 alone: ` +
-        'save it as UTF-8\n',
-    );
   });
 
   it('TMPDIR: where no folder can be made', async () => {
@@ -174,7 +158,7 @@ onServer('nats up', () => {
     const ended = await lockstep(['nats', 'up', ...flags]);
     expect({ ...ended, stdout: ended.stdout.replaceAll(/:\d+\b/g, ':PORT') }).toEqual({
       code: 0,
-      stderr: `lockstep: ${file}: is used; lockstep itself sets ports, names, folders and routes\n`,
+      stderr: `lockstep: only part of ${file} applies; replaced: port\n`,
       stdout: expect.stringMatching(
         new RegExp(
           [

@@ -30,7 +30,7 @@ export function onServer(title: string, suite: () => void): void {
   }
 }
 
-export function startServer(options: Omit<ServerOptions, 'binary'> = {}): Promise<NatsServer> {
+export function startServer(options: Partial<ServerOptions> = {}): Promise<NatsServer> {
   if (binary === null) throw new Error('no nats-server: LOCKSTEP_NATS_SERVER names none');
   return NatsServer.start({ binary, ...options });
 }

@@ -26,7 +26,7 @@ it.each<[Row['cells'], string, string]>([
   [[cell(0)], 'undecided', 'inconclusive'],
 ])('case %#', (cells, ofRow, overall) => {
   expect(resultOf({ cells }, RUNS)).toBe(ofRow);
-  const about = { old: '1', new: '2', runs: RUNS, elapsedMs: 0 };
+  const about = { old: '1', new: '2', config: null, runs: RUNS, elapsedMs: 0 };
   expect(comparisonOf([{ name: 'a', cells } as Row], about).result).toBe(overall);
 });
 

@@ -97,7 +97,7 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   onSecret(secret: string): void {
-    this.#traffic.addSecret(secret);
+    this.#traffic.redactor.add(secret);
   }
 
   onLoginRefused(): void {

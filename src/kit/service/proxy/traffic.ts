@@ -1,6 +1,6 @@
 /** What the proxies of one test have seen. The waits, the search and the report rely on it. */
 import { getOrInsert } from '../../../base/collections.js';
-import { attempt } from '../../../base/errors.js';
+import { Redactor } from '../../../base/redactor.js';
 import { timestamp } from '../clock.js';
 import { StreamRecord } from '../records.js';
 import type { AckKind, MessageFrame } from './protocol.js';
@@ -67,8 +67,13 @@ export class Traffic {
   /** Sees each step before it passes, and returns whether it does. */
   intercept: (step: Step) => boolean = () => true;
   readonly #streams = new Map<string, StreamRecord>();
-  readonly #secrets = new Set<string>();
+  /** Also learns the credentials of all CONNECT frames. */
+  readonly redactor: Redactor;
   #lastActivity = { atMs: Date.now(), text: 'the test began' };
+
+  constructor(redactor = new Redactor()) {
+    this.redactor = redactor;
+  }
 
   get lastActivity(): { readonly atMs: number; readonly text: string } {
     return this.#lastActivity;
@@ -98,20 +103,6 @@ export class Traffic {
 
   noteActivity(text: string): void {
     this.#lastActivity = { atMs: Date.now(), text };
-  }
-
-  addSecret(secret: string): void {
-    // A log may hold it inside JSON or a URL.
-    const inUrl = attempt(() => encodeURIComponent(secret)) ?? secret;
-    this.#secrets.add(secret).add(JSON.stringify(secret).slice(1, -1)).add(inUrl);
-  }
-
-  /** Removes the credentials of all CONNECT frames from a text, such as the log of a service. */
-  redact(text: string): string {
-    // One secret may contain another.
-    return [...this.#secrets]
-      .sort((one, other) => other.length - one.length)
-      .reduce((rest, secret) => rest.replaceAll(secret, '[redacted]'), text);
   }
 }
 

@@ -260,7 +260,9 @@ function outcomeOf(error: unknown): Trial['outcome'] {
 
 function failureLines(run: TrialRun, failure: SearchFailure): string[] {
   const { error, timeline, nats } = run.failure!;
-  const message = nats.parts.traffic.redact(stripVTControlCharacters(toErrorData(error).message));
+  const message = nats.parts.traffic.redactor.redact(
+    stripVTControlCharacters(toErrorData(error).message),
+  );
   const remark = nats.armed?.remark ?? null;
   const indent = (line: string): string => `  | ${printable(line)}`;
   return [

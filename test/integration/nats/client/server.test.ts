@@ -42,16 +42,14 @@ onServer('server: one process', () => {
     rmSync(dir, { recursive: true });
   });
 
-  it.each([
-    ['max_memory_store: 64MB', true],
-    ['max_memory_store: 64MB, store_dir: "/nowhere"', false],
-  ])('jetstream { %s }: limits are kept, a folder is not', async (limits, isKept) => {
+  it('limits of JetStream are kept, its folder is not', async () => {
+    const limits = 'max_memory_store: 64MB, store_dir: "/nowhere"';
     await using server = await startServer({ config: `jetstream { ${limits} }` });
     interface Jsz {
       readonly config: { readonly max_memory: number; readonly store_dir: string };
     }
     const { config } = await server.monitor<Jsz>('jsz');
-    expect([server.keepsLimits, config.max_memory === 64 * 1024 * 1024]).toEqual([isKept, isKept]);
+    expect(config.max_memory).toBe(64 * 1024 * 1024);
     expect(config.store_dir).toBe(join(server.storeDir, 'jetstream'));
   });
 

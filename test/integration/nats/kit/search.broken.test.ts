@@ -281,6 +281,24 @@ onServers('the search', () => {
       expect(lines.join()).toContain('quoted [redacted]');
     });
 
+    it('passwords that no client sent, and bodies, stay out of the evidence', async () => {
+      const login = { user: 'shop', password: 'sesame-of-the-login' };
+      const lines = `trace: true\nauthorization ${JSON.stringify(login)}\n`;
+      const natsOptions = { servers: 1, config: writeConfig('traced.conf', lines), login };
+      const { outDir } = onOneServer();
+      const env = { DB: 'postgres://shop:sesame-of-a-url@db/shop', WORD: login.password };
+      const error: unknown = await withNats(
+        async ({ nats }) => {
+          await (await nats.stream(JOBS)).publish({ body: 'sesame in a body' });
+          await nats.service('echo "$DB $WORD"; exit 1', { env });
+        },
+        { outDir, natsOptions },
+      ).catch((thrown: unknown) => thrown);
+      expect(String(error)).toContain('postgres://shop:[redacted]@db/shop [redacted]');
+      const leaks = (name: string): boolean => readFileSync(join(outDir, name)).includes('sesame');
+      expect(readdirSync(outDir).filter(leaks)).toEqual([]);
+    });
+
     it('a wait that nobody awaits fails the test', async () => {
       const forgetful = withNats(async ({ nats }) => {
         void (await nats.stream(JOBS)).consumer('nobody').drained();
