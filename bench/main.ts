@@ -8,7 +8,7 @@ import { cpus, loadavg } from 'node:os';
 import { jsonFile } from '../src/base/text.js';
 import { ratioLines } from '../src/bench/text.js';
 import type { BenchResult } from '../src/bench/types.js';
-import { findServer } from '../src/nats/servers/server.js';
+import { findServer } from '../src/nats/servers/binary.js';
 import { BESIDE_COMMAND, PLAIN_COMMAND, RESULT_FILE, type Published } from './published.js';
 
 function measure(command: string): BenchResult {

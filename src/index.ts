@@ -31,7 +31,10 @@ export type { ClusterOptions } from './kit/cluster/cluster-options.js';
 export type { TestDriver } from './drivers/driver-names.js';
 export type { MemberState } from './kit/cluster/members.js';
 export type { WaitOptions } from './kit/cluster/pending-calls.js';
-export { findServer, NatsServer, type ServerOptions } from './nats/servers/server.js';
+export { NatsServer, type ServerOptions } from './nats/servers/server.js';
+export type { ConfigChanges } from './base/config-changes.js';
+export type { ServerSummary } from './base/server-summary.js';
+export { findServer } from './nats/servers/binary.js';
 export {
   fault,
   scenario,

@@ -1,14 +1,14 @@
 /** Measurements of real nats-servers at rest: servers started for a run, or a user's cluster. */
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { API_ERROR } from '../nats/assumptions.js';
-import { apiErrorOf, hasNoResponders } from '../nats/jetstream/requests.js';
-import { ManagedCluster } from '../drivers/nats/managed-cluster.js';
-import { findServer } from '../nats/servers/server.js';
+import { grouped } from '../base/text.js';
 import type { Deployment } from '../drivers/nats/deployment.js';
+import { ExternalCluster, type ExternalClusterOptions } from '../drivers/nats/external-cluster.js';
+import { ManagedCluster } from '../drivers/nats/managed-cluster.js';
 import { measureStreams, type StreamRates, type StreamWork } from '../drivers/nats/stream-rates.js';
 import { StreamTimes } from '../drivers/nats/stream-times.js';
-import { ExternalCluster, type ExternalClusterOptions } from '../drivers/nats/external-cluster.js';
-import { grouped } from '../base/text.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import { apiErrorOf, hasNoResponders } from '../nats/jetstream/requests.js';
+import { findServer } from '../nats/servers/binary.js';
 import { commitFigures, COMMITS_A_SECOND, COMMITS_FOR_S, commitValues } from './measurements.js';
 import { builtIn } from './plan.js';
 import type { FigureSpec, Measurement, Problem, Work } from './types.js';

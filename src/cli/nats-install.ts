@@ -4,10 +4,10 @@ import { printed, quoted } from '../base/text.js';
 import { isSameFile } from '../io/output-file.js';
 import { requirePosix } from '../io/platform.js';
 import { commandLine } from '../io/program.js';
+import { findServer } from '../nats/servers/binary.js';
 import { cacheFolder, currentVersion, DEFAULT_VERSION, versionIn } from '../nats/servers/cache.js';
 import { installServer, latestVersion } from '../nats/servers/install.js';
 import { OFFICIAL_RELEASES } from '../nats/servers/release.js';
-import { findServer } from '../nats/servers/server.js';
 import { Signals } from './signals.js';
 import { warn } from './warn.js';
 

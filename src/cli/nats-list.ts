@@ -1,10 +1,9 @@
 /** `lockstep nats list`: the installed servers, and the one that commands and tests use. */
 import { join } from 'node:path';
 import { jsonLine, printed, table } from '../base/text.js';
-import { lacksServer } from '../drivers/nats/driver.js';
 import { isSameFile } from '../io/output-file.js';
+import { findServer, versionOf, lacksServer } from '../nats/servers/binary.js';
 import { BINARY, cachedVersions, cacheFolder, currentVersion } from '../nats/servers/cache.js';
-import { findServer, versionOf } from '../nats/servers/server.js';
 
 export interface ListFlags {
   readonly json?: boolean;

@@ -1,13 +1,13 @@
 /** `lockstep nats up`: starts a temporary cluster of nats-servers for experiments. */
 import { changeLines } from '../base/config-changes.js';
-import { LockstepError, toErrorData, usageError } from '../base/errors.js';
-import { parsePositiveDuration } from '../base/units.js';
-import { lacksServer } from '../drivers/nats/driver.js';
-import { sealFile, type SealedConfig } from '../nats/config/seal.js';
-import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
-import { settlesWithin, unlessAborted } from '../io/waits.js';
-import { findServer, type NatsServer } from '../nats/servers/server.js';
+import { toErrorData, usageError } from '../base/errors.js';
 import { jsonLine, listed, printable } from '../base/text.js';
+import { parsePositiveDuration } from '../base/units.js';
+import { settlesWithin, unlessAborted } from '../io/waits.js';
+import { sealFile, type SealedConfig } from '../nats/config/seal.js';
+import { defaultBinary } from '../nats/servers/binary.js';
+import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
+import type { NatsServer } from '../nats/servers/server.js';
 import { EXIT } from '../run/types.js';
 import { Signals } from './signals.js';
 
@@ -28,7 +28,7 @@ interface UpRequest {
 
 /** Returns the exit code: that of the signal, if it came before the servers were ready. */
 export async function natsUp(flags: UpFlags): Promise<number> {
-  const request = requestOf(flags);
+  const request = await requestOf(flags);
   using signals = new Signals();
   try {
     await using cluster = await NatsCluster.start({ ...request, signal: signals.asked });
@@ -72,17 +72,15 @@ function printDeath(server: NatsServer, servers: readonly NatsServer[]): void {
 }
 
 /** Errors: usage. */
-function requestOf(flags: UpFlags): UpRequest {
+async function requestOf(flags: UpFlags): Promise<UpRequest> {
   const servers = CLUSTER_SIZES.find((size) => String(size) === flags.servers);
   if (servers === undefined) throw usageError('--servers', flags.servers, '1, 3 or 5');
   const forMs = flags.for === undefined ? null : parsePositiveDuration('--for', flags.for);
-  const lack = lacksServer(process.env);
-  if (lack !== null) throw new LockstepError('usage', lack);
   const sealed =
     flags.config === undefined
       ? undefined
       : sealFile(flags.config, { option: '--config', accounts: 'file' });
-  return { servers, forMs, sealed, binary: findServer(process.env)! };
+  return { servers, forMs, sealed, binary: await defaultBinary() };
 }
 
 function placesOf({ version, urls, servers }: NatsCluster): object {

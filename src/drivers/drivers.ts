@@ -1,14 +1,15 @@
 /** The drivers that a caller can name. */
-import type { Driver } from '../run/driver.js';
-import { refuseLive } from '../scenario/origins/origins.js';
-import { type DriverSelection, planForDrivers } from '../run/supported-faults.js';
 import type { Environment } from '../io/environment.js';
-import { lacksServer, natsDriver } from './nats/driver.js';
 import type { ReadFile, ScenarioSource } from '../io/source.js';
+import { lacksServer } from '../nats/servers/binary.js';
+import type { Driver } from '../run/driver.js';
+import { type DriverSelection, planForDrivers } from '../run/supported-faults.js';
+import { refuseLive } from '../scenario/origins/origins.js';
 import type { Plan } from '../scenario/types.js';
+import { driverNameOf, type TestDriver } from './driver-names.js';
+import { natsDriver } from './nats/driver.js';
 import { simDriver } from './sim/driver.js';
 import { threadsDriver } from './threads/driver.js';
-import { driverNameOf, type TestDriver } from './driver-names.js';
 
 const DRIVERS: Readonly<Record<TestDriver, Driver>> = {
   threads: threadsDriver,

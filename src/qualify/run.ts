@@ -3,15 +3,15 @@
  * gives each stream its own verdict.
  */
 import { setMaxListeners } from 'node:events';
-import type { ConfigChanges } from '../base/config-changes.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
+import type { ServerSummary } from '../base/server-summary.js';
 import { duration } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
 import { OwnServers, type ServerSetup } from '../drivers/nats/own-servers.js';
 import { passes, refuseIfEnded, unlessAborted } from '../io/waits.js';
+import { versionOf } from '../nats/servers/binary.js';
 import { complaintOf } from '../nats/servers/monitor.js';
-import { versionOf } from '../nats/servers/server.js';
 import { decide, examined } from '../run/decide.js';
 import type { Reason, Verdict } from '../run/types.js';
 import { originOf } from './config.js';
@@ -30,7 +30,7 @@ export const CLUSTERS_PER_CORE = 3;
 
 export type RunPhase = 'starting' | 'publishing' | 'checking';
 
-export interface StreamsSummary {
+export interface StreamsSummary extends ServerSummary {
   readonly schema: 1;
   readonly name: string;
   readonly verdict: Verdict;
@@ -38,11 +38,6 @@ export interface StreamsSummary {
   readonly reasons: readonly Reason[];
   readonly seed: number;
   readonly servers: number;
-  /** The version of nats-server, and the one of the fault `upgrade`. */
-  readonly version: string;
-  readonly upgradeTo: string | null;
-  /** The settings of `--config` that did not apply; null: no file was given. */
-  readonly config: ConfigChanges | null;
   /** By server: the version that it reported at the end. */
   readonly endedOn: Readonly<Record<string, string>>;
   readonly faults: readonly FaultOutcome[];

@@ -1,5 +1,6 @@
 /** Runs of one scenario on several drivers, side by side, and where they differ. */
 import { maxOf, minOf } from '../base/collections.js';
+import { serverLines } from '../base/server-summary.js';
 import type { DriverName } from '../scenario/types.js';
 import type { DriverDifference } from '../run/driver-diff.js';
 import type { RunSummary } from '../run/types.js';
@@ -38,6 +39,7 @@ export function renderDriverDiff(
   return joinLines([
     `scenario: ${printable(name)}`,
     `on ${drivers.join(', ')}, seed ${summaries[0]?.seed ?? 0}`,
+    ...summaries.flatMap(({ server }) => serverLines(server)).map(printable),
     '',
     ...table([HEAD, ...summaries.map(rowOf), ...notPlayed.map(notRunRow)], RIGHT),
     '',

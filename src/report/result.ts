@@ -2,6 +2,7 @@
  * A run in about ten lines: the verdict, its reasons, the skips, the faults, what the replicas
  * hold, and where to look for more.
  */
+import { serverLines } from '../base/server-summary.js';
 import type { SkipSpan } from '../run/skip-spans.js';
 import type { Difference, FaultSummary, RunSummary } from '../run/types.js';
 import { verdictLines } from './run-verdict.js';
@@ -30,6 +31,7 @@ export function renderResult(summary: RunSummary, extras: ResultExtras): string 
       `${printable(extras.name)}, on ${driver}, seed ${seed}, ${duration(elapsedMs)}`,
     ]),
     ...section('skipped', skipLines(summary, extras.skips)),
+    ...section('servers', serverLines(summary.server).map(printable)),
     ...section('faults', few(worstFirst(summary.faults).map(faultText), 'faults')),
     ...section('messages', [
       `${messagesText(summary, extras.comparedInMs)}${ofReplicas(replicas.map(({ id }) => id))}`,

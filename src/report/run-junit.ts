@@ -1,4 +1,5 @@
 /** A run as a JUnit report: a case for each driver that ran it. */
+import { serverLines } from '../base/server-summary.js';
 import type { DriverName } from '../scenario/types.js';
 import type { RunSummary, Verdict } from '../run/types.js';
 import { junitCase, renderJunit, type JunitCase, type JunitProblem } from '../io/junit-suite.js';
@@ -32,7 +33,8 @@ export function junitKindOf(verdict: Verdict): JunitProblem['kind'] {
   return UNDECIDED.has(verdict) ? 'error' : 'failure';
 }
 
-function caseOf(name: string, { driver, seed, verdict, reasons, replay }: RunSummary): JunitCase {
+function caseOf(name: string, run: RunSummary): JunitCase {
+  const { driver, seed, verdict, reasons, replay, server } = run;
   const problem: JunitProblem | null =
     verdict === 'held'
       ? null
@@ -40,7 +42,7 @@ function caseOf(name: string, { driver, seed, verdict, reasons, replay }: RunSum
           kind: junitKindOf(verdict),
           type: verdict,
           message: reasons.map(({ text }) => text).join('; '),
-          lines: [`replay: ${replay}`],
+          lines: [...serverLines(server), `replay: ${replay}`],
         };
   return junitCase(`${name} on ${driver}, seed ${seed}`, problem);
 }

@@ -4,6 +4,7 @@
  * if the caller, who knows the terminal, asks for it.
  */
 import { beyondLimit } from '../base/duration-text.js';
+import { serverLines } from '../base/server-summary.js';
 import type { Difference, FaultSummary, Reason, RunSummary, FaultStatus } from '../run/types.js';
 import type { RunTimeline } from '../run/timeline.js';
 import { verdictLines } from './run-verdict.js';
@@ -62,6 +63,7 @@ function heading(summary: RunSummary, extras: RunExtras): string[] {
   return [
     `scenario: ${printable(extras.name)}`,
     `on ${driver}, seed ${seed}, ${size} compared, skip ${skip.encoding}, ${duration(elapsedMs)}`,
+    ...serverLines(summary.server).map(printable),
   ];
 }
 

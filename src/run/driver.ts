@@ -5,6 +5,7 @@
 import type { Hasher } from '../base/hasher.js';
 import { REPLICAS_MAX } from '../base/limits.js';
 import type { Member, Slot } from '../base/member.js';
+import type { ServerSummary } from '../base/server-summary.js';
 import type { SyncMode } from '../core/journal/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
 import { ONLY_ON } from './faults/effect-table.js';
@@ -279,6 +280,7 @@ export interface RunningCluster extends AsyncDisposable {
   touched?(fault: string): boolean | null;
   /** Where clients reach the cluster and its mirror stream; not given: there are no servers. */
   readonly place?: ServerPlace;
+  readonly server?: ServerSummary;
   readonly origin: { readonly last: number; readonly messages: number };
   readonly ledger: LedgerReader;
   copy(slot: Slot): CopyReader;

@@ -2,6 +2,7 @@
  * The record of a run: events go in, the verdict and the summary come out. Every command and every
  * matcher takes the verdict of a run from `conclude`.
  */
+import type { ServerSummary } from '../base/server-summary.js';
 import { stateText } from './driver-diff.js';
 import { tenths } from '../base/duration-text.js';
 import type { Slot } from '../base/member.js';
@@ -64,6 +65,8 @@ const ELECTION_SAFETY = 'election safety';
 
 export class RunRecord {
   ledger: LedgerReport | null = null;
+  /** Undefined: the run uses no servers. */
+  serverOf = (): ServerSummary | undefined => undefined;
   readonly faults: FaultTracker;
   readonly liveness: Liveness;
   readonly #plan: Plan;
@@ -355,12 +358,14 @@ export class RunRecord {
   ): RunSummary {
     const { skip, replicas, slots = replicas, seed } = this.#plan;
     const ledger = this.ledger;
+    const server = this.serverOf();
     const counts = { ok: 0, lost: 0, duplicated: 0, reordered: 0, corrupt: 0, phantom: 0 };
     const elapsedMs = tenths(this.#elapsedMs());
     return {
       schema: 1,
       verdict,
       driver: this.#driver.name,
+      ...(server && { server }),
       seed,
       elapsedMs,
       origin: {

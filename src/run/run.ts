@@ -77,6 +77,7 @@ export class Run {
     this.#cluster = cluster;
     this.#record = record;
     this.#limits = limits;
+    record.serverOf = () => cluster.server;
   }
 
   /** Waits for the first leader. False: the run was over before it began. */

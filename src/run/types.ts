@@ -2,6 +2,7 @@
  * The checker's types: what was handed out (the ledger), what a replica holds (a copy), and the
  * findings on both. Reports are plain data, so that they cross threads.
  */
+import type { ServerSummary } from '../base/server-summary.js';
 import type { PartDigests } from '../core/stream/store.js';
 import type { ErrorData } from '../base/errors.js';
 import type { Slot } from '../base/member.js';
@@ -146,6 +147,8 @@ export interface RunSummary {
   readonly schema: 1;
   readonly verdict: Verdict;
   readonly driver: DriverName;
+  /** Only on nats, once the servers have started. */
+  readonly server?: ServerSummary;
   readonly seed: number;
   readonly elapsedMs: number;
   readonly origin: StreamState & {

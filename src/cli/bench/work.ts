@@ -2,7 +2,6 @@
 import { LockstepError, usageError } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { formatSize, parseCount, parseSize } from '../../base/units.js';
-import { SIZE_MAX } from '../../scenario/origins/origins.js';
 import { ratesOnThreads, scenarioMeasurement, timesOnThreads } from '../../bench/measurements.js';
 import {
   maxAgeMsOf,
@@ -14,10 +13,12 @@ import {
 import { simulatorMeasurements } from '../../bench/simulator.js';
 import { throughFaults, type Span } from '../../bench/through-faults.js';
 import type { Measurable, Measurement, NotMeasured, Work } from '../../bench/types.js';
-import { PUBLISHED_BESIDE, RUN_BYTES_A_SECOND } from '../../nats/jetstream/load-limits.js';
-import { lacksServer, natsDriver, natsDriverOn } from '../../drivers/nats/driver.js';
+import { natsDriver, natsDriverOn } from '../../drivers/nats/driver.js';
 import { bytesMostOf } from '../../drivers/nats/stream-rates.js';
+import { PUBLISHED_BESIDE, RUN_BYTES_A_SECOND } from '../../nats/jetstream/load-limits.js';
+import { lacksServer } from '../../nats/servers/binary.js';
 import type { Driver } from '../../run/driver.js';
+import { SIZE_MAX } from '../../scenario/origins/origins.js';
 import type { DriverName } from '../../scenario/types.js';
 import { connectionOf } from '../connection-options.js';
 import { wordOf } from '../flag-choices.js';

@@ -9,7 +9,7 @@ import { makeDirectory } from '../../io/directory.js';
 import { cannotWrite } from '../../io/output-file.js';
 import { packagePath } from '../../io/package.js';
 import { commandLine } from '../../io/program.js';
-import { findServer } from '../../nats/servers/server.js';
+import { findServer } from '../../nats/servers/binary.js';
 import { warn } from '../warn.js';
 import { findPackageManager, type PackageManager } from './package-manager.js';
 import { findDependency, findProject, whyNotInstallable, type Project } from './project.js';

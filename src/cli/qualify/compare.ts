@@ -4,7 +4,7 @@ import { jsonLine } from '../../base/text.js';
 import { parseCount } from '../../base/units.js';
 import { listing } from '../../io/input-file.js';
 import { parseCores } from '../../kit/environment.js';
-import { versionOf } from '../../nats/servers/server.js';
+import { versionOf, binaryOf } from '../../nats/servers/binary.js';
 import { compare, rowsOf, type ComparedScenario } from '../../qualify/compare.js';
 import { comparisonJunit, comparisonOf, renderComparison } from '../../qualify/report/compare.js';
 import { CLUSTERS_PER_CORE } from '../../qualify/run.js';
@@ -15,7 +15,7 @@ import { Signals } from '../signals.js';
 import { EvidenceFiles } from './files.js';
 import { Progress } from './progress.js';
 import { seededScenario } from './scenario.js';
-import { binaryOf, serverSetupOf } from './servers.js';
+import { serverSetupOf } from './servers.js';
 
 export interface CompareFlags extends SummaryFlags {
   readonly runs: string;
@@ -32,14 +32,17 @@ export async function natsCompare(
 ): Promise<number> {
   const runs = parseCount('--runs', flags.runs, { min: 1, max: 1_000 });
   const clusters = CLUSTERS_PER_CORE * parseCores('--cores', flags.cores);
-  const binaries = { natsServer: binaryOf('old', old), upgradeTo: binaryOf('new', next) };
+  const binaries = {
+    natsServer: await binaryOf('old', old),
+    upgradeTo: await binaryOf('new', next),
+  };
   const versions = {
     old: await versionOf(binaries.natsServer),
     new: await versionOf(binaries.upgradeTo),
   };
   const reads: string[] = [];
   const scenarios = scenariosOf(words, reads);
-  const setup = serverSetupOf({ ...flags, ...binaries }, reads);
+  const setup = await serverSetupOf({ ...flags, ...binaries }, reads);
   using files = await EvidenceFiles.open(flags, 'compare', reads);
   using signals = new Signals();
   const rows = rowsOf(scenarios, { ...setup, upgradeTo: binaries.upgradeTo });

@@ -1,6 +1,7 @@
 /** The files of a command that runs `streams`: its summary, and the evidence of each finding. */
 import { join } from 'node:path';
 import { stringify } from 'yaml';
+import { serverText } from '../../base/server-summary.js';
 import { jsonFile, printable } from '../../base/text.js';
 import type { ServerSetup } from '../../drivers/nats/own-servers.js';
 import { ARTIFACTS_DIR, replayName, SUMMARY_FILE } from '../../io/layout.js';
@@ -8,13 +9,12 @@ import type { OutputFile } from '../../io/output-file.js';
 import { OutputFolder } from '../../io/output-folder.js';
 import { commandLine } from '../../io/program.js';
 import { findingsOf } from '../../qualify/findings.js';
-import { versionText } from '../../qualify/report/run.js';
 import type { StreamsRun } from '../../qualify/run.js';
 import { wordsOf } from '../flag-rules.js';
 import { junitFile } from '../junit-file.js';
 import type { SummaryFlags } from '../output-flags.js';
 import { warn } from '../warn.js';
-import { givenServerFlags, type ServerFlags } from './servers.js';
+import { givenServerFlags, replayFlags, type ServerFlags } from './servers.js';
 
 type Flags = SummaryFlags & ServerFlags;
 
@@ -67,13 +67,11 @@ export class EvidenceFiles implements Disposable {
   keep(label: string, { plan, summary, serverFiles }: StreamsRun, setup: ServerSetup): string {
     this.hasRuns = true;
     const name = replayName(label.slice(0, LABEL_MAX), plan.seed);
-    const upgradeTo = summary.upgradeTo === null ? undefined : setup.upgradeTo;
-    const flags = { natsServer: setup.binary, ...(upgradeTo !== undefined && { upgradeTo }) };
-    // A version that the user typed is shorter than its path.
-    const words = wordsOf({ '--on': 'nats', ...givenServerFlags({ ...flags, ...this.#flags }) });
+    const flags = givenServerFlags(replayFlags(this.#flags, setup, summary));
+    const words = wordsOf({ '--on': 'nats', ...flags });
     const replay = commandLine(['run', join(this.path, `${name}.yaml`), ...words]);
     const comments = [
-      `${summary.verdict} on nats-server ${versionText(summary)}`,
+      `${summary.verdict} on ${serverText(summary)}`,
       ...findingsOf(summary).map(({ stream, text }) => `${stream ?? 'server'}: ${text}`),
       `replay: ${replay}`,
     ];

@@ -17,7 +17,7 @@ import type { RunFlags } from '../run/plan.js';
 import { Signals } from '../signals.js';
 import { EvidenceFiles } from './files.js';
 import { Progress } from './progress.js';
-import { givenServerFlags, serverSetupOf } from './servers.js';
+import { givenServerFlags, replayFlags, serverSetupOf } from './servers.js';
 
 /** @param word  the scenario as it was typed */
 export async function runWithStreams(
@@ -29,7 +29,7 @@ export async function runWithStreams(
   const reads = [word];
   const options = { readFile: listing(reads), canUpgrade: flags.upgradeTo !== undefined };
   const plan = planStreams(withFlags(source, flags), options);
-  const setup = serverSetupOf(flags, reads);
+  const setup = await serverSetupOf(flags, reads);
   using files = await EvidenceFiles.open(flags, 'run-on-nats', reads);
   using signals = new Signals();
   const runOnce = async (): Promise<StreamsRun> => {
@@ -46,7 +46,7 @@ export async function runWithStreams(
   if (verdict !== 'held') files.keep(verdict, run, setup);
   const words = wordsOf({
     '--on': 'nats',
-    ...givenServerFlags({ natsServer: setup.binary, ...flags }),
+    ...givenServerFlags(replayFlags(flags, setup, run.summary)),
     '--fault': flags.fault,
     '--seed': String(plan.seed),
   });

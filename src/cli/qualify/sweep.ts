@@ -5,7 +5,7 @@ import { counted, jsonLine } from '../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { listing } from '../../io/input-file.js';
 import { parseCores } from '../../kit/environment.js';
-import { versionOf } from '../../nats/servers/server.js';
+import { versionOf } from '../../nats/servers/binary.js';
 import { labelOf } from '../../qualify/findings.js';
 import { generateScenario } from '../../qualify/generate.js';
 import { planExplicit } from '../../qualify/plan.js';
@@ -60,7 +60,7 @@ export async function sweepOnNats(
     scenario === undefined
       ? (seed: number) => planExplicit(generateScenario(seed), false)
       : seededScenario(scenario, { readFile: listing(reads), canUpgrade });
-  const setup = serverSetupOf(flags, reads);
+  const setup = await serverSetupOf(flags, reads);
   const version = await versionOf(setup.binary);
   using files = await EvidenceFiles.open(flags, 'sweep-on-nats', reads);
   using signals = new Signals();

@@ -21,11 +21,11 @@ export interface DriverFlags extends ConnectionFlags, ServerFlags {
 }
 
 /** Null: no flag chooses the servers. Errors: usage. */
-export function setupOf(flags: DriverFlags, reads: string[]): ServerSetup | null {
+export async function setupOf(flags: DriverFlags, reads: string[]): Promise<ServerSetup | null> {
   const given = givenServerFlags(flags);
   if (!namesOf(flags).includes('nats')) refuseGiven(given, ' belongs to --on nats');
   if (flags.cluster !== undefined) refuseGiven(given, ': with --cluster no server is started');
-  return wordsOf(given).length === 0 ? null : serverSetupOf(flags, reads);
+  return wordsOf(given).length === 0 ? null : await serverSetupOf(flags, reads);
 }
 
 /** Returns the drivers in the given order. Errors: usage. */

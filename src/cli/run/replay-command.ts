@@ -1,11 +1,12 @@
 /** The command that executes a run again, without credentials. */
-import { quoted } from '../../base/text.js';
+import type { ServerSetup } from '../../drivers/nats/own-servers.js';
 import { variable } from '../../kit/environment.js';
 import { commandLine } from '../../io/program.js';
 import { withoutCredentials } from '../../nats/connect/options.js';
+import { defaultBinary, versionOf } from '../../nats/servers/binary.js';
 import { shownConnection } from '../connection-options.js';
 import { wordsOf } from '../flag-rules.js';
-import { givenServerFlags } from '../qualify/servers.js';
+import { givenServerFlags, replayFlags } from '../qualify/servers.js';
 import type { RunFlags } from './plan.js';
 
 export function replayCommand(scenario: string | undefined, flags: RunFlags, seed: number): string {
@@ -33,9 +34,15 @@ export function replayCommand(scenario: string | undefined, flags: RunFlags, see
   return commandLine(['run', ...(scenario === undefined ? [] : [scenario]), ...words]);
 }
 
-/** Names the server's binary before a command, if the user chose one for this run. */
-export function serverVariable({ on, cluster, natsServer }: RunFlags): string {
-  const binary = process.env['LOCKSTEP_NATS_SERVER'] ?? '';
-  const isUsed = on === 'nats' && (cluster ?? natsServer) === undefined && binary !== '';
-  return isUsed ? `LOCKSTEP_NATS_SERVER=${quoted(binary)} ` : '';
+/** The flags of a run on one driver. On servers that lockstep starts, they name the versions. */
+export async function flagsOn(
+  on: string,
+  flags: RunFlags,
+  given: ServerSetup | null,
+): Promise<RunFlags> {
+  if (on !== 'nats' || flags.cluster !== undefined) return { ...flags, on };
+  const setup = given ?? { binary: await defaultBinary() };
+  const version = await versionOf(setup.binary);
+  const upgradeTo = setup.upgradeTo === undefined ? null : await versionOf(setup.upgradeTo);
+  return { ...flags, on, ...replayFlags(flags, setup, { version, upgradeTo }) };
 }

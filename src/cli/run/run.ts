@@ -9,7 +9,7 @@ import { hasStreams, scenarioSource } from '../../scenario/parse.js';
 import { junitFile } from '../junit-file.js';
 import { statusStream } from '../output-flags.js';
 import { noteText, RunProgress } from './progress.js';
-import { replayCommand, serverVariable } from './replay-command.js';
+import { flagsOn, replayCommand } from './replay-command.js';
 import { driversOf, setupOf } from './drivers.js';
 import { RunFolders } from './files.js';
 import { JournalFolder, withOptionalFaults } from './journals.js';
@@ -31,7 +31,7 @@ export async function run(
     return await runWithStreams(scenario!, source, { ...flags, on: 'nats' });
   }
   const reads: string[] = [];
-  const setup = setupOf(flags, reads);
+  const setup = await setupOf(flags, reads);
   const drivers = driversOf(flags, setup);
   const asked = planOf(file?.path, flags, drivers, listing(reads));
   const plan = flags.resume === true ? withOptionalFaults(asked) : asked;
@@ -53,8 +53,7 @@ export async function run(
   const results: PlayResult[] = [];
   for (const driver of drivers) {
     if (results.length > 0 && signals.asked.aborted) break;
-    const own = { ...flags, on: driver.name };
-    const replay = `${serverVariable(own)}${replayCommand(scenario, own, plan.seed)}`;
+    const replay = replayCommand(scenario, await flagsOn(driver.name, flags, setup), plan.seed);
     const files = folders?.of(driver.name);
     using progress = new RunProgress(status, plan);
     const onEvent = (event: ClusterEvent): void => {

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { slotsOf, type Slot } from '../../base/member.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { waitsForState } from '../../run/faults/state-triggers.js';
 import { FaultBudget } from '../../run/faults/budget.js';
 import type { ClusterEvent, RunningCluster, ServerPlace } from '../../run/driver.js';
@@ -153,6 +154,10 @@ export class DrivenCluster implements RunningCluster {
     return this.#origin.ledger;
   }
 
+  get server(): ServerSummary {
+    return this.#deployment.summary;
+  }
+
   get place(): ServerPlace {
     const { names, servers, settings } = this.#deployment;
     const url = servers?.urls[0] ?? settings.servers[0]!;
@@ -226,7 +231,7 @@ export class DrivenCluster implements RunningCluster {
 
   /** The longest time until a member leads again. */
   get targetWaitMs(): number {
-    return budgetOf(this.#deployment.version).firstMessageMs;
+    return budgetOf(this.server.version).firstMessageMs;
   }
 
   leader(): Slot | null {

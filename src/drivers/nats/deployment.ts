@@ -2,6 +2,7 @@
 import { toErrorData } from '../../base/errors.js';
 import type { Json } from '../../base/json.js';
 import type { Slot } from '../../base/member.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { closingOnError, disposeAll } from '../../io/closing.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
@@ -12,8 +13,7 @@ import type { RunNames } from './origin.js';
 import type { ReplicaObservation } from './observer.js';
 
 export interface Deployment extends FaultedServers, AsyncDisposable {
-  /** Version of the servers: `2.15.2`. */
-  readonly version: string;
+  readonly summary: ServerSummary;
   readonly names: RunNames;
   /** For code that publishes, reads, or asks for changes of streams. */
   readonly settings: Settings;

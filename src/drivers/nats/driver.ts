@@ -7,10 +7,7 @@ import { loadHasher } from '../../base/hasher.js';
 import type { Driver } from '../../run/driver.js';
 import { refuseLive } from '../../scenario/origins/origins.js';
 import type { Plan } from '../../scenario/types.js';
-import type { Environment } from '../../io/environment.js';
-import { lacksPosix } from '../../io/platform.js';
-import { commandLine } from '../../io/program.js';
-import { findServer } from '../../nats/servers/server.js';
+import { defaultBinary, lacksServer } from '../../nats/servers/binary.js';
 import { cannotOnServers, unseenOnServers } from './effects.js';
 import type { ExternalClusterOptions } from './external-cluster.js';
 import type { ServerSetup } from './own-servers.js';
@@ -24,17 +21,6 @@ const REPLICAS = [1, 3, 5];
 const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;
 
 const EXTERNAL = { ownership: 'external', workload: 'origin', canUpgrade: false } as const;
-
-/** Returns why no run on our own servers is possible here; null: one is. */
-export function lacksServer(env: Environment): string | null {
-  const unsupported = lacksPosix('starting a nats-server');
-  if (unsupported !== null) return unsupported;
-  if (findServer(env) !== null) return null;
-  const named = env['LOCKSTEP_NATS_SERVER'] ?? '';
-  if (named !== '') return `LOCKSTEP_NATS_SERVER: ${named} is not a program`;
-  const install = commandLine(['nats', 'install']);
-  return `there is no nats-server: run \`${install}\`, put one on the PATH, or set LOCKSTEP_NATS_SERVER`;
-}
 
 /** Runs on servers that lockstep starts, and that end with the run. */
 export const natsDriver: Driver = natsDriverWith({});
@@ -61,7 +47,7 @@ export function natsDriverWith(setup: Partial<ServerSetup>): Driver {
       const hasher = await loadHasher();
       const deployment = await ManagedCluster.start({
         ...setup,
-        binary: setup.binary ?? findServer(process.env)!,
+        binary: setup.binary ?? (await defaultBinary()),
         replicas: plan.replicas,
         signal,
         streams,

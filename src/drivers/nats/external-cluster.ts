@@ -9,6 +9,7 @@ import type { NatsConnection } from 'nats';
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import { slotsOf, type Slot } from '../../base/member.js';
 import { plain } from '../../base/one-line.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { counted, listed } from '../../base/text.js';
 import type { ConnectionGiven } from '../../nats/connect/options.js';
 import type { Plan } from '../../scenario/types.js';
@@ -50,7 +51,7 @@ interface Look {
 }
 
 export class ExternalCluster implements Deployment {
-  readonly version: string;
+  readonly summary: ServerSummary;
   readonly names: RunNames;
   readonly settings: Settings;
   readonly servers = null;
@@ -75,7 +76,7 @@ export class ExternalCluster implements Deployment {
     const id = randomUUID().slice(0, 8);
     const { connection } = admin;
     this.settings = settings;
-    this.version = connection.info?.version ?? '';
+    this.summary = { version: connection.info?.version ?? '', upgradeTo: null, config: null };
     this.names = {
       origin: `LOCKSTEP_ORIGIN_${id}`,
       mirror: `LOCKSTEP_MIRROR_${id}`,
@@ -93,7 +94,7 @@ export class ExternalCluster implements Deployment {
     this.#onStreams = onStreams;
     onStreams?.(makes);
     this.remarks = [
-      `cluster ${clusterOf(connection)}, nats-server ${this.version}`,
+      `cluster ${clusterOf(connection)}, nats-server ${this.summary.version}`,
       makes,
       ...plan.faults.map(({ id: fault, action }) => `fault ${fault}: ${action.kind}`),
     ];

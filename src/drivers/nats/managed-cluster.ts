@@ -3,6 +3,7 @@
  * one cluster. The origin has its own server so that a fault on a replica never affects what the
  * mirror copies, as with every other driver. Tags keep the streams apart.
  */
+import type { ServerSummary } from '../../base/server-summary.js';
 import { SINCE } from '../../nats/assumptions.js';
 import type { Slot } from '../../base/member.js';
 import type { StreamNames } from '../../run/driver.js';
@@ -72,8 +73,8 @@ export class ManagedCluster implements Deployment {
     return new ManagedCluster(await OwnServers.start({ ...options, count, tagOf }), options);
   }
 
-  get version(): string {
-    return this.servers.version;
+  get summary(): ServerSummary {
+    return this.#own.summary;
   }
 
   stepDownMeta(): Promise<void> {

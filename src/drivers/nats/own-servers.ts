@@ -1,11 +1,13 @@
 /** The servers of one run, which lockstep starts, with an account for its streams. */
 import { randomUUID } from 'node:crypto';
 import type { Slot } from '../../base/member.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { textIn } from '../../io/directory.js';
 import { accountsConfig, SYSTEM_USER } from '../../nats/config/accounts.js';
 import type { SealedConfig } from '../../nats/config/seal.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
+import { versionOf } from '../../nats/servers/binary.js';
 import { NatsCluster } from '../../nats/servers/cluster.js';
 import type { StartOptions } from '../../run/driver.js';
 import type { FaultedServers } from './fault-targets.js';
@@ -34,6 +36,7 @@ export class OwnServers implements FaultedServers, AsyncDisposable {
   readonly originServer = null;
   readonly upgradeTo: string | undefined;
   readonly settings: Settings;
+  #upgradeVersion: string | null = null;
   readonly #systemSettings: Settings;
   readonly #onServerFile: StartOptions['onServerFile'];
 
@@ -51,12 +54,24 @@ export class OwnServers implements FaultedServers, AsyncDisposable {
   /** Errors: usage, if the servers refuse the user's file; harness; interrupted. */
   static async start(options: OwnServersOptions): Promise<OwnServers> {
     const { binary, sealed, count, tagOf, signal } = options;
+    const upgradeVersion =
+      options.upgradeTo === undefined ? null : await versionOf(options.upgradeTo, signal);
     const password = randomUUID();
     // Only on loopback, and only during the run: a test's own client needs no password.
     const config = `${accountsConfig([[ACCOUNT, USER]], password)}no_auth_user: ${USER}`;
     const given = { binary, sealed, config, tagOf, signal };
     const servers = await NatsCluster.start({ ...given, servers: count });
-    return new OwnServers(servers, options, password);
+    const own = new OwnServers(servers, options, password);
+    own.#upgradeVersion = upgradeVersion;
+    return own;
+  }
+
+  get summary(): ServerSummary {
+    const { version, servers } = this.servers;
+    const upgradeTo = servers.some(({ binary }) => binary === this.upgradeTo)
+      ? this.#upgradeVersion
+      : null;
+    return { version, upgradeTo, config: servers[0]!.configChanges };
   }
 
   async stepDownMeta(): Promise<void> {

@@ -7,18 +7,17 @@ import { LockstepError, usageError } from '../../base/errors.js';
 import { Redactor } from '../../base/redactor.js';
 import { printable } from '../../base/text.js';
 import { closingOnError } from '../../io/closing.js';
+import { checkKeys } from '../../io/usage-errors.js';
 import { sealFile, type SealedConfig } from '../../nats/config/seal.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { untilPlaceable } from '../../nats/jetstream/placement.js';
-import { lacksServer } from '../../drivers/nats/driver.js';
+import { findServer, lacksServer } from '../../nats/servers/binary.js';
 import { CLUSTER_SIZES, NatsCluster } from '../../nats/servers/cluster.js';
-import { findServer } from '../../nats/servers/server.js';
-import { checkKeys } from '../../io/usage-errors.js';
 import { Accounts } from './accounts.js';
-import type { User } from './proxy/admission.js';
 import type { Partitions } from './kit-client.js';
-import { untilRouted } from './routes.js';
 import { NatsFixture } from './nats-fixture.js';
+import type { User } from './proxy/admission.js';
+import { untilRouted } from './routes.js';
 
 /** The options for the servers of a suite. */
 export interface NatsOptions {

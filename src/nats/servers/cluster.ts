@@ -6,12 +6,13 @@
 import { randomUUID } from 'node:crypto';
 import { LockstepError, toErrorData } from '../../base/errors.js';
 import { disposeAll } from '../../io/closing.js';
+import { poll, refuseIfEnded } from '../../io/waits.js';
 import type { SealedConfig } from '../config/seal.js';
 import { settingsFor } from '../connect/settings.js';
 import { untilPlaceable } from '../jetstream/placement.js';
-import { poll, refuseIfEnded } from '../../io/waits.js';
+import { versionOf } from './binary.js';
 import { RouteProxy } from './route-proxy.js';
-import { NatsServer, versionOf } from './server.js';
+import { NatsServer } from './server.js';
 
 export const CLUSTER_SIZES = [1, 3, 5] as const;
 export type ClusterSize = (typeof CLUSTER_SIZES)[number];

@@ -10,9 +10,9 @@ import { LockstepError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { makeDirectory } from '../../io/directory.js';
 import { cannotWrite } from '../../io/output-file.js';
+import { versionOf } from './binary.js';
 import { BINARY, CHOSEN, CURRENT, currentVersion, DEFAULT_VERSION, versionIn } from './cache.js';
 import { downloadVerified, latestRelease, releaseName } from './release.js';
-import { versionOf } from './server.js';
 
 export interface Installation {
   readonly cache: string;

@@ -2,22 +2,17 @@
  * One nats-server process on loopback, with free ports and its own folder, alone or in a cluster.
  * Its log is kept if it fails.
  */
-import { execFile } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { accessSync, constants, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import type { ConfigChanges } from '../../base/config-changes.js';
-import { attempt, LockstepError, toErrorData } from '../../base/errors.js';
+import { LockstepError } from '../../base/errors.js';
 import type { Json } from '../../base/json.js';
-import { plain } from '../../base/one-line.js';
 import { textIn } from '../../io/directory.js';
-import type { Environment } from '../../io/environment.js';
 import { poll, refuseIfEnded } from '../../io/waits.js';
 import { STORE_DIR, type Membership } from '../config/build.js';
 import { sealFile, type SealedConfig } from '../config/seal.js';
-import { BINARY, cacheFolder, CURRENT } from './cache.js';
 import { ConfigFile } from './config-file.js';
 import { keepFolder, makeFolder } from './folder.js';
 import { Holds } from './holds.js';
@@ -61,7 +56,6 @@ const START_WITHIN_MS = 20_000;
 const STOP_WITHIN_MS = 60_000;
 /** More than the server's default `lame_duck_duration` of two minutes. */
 const LAME_DUCK_WITHIN_MS = 150_000;
-const VERSION_WITHIN_MS = 10_000;
 const RELOAD = { withinMs: 10_000, everyMs: 5 };
 const ANSWER_WITHIN_MS = 5_000;
 const LOOK_EVERY_MS = 5;
@@ -76,31 +70,6 @@ const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
 const PORTS = { min: 10_000, below: 32_768 };
 const PORT_TRIES = 20;
 const PORT_TAKEN = 'address already in use';
-
-/** Looks at LOCKSTEP_NATS_SERVER, then on the PATH, then in the cache; null: there is none. */
-export function findServer(env: Environment): string | null {
-  const named = env['LOCKSTEP_NATS_SERVER'];
-  if (named !== undefined && named !== '') return isExecutable(named) ? named : null;
-  const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  const cache = cacheFolder(env);
-  if (cache !== null) folders.push(join(cache, CURRENT));
-  return folders.map((folder) => join(folder, BINARY)).find(isExecutable) ?? null;
-}
-
-/** `2.15.2`. Errors: usage, if the binary prints no version; interrupted. */
-export async function versionOf(binary: string, signal?: AbortSignal): Promise<string> {
-  const output = await promisify(execFile)(binary, ['--version'], {
-    signal,
-    timeout: VERSION_WITHIN_MS,
-  })
-    .then(({ stdout }) => stdout.trim())
-    .catch((error: unknown) => toErrorData(error).message);
-  refuseIfEnded(signal);
-  const version = /^nats-server: v(\d+\.\d+\.\d+\S*)$/.exec(output)?.[1];
-  if (version !== undefined) return version;
-  const text = `${plain(binary)} is not a nats-server: --version says "${plain(output)}"`;
-  throw new LockstepError('usage', text);
-}
 
 /** A nats-server process on the loopback interface, with its own temporary folder. */
 export class NatsServer implements AsyncDisposable {
@@ -481,8 +450,4 @@ function lastWordsIn(log: string): string {
 /** The end of a text, in one line. */
 function endOf(text: string): string {
   return text.slice(-LOG_SHOWN).replaceAll(/\s*\n/g, ' | ');
-}
-
-export function isExecutable(path: string): boolean {
-  return attempt(() => accessSync(path, constants.X_OK)) !== null && statSync(path).isFile();
 }

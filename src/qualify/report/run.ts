@@ -1,6 +1,7 @@
 /** A run with `streams` for a terminal and as a JUnit report. */
 import { sumOf } from '../../base/collections.js';
 import { changeLines } from '../../base/config-changes.js';
+import { serverText } from '../../base/server-summary.js';
 import { counted, duration, grouped, joinLines, printable, section } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { junitKindOf } from '../../report/run-junit.js';
@@ -39,7 +40,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
   const health = Object.entries(unhealthy).map(([server, error]) => `${server}: ${error}`);
   const lines = [
     ...section('scenario', [`${summary.name}, seed ${seed}, ${duration(elapsedMs)}`]),
-    ...section('servers', [`${summary.servers} of nats-server ${versionText(summary)}`]),
+    ...section('servers', [`${summary.servers} of ${serverText(summary)}`]),
     ...section('config', changeLines(summary.config)),
     ...section('faults', few(faults.map(faultText))),
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
@@ -62,12 +63,8 @@ export function streamsRunJunit(summary: StreamsSummary, replay: string): string
     ...streams.map((each) => junitCase(each.name, problemOf(each.verdict, each.reasons))),
     ...reasons.map(({ verdict, text }) => junitCase('the run', problemOf(verdict, [text]))),
   ];
-  const suite = `lockstep run: ${name}, nats-server ${versionText(summary)}`;
+  const suite = `lockstep run: ${name}, ${serverText(summary)}`;
   return renderJunit({ name: suite, cases, seconds: elapsedMs / 1_000 });
-}
-
-export function versionText({ version, upgradeTo }: StreamsSummary): string {
-  return upgradeTo === null ? version : `${version}, upgraded to ${upgradeTo}`;
 }
 
 function orOk(health: readonly string[], streams: readonly StreamResult[]): readonly string[] {

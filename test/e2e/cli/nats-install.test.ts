@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { latestRelease, releaseName } from '../../../src/nats/servers/release.js';
-import { findServer, versionOf } from '../../../src/nats/servers/server.js';
+import { findServer, versionOf } from '../../../src/nats/servers/binary.js';
 import { EXIT } from '../../../src/run/types.js';
 
 type Route = (response: ServerResponse) => unknown;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SERVERS_CODES } from '../../../src/cli/exit-codes.js';
-import { findServer } from '../../../src/nats/servers/server.js';
+import { findServer } from '../../../src/nats/servers/binary.js';
 import { isAlive, onServer, serverFiles } from '../../support/nats/server.js';
 import { lockstep, lockstepHere } from '../../support/cli.js';
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { findServer } from '../../../src/nats/servers/server.js';
+import { findServer } from '../../../src/nats/servers/binary.js';
 import { onServer } from '../../support/nats/server.js';
 
 const DIR = 'examples/docker-compose';

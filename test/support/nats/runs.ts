@@ -1,7 +1,8 @@
 /** Scenarios on real servers. Without a nats-server their suites skip, with the reason. */
 import { describe, expect, it } from 'vitest';
 import { loadHasher } from '../../../src/base/hasher.js';
-import { lacksServer, natsDriver } from '../../../src/drivers/nats/driver.js';
+import { natsDriver } from '../../../src/drivers/nats/driver.js';
+import { lacksServer } from '../../../src/nats/servers/binary.js';
 import type { ClusterEvent } from '../../../src/run/driver.js';
 import { planScenario } from '../../../src/scenario/parse.js';
 import { play, type PlayResult } from '../../../src/run/play.js';

@@ -1,5 +1,5 @@
 /** Says once what the suites of real servers skip for: a skipped test's reason is rarely shown. */
-import { lacksServer } from '../../../src/drivers/nats/driver.js';
+import { lacksServer } from '../../../src/nats/servers/binary.js';
 
 export function setup(): void {
   const lack = lacksServer(process.env);

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NatsCluster } from '../../../src/nats/servers/cluster.js';
-import { findServer, type NatsServer } from '../../../src/nats/servers/server.js';
+import type { NatsServer } from '../../../src/nats/servers/server.js';
+import { findServer } from '../../../src/nats/servers/binary.js';
 
 export function startCluster(): Promise<NatsCluster> {
   return NatsCluster.start({ servers: 3, binary: findServer(process.env)! });

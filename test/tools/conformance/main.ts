@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { parseFlags, runProgram } from '../../support/program.js';
 import { LockstepError, usageError } from '../../../src/base/errors.js';
 import { loadHasher } from '../../../src/base/hasher.js';
-import { lacksServer } from '../../../src/drivers/nats/driver.js';
+import { lacksServer } from '../../../src/nats/servers/binary.js';
 import type { DriverName } from '../../../src/scenario/types.js';
 import { nearest } from '../../../src/io/usage-errors.js';
 import { playCase, skipReason, type Outcome } from './outcome.js';

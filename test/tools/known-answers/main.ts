@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { LockstepError, toErrorData, usageError } from '../../../src/base/errors.js';
-import { findServer } from '../../../src/nats/servers/server.js';
+import { findServer } from '../../../src/nats/servers/binary.js';
 import { CASES } from './cases.js';
 import { markdownOf } from './markdown.js';
 import { playCases, type Answer } from './play.js';

@@ -8,10 +8,9 @@ import { jsonFile } from '../../../src/base/text.js';
 import { parseCount } from '../../../src/base/units.js';
 import { recipeNames } from '../../../src/cli/packaged.js';
 import { seededScenario } from '../../../src/cli/qualify/scenario.js';
-import { binaryOf } from '../../../src/cli/qualify/servers.js';
 import { Signals } from '../../../src/cli/signals.js';
 import { readInput } from '../../../src/io/input-file.js';
-import { versionOf } from '../../../src/nats/servers/server.js';
+import { binaryOf, versionOf } from '../../../src/nats/servers/binary.js';
 import { compare, emptyCell, type Row } from '../../../src/qualify/compare.js';
 import { cellSummary, cellText } from '../../../src/qualify/report/compare.js';
 import { readResults, RESULTS_FILE } from './results.js';
@@ -23,7 +22,7 @@ interface Flags {
 }
 
 async function measure(servers: readonly string[], flags: Flags): Promise<void> {
-  const binaries = servers.map((server) => binaryOf('server', server));
+  const binaries = await Promise.all(servers.map((server) => binaryOf('server', server)));
   const rows = (flags.only?.split(',') ?? recipeNames()).flatMap((name) => {
     const planOf = seededScenario(name, { readFile: readInput, canUpgrade: true });
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade')) return [];

@@ -15,7 +15,7 @@ import { LockstepError } from '../../../src/base/errors.js';
 import { duration } from '../../../src/base/text.js';
 import { parseCount } from '../../../src/base/units.js';
 import { NatsCluster } from '../../../src/nats/servers/cluster.js';
-import { findServer } from '../../../src/nats/servers/server.js';
+import { findServer } from '../../../src/nats/servers/binary.js';
 import { parseFlags, runProgram } from '../../support/program.js';
 import { PAYLOAD_BYTES, Streams } from './streams.js';
 

@@ -8,7 +8,8 @@ import { connect } from 'nats';
 import { LockstepError } from '../../../src/base/errors.js';
 import { loadHasher } from '../../../src/base/hasher.js';
 import { parseCount } from '../../../src/base/units.js';
-import { findServer, NatsServer } from '../../../src/nats/servers/server.js';
+import { NatsServer } from '../../../src/nats/servers/server.js';
+import { findServer } from '../../../src/nats/servers/binary.js';
 import { parseFlags, runProgram } from '../../support/program.js';
 import { mistakesOf, runTrial, type Trial } from './trial.js';
 

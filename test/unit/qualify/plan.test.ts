@@ -73,7 +73,7 @@ describe('a scenario with streams', () => {
     ['run nats/full-mirror --on sim', 'with --on nats'],
     ['sweep nats/full-mirror --seeds 1', 'with --on nats'],
     ['run nats/full-mirror --on nats --cluster', 'only on servers that lockstep starts'],
-    ['run nats/full-mirror --on nats --nats-server 0.0.1', 'nats install 0.0.1'],
+    ['run nats/full-mirror --on nats --nats-server 2.0.1', 'nats install 2.0.1'],
     ['run --on sim --fault stop=leader,at=1ms', 'only real servers'],
     ['run --on threads --fault truncate=leader,at=1ms', 'only real servers'],
     ['run --on nats --fault update=max_msgs:5,at=1ms', 'a scenario with streams'],

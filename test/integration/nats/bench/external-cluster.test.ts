@@ -6,7 +6,7 @@ import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
 import { openConnection } from '../../../../src/nats/connect/connection.js';
 import { untilPlaceable } from '../../../../src/nats/jetstream/placement.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { lockstep } from '../../../support/cli.js';
 import { onServers } from '../../../support/nats/runs.js';

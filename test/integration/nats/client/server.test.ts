@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { sweep } from '../../../../src/nats/servers/folder.js';
-import { findServer, NatsServer } from '../../../../src/nats/servers/server.js';
+import { NatsServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { Client, isAlive, onServer, startServer } from '../../../support/nats/server.js';
 
 it('server: uses the named binary, else the first on the PATH', () => {

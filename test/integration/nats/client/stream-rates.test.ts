@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ManagedCluster } from '../../../../src/drivers/nats/managed-cluster.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { measureStreams } from '../../../../src/drivers/nats/stream-rates.js';
 import { onServer } from '../../../support/nats/server.js';
 

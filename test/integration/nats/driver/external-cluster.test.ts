@@ -5,7 +5,7 @@ import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
 import { openConnection } from '../../../../src/nats/connect/connection.js';
 import { natsDriverOn } from '../../../../src/drivers/nats/driver.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { planScenario } from '../../../../src/scenario/parse.js';
 import { play, type PlayResult } from '../../../../src/run/play.js';

@@ -1,6 +1,7 @@
 import { connect } from 'nats';
 import { expect, test } from '../../../../src/kit/vitest/index.js';
-import { findServer, NatsServer } from '../../../../src/nats/servers/server.js';
+import { NatsServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { JOBS, startReader, startWorker } from '../../../support/nats/services.js';
 

@@ -289,7 +289,7 @@ onServers('the search', () => {
       const env = { DB: 'postgres://shop:sesame-of-a-url@db/shop', WORD: login.password };
       const error: unknown = await withNats(
         async ({ nats }) => {
-          await (await nats.stream(JOBS)).publish({ body: 'sesame in a body' });
+          await (await nats.stream(JOBS)).publish({ subject: 'jobs.a', body: 'sesame in a body' });
           await nats.service('echo "$DB $WORD"; exit 1', { env });
         },
         { outDir, natsOptions },

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import type { Comparison } from '../../../../src/qualify/report/compare.js';
 import type { StreamsSweepSummary } from '../../../../src/qualify/report/sweep.js';
 import type { StreamsSummary } from '../../../../src/qualify/run.js';

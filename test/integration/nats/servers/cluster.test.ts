@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { NatsCluster, type ClusterOptions } from '../../../../src/nats/servers/cluster.js';
-import { findServer, versionOf, type NatsServer } from '../../../../src/nats/servers/server.js';
+import type { NatsServer } from '../../../../src/nats/servers/server.js';
+import { findServer, versionOf } from '../../../../src/nats/servers/binary.js';
 import { onServer } from '../../../support/nats/server.js';
 
 const binary = findServer(process.env)!;
@@ -64,7 +65,9 @@ onServer('cluster: three servers', () => {
       .catch((error: unknown) => error)
       .finally(() => vi.unstubAllEnvs());
     expect(failure).toMatchObject({ code: 'harness' });
-    expect((failure as Error).message).toMatch(/^nats-server ended with code 1; .*server\.conf:2/);
+    expect((failure as Error).message).toMatch(
+      /^nats-server ended with code 1; .*server\.conf:\d+:1: interface conversion/,
+    );
     expect(readdirSync(dir)).toHaveLength(3);
     rmSync(dir, { recursive: true });
   });

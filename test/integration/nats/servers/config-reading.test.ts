@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { attempt } from '../../../../src/base/errors.js';
 import { writeConfig } from '../../../../src/nats/config/write.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { CONFIG_ENV, configTexts, damagedTexts } from '../../../support/nats/config-text.js';
 import { digestOf, parsed } from '../../../support/nats/config-values.js';
 import { onServer } from '../../../support/nats/server.js';

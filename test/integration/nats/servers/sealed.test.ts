@@ -13,7 +13,7 @@ import { ClientInsides } from '../../../../src/nats/connect/client-internals.js'
 import { settingsFor } from '../../../../src/nats/connect/settings.js';
 import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
 import { OwnedProcess } from '../../../../src/nats/servers/owned-process.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { lockstep } from '../../../support/cli.js';
 import { operated } from '../../../support/nats/jwt.js';
 import { Outside } from '../../../support/nats/outside.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { QueuedSweep } from '../../../../src/sweep/farm/sweeps.js';
 import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { WorkQueue } from '../../../../src/sweep/farm/work-queue.js';
 import type { FarmSummary } from '../../../../src/sweep/farm/summary.js';

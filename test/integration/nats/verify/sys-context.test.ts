@@ -4,7 +4,7 @@ import { JetStreamAccess } from '../../../../src/nats/jetstream/access.js';
 import { Secret } from '../../../../src/base/secret.js';
 import { API_ERROR } from '../../../../src/nats/assumptions.js';
 import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
-import { findServer } from '../../../../src/nats/servers/server.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
 import { resolveSettings, type Settings } from '../../../../src/nats/connect/settings.js';
 import { countReplicas } from '../../../../src/verify/replicas/ask-counts.js';
 import { Client, onServer } from '../../../support/nats/server.js';
