@@ -27,7 +27,7 @@ export function axis({ fromMs, toMs }: View, x: Scale, height: number): SVGEleme
 axis.height = 20;
 
 /** The next of 1, 2, 5, 10, 20, … */
-function stepOf(ms: number): number {
+export function stepOf(ms: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(ms, 1e-3)));
   return power * ([1, 2, 5].find((each) => each * power >= ms) ?? 10);
 }

@@ -1,6 +1,6 @@
 /** The cursor: a slider that moves it, and the state of each replica at its time. */
 import type { Lane, Mark, ReportData } from '../src/report/html/types.js';
-import { button, el } from './dom.js';
+import { button, el, table } from './dom.js';
 import type { View } from './view.js';
 import { counted, faultName, number, roleName, time } from './words.js';
 
@@ -90,12 +90,4 @@ function nearOf({ faults, marks, operations, timesMs }: ReportData, atMs: number
 export function textOf({ slot, text, count }: Mark): string {
   const more = count === 1 ? '' : ` (and ${counted(count - 1, 'similar event')})`;
   return `${slot === '' ? '' : `${slot}: `}${text}${more}`;
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): HTMLElement {
-  const cells = (tag: 'th' | 'td', texts: readonly string[]): HTMLElement[] =>
-    texts.map((text) => el(tag, tag === 'th' ? { scope: 'col' } : {}, text));
-  const body = rows.map((row) => el('tr', {}, ...cells('td', row)));
-  const parts = [el('thead', {}, el('tr', {}, ...cells('th', head))), el('tbody', {}, ...body)];
-  return el('div', { class: 'wide', tabindex: 0 }, el('table', {}, ...parts));
 }

@@ -29,3 +29,11 @@ export function button(text: string, onClick: () => void): HTMLButtonElement {
   element.addEventListener('click', onClick);
   return element;
 }
+
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): HTMLElement {
+  const cells = (tag: 'th' | 'td', texts: readonly string[]): HTMLElement[] =>
+    texts.map((text) => el(tag, tag === 'th' ? { scope: 'col' } : {}, text));
+  const body = rows.map((row) => el('tr', {}, ...cells('td', row)));
+  const parts = [el('thead', {}, el('tr', {}, ...cells('th', head))), el('tbody', {}, ...body)];
+  return el('div', { class: 'wide', tabindex: 0 }, el('table', {}, ...parts));
+}

@@ -1,19 +1,22 @@
 /**
  * The lanes: one for each replica, server and service with its roles and faults, others for links,
- * the origin, streams and the calls of clients.
+ * the origin, streams, skips and the calls of clients.
  */
 import { isFinding } from '../src/report/html/marks.js';
 import type { FaultBand, Lane, Mark, ReportData, Span } from '../src/report/html/types.js';
 import { axis, LEFT, RIGHT } from './axis.js';
 import { drawCalls, heightOfCalls, stackCalls } from './calls.js';
 import { el, svg } from './dom.js';
+import { drawSkips } from './skip-lane.js';
 import type { Scale, View } from './view.js';
-import { LETTER, number, roleName, shortened, time } from './words.js';
+import { LETTER, roleName, time, wrapped } from './words.js';
 
 const ROW = 42;
 const BAR = 16;
 const TOP = 22;
-const NAME_MAX = 11;
+const NAME = { letters: 10, lines: 3, lineHeight: 11 };
+const SKIPS = 'skips';
+const SKIPS_ROW = 26;
 const CALLS = 'calls';
 
 interface Row {
@@ -30,7 +33,8 @@ export function lanes(view: View): HTMLElement {
   const draw = (): void => {
     const width = Math.max(320, box.clientWidth);
     const x = scaleOf(view, width);
-    const callsTop = rows.length * ROW + TOP;
+    const skipsTop = rows.length * ROW + TOP;
+    const callsTop = skipsTop + (report.skips.length > 0 ? SKIPS_ROW : 0);
     const height = callsTop + heightOfCalls(callRows);
     const label = 'Roles, faults and findings over time';
     const size = { width, height: height + axis.height };
@@ -45,7 +49,11 @@ export function lanes(view: View): HTMLElement {
       calls.append(...drawCalls(view, callRows, x, callsTop));
       picture.append(calls);
     }
-    picture.append(...drawSkips(view, rows, x));
+    if (report.skips.length > 0) {
+      const skips = namedGroup(SKIPS, skipsTop);
+      skips.append(...drawSkips(view, x, skipsTop, width));
+      picture.append(skips);
+    }
     box.replaceChildren(picture);
   };
   box.addEventListener('click', ({ clientX }) => {
@@ -93,8 +101,10 @@ function drawStall(view: View, x: Scale, height: number): SVGElement[] {
 }
 
 function namedGroup(name: string, top: number): SVGElement {
-  const place = { class: 'name', x: 0, y: top + BAR - 4 };
-  const label = svg('text', place, shortened(name, NAME_MAX), svg('title', {}, name));
+  const lines = wrapped(name, NAME.letters, NAME.lines).map((line, at) =>
+    svg('tspan', { x: 0, y: top + BAR - 4 + at * NAME.lineHeight }, line),
+  );
+  const label = svg('text', { class: 'name' }, ...lines, svg('title', {}, name));
   return svg('g', { 'data-lane': name }, label);
 }
 
@@ -157,20 +167,6 @@ function drawFault(fault: FaultBand, top: number, x: Scale, end: number): SVGEle
     group.append(svg('text', { class: 'kind', x: right, y: top + 11 }, kind));
   }
   return group;
-}
-
-/** Batches that skip a gap, in the lane of the leader that proposed them. */
-function drawSkips(view: View, rows: readonly Row[], x: Scale): SVGElement[] {
-  return view.report.skips.flatMap(({ atMs, slot, first, last, batches, sequences, refused }) => {
-    const at = rows.findIndex(({ name }) => name === slot);
-    if (at < 0 || !view.shows(atMs)) return [];
-    const refusals = refused === 0 ? '' : `, ${refused} refused`;
-    const range = `${number(sequences)} sequences, ${first} to ${last}`;
-    const title = `${slot} skips ${range}, in ${batches === 1 ? '1 batch' : `${batches} batches`}${refusals}`;
-    const place = { x: x(atMs) - 1, y: at * ROW + TOP - 4, width: 3, height: 5 };
-    const kind = refused === 0 ? 'skip' : 'skip refused';
-    return [svg('rect', { class: kind, ...place }, svg('title', {}, title))];
-  });
 }
 
 function drawFindings(view: View, x: Scale, height: number): SVGElement[] {

@@ -19,7 +19,7 @@ export function legend(report: ReportData): HTMLElement {
     ['frozen', 'role frozen', spans.some(({ isFrozen }) => isFrozen)],
     ['stall', 'stall', stall !== null],
     ['fault', 'band', faults.some(({ state }) => state === 'installed')],
-    ['gap skipped', 'skip', skips.length > 0],
+    ['skip accepted', 'skip', skips.length > 0],
     ['skip refused', 'skip refused', skips.some(({ refused }) => refused > 0)],
     ['call', 'call answered', states.has('answered')],
     ['no response', 'call unanswered', states.has('unanswered')],

@@ -49,12 +49,24 @@ export function counted(count: number, thing: string): string {
   return `${number(count)} ${thing}${count === 1 ? '' : 's'}`;
 }
 
+export function batches(count: number): string {
+  return `${number(count)} ${count === 1 ? 'batch' : 'batches'}`;
+}
+
 export function list(words: readonly string[]): string {
   return LIST.format(words);
 }
 
 export function shortened(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+}
+
+/** Breaks a name into lines, after a hyphen or a space if it has one. The last line may be cut. */
+export function wrapped(name: string, letters: number, lines: number): string[] {
+  if (name.length <= letters || lines === 1) return [shortened(name, letters)];
+  const start = name.slice(0, letters);
+  const end = /^.+[-_. ]/.exec(start)?.[0].length ?? letters;
+  return [name.slice(0, end), ...wrapped(name.slice(end), letters, lines - 1)];
 }
 
 export function roleName({ role, isFrozen }: Span): string {

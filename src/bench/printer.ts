@@ -8,18 +8,10 @@ import {
   figureLine,
   latencyLines,
   notMeasuredLine,
-  ratioLines,
+  ratioSection,
   scaleLine,
 } from './text.js';
 import type { BenchResult, FaultReport, Figure } from './types.js';
-
-const RATIO_NOTE =
-  'above 1 x: threads are faster; they share memory, servers use sockets and files';
-const FAULT_NOTES = [
-  'after an election both wait 100 to 200 ms here, as nats-server does',
-  'threads see a kill at once; servers wait 4 to 9 s for a silent leader',
-  'a fault after which only one side elected has no ratio',
-];
 
 export class BenchPrinter {
   readonly #drivers: readonly DriverName[];
@@ -50,15 +42,15 @@ export class BenchPrinter {
   }
 
   /** @param earlier  the path of what it was compared with */
-  ended({ notMeasured, ratios, comparison }: BenchResult, earlier: string): void {
+  ended(result: BenchResult, earlier: string): void {
+    const { notMeasured, comparison } = result;
     this.#flush();
     if (this.#faults.length > 0) this.#write(scaleLine(this.#faults));
     for (const each of notMeasured) this.#write(notMeasuredLine(each));
     if (this.#faults.length > 0) {
       this.#section(latencyLines(this.#faults, (fault) => this.#labelOf(fault)));
     }
-    const notes = this.#faults.length > 0 ? FAULT_NOTES : [];
-    if (ratios.length > 0) this.#section([...ratioLines(ratios), RATIO_NOTE, ...notes]);
+    if (result.ratios.length > 0) this.#section(ratioSection(result));
     if (comparison !== null) this.#section(comparisonLines(comparison, earlier));
   }
 

@@ -6,6 +6,7 @@ import { chartHead, chartOf } from './chart.js';
 import type { LatencySummary } from './latencies.js';
 import {
   PHASES,
+  type BenchResult,
   type FaultReport,
   type Figure,
   type NotMeasured,
@@ -21,9 +22,20 @@ const FAULT_COLUMNS = [9, 9, 9, 9, 4];
 /** Digits that are worth reading. */
 const DIGITS = 3;
 
+const RATIO_NOTE =
+  'above 1 x: threads are faster; they share memory, servers use sockets and files';
+const FAULT_NOTES = [
+  'after an election both wait 100 to 200 ms here, as nats-server does',
+  'threads see a kill at once; servers wait 4 to 9 s for a silent leader',
+  'a fault after which only one side elected has no ratio',
+];
+
 export function headLine(who: string, runs: number): string {
-  const samples = runs === 1 ? 'one run of each' : `medians of ${runs} runs, with the range`;
-  return `${who}; ${samples}`;
+  return `${who}; ${samplesText(runs)}`;
+}
+
+export function samplesText(runs: number): string {
+  return runs === 1 ? 'one run of each' : `medians of ${runs} runs, with the range`;
 }
 
 /** `gap  83.2 ms  81.7 to 90  1,000,000 sequences, an entry for each`. */
@@ -101,6 +113,12 @@ function faultRow([name, ...cells]: readonly string[]): string {
   const [first, ...widths] = FAULT_COLUMNS;
   const right = cells.map((cell, at) => cell.padStart(widths[at] ?? 0));
   return [name!.padEnd(first!), ...right].join('  ');
+}
+
+/** The ratios, and what explains them. No lines if there are none. */
+export function ratioSection({ ratios, faults }: BenchResult): string[] {
+  if (ratios.length === 0) return [];
+  return [...ratioLines(ratios), RATIO_NOTE, ...(faults.length > 0 ? FAULT_NOTES : [])];
 }
 
 /** Both figures, and how many times better the first is. */

@@ -56,6 +56,26 @@ export const LOST: readonly Event[] = [
   }),
 ];
 
+export function batch(ms: number, term: number, first: number, code?: string): Event {
+  const refused = code === undefined ? null : { code };
+  const slot = `r${term}`;
+  return at(ms, 'propose', { slot, what: 'skips', term, first, last: first + 9_999, refused });
+}
+
+/** r1 steps down in the middle of a skip. The file has the events of r2 before the last of r1. */
+export const MID_SKIP: readonly Event[] = [
+  at(0, 'run', { name: 'a step-down', driver: 'threads', seed: 1, version: '0.1.0' }),
+  at(0, 'firstDelivery'),
+  at(0, 'role', { slot: 'r1', role: 'leader', term: 1 }),
+  batch(600, 1, 25_001),
+  at(610, 'role', { slot: 'r2', role: 'leader', term: 2 }),
+  batch(620, 2, 35_001),
+  batch(605, 1, 35_001, 'transferring'),
+  at(605, 'rollback', { slot: 'r1', to: { seq: 25_000 } }),
+  at(2_000, 'progress', { slot: 'r2', last: 45_001, messages: 25_001 }),
+  at(2_000, 'summary', { summary: { verdict: 'held', replay: 'lockstep run' }, reasons: [] }),
+];
+
 /** A service that is killed, restarted and answers wrongly, on a server that is frozen. */
 export const SERVICE_TEST: readonly Event[] = [
   at(0, 'run', { name: 'a shop', driver: 'nats', seed: 1, version: '0.1.0' }),

@@ -3,14 +3,16 @@ import { join } from 'node:path';
 import { loadHasher } from '../../base/hasher.js';
 import { measureGroups } from '../../bench/bench.js';
 import { measureSpeed } from '../../bench/machine-speed.js';
+import { benchData } from '../../bench/page.js';
 import { BenchPrinter } from '../../bench/printer.js';
 import { resultOf } from '../../bench/result.js';
-import { headLine, valueText } from '../../bench/text.js';
+import { headLine, samplesText, valueText } from '../../bench/text.js';
 import type { BenchResult } from '../../bench/types.js';
-import { BENCH_FILE } from '../../io/layout.js';
+import { BENCH_FILE, PAGE_FILE } from '../../io/layout.js';
 import { OutputFolder } from '../../io/output-folder.js';
 import { version } from '../../io/version.js';
-import { counted, jsonLine, printable } from '../../base/text.js';
+import { counted, jsonLine, listed, printable } from '../../base/text.js';
+import { renderPage } from '../../report/html/document.js';
 import { EXIT } from '../../run/types.js';
 import { benchRequest, type BenchFlags } from './request.js';
 import { EXIT_SLOWER } from '../exit-codes.js';
@@ -19,12 +21,15 @@ import { Signals } from '../signals.js';
 import { StatusLine } from '../status-line.js';
 import { warn } from '../warn.js';
 
+const QUICK_NOTE = '--quick: too little work for figures to quote';
+
 export async function bench(scenario: string | undefined, flags: BenchFlags): Promise<number> {
   const hasher = await loadHasher();
   const request = benchRequest(scenario, flags, hasher);
   const { drivers, groups, notMeasured, runs, work, earlier } = request;
   const { outDir, compare = '' } = flags;
-  const options = { option: '--out-dir', writes: [BENCH_FILE], reads: [compare], onWarning: warn };
+  const writes = [BENCH_FILE, PAGE_FILE];
+  const options = { option: '--out-dir', writes, reads: [compare], onWarning: warn };
   using folder = outDir === undefined ? null : await OutputFolder.open(outDir, options);
   using signals = new Signals();
   const status = statusStream(flags);
@@ -68,11 +73,14 @@ export async function bench(scenario: string | undefined, flags: BenchFlags): Pr
     isCutShort: signals.asked.aborted,
   });
   printer.ended(result, compare);
-  if (flags.quick === true && flags.quiet !== true)
-    print('--quick: too little work for figures to quote');
+  if (flags.quick === true && flags.quiet !== true) print(QUICK_NOTE);
   folder?.write(BENCH_FILE, `${JSON.stringify(result, null, 2)}\n`);
+  const remarks = [samplesText(runs), ...(flags.quick === true ? [QUICK_NOTE] : [])];
+  folder?.write(PAGE_FILE, renderPage(benchData(result, { who, remarks, earlier: compare })));
   if (flags.json === true) process.stdout.write(jsonLine(result));
-  if (outDir !== undefined && flags.quiet !== true) print(`wrote ${join(outDir, BENCH_FILE)}`);
+  if (outDir !== undefined && flags.quiet !== true) {
+    print(`wrote ${listed(writes.map((name) => join(printable(outDir), name)))}`);
+  }
   if (signals.asked.aborted) warn('interrupted: only finished runs are reported');
   return exitOf(result);
 }

@@ -1,8 +1,10 @@
 /** Writes the files of a sweep: a JUnit report, its summary, and files for failed seeds. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { loadHasher } from '../../base/hasher.js';
 import { toErrorData } from '../../base/errors.js';
-import { jsonFile } from '../../base/text.js';
-import { seedEventsFile, SUMMARY_FILE } from '../../io/layout.js';
+import { jsonFile, printable } from '../../base/text.js';
+import { pageFileOf, seedEventsFile, SUMMARY_FILE } from '../../io/layout.js';
 import type { OutputFile } from '../../io/output-file.js';
 import { OutputFolder } from '../../io/output-folder.js';
 import { withReplays } from '../../sweep/replay/replay-files.js';
@@ -10,7 +12,7 @@ import { logSeed } from '../../sweep/seed-log.js';
 import type { SweepSubject } from '../../sweep/seeds.js';
 import type { SweepSummary } from '../../sweep/summary.js';
 import { junitFile } from '../junit-file.js';
-import type { SummaryFlags } from '../output-flags.js';
+import { statusStream, type SummaryFlags } from '../output-flags.js';
 import type { StatusStream } from '../status-line.js';
 import type { SweepShrink } from './request.js';
 import { warn } from '../warn.js';
@@ -26,16 +28,19 @@ export class SweepFiles implements Disposable {
   readonly #junit: OutputFile | null;
   readonly #folder: OutputFolder | null;
   readonly #reads: readonly string[];
+  readonly #status: StatusStream;
   #saving: NodeJS.Timeout | undefined;
 
   private constructor(
     junit: OutputFile | null,
     folder: OutputFolder | null,
     reads: readonly string[],
+    status: StatusStream,
   ) {
     this.#junit = junit;
     this.#folder = folder;
     this.#reads = reads;
+    this.#status = status;
   }
 
   /**
@@ -50,7 +55,7 @@ export class SweepFiles implements Disposable {
     try {
       // The report may be in the folder, so the folder is opened first.
       const report = junitFile(flags, { reads, outDir });
-      return new SweepFiles(report, folder, reads);
+      return new SweepFiles(report, folder, reads, statusStream(flags));
     } catch (error) {
       folder?.discard();
       folder?.[Symbol.dispose]();
@@ -100,7 +105,11 @@ export class SweepFiles implements Disposable {
     // well.
     const played = summary.failed.filter(({ verdict }) => verdict !== 'harness');
     for (const { seed, replay } of played.slice(0, EVENT_FILES_MAX)) {
-      await logSeed(subject, seed, { hasher, folder, name: seedEventsFile(seed), replay });
+      const name = seedEventsFile(seed);
+      await logSeed(subject, seed, { hasher, folder, name, replay });
+      const page = join(folder.path, pageFileOf(name));
+      // A write that failed has printed its own warning.
+      if (existsSync(page)) this.#status.write(`report of seed ${seed}: ${printable(page)}\n`);
     }
   }
 

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { LockstepError } from '../../base/errors.js';
-import type { ReportData } from './types.js';
+import type { PageData } from './types.js';
 
 /** Reports of every release have this element, so it identifies them. */
 const DATA_ELEMENT = '<script id="story"';
@@ -15,7 +15,7 @@ export function isPage(text: string): boolean {
   return text.includes(DATA_ELEMENT);
 }
 
-export function renderPage(report: ReportData): string {
+export function renderPage(report: PageData): string {
   const program = part('page.js');
   const allowed = `'sha256-${createHash('sha256').update(program).digest('base64')}'`;
   const policy = `default-src 'none'; style-src 'unsafe-inline'; script-src ${allowed}`;
@@ -37,7 +37,7 @@ ${DATA_ELEMENT} type="application/json">${jsonInPage(report)}</script>
 `;
 }
 
-function titleOf({ name, verdict }: ReportData): string {
+function titleOf({ name, verdict }: PageData): string {
   return `${verdict ?? 'not finished'}: ${name || 'lockstep'}`;
 }
 

@@ -4,6 +4,8 @@
  */
 import { getOrInsert } from '../../base/collections.js';
 import { listOf, objectOf, textOf, type Json } from '../../base/json.js';
+import { slotOf } from '../../base/member.js';
+import { grouped } from '../../base/text.js';
 import { listOf as gapsIn, packed, type Gapped } from '../../base/packed-gaps.js';
 import { type BucketSeries, TimeAxis } from './buckets.js';
 import { FaultBands } from './faults.js';
@@ -11,6 +13,7 @@ import { numberOf, numberOrNull } from './fields.js';
 import { LaneBuilder } from './lanes.js';
 import { isFinding, Marks } from './marks.js';
 import { OperationBars } from './operations.js';
+import { SkipBatches } from './skip-batches.js';
 import { focusOn, locateStall, Pauses } from './stall.js';
 import { Trace } from './trace.js';
 import type {
@@ -39,6 +42,7 @@ export class ReportBuilder {
   readonly #marks = new Marks(this.#axis);
   readonly #calls = new OperationBars(this.#axis);
   readonly #skips: BucketSeries<Skips> = this.#axis.series(joinedSkips);
+  readonly #skipBatches = new SkipBatches();
   readonly #pauses = new Pauses();
   readonly #trace = new Trace();
   #run: Json = {};
@@ -107,6 +111,7 @@ export class ReportBuilder {
       operations: this.#calls.all(originMs),
       trace: this.#trace.rows().map(shifted),
       skips: skips.map(shifted),
+      skipList: this.#skipBatches.build(originMs),
       gaps,
     };
   }
@@ -206,6 +211,9 @@ export class ReportBuilder {
       case 'propose':
         this.#addProposal(atMs, slot, event);
         return true;
+      case 'rollback':
+        this.#skipBatches.addRollback(slot, event);
+        return true;
       default:
         return this.#addMark(kind, atMs, slot, event);
     }
@@ -222,7 +230,7 @@ export class ReportBuilder {
       const text = `${textOf(event['who'])} was ${numberOf(event, 'byMs')} ms late`;
       marks.add(atMs, 'late', '', text);
     } else if (kind === 'transfer') {
-      const text = `leadership transfer to ${textOf(event['to'])} ${textOf(event['state'])}`;
+      const text = `leadership transfer to ${slotOf(textOf(event['to']))} ${textOf(event['state'])}`;
       marks.add(atMs, 'transfer', slot, text);
     } else if (kind === 'condition') {
       const text = `mirror ${textOf(event['condition'])}: ${textOf(event['reason'])}`;
@@ -244,10 +252,11 @@ export class ReportBuilder {
     const isRefused = error['code'] !== undefined;
     const what = textOf(event['what']);
     if (isRefused) {
-      const text = `${what} ${first} to ${last} refused: ${textOf(error['code'])}`;
+      const text = `${what} ${grouped(first)} to ${grouped(last)} refused: ${textOf(error['code'])}`;
       this.#marks.add(atMs, 'refusal', slot, text);
     }
     if (what === 'messages' || what === 'identity') return;
+    this.#skipBatches.addBatch(atMs, slot, event);
     const sequences = isRefused ? 0 : last - first + 1;
     const refused = isRefused ? 1 : 0;
     const skips = { atMs, slot, first, last, batches: 1, sequences, refused };

@@ -2,6 +2,7 @@
  * The content of a run's HTML report: plain data that the page carries as JSON. Its size has a
  * bound, whatever the length of the run. Times are milliseconds since the first delivery.
  */
+import type { BenchData } from './bench-types.js';
 
 /** `changes`: several roles, each too short to be drawn. `absent`: not a member of the cluster. */
 export type LaneRole =
@@ -110,6 +111,30 @@ export interface Skips {
   readonly refused: number;
 }
 
+/** One batch that a leader proposed to skip a gap. */
+export interface SkipBatch {
+  readonly atMs: number;
+  readonly slot: string;
+  readonly term: number;
+  readonly first: number;
+  readonly last: number;
+  /** The code of the refusal. Null: the batch was accepted. */
+  readonly refused: string | null;
+  /** The sequence to which the refusal took the cursor back. Null: there was no rollback. */
+  readonly rolledBackTo: number | null;
+}
+
+export interface SkipList {
+  /** The batches around the first refusal, or else the first ones. */
+  readonly listed: readonly SkipBatch[];
+  /** Numbers of batches in the whole run. */
+  readonly accepted: number;
+  readonly refused: number;
+  /** The sequences of all accepted batches, and of the largest one. */
+  readonly sequences: number;
+  readonly largest: number;
+}
+
 export interface Stall extends Interval {
   /** The part of the interval that counts toward the limit. */
   readonly ms: number;
@@ -166,5 +191,9 @@ export interface ReportData {
   /** How many messages equal the origin's, and on which replicas; null: the events do not say. */
   readonly compared: { readonly equal: number; readonly replicas: readonly string[] } | null;
   readonly skips: readonly Skips[];
+  readonly skipList: SkipList;
   readonly gaps: Gaps;
 }
+
+/** What a page can carry. */
+export type PageData = ReportData | BenchData;

@@ -105,6 +105,8 @@ describe('cli: bench', () => {
     expect(first.slice(0, 7)).toEqual(['3 replicas on threads; one run of each', ...atRest]);
     expect(first).toEqual(expect.arrayContaining([...struck, 'slow disk', 'latency']));
     const result = JSON.parse(readFileSync(join(dir, 'bench.json'), 'utf8')) as BenchResult;
+    expect(stdout).toContain(`wrote ${join(dir, 'bench.json')} and ${join(dir, 'report.html')}`);
+    expect(readFileSync(join(dir, 'report.html'), 'utf8')).toContain('"title":"step-down"');
     expect(result).toMatchObject({ schema: 1, verdict: 'held', work: { messages: 1_000 } });
     expect(result.figures.map(({ name }) => name)).toEqual(expect.arrayContaining(atRest));
     expect(result.faults.map(({ name, lost }) => [name, lost])).toEqual(

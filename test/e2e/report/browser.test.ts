@@ -1,14 +1,23 @@
 /** The HTML report in a real Chromium, from a file on disk and without a network. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import axe, { type AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { benchData } from '../../../src/bench/page.js';
+import type { BenchResult } from '../../../src/bench/types.js';
 import { renderPage } from '../../../src/report/html/document.js';
 import { findChromium, launchChromium } from '../../support/browser.js';
-import { FROZEN, LOST, stalledEnd, SERVICE_TEST, reportOf } from '../../support/html-report.js';
+import {
+  FROZEN,
+  LOST,
+  MID_SKIP,
+  stalledEnd,
+  SERVICE_TEST,
+  reportOf,
+} from '../../support/html-report.js';
 
 describe.skipIf(findChromium() === null)('page: in a browser', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-page-'));
@@ -32,8 +41,15 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
 
   const count = (selector: string): Promise<number> => page.locator(selector).count();
 
+  async function brokenRules(): Promise<string[]> {
+    await page.evaluate(axe.source);
+    const { violations } = await page.evaluate<AxeResults>('axe.run()');
+    return violations.map(({ id }) => id);
+  }
+
   it('lanes, faults and findings are as many as in the events, and the console is silent', async () => {
-    expect(await count('[data-lane]')).toBe(2);
+    expect(await count('[data-lane^="r"]')).toBe(2);
+    expect(await count('[data-lane="skips"] .skip')).toBe(1);
     expect(await count('[data-fault]')).toBe(1);
     expect(await count('[data-listed]')).toBe(2);
     expect(await count('[data-finding]')).toBe(1);
@@ -43,7 +59,7 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
   });
 
   it('opens at the finding; the keyboard and a click on a fault lead elsewhere', async () => {
-    const moment = page.locator('h2').first();
+    const moment = page.locator('[aria-live] h2');
     expect(await moment.textContent()).toBe('At 2.9 s');
     await page.getByRole('button', { name: 'kill' }).click();
     expect(await moment.textContent()).toBe('At 2 s');
@@ -69,6 +85,52 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
     expect(await narrow.jsonValue()).toBe(true);
   });
 
+  it.each([
+    { width: 1_280, height: 720 },
+    { width: 500, height: 720 },
+  ])('a refused skip is on the first screen at $width px', async (size) => {
+    await page.setViewportSize(size);
+    writeFileSync(file, renderPage(reportOf(MID_SKIP)));
+    await page.reload();
+    const rows = await page.locator('.skip-list li').allInnerTexts();
+    expect(rows.map((row) => row.split(/\n+/))).toEqual([
+      ['600 ms', 'r1, term 1', '25,001 to 35,000', 'accepted'],
+      ['605 ms', 'r1, term 1', '35,001 to 45,000', 'refused (transferring), rolled back to 25,000'],
+      ['620 ms', 'r2, term 2', '35,001 to 45,000', 'accepted: the next leader continues here'],
+    ]);
+    const last = (await page.locator('.skip-list .outcome').last().boundingBox())!;
+    expect(last.y + last.height).toBeLessThan(size.height);
+    await page.waitForFunction('document.documentElement.scrollWidth <= innerWidth');
+    expect(await page.locator('.on-skip').textContent()).toBe('2 batches accepted, 1 refused');
+    expect(await brokenRules()).toEqual([]);
+  });
+
+  it('a long name is wrapped, not cut', async () => {
+    const named = SERVICE_TEST.map((event) =>
+      event['slot'] === 'shop' ? { ...event, slot: 'lockstep-service' } : event,
+    );
+    writeFileSync(file, renderPage(reportOf(named)));
+    await page.reload();
+    const lines = page.locator('[data-lane="lockstep-service"] tspan');
+    expect(await lines.allTextContents()).toEqual(['lockstep-', 'service']);
+  });
+
+  it('a benchmark: a chart for each fault, with a bar for each measured part', async () => {
+    const stored = readFileSync('results/bench.json', 'utf8');
+    const result = JSON.parse(stored) as BenchResult;
+    const heading = { who: 'a <b>cluster</b>', remarks: [], earlier: '' };
+    writeFileSync(file, renderPage(benchData(result, heading)));
+    await page.reload();
+    await page.locator('.latency svg').last().waitFor();
+    const parts = result.faults.flatMap(({ timeline }) => timeline.slowestMs);
+    expect(await page.locator('h1').textContent()).toBe('Benchmark: a <b>cluster</b>');
+    expect(await page.locator('h3').allTextContents()).toContain('step-down');
+    expect(await count('.latency svg')).toBe(result.faults.length);
+    expect(await count('.slowest')).toBe(parts.filter((ms) => ms !== null).length);
+    expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
+    expect(await brokenRules()).toEqual([]);
+  });
+
   it('a stalled run: the stall, its cause, the frozen leader and a learner', async () => {
     writeFileSync(file, renderPage(reportOf([...FROZEN, stalledEnd(260)])));
     await page.reload();
@@ -90,9 +152,7 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
     expect(await page.locator('.suspect strong').textContent()).toBe('kill of shop');
     expect(await page.locator('.label.wrong').textContent()).toBe('read -> []');
     expect(await page.locator('.label.excluding').textContent()).toBe('add 1');
-    await page.evaluate(axe.source);
-    const { violations } = await page.evaluate<AxeResults>('axe.run()');
-    expect(violations.map(({ id }) => id)).toEqual([]);
+    expect(await brokenRules()).toEqual([]);
     expect(logged).toEqual([]);
   });
 });
