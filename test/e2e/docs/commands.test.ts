@@ -107,7 +107,7 @@ describe('docs: commands', () => {
   });
 
   it('the main job ends as the first page shows', async () => {
-    const { code, stdout } = await play('docs/start.md', 'run', [['run', 'run --on sim']]);
+    const { code, stdout } = await lockstepHere(['run', '--on', 'sim']);
     const shown = shapeOf(blockOf('README.md', 'held: nothing lost'));
     const onSim = (lines: readonly string[]): string[] =>
       lines.slice(0, -2).map((line) => line.replace('threads', 'sim').replace(' in N ms', ''));

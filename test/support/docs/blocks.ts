@@ -104,7 +104,6 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'passed at ': 'examples/checkout.test.ts prints it',
   },
   'docs/start.md': {
-    'npm pack': 'test/tools/package/installed.ts',
     'version: 1': 'test/e2e/docs/start-page.test.ts',
     '$ npx lockstep run strict.yaml': 'test/e2e/docs/start-page.test.ts',
     'npx lockstep sweep strict.yaml': 'test/e2e/docs/commands.test.ts',

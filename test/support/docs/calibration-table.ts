@@ -4,7 +4,7 @@ import type { Table } from './tables.js';
 
 export function calibrationTable(row: (...cells: readonly string[]) => string): Table {
   return {
-    page: 'docs/performance.md',
+    page: 'docs/simulator.md',
     name: 'calibration',
     columns: [
       'fault',

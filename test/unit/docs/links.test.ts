@@ -11,6 +11,7 @@ const PAGES = [
   ...readdirSync('docs')
     .filter((name) => name.endsWith('.md'))
     .map((name) => `docs/${name}`),
+  'examples/README.md',
   'examples/docker-compose/README.md',
   'scenarios/README.md',
 ];
