@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 
 const run = promisify(execFile);
 /** Commands of npm itself. */
-const NPM = ['ci', 'i', 'pack'];
+const NPM = ['ci', 'i', 'init', 'pack', 'pkg'];
 const PAGE = 'docs/library.md';
 const EXAMPLE = /## Run a scenario\n\n```ts\n(.*?)```/s;
 

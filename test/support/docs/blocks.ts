@@ -41,15 +41,23 @@ export function shapeOf(text: string): string[] {
   });
 }
 
+const PASTED = 'test/tools/package/first-steps.ts';
+
 /** Of each page: how a block begins, and the test that runs it or why none does. */
 export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'README.md': {
     'npm ci && npm start': 'CI runs both; test/e2e/docs/readme.test.ts compares the names',
-    'import { readFileSync }': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',
-    'SearchError: failed': 'test/e2e/examples/search.test.ts',
     'held: nothing lost': 'test/e2e/docs/commands.test.ts',
-    'npm pack': 'test/tools/package/installed.ts',
-    '$ lockstep nats compare': 'test/integration/nats/qualify/streams.test.ts',
+    'mkdir -p ../my-project': PASTED,
+    'import { expect, test }': PASTED,
+    'npx vitest run mid-skip': PASTED,
+    'npx lockstep bench': PASTED,
+    'npx lockstep run --origin': PASTED,
+    'npx lockstep run a1-a': PASTED,
+    'npx lockstep nats install  ': PASTED,
+    'import { readFileSync }': PASTED,
+    'npx lockstep nats install 2.14.0': PASTED,
+    'no worse': 'test/integration/nats/qualify/streams.test.ts',
     '$ nats server check stream': 'test/integration/nats/verify/situations.test.ts',
   },
   'docs/architecture.md': { '  main thread ': 'a picture' },

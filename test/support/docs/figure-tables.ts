@@ -32,12 +32,6 @@ export function figureTables(row: (...cells: readonly string[]) => string): Tabl
   const times = figures.filter(({ name }) => /^(gap|commit)/.test(name));
   return [
     {
-      page: 'README.md',
-      name: 'headline',
-      columns: [`3 replicas, ${CORES}`, 'mirrors messages of 128 bytes at', 'ratio'],
-      rows: mirrors.map(({ cells }) => row(...cells)),
-    },
-    {
       page: PAGE,
       name: 'throughput',
       columns: ['mirror', 'median', 'ratio', 'all runs'],
@@ -55,7 +49,12 @@ export function figureTables(row: (...cells: readonly string[]) => string): Tabl
 export function figureParts(): Part[] {
   const lines = faults.map((fault) => faultLine({ name: fault.name, figures }, fault, fault.name));
   const where = `${CORES} (${processor}, load ${load.toFixed(1)} at the start) with Node ${machine.node}`;
+  const onDisk = beside.figures.find(
+    ({ name, on }) => name === MIRROR_ON_DISK && on === 'threads',
+  )!;
+  const speed = `Three replicas mirror ${medianText(onDisk)} of 128 bytes on ${CORES}, with journals on disk and \`--sync never\``;
   return [
+    { page: 'README.md', name: 'headline', text: `${speed} ([method and more figures](${PAGE})).` },
     { page: PAGE, name: 'machine', text: `These figures were measured on ${where}.` },
     { page: PAGE, name: 'command', text: `\`lockstep ${besideCommand}\` prints these rates:` },
     {

@@ -56,7 +56,8 @@ const TABLES: readonly Table[] = [
 
 /** Test files that a page shows as they are. */
 const EXAMPLES = [
-  ['README.md', 'checkout'],
+  ['README.md', 'mid-skip'],
+  ['README.md', 'project/lockstep-service'],
   ['docs/testing.md', 'mid-skip'],
   ['docs/testing.md', 'refused-skips'],
   ['docs/service.md', 'checkout'],

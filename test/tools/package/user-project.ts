@@ -6,6 +6,8 @@ import { join, resolve } from 'node:path';
 
 export interface Outcome {
   readonly isOk: boolean;
+  /** Null: it did not start, or a signal ended it. */
+  readonly code: number | null;
   /** Standard output. After a failure, standard error and the exit code follow. */
   readonly output: string;
 }
@@ -54,6 +56,15 @@ export class UserProject {
     return output;
   }
 
+  /** Runs a line in a shell and returns its output. Throws it unless the exit code is the given one. */
+  paste(line: string, cwd: string, expected = 0): string {
+    const began = performance.now();
+    const { code, output } = this.attempt(['sh', '-c', line], cwd);
+    console.log(`${((performance.now() - began) / 1_000).toFixed(0).padStart(4)} s  ${line}`);
+    if (code !== expected) throw new Error(`${line} did not exit with ${expected}:\n${output}`);
+    return output;
+  }
+
   attempt([program, ...words]: readonly string[], cwd = this.dir): Outcome {
     // An outer npx or vitest sets these, and an inner one would obey them.
     const { npm_config_package: _, VITEST: __, ...outer } = process.env;
@@ -64,9 +75,9 @@ export class UserProject {
       timeout: COMMAND_LIMIT_MS,
       maxBuffer: 64 << 20,
     });
-    if (status === 0) return { isOk: true, output: stdout };
+    if (status === 0) return { isOk: true, code: status, output: stdout };
     const end = error?.message ?? signal ?? `exit ${String(status)}`;
-    return { isOk: false, output: [stdout, stderr, end].join('') };
+    return { isOk: false, code: status, output: [stdout, stderr, end].join('') };
   }
 
   [Symbol.dispose](): void {

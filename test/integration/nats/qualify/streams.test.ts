@@ -59,7 +59,7 @@ onServers('streams on servers', () => {
       const cells = [{ failed: 1, symptoms: ['stuck'] }, { held: 1 }];
       expect((json as Comparison).rows).toMatchObject([{ result: 'better', cells }]);
       expect(code).toBe(0);
-      const shown = blockOf('README.md', '$ lockstep nats compare').split('\n').slice(2, 5);
+      const shown = blockOf('README.md', 'no worse').split('\n').slice(1, 4);
       expect(shapeOf(stdout).slice(1, 4)).toEqual(shapeOf(shown.join('\n')));
     },
   );
