@@ -1,5 +1,5 @@
 /**
- * lockstep as a library: read a scenario, run it on a driver and inspect the result.
+ * lockstep as a library: start a cluster, inject faults, and inspect its events and its result.
  *
  * @module lockstep
  */
@@ -28,6 +28,7 @@ export { SearchError } from './kit/service/search/report.js';
 export type * from './kit/service/types.js';
 export { startCluster, type Cluster, type Strikes } from './kit/cluster/cluster.js';
 export type { ClusterOptions } from './kit/cluster/cluster-options.js';
+export type { ClusterEventKind } from './kit/cluster/events.js';
 export type { TestDriver } from './drivers/driver-names.js';
 export type { MemberState } from './kit/cluster/members.js';
 export type { WaitOptions } from './kit/cluster/pending-calls.js';
@@ -47,6 +48,7 @@ export { parseScenario, type ReadFile } from './scenario/parse.js';
 export { planForDrivers as planScenario } from './run/supported-faults.js';
 export { play, type PlayOptions, type PlayResult } from './run/play.js';
 export type { ClusterEvent, Driver, RunningCluster } from './run/driver.js';
+export type { RunEvent } from './run/events.js';
 export type { AddedFaultText, FaultText, Scenario } from './scenario/schema.js';
 export type { DriverName, FaultPlan, OriginPlan, Plan } from './scenario/types.js';
 export { simDriver } from './drivers/sim/driver.js';

@@ -38,7 +38,11 @@ export interface RunExtras {
 }
 
 /** Formats a run for a terminal. Lines end with a newline, and users' text is escaped. */
-export function renderRun(summary: RunSummary, timeline: RunTimeline, extras: RunExtras): string {
+export function renderRun(
+  summary: RunSummary,
+  timeline: Omit<RunTimeline, 'skips'>,
+  extras: RunExtras,
+): string {
   if (extras.isBrief === true) {
     const lines = verdictLines(summary, extras);
     return joinLines(summary.verdict === 'held' ? lines.slice(0, 1) : lines);
@@ -72,7 +76,7 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
 }
 
-function leaderLines({ leaders }: RunTimeline): string[] {
+function leaderLines({ leaders }: Pick<RunTimeline, 'leaders'>): string[] {
   const rows = leaders.map(({ slot, term, fromMs, toMs }) => [
     slot,
     `term ${term}`,
@@ -82,7 +86,7 @@ function leaderLines({ leaders }: RunTimeline): string[] {
   return table(rows);
 }
 
-function momentLines({ moments, omitted }: RunTimeline): string[] {
+function momentLines({ moments, omitted }: Pick<RunTimeline, 'moments' | 'omitted'>): string[] {
   const shown = moments.slice(0, MOMENTS_SHOWN);
   const rows = shown.map(({ atMs, who, text }) => [duration(atMs), who, printable(text)]);
   const more = moments.length - shown.length + omitted;

@@ -31,7 +31,10 @@ export interface MemberChange {
   readonly atMs: number;
 }
 
-/** An event of a run. Times are milliseconds of the driver's clock, real or virtual. */
+/**
+ * An event as a driver reports it, with a replica's own events wrapped in `replica`. `RunEvent` is
+ * the documented shape. Times are milliseconds of the driver's clock, real or virtual.
+ */
 export type ClusterEvent =
   | MemberChange
   | {

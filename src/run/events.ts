@@ -114,6 +114,20 @@ export type RunEventBody =
       readonly stallFromMs?: number;
     };
 
+/**
+ * An event as docs/events.md describes it: a line of `events.ndjson`, or an item of
+ * `cluster.eventsOf()`. `RunEvent<'propose'>` is an event of one kind. A 64-bit value is a `bigint`
+ * here, and a decimal string in a file.
+ */
+export type RunEvent<Kind extends RunEventBody['kind'] = RunEventBody['kind']> = Extract<
+  RunEventBody,
+  { readonly kind: Kind }
+> & {
+  readonly schema: typeof EVENT_SCHEMA;
+  /** Milliseconds of the driver's clock, real or virtual. */
+  readonly at: number;
+};
+
 /** The summary of a generated run: the fields that it shares with every run. */
 export type DrawnSummary = Pick<
   RunSummary,

@@ -22,12 +22,14 @@ import { RunRecord } from '../../run/record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from '../../run/run.js';
 import type { AddedFaultText } from '../../scenario/schema.js';
 import type { FaultKind, Plan, FaultPlan } from '../../scenario/types.js';
-import type { FaultKinds } from '../../run/events.js';
+import type { CheckedFault, CheckedReplicas } from '../../scenario/literal-checks.js';
+import type { FaultKinds, RunEvent } from '../../run/events.js';
 import { testLedger, type TestLedger } from '../received/test-ledger.js';
 import type { FaultSummary } from '../../run/types.js';
 import type { ClusterOptions, WholeScenario } from './cluster-options.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
 import { driverOf } from '../../drivers/drivers.js';
+import { runEventsOf, type ClusterEventKind } from './events.js';
 import { MemberStates, type MemberState } from './members.js';
 import { uncheckedResult, type ClusterObserver } from './observer.js';
 import { Waits, withinOf, type WaitOptions } from './pending-calls.js';
@@ -57,7 +59,9 @@ const WITHIN_DEFAULT = '30s';
  *
  * Errors: usage; timeout, if no leader was elected.
  */
-export function startCluster(options: ClusterOptions | WholeScenario = {}): Promise<Cluster> {
+export function startCluster<const N extends number = number>(
+  options: (ClusterOptions | WholeScenario) & CheckedReplicas<N> = {},
+): Promise<Cluster> {
   return startObserved(options, null);
 }
 
@@ -133,7 +137,7 @@ interface ClusterParts {
 export class Cluster implements AsyncDisposable {
   readonly plan: Plan;
   readonly driver: TestDriver;
-  /** Every event so far. */
+  /** Every event so far, as the driver reported it. `eventsOf` has the documented shape. */
   readonly events: readonly ClusterEvent[];
   /** The calls that the test made, and whether it awaited them. */
   readonly waits = new Waits();
@@ -154,6 +158,16 @@ export class Cluster implements AsyncDisposable {
   /** The current leader; null: there is none. */
   leader(): Slot | null {
     return this.#parts.running.leader();
+  }
+
+  /**
+   * The events of these kinds so far, in order of time; without a kind, all events. On nats there
+   * are no proposals, because servers do not report them.
+   *
+   * Errors: usage, for an unknown kind.
+   */
+  eventsOf<Kind extends ClusterEventKind = ClusterEventKind>(...kinds: Kind[]): RunEvent<Kind>[] {
+    return runEventsOf(this.events, this.#parts.faults, kinds) as RunEvent<Kind>[];
   }
 
   /** The last known state of every member, by slot. */
@@ -207,7 +221,7 @@ export class Cluster implements AsyncDisposable {
    * state seen); overBudget: it would break more than the cluster tolerates; unsupported: the
    * driver does not support it.
    */
-  inject(text: AddedFaultText): Promise<FaultSummary> {
+  inject<const T extends AddedFaultText>(text: T & CheckedFault<T>): Promise<FaultSummary> {
     const kind = FAULT_KINDS.find((known) => Object.hasOwn(text, known));
     return this.waits.add(kind ?? 'inject', this.#inject(text));
   }

@@ -38,15 +38,10 @@ import { ServerFaults, type ServerName, type ServerStop } from './server-faults.
 import { checkService, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
 import { settle, type SettleOptions, type Settling } from './settle.js';
+import type { CheckedStreamConfig, StreamConfig } from './stream-config.js';
 import { readHeld } from './stream-contents.js';
 import { Stream } from './stream.js';
 import { quietAfterTest, type TestParts } from './test-parts.js';
-
-/** The configuration of a stream, with the server's field names, such as `max_age`. */
-export type StreamConfig = Readonly<Record<string, unknown>> & {
-  readonly name: string;
-  readonly subjects?: readonly string[];
-};
 
 /**
  * The servers and an account on them.
@@ -152,6 +147,9 @@ export class NatsFixture implements AsyncDisposable {
    *
    * Errors: usage; originRefused, if the servers reject the configuration.
    */
+  stream<const C extends StreamConfig>(
+    config: (C & CheckedStreamConfig<C>) | string,
+  ): Promise<Stream>;
   async stream(config: StreamConfig | string): Promise<Stream> {
     const name: unknown = typeof config === 'string' ? config : config.name;
     if (typeof name !== 'string' || !isStreamName(name)) {

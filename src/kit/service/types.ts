@@ -2,7 +2,8 @@
 export type { Consumer, ConsumerState, DrainOptions } from './consumer.js';
 export type { Lasting } from './healings.js';
 export type { StreamMessage } from './messages.js';
-export type { NatsFixture, StreamConfig } from './nats-fixture.js';
+export type { NatsFixture } from './nats-fixture.js';
+export type { StreamConfig } from './stream-config.js';
 export type { Command, ServiceContext, ServiceFunction } from './program.js';
 export type { Reply, RequestOptions } from './request.js';
 export type { ArmOptions, FaultPoint, FaultTrigger, ServiceFault } from './search/fault-point.js';

@@ -22,6 +22,7 @@ import {
   checkNothingLost,
   checkMirror,
   checkHeld,
+  checkSkipBatches,
   type RunCheck,
   type Elected,
 } from './run-checks.js';
@@ -56,6 +57,8 @@ declare module 'vitest' {
      * Which members were elected and how often. Without an argument: there is a leader at the end.
      */
     toHaveElected: (expected?: Elected) => MatcherReturn<T>;
+    /** The leaders proposed skips, and no accepted batch had more than `atMost` commands. */
+    toSkipInBatches: (limit: { readonly atMost: number }) => MatcherReturn<T>;
     /**
      * The received messages equal the delivered ones, each once and in order. Compares `{ seq | id,
      * body }[]` with a stream of `nats`, a cluster's ledger or a list of published messages.
@@ -141,6 +144,7 @@ expect.extend({
   toMirrorExactly: matcher('toMirrorExactly', checkMirror),
   toRecoverWithin: matcher('toRecoverWithin', checkRecovery),
   toHaveElected: matcher('toHaveElected', checkElections),
+  toSkipInBatches: matcher('toSkipInBatches', checkSkipBatches),
   toMatchLedger,
   toMatchFold,
 });

@@ -3,7 +3,7 @@
  * result. Its lines are written afterwards, and only if it did not pass.
  */
 import type { Slot } from '../../base/member.js';
-import { parsePositiveDuration } from '../../base/units.js';
+import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { beyondLimit } from '../../base/duration-text.js';
 import { counted, grouped } from '../../base/text.js';
 import type { PlayResult } from '../../run/run.js';
@@ -174,6 +174,28 @@ export function checkElections(result: PlayResult, expected: Elected = {}): RunC
         leaders.map(({ slot, term }) => `${slot} in term ${term}`).join(', ') || 'nobody';
       return [...unfinished(result), `elected: ${seen}; expected: ${expectationOf(expected)}`];
     },
+  };
+}
+
+/** Checks the size of the accepted batches of skips. That takes at least one. */
+export function checkSkipBatches(result: PlayResult, limit: { readonly atMost: number }): RunCheck {
+  checkKeys('toSkipInBatches', limit, ['atMost']);
+  const atMost = parseCount('toSkipInBatches: atMost', limit.atMost, { min: 1 });
+  const { driver, skip } = result.summary;
+  const [batches, largest] = [skip.batches ?? 0, skip.largestBatch ?? 0];
+  const none =
+    skip.batches === null ? `batches are not seen on ${driver}` : 'no batch of skips was accepted';
+  return {
+    decision: decideOn([
+      { ...examined('batches', batches, 1), violations: Number(largest > atMost) },
+      finishedRun(result),
+    ]),
+    describe: () => [
+      ...unfinished(result),
+      batches === 0
+        ? none
+        : `the largest batch has ${counted(largest, 'command')} (limit ${grouped(atMost)})`,
+    ],
   };
 }
 

@@ -141,8 +141,9 @@ describe('command line: sweep', () => {
     const junit = join(dir, 'junit.xml');
     const files = ['--junit', junit, '--out-dir', out];
     const args = ['sweep', STALLED, '--seeds', '9', '--seed', '5', ...files, '--json'];
-    const { code, stdout } = await lockstepHere(args);
+    const { code, stdout, stderr } = await lockstepHere(args);
     expect(code).toBe(3);
+    expect(stderr).toContain(`report of seed 5: ${join(out, 'seed-5.html')}\n`);
     const summary = JSON.parse(stdout) as SweepSummary;
     expect({ ...summary.failed[0], text: '' }).toEqual({
       seed: 5,

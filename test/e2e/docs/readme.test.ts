@@ -9,7 +9,7 @@ const run = promisify(execFile);
 /** Commands of npm itself. */
 const NPM = ['ci', 'i', 'init', 'pack', 'pkg'];
 const PAGE = 'docs/library.md';
-const EXAMPLE = /## Run a scenario\n\n```ts\n(.*?)```/s;
+const EXAMPLE = /## Run a whole scenario\n.*?```ts\n(.*?)```/s;
 
 describe('readme', () => {
   it('the library example runs as it stands and holds', async () => {

@@ -132,7 +132,10 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
     'toMatchLedger: failed': 'test/e2e/docs/commands.test.ts',
   },
   'docs/library.md': {
-    'import { fault, loadHasher': 'test/e2e/docs/readme.test.ts',
+    'import assert': 'test/e2e/examples/library.test.ts',
+    'r1 1001 11000': 'test/e2e/examples/library.test.ts',
+    'import { startCluster, type': 'test/e2e/examples/library.test.ts',
+    'import { fault, scenario, startCluster': 'test/e2e/docs/readme.test.ts',
     'interface OwnOrigin': 'a type: examples/own-origin.test.ts plays one',
   },
 };

@@ -54,13 +54,15 @@ const TABLES: readonly Table[] = [
   calibrationTable(row),
 ];
 
-/** Test files that a page shows as they are. */
+/** Examples that a page shows as they are. */
 const EXAMPLES = [
-  ['README.md', 'mid-skip'],
-  ['README.md', 'project/lockstep-service'],
-  ['docs/testing.md', 'mid-skip'],
-  ['docs/testing.md', 'refused-skips'],
-  ['docs/service.md', 'checkout'],
+  ['README.md', 'mid-skip.test.ts'],
+  ['README.md', 'project/lockstep-service.test.ts'],
+  ['docs/testing.md', 'mid-skip.test.ts'],
+  ['docs/testing.md', 'refused-skips.test.ts'],
+  ['docs/service.md', 'checkout.test.ts'],
+  ['docs/library.md', 'step-down.js'],
+  ['docs/library.md', 'throughput.bench.ts'],
 ] as const;
 
 export const PARTS: readonly Part[] = [
@@ -71,9 +73,10 @@ export const PARTS: readonly Part[] = [
   ...figureParts(),
   commandReference(),
   serverBugs(),
-  ...EXAMPLES.map(([page, name]) => {
-    const code = readFileSync(`examples/${name}.test.ts`, 'utf8');
-    return { page, name, text: `\`\`\`ts\n${code}\`\`\`` };
+  ...EXAMPLES.map(([page, file]) => {
+    const code = readFileSync(`examples/${file}`, 'utf8');
+    const words = file.split('.');
+    return { page, name: words[0]!, text: `\`\`\`${words.at(-1)!}\n${code}\`\`\`` };
   }),
 ];
 

@@ -1,0 +1,86 @@
+/** Literal mistakes do not compile, and values of wide types still do. `npm run check` checks both. */
+import { expect, expectTypeOf, it } from 'vitest';
+import {
+  fault,
+  scenario,
+  startCluster,
+  type AddedFaultText,
+  type Cluster,
+  type NatsFixture,
+  type Stream,
+  type StreamConfig,
+} from '../../../../src/index.js';
+
+const origin = { synthetic: { messages: 300, rate: 1_000 } };
+
+it('a wrong fault does not compile, and is refused at run time too', async () => {
+  await using cluster = await startCluster({ on: 'sim', origin });
+  const calls = [
+    // @ts-expect-error: no kind
+    () => cluster.inject({}),
+    // @ts-expect-error: a trigger, but no kind
+    () => cluster.inject({ at: '1ms' }),
+    // @ts-expect-error: a misspelt target
+    () => cluster.inject({ stepDown: 'laeder' }),
+    // @ts-expect-error: only a leader steps down
+    () => cluster.inject({ stepDown: 'follower' }),
+    // @ts-expect-error: misspelt links
+    () => cluster.inject({ partition: 'isolate:laeder' }),
+    // @ts-expect-error: two kinds
+    () => cluster.inject({ kill: 'leader', freeze: 'leader' }),
+    // @ts-expect-error: a misspelt key
+    () => cluster.inject({ freeze: 'leader', fro: '1s' }),
+    // @ts-expect-error: a misspelt state
+    () => cluster.inject({ kill: 'leader', when: { aplied: 1 } }),
+    // @ts-expect-error: an even size
+    () => startCluster({ on: 'sim', replicas: 4 }),
+    // @ts-expect-error: a misspelt option
+    () => startCluster({ on: 'sim', replicsa: 3 }),
+  ];
+  for (const call of calls) await expect(call()).rejects.toMatchObject({ code: 'usage' });
+});
+
+it('faults of wide types, and every way to write a target, still compile and work', async () => {
+  const [who, replicas] = ['follower', 5] as [string, number];
+  const kind = 'freeze' as string;
+  const wide: AddedFaultText = { slow: who, for: '1ms' };
+  const either = [{ flap: 'leader' }, { dropConsumer: true }] as const;
+  const calls: ((cluster: Cluster) => Promise<{ status: string }>)[] = [
+    (cluster) => cluster.inject(wide),
+    (cluster) => cluster.inject({ ...wide, for: '2ms' }),
+    (cluster) => cluster.inject({ freeze: who, for: '1ms', kill: undefined }),
+    (cluster) => cluster.inject({ [kind]: who }),
+    (cluster) => cluster.inject(fault.kill('r2', { at: '1ms' })),
+    (cluster) => cluster.inject({ partition: 'from:r1+r2', for: '1ms' }),
+    (cluster) => cluster.inject({ partition: [['r1'], ['r2', 'r3', 'r4', 'r5']], for: '1ms' }),
+    (cluster) => cluster.inject({ originDelete: 'next:5', when: { applied: 10 } }),
+    ...either.map((one) => (cluster: Cluster) => cluster.inject(one)),
+  ];
+  for (const call of calls) {
+    await using cluster = await startCluster({ on: 'sim', origin, replicas });
+    await cluster.pass('50ms');
+    expect((await call(cluster)).status).toBe('installed');
+  }
+});
+
+it('a scenario has an even size only with a `sim` block', () => {
+  // @ts-expect-error: an even size
+  scenario('four', { origin, replicas: 4 });
+  expect(scenario('four', { origin, replicas: 4, sim: { healAfter: '1s' } }).replicas).toBe(4);
+  expect(scenario('five', { origin, replicas: '5' }).replicas).toBe('5');
+});
+
+it("a stream's literal keys and words are checked, and a `StreamConfig` may have any key", () => {
+  const newer: StreamConfig = { name: 'A', key_of_a_newer_server: true };
+  const storage = 'memory' as string;
+  const create = (nats: NatsFixture) => [
+    nats.stream('A'),
+    nats.stream(newer),
+    nats.stream({ name: 'A', subjects: ['a'], retention: 'workqueue', storage, max_age: 1 }),
+    // @ts-expect-error: a misspelt key
+    nats.stream({ name: 'A', subjcts: ['a'] }),
+    // @ts-expect-error: a misspelt word
+    nats.stream({ name: 'A', retention: 'workque' }),
+  ];
+  expectTypeOf(create).returns.toEqualTypeOf<Promise<Stream>[]>();
+});
