@@ -51,7 +51,7 @@ export function addBenchCommand(program: Command): void {
     .option('--quick', 'one short run of each: shows that everything runs, not how fast');
   startOutputGroup(command)
     .option('--json', 'print the figures as JSON alone')
-    .option('--out-dir <dir>', 'keep them there, in bench.json');
+    .option('--out-dir <dir>', 'the folder for bench.json and the HTML report');
   withHelp(command, EXAMPLES, BENCH_CODES);
   addOutputFlags(command)
     .optionsGroup('Your own cluster:')

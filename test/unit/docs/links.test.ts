@@ -38,3 +38,9 @@ it.each(PAGES)('%s: its links lead somewhere', (page) => {
   const inside = links.filter((link) => !/^[a-z]+:/.test(link));
   expect(inside.filter((link) => isBroken(page, link))).toEqual([]);
 });
+
+it('the index of the examples links to each of them', () => {
+  const index = readFileSync('examples/README.md', 'utf8');
+  const missing = readdirSync('examples').filter((name) => !index.includes(`](${name}`));
+  expect(missing).toEqual(['README.md']);
+});
