@@ -16,7 +16,7 @@ const origin = { synthetic: { messages: 300, rate: 1_000 } };
 it('a wrong fault does not compile, and is refused at run time too', async () => {
   await using cluster = await startCluster({ on: 'sim', origin });
   const calls = [
-    // @ts-expect-error: no kind
+    // @ts-expect-error: no kind of fault
     () => cluster.inject({}),
     // @ts-expect-error: a trigger, but no kind
     () => cluster.inject({ at: '1ms' }),
