@@ -12,13 +12,13 @@ import type {
   MembershipAction,
 } from './types.js';
 
-/** `Given` itself if it is a wide string or among `Allowed`. Otherwise `Allowed`, which it fails. */
+/** `Given` itself if it is a wide string or among `Allowed`. Otherwise a type that it fails. */
 export type Spelt<Given, Allowed> = Given extends string
   ? string extends Given
     ? Given
     : Given extends Allowed
       ? Given
-      : Allowed
+      : { expected: Allowed }
   : Given;
 
 /** The keys of `T` that certainly have a value. */
@@ -59,6 +59,12 @@ type CheckedKind<T> = string extends keyof T
   : [keyof T & FaultKind] extends [never]
     ? { 'a kind of fault, such as kill or stepDown': never }
     : CheckedKeys<T>;
+
+/**
+ * Fits a caller's own type parameter, for which `CheckedFault` cannot be evaluated. Its constraint
+ * declares `update`, from which `U` is inferred. No literal has it, since no cluster can inject it.
+ */
+export type GenericFault<U> = { readonly update?: U } & ([U] extends [never] ? never : unknown);
 
 /** A literal number of replicas is 1, 3, 5 or 7, unless the scenario has a `sim` block. */
 export type CheckedReplicas<N extends number> =

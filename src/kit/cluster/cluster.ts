@@ -22,7 +22,7 @@ import { RunRecord } from '../../run/record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from '../../run/run.js';
 import type { AddedFaultText } from '../../scenario/schema.js';
 import type { FaultKind, Plan, FaultPlan } from '../../scenario/types.js';
-import type { CheckedFault, CheckedReplicas } from '../../scenario/literal-checks.js';
+import type { CheckedFault, CheckedReplicas, GenericFault } from '../../scenario/literal-checks.js';
 import type { FaultKinds, RunEvent } from '../../run/events.js';
 import { testLedger, type TestLedger } from '../received/test-ledger.js';
 import type { FaultSummary } from '../../run/types.js';
@@ -221,7 +221,10 @@ export class Cluster implements AsyncDisposable {
    * state seen); overBudget: it would break more than the cluster tolerates; unsupported: the
    * driver does not support it.
    */
-  inject<const T extends AddedFaultText>(text: T & CheckedFault<T>): Promise<FaultSummary> {
+  inject<const T extends AddedFaultText, U = never>(
+    text: T & (CheckedFault<T> | GenericFault<U>),
+  ): Promise<FaultSummary>;
+  inject(text: AddedFaultText): Promise<FaultSummary> {
     const kind = FAULT_KINDS.find((known) => Object.hasOwn(text, known));
     return this.waits.add(kind ?? 'inject', this.#inject(text));
   }

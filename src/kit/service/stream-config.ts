@@ -45,7 +45,7 @@ type OtherKey =
   | 'sealed'
   | 'template_owner';
 
-/** A literal configuration without a misspelt key or word. An unknown key has the type `never`. */
+/** A literal configuration without a misspelt key or word. */
 export type CheckedStreamConfig<C> = C extends unknown ? CheckedKeys<C> : never;
 
 type CheckedKeys<C> = string extends keyof C
@@ -55,5 +55,12 @@ type CheckedKeys<C> = string extends keyof C
         ? Spelt<C[K], Words[K]>
         : K extends OtherKey
           ? C[K]
-          : never;
+          : { unknownKey: K };
     };
+
+/**
+ * Fits a caller's own type parameter, for which `CheckedStreamConfig` cannot be evaluated. Its
+ * constraint has values of type `unknown`, which a literal has not.
+ */
+export type GenericStreamConfig<V> = Readonly<Record<string, V>> &
+  (unknown extends V ? unknown : never);

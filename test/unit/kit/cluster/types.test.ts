@@ -73,8 +73,11 @@ it('a scenario has an even size only with a `sim` block', () => {
 it("a stream's literal keys and words are checked, and a `StreamConfig` may have any key", () => {
   const newer: StreamConfig = { name: 'A', key_of_a_newer_server: true };
   const storage = 'memory' as string;
-  const create = (nats: NatsFixture) => [
-    nats.stream('A'),
+  const create = (
+    nats: NatsFixture,
+    either: { name: string; max_age: 1 } | { name: string; sealed: true } | string,
+  ) => [
+    nats.stream(either),
     nats.stream(newer),
     nats.stream({ name: 'A', subjects: ['a'], retention: 'workqueue', storage, max_age: 1 }),
     // @ts-expect-error: a misspelt key
@@ -83,4 +86,13 @@ it("a stream's literal keys and words are checked, and a `StreamConfig` may have
     nats.stream({ name: 'A', retention: 'workque' }),
   ];
   expectTypeOf(create).returns.toEqualTypeOf<Promise<Stream>[]>();
+});
+
+it('generic wrappers compile', () => {
+  const inject = <T extends AddedFaultText>(cluster: Cluster, all: T[]) =>
+    [all, all.map((one) => cluster.inject(one))] as const;
+  const create = <T extends StreamConfig>(nats: NatsFixture, config: T) =>
+    [config, nats.stream(config)] as const;
+  expectTypeOf(inject).toBeFunction();
+  expectTypeOf(create).toBeFunction();
 });
