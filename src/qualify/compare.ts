@@ -2,7 +2,7 @@
 import pLimit from 'p-limit';
 import { toErrorData } from '../base/errors.js';
 import { slotsOf } from '../base/member.js';
-import type { ServerSetup } from '../drivers/nats/own-servers.js';
+import type { ServerSetup } from '../testbed/testbed.js';
 import { findingsOf, type Finding } from './findings.js';
 import { planExplicit, type StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';

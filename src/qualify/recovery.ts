@@ -10,8 +10,8 @@ import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
+import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
-import { POLL_MS, type ClusterMonitor } from './monitor.js';
 import type { TestedStream } from './stream.js';
 
 export type ProgressSymptom = 'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated';

@@ -8,16 +8,16 @@ import { createPrng } from '../base/prng.js';
 import type { ServerSummary } from '../base/server-summary.js';
 import { duration } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
-import { OwnServers, type ServerSetup } from '../drivers/nats/own-servers.js';
 import { passes, refuseIfEnded, unlessAborted } from '../io/waits.js';
 import { versionOf } from '../nats/servers/binary.js';
 import { complaintOf } from '../nats/servers/monitor.js';
 import { decide, examined } from '../run/decide.js';
 import type { Reason, Verdict } from '../run/types.js';
+import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
+import { OwnServers, type ServerSetup } from '../testbed/testbed.js';
 import { originOf } from './config.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { judgeStreams, type StreamResult } from './judge.js';
-import { ClusterMonitor, POLL_MS } from './monitor.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
 

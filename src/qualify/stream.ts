@@ -10,6 +10,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
+import type { ClusterMonitor } from '../testbed/monitor.js';
 import type { Selection } from '../verify/selection.js';
 import {
   factsOfConfig,
@@ -23,7 +24,6 @@ import {
 import type { StreamConfig } from './config.js';
 import { Ledger, type Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
-import type { ClusterMonitor } from './monitor.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 

@@ -5,9 +5,9 @@
  */
 import pLimit from 'p-limit';
 import { getOrInsert, sumOf } from '../base/collections.js';
-import type { ServerSetup } from '../drivers/nats/own-servers.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
+import type { ServerSetup } from '../testbed/testbed.js';
 import { findingsOf, labelOf, type Finding } from './findings.js';
 import { planExplicit, type ExplicitScenario, type StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';

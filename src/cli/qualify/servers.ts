@@ -2,11 +2,11 @@
 import { ruleError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import type { ServerSummary } from '../../base/server-summary.js';
-import type { ServerSetup } from '../../drivers/nats/own-servers.js';
 import { listing } from '../../io/input-file.js';
 import { isSameFile } from '../../io/output-file.js';
 import { sealFile } from '../../nats/config/seal.js';
 import { binaryOf, binaryWord, defaultBinary } from '../../nats/servers/binary.js';
+import type { ServerSetup } from '../../testbed/testbed.js';
 import type { GivenFlags } from '../flag-rules.js';
 
 export interface ServerFlags {

@@ -1,9 +1,9 @@
 /** The command that executes a run again, without credentials. */
-import type { ServerSetup } from '../../drivers/nats/own-servers.js';
-import { variable } from '../../kit/environment.js';
 import { commandLine } from '../../io/program.js';
+import { variable } from '../../kit/environment.js';
 import { withoutCredentials } from '../../nats/connect/options.js';
 import { defaultBinary, versionOf } from '../../nats/servers/binary.js';
+import type { ServerSetup } from '../../testbed/testbed.js';
 import { shownConnection } from '../connection-options.js';
 import { wordsOf } from '../flag-rules.js';
 import { givenServerFlags, replayFlags } from '../qualify/servers.js';

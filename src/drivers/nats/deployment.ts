@@ -8,9 +8,9 @@ import type { Settings } from '../../nats/connect/settings.js';
 import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placed } from '../../nats/jetstream/placement.js';
-import type { FaultedServers } from './fault-targets.js';
-import type { RunNames } from './origin.js';
+import type { FaultedServers } from '../../testbed/fault-targets.js';
 import type { ReplicaObservation } from './observer.js';
+import type { RunNames } from './origin.js';
 
 export interface Deployment extends FaultedServers, AsyncDisposable {
   readonly summary: ServerSummary;

@@ -4,13 +4,13 @@
  */
 import { LockstepError, usageError } from '../../base/errors.js';
 import { loadHasher } from '../../base/hasher.js';
+import { defaultBinary, lacksServer } from '../../nats/servers/binary.js';
 import type { Driver } from '../../run/driver.js';
 import { refuseLive } from '../../scenario/origins/origins.js';
 import type { Plan } from '../../scenario/types.js';
-import { defaultBinary, lacksServer } from '../../nats/servers/binary.js';
-import { cannotOnServers, unseenOnServers } from './effects.js';
+import { cannotOnServers, unseenOnServers } from '../../testbed/effects.js';
+import type { ServerSetup } from '../../testbed/testbed.js';
 import type { ExternalClusterOptions } from './external-cluster.js';
-import type { ServerSetup } from './own-servers.js';
 
 /** Numbers of replicas that a server's stream can have. */
 const REPLICAS = [1, 3, 5];

@@ -3,20 +3,20 @@
  * one cluster. The origin has its own server so that a fault on a replica never affects what the
  * mirror copies, as with every other driver. Tags keep the streams apart.
  */
+import type { Slot } from '../../base/member.js';
 import type { ServerSummary } from '../../base/server-summary.js';
 import { SINCE } from '../../nats/assumptions.js';
-import type { Slot } from '../../base/member.js';
-import type { StreamNames } from '../../run/driver.js';
 import { budgetText } from '../../nats/budgets.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { groupOn, streamOn } from '../../nats/servers/monitor.js';
 import { isAtLeast } from '../../nats/version.js';
-import type { RunNames } from './origin.js';
-import type { ReplicaObservation } from './observer.js';
-import { ACCOUNT, OwnServers, type OwnServersOptions } from './own-servers.js';
-import { observationOf } from './replica-state.js';
+import type { StreamNames } from '../../run/driver.js';
+import { ACCOUNT, OwnServers, type OwnServersOptions } from '../../testbed/testbed.js';
 import type { Deployment } from './deployment.js';
+import type { ReplicaObservation } from './observer.js';
+import type { RunNames } from './origin.js';
+import { observationOf } from './replica-state.js';
 
 export interface ManagedClusterOptions extends Omit<OwnServersOptions, 'count' | 'tagOf'> {
   /** Number of the mirror's replicas. */

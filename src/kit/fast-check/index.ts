@@ -12,15 +12,15 @@ import * as fc from 'fast-check';
 import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
 import { parseCount } from '../../base/units.js';
 import { readInput } from '../../io/input-file.js';
+import { checkKeys, nearest, refusal } from '../../io/usage-errors.js';
+import { whyReserved } from '../../run/faults/effect-table.js';
+import { factsOf } from '../../scenario/faults/catalog.js';
 import { planScenario, scenarioSource } from '../../scenario/parse.js';
 import { DRIVERS, type FaultText, type Scenario } from '../../scenario/schema.js';
-import { checkKeys, nearest, refusal } from '../../io/usage-errors.js';
+import type { DriverName } from '../../scenario/types.js';
+import { effectOf } from '../../testbed/effects.js';
 import { DRAWN_KINDS, faultOf, whyNotDrawn, type DrawnKind, type FaultDraw } from './faults.js';
 import { InOrder, inOrder } from './in-order.js';
-import { effectOf } from '../../drivers/nats/effects.js';
-import { whyReserved } from '../../run/faults/effect-table.js';
-import type { DriverName } from '../../scenario/types.js';
-import { factsOf } from '../../scenario/faults/catalog.js';
 
 export type { DrawnKind } from './faults.js';
 

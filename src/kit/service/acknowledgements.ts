@@ -5,8 +5,8 @@
 import { decideOn, explain, type Decision } from '../../base/decision.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
+import type { ListedConsumer } from '../../testbed/client.js';
 import { matches } from '../../verify/selection.js';
-import type { ListedConsumer } from './kit-client.js';
 import type { StreamMessage } from './messages.js';
 import { sequencesText, type ConsumerRecord } from './records.js';
 import { assignedSequences, readContents } from './stream-contents.js';

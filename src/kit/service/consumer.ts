@@ -4,11 +4,11 @@ import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import { parseCount } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
+import type { ListedConsumer } from '../../testbed/client.js';
+import { leaderIn } from '../../testbed/step-down.js';
+import { MET, seenInError, until, type Look, type Within } from '../../testbed/until.js';
 import { auditConsumer, countAcked, filtersOf } from './acknowledgements.js';
-import type { ListedConsumer } from './kit-client.js';
-import { leaderIn } from './leaders.js';
 import type { TestParts } from './test-parts.js';
-import { MET, seenInError, until, type Look, type Within } from './until.js';
 
 /** The progress of a consumer. */
 export interface ConsumerState {

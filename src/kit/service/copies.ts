@@ -1,7 +1,7 @@
 /** Finds mirrors and sources that may not have copied everything yet. */
 import { listOf, numberOf, objectOf, textOf } from '../../base/json.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { MET, type Look } from './until.js';
+import { MET, type Look } from '../../testbed/until.js';
 
 /**
  * A copy that has lost its origin still reports its old lag. So it must also have heard from the

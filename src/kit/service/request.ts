@@ -4,9 +4,9 @@ import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import { headersOf } from '../../nats/jetstream/publish.js';
 import { failureOf, hasNoResponders } from '../../nats/jetstream/requests.js';
+import { seenInError, until, type Look, type Within } from '../../testbed/until.js';
 import { byName, bytesOf, checkSubject } from './messages.js';
 import type { TestParts } from './test-parts.js';
-import { seenInError, until, type Look, type Within } from './until.js';
 
 /** The options of a request to a service. */
 export interface RequestOptions extends Within {

@@ -3,14 +3,14 @@ import { LockstepError, ruleError } from '../../base/errors.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { NatsCluster } from '../../nats/servers/cluster.js';
 import type { NatsServer } from '../../nats/servers/server.js';
+import type { Partitions } from '../../testbed/client.js';
+import { untilRouted } from '../../testbed/routes.js';
+import { moveLeader } from '../../testbed/step-down.js';
+import { MET, seenInError, until, type Look } from '../../testbed/until.js';
 import { Consumer } from './consumer.js';
 import type { Heal, Lasting } from './healings.js';
-import type { Partitions } from './kit-client.js';
-import { moveLeader } from './leaders.js';
-import { untilRouted } from './routes.js';
 import { Stream } from './stream.js';
 import type { TestParts } from './test-parts.js';
-import { MET, seenInError, until, type Look } from './until.js';
 
 /** A server's name, such as `n1`, or the result of `leader()` or a service's `server()`. */
 export type ServerName = string | null | Promise<string>;

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import type { Within } from './until.js';
+import type { Within } from '../../testbed/until.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

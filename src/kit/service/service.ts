@@ -9,6 +9,7 @@ import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { poll } from '../../io/waits.js';
 import { Holds } from '../../nats/servers/holds.js';
 import type { Way } from '../../nats/servers/route-proxy.js';
+import { MET, until, type Look, type Within } from '../../testbed/until.js';
 import type { Lasting } from './healings.js';
 import { run, type Running } from './launch.js';
 import type { Command, ServiceFunction } from './program.js';
@@ -17,7 +18,6 @@ import { loseAtRandom } from './proxy/packet-loss.js';
 import { logTail, ServiceLog } from './service-log.js';
 import type { ServiceOptions } from './service-options.js';
 import type { TestParts } from './test-parts.js';
-import { MET, until, type Look, type Within } from './until.js';
 
 /** The options for a partition between a service and the servers. */
 export interface ServiceCut extends Lasting {

@@ -5,13 +5,13 @@ import { numberOf, objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { isDurable, listConsumers, type ListedConsumer } from '../../testbed/client.js';
+import { MET, seenInError, until, type Look } from '../../testbed/until.js';
 import { auditConsumer } from './acknowledgements.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { lookAtCopies } from './copies.js';
-import { isDurable, listConsumers, type ListedConsumer } from './kit-client.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
-import { MET, seenInError, until, type Look } from './until.js';
 
 /** The options of `nats.settled()`. */
 export interface SettleOptions extends DrainOptions {

@@ -13,11 +13,11 @@ import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { untilPlaceable } from '../../nats/jetstream/placement.js';
 import { findServer, lacksServer } from '../../nats/servers/binary.js';
 import { CLUSTER_SIZES, NatsCluster } from '../../nats/servers/cluster.js';
+import type { Partitions } from '../../testbed/client.js';
+import { untilRouted } from '../../testbed/routes.js';
 import { Accounts } from './accounts.js';
-import type { Partitions } from './kit-client.js';
 import { NatsFixture } from './nats-fixture.js';
 import type { User } from './proxy/admission.js';
-import { untilRouted } from './routes.js';
 
 /** The options for the servers of a suite. */
 export interface NatsOptions {

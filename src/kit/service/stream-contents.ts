@@ -3,7 +3,7 @@ import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { describe } from '../../nats/jetstream/descriptions.js';
-import type { KitClient } from './kit-client.js';
+import type { KitClient } from '../../testbed/client.js';
 import { StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
 import type { TestParts } from './test-parts.js';

@@ -7,18 +7,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { getOrInsert } from '../../base/collections.js';
 import { checkWord, LockstepError } from '../../base/errors.js';
 import { formatDuration, parsePositiveDuration } from '../../base/units.js';
-import { hasNoResponders, isTransient } from '../../nats/jetstream/requests.js';
-import { publishOnce } from '../../nats/jetstream/publish.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import type { FaultMark } from '../received/fault-marks.js';
+import { publishOnce } from '../../nats/jetstream/publish.js';
+import { hasNoResponders, isTransient } from '../../nats/jetstream/requests.js';
+import { leaderIn } from '../../testbed/step-down.js';
+import { seenInError, until, type Look, type Within } from '../../testbed/until.js';
 import { matches } from '../../verify/selection.js';
+import type { FaultMark } from '../received/fault-marks.js';
 import { Consumer } from './consumer.js';
-import { leaderIn } from './leaders.js';
 import { byName, bytesOf, checkSubject, StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
 import { readContents, type StreamContents } from './stream-contents.js';
 import { quietAfterTest, type Position, type TestParts } from './test-parts.js';
-import { seenInError, until, type Look, type Within } from './until.js';
 
 /** A message for `publish`. */
 export interface NewMessage {

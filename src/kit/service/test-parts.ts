@@ -1,8 +1,8 @@
 /** What the streams, consumers and services of one test share. */
+import type { KitClient } from '../../testbed/client.js';
 import type { Waits } from '../cluster/pending-calls.js';
 import type { FaultLog } from './fault-log.js';
 import type { HealTimers } from './healings.js';
-import type { KitClient } from './kit-client.js';
 import type { Traffic } from './proxy/traffic.js';
 
 /** Where a message of the test stands in its call: before others, after them, or alone. */

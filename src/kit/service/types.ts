@@ -15,4 +15,4 @@ export type { Service, ServiceCut, ServiceLoss, StopOptions, StopResult } from '
 export type { SettleOptions } from './settle.js';
 export type { NatsOptions } from './shared-servers.js';
 export type { MessagesOptions, NewMessage, PublishOptions, Stream } from './stream.js';
-export type { Within } from './until.js';
+export type { Within } from '../../testbed/until.js';

@@ -1,5 +1,5 @@
 /** The tables of docs/faults.md: every kind of fault, and which drivers support it. */
-import { effectOf } from '../../../src/drivers/nats/effects.js';
+import { effectOf } from '../../../src/testbed/effects.js';
 import { type KindFacts, FAULT_KINDS, factsOf } from '../../../src/scenario/faults/catalog.js';
 import { MOMENTS } from '../../../src/scenario/faults/failpoints.js';
 import type { FaultKind } from '../../../src/scenario/types.js';

@@ -1,7 +1,7 @@
 /** The scenario guide has a valid example, and a fault needs what the manual says. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { cannotOnServers } from '../../../src/drivers/nats/effects.js';
+import { cannotOnServers } from '../../../src/testbed/effects.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { planOf } from '../../support/scenario/plans.js';
 

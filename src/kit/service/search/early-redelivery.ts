@@ -7,7 +7,7 @@ import { numberOf, objectOf } from '../../../base/json.js';
 import { duration } from '../../../base/text.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
-import { listConsumers, type ListedConsumer } from '../kit-client.js';
+import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import type { FaultTarget } from './inject.js';
 
 const LOOK_EVERY_MS = 150;

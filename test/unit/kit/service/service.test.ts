@@ -5,9 +5,9 @@ import { HealTimers } from '../../../../src/kit/service/healings.js';
 import { logTail } from '../../../../src/kit/service/service-log.js';
 import { loseAtRandom } from '../../../../src/kit/service/proxy/packet-loss.js';
 import { nameOf } from '../../../../src/kit/service/launch.js';
-import { untilRouted } from '../../../../src/kit/service/routes.js';
+import { untilRouted } from '../../../../src/testbed/routes.js';
 import { checkService } from '../../../../src/kit/service/service-options.js';
-import { until } from '../../../../src/kit/service/until.js';
+import { until } from '../../../../src/testbed/until.js';
 
 describe('service: names', () => {
   it.each([

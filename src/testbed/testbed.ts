@@ -1,15 +1,15 @@
 /** The servers of one run, which lockstep starts, with an account for its streams. */
 import { randomUUID } from 'node:crypto';
-import type { Slot } from '../../base/member.js';
-import type { ServerSummary } from '../../base/server-summary.js';
-import { textIn } from '../../io/directory.js';
-import { accountsConfig, SYSTEM_USER } from '../../nats/config/accounts.js';
-import type { SealedConfig } from '../../nats/config/seal.js';
-import { settingsFor, type Settings } from '../../nats/connect/settings.js';
-import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { versionOf } from '../../nats/servers/binary.js';
-import { NatsCluster } from '../../nats/servers/cluster.js';
-import type { StartOptions } from '../../run/driver.js';
+import type { Slot } from '../base/member.js';
+import type { ServerSummary } from '../base/server-summary.js';
+import { textIn } from '../io/directory.js';
+import { accountsConfig, SYSTEM_USER } from '../nats/config/accounts.js';
+import type { SealedConfig } from '../nats/config/seal.js';
+import { settingsFor, type Settings } from '../nats/connect/settings.js';
+import { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { versionOf } from '../nats/servers/binary.js';
+import { NatsCluster } from '../nats/servers/cluster.js';
+import type { StartOptions } from '../run/driver.js';
 import type { FaultedServers } from './fault-targets.js';
 
 export const ACCOUNT = 'LOCKSTEP';

@@ -1,17 +1,17 @@
 /** Each kind of fault on real servers: its effect, or the reason why it has none. */
-import type { Slot } from '../../base/member.js';
-import { complaintOf } from '../../nats/servers/monitor.js';
-import type { NatsServer } from '../../nats/servers/server.js';
-import { ONLY_ON, whyReserved, type KindOn } from '../../run/faults/effect-table.js';
-import type { Injection } from '../../run/faults/lifecycle.js';
-import { factsOf } from '../../scenario/faults/catalog.js';
+import type { Slot } from '../base/member.js';
+import { complaintOf } from '../nats/servers/monitor.js';
+import type { NatsServer } from '../nats/servers/server.js';
+import { ONLY_ON, whyReserved, type KindOn } from '../run/faults/effect-table.js';
+import type { Injection } from '../run/faults/lifecycle.js';
+import { factsOf } from '../scenario/faults/catalog.js';
 import type {
   ActionOf,
   ContentChange,
   FaultAction,
   FaultKind,
   StateTrigger,
-} from '../../scenario/types.js';
+} from '../scenario/types.js';
 import type { FaultedServers, FaultedStreams } from './fault-targets.js';
 import { blocksOf, halve } from './truncation.js';
 

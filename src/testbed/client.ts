@@ -1,10 +1,10 @@
 /** lockstep's own connection in a test. It leaves a server that is down, frozen or partitioned. */
-import { LockstepError } from '../../base/errors.js';
-import { objectOf, type Json } from '../../base/json.js';
-import type { Settings } from '../../nats/connect/settings.js';
-import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
-import { withRetries } from '../../nats/jetstream/retry.js';
-import type { NatsServer } from '../../nats/servers/server.js';
+import { LockstepError } from '../base/errors.js';
+import { objectOf, type Json } from '../base/json.js';
+import type { Settings } from '../nats/connect/settings.js';
+import { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { withRetries } from '../nats/jetstream/retry.js';
+import type { NatsServer } from '../nats/servers/server.js';
 
 /** The partitions in effect. All tests on the same servers share this set. */
 export type Partitions = Set<{ readonly server: NatsServer }>;

@@ -2,10 +2,10 @@
 import { getOrInsert, maxOf } from '../base/collections.js';
 import type { Json } from '../base/json.js';
 import type { StreamState } from '../core/stream/types.js';
-import { ACCOUNT } from '../drivers/nats/own-servers.js';
 import { passes } from '../io/waits.js';
 import { complaintOf, streamsOn, type ConfiguredStream } from '../nats/servers/monitor.js';
 import type { NatsServer } from '../nats/servers/server.js';
+import { ACCOUNT } from './testbed.js';
 
 export const POLL_MS = 500;
 

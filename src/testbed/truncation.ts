@@ -1,10 +1,10 @@
 /** Finds and cuts the block files of streams in a server's store. Upstream: filestore.go. */
 import { statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { namesIn } from '../../io/directory.js';
-import { streamOn } from '../../nats/servers/monitor.js';
-import type { NatsServer } from '../../nats/servers/server.js';
-import { ACCOUNT } from './own-servers.js';
+import { namesIn } from '../io/directory.js';
+import { streamOn } from '../nats/servers/monitor.js';
+import type { NatsServer } from '../nats/servers/server.js';
+import { ACCOUNT } from './testbed.js';
 
 /**
  * Asks the running server for the Raft groups of the streams. Returns a function that lists the

@@ -3,17 +3,17 @@
  * its time or at the end of the run, whichever comes first.
  */
 import { rmSync } from 'node:fs';
-import { invariant, toErrorData } from '../../base/errors.js';
-import type { Slot } from '../../base/member.js';
-import { createPrng, type Prng } from '../../base/prng.js';
-import { Timers } from '../../io/timers.js';
-import type { FaultBudget } from '../../run/faults/budget.js';
-import { FaultLifecycle, type Injection } from '../../run/faults/lifecycle.js';
-import type { ClusterEvent } from '../../run/driver.js';
-import { endsMember, factsOf } from '../../scenario/faults/catalog.js';
-import { NO_TARGET, resolveFault, type ClusterView } from '../../run/faults/target.js';
-import type { FaultPlan, Plan } from '../../scenario/types.js';
-import type { NatsServer } from '../../nats/servers/server.js';
+import { invariant, toErrorData } from '../base/errors.js';
+import type { Slot } from '../base/member.js';
+import { createPrng, type Prng } from '../base/prng.js';
+import { Timers } from '../io/timers.js';
+import type { NatsServer } from '../nats/servers/server.js';
+import type { ClusterEvent } from '../run/driver.js';
+import type { FaultBudget } from '../run/faults/budget.js';
+import { FaultLifecycle, type Injection } from '../run/faults/lifecycle.js';
+import { NO_TARGET, resolveFault, type ClusterView } from '../run/faults/target.js';
+import { endsMember, factsOf } from '../scenario/faults/catalog.js';
+import type { FaultPlan, Plan } from '../scenario/types.js';
 import { effectOf } from './effects.js';
 import type { FaultedServers, FaultedStreams } from './fault-targets.js';
 

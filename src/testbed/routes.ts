@@ -3,9 +3,9 @@
  * its leader reaches all servers. But an answer to a client then finds no way if it has to go
  * between two others, and the client waits for it in vain.
  */
-import { LockstepError } from '../../base/errors.js';
-import type { NatsServer } from '../../nats/servers/server.js';
-import { poll } from '../../io/waits.js';
+import { LockstepError } from '../base/errors.js';
+import { poll } from '../io/waits.js';
+import type { NatsServer } from '../nats/servers/server.js';
 
 const WITHIN_MS = 20_000;
 const LOOK_EVERY_MS = 20;

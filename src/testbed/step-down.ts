@@ -1,8 +1,8 @@
 /** Finds and moves the leaders of streams and consumers. */
-import { ruleError } from '../../base/errors.js';
-import type { Json } from '../../base/json.js';
-import { placementOf } from '../../nats/jetstream/descriptions.js';
-import type { KitClient } from './kit-client.js';
+import { ruleError } from '../base/errors.js';
+import type { Json } from '../base/json.js';
+import { placementOf } from '../nats/jetstream/descriptions.js';
+import type { KitClient } from './client.js';
 import { MET, seenInError, until, type Look } from './until.js';
 
 /** A leader that still leads after this time is asked again, because it may have been re-elected. */

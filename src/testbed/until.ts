@@ -2,12 +2,12 @@
  * Waits for a condition on real servers, with a deadline. The timeout error contains the last state
  * seen.
  */
-import { LockstepError } from '../../base/errors.js';
-import { formatDuration, parsePositiveDuration } from '../../base/units.js';
-import { poll } from '../../io/waits.js';
-import { checkKeys } from '../../io/usage-errors.js';
-import { API_ERROR } from '../../nats/assumptions.js';
-import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
+import { LockstepError } from '../base/errors.js';
+import { formatDuration, parsePositiveDuration } from '../base/units.js';
+import { checkKeys } from '../io/usage-errors.js';
+import { poll } from '../io/waits.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 
 /** The time limit of a wait. */
 export interface Within {

@@ -1,9 +1,9 @@
 /** What the injector needs to know of a run: its servers and its streams. */
-import type { Json } from '../../base/json.js';
-import type { Slot } from '../../base/member.js';
-import type { NatsCluster } from '../../nats/servers/cluster.js';
-import type { Injection } from '../../run/faults/lifecycle.js';
-import type { ActionOf, ContentChange, FaultPlan } from '../../scenario/types.js';
+import type { Json } from '../base/json.js';
+import type { Slot } from '../base/member.js';
+import type { NatsCluster } from '../nats/servers/cluster.js';
+import type { Injection } from '../run/faults/lifecycle.js';
+import type { ActionOf, ContentChange, FaultPlan } from '../scenario/types.js';
 
 export interface FaultedServers {
   /** The processes; null: lockstep did not start them. */

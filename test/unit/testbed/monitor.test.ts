@@ -1,7 +1,7 @@
 /** What the monitor remembers of the servers' reports. */
 import { expect, it } from 'vitest';
 import type { NatsServer } from '../../../src/nats/servers/server.js';
-import { ClusterMonitor } from '../../../src/qualify/monitor.js';
+import { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
 type States = Record<string, { first_seq: number; last_seq: number; messages: number }>;
 
