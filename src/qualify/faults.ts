@@ -1,32 +1,34 @@
 /** Injects the faults of a scenario with `streams` at their times, and records their outcomes. */
 import { getOrInsert } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { slotsOf, type Slot } from '../base/member.js';
+import type { Json } from '../base/json.js';
+import { slotsOf } from '../base/member.js';
 import { duration } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { complaintOf } from '../nats/servers/monitor.js';
 import type { ClusterEvent, FaultEvent } from '../run/driver.js';
-import { FaultBudget } from '../run/faults/budget.js';
-import { durationMs, factsOf } from '../scenario/faults/catalog.js';
+import type { RunEventBody } from '../run/events.js';
+import { dueAfter, startedAt, type Followed } from '../run/faults/after.js';
+import type { FaultStatus } from '../run/types.js';
+import { factsOf } from '../scenario/faults/catalog.js';
 import type { FaultKind, FaultPlan } from '../scenario/types.js';
-import type { FaultedStreams } from '../testbed/fault-targets.js';
 import { ServerInjector } from '../testbed/injector.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
-import type { OwnServers } from '../testbed/testbed.js';
+import { StreamFaults } from '../testbed/stream-faults.js';
+import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
 
-/** How long a fault that is due waits for its target, such as a leader or a server that is down. */
+/** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
-const RETRY_MS = 250;
 const STEP_MS = 5;
 
 export interface FaultOutcome {
   readonly id: string;
   readonly kind: FaultKind;
-  status: 'installed' | 'skipped' | 'indeterminate' | 'uncovered';
+  status: FaultStatus;
   /** Milliseconds since every stream had its first message. */
   atMs: number | null;
   server: string | null;
@@ -40,56 +42,57 @@ export interface FaultOutcome {
 }
 
 export interface ScheduleOptions {
-  readonly plan: StreamsPlan;
-  readonly own: OwnServers;
+  readonly plan: Pick<StreamsPlan, 'faults' | 'seed' | 'servers' | 'placeOf'>;
+  readonly bed: Testbed;
   readonly admin: JetStreamAdmin;
   readonly monitor: ClusterMonitor;
   readonly streams: ReadonlyMap<string, TestedStream>;
   /** Called with a failure that ends the run. */
   readonly onError: (error: LockstepError) => void;
+  /** @param agoMs  how long ago it happened */
+  readonly onEvent: (event: RunEventBody, agoMs?: number) => void;
 }
 
-interface Progress {
+interface Progress extends Followed {
   readonly fault: StreamFaultPlan;
   readonly outcome: FaultOutcome;
-  /** The streams on which it has taken effect. */
-  readonly done: Set<string>;
-  isDecided: boolean;
-  isHealed: boolean;
+  /** The streams that have taken its update. */
+  readonly updated: Set<string>;
+  /** By server: its roles just before the latest attempt. */
+  roles: ReadonlyMap<string, FaultOutcome['roles']>;
 }
 
 export class FaultSchedule {
   readonly #options: ScheduleOptions;
   readonly #injector: ServerInjector;
   readonly #progress = new Map<string, Progress>();
-  /** By server: its roles just before the latest attempt to inject a fault. */
-  #roles = new Map<string, FaultOutcome['roles']>();
   #startedMs = 0;
 
   constructor(options: ScheduleOptions) {
-    const { plan, own } = options;
+    const { plan, bed, admin, monitor, streams, onEvent } = options;
     this.#options = options;
-    for (const fault of plan.faults) {
-      const { id, action } = fault;
-      const unknown = { atMs: null, server: null, roles: {}, reason: null };
-      const outcome: FaultOutcome = { id, kind: action.kind, status: 'uncovered', ...unknown };
-      this.#progress.set(id, {
-        fault,
-        outcome,
-        done: new Set(),
-        isDecided: false,
-        isHealed: false,
-      });
-    }
+    for (const fault of plan.faults) this.#progress.set(fault.id, progressOf(fault));
+    const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
     this.#injector = new ServerInjector({
-      plan,
+      seed: plan.seed,
       slots: slotsOf(plan.servers),
-      deployment: own,
-      streams: this.#faultedStreams(),
-      // Progress is required only after the faults, so any number of servers may be down.
-      budget: FaultBudget.ofPlan({ ...plan, replicas: plan.servers, beyondQuorum: true }),
-      now: () => performance.now() - this.#startedMs,
+      deployment: bed,
+      streams: new StreamFaults({
+        bed,
+        monitor,
+        ask: (request) => request(admin),
+        withinMs: TARGET_WAIT_MS,
+        namesOf: ({ id }) => this.#progress.get(id)!.fault.streams,
+        isReplicated,
+        consumersOf: (name) =>
+          isReplicated(name) ? streams.get(name)!.consumers.map((each) => each.name) : [],
+        update: (fault, changes) => this.#update(this.#progress.get(fault.id)!, changes),
+      }),
+      // Progress is required only after the faults.
+      budget: null,
+      now: this.#now,
       onEvent: (event) => this.#record(event),
+      onProcess: (event) => onEvent({ kind: 'process', ...event }),
     });
   }
 
@@ -100,49 +103,49 @@ export class FaultSchedule {
   /** Resolves when every fault is over and every server runs again, or after the signal. */
   async run(signal: AbortSignal): Promise<void> {
     this.#startedMs = performance.now();
+    signal.addEventListener('abort', () => this.#injector.release());
     await Promise.all(
-      [...this.#progress.values()].map(async (progress, at) => {
-        if (await this.#isDue(progress, signal)) await this.#inject(progress, at, signal);
-        progress.isDecided = true;
+      [...this.#progress.values()].map(async (progress) => {
+        if (await this.#untilDue(progress, signal)) await this.#inject(progress);
+        progress.decidedMs ??= this.#now();
       }),
     );
     await until(() => this.#injector.isIdle, signal);
-    this.#injector.release();
-    if (signal.aborted) return;
-    const down = this.#options.own.servers.servers.filter(({ pid }) => pid === null);
-    await Promise.all(down.map((server) => server.restart()));
+    if (!signal.aborted) await this.#injector.healAll();
   }
 
+  readonly #now = (): number => performance.now() - this.#startedMs;
+
   /** False: the fault's time will never come. */
-  async #isDue({ fault: { trigger }, outcome }: Progress, signal: AbortSignal): Promise<boolean> {
+  async #untilDue(
+    { fault: { trigger }, outcome }: Progress,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     if (trigger.kind === 'time') return await passes(trigger.atMs, signal);
     if (trigger.kind === 'state') return false;
     const before = this.#progress.get(trigger.fault)!;
-    const isInstalled = (): boolean => before.outcome.status === 'installed';
-    await until(() => before.isDecided || isInstalled(), signal);
-    if (trigger.settled) return await passes(trigger.delayMs, signal);
-    if (!isInstalled()) {
+    await until(() => before.decidedMs !== null, signal);
+    if (startedAt(before, trigger) === null) {
       outcome.reason = `it follows ${trigger.fault}, which did not happen`;
       return false;
     }
-    const lastsMs = durationMs(before.fault.action);
-    if (lastsMs === 0 || trigger.delayMs < lastsMs) return await passes(trigger.delayMs, signal);
-    await until(() => before.isHealed, signal);
-    return await passes(trigger.delayMs - lastsMs, signal);
+    await until(() => this.#now() >= (dueAfter(before, trigger) ?? Infinity), signal);
+    return !signal.aborted;
   }
 
-  async #inject({ fault, outcome }: Progress, at: number, signal: AbortSignal): Promise<void> {
+  async #inject(progress: Progress): Promise<void> {
+    const { fault, outcome } = progress;
     const { monitor, onError } = this.#options;
-    const deadlineMs = performance.now() + TARGET_WAIT_MS;
     // An update moves no leader, and a fault just after it has to meet the work that it began.
     let isUrgent = this.#followsUpdateAtOnce(fault);
+    const look = async (): Promise<void> => {
+      if (!isUrgent) await monitor.refresh();
+      isUrgent = false;
+      progress.roles = this.#currentRoles();
+    };
     try {
-      do {
-        if (!isUrgent) await monitor.refresh();
-        isUrgent = false;
-        this.#roles = this.#currentRoles();
-        if (signal.aborted || (await this.#injector.inject(at))) return;
-      } while (performance.now() < deadlineMs && (await passes(RETRY_MS, signal)));
+      if (await this.#injector.injectWhenPossible(fault, { withinMs: TARGET_WAIT_MS, look }))
+        return;
     } catch (error) {
       onError(new LockstepError('harness', `${fault.id}: ${toErrorData(error).message}`));
       return;
@@ -156,15 +159,19 @@ export class FaultSchedule {
     return this.#progress.get(trigger.fault)!.outcome.kind === 'update';
   }
 
-  async #obstacle({ action }: FaultPlan): Promise<string> {
-    for (const server of action.kind === 'upgrade' ? this.#options.own.servers.servers : []) {
+  async #obstacle({ action, streams: names }: StreamFaultPlan): Promise<string> {
+    const { bed, streams } = this.#options;
+    for (const server of action.kind === 'upgrade' ? bed.servers.servers : []) {
       const complaint = await complaintOf(server);
       if (complaint !== null) return `/healthz of ${server.name}: ${complaint}`;
     }
-    return 'its target did not exist';
+    const movesLeaders = action.kind === 'stepDown' || action.kind === 'consumerStepDown';
+    return movesLeaders && names.every((name) => replicasOf(streams.get(name)!.config) === 1)
+      ? 'none of its streams has more than one replica'
+      : 'its target did not exist';
   }
 
-  #currentRoles(): Map<string, FaultOutcome['roles']> {
+  #currentRoles(): Progress['roles'] {
     const { monitor, streams } = this.#options;
     const roles = new Map<string, FaultOutcome['roles']>();
     for (const name of streams.keys()) {
@@ -176,99 +183,70 @@ export class FaultSchedule {
   }
 
   #record(event: ClusterEvent): void {
-    const { own, monitor, onError } = this.#options;
+    const { bed, monitor, onError } = this.#options;
     if (event.kind === 'fault') this.#recordFault(event);
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
-    const server = own.serverOf(event.slot);
+    const server = bed.serverOf(event.slot);
     monitor.erased(server, 'memory');
     const { kind } = this.#progress.get(event.by!)!.outcome;
     if (factsOf(kind).losesDisk === true) monitor.erased(server, 'file');
   }
 
-  #recordFault({ id, state, slot, links, atMs, reason }: FaultEvent): void {
+  #recordFault({ atMs, ...event }: FaultEvent): void {
+    const { bed, onEvent } = this.#options;
+    const { id, state, slot, links, reason = null } = event;
     const progress = this.#progress.get(id)!;
+    const { outcome } = progress;
+    const server = slot === null ? null : bed.serverOf(slot);
+    onEvent({ ...event, fault: outcome.kind, slot: server }, this.#now() - atMs);
     if (state === 'healed') {
-      progress.isHealed = true;
+      progress.overMs ??= atMs;
       return;
     }
-    const server = slot === null ? null : this.#options.own.serverOf(slot);
-    if (links !== undefined) progress.outcome.links = links.text;
-    const roles = this.#roles.get(server ?? '') ?? {};
-    Object.assign(progress.outcome, {
-      status: state,
-      atMs: Math.round(atMs),
-      server,
-      roles,
-      reason: reason ?? null,
-    });
+    Object.assign(progress, { status: state, decidedMs: atMs });
+    if (state === 'installed') progress.atMs = atMs;
+    if (links !== undefined) outcome.links = links.text;
+    const roles = progress.roles.get(server ?? '') ?? {};
+    Object.assign(outcome, { status: state, atMs: Math.round(atMs), server, roles, reason });
   }
 
-  #faultedStreams(): FaultedStreams {
-    const { plan, own, admin, monitor, streams, onError } = this.#options;
-    const namesOf = ({ id }: FaultPlan): readonly string[] => this.#progress.get(id)!.fault.streams;
-    const slotOn = (server: string | null): Slot | null =>
-      slotsOf(plan.servers).find((slot) => own.serverOf(slot) === server) ?? null;
-    return {
-      namesOf,
-      leader: (fault) => slotOn(monitor.leaderOf(namesOf(fault)[0]!)),
-      lastOf: (fault, slot) =>
-        monitor.copiesOf(namesOf(fault)[0]!).get(own.serverOf(slot))?.last ?? null,
-      gone: (slot) => monitor.gone(own.serverOf(slot)),
-      stepDown: ({ fault }, preferred) =>
-        this.#onStreams(
-          fault,
-          ({ config }) => replicasOf(config) > 1,
-          ({ name }) =>
-            admin.stepDown(name, preferred).then(
-              () => null,
-              (error: unknown) => toErrorData(error).message,
-            ),
-        ),
-      update: (fault, changes) => {
-        const has = (name: string): boolean => streams.get(name)!.has(changes);
-        this.#progress.get(fault.id)!.outcome.changedNothing ??= namesOf(fault).every(has);
-        return this.#onStreams(
-          fault,
-          () => true,
-          (stream) =>
-            stream.update(changes).catch((error: unknown) => {
-              const { where } = this.#progress.get(fault.id)!.fault;
-              const { message } = toErrorData(error);
-              onError(new LockstepError('usage', `${plan.placeOf(where)}: ${where}: ${message}`));
-              return message;
-            }),
-        );
-      },
+  /** Updates the streams that have not taken the changes yet. True: all have now. */
+  async #update({ fault, outcome, updated }: Progress, changes: Json): Promise<boolean> {
+    const { plan, streams, onError } = this.#options;
+    const own = fault.streams.map((name) => streams.get(name)!);
+    outcome.changedNothing ??= own.every((stream) => stream.has(changes));
+    const refused = (error: unknown): string => {
+      const { message } = toErrorData(error);
+      const { where } = fault;
+      onError(new LockstepError('usage', `${plan.placeOf(where)}: ${where}: ${message}`));
+      return message;
     };
-  }
-
-  /**
-   * Applies a fault to those of its streams on which it has not taken effect yet. True: it has on
-   * all that it applies to, and there was one.
-   *
-   * @param apply  returns why it did not take effect; null: it did
-   */
-  async #onStreams(
-    { id }: FaultPlan,
-    applies: (stream: TestedStream) => boolean,
-    apply: (stream: TestedStream) => Promise<string | null>,
-  ): Promise<boolean> {
-    const { fault, outcome, done } = this.#progress.get(id)!;
-    const open = fault.streams
-      .filter((name) => !done.has(name))
-      .map((name) => this.#options.streams.get(name)!)
-      .filter(applies);
-    outcome.reason = 'none of its streams has more than one replica';
+    const open = own.filter(({ name }) => !updated.has(name));
     await Promise.all(
       open.map(async (stream) => {
-        const failure = await apply(stream);
-        if (failure === null) done.add(stream.name);
+        const failure = await stream.update(changes).catch(refused);
+        if (failure === null) updated.add(stream.name);
         else outcome.reason = failure;
       }),
     );
-    return done.size > 0 && open.every(({ name }) => done.has(name));
+    return own.every(({ name }) => updated.has(name));
   }
+}
+
+function progressOf(fault: StreamFaultPlan): Progress {
+  const { id, action } = fault;
+  const unknown = { atMs: null, server: null, roles: {}, reason: null };
+  return {
+    fault,
+    outcome: { id, kind: action.kind, status: 'uncovered', ...unknown },
+    status: 'waiting',
+    atMs: null,
+    overMs: null,
+    decidedMs: null,
+    updated: new Set(),
+    roles: new Map(),
+  };
 }
 
 /** The run's time limit is the deadline. */

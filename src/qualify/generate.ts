@@ -44,6 +44,8 @@ interface Cluster {
   readonly names: readonly string[];
   /** Streams that have several replicas from start to end. */
   readonly replicated: readonly string[];
+  /** Those of them that have consumers. */
+  readonly consumed?: readonly string[];
   /** Streams whose number of replicas may change. */
   readonly scalable: readonly string[];
 }
@@ -109,11 +111,16 @@ export function generateScenario(seed: number): ExplicitScenario {
 export function generateFaults(
   seed: number,
   servers: number,
-  configs: readonly StreamConfig[],
+  streams: ExplicitScenario['streams'],
 ): StreamFault[] {
+  const configs = streams.map(({ config }) => config);
   const prng = createPrng(seed).fork('faults of streams');
   const names = configs.map(({ name }) => name);
-  return faultsOf({ prng, servers, names, replicated: replicatedIn(configs), scalable: [] }, false);
+  const replicated = replicatedIn(configs);
+  const consumed = streams.flatMap(({ config: { name }, consumers = [] }) =>
+    consumers.length > 0 && replicated.includes(name) ? name : [],
+  );
+  return faultsOf({ prng, servers, names, replicated, consumed, scalable: [] }, false);
 }
 
 function generateConfig(prng: Prng, at: number, servers: number): StreamConfig {
@@ -135,12 +142,15 @@ function limitsOf(prng: Prng): Json {
 }
 
 function faultsOf(cluster: Cluster, changesLimits: boolean): StreamFault[] {
-  const { prng, servers, replicated, scalable } = cluster;
+  const { prng, servers, replicated, consumed = [], scalable } = cluster;
   const generators = [
     ...CRASHES,
     freeze,
     ...(servers === 1 ? [] : [partition, (): StreamFault => ({ metaStepDown: true })]),
     ...(replicated.length === 0 ? [] : [stepDown]),
+    ...(consumed.length === 0
+      ? []
+      : [(): StreamFault => ({ consumerStepDown: true, stream: someOf(prng, consumed) })]),
     ...(changesLimits ? [changeLimits, changeLimits] : []),
     ...(scalable.length === 0 ? [] : [scale, scale, scale]),
   ];

@@ -10,6 +10,7 @@ import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { headerOf } from '../verify/record-compare.js';
 import { checkCopies, type Checked, type Copy, type DataSymptom } from './check.js';
+import type { ConsumerResult } from './consumer.js';
 import type { Published } from './ledger.js';
 import { Recovery, type Obstacle, type ProgressSymptom, type RecoveryOptions } from './recovery.js';
 import type { TestedStream } from './stream.js';
@@ -36,6 +37,7 @@ export interface StreamResult {
   /** Counts of messages, summed over these copies. */
   readonly matched: number;
   readonly removedByLimits: number;
+  readonly consumers: readonly ConsumerResult[];
 }
 
 export interface JudgeOptions extends RecoveryOptions {
@@ -54,7 +56,7 @@ type Check = () => Checked;
 interface Reading {
   readonly check: Check;
   readonly checked: Checked;
-  readonly servers: readonly string[];
+  readonly copies: readonly Copy[];
   readonly failures: readonly string[];
 }
 
@@ -106,12 +108,14 @@ class StreamJudge {
       reading = await this.#read(origin);
     }
     refuseIfEnded(signal);
-    const { check, checked, servers } = reading;
+    const { check, checked, copies } = reading;
+    if (copies[0] !== undefined) this.#obstacle ??= await this.#recovery.deliver(copies[0].held);
     const reasons = this.#unlessErased(this.#reasonsOf(reading));
     const evidence = [
       { ...checked.evidence, violations: 0 },
-      examined('replicas', servers.length, this.#recovery.servers?.length ?? null),
+      examined('replicas', copies.length, this.#recovery.servers?.length ?? null),
       examined('stored messages', checked.matched, 1),
+      ...this.stream.consumers.map(({ result }) => examined('deliveries', result.delivered, 1)),
     ];
     return { result: this.#result(decide(reasons, evidence), reasons, reading), check };
   }
@@ -140,6 +144,8 @@ class StreamJudge {
   #doubtsOf({ matched, hasForeignSequences }: Checked): string[] {
     const { publisher, origin } = this.stream;
     if (matched === 0) return ['its limits left no message to compare'];
+    const idle = this.stream.consumers.find(({ result }) => result.delivered === 0);
+    if (idle !== undefined) return [`its limits left no message for its consumer ${idle.name}`];
     if (origin !== null) return [];
     if (!publisher.hasLoadStored)
       return [`it acknowledged no message of the load: ${publisher.lastError}`];
@@ -179,7 +185,7 @@ class StreamJudge {
       };
       return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
     };
-    return { check, checked: check(), servers: copies.map(({ server }) => server), failures };
+    return { check, checked: check(), copies, failures };
   }
 
   /** Errors: timeout, originRefused. */
@@ -231,9 +237,10 @@ class StreamJudge {
       reasons: reasons.map(({ text }) => text),
       acknowledged,
       unacknowledged: selected.length - acknowledged,
-      servers: reading?.servers ?? [],
+      servers: reading?.copies.map(({ server }) => server) ?? [],
       matched: reading?.checked.matched ?? 0,
       removedByLimits: reading?.checked.removed ?? 0,
+      consumers: this.stream.consumers.map(({ result }) => result),
     };
   }
 }

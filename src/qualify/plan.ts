@@ -7,6 +7,7 @@ import { plain } from '../base/one-line.js';
 import { parseCount, parsePositiveDuration, parseSize } from '../base/units.js';
 import type { ReadFile, ScenarioSource, Where } from '../io/source.js';
 import { nearest } from '../io/usage-errors.js';
+import { isStreamName } from '../nats/connect/subjects.js';
 import { CLUSTER_SIZES } from '../nats/servers/cluster.js';
 import { checkReferences, type Written } from '../scenario/checks.js';
 import { planFault } from '../scenario/faults/parse.js';
@@ -23,6 +24,7 @@ import { streamsScenarioSchema } from './schema.js';
 import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
 
 const STREAMS_MAX = 200;
+const CONSUMERS_MAX = 10;
 const RATE = { default: 20, max: 1_000 };
 /** The server's default `max_payload` is the upper limit. */
 const SIZE = { default: 128, max: 1_048_576 };
@@ -48,6 +50,7 @@ export interface StreamPlan {
   readonly config: StreamConfig;
   /** Null: it is a mirror. */
   readonly workload: Workload | null;
+  readonly consumers: readonly string[];
 }
 
 export interface StreamFaultPlan extends FaultPlan {
@@ -58,7 +61,9 @@ export interface StreamFaultPlan extends FaultPlan {
 
 /** A scenario that needs no other file, and lists all its streams and faults. */
 export interface ExplicitScenario extends Omit<StreamsScenario, 'streams' | 'faults'> {
-  readonly streams: (Pick<StreamText, 'publish'> & { readonly config: StreamConfig })[];
+  readonly streams: (Pick<StreamText, 'publish' | 'consumers'> & {
+    readonly config: StreamConfig;
+  })[];
   readonly faults: StreamFault[];
 }
 
@@ -110,12 +115,13 @@ function planOf(
   const listed = scenario.streams.map((stream, at) => ({
     config: configOf(`streams[${at}]`, stream, readFile),
     ...(stream.publish && { publish: stream.publish }),
+    ...(stream.consumers && { consumers: stream.consumers }),
   }));
   const configs = listed.map(({ config }) => config);
   const texts = [...listed, ...missingOrigins(configs, servers).map((config) => ({ config }))];
   const streams = texts.map((stream, at) => planStream(`streams[${at}]`, stream, texts, servers));
   const { faults: given = [] } = scenario;
-  const faults = given === 'generated' ? generateFaults(seed, servers, configs) : given;
+  const faults = given === 'generated' ? generateFaults(seed, servers, listed) : given;
   const limitOf = (where: string, text: string | undefined, defaultMs: number): number =>
     text === undefined ? defaultMs : parsePositiveDuration(where, text);
   return {
@@ -148,14 +154,16 @@ function planStream(
   all: ExplicitScenario['streams'],
   servers: number,
 ): StreamPlan {
-  const { config, publish } = stream;
+  const { config, publish, consumers = [] } = stream;
+  checkConsumers(`${where}.consumers`, consumers);
   const named = (name: string | null) => all.find((other) => other.config.name === name);
   if (named(config.name) !== stream)
     throw ruleError(`${where}.config.name`, `another stream is named ${plain(config.name)}`);
   checkReplicas(`${where}.config`, replicasOf(config), servers);
   checkRepublish(where, config, all);
   const origin = named(originOf(config));
-  if (origin === undefined) return { where, config, workload: workloadOf(where, stream, all) };
+  if (origin === undefined)
+    return { where, config, consumers, workload: workloadOf(where, stream, all) };
   if (publish !== undefined)
     throw ruleError(`${where}.publish`, 'a mirror takes no messages; move it to the origin');
   if (originOf(origin.config) !== null)
@@ -166,7 +174,7 @@ function planStream(
     const advice = `add a matching one to publish.subjects of ${plain(origin.config.name)}`;
     throw ruleError(`${where}.config.mirror`, `it selects no published subject; ${advice}`);
   }
-  return { where, config, workload: null };
+  return { where, config, consumers, workload: null };
 }
 
 function workloadOf(
@@ -252,12 +260,33 @@ function planFaults(
     const { action } = planned.at(-1)!;
     const why = cannotOnServers(action, { ...run, ownership: 'managed', workload: 'streams' });
     if (why !== null) throw ruleError(where, `${action.kind} cannot happen: ${why}`);
+    if (action.kind === 'consumerStepDown') {
+      const known = streams.flatMap(({ config, consumers = [] }) =>
+        own.includes(config.name) ? consumers : [],
+      );
+      checkStepDown(`${where}.consumerStepDown`, action.consumer, known);
+    }
     if (action.kind !== 'update') continue;
     checkChanges(`${where}.update`, action.changes);
     checkReplicas(`${where}.update`, replicasOf(action.changes), run.replicas);
   }
   checkReferences(planned.map((plan): Written => ({ where: plan.where, plan })));
   return planned;
+}
+
+function checkConsumers(where: string, names: readonly string[]): void {
+  if (names.length > CONSUMERS_MAX)
+    throw ruleError(where, `a stream has at most ${CONSUMERS_MAX} consumers`);
+  const wrong = names.find((name, at) => !isStreamName(name) || names.indexOf(name) !== at);
+  if (wrong !== undefined)
+    throw usageError(where, wrong, 'a name of its own, without dots or spaces');
+}
+
+function checkStepDown(where: string, consumer: string | null, known: readonly string[]): void {
+  if (known.length === 0)
+    throw ruleError(where, 'its streams have no consumer; add consumers: [NAME] to one');
+  if (consumer !== null && !known.includes(consumer))
+    throw usageError(where, consumer, `a consumer of its streams${nearest(consumer, known)}`);
 }
 
 function checkReplicas(where: string, replicas: number, servers: number): void {

@@ -12,9 +12,11 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
+import type { Copy } from './check.js';
 import type { TestedStream } from './stream.js';
 
-export type ProgressSymptom = 'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated';
+export type ProgressSymptom =
+  'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated' | 'undelivered';
 
 export interface Obstacle {
   readonly symptom: ProgressSymptom;
@@ -60,6 +62,16 @@ export class Recovery {
     return this.#until(() =>
       this.#lag().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
     );
+  }
+
+  /** @param held  the messages of one copy */
+  async deliver(held: Copy['held']): Promise<Obstacle | null> {
+    for (const consumer of this.#stream.consumers) {
+      const attempt = (): Promise<Obstacle | null> => consumer.obstacle(this.#options.admin, held);
+      const obstacle = await this.#until(attempt, () => consumer.result.delivered);
+      if (obstacle !== null) return obstacle;
+    }
+    return null;
   }
 
   async #lag(): Promise<Obstacle | null> {
@@ -114,8 +126,14 @@ export class Recovery {
     return { symptom: 'vanished', text: `no server has it; it had reached ${last}` };
   }
 
+  readonly #stored = (): number =>
+    sumOf([...this.#options.monitor.copiesOf(this.#stream.name).values()], ({ last }) => last);
+
   /** Errors: interrupted. */
-  async #until(attempt: () => Promise<Obstacle | null>): Promise<Obstacle | null> {
+  async #until(
+    attempt: () => Promise<Obstacle | null>,
+    progressOf = this.#stored,
+  ): Promise<Obstacle | null> {
     const { monitor, stallAtMostMs, signal } = this.#options;
     const now = (): number => performance.now() - monitor.lateMs;
     let best = { progress: -1, atMs: 0 };
@@ -123,7 +141,7 @@ export class Recovery {
       const startedMs = now();
       const obstacle = await attempt();
       if (obstacle === null) return null;
-      const progress = sumOf([...monitor.copiesOf(this.#stream.name).values()], ({ last }) => last);
+      const progress = progressOf();
       if (progress > best.progress) best = { progress, atMs: now() };
       if (startedMs > best.atMs + stallAtMostMs)
         return { ...obstacle, text: `after ${duration(stallAtMostMs)} ${obstacle.text}` };

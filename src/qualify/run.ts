@@ -9,13 +9,16 @@ import type { ServerSummary } from '../base/server-summary.js';
 import { duration } from '../base/text.js';
 import { connectTo, type DeploymentClients } from '../drivers/nats/deployment.js';
 import { passes, refuseIfEnded, unlessAborted } from '../io/waits.js';
+import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { versionOf } from '../nats/servers/binary.js';
 import { complaintOf } from '../nats/servers/monitor.js';
 import { decide, examined } from '../run/decide.js';
+import type { TimedEvent } from '../run/events.js';
 import type { Reason, Verdict } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
-import { OwnServers, type ServerSetup } from '../testbed/testbed.js';
+import { Testbed, type ServerSetup } from '../testbed/testbed.js';
 import { originOf } from './config.js';
+import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { judgeStreams, type StreamResult } from './judge.js';
 import type { StreamsPlan } from './plan.js';
@@ -52,6 +55,8 @@ export interface StreamsRun {
   readonly summary: StreamsSummary;
   /** The logs and configurations of the servers, by name. Empty if the run passed. */
   readonly serverFiles: ReadonlyMap<string, string>;
+  /** In order, in milliseconds since the servers were started. */
+  readonly events: readonly TimedEvent[];
 }
 
 export interface RunOptions {
@@ -89,7 +94,8 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     unhealthy,
     elapsedMs: Math.round(performance.now() - startedMs),
   };
-  return { plan, summary, serverFiles: verdict === 'held' ? new Map() : serverFiles };
+  const events = runner.events.all(streams);
+  return { plan, summary, events, serverFiles: verdict === 'held' ? new Map() : serverFiles };
 }
 
 /** Why a run proves less than it should, apart from its findings; null: it does not. */
@@ -111,6 +117,7 @@ class Runner {
   readonly endedOn: Record<string, string> = {};
   readonly unhealthy: Record<string, string> = {};
   readonly serverFiles = new Map<string, string>();
+  readonly events = new StreamsEvents();
   faults: readonly FaultOutcome[] = [];
   streams: readonly StreamResult[] = [];
   readonly #plan: StreamsPlan;
@@ -137,15 +144,17 @@ class Runner {
     try {
       refuseIfEnded(signal);
       onPhase?.('starting');
-      const onServerFile = (name: string, text: string): void =>
-        void this.serverFiles.set(name, text);
-      await using own = await OwnServers.start({
+      const onServerFile = (name: string, text: string): void => {
+        this.serverFiles.set(name, text);
+        this.events.addLog(name, text);
+      };
+      await using bed = await Testbed.start({
         ...setup,
         count,
         signal: this.#signal,
         onServerFile,
       });
-      await this.#runOn(own).finally(() => this.#noteCrashes(own));
+      await this.#runOn(bed).finally(() => this.#noteCrashes(bed));
     } catch (error) {
       this.#noteError(this.#signal.aborted ? this.#signal.reason : error);
     } finally {
@@ -153,20 +162,40 @@ class Runner {
     }
   }
 
-  async #runOn(own: OwnServers): Promise<void> {
+  async #runOn(bed: Testbed): Promise<void> {
     const plan = this.#plan;
     const signal = this.#signal;
-    const { servers } = own.servers;
-    for (const server of servers)
-      void server.untilDied.then(() => this.#fail('interrupted', `${server.name} ended the run`));
-    await using clients = await connectTo(own, signal);
+    const { servers } = bed.servers;
+    for (const { name, untilDied } of servers) {
+      this.events.add({ kind: 'process', slot: name, what: 'server', state: 'ready' });
+      void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));
+    }
+    await using clients = await connectTo(bed, signal);
     const streams = await this.#create(clients);
     const monitor = new ClusterMonitor(servers);
-    void monitor.run(signal, () => streams.forEach((stream) => stream.observe(monitor)));
+    void monitor.run(signal, () => {
+      for (const stream of streams.values()) {
+        stream.observe(monitor);
+        this.events.sample(monitor, stream.name);
+      }
+    });
+    // A connection of their own, so that deliveries never delay publishing.
+    const consumers = [...streams.values()].flatMap((stream) => stream.consumers);
+    await using reader =
+      consumers.length === 0 ? null : await JetStreamAdmin.open(bed.settings, signal);
+    for (const consumer of consumers) void consumer.run(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     this.#options.onPhase?.('publishing');
     const onError = (error: LockstepError): void => this.#end.abort(error);
-    const schedule = new FaultSchedule({ plan, own, ...clients, monitor, streams, onError });
+    const schedule = new FaultSchedule({
+      plan,
+      bed,
+      ...clients,
+      monitor,
+      streams,
+      onError,
+      onEvent: this.events.add,
+    });
     this.faults = schedule.outcomes;
     await this.#publishThrough(schedule, [...streams.values()]);
     refuseIfEnded(signal);
@@ -228,6 +257,7 @@ class Runner {
     );
     try {
       await unlessAborted(Promise.all(started), signal);
+      this.events.add({ kind: 'firstDelivery' });
       const faults = schedule.run(signal).then(() => passes(TAIL_MS, signal));
       await Promise.all([faults, passes(this.#plan.durationMs, signal)]);
     } finally {
@@ -248,15 +278,17 @@ class Runner {
     }
   }
 
-  /** A server that was killed from outside says nothing about the servers. */
-  #noteCrashes({ servers }: OwnServers): void {
-    for (const { name, died, hasCrashed, failure } of servers.servers) {
-      if (failure !== null) this.reasons.push({ verdict: 'violated', text: `${name} ${failure}` });
-      else if (died !== null)
-        this.reasons.push({
-          verdict: hasCrashed ? 'violated' : 'harness',
-          text: `${name} ${died}`,
-        });
+  #noteCrashes({ crashes }: Testbed): void {
+    for (const { server, blame, text } of crashes) {
+      const verdict = blame === 'cluster' ? 'violated' : 'harness';
+      this.reasons.push({ verdict, text: `${server} ${text}` });
+      this.events.add({
+        kind: 'process',
+        slot: server,
+        what: 'server',
+        state: 'ended',
+        reason: text,
+      });
     }
   }
 

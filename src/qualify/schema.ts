@@ -28,6 +28,10 @@ const stream = z.strictObject({
     .optional()
     .describe("the server's own keys; they replace those of `info`, and `null` removes one"),
   publish: publish.optional(),
+  consumers: z
+    .array(text)
+    .optional()
+    .describe('names of durable pull consumers that lockstep creates and reads, up to 10'),
 });
 
 export const streamsScenarioSchema = z.strictObject({

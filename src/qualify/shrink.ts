@@ -78,11 +78,20 @@ function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario 
   const { scenario } = plan;
   const { config } = scenario.streams.find((stream) => stream.config.name === name)!;
   const kept = [name, originOf(config)].filter((each) => each !== null);
+  const hasConsumer = (stream: string, consumer: StreamFault['consumerStepDown']): boolean => {
+    const { consumers = [] } = scenario.streams.find((each) => each.config.name === stream)!;
+    return consumers.some((each) => consumer === true || each === consumer);
+  };
   let faults = scenario.faults.map((fault, at): StreamFault => {
     const { kind, roles } = summary.faults.find(({ id }) => id === (fault.id ?? `faults[${at}]`))!;
     const { stream: named, ...unnamed } = fault;
     const own = kept.filter((each) => named === undefined || [named].flat().includes(each));
     if (kind === 'update' || isOfLeaders(kind)) return { ...unnamed, stream: own };
+    if (kind === 'consumerStepDown')
+      return {
+        ...unnamed,
+        stream: own.filter((each) => hasConsumer(each, fault.consumerStepDown)),
+      };
     const held =
       kept.find((each) => roles[each] === 'leader') ?? kept.find((each) => each in roles);
     if (!isMemberKind(kind) || held === undefined) return unnamed;

@@ -22,6 +22,7 @@ import {
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
+import { TestedConsumer } from './consumer.js';
 import { Ledger, type Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
@@ -56,6 +57,7 @@ export class TestedStream {
   /** A mirror shares both with its origin. */
   readonly ledger: Ledger;
   readonly publisher: Publisher;
+  readonly consumers: readonly TestedConsumer[];
   readonly #admin: JetStreamAdmin;
   readonly #selection: Selection;
   /** Every configuration that was sent. */
@@ -63,11 +65,13 @@ export class TestedStream {
   #config: StreamConfig;
   #updating: Promise<unknown> = Promise.resolve();
 
-  constructor({ plan: { config, workload }, position, origin, admin, prng }: StreamOptions) {
+  constructor({ plan, position, origin, admin, prng }: StreamOptions) {
+    const { config, workload, consumers } = plan;
     this.name = config.name;
     this.origin = origin;
     this.ledger = origin?.ledger ?? new Ledger(position);
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, workload!, prng);
+    this.consumers = consumers.map((name) => new TestedConsumer(this.name, name, this.ledger));
     this.#admin = admin;
     this.#selection = selectionOf(config);
     this.#history = [{ config, isReplaced: false, untilMs: null }];
@@ -144,6 +148,7 @@ export class TestedStream {
   async create(signal: AbortSignal): Promise<void> {
     try {
       await placed(() => this.#admin.createStream(this.#config), signal);
+      for (const consumer of this.consumers) await consumer.create(this.#admin);
     } catch (error) {
       throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
     }

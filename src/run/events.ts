@@ -5,6 +5,7 @@
 import { listText, packed, type Gapped } from '../base/packed-gaps.js';
 import { Secret } from '../base/secret.js';
 import type { Member, Slot } from '../base/member.js';
+import type { ServerSummary } from '../base/server-summary.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
 import type { ClusterEvent, MemberChange } from './driver.js';
 import type { DriverName, Plan } from '../scenario/types.js';
@@ -16,6 +17,21 @@ export const EVENT_SCHEMA = 1;
 /** A replica's event with its slot, and its member if the driver knows it. */
 export type MemberEvent = ReplicaEvent & { readonly slot: Slot; readonly member?: Member };
 
+/** A server or a service started, got ready or ended. */
+export interface ProcessEvent {
+  readonly kind: 'process';
+  readonly slot: string;
+  readonly what: 'server' | 'service';
+  readonly state: 'starting' | 'ready' | 'ended';
+  readonly reason?: string;
+}
+
+/** An event with its time, in milliseconds since the run or the test began. */
+export interface TimedEvent {
+  readonly atMs: number;
+  readonly body: RunEventBody;
+}
+
 export type RunEventBody =
   | MemberEvent
   | Omit<MemberChange, 'atMs'>
@@ -26,6 +42,8 @@ export type RunEventBody =
       readonly driver: DriverName;
       readonly seed: number;
       readonly version: string;
+      /** In a run with `streams` and in a service test. */
+      readonly server?: ServerSummary;
     }
   | { readonly kind: 'config'; readonly plan: Plan }
   | {
@@ -43,6 +61,8 @@ export type RunEventBody =
       readonly last: number;
       readonly messages: number;
       readonly commitMs?: number;
+      /** In a run with `streams`. */
+      readonly stream?: string;
     }
   | { readonly kind: 'firstDelivery' }
   | { readonly kind: 'handedOut' }
@@ -68,14 +88,7 @@ export type RunEventBody =
       readonly seq: number | null;
       readonly text: string;
     }
-  /** A server or a service of a test started, got ready or ended. */
-  | {
-      readonly kind: 'process';
-      readonly slot: string;
-      readonly what: 'server' | 'service';
-      readonly state: 'starting' | 'ready' | 'ended';
-      readonly reason?: string;
-    }
+  | ProcessEvent
   /** A client called a service of a test. */
   | {
       readonly kind: 'operation';

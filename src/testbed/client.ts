@@ -1,13 +1,14 @@
-/** lockstep's own connection in a test. It leaves a server that is down, frozen or partitioned. */
+/** lockstep's own connection to a test bed. It leaves a server that is down, frozen or partitioned. */
 import { LockstepError } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
 import type { Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { withRetries } from '../nats/jetstream/retry.js';
+import type { NatsCluster } from '../nats/servers/cluster.js';
 import type { NatsServer } from '../nats/servers/server.js';
 
-/** The partitions in effect. All tests on the same servers share this set. */
-export type Partitions = Set<{ readonly server: NatsServer }>;
+/** Runs a request on a connection. */
+export type AskAdmin = <T>(request: (admin: JetStreamAdmin) => Promise<T>) => Promise<T>;
 
 interface Link {
   readonly server: NatsServer;
@@ -15,17 +16,15 @@ interface Link {
   readonly admin: Promise<JetStreamAdmin>;
 }
 
-export class KitClient implements AsyncDisposable {
-  readonly #servers: readonly NatsServer[];
+export class TestbedClient implements AsyncDisposable {
+  readonly #cluster: NatsCluster;
   readonly #settings: Settings;
-  readonly #partitions: Partitions;
   #link: Link | null = null;
   #isClosed = false;
 
-  constructor(servers: readonly NatsServer[], settings: Settings, partitions: Partitions) {
-    this.#servers = servers;
+  constructor(cluster: NatsCluster, settings: Settings) {
+    this.#cluster = cluster;
     this.#settings = settings;
-    this.#partitions = partitions;
   }
 
   /** Errors: those of the request; timeout, if no server can be reached; usage, once closed. */
@@ -45,9 +44,8 @@ export class KitClient implements AsyncDisposable {
   }
 
   #connect(): Promise<JetStreamAdmin> {
-    const up = this.#servers.filter(({ isUp, isInTransition }) => isUp && !isInTransition);
-    const isolated = Array.from(this.#partitions, ({ server }) => server);
-    const joined = up.filter((server) => !isolated.includes(server));
+    const up = this.#cluster.servers.filter(({ isUp, isInTransition }) => isUp && !isInTransition);
+    const joined = up.filter(({ name }) => !this.#cluster.isCutOff(name));
     const usable = joined.length > 0 ? joined : up;
     const old = this.#link;
     if (old !== null && usable.includes(old.server) && old.pid === old.server.pid) return old.admin;

@@ -12,7 +12,7 @@ import type {
   FaultKind,
   StateTrigger,
 } from '../scenario/types.js';
-import type { FaultedServers, FaultedStreams } from './fault-targets.js';
+import type { FaultedServers, FaultedStreams, StepDownContext } from './fault-targets.js';
 import { blocksOf, halve } from './truncation.js';
 
 /** The run that a fault is part of, as far as it decides whether the fault is possible. */
@@ -26,7 +26,7 @@ export interface Setting {
   readonly canUpgrade: boolean;
 }
 
-export interface EffectContext extends Injection {
+export interface EffectContext extends Injection, Pick<StepDownContext, 'now' | 'signal'> {
   readonly slots: readonly Slot[];
   readonly deployment: FaultedServers;
   readonly streams: FaultedStreams;
@@ -49,6 +49,8 @@ const NO_DISK = "lockstep does not control a server's disk";
 const NO_SPARE = "lockstep starts no spare server and does not change a stream's peers";
 const NO_PROCESS = 'lockstep did not start these servers, so it can only use their API';
 const NO_NEXT = 'a server does not report which messages are undelivered, so name the sequences';
+const OWN_ONLY = 'it acts only on servers that lockstep started';
+const NO_STREAMS = 'it needs a scenario with streams in place of an origin';
 const ONLY_TCP = 'routes use TCP, which does not drop, duplicate or reorder single messages';
 
 const CRASH = {
@@ -58,7 +60,7 @@ const CRASH = {
 
 const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | string } = {
   stepDown: {
-    how: '`to` sets the preferred leader (2.11+). `to: none` is unsupported.',
+    how: 'It has happened once another server leads. `to` sets the preferred leader (2.11+). `to: none` is unsupported.',
     refuses({ to }, { replicas }) {
       if (replicas === 1) return 'a stream with one replica cannot transfer leadership';
       return to === null ? 'a server that steps down always chooses a successor' : null;
@@ -67,6 +69,15 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
       const preferred = to === null || to === 'best' ? null : context.deployment.serverOf(to);
       return context.streams.stepDown(context, preferred);
     },
+  },
+  consumerStepDown: {
+    how: 'It has happened once another server leads. Needs [`streams`](streams.md).',
+    notExternal: OWN_ONLY,
+    refuses(_, { workload, replicas }) {
+      if (workload !== 'streams') return NO_STREAMS;
+      return replicas === 1 ? 'a consumer with one replica cannot transfer leadership' : null;
+    },
+    apply: ({ consumer }, context) => context.streams.stepDownConsumers!(context, consumer),
   },
   flap: 'a server that steps down cannot be made to win the next election',
   overrun: "the limit of a server's log cannot be set",
@@ -113,7 +124,8 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
     notExternal: NO_PROCESS,
     async apply({ part }, context) {
       const server = serverOf(context);
-      const findBlocks = await blocksOf(server, context.streams.namesOf(context.fault), part);
+      const { streams, fault } = context;
+      const findBlocks = await blocksOf(server, streams.account!, streams.namesOf(fault), part);
       if (findBlocks().length === 0 || !server.isUp) return false;
       return await context.takeDown(async () => {
         await server.kill();
@@ -122,10 +134,9 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
     },
   },
   update: {
-    how: 'Needs a scenario with [`streams`](upgrades.md).',
-    notExternal: 'it acts only on servers that lockstep started',
-    refuses: (_, { workload }) =>
-      workload === 'streams' ? null : 'it needs a scenario with streams in place of an origin',
+    how: 'Needs a scenario with [`streams`](streams.md).',
+    notExternal: OWN_ONLY,
+    refuses: (_, { workload }) => (workload === 'streams' ? null : NO_STREAMS),
     apply: ({ changes }, { streams, fault }) => streams.update!(fault, changes),
   },
   freeze: { how: 'Sends SIGSTOP, then SIGCONT.', notExternal: NO_PROCESS, apply: freeze },

@@ -20,8 +20,16 @@ export interface FaultedServers {
   serverOf(slot: Slot): string;
 }
 
+/** A step-down, with the injector's clock. The signal comes when the run is over. */
+export interface StepDownContext extends Pick<Injection, 'fault' | 'confirm'> {
+  readonly now: () => number;
+  readonly signal: AbortSignal;
+}
+
 /** A method that injects a fault returns false if it finds nothing to act on at this moment. */
 export interface FaultedStreams {
+  /** Null: lockstep does not know their account. */
+  readonly account: string | null;
   /** The streams that a fault acts on. Roles such as `leader` refer to the first one. */
   namesOf(fault: FaultPlan): readonly string[];
   leader(fault: FaultPlan): Slot | null;
@@ -29,9 +37,15 @@ export interface FaultedStreams {
   lastOf(fault: FaultPlan, slot: Slot): number | null;
   /** The slot's server is going down. */
   gone(slot: Slot): void;
-  /** @param preferred  the server that should lead next; null: the leader chooses */
-  stepDown(injection: Injection, preferred: string | null): Promise<unknown>;
-  /** Only in a scenario with `streams`. */
+  /**
+   * Resolves when another server leads. Errors: those of moveLeader.
+   *
+   * @param preferred  the server that should lead next; null: the leader chooses
+   */
+  stepDown(context: StepDownContext, preferred: string | null): Promise<boolean>;
+  /** As `stepDown`, but not in a scenario with an `origin`. @param consumer  null: all */
+  stepDownConsumers?(context: StepDownContext, consumer: string | null): Promise<boolean>;
+  /** Not in a scenario with an `origin`. */
   update?(fault: FaultPlan, changes: Json): Promise<boolean>;
   /** Only in a scenario with an `origin`. */
   readonly origin?: {

@@ -1,85 +1,90 @@
 /**
- * Injects faults into real servers, and kills and restarts them. A lasting fault is undone after
- * its time or at the end of the run, whichever comes first.
+ * Injects the faults of the catalog into real servers, reports each once it is in effect, and heals
+ * it after its time or on request.
  */
 import { rmSync } from 'node:fs';
 import { invariant, toErrorData } from '../base/errors.js';
 import type { Slot } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
 import { Timers } from '../io/timers.js';
+import { passes } from '../io/waits.js';
 import type { NatsServer } from '../nats/servers/server.js';
 import type { ClusterEvent } from '../run/driver.js';
+import type { ProcessEvent } from '../run/events.js';
 import type { FaultBudget } from '../run/faults/budget.js';
 import { FaultLifecycle, type Injection } from '../run/faults/lifecycle.js';
 import { NO_TARGET, resolveFault, type ClusterView } from '../run/faults/target.js';
 import { endsMember, factsOf } from '../scenario/faults/catalog.js';
-import type { FaultPlan, Plan } from '../scenario/types.js';
+import type { FaultPlan } from '../scenario/types.js';
 import { effectOf } from './effects.js';
 import type { FaultedServers, FaultedStreams } from './fault-targets.js';
 
 export interface ServerInjectorOptions {
-  readonly plan: Pick<Plan, 'faults' | 'seed'>;
+  /** For targets such as `any`. */
+  readonly seed: number;
   readonly slots: readonly Slot[];
   readonly deployment: FaultedServers;
   readonly streams: FaultedStreams;
-  readonly budget: FaultBudget;
+  /** Null: any number of servers may be down. */
+  readonly budget: FaultBudget | null;
   readonly now: () => number;
   readonly onEvent: (event: ClusterEvent) => void;
+  /** Called when a fault has ended a server, and when that server starts and is ready again. */
+  readonly onProcess?: (event: Omit<ProcessEvent, 'kind'>) => void;
+}
+
+/** How a fault waits for its target, such as a leader or a server that is down. */
+export interface TargetWait {
+  readonly withinMs: number;
+  /** Updates the view of the streams before each attempt. */
+  readonly look: () => Promise<void>;
 }
 
 type End = (server: NatsServer) => Promise<void>;
 
+/** A server that a fault has ended, until it runs again. */
+interface Downtime {
+  readonly exited: Promise<void>;
+  restarted: Promise<void> | null;
+}
+
 const REFUSED_FOR_MS = 5_000;
+const RETRY_MS = 250;
 
 export class ServerInjector {
-  readonly #options: ServerInjectorOptions;
-  readonly #faults: FaultPlan[];
-  readonly #draws: Prng;
   /** Slots whose server was killed. */
   readonly ended = new Set<Slot>();
   /** Slots whose store was deleted, and that were not seen with the mirror since. */
   readonly wiped = new Set<Slot>();
+  readonly #options: ServerInjectorOptions;
+  readonly #draws: Prng;
   readonly #timers = new Timers();
   readonly #lifecycle: FaultLifecycle;
-  /** By position: when a fault was first refused. */
-  readonly #refusedSince = new Map<number, number>();
+  readonly #released = new AbortController();
+  /** Freezes and partitions that are in force. */
+  readonly #lasting = new Set<Injection>();
+  readonly #downtimes = new Map<Slot, Downtime>();
+  /** When a fault was first refused. */
+  readonly #refusedSince = new Map<FaultPlan, number>();
 
   constructor(options: ServerInjectorOptions) {
-    const { now, budget, onEvent } = options;
+    const { now, budget, onEvent, seed } = options;
     const clock = { now, later: this.#timers.later };
     this.#lifecycle = new FaultLifecycle({ clock, budget, onEvent });
     this.#options = options;
-    this.#faults = [...options.plan.faults];
-    this.#draws = createPrng(options.plan.seed).fork('targets');
+    this.#draws = createPrng(seed).fork('targets');
   }
 
-  /** Whether no fault is in force, and no server is about to restart. */
+  /** Whether no fault with a duration is in force, and no server is about to restart. */
   get isIdle(): boolean {
     const servers = this.#options.deployment.servers?.servers ?? [];
     return this.#lifecycle.active.length === 0 && !servers.some((each) => each.isInTransition);
   }
 
-  /** Adds a fault, and returns its position. */
-  add(fault: FaultPlan): number {
-    return this.#faults.push(fault) - 1;
-  }
-
-  /**
-   * Under load a follower is briefly not current. A fault is skipped only if the reason persists.
-   */
-  #refused(at: number, reason: string): boolean {
-    const sinceMs = this.#refusedSince.get(at) ?? this.#options.now();
-    this.#refusedSince.set(at, sinceMs);
-    if (this.#options.now() < sinceMs + REFUSED_FOR_MS) return false;
-    this.#lifecycle.report(this.#faults[at]!, NO_TARGET, 'skipped', { reason });
-    return true;
-  }
-
-  /** Returns false if the fault has nothing to act on at this moment. */
-  async inject(at: number): Promise<boolean> {
-    const fault = this.#faults[at]!;
+  /** Returns false if the fault has nothing to act on at this moment. An event has its outcome. */
+  async inject(fault: FaultPlan): Promise<boolean> {
     const refusal = (await this.#options.deployment.refuses?.()) ?? null;
-    if (refusal !== null) return this.#refused(at, refusal);
+    if (refusal !== null) return this.#refused(fault, refusal);
     const effect = effectOf(fault.action.kind);
     invariant(typeof effect !== 'string', 'an unsupported fault is never due');
     // An operator upgrades the next server only when the last one is back.
@@ -90,9 +95,38 @@ export class ServerInjector {
       effect.apply(fault.action, {
         ...this.#options,
         ...injection,
+        signal: this.#released.signal,
+        onUndo: (undo) => this.#keep(injection, undo),
         takeDown: (end) => this.#takeDown(injection, end),
       }),
     );
+  }
+
+  /** Tries until the fault has a target. False: it had none in time, or before `release`. */
+  async injectWhenPossible(fault: FaultPlan, { withinMs, look }: TargetWait): Promise<boolean> {
+    const deadlineMs = performance.now() + withinMs;
+    do {
+      await look();
+      if (await this.inject(fault)) return true;
+    } while (performance.now() < deadlineMs && (await passes(RETRY_MS, this.#released.signal)));
+    return false;
+  }
+
+  /** Ends these freezes and partitions before their time. */
+  heal(isMeant: (injection: Pick<Injection, 'fault' | 'target'>) => boolean): void {
+    for (const injection of [...this.#lasting].filter(isMeant)) injection.heal();
+  }
+
+  /** Starts a server that a fault has ended, before its time. Errors: harness. */
+  async restart(slot: Slot): Promise<void> {
+    const downtime = this.#downtimes.get(slot);
+    if (downtime === undefined) return;
+    await downtime.exited;
+    const planned = this.#lifecycle.active.filter(
+      ({ fault, target }) => endsMember(fault.action.kind) && target.slot === slot,
+    );
+    await this.#restart(slot, downtime);
+    for (const { heal } of planned) heal();
   }
 
   /** A member's server ended without a fault. It counts as broken, as if a fault had ended it. */
@@ -100,28 +134,61 @@ export class ServerInjector {
     const { slots, budget, streams } = this.#options;
     this.ended.add(slot);
     streams.gone(slot);
-    budget.break([slots.indexOf(slot)]);
+    budget?.break([slots.indexOf(slot)]);
   }
 
-  /** The run is over: undoes all lasting faults. Killed servers stay down. */
+  /** The run is over: ends all freezes, partitions and waits. Killed servers stay down. */
   release(): void {
     this.#lifecycle.stop();
+    this.#released.abort();
     this.#timers.clear();
-    for (const { fault, heal } of this.#lifecycle.active)
-      if (!endsMember(fault.action.kind)) heal();
+    this.heal(() => true);
+  }
+
+  /** As `release`, and starts the servers that are down. Errors: harness. */
+  async healAll(): Promise<void> {
+    this.release();
+    const restarts = [...this.#downtimes.keys()].map((slot) => this.restart(slot));
+    const failed = (await Promise.allSettled(restarts)).find((each) => each.status === 'rejected');
+    if (failed !== undefined) throw failed.reason;
+  }
+
+  /** Under load a follower is briefly not current. A fault is skipped only if the reason persists. */
+  #refused(fault: FaultPlan, reason: string): boolean {
+    const sinceMs = this.#refusedSince.get(fault) ?? this.#options.now();
+    this.#refusedSince.set(fault, sinceMs);
+    if (this.#options.now() < sinceMs + REFUSED_FOR_MS) return false;
+    this.#lifecycle.report(fault, NO_TARGET, 'skipped', { reason });
+    return true;
+  }
+
+  #keep(injection: Injection, undo: () => void): void {
+    this.#lasting.add(injection);
+    injection.onUndo(() => {
+      this.#lasting.delete(injection);
+      undo();
+    });
   }
 
   #takeDown({ fault, target, confirm }: Injection, end: End): Promise<unknown> {
-    const exits = target.down.map((at) => this.#end(fault, this.#options.slots[at]!, end));
+    const exits = target.down.map((at) => {
+      const slot = this.#options.slots[at]!;
+      const downtime: Downtime = {
+        exited: this.#end(fault, slot, end).then(() => this.#restartLater(fault, slot, downtime)),
+        restarted: null,
+      };
+      this.#downtimes.set(slot, downtime);
+      return downtime.exited;
+    });
     confirm();
     return Promise.all(exits);
   }
 
   /** Sends the signal at once. The budget counts the server until it answers again. */
   async #end(fault: FaultPlan, slot: Slot, end: End): Promise<void> {
-    const { deployment, streams, onEvent, now } = this.#options;
+    const { streams, onEvent, now } = this.#options;
     const { ends, losesDisk = false } = factsOf(fault.action.kind);
-    const server = deployment.servers!.server(deployment.serverOf(slot));
+    const server = this.#serverOf(slot);
     this.ended.add(slot);
     if (losesDisk) this.wiped.add(slot);
     streams.gone(slot);
@@ -132,19 +199,40 @@ export class ServerInjector {
     }
     if (losesDisk) rmSync(server.storeDir, { recursive: true, force: true });
     onEvent({ kind: 'exit', slot, atMs: now(), fault: true, by: fault.id, reason: ends! });
+    this.#reportProcess(server, 'ended');
+  }
+
+  #restartLater(fault: FaultPlan, slot: Slot, downtime: Downtime): void {
+    const { onEvent, now } = this.#options;
     this.#lifecycle.restartLater(fault, slot, (done) => {
-      server.restart().then(
-        () => {
-          this.ended.delete(slot);
-          done();
-        },
-        (error: unknown) => {
-          // If one of our servers does not come back, the mirror is not to blame.
-          const reason = `restart after ${fault.id}: ${toErrorData(error).message}`;
-          if (!this.#lifecycle.isStopped) onEvent({ kind: 'harness', atMs: now(), reason });
-        },
-      );
+      if (downtime.restarted !== null) return;
+      this.#restart(slot, downtime).then(done, (error: unknown) => {
+        // If one of our servers does not come back, the mirror is not to blame.
+        const reason = `restart after ${fault.id}: ${toErrorData(error).message}`;
+        if (!this.#lifecycle.isStopped) onEvent({ kind: 'harness', atMs: now(), reason });
+      });
     });
+  }
+
+  #restart(slot: Slot, downtime: Downtime): Promise<void> {
+    const server = this.#serverOf(slot);
+    const restart = async (): Promise<void> => {
+      this.#reportProcess(server, 'starting');
+      await server.restart();
+      this.ended.delete(slot);
+      this.#downtimes.delete(slot);
+      this.#reportProcess(server, 'ready');
+    };
+    return (downtime.restarted ??= restart());
+  }
+
+  #reportProcess({ name }: NatsServer, state: ProcessEvent['state']): void {
+    this.#options.onProcess?.({ slot: name, what: 'server', state });
+  }
+
+  #serverOf(slot: Slot): NatsServer {
+    const { deployment } = this.#options;
+    return deployment.servers!.server(deployment.serverOf(slot));
   }
 
   #view(fault: FaultPlan): ClusterView<{ readonly slot: Slot }> {
@@ -156,8 +244,7 @@ export class ServerInjector {
       seated: slots,
       living,
       leader: living.find(({ slot }) => slot === leader) ?? null,
-      isFrozen: ({ slot }) =>
-        deployment.servers?.server(deployment.serverOf(slot)).isFrozen === true,
+      isFrozen: ({ slot }) => deployment.servers !== null && this.#serverOf(slot).isFrozen,
       hasCopy: ({ slot }) => streams.lastOf(fault, slot) !== null,
       lastOf: ({ slot }) => streams.lastOf(fault, slot) ?? 0,
       draw: (bound) => this.#draws.below(fault.id, bound),

@@ -15,6 +15,8 @@ type Progress = Pick<StreamState, 'last' | 'messages'>;
 export type Storage = 'memory' | 'file';
 
 export class ClusterMonitor {
+  /** Null: all accounts. */
+  readonly account: string | null;
   readonly #servers: readonly NatsServer[];
   /** By server. One that is down or does not answer has no entry. */
   readonly #views = new Map<string, ReadonlyMap<string, ConfiguredStream>>();
@@ -34,7 +36,8 @@ export class ClusterMonitor {
   /** The total time by which this thread was late. The routes between the servers wait for it. */
   lateMs = 0;
 
-  constructor(servers: readonly NatsServer[]) {
+  constructor(servers: readonly NatsServer[], account: string | null = ACCOUNT) {
+    this.account = account;
     this.#servers = servers;
   }
 
@@ -120,7 +123,7 @@ export class ClusterMonitor {
   async #poll(server: NatsServer): Promise<void> {
     const { name } = server;
     const isRunning = (): boolean => server.isUp && !server.isInTransition;
-    const view = isRunning() ? await streamsOn(server, ACCOUNT) : null;
+    const view = isRunning() ? await streamsOn(server, this.account) : null;
     if (view === null || !isRunning()) {
       this.gone(name);
       return;

@@ -1,52 +1,55 @@
-/** Finds and moves the leaders of streams and consumers. */
-import { ruleError } from '../base/errors.js';
-import type { Json } from '../base/json.js';
-import { placementOf } from '../nats/jetstream/descriptions.js';
-import type { KitClient } from './client.js';
-import { MET, seenInError, until, type Look } from './until.js';
+/** A step-down on real servers. It has happened once another server leads. */
+import { LockstepError, toErrorData } from '../base/errors.js';
+import { formatDuration } from '../base/units.js';
+import { passes } from '../io/waits.js';
 
 /** A leader that still leads after this time is asked again, because it may have been re-elected. */
 const ASK_AGAIN_MS = 2_000;
 
-/** Null: there is no leader. A single server does not always name itself. */
-export function leaderIn(info: Json, servers: readonly string[]): string | null {
-  return servers.length === 1 ? servers[0]! : placementOf(info).leader;
+/** The Raft group of a stream or a consumer. */
+export interface Group {
+  readonly name: string;
+  /** The server that leads; null: none does; false: the group has one replica now. */
+  leader(): Promise<string | null | false> | string | null;
+  askToStepDown(): Promise<void>;
 }
 
-export function isReplicated(info: Json): boolean {
-  return placementOf(info).followers.length > 0;
+export interface Patience {
+  readonly withinMs: number;
+  readonly everyMs: number;
+  readonly signal: AbortSignal;
+  /** A user's cluster gets a single request. */
+  readonly asksOnce?: boolean;
 }
 
 /**
- * Resolves when another server leads. Errors: usage, if there is only one replica; timeout.
+ * Returns false if the group has one replica.
  *
- * @param consumer  null: the leader of the stream itself steps down
+ * Errors: timeout, with the last state seen; usage; with `asksOnce`, those of the request.
  */
-export function moveLeader(
-  client: KitClient,
-  { stream, consumer }: { readonly stream: string; readonly consumer: string | null },
-  old: string,
-): Promise<void> {
-  const name = consumer ?? stream;
-  let askedMs = -Infinity;
-  const look = (): Promise<Look<void>> =>
-    client.ask(async (admin) => {
-      const info = await (consumer === null
-        ? admin.streamInfo(stream)
-        : admin.consumerInfo(stream, consumer));
-      const { leader } = placementOf(info);
-      if (leader !== null && leader !== old) return MET;
-      if (askedMs === -Infinity && !isReplicated(info)) {
-        throw ruleError('stepDown', `${name} has one replica, so no other server can lead it`);
-      }
-      if (leader === null) return { seen: 'no leader' };
-      if (Date.now() - askedMs > ASK_AGAIN_MS) {
-        askedMs = Date.now();
-        await (consumer === null
-          ? admin.stepDown(stream, null)
-          : admin.stepDownConsumer(stream, consumer));
-      }
-      return { seen: `${old} leads` };
-    });
-  return until(`the leader of ${name} to step down`, {}, () => look().catch(seenInError));
+export async function moveLeader(group: Group, patience: Patience): Promise<boolean> {
+  const { withinMs, everyMs, signal, asksOnce = false } = patience;
+  const deadlineMs = performance.now() + withinMs;
+  let asked: { readonly leader: string; readonly atMs: number } | null = null;
+  let seen = 'no leader';
+  do {
+    try {
+      const leader = await group.leader();
+      if (leader === false) return false;
+      if (leader !== null && asked !== null && leader !== asked.leader) return true;
+      seen = leader === null ? 'no leader' : `${leader} leads`;
+      const isDue: boolean =
+        asked === null || (!asksOnce && performance.now() - asked.atMs > ASK_AGAIN_MS);
+      if (leader === null || !isDue) continue;
+      asked = { leader, atMs: performance.now() };
+      await group.askToStepDown();
+    } catch (error) {
+      const { code, message } = toErrorData(error);
+      if (asksOnce || code === 'usage' || code === 'harness') throw error;
+      seen = message;
+    }
+  } while (performance.now() < deadlineMs && (await passes(everyMs, signal)));
+  const waited = signal.aborted ? 'until the end' : formatDuration(withinMs);
+  const text = `waited ${waited} for another server to lead ${group.name}; last seen: ${seen}`;
+  throw new LockstepError('timeout', text);
 }

@@ -1,21 +1,29 @@
-/** The servers of one run, which lockstep starts, with an account for its streams. */
+/**
+ * The real servers of a mirror scenario, a scenario with `streams` or a file of service tests. It
+ * starts them sealed, and knows their accounts, their health, their crashes and their logs.
+ */
 import { randomUUID } from 'node:crypto';
 import type { Slot } from '../base/member.js';
 import type { ServerSummary } from '../base/server-summary.js';
 import { textIn } from '../io/directory.js';
-import { accountsConfig, SYSTEM_USER } from '../nats/config/accounts.js';
+import { accountsConfig, SYSTEM_USER, type Account } from '../nats/config/accounts.js';
 import type { SealedConfig } from '../nats/config/seal.js';
 import { settingsFor, type Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { versionOf } from '../nats/servers/binary.js';
 import { NatsCluster } from '../nats/servers/cluster.js';
+import { complaintOf } from '../nats/servers/monitor.js';
 import type { StartOptions } from '../run/driver.js';
 import type { FaultedServers } from './fault-targets.js';
+import { untilRouted } from './routes.js';
+import { MET, until, type Look } from './until.js';
 
+/** The account of a run. */
 export const ACCOUNT = 'LOCKSTEP';
 const USER = 'lockstep';
+const HEALTH_EVERY_MS = 100;
 
-/** The programs of a run's servers, and their configuration. */
+/** The programs of the servers, and their configuration. */
 export interface ServerSetup {
   readonly binary: string;
   /** The binary with which the fault `upgrade` restarts a server. */
@@ -24,70 +32,127 @@ export interface ServerSetup {
   readonly sealed?: SealedConfig | undefined;
 }
 
-export interface OwnServersOptions
-  extends ServerSetup, Pick<StartOptions, 'signal' | 'onServerFile'> {
+export interface TestbedOptions extends ServerSetup, Pick<StartOptions, 'signal' | 'onServerFile'> {
   readonly count: number;
   /** The tag by which streams are placed on a server. */
   readonly tagOf?: (name: string) => string;
+  /**
+   * For clients that connect through proxies, and so learn of no other server. With an empty list,
+   * the user's file has the accounts. Default: `ACCOUNT`, which needs no login.
+   */
+  readonly accounts?: readonly Account[];
 }
 
-export class OwnServers implements FaultedServers, AsyncDisposable {
+/** A server that ended, or did not start or stop, without a fault that explains it. */
+export interface Crash {
+  readonly server: string;
+  /** `machine`: a signal from outside ended it, which says nothing about the servers. */
+  readonly blame: 'cluster' | 'machine';
+  /** Whether its process ended by itself. Otherwise a start or an orderly stop failed. */
+  readonly hasDied: boolean;
+  readonly text: string;
+}
+
+export class Testbed implements FaultedServers, AsyncDisposable {
   readonly servers: NatsCluster;
   readonly originServer = null;
   readonly upgradeTo: string | undefined;
-  readonly settings: Settings;
-  #upgradeVersion: string | null = null;
-  readonly #systemSettings: Settings;
-  readonly #onServerFile: StartOptions['onServerFile'];
+  /** Of all users of lockstep's own accounts. */
+  readonly password: string;
+  readonly #options: TestbedOptions;
+  readonly #upgradeVersion: string | null;
 
-  private constructor(servers: NatsCluster, options: OwnServersOptions, password: string) {
-    const { upgradeTo, onServerFile } = options;
+  private constructor(
+    servers: NatsCluster,
+    options: TestbedOptions,
+    password: string,
+    upgradeVersion: string | null,
+  ) {
     this.servers = servers;
-    this.upgradeTo = upgradeTo;
-    this.#onServerFile = onServerFile;
-    // The last server comes first: if it holds an origin, no fault on a replica ends it.
-    const urls = servers.urls.toReversed();
-    this.settings = settingsFor(urls, { user: USER, password });
-    this.#systemSettings = settingsFor(urls, { user: SYSTEM_USER, password });
+    this.upgradeTo = options.upgradeTo;
+    this.password = password;
+    this.#options = options;
+    this.#upgradeVersion = upgradeVersion;
   }
 
   /** Errors: usage, if the servers refuse the user's file; harness; interrupted. */
-  static async start(options: OwnServersOptions): Promise<OwnServers> {
-    const { binary, sealed, count, tagOf, signal } = options;
-    const upgradeVersion =
-      options.upgradeTo === undefined ? null : await versionOf(options.upgradeTo, signal);
+  static async start(options: TestbedOptions): Promise<Testbed> {
+    const { binary, upgradeTo, sealed, count, tagOf, accounts, signal } = options;
+    const upgradeVersion = upgradeTo === undefined ? null : await versionOf(upgradeTo, signal);
     const password = randomUUID();
-    // Only on loopback, and only during the run: a test's own client needs no password.
-    const config = `${accountsConfig([[ACCOUNT, USER]], password)}no_auth_user: ${USER}`;
-    const given = { binary, sealed, config, tagOf, signal };
+    const config = linesFor(accounts, password);
+    const given = { binary, sealed, config, tagOf, signal, noAdvertise: accounts !== undefined };
     const servers = await NatsCluster.start({ ...given, servers: count });
-    const own = new OwnServers(servers, options, password);
-    own.#upgradeVersion = upgradeVersion;
-    return own;
+    return new Testbed(servers, options, password, upgradeVersion);
+  }
+
+  /** For `ACCOUNT`. The last server comes first: if it holds an origin, no replica's fault ends it. */
+  get settings(): Settings {
+    return this.#settingsOf(USER);
   }
 
   get summary(): ServerSummary {
     const { version, servers } = this.servers;
-    const upgradeTo = servers.some(({ binary }) => binary === this.upgradeTo)
-      ? this.#upgradeVersion
-      : null;
-    return { version, upgradeTo, config: servers[0]!.configChanges };
+    const isUpgraded = servers.some(({ binary }) => binary === this.upgradeTo);
+    const upgradeTo = isUpgraded ? this.#upgradeVersion : null;
+    return { version, upgradeTo, config: this.#options.sealed?.changes ?? null };
   }
 
-  async stepDownMeta(): Promise<void> {
-    await using admin = await JetStreamAdmin.open(this.#systemSettings);
-    await admin.stepDownMeta();
+  get crashes(): Crash[] {
+    return this.servers.servers.flatMap(({ name, died, hasCrashed, failure }): Crash[] => {
+      const text = failure ?? died;
+      const blame = failure !== null || hasCrashed ? 'cluster' : 'machine';
+      return text === null ? [] : [{ server: name, blame, hasDied: died !== null, text }];
+    });
   }
 
   serverOf(slot: Slot): string {
     return `n${slot.slice(1)}`;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  slotOf(server: string): Slot {
+    return `r${server.slice(1)}`;
+  }
+
+  async stepDownMeta(): Promise<void> {
+    await using admin = await JetStreamAdmin.open(this.#settingsOf(SYSTEM_USER));
+    await admin.stepDownMeta();
+  }
+
+  /** Waits until the servers form one cluster. Errors: harness. */
+  async untilJoined(): Promise<void> {
+    await this.servers.ready();
+    await untilRouted(this.servers.servers);
+  }
+
+  /** Also waits for the health check of each server, as an operator would. Errors: timeout. */
+  async untilHealthy(): Promise<void> {
+    await this.untilJoined();
     for (const server of this.servers.servers) {
-      this.#onServerFile?.(server.name, textIn(server.logFile));
-      this.#onServerFile?.(`${server.name}-config`, server.shownConfig);
+      const look = async (): Promise<Look<void>> => {
+        const complaint = await complaintOf(server);
+        return complaint === null ? MET : { seen: complaint };
+      };
+      await until(`${server.name} to be healthy`, { within: '60s' }, look, HEALTH_EVERY_MS);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const { onServerFile } = this.#options;
+    for (const server of this.servers.servers) {
+      onServerFile?.(server.name, textIn(server.logFile));
+      onServerFile?.(`${server.name}-config`, server.shownConfig);
     }
     await this.servers[Symbol.asyncDispose]();
   }
+
+  #settingsOf(user: string): Settings {
+    return settingsFor(this.servers.urls.toReversed(), { user, password: this.password });
+  }
+}
+
+function linesFor(accounts: TestbedOptions['accounts'], password: string): string | undefined {
+  if (accounts === undefined)
+    return `${accountsConfig([[ACCOUNT, USER]], password)}no_auth_user: ${USER}`;
+  return accounts.length === 0 ? undefined : accountsConfig(accounts, password);
 }

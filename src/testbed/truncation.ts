@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { namesIn } from '../io/directory.js';
 import { streamOn } from '../nats/servers/monitor.js';
 import type { NatsServer } from '../nats/servers/server.js';
-import { ACCOUNT } from './testbed.js';
 
 /**
  * Asks the running server for the Raft groups of the streams. Returns a function that lists the
@@ -12,13 +11,14 @@ import { ACCOUNT } from './testbed.js';
  */
 export async function blocksOf(
   server: NatsServer,
+  account: string,
   streams: readonly string[],
   part: 'head' | 'tail',
 ): Promise<() => string[]> {
   const root = join(server.storeDir, 'jetstream');
-  const folders = streams.map((name) => join(root, ACCOUNT, 'streams', name, 'msgs'));
+  const folders = streams.map((name) => join(root, account, 'streams', name, 'msgs'));
   for (const name of part === 'tail' ? streams : []) {
-    const seen = await streamOn(server, ACCOUNT, name);
+    const seen = await streamOn(server, account, name);
     const group = seen === 'missing' ? null : (seen?.group ?? null);
     if (group !== null) folders.push(join(root, 'SYS', '_js_', group, 'msgs'));
   }

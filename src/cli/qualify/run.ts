@@ -82,9 +82,9 @@ function withFlags({ raw, where }: ScenarioSource, flags: RunFlags): ScenarioSou
 }
 
 function refuseOthers(flags: RunFlags): void {
-  const onOwnServers = { '--cluster': flags.cluster, '--allow-faults': flags.allowFaults };
+  const onTestbed = { '--cluster': flags.cluster, '--allow-faults': flags.allowFaults };
   refuseGiven(
-    { ...onOwnServers, '--cluster-name': flags.clusterName, ...shownConnection(flags) },
+    { ...onTestbed, '--cluster-name': flags.clusterName, ...shownConnection(flags) },
     ': a scenario with streams runs only on servers that lockstep starts',
   );
   const ofOrigin = {

@@ -24,6 +24,8 @@ import { madeOrigin } from '../../scenario/origins/origins.js';
 import type { FaultPlan, Plan } from '../../scenario/types.js';
 import type { FaultedStreams } from '../../testbed/fault-targets.js';
 import { ServerInjector } from '../../testbed/injector.js';
+import { moveLeader } from '../../testbed/step-down.js';
+import { ACCOUNT } from '../../testbed/testbed.js';
 import { connectTo, createOn, type Deployment, type DeploymentClients } from './deployment.js';
 import { MissingStreams } from './missing-streams.js';
 import { Observer, type ReplicaObservation } from './observer.js';
@@ -55,6 +57,8 @@ export class DrivenCluster implements RunningCluster {
   readonly #origin: DrivenOrigin;
   readonly #observer: Observer;
   readonly #injector: ServerInjector;
+  /** By position. */
+  readonly #faults: FaultPlan[];
   readonly #pauses = new Pauses();
   readonly #looking: Promise<void>[] = [];
   /** Names of servers that ended by themselves. */
@@ -89,22 +93,35 @@ export class DrivenCluster implements RunningCluster {
       isShared: deployment.servers === null,
     });
     this.#observer = new Observer({ ...members, faults: plan.faults });
-    this.#injector = new ServerInjector({ ...members, deployment, streams: this.#mirror(), plan });
+    this.#faults = [...plan.faults];
+    const faulted = { deployment, streams: this.#mirror(), seed: plan.seed };
+    this.#injector = new ServerInjector({ ...members, ...faulted });
   }
 
   /** The mirror and its origin, as faults act on them. */
   #mirror(): FaultedStreams {
-    const { names } = this.#deployment;
+    const { names, bed } = this.#deployment;
     const { admin } = this.#clients;
     const observer = this.#observer;
     return {
+      account: bed === null ? null : ACCOUNT,
       namesOf: () => [names.mirror],
       leader: () => observer.leader(),
       lastOf: (_, slot) => observer.lastOf(slot),
       gone: (slot) => observer.gone(slot),
-      // The election may be observed before the response arrives.
-      stepDown: ({ confirm }, preferred) =>
-        observer.watchingLeader(confirm, admin.stepDown(names.mirror, preferred)),
+      stepDown: ({ confirm, signal }, preferred) => {
+        const group = {
+          name: names.mirror,
+          leader: () => observer.leader(),
+          // The run must know of the fault before its election, which may overtake the response.
+          askToStepDown: async () => {
+            await observer.watchingLeader(confirm, admin.stepDown(names.mirror, preferred));
+            confirm();
+          },
+        };
+        const times = { withinMs: this.targetWaitMs, everyMs: LOOK_EVERY_MS };
+        return moveLeader(group, { ...times, signal, asksOnce: bed === null });
+      },
       origin: {
         stepDown: () => admin.stepDown(names.origin, null),
         change: (action) => this.#origin.change(action),
@@ -206,13 +223,13 @@ export class DrivenCluster implements RunningCluster {
   }
 
   add(fault: FaultPlan): Promise<void> {
-    const at = this.#injector.add(fault);
+    const at = this.#faults.push(fault) - 1;
     if (waitsForState(fault)) this.#observer.arm({ at, fault });
     return Promise.resolve();
   }
 
   inject(at: number): Promise<boolean> {
-    return this.#injector.inject(at);
+    return this.#injector.inject(this.#faults[at]!);
   }
 
   release(): void {
@@ -373,13 +390,12 @@ export class DrivenCluster implements RunningCluster {
    * crashes.
    */
   #lookForDead(): Promise<void> {
-    for (const { name, died, hasCrashed } of this.#deployment.servers?.servers ?? []) {
-      if (died === null || this.#dead.has(name)) continue;
+    for (const { server: name, blame, hasDied, text } of this.#deployment.bed?.crashes ?? []) {
+      if (!hasDied || this.#dead.has(name)) continue;
       this.#dead.add(name);
       const slot = this.#slots.find((each) => this.#deployment.serverOf(each) === name) ?? 'origin';
       if (slot !== 'origin') this.#injector.lost(slot);
-      const blame = hasCrashed ? 'cluster' : 'machine';
-      const reason = `nats-server ${name} ${died}`;
+      const reason = `nats-server ${name} ${text}`;
       this.#onEvent({ kind: 'exit', slot, atMs: this.now(), fault: false, blame, reason });
     }
     return Promise.resolve();

@@ -9,10 +9,13 @@ import { JetStreamAccess } from '../../nats/jetstream/access.js';
 import { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { placed } from '../../nats/jetstream/placement.js';
 import type { FaultedServers } from '../../testbed/fault-targets.js';
+import type { Testbed } from '../../testbed/testbed.js';
 import type { ReplicaObservation } from './observer.js';
 import type { RunNames } from './origin.js';
 
 export interface Deployment extends FaultedServers, AsyncDisposable {
+  /** Null: the servers are a user's. */
+  readonly bed: Testbed | null;
   readonly summary: ServerSummary;
   readonly names: RunNames;
   /** For code that publishes, reads, or asks for changes of streams. */

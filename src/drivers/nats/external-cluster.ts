@@ -51,6 +51,7 @@ interface Look {
 }
 
 export class ExternalCluster implements Deployment {
+  readonly bed = null;
   readonly summary: ServerSummary;
   readonly names: RunNames;
   readonly settings: Settings;

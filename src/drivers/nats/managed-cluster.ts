@@ -12,13 +12,16 @@ import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { groupOn, streamOn } from '../../nats/servers/monitor.js';
 import { isAtLeast } from '../../nats/version.js';
 import type { StreamNames } from '../../run/driver.js';
-import { ACCOUNT, OwnServers, type OwnServersOptions } from '../../testbed/testbed.js';
+import { ACCOUNT, Testbed, type TestbedOptions } from '../../testbed/testbed.js';
 import type { Deployment } from './deployment.js';
 import type { ReplicaObservation } from './observer.js';
 import type { RunNames } from './origin.js';
 import { observationOf } from './replica-state.js';
 
-export interface ManagedClusterOptions extends Omit<OwnServersOptions, 'count' | 'tagOf'> {
+export interface ManagedClusterOptions extends Omit<
+  TestbedOptions,
+  'count' | 'tagOf' | 'accounts'
+> {
   /** Number of the mirror's replicas. */
   readonly replicas: number;
   readonly streams?: StreamNames | undefined;
@@ -30,6 +33,7 @@ const MIRROR_TAG = 'lockstep-mirror';
 
 export class ManagedCluster implements Deployment {
   readonly names: RunNames;
+  readonly bed: Testbed;
   readonly servers: NatsCluster;
   readonly originServer: string;
   readonly settings: Settings;
@@ -40,17 +44,16 @@ export class ManagedCluster implements Deployment {
   readonly #reportsGroups: boolean;
   /** By server with a copy of the mirror: the leader that it reported last. */
   readonly #named = new Map<string, string | null>();
-  readonly #own: OwnServers;
 
-  private constructor(own: OwnServers, { replicas, streams }: ManagedClusterOptions) {
-    this.#own = own;
-    this.servers = own.servers;
-    this.settings = own.settings;
-    this.upgradeTo = own.upgradeTo;
+  private constructor(bed: Testbed, { replicas, streams }: ManagedClusterOptions) {
+    this.bed = bed;
+    this.servers = bed.servers;
+    this.settings = bed.settings;
+    this.upgradeTo = bed.upgradeTo;
     const { origin = 'ORIGIN', mirror = 'MIRROR' } = streams ?? {};
     this.names = { origin, mirror, prefix: '' };
     this.originServer = `n${replicas + 1}`;
-    const { version } = own.servers;
+    const { version } = bed.servers;
     this.reportsConsumers = isAtLeast(version, SINCE.mirrorConsumers);
     this.#reportsGroups = isAtLeast(version, SINCE.groups);
     for (let at = 1; at <= replicas; at++) this.#named.set(`n${at}`, null);
@@ -66,23 +69,23 @@ export class ManagedCluster implements Deployment {
     };
   }
 
-  /** Errors: those of OwnServers.start. */
+  /** Errors: those of Testbed.start. */
   static async start(options: ManagedClusterOptions): Promise<ManagedCluster> {
     const count = options.replicas + 1;
     const tagOf = (name: string): string => (name === `n${count}` ? ORIGIN_TAG : MIRROR_TAG);
-    return new ManagedCluster(await OwnServers.start({ ...options, count, tagOf }), options);
+    return new ManagedCluster(await Testbed.start({ ...options, count, tagOf }), options);
   }
 
   get summary(): ServerSummary {
-    return this.#own.summary;
+    return this.bed.summary;
   }
 
   stepDownMeta(): Promise<void> {
-    return this.#own.stepDownMeta();
+    return this.bed.stepDownMeta();
   }
 
   serverOf(slot: Slot): string {
-    return this.#own.serverOf(slot);
+    return this.bed.serverOf(slot);
   }
 
   async look(slot: Slot): Promise<ReplicaObservation | 'missing' | null> {
@@ -107,6 +110,6 @@ export class ManagedCluster implements Deployment {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#own[Symbol.asyncDispose]();
+    return this.bed[Symbol.asyncDispose]();
   }
 }

@@ -89,6 +89,7 @@ const FAULTS = {
   stop: ({ member, forMs }) => ({ stop: member, restartAfter: `${forMs}ms` }),
   storeAhead: 'it needs a cluster of one',
   removeMirror: 'it reproduces one reported case',
+  consumerStepDown: 'it needs a scenario with streams',
   upgrade: 'it needs a second binary',
   truncate: 'no server promises to survive it',
   update: 'it needs a scenario with streams',

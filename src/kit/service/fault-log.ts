@@ -3,7 +3,7 @@
  * An error then names the nearest fault, and the report of a failed test shows all of it.
  */
 import { duration } from '../../base/duration-text.js';
-import type { RunEventBody } from '../../run/events.js';
+import type { ProcessEvent, TimedEvent } from '../../run/events.js';
 import type { FaultMark } from '../received/fault-marks.js';
 import { timestamp } from './clock.js';
 
@@ -24,14 +24,6 @@ interface LoggedFault extends Injection {
   healedMs: number | null;
 }
 
-/** An event with its time, in milliseconds since the test began. */
-export interface TimedEvent {
-  readonly atMs: number;
-  readonly body: RunEventBody;
-}
-
-type ProcessEvent = Extract<RunEventBody, { readonly kind: 'process' }>;
-
 /** A message, and when the stream received it. */
 interface Stored {
   readonly seq: number;
@@ -51,9 +43,12 @@ export class FaultLog {
   /**
    * @param floors  for a fault of a service: it is located by what the service had processed, not
    * by what was published
+   * @returns a function that records its end
    */
-  add(injection: Injection, floors: Floors = NO_FLOORS, atMs = timestamp()): void {
-    this.#faults.push({ ...injection, atMs, floors, healedMs: null });
+  add(injection: Injection, floors: Floors = NO_FLOORS, atMs = timestamp()): () => void {
+    const logged: LoggedFault = { ...injection, atMs, floors, healedMs: null };
+    this.#faults.push(logged);
+    return () => void (logged.healedMs ??= timestamp());
   }
 
   get count(): number {

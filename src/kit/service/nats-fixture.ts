@@ -7,14 +7,15 @@ import { join } from 'node:path';
 import { getOrInsert } from '../../base/collections.js';
 import { LockstepError, ruleError } from '../../base/errors.js';
 import type { Redactor } from '../../base/redactor.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { disposeAll } from '../../io/closing.js';
 import { refusal } from '../../io/usage-errors.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import { isStreamName } from '../../nats/connect/subjects.js';
 import { placed } from '../../nats/jetstream/placement.js';
-import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { makeFolder } from '../../nats/servers/folder.js';
-import { KitClient, type Partitions } from '../../testbed/client.js';
+import { TestbedClient } from '../../testbed/client.js';
+import type { Testbed } from '../../testbed/testbed.js';
 import { Waits } from '../cluster/pending-calls.js';
 import { keysOf, objectsOf } from './buckets.js';
 import type { Consumer } from './consumer.js';
@@ -34,6 +35,7 @@ import {
   type ArmOptions,
   type FaultPoint,
 } from './search/fault-point.js';
+import type { ServerFaultText } from './server-fault-text.js';
 import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
 import { checkService, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
@@ -49,15 +51,14 @@ import { quietAfterTest, type TestParts } from './test-parts.js';
  * @internal
  */
 export interface Place {
-  readonly cluster: NatsCluster;
-  readonly partitions: Partitions;
+  readonly bed: Testbed;
   /** The user for clients without credentials; null: clients need their own. */
   readonly user: User | null;
   readonly settings: Settings;
   /** Knows the credentials of the servers. */
   readonly redactor: Redactor;
-  /** Called once the account has no streams. */
-  readonly release: () => void;
+  /** @param isSpent  no further test may use the servers; otherwise the account has no streams */
+  readonly release: (isSpent: boolean) => Promise<void>;
 }
 
 export interface Log {
@@ -89,12 +90,13 @@ export class NatsFixture implements AsyncDisposable {
   #requesting = 0;
 
   private constructor(place: Place, traffic: Traffic, proxies: ClientProxies) {
-    const { cluster, settings, partitions } = place;
+    const { bed, settings } = place;
+    const cluster = bed.servers;
     this.#place = place;
     this.#proxies = proxies;
     this.parts = {
       servers: cluster.servers.map(({ name }) => name),
-      client: new KitClient(cluster.servers, settings, partitions),
+      client: new TestbedClient(cluster, settings),
       traffic,
       faults: new FaultLog(),
       healings: new HealTimers(),
@@ -111,7 +113,7 @@ export class NatsFixture implements AsyncDisposable {
       isUnderFault: () => this.#armed !== null && this.#armed.state !== 'armed',
     };
     this.parts.waits.tell();
-    this.#servers = new ServerFaults(cluster, partitions, this.parts);
+    this.#servers = new ServerFaults(bed, this.account, this.parts);
     this.#serverLogs = cluster.servers.map(({ name, logFile: path }) => {
       return { name, path, from: statSync(path).size };
     });
@@ -132,6 +134,11 @@ export class NatsFixture implements AsyncDisposable {
   /** The names of the servers: n1, n2, … */
   get servers(): readonly string[] {
     return this.parts.servers;
+  }
+
+  /** The version of the servers, and the settings of `natsOptions.config` that do not apply. */
+  get server(): ServerSummary {
+    return this.#place.bed.summary;
   }
 
   /** A folder for the data of services. It starts empty, and is removed after the test or trial. */
@@ -245,6 +252,16 @@ export class NatsFixture implements AsyncDisposable {
     });
   }
 
+  /**
+   * Injects a fault as a scenario with `streams` writes it, and resolves once it is in effect.
+   * Returns a function that ends it early.
+   *
+   * Errors: usage; timeout, if it had no target, or no other server took the lead.
+   */
+  inject(fault: ServerFaultText): Promise<() => Promise<void>> {
+    return this.parts.waits.add('inject', this.#servers.inject(fault));
+  }
+
   /** Crashes a server with SIGKILL. With `for` it starts again after that time. */
   kill(name: ServerName, options: Lasting = {}): Promise<void> {
     return this.#servers.kill(name, options);
@@ -260,7 +277,10 @@ export class NatsFixture implements AsyncDisposable {
     return this.#servers.start(name);
   }
 
-  /** Restarts one server after the other through lame-duck mode, as an upgrade does. */
+  /**
+   * Restarts one server after the other through lame-duck mode. With `natsOptions.upgradeTo`, each
+   * comes back with that version.
+   */
   rollingRestart(): Promise<void> {
     return this.#servers.rollingRestart();
   }
@@ -309,6 +329,16 @@ export class NatsFixture implements AsyncDisposable {
     return this.services.flatMap(({ diedUnseen }) => diedUnseen ?? []);
   }
 
+  /**
+   * Servers that ended by themselves. A failure of the test is then not the service's fault.
+   *
+   * @internal
+   */
+  get crashed(): string[] {
+    const dead = this.#place.bed.crashes.filter(({ hasDied }) => hasDied);
+    return dead.map(({ server, text }) => `nats-server ${server} ${text}`);
+  }
+
   /** @internal */
   get armed(): ArmedFault | null {
     return this.#armed;
@@ -330,6 +360,7 @@ export class NatsFixture implements AsyncDisposable {
    */
   get problems(): LockstepError[] {
     return [
+      this.crashed.map((text) => new LockstepError('harness', text)),
       this.died.map((text) => new LockstepError('workerExited', text)),
       this.parts.waits.forgotten().map((text) => new LockstepError('usage', text)),
       this.#armed?.problem ?? [],
@@ -341,19 +372,22 @@ export class NatsFixture implements AsyncDisposable {
     const { client, healings, signal } = this.parts;
     if (signal.aborted) return;
     this.#over.abort();
+    let isClean = false;
     try {
       await disposeAll(this.services);
       await this.#armed?.injection;
       const problems = await healings.all();
+      await this.#servers.healAll();
       if (problems.length > 0) throw new LockstepError('harness', problems.join('; '));
-      await this.#servers.untilJoined();
+      await this.#place.bed.untilJoined();
       const names = await client.requestWithRetries((admin) => admin.streamNames());
       await Promise.all(
         names.map((name) => client.requestWithRetries((admin) => admin.deleteStream(name))),
       );
-      this.#place.release();
+      isClean = !this.#servers.hasSpentServers;
     } finally {
       await disposeAll([this.#proxies, client]);
+      await this.#place.release(!isClean);
       if (this.#folder !== null) rmSync(this.#folder, { recursive: true, force: true });
     }
   }
@@ -374,7 +408,8 @@ export class NatsFixture implements AsyncDisposable {
   #busyWith(): string | null {
     const error = this.#armed?.error ?? null;
     if (error !== null) throw error;
-    if (this.#armed?.state === 'injecting' || this.parts.healings.isPending) {
+    const isFaulted = this.parts.healings.isPending || !this.#servers.isIdle;
+    if (this.#armed?.state === 'injecting' || isFaulted) {
       return 'a fault is not over';
     }
     const isPublishing = [...this.#streams.values()].some((stream) => stream.isPublishing);

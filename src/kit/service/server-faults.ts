@@ -1,14 +1,23 @@
-/** The faults that one test injects into the servers. */
+/** The faults that one test injects into the servers. The test bed carries them out. */
 import { LockstepError, ruleError } from '../../base/errors.js';
+import { objectOf, type Json } from '../../base/json.js';
+import { slotsOf, type Slot } from '../../base/member.js';
+import { listed } from '../../base/text.js';
+import { formatDuration, parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
-import type { NatsCluster } from '../../nats/servers/cluster.js';
-import type { NatsServer } from '../../nats/servers/server.js';
-import type { Partitions } from '../../testbed/client.js';
-import { untilRouted } from '../../testbed/routes.js';
-import { moveLeader } from '../../testbed/step-down.js';
-import { MET, seenInError, until, type Look } from '../../testbed/until.js';
+import { isReplicated } from '../../nats/jetstream/descriptions.js';
+import type { ClusterEvent, FaultEvent } from '../../run/driver.js';
+import { endsMember, isLinkAction } from '../../scenario/faults/catalog.js';
+import type { FaultAction, FaultKind, FaultPlan } from '../../scenario/types.js';
+import { ServerInjector } from '../../testbed/injector.js';
+import { ClusterMonitor } from '../../testbed/monitor.js';
+import { StreamFaults } from '../../testbed/stream-faults.js';
+import type { Testbed } from '../../testbed/testbed.js';
+import { timestamp } from './clock.js';
 import { Consumer } from './consumer.js';
-import type { Heal, Lasting } from './healings.js';
+import type { Injection } from './fault-log.js';
+import type { Lasting } from './healings.js';
+import { namesRole, planServerFault, type ServerFaultText } from './server-fault-text.js';
 import { Stream } from './stream.js';
 import type { TestParts } from './test-parts.js';
 
@@ -21,164 +30,276 @@ export interface ServerStop extends Lasting {
   readonly lameDuck?: boolean;
 }
 
-const HEALTH_EVERY_MS = 100;
+/** How long a fault waits for its target, and a step-down for another leader. */
+const WITHIN_MS = 30_000;
+
+/** These act on all streams of the test, unless they name some. */
+const OF_STREAMS: readonly FaultKind[] = ['consumerStepDown', 'update', 'truncate'];
+
+/** One fault of the test, from its request on. */
+interface Requested {
+  readonly plan: FaultPlan;
+  readonly streams: readonly string[];
+  /** Its target in `nats.faults`, if that is not its server. */
+  readonly on: string | undefined;
+  outcome: FaultEvent | null;
+  /** Ends it in the log. */
+  healed: () => void;
+}
 
 /** @internal */
 export class ServerFaults {
-  readonly #cluster: NatsCluster;
-  readonly #partitions: Partitions;
+  /** Whether a fault has changed the servers' files or programs, so no other test may use them. */
+  hasSpentServers = false;
+  readonly #bed: Testbed;
   readonly #parts: TestParts;
-  /** Functions that start a server that is down. */
-  readonly #restarts: ReadonlyMap<NatsServer, Heal>;
+  readonly #monitor: ClusterMonitor;
+  readonly #injector: ServerInjector;
+  readonly #requested = new Map<string, Requested>();
 
-  constructor(cluster: NatsCluster, partitions: Partitions, parts: TestParts) {
-    this.#cluster = cluster;
-    this.#partitions = partitions;
+  /** @param account  null: the user's configuration determines it */
+  constructor(bed: Testbed, account: string | null, parts: TestParts) {
+    const { client, faults, servers } = parts;
+    this.#bed = bed;
     this.#parts = parts;
-    this.#restarts = new Map(cluster.servers.map((each) => [each, () => this.#restart(each)]));
-    for (const server of cluster.servers) this.#recordState(server, 'ready');
+    this.#monitor = new ClusterMonitor(bed.servers.servers, account);
+    const streams = new StreamFaults({
+      bed,
+      monitor: this.#monitor,
+      ask: (request) => client.ask(request),
+      withinMs: WITHIN_MS,
+      namesOf: ({ id }) => this.#requested.get(id)!.streams,
+      isReplicated: (stream) => this.#isReplicated(stream, null),
+      consumersOf: (stream) => this.#replicatedConsumers(stream),
+      update: ({ id }, changes) => this.#update(this.#requested.get(id)!.streams, changes),
+    });
+    this.#injector = new ServerInjector({
+      seed: 1,
+      slots: slotsOf(servers.length),
+      deployment: bed,
+      streams,
+      budget: null,
+      now: timestamp,
+      onEvent: (event) => this.#record(event),
+      onProcess: (event) => faults.process(event),
+    });
+    for (const slot of servers) faults.process({ slot, what: 'server', state: 'ready' });
   }
 
-  kill(name: ServerName, options: Lasting): Promise<void> {
-    return this.#takeDown('kill', name, options, (server) => server.kill());
+  /** Whether every fault with a duration is over. */
+  get isIdle(): boolean {
+    return this.#injector.isIdle;
+  }
+
+  /** Resolves once the fault is in effect, with a function that ends it. */
+  async inject(text: ServerFaultText): Promise<() => Promise<void>> {
+    const { plan, streams } = this.#plan(text);
+    const needsStreams = namesRole(plan) || OF_STREAMS.includes(plan.action.kind);
+    const all = (): Promise<string[]> =>
+      this.#parts.client.requestWithRetries((admin) => admin.streamNames());
+    return await this.#inject(plan, streams ?? (needsStreams ? await all() : []));
+  }
+
+  async kill(name: ServerName, options: Lasting): Promise<void> {
+    const restartAfter = lengthOf('kill', options);
+    await this.inject({ kill: await this.#running(name), restartAfter });
   }
 
   async stop(name: ServerName, options: ServerStop): Promise<void> {
     checkKeys('stop', options, ['for', 'lameDuck']);
     const { lameDuck = false, ...lasting } = options;
-    await (lameDuck
-      ? this.#takeDown('lame-duck stop', name, lasting, (server) => server.stopAsLameDuck())
-      : this.#takeDown('stop', name, lasting, (server) => server.stop()));
+    const restartAfter = lengthOf('stop', lasting);
+    await this.inject({ stop: await this.#running(name), lameDuck, restartAfter });
   }
 
   async start(name: ServerName): Promise<void> {
-    await this.#parts.healings.heal(this.#restarts.get(await this.#find(name))!);
+    await this.#injector.restart(await this.#find(name));
   }
 
+  /** With a second binary, each server comes back with that one. */
   async rollingRestart(): Promise<void> {
     for (const name of this.#parts.servers) {
-      await this.stop(name, { lameDuck: true });
+      if (this.#bed.upgradeTo === undefined) await this.stop(name, { lameDuck: true });
+      else await this.inject({ upgrade: await this.#running(name) });
       await this.start(name);
       await this.untilHealthy();
     }
   }
 
   async freeze(name: ServerName, options: Lasting): Promise<void> {
-    const { healings, faults } = this.#parts;
-    const server = await this.#find(name);
-    refuseDead(server);
-    healings.beginFreeze(server, options, () => {
-      const release = server.freeze();
-      return () => {
-        release();
-        if (!server.isFrozen) faults.healed('freeze', server.name);
-      };
-    });
-    faults.add({ fault: 'freeze', on: server.name });
+    const length = lengthOf('freeze', options);
+    await this.#hold({ freeze: await this.#running(name), for: length });
   }
 
   async thaw(name: ServerName): Promise<void> {
-    const server = await this.#find(name);
-    server.thaw();
-    this.#parts.healings.endFreezes(server);
-    this.#parts.faults.healed('freeze', server.name);
+    const slot = await this.#find(name);
+    this.#endFreezes(slot);
+    // Also those of tests that run at the same time.
+    this.#bed.servers.server(this.#bed.serverOf(slot)).thaw();
   }
 
   async partition(name: ServerName, options: Lasting): Promise<() => Promise<void>> {
-    const { healings, faults } = this.#parts;
-    const server = await this.#find(name);
-    const others = this.#cluster.servers.filter((other) => other !== server);
-    if (others.length === 0) {
-      throw ruleError('partition', `${server.name} has no other server; partition the service`);
-    }
-    const heal = healings.begin('cut', options, () => {
-      const joins = others.map((other) => this.#cluster.cut(server.name, other.name));
-      const partition = { server };
-      this.#partitions.add(partition);
-      return () => {
-        for (const join of joins) join();
-        this.#partitions.delete(partition);
-        faults.healed('cut', server.name);
-      };
-    });
-    faults.add({ fault: 'cut', on: server.name });
-    return heal;
+    const length = lengthOf('cut', options);
+    const slot = await this.#find(name);
+    const server = this.#bed.serverOf(slot);
+    const others = slotsOf(this.#parts.servers.length).filter((other) => other !== slot);
+    if (others.length === 0)
+      throw ruleError('partition', `${server} has no other server; partition the service`);
+    return await this.#hold({ partition: [[slot], others], for: length }, server);
   }
 
   async stepDown(of: Stream | Consumer): Promise<void> {
     if (![Stream, Consumer].some((kind) => of instanceof kind)) {
       throw refusal('stepDown', of, 'a stream or a consumer of this test');
     }
-    const { name } = of;
-    const isStream = of instanceof Stream;
-    const group = isStream
-      ? { stream: name, consumer: null }
-      : { stream: of.stream, consumer: name };
-    const old = await of.leader();
-    const atMs = Date.now();
-    await moveLeader(this.#parts.client, group, old);
-    const on = isStream ? name : `consumer ${name}`;
-    this.#parts.faults.add({ fault: 'step-down', on, detail: "'s leader" }, undefined, atMs);
+    const [stream, consumer] = of instanceof Stream ? [of.name, null] : [of.stream, of.name];
+    await of.leader();
+    if (!(await this.#isReplicated(stream, consumer)))
+      throw ruleError('stepDown', `${of.name} has one replica, so no other server can lead it`);
+    const kind = consumer === null ? { stepDown: 'leader' } : { consumerStepDown: consumer };
+    await this.inject({ ...kind, stream });
   }
 
-  /** Waits until the servers form one cluster again. Errors: harness. */
-  async untilJoined(): Promise<void> {
-    await this.#cluster.ready();
-    await untilRouted(this.#cluster.servers);
+  /** Errors: harness, timeout. */
+  untilHealthy(): Promise<void> {
+    return this.#bed.untilHealthy();
   }
 
-  /** Also waits for the health check of each server, as an operator would. Errors: timeout. */
-  async untilHealthy(): Promise<void> {
-    await this.untilJoined();
-    for (const server of this.#cluster.servers) {
-      const look = async (): Promise<Look<void>> => {
-        const health = await server.monitor<{ status: string; error?: string }>('healthz');
-        return health.status === 'ok' ? MET : { seen: health.error ?? health.status };
-      };
-      const what = `${server.name} to be healthy`;
-      await until(what, { within: '60s' }, () => look().catch(seenInError), HEALTH_EVERY_MS);
+  /** Errors: harness. */
+  healAll(): Promise<void> {
+    return this.#injector.healAll();
+  }
+
+  /** Without `for`, the fault lasts until it is healed. */
+  #hold(text: ServerFaultText, on?: string): Promise<() => Promise<void>> {
+    const { plan } = this.#plan(text);
+    const action = (
+      text.for === undefined ? { ...plan.action, forMs: 0 } : plan.action
+    ) as FaultAction;
+    return this.#inject({ ...plan, action }, [], on);
+  }
+
+  #plan(text: ServerFaultText): ReturnType<typeof planServerFault> {
+    this.#checkNotOver();
+    return planServerFault(text, {
+      replicas: this.#parts.servers.length,
+      canUpgrade: this.#bed.upgradeTo !== undefined,
+      hasOwnAccounts: this.#monitor.account !== null,
+    });
+  }
+
+  async #inject(
+    unnamed: FaultPlan,
+    streams: readonly string[],
+    on?: string,
+  ): Promise<() => Promise<void>> {
+    const plan = { ...unnamed, id: String(this.#requested.size + 1) };
+    const { kind } = plan.action;
+    const requested: Requested = { plan, streams, on, outcome: null, healed: () => undefined };
+    this.#requested.set(plan.id, requested);
+    this.hasSpentServers ||= kind === 'upgrade' || kind === 'wipe' || kind === 'truncate';
+    const look = (): Promise<void> =>
+      namesRole(plan) ? this.#monitor.refresh() : Promise.resolve();
+    await this.#injector.injectWhenPossible(plan, { withinMs: WITHIN_MS, look });
+    const { outcome } = requested;
+    this.#checkNotOver();
+    if (outcome?.state !== 'installed') {
+      const why = outcome?.reason ?? `it was not possible within ${formatDuration(WITHIN_MS)}`;
+      throw new LockstepError(
+        outcome?.state === 'skipped' ? 'usage' : 'timeout',
+        `${kind}: ${why}`,
+      );
     }
+    return async () => {
+      this.#injector.heal(({ fault }) => fault === plan);
+      const ended = outcome.slot === null ? this.#injector.ended : [outcome.slot];
+      if (endsMember(kind))
+        await Promise.all([...ended].map((slot) => this.#injector.restart(slot)));
+    };
   }
 
-  async #takeDown(
-    fault: string,
-    name: ServerName,
-    options: Lasting,
-    end: (server: NatsServer) => Promise<void>,
-  ): Promise<void> {
-    const { healings, faults } = this.#parts;
-    const server = await this.#find(name);
-    refuseDead(server);
-    healings.add(fault, options, this.#restarts.get(server)!);
-    faults.add({ fault, on: server.name });
-    await end(server);
-    healings.endFreezes(server);
-    faults.healed('freeze', server.name);
-    this.#recordState(server, 'ended');
+  #record(event: ClusterEvent): void {
+    if (event.kind === 'exit') this.#endFreezes(event.slot);
+    if (event.kind !== 'fault') return;
+    const requested = this.#requested.get(event.id)!;
+    if (event.state === 'healed') return requested.healed();
+    requested.outcome = event;
+    if (event.state !== 'installed') return;
+    const injection = this.#labelOf(requested, event);
+    requested.healed = this.#parts.faults.add(injection, undefined, event.atMs);
   }
 
-  async #restart(server: NatsServer): Promise<void> {
-    if (server.pid !== null && !server.isInTransition) return;
-    this.#recordState(server, 'starting');
-    await server.restart();
-    this.#recordState(server, 'ready');
+  /** The words of `nats.faults` and of the events. */
+  #labelOf({ plan: { action }, streams, on }: Requested, { slot, links }: FaultEvent): Injection {
+    const ofLeader = { fault: 'step-down', detail: "'s leader" };
+    if (action.kind === 'stepDown') return { ...ofLeader, on: listed(streams) };
+    if (action.kind === 'metaStepDown') return { ...ofLeader, on: 'JetStream' };
+    if (action.kind === 'consumerStepDown')
+      return { ...ofLeader, on: `consumer ${action.consumer ?? `* of ${listed(streams)}`}` };
+    if (isLinkAction(action))
+      return { fault: 'cut', on: on ?? links!.text.replaceAll(/\br(?=\d)/g, 'n') };
+    if (action.kind === 'update') return { fault: 'update', on: listed(streams) };
+    if (slot === null) return { fault: 'kill', on: 'all servers' };
+    const isLameDuck = action.kind === 'stop' && action.isLameDuck;
+    return { fault: isLameDuck ? 'lame-duck stop' : action.kind, on: this.#bed.serverOf(slot) };
   }
 
-  #recordState({ name }: NatsServer, state: 'starting' | 'ready' | 'ended'): void {
-    this.#parts.faults.process({ slot: name, what: 'server', state });
+  #endFreezes(slot: Slot): void {
+    this.#injector.heal(
+      ({ fault, target }) => fault.action.kind === 'freeze' && target.slot === slot,
+    );
   }
 
-  async #find(name: ServerName): Promise<NatsServer> {
-    const { servers, signal } = this.#parts;
+  async #isReplicated(stream: string, consumer: string | null): Promise<boolean> {
+    const info = await this.#parts.client.requestWithRetries((admin) =>
+      consumer === null ? admin.streamInfo(stream) : admin.consumerInfo(stream, consumer),
+    );
+    return isReplicated(info);
+  }
+
+  async #replicatedConsumers(stream: string): Promise<string[]> {
+    const names = await this.#parts.client.requestWithRetries((admin) =>
+      admin.consumerNames(stream),
+    );
+    const areReplicated = await Promise.all(names.map((name) => this.#isReplicated(stream, name)));
+    return names.filter((_, at) => areReplicated[at]);
+  }
+
+  async #update(streams: readonly string[], changes: Json): Promise<boolean> {
+    for (const name of streams) {
+      await this.#parts.client.requestWithRetries(async (admin) => {
+        const { config } = await admin.streamInfo(name);
+        await admin.updateStream({ ...objectOf(config), ...changes, name });
+      });
+    }
+    return streams.length > 0;
+  }
+
+  /** Errors: usage. */
+  async #running(name: ServerName): Promise<Slot> {
+    const slot = await this.#find(name);
+    const server = this.#bed.servers.server(this.#bed.serverOf(slot));
+    if (server.pid === null) throw new LockstepError('usage', `${server.name} is not running`);
+    return slot;
+  }
+
+  async #find(name: ServerName): Promise<Slot> {
+    const { servers } = this.#parts;
     const wanted = await name;
-    // A test that timed out may go on, and its faults would hit the next test.
-    if (signal.aborted) throw ruleError('nats', 'the test is over');
-    if (wanted !== null && servers.includes(wanted)) return this.#cluster.server(wanted);
+    this.#checkNotOver();
+    if (wanted !== null && servers.includes(wanted)) return this.#bed.slotOf(wanted);
     throw refusal('server', wanted, `one of ${servers.join(', ')}`);
+  }
+
+  /** A test that timed out may go on, and its faults would hit the next test. */
+  #checkNotOver(): void {
+    if (this.#parts.signal.aborted) throw ruleError('nats', 'the test is over');
   }
 }
 
 /** Errors: usage. */
-function refuseDead({ name, pid }: NatsServer): void {
-  if (pid === null) throw new LockstepError('usage', `${name} is not running`);
+function lengthOf(where: string, options: Lasting): string | undefined {
+  checkKeys(where, options, ['for']);
+  if (options.for !== undefined) parsePositiveDuration('for', options.for);
+  return options.for;
 }

@@ -1,28 +1,35 @@
 /**
  * Real servers that the tests of a file share. Each test has its own account. The faults of a test
- * are healed before the next test gets the servers.
+ * are healed before the next test gets the servers, and after an upgrade it gets new ones.
  */
 import { changeLines } from '../../base/config-changes.js';
-import { LockstepError, usageError } from '../../base/errors.js';
+import { LockstepError, ruleError, usageError } from '../../base/errors.js';
 import { Redactor } from '../../base/redactor.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { printable } from '../../base/text.js';
-import { closingOnError } from '../../io/closing.js';
-import { checkKeys } from '../../io/usage-errors.js';
-import { sealFile, type SealedConfig } from '../../nats/config/seal.js';
+import { closingOnError, disposeAll } from '../../io/closing.js';
+import { isSameFile } from '../../io/output-file.js';
+import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { sealFile } from '../../nats/config/seal.js';
 import { settingsFor, type Settings } from '../../nats/connect/settings.js';
 import { untilPlaceable } from '../../nats/jetstream/placement.js';
-import { findServer, lacksServer } from '../../nats/servers/binary.js';
-import { CLUSTER_SIZES, NatsCluster } from '../../nats/servers/cluster.js';
-import type { Partitions } from '../../testbed/client.js';
-import { untilRouted } from '../../testbed/routes.js';
+import { binaryOf, defaultBinary } from '../../nats/servers/binary.js';
+import { CLUSTER_SIZES } from '../../nats/servers/cluster.js';
+import { Testbed, type TestbedOptions } from '../../testbed/testbed.js';
 import { Accounts } from './accounts.js';
 import { NatsFixture } from './nats-fixture.js';
-import type { User } from './proxy/admission.js';
 
 /** The options for the servers of a suite. */
 export interface NatsOptions {
   /** 1, 3 or 5; default 3. */
   readonly servers?: number;
+  /**
+   * The path of a nats-server, or a version from `lockstep nats install`. Default: that of
+   * `LOCKSTEP_NATS_SERVER`, the one on the `PATH`, or the installed one.
+   */
+  readonly natsServer?: string;
+  /** The same for the server that `rollingRestart` and the fault `upgrade` start in its place. */
+  readonly upgradeTo?: string;
   /**
    * The path of a configuration file for every server: accounts, users, TLS, limits. Clients then
    * need credentials from it, and tests use one account in turn. Settings that would reach outside
@@ -31,94 +38,6 @@ export interface NatsOptions {
   readonly config?: string;
   /** The test's own credentials, if `config` requires any. */
   readonly login?: Login;
-}
-
-/** A request is repeated after this time, because its server may have been killed. */
-const ANSWER_WITHIN_MS = 1_000;
-
-export class SharedServers implements AsyncDisposable {
-  readonly #cluster: NatsCluster;
-  /** Null: the user's configuration determines who may connect. */
-  readonly #accounts: Accounts | null;
-  readonly #login: Login;
-  /** Those of the user's configuration. */
-  readonly #secrets: readonly string[];
-  readonly #partitions: Partitions = new Set();
-  /** Whether a test is using the single account of the user's configuration. */
-  #isTaken = false;
-
-  private constructor(
-    cluster: NatsCluster,
-    accounts: Accounts | null,
-    login: Login,
-    sealed: SealedConfig | undefined,
-  ) {
-    this.#secrets = sealed?.secrets ?? [];
-    this.#cluster = cluster;
-    this.#accounts = accounts;
-    this.#login = login;
-  }
-
-  /** Errors: usage, also if there is no nats-server or it rejects the configuration; harness. */
-  static async start(options: NatsOptions = {}): Promise<SharedServers> {
-    checkKeys('natsOptions', options, ['servers', 'config', 'login']);
-    const { servers = 3, config: configFile, login = {} } = options;
-    if (!(CLUSTER_SIZES as readonly number[]).includes(servers)) {
-      throw usageError('natsOptions.servers', servers, `one of ${CLUSTER_SIZES.join(', ')}`);
-    }
-    const lack = lacksServer(process.env);
-    if (lack !== null) throw new LockstepError('usage', lack);
-    const sealed =
-      configFile === undefined
-        ? undefined
-        : sealFile(configFile, { option: 'natsOptions.config', accounts: 'file' });
-    const accounts = sealed === undefined ? new Accounts() : null;
-    const given = { servers, binary: findServer(process.env)!, sealed, config: accounts?.config };
-    const cluster = await NatsCluster.start({ ...given, noAdvertise: true });
-    if (sealed !== undefined)
-      console.warn(printable(`lockstep: ${changeLines(sealed.changes).join('; ')}`));
-    const shared = new SharedServers(cluster, accounts, login, sealed);
-    await closingOnError(cluster, async () => {
-      await untilRouted(cluster.servers);
-      await untilPlaceable(shared.#settingsOf(accounts?.first ?? null), servers);
-    });
-    return shared;
-  }
-
-  /** Opens an account for one test. Closing it heals the servers. */
-  async openFixture(): Promise<NatsFixture> {
-    const accounts = this.#accounts;
-    if (accounts === null && this.#isTaken) {
-      const text = 'natsOptions.config: one test at a time can use these servers';
-      throw new LockstepError('usage', text);
-    }
-    const user = accounts?.take() ?? null;
-    const settings = this.#settingsOf(user);
-    this.#isTaken = true;
-    const release = (): void => {
-      this.#isTaken = false;
-      if (user !== null) accounts?.give(user);
-    };
-    const redactor = new Redactor(this.#secrets);
-    redactor.add(this.#login.password ?? '');
-    const place = { cluster: this.#cluster, partitions: this.#partitions, user, settings, release };
-    return NatsFixture.open({ ...place, redactor }).catch((error: unknown) => {
-      release();
-      throw error;
-    });
-  }
-
-  /** Errors: usage. */
-  #settingsOf(user: User | null): Settings {
-    const login = user === null ? this.#login : { user: user.user, password: user.pass };
-    const known = ['user', 'password', 'creds', 'tlsCa', 'tlsCert', 'tlsKey'];
-    checkKeys('natsOptions.login', login, known);
-    return settingsFor(this.#cluster.urls, { ...login, timeoutMs: ANSWER_WITHIN_MS });
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#cluster[Symbol.asyncDispose]();
-  }
 }
 
 /** Credentials of a user who may manage streams, and TLS files. */
@@ -131,4 +50,137 @@ export interface Login {
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
+}
+
+const OPTIONS = ['servers', 'natsServer', 'upgradeTo', 'config', 'login'];
+const LOGIN = ['user', 'password', 'creds', 'tlsCa', 'tlsCert', 'tlsKey'];
+/** A request is repeated after this time, because its server may have been killed. */
+const ANSWER_WITHIN_MS = 1_000;
+
+export class SharedServers implements AsyncDisposable {
+  readonly #setup: TestbedOptions;
+  readonly #login: Login;
+  /** Null: the user's configuration determines who may connect. */
+  readonly #accounts: Accounts | null;
+  /** Null: the next test starts new servers. */
+  #bed: Promise<Testbed> | null = null;
+  /** The servers that are not closed, with the number of tests on each. */
+  readonly #tests = new Map<Testbed, number>();
+  readonly #spent = new WeakSet<Testbed>();
+  #summary: ServerSummary | null = null;
+
+  private constructor(setup: Omit<TestbedOptions, 'accounts'>, login: Login) {
+    this.#accounts = setup.sealed === undefined ? new Accounts() : null;
+    this.#setup = { ...setup, accounts: this.#accounts?.all ?? [] };
+    this.#login = login;
+  }
+
+  /** Errors: usage, also if there is no nats-server or it rejects the configuration; harness. */
+  static async start(options: NatsOptions = {}): Promise<SharedServers> {
+    checkKeys('natsOptions', options, OPTIONS);
+    const { servers: count = 3, config, login = {} } = options;
+    checkKeys('natsOptions.login', login, LOGIN);
+    if (!(CLUSTER_SIZES as readonly number[]).includes(count)) {
+      throw usageError('natsOptions.servers', count, `one of ${CLUSTER_SIZES.join(', ')}`);
+    }
+    const binary = (await binaryIn(options, 'natsServer')) ?? (await defaultBinary());
+    const upgradeTo = await binaryIn(options, 'upgradeTo');
+    if (upgradeTo !== undefined && isSameFile(binary, upgradeTo))
+      throw ruleError(
+        'natsOptions.upgradeTo',
+        'the servers run it already; name the old one in natsServer',
+      );
+    const sealed =
+      config === undefined
+        ? undefined
+        : sealFile(config, { option: 'natsOptions.config', accounts: 'file' });
+    const shared = new SharedServers({ count, binary, upgradeTo, sealed }, login);
+    await shared.#currentBed();
+    if (sealed !== undefined)
+      console.warn(printable(`lockstep: ${changeLines(sealed.changes).join('; ')}`));
+    return shared;
+  }
+
+  /** Its `upgradeTo` is set once a test has ended that upgraded a server. */
+  get summary(): ServerSummary {
+    return this.#summary!;
+  }
+
+  /** Opens an account for one test. Closing it heals the servers. */
+  async openFixture(): Promise<NatsFixture> {
+    const bed = await this.#currentBed();
+    const accounts = this.#accounts;
+    const tests = this.#tests.get(bed)!;
+    if (accounts === null && tests > 0) {
+      const text = 'natsOptions.config: one test at a time can use these servers';
+      throw new LockstepError('usage', text);
+    }
+    const account = accounts?.take() ?? null;
+    this.#tests.set(bed, tests + 1);
+    const release = async (isSpent: boolean): Promise<void> => {
+      if (account !== null) accounts?.give(account);
+      await this.#release(bed, isSpent);
+    };
+    const redactor = new Redactor(this.#setup.sealed?.secrets);
+    redactor.add(this.#login.password ?? '');
+    const user = account === null ? null : { user: account, pass: bed.password };
+    const place = { bed, user, settings: this.#settingsOf(bed, account), redactor, release };
+    return await NatsFixture.open(place).catch(async (error: unknown) => {
+      await release(false);
+      throw error;
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#bed?.catch(() => undefined);
+    await disposeAll(this.#tests.keys());
+  }
+
+  #currentBed(): Promise<Testbed> {
+    return (this.#bed ??= this.#startBed());
+  }
+
+  async #startBed(): Promise<Testbed> {
+    const bed = await Testbed.start(this.#setup);
+    await closingOnError(bed, async () => {
+      await bed.untilJoined();
+      await untilPlaceable(
+        this.#settingsOf(bed, this.#accounts?.all[0]![0] ?? null),
+        this.#setup.count,
+      );
+    });
+    this.#summary ??= bed.summary;
+    this.#tests.set(bed, 0);
+    return bed;
+  }
+
+  /** Spent servers end with their last test. */
+  async #release(bed: Testbed, isSpent: boolean): Promise<void> {
+    if (bed.summary.upgradeTo !== null) this.#summary = bed.summary;
+    const tests = this.#tests.get(bed)! - 1;
+    this.#tests.set(bed, tests);
+    if (isSpent && !this.#spent.has(bed)) {
+      this.#spent.add(bed);
+      this.#bed = null;
+    }
+    if (tests > 0 || !this.#spent.has(bed)) return;
+    this.#tests.delete(bed);
+    await bed[Symbol.asyncDispose]();
+  }
+
+  #settingsOf({ servers, password }: Testbed, account: string | null): Settings {
+    const login = account === null ? this.#login : { user: account, password };
+    return settingsFor(servers.urls, { ...login, timeoutMs: ANSWER_WITHIN_MS });
+  }
+}
+
+/** Errors: usage. */
+async function binaryIn(
+  options: NatsOptions,
+  key: 'natsServer' | 'upgradeTo',
+): Promise<string | undefined> {
+  const word: unknown = options[key];
+  if (word === undefined) return undefined;
+  if (typeof word === 'string') return await binaryOf(`natsOptions.${key}`, word);
+  throw refusal(`natsOptions.${key}`, word, "a path, or a version such as '2.15.2'");
 }

@@ -3,7 +3,7 @@ import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { describe } from '../../nats/jetstream/descriptions.js';
-import type { KitClient } from '../../testbed/client.js';
+import type { TestbedClient } from '../../testbed/client.js';
 import { StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
 import type { TestParts } from './test-parts.js';
@@ -51,14 +51,14 @@ export function assignedSequences(streamInfo: Json): IntervalSet {
 }
 
 /** The messages that a stream holds at present. */
-export async function readHeld(name: string, client: KitClient): Promise<StreamMessage[]> {
+export async function readHeld(name: string, client: TestbedClient): Promise<StreamMessage[]> {
   return readRange(name, client, await client.requestWithRetries((admin) => admin.stream(name)));
 }
 
 /** Each request skips a gap. The requests at a time double while they find distinct messages. */
 async function readRange(
   name: string,
-  client: KitClient,
+  client: TestbedClient,
   { first, last }: SeqRange,
 ): Promise<StreamMessage[]> {
   const messages: StreamMessage[] = [];

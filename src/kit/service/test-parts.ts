@@ -1,5 +1,5 @@
 /** What the streams, consumers and services of one test share. */
-import type { KitClient } from '../../testbed/client.js';
+import type { TestbedClient } from '../../testbed/client.js';
 import type { Waits } from '../cluster/pending-calls.js';
 import type { FaultLog } from './fault-log.js';
 import type { HealTimers } from './healings.js';
@@ -11,7 +11,7 @@ export type Position = 'early' | 'last' | 'single';
 export interface TestParts {
   /** The names of the servers. */
   readonly servers: readonly string[];
-  readonly client: KitClient;
+  readonly client: TestbedClient;
   readonly traffic: Traffic;
   readonly faults: FaultLog;
   readonly healings: HealTimers;

@@ -10,8 +10,10 @@ import { renderPage } from '../../report/html/document.js';
 import { ReportBuilder } from '../../report/html/report-builder.js';
 import { actionText } from '../../report/html/trace.js';
 import { encodeEvent } from '../../run/events.js';
+import type { TimedEvent } from '../../run/events.js';
+import { leadersIn } from '../../testbed/leader-log.js';
 import { timestamp } from './clock.js';
-import type { FaultLog, TimedEvent } from './fault-log.js';
+import type { FaultLog } from './fault-log.js';
 import type { Log, NatsFixture } from './nats-fixture.js';
 import type { Step, TimedStep } from './proxy/traffic.js';
 
@@ -46,8 +48,6 @@ interface TestRun {
 /** The size of the kept end of a log, in bytes. */
 const LOG_MAX = 10 * 1_048_576;
 const SUMMARY_MAX = 8;
-/** Only the new leader logs this. Upstream: jetstream_cluster.go, process…LeaderChange. */
-const NEW_LEADER = /(\d{4}\/\d\d\/\d\d [\d:.]+) \[INF\] .* new \w+ leader for '(.*)'/g;
 
 /** Call it before the fixture closes, which removes the logs. */
 export function captureTimeline(nats: NatsFixture): Timeline {
@@ -84,15 +84,6 @@ function readLog({ path, from }: Log): string {
   } catch (error) {
     return `This log cannot be read: ${toErrorData(error).message}\n`;
   }
-}
-
-function leadersIn(slot: string, log: string, account: string | null): TimedEvent[] {
-  return [...log.matchAll(NEW_LEADER)].flatMap(([, time = '', path = '']) => {
-    const [owner, stream = '', consumer = null] = path.split(' > ');
-    if (account !== null && owner !== account) return [];
-    const atMs = Date.parse(time.replaceAll('/', '-').replace(' ', 'T'));
-    return { atMs, body: { kind: 'leader', slot, stream, consumer } };
-  });
 }
 
 export class Timeline {

@@ -9,6 +9,7 @@ export type { Reply, RequestOptions } from './request.js';
 export type { ArmOptions, FaultPoint, FaultTrigger, ServiceFault } from './search/fault-point.js';
 export type { OmittedFault, SearchFailure, SearchReport, Trial } from './search/report.js';
 export type { SearchedTest, SearchOptions, TrialContext } from './search/search.js';
+export type { ServerFaultText } from './server-fault-text.js';
 export type { ServerName, ServerStop } from './server-faults.js';
 export type { ServiceOptions } from './service-options.js';
 export type { Service, ServiceCut, ServiceLoss, StopOptions, StopResult } from './service.js';

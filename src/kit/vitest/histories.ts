@@ -1,8 +1,8 @@
 /** The histories that tests record, so that the report of a failed test shows their operations. */
-import { Recorder, type RecordedHistory, type RecorderOptions } from '../history/recorder.js';
+import type { TimedEvent } from '../../run/events.js';
 import { isAnswered, type Operation } from '../history/operation.js';
+import { Recorder, type RecordedHistory, type RecorderOptions } from '../history/recorder.js';
 import { textOfCall, type HistoryReport } from '../history/report.js';
-import type { TimedEvent } from '../service/fault-log.js';
 
 interface Recorded {
   readonly history: RecordedHistory;

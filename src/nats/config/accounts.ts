@@ -1,12 +1,11 @@
 /** The lines that give servers accounts of lockstep's own. */
 
+export type Account = readonly [name: string, user: string];
+
 export const SYSTEM_USER = 'system';
 
 /** Accounts with JetStream and one user each, and a system account. All share the password. */
-export function accountsConfig(
-  accounts: readonly (readonly [name: string, user: string])[],
-  password: string,
-): string {
+export function accountsConfig(accounts: readonly Account[], password: string): string {
   const users = (user: string): string => `users: [{ user: ${user}, password: "${password}" }]`;
   return [
     'accounts {',

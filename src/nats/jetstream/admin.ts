@@ -62,6 +62,14 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     await this.request(`STREAM.LEADER.STEPDOWN.${stream}`, wish);
   }
 
+  async createDurable(
+    stream: string,
+    config: Json & { readonly durable_name: string },
+  ): Promise<void> {
+    const subject = `CONSUMER.DURABLE.CREATE.${stream}.${config.durable_name}`;
+    await this.request(subject, { stream_name: stream, config });
+  }
+
   async stepDownConsumer(stream: string, consumer: string): Promise<void> {
     await this.request(`CONSUMER.LEADER.STEPDOWN.${stream}.${consumer}`);
   }

@@ -93,3 +93,12 @@ export function placementOf({ cluster }: Json): Placement {
   }));
   return { leader: textOf(leader) || null, followers };
 }
+
+export function isReplicated(info: Json): boolean {
+  return placementOf(info).followers.length > 0;
+}
+
+/** Null: there is no leader. A single server does not always name itself. */
+export function leaderIn(info: Json, servers: readonly string[]): string | null {
+  return servers.length === 1 ? servers[0]! : placementOf(info).leader;
+}

@@ -146,6 +146,14 @@ export class NatsCluster implements AsyncDisposable {
     };
   }
 
+  /** Whether cuts keep a server from a majority of the servers. */
+  isCutOff(name: string): boolean {
+    const reached = this.servers.filter(
+      (other) => other.name === name || !this.#proxy(name, other.name).isHeld,
+    );
+    return 2 * reached.length <= this.servers.length;
+  }
+
   /** Keeps the folders of all servers after the cluster is closed. */
   keep(): void {
     for (const server of this.servers) server.keep();

@@ -43,12 +43,16 @@ export async function streamOn(
   return found === undefined ? 'missing' : seenOf(found);
 }
 
-/** The server's copies of all streams of an account, by name. Null: it does not answer. */
+/**
+ * The server's copies of all streams of an account, by name. Null: it does not answer.
+ *
+ * @param account  null: all accounts
+ */
 export async function streamsOn(
   server: NatsServer,
-  account: string,
+  account: string | null,
 ): Promise<ReadonlyMap<string, ConfiguredStream> | null> {
-  const page = `jsz?acc=${account}&streams=true&config=true`;
+  const page = `jsz?${account === null ? 'accounts=true' : `acc=${account}`}&streams=true&config=true`;
   const answer = await server.monitor<Json>(page).catch(() => null);
   if (answer === null || answer['disabled'] === true) return null;
   return new Map(

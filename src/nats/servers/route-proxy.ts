@@ -62,6 +62,11 @@ export class RouteProxy implements AsyncDisposable {
     return `nats://127.0.0.1:${(this.#listener.address() as AddressInfo).port}`;
   }
 
+  /** Whether bytes are held back in any direction. */
+  get isHeld(): boolean {
+    return this.#held.there + this.#held.back > 0;
+  }
+
   /** How many connections reach the other server. */
   get connected(): number {
     return [...this.#passages].filter(({ isWhole }) => isWhole).length;

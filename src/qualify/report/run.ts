@@ -46,6 +46,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
     ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
+    ...section('consumers', few(streams.flatMap(consumerLines))),
     ...section('/healthz', verdict === 'held' && health.length === 0 ? [] : orOk(health, streams)),
     ...section('logs', verdict === 'held' ? [] : [options.logs]),
   ];
@@ -74,6 +75,12 @@ function orOk(health: readonly string[], streams: readonly StreamResult[]): read
 function streamLines({ name, traits, verdict, symptom, reasons }: StreamResult): string[] {
   const head = `${name} (${traits}) ${symptom ?? verdict}`;
   return [head, ...reasons.map((reason) => `  ${reason}`)];
+}
+
+function consumerLines({ name: stream, consumers }: StreamResult): string[] {
+  return consumers.map(({ name, delivered, redelivered }) => {
+    return `${name} of ${stream}: ${grouped(delivered)} delivered, ${grouped(redelivered)} again`;
+  });
 }
 
 function faultText({ kind, status, server, links, atMs, changedNothing }: FaultOutcome): string {

@@ -6,6 +6,7 @@ import type { ReplicaEvent } from '../../core/replica/types.js';
 import type { Span } from '../liveness/spans.js';
 import { RecoveryWatch, type Recovery } from '../liveness/recovery.js';
 import type { FaultStatus, FaultSummary, Reason } from '../types.js';
+import { dueAfter, startedAt, type Followed } from './after.js';
 import { PendingRestarts } from './pending-restarts.js';
 import { stateText } from './state-triggers.js';
 import { untriggeredFaults } from '../required-faults.js';
@@ -16,24 +17,16 @@ import { selectionText, targetWord } from '../../scenario/faults/links.js';
 import { hasHit, hitBy, countRefusal, type Counted } from './fault-hits.js';
 import { whyNotInjected, whyNotSeen } from '../supported-faults.js';
 import type { FaultKind, FaultPlan, Plan, Trigger } from '../../scenario/types.js';
-import { durationMs, factsOf, holdsMs, isMembershipAction } from '../../scenario/faults/catalog.js';
+import { durationMs, factsOf, isMembershipAction } from '../../scenario/faults/catalog.js';
 
-interface FaultRecord {
-  readonly fault: FaultPlan;
+interface FaultRecord extends Followed {
   /** When the fault was added to a run in progress; null: it was there from the start. */
   readonly sinceMs: number | null;
-  status: FaultStatus | 'waiting';
   /** Its state was reached, but by a member that could not apply the fault itself. */
   isDue: boolean;
   target: Slot | null;
   /** The members that a fault of links separated. */
   links: string | null;
-  /** When the fault was installed. */
-  atMs: number | null;
-  /** When the fault was over; null: it is not, as far as is known. */
-  overMs: number | null;
-  /** When the outcome of the fault was decided, whatever it was. */
-  decidedMs: number | null;
   reason: string | null;
   recovery: Recovery | null;
   /**
@@ -423,29 +416,6 @@ export class FaultTracker {
   #record(id: string): FaultRecord {
     return this.#byId.get(id)!;
   }
-}
-
-type AfterTrigger = Extract<Trigger, { kind: 'after' }>;
-
-/** The time from which the delay counts; null: there is none, or not yet. */
-function startedAt({ atMs, decidedMs }: FaultRecord, { settled }: AfterTrigger): number | null {
-  return settled ? decidedMs : atMs;
-}
-
-/**
- * When a fault that follows another one is due; null: the other one is not installed, or not over.
- * A delay that reaches beyond the end of the other fault counts on from its real end, since a fault
- * may end late.
- */
-function dueAfter(followed: FaultRecord, trigger: AfterTrigger): number | null {
-  const sinceMs = startedAt(followed, trigger);
-  if (sinceMs === null) return null;
-  const { fault, status, overMs } = followed;
-  const { delayMs, settled } = trigger;
-  const heldMs = holdsMs(fault.action);
-  const isBehind = !settled && heldMs > 0 && delayMs >= heldMs && status === 'installed';
-  if (!isBehind) return sinceMs + delayMs;
-  return overMs === null ? null : Math.max(sinceMs + delayMs, overMs + delayMs - heldMs);
 }
 
 function summaryOf(record: FaultRecord, zeroMs: number): FaultSummary {

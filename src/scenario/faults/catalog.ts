@@ -50,7 +50,15 @@ type OriginCount =
 export interface KindFacts {
   /** `leader`: a member, but only while it leads. `meta`: the leader of all of JetStream. */
   readonly strikes:
-    'leader' | 'member' | 'all' | 'membership' | 'links' | 'origin' | 'meta' | 'streams';
+    | 'leader'
+    | 'member'
+    | 'all'
+    | 'membership'
+    | 'links'
+    | 'origin'
+    | 'meta'
+    | 'streams'
+    | 'consumer';
   /** Its effect, for the manual and for editors. */
   readonly about: string;
   /** The type of the value after the kind, if that value names neither a member nor links. */
@@ -412,6 +420,12 @@ export const KINDS = {
   metaStepDown: {
     strikes: 'meta',
     about: "Makes JetStream's meta leader step down.",
+    only: 'nats',
+  },
+  consumerStepDown: {
+    strikes: 'consumer',
+    about: 'Makes the leader of a durable consumer step down.',
+    plan: ({ value }) => ({ consumer: value === true ? null : (value as string) }),
     only: 'nats',
   },
   dropConsumer: {

@@ -16,7 +16,8 @@ const TARGETS: Readonly<Record<KindFacts['strikes'], string>> = {
   origin: '[origin](#the-origin)',
   all: 'cluster',
   meta: 'cluster',
-  streams: '[streams](upgrades.md#faults)',
+  streams: '[streams](streams.md#faults)',
+  consumer: '[consumer](streams.md#consumers)',
 };
 
 export function faultTables(row: (...cells: readonly string[]) => string): readonly Table[] {

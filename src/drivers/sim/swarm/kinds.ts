@@ -95,6 +95,7 @@ export const DRAWS = {
     for: duration,
   })),
   metaStepDown: null,
+  consumerStepDown: null,
   stop: null,
   upgrade: null,
   truncate: null,

@@ -3,8 +3,8 @@
  * to the account of its test. The client's connections can be counted, cut and reset here.
  */
 import { disposeAll } from '../../../io/closing.js';
-import type { NatsCluster } from '../../../nats/servers/cluster.js';
 import { RouteProxy, type Way } from '../../../nats/servers/route-proxy.js';
+import type { Testbed } from '../../../testbed/testbed.js';
 import type { User } from './admission.js';
 import type { ClientObserver } from './client-observer.js';
 import { Connection } from './connection.js';
@@ -34,7 +34,7 @@ export class ClientProxies implements AsyncDisposable {
 
   /** Clients without credentials connect as `user`. If that is null, they are not admitted. */
   static async open(
-    { cluster, user }: { readonly cluster: NatsCluster; readonly user: User | null },
+    { bed, user }: { readonly bed: Testbed; readonly user: User | null },
     observer: ClientObserver,
   ): Promise<ClientProxies> {
     const delays = new Set<Delay>();
@@ -45,7 +45,7 @@ export class ClientProxies implements AsyncDisposable {
       return connection;
     };
     const proxies = new Map<string, RouteProxy>();
-    for (const server of cluster.servers) {
+    for (const server of bed.servers.servers) {
       const portOf = (): number | null => (server.pid === null ? null : server.port);
       proxies.set(server.name, await RouteProxy.open(portOf, openTap));
     }

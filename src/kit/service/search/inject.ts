@@ -2,8 +2,8 @@
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
+import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../testbed/client.js';
-import { isReplicated } from '../../../testbed/step-down.js';
 import type { ServerFaults } from '../server-faults.js';
 import type { Service } from '../service.js';
 import type { Stream } from '../stream.js';

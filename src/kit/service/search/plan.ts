@@ -1,8 +1,8 @@
 /** Chooses the points of a search from what the services did in the trial without a fault. */
 import { objectOf } from '../../../base/json.js';
 import { createPrng, type Prng } from '../../../base/prng.js';
+import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { isDurable, listConsumers } from '../../../testbed/client.js';
-import { isReplicated } from '../../../testbed/step-down.js';
 import { matches } from '../../../verify/selection.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { TimedStep } from '../proxy/traffic.js';

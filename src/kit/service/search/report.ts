@@ -1,6 +1,7 @@
 /** The result of a search, as data and as text. */
 import { getOrInsert } from '../../../base/collections.js';
 import type { Evidence } from '../../../base/decision.js';
+import type { ServerSummary } from '../../../base/server-summary.js';
 import { counted, duration, printable, table } from '../../../base/text.js';
 import { pointText, type FaultPoint, type ServiceFault } from './fault-point.js';
 
@@ -53,6 +54,7 @@ export interface SearchReport {
   readonly trials: readonly Trial[];
   readonly omitted: readonly OmittedFault[];
   readonly failure: SearchFailure | null;
+  readonly server: ServerSummary;
   readonly evidence: readonly Evidence[];
   /** The same as text for people. */
   readonly lines: readonly string[];

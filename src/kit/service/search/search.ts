@@ -2,6 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { decideOn, explain, type Decision } from '../../../base/decision.js';
 import { checkWord, LockstepError, ruleError, toErrorData } from '../../../base/errors.js';
+import { serverText, type ServerSummary } from '../../../base/server-summary.js';
 import { printable } from '../../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
 import { checkKeys, refusal } from '../../../io/usage-errors.js';
@@ -159,7 +160,7 @@ export class Search {
       this.#trials.push(last.trial);
     }
     const failure = last.failure === null ? null : await this.#repeat(servers, last.trial);
-    return { report: this.#report(plan, last, failure), failure: last.failure };
+    return { report: this.#report(plan, last, failure, servers.summary), failure: last.failure };
   }
 
   async #repeat(servers: SharedServers, { point, reached }: Trial): Promise<SearchFailure> {
@@ -184,8 +185,12 @@ export class Search {
       if (point === null) this.#baseline = await observeBaseline(nats);
     } catch (thrown) {
       refuseIfEnded(this.#host.signal);
-      // If the injection went wrong, the test's own error is only a consequence.
-      failure = { error: nats.armed?.error ?? thrown, nats, timeline: captureTimeline(nats) };
+      // If the injection went wrong or a server crashed, the test's own error is only a consequence.
+      failure = {
+        error: nats.armed?.error ?? crashIn(nats) ?? thrown,
+        nats,
+        timeline: captureTimeline(nats),
+      };
     }
     const withoutFailure = this.#lacksLaterWork(point, nats) ? 'undecided' : 'passed';
     const trial = {
@@ -223,19 +228,25 @@ export class Search {
     if (problem !== undefined) throw problem;
   }
 
-  #report(plan: SearchPlan | null, last: TrialRun, failure: SearchFailure | null): SearchReport {
+  #report(
+    plan: SearchPlan | null,
+    last: TrialRun,
+    failure: SearchFailure | null,
+    server: ServerSummary,
+  ): SearchReport {
     const trials = this.#trials;
     const omitted = plan?.omitted ?? [];
     const decision = decide(plan, trials);
     const lines = explain(decision, () => {
-      if (failure !== null) return failureLines(last, failure);
+      if (failure !== null) return [...failureLines(last, failure), `on ${serverText(server)}`];
       const head =
         decision.outcome === 'passed'
           ? passLines(trials, Date.now() - this.#beganMs)
           : undecidedLines(trials);
-      return [...head, ...omissionLines(omitted, this.#baseline?.unconnected ?? [])];
+      const omissions = omissionLines(omitted, this.#baseline?.unconnected ?? []);
+      return [...head, ...omissions, `on ${serverText(server)}`];
     });
-    return { ...reportOn(decision, () => lines), lines, trials, omitted, failure };
+    return { ...reportOn(decision, () => lines), lines, trials, omitted, failure, server };
   }
 }
 
@@ -248,6 +259,10 @@ function decide(plan: SearchPlan | null, trials: readonly Trial[]): Decision {
       violations: trials.filter(({ outcome }) => outcome === 'failed').length,
     },
   ]);
+}
+
+function crashIn({ crashed: [text] }: NatsFixture): LockstepError | null {
+  return text === undefined ? null : new LockstepError('harness', text);
 }
 
 function outcomeOf(error: unknown): Trial['outcome'] {

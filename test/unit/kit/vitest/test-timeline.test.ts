@@ -1,7 +1,8 @@
 /** What the report of a failed test with servers gets from its faults, histories and error. */
 import { describe, expect, it } from 'vitest';
 import { checkSet } from '../../../../src/kit/history/set.js';
-import { FaultLog, type TimedEvent } from '../../../../src/kit/service/fault-log.js';
+import { FaultLog } from '../../../../src/kit/service/fault-log.js';
+import type { TimedEvent } from '../../../../src/run/events.js';
 import { Histories, recordHistory } from '../../../../src/kit/vitest/histories.js';
 import { Timeline } from '../../../../src/kit/service/timeline.js';
 

@@ -1,0 +1,32 @@
+/** Reads a durable pull consumer as a worker does, and acknowledges every message. */
+import { createInbox } from 'nats';
+import { attempt } from '../../base/errors.js';
+import { passes } from '../../io/waits.js';
+import type { JetStreamAdmin } from './admin.js';
+
+/** A request is lost with its server or leader, so a new one follows when it expires. */
+const PULL_MS = 250;
+/** Far less than a server lets wait for one client. */
+const REQUEST = JSON.stringify({ batch: 1_000, max_bytes: 8_388_608, expires: PULL_MS * 1e6 });
+
+/** Resolves after the signal. */
+export async function pullUntil(
+  { connection, prefix }: JetStreamAdmin,
+  { stream, name }: { readonly stream: string; readonly name: string },
+  onPayload: (payload: Uint8Array) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const reply = createInbox();
+  const subscription = connection.subscribe(reply, {
+    callback: (error, message) => {
+      // A status, such as that of an expired request, has no subject for an acknowledgement.
+      if (error !== null || !message.reply) return;
+      onPayload(message.data);
+      attempt(() => message.respond());
+    },
+  });
+  const subject = `${prefix}.CONSUMER.MSG.NEXT.${stream}.${name}`;
+  do attempt(() => connection.publish(subject, REQUEST, { reply }));
+  while (await passes(PULL_MS, signal));
+  subscription.unsubscribe();
+}

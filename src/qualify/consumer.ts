@@ -1,0 +1,94 @@
+/**
+ * A durable consumer that is read through the faults. Afterwards it has to exist, and to deliver
+ * every acknowledged message that its stream still holds. It may deliver one more than once.
+ */
+import { toErrorData } from '../base/errors.js';
+import { counted, grouped } from '../base/text.js';
+import { API_ERROR } from '../nats/assumptions.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { pullUntil } from '../nats/jetstream/pull.js';
+import { apiErrorOf } from '../nats/jetstream/requests.js';
+import { withRetries } from '../nats/jetstream/retry.js';
+import type { Ledger, Published } from './ledger.js';
+import type { Obstacle } from './recovery.js';
+
+/** A delivery that a fault has lost is repeated after this time. */
+const ACK_WAIT_NS = 2e9;
+
+export interface ConsumerResult {
+  readonly name: string;
+  /** Different messages, and further deliveries of them. */
+  readonly delivered: number;
+  readonly redelivered: number;
+}
+
+export class TestedConsumer {
+  readonly stream: string;
+  readonly name: string;
+  readonly #ledger: Ledger;
+  readonly #delivered = new Set<Published>();
+  #deliveries = 0;
+
+  constructor(stream: string, name: string, ledger: Ledger) {
+    this.stream = stream;
+    this.name = name;
+    this.#ledger = ledger;
+  }
+
+  get result(): ConsumerResult {
+    const delivered = this.#delivered.size;
+    return { name: this.name, delivered, redelivered: this.#deliveries - delivered };
+  }
+
+  /** Errors: timeout, originRefused. */
+  create(admin: JetStreamAdmin): Promise<void> {
+    const config = { durable_name: this.name, ack_policy: 'explicit', ack_wait: ACK_WAIT_NS };
+    return withRetries(() => admin.createDurable(this.stream, config));
+  }
+
+  /** Resolves after the signal. */
+  run(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
+    return pullUntil(admin, this, (payload) => this.take(payload), signal);
+  }
+
+  take(payload: Uint8Array): void {
+    const message = this.#ledger.identify(payload);
+    if (message === null) return;
+    this.#delivered.add(message);
+    this.#deliveries++;
+  }
+
+  /**
+   * What keeps it from passing now; null: nothing does.
+   *
+   * @param held  by sequence, the messages that were found in the stream
+   */
+  async obstacle(
+    admin: Pick<JetStreamAdmin, 'consumerInfo' | 'messageFrom'>,
+    held: ReadonlyMap<number, Published | null>,
+  ): Promise<Obstacle | null> {
+    const title = `its consumer ${this.name}`;
+    try {
+      await admin.consumerInfo(this.stream, this.name);
+      const owed = [...held].flatMap(([seq, message]) =>
+        message === null || message.seq === null || this.#delivered.has(message) ? [] : seq,
+      );
+      // A limit may have removed some of them since.
+      let stored = 0;
+      for (const [at, seq] of owed.entries()) {
+        if (seq > stored) stored = (await admin.messageFrom(this.stream, seq))?.seq ?? Infinity;
+        if (seq !== stored) continue;
+        const lacks = `${counted(owed.length - at, 'message')}, from ${grouped(seq)}`;
+        return { symptom: 'undelivered', text: `${title} has not delivered ${lacks}` };
+      }
+      return null;
+    } catch (error) {
+      return apiErrorOf(error) === API_ERROR.consumerNotFound
+        ? { symptom: 'vanished', text: `${title} does not exist` }
+        : {
+            symptom: 'unavailable',
+            text: `${title} does not answer (${toErrorData(error).message})`,
+          };
+    }
+  }
+}
