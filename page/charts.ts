@@ -32,7 +32,8 @@ export function charts(view: View): HTMLElement {
 }
 
 function chartsOf(report: ReportData): Chart[] {
-  const { lanes, timesMs } = report;
+  const { lanes, timesMs, streams } = report;
+  const ofStream = streams === null ? '' : ` of ${streams.drawn}`;
   const widthMs = timesMs.length > 1 ? timesMs[1]! - timesMs[0]! : 1;
   const rate = ({ messages }: Lane): Values => ratesOf(messages, widthMs);
   const of = (values: (lane: Lane) => Values): Chart['series'] => {
@@ -41,8 +42,8 @@ function chartsOf(report: ReportData): Chart[] {
   const committed = of(({ committed: values }) => values);
   const applied = of(({ applied: values }) => values);
   const all: Chart[] = [
-    { title: 'Last sequence of each replica', series: of(({ last }) => last) },
-    { title: 'Messages stored per second', series: of(rate) },
+    { title: `Last sequence of each replica${ofStream}`, series: of(({ last }) => last) },
+    { title: `Messages${ofStream} stored per second`, series: of(rate) },
     { title: 'Longest response time, in ms', series: [responseTimesOf(report)] },
     {
       title: 'Raft log: commit index and applied index (dashed)',

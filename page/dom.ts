@@ -30,8 +30,8 @@ export function button(text: string, onClick: () => void): HTMLButtonElement {
   return element;
 }
 
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): HTMLElement {
-  const cells = (tag: 'th' | 'td', texts: readonly string[]): HTMLElement[] =>
+export function table(head: readonly string[], rows: readonly (readonly Child[])[]): HTMLElement {
+  const cells = (tag: 'th' | 'td', texts: readonly Child[]): HTMLElement[] =>
     texts.map((text) => el(tag, tag === 'th' ? { scope: 'col' } : {}, text));
   const body = rows.map((row) => el('tr', {}, ...cells('td', row)));
   const parts = [el('thead', {}, el('tr', {}, ...cells('th', head))), el('tbody', {}, ...body)];

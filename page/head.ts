@@ -28,6 +28,8 @@ export function head(view: View): HTMLElement {
     el('p', { class: 'about' }, aboutOf(report)),
     ...headline(view),
   ];
+  const [, ...changes] = report.servers;
+  if (changes.length > 0) parts.push(el('p', { class: 'about' }, changes.join('; ')));
   if (verdict === 'failed') parts.push(el('pre', { tabindex: 0 }, reasons.join('\n')));
   else if (reasons.length > 0) {
     parts.push(el('ul', { class: 'reasons' }, ...reasons.map((text) => el('li', {}, text))));
@@ -78,11 +80,13 @@ function othersText(faults: readonly FaultBand[]): string {
   return ` It also coincides with ${list(names)}.`;
 }
 
-function aboutOf({ verdict, driver, seed, version, toMs, gaps }: ReportData): string {
+function aboutOf(report: ReportData): string {
+  const { verdict, driver, servers, streams, seed, version, toMs, gaps } = report;
+  const since = streams === null ? 'delivery' : 'message';
   const parts = [
-    `${driver} driver`,
+    servers[0] ?? `${driver} driver`,
     `seed ${seed ?? 'unknown'}`,
-    verdict === 'failed' ? time(toMs) : `${time(toMs)} from the first delivery`,
+    verdict === 'failed' ? time(toMs) : `${time(toMs)} from the first ${since}`,
   ];
   const [gap] = gaps.ranges;
   if (gap !== undefined) {

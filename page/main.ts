@@ -3,6 +3,7 @@ import 'uplot/dist/uPlot.min.css';
 import type { PageData } from '../src/report/html/types.js';
 import { drawBench } from './bench-page.js';
 import { el } from './dom.js';
+import { drawIndex } from './index-page.js';
 import { drawRun } from './run-page.js';
 import './style.css';
 
@@ -10,4 +11,5 @@ const data = JSON.parse(document.getElementById('story')!.textContent) as PageDa
 const main = el('main');
 document.body.append(main);
 if ('bench' in data) drawBench(main, data);
+else if ('index' in data) drawIndex(main, data);
 else drawRun(main, data);

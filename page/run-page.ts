@@ -2,7 +2,7 @@
 import type { ReportData } from '../src/report/html/types.js';
 import { charts } from './charts.js';
 import { slider, state } from './cursor.js';
-import { el } from './dom.js';
+import { el, table } from './dom.js';
 import { head } from './head.js';
 import { lanes } from './lanes.js';
 import { legend } from './legend.js';
@@ -18,5 +18,23 @@ export function drawRun(main: HTMLElement, report: ReportData): void {
   // A refused batch is the subject of its run, so it has to be on the first screen.
   const top = report.skipList.refused > 0 ? [skips, ...timeline] : [...timeline, skips];
   const details = el('div', { class: 'details' }, state(view), faultList(view));
-  main.append(head(view), ...top, details, trace(view), charts(view), markList(view));
+  main.append(
+    head(view),
+    ...top,
+    streamList(report),
+    details,
+    trace(view),
+    charts(view),
+    markList(view),
+  );
+}
+
+function streamList({ streams }: ReportData): HTMLElement | string {
+  if (streams === null) return '';
+  return el(
+    'section',
+    {},
+    el('h2', {}, 'Streams'),
+    table(streams.results.head, streams.results.rows),
+  );
 }

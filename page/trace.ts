@@ -1,9 +1,9 @@
 /** The messages, log lines, leaders and faults of a service test in one table, in order of time. */
 import type { TraceRow } from '../src/report/html/types.js';
-import { el } from './dom.js';
+import { el, table } from './dom.js';
 import { goTo } from './lists.js';
 import type { View } from './view.js';
-import { counted, number } from './words.js';
+import { counted, number, time } from './words.js';
 
 const HEADS = ['at', 'who', 'message', 'event', 'log'];
 
@@ -13,6 +13,8 @@ export function trace(view: View): HTMLElement | string {
   const body = el('tbody');
   const showsOthers = el('input', { type: 'checkbox' });
   const hasSuspect = rows.some(({ kind }) => kind === 'suspect');
+  const hasService = rows.some(({ kind }) => ['frame', 'suspect', 'log'].includes(kind));
+  if (!hasService) return serverTrace(view);
   const draw = (): void => {
     body.replaceChildren();
     for (const row of rows) {
@@ -31,6 +33,16 @@ export function trace(view: View): HTMLElement | string {
     hasSuspect ? el('label', {}, showsOthers, ' Show the other messages') : '',
     el('div', { class: 'wide', tabindex: 0 }, el('table', {}, el('thead', {}, head), body)),
   );
+}
+
+function serverTrace(view: View): HTMLElement {
+  const rows = view.report.trace.map(({ atMs, who, text }) => [
+    goTo(view, atMs, time(atMs)),
+    who,
+    text,
+  ]);
+  const title = el('summary', {}, 'Servers, faults and leaders');
+  return el('details', {}, title, table(['at', 'who', 'event'], rows));
 }
 
 function line(view: View, { atMs, kind, who, message, text }: TraceRow): HTMLElement {

@@ -75,6 +75,7 @@ export function roleName({ role, isFrozen }: Span): string {
 }
 
 export function targetOf({ slot, links }: FaultBand): string {
+  if (slot === 'cluster') return 'the cluster';
   return slot || links || 'the origin';
 }
 

@@ -14,6 +14,7 @@ import { planForDrivers } from '../run/supported-faults.js';
 import { hasStreams, scenarioSource } from '../scenario/parse.js';
 import { scenarioFile } from './packaged.js';
 import { readReplay } from './sweep/replay.js';
+import { warn } from './warn.js';
 
 /** A file is valid or not, whichever servers this machine has. No binary is looked up or started. */
 const DRIVERS: readonly Driver[] = [
@@ -46,7 +47,7 @@ function describeFile(path: string): string {
   if ('plan' in objectOf(attempt((): unknown => JSON.parse(text)))) {
     return `${counted(readReplay(path).plan.faults.length, 'fault')}; runs with lockstep replay`;
   }
-  const source = scenarioSource(path, readInput);
+  const source = scenarioSource(path, readInput, warn);
   return hasStreams(source.raw) ? describeStreams(source) : describeMirror(source);
 }
 

@@ -13,7 +13,6 @@ import { isPage, renderPage } from '../report/html/document.js';
 import { printable } from '../base/text.js';
 import { BENCH_FILE, EVENTS_FILE, pageFileOf, PAGE_FILE, SUMMARY_FILE } from '../io/layout.js';
 import { readReport } from '../report/read-events.js';
-import type { ReportData } from '../report/html/types.js';
 import { encodingOf } from '../io/decoding.js';
 import { cannotRead, shownPath, STANDARD_INPUT } from '../io/source.js';
 
@@ -36,7 +35,7 @@ export async function report(given: string, out: string | undefined): Promise<vo
   }
   if (out === undefined) refuseForeign(target);
   else if (out !== STANDARD_OUTPUT) checkOutputFile('--out', out);
-  const page = renderPage(await reportOf(path));
+  const page = renderPage(await readReport(textOf(path), shownPath(path)));
   if (target === STANDARD_OUTPUT) {
     process.stdout.write(page);
     return;
@@ -77,7 +76,7 @@ function suggestEvents(root: string): string {
     }
   }
   if (files.length === 0)
-    return 'only runs, replays, failed tests and the failed seeds of a sweep have events';
+    return 'runs, replays, failed tests and the failed runs of a sweep or a comparison have events';
   const shown = files.slice(0, SUGGESTIONS_MAX).map((file) => shownPath(file));
   return `name a file of events, such as ${shown.join(' or ')}`;
 }
@@ -94,8 +93,16 @@ function besideOf(path: string): string {
   return path === STANDARD_INPUT ? PAGE_FILE : join(dirname(path), pageFileOf(basename(path)));
 }
 
-/** Reads a file or standard input of any length and encoding as text. */
+/** Reads a file or standard input of any length and encoding as text. Errors: usage. */
 async function* textOf(path: string): AsyncGenerator<string> {
+  try {
+    yield* decoded(path);
+  } catch (error) {
+    throw cannotRead('report', path, error);
+  }
+}
+
+async function* decoded(path: string): AsyncGenerator<string> {
   const input = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
   let beginning = Buffer.alloc(0);
   let decoder: InstanceType<typeof TextDecoder> | null = null;
@@ -113,13 +120,4 @@ async function* textOf(path: string): AsyncGenerator<string> {
   yield decoder === null
     ? new TextDecoder(encodingOf(beginning).label).decode(beginning)
     : decoder.decode();
-}
-
-async function reportOf(path: string): Promise<ReportData> {
-  try {
-    return await readReport(textOf(path), shownPath(path));
-  } catch (error) {
-    const isNamed = error instanceof LockstepError && error.message.startsWith(shownPath(path));
-    throw isNamed ? error : cannotRead('report', path, error);
-  }
 }

@@ -19,12 +19,16 @@ export interface Cell {
   readonly findings: Finding[];
   /** Why runs neither passed nor failed, one line for each. */
   readonly gaps: string[];
+  /** The HTML report of its first failed run; null: there is none. */
+  report: string | null;
 }
 
 export interface Row {
   readonly name: string;
   /** The old version and the new one, or else the one way from either to the other. */
   readonly cells: readonly [Cell, Cell] | readonly [Cell];
+  /** For a row with one cell: to the new version, or back to the old one. */
+  readonly way?: 'upgrade' | 'rollback';
   readonly planOf: (seed: number) => StreamsPlan;
 }
 
@@ -38,12 +42,12 @@ export interface CompareOptions {
   readonly runs: number;
   readonly clusters: number;
   readonly signal: AbortSignal;
-  /** Called with the first failed run of each cell. */
-  readonly onFailure: (row: Row, run: StreamsRun, setup: ServerSetup) => void;
+  /** Called with the first failed run of each cell. Returns the name of its report. */
+  readonly onFailure: (row: Row, run: StreamsRun, setup: ServerSetup) => string | null;
 }
 
 export function emptyCell(setup: ServerSetup): Cell {
-  return { setup, held: 0, failed: 0, findings: [], gaps: [] };
+  return { setup, held: 0, failed: 0, findings: [], gaps: [], report: null };
 }
 
 /** A scenario with the fault `upgrade` has a row for each direction. */
@@ -54,8 +58,8 @@ export function rowsOf(
   const cell = (binary: string, upgradeTo?: string): Cell =>
     emptyCell({ binary, upgradeTo, sealed });
   const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
-    { name: `${name}: upgrade`, planOf, cells: [cell(old, next)] },
-    { name: `${name}: rollback`, planOf, cells: [cell(next, old)] },
+    { name: `${name}: upgrade`, way: 'upgrade', planOf, cells: [cell(old, next)] },
+    { name: `${name}: rollback`, way: 'rollback', planOf, cells: [cell(next, old)] },
   ];
   return scenarios.flatMap(({ name, planOf, isUpgraded }) => {
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade'))
@@ -89,7 +93,7 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
     for (const finding of findings) cell.findings.push(finding);
     if (run.summary.verdict === 'held') cell.held++;
     else if (findings.length === 0) cell.gaps.push(gapOf(run.summary) ?? run.summary.verdict);
-    else if (++cell.failed === 1) onFailure(row, run, cell.setup);
+    else if (++cell.failed === 1) cell.report = onFailure(row, run, cell.setup);
   };
   const limit = pLimit(clusters);
   const seeds = Array.from({ length: runs }, (_, at) => at + 1);

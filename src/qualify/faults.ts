@@ -199,7 +199,8 @@ export class FaultSchedule {
     const progress = this.#progress.get(id)!;
     const { outcome } = progress;
     const server = slot === null ? null : bed.serverOf(slot);
-    onEvent({ ...event, fault: outcome.kind, slot: server }, this.#now() - atMs);
+    const lane = server ?? (links === undefined ? 'cluster' : null);
+    onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     if (state === 'healed') {
       progress.overMs ??= atMs;
       return;

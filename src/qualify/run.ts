@@ -28,9 +28,6 @@ const FIRST_MESSAGE_WITHIN_MS = 60_000;
 /** Messages are published for this long after the last fault has ended. */
 const TAIL_MS = 2_000;
 
-/** A cluster mostly waits, so a core can keep several of them going. */
-export const CLUSTERS_PER_CORE = 3;
-
 export type RunPhase = 'starting' | 'publishing' | 'checking';
 
 export interface StreamsSummary extends ServerSummary {

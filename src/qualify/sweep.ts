@@ -57,6 +57,8 @@ export class StreamsSweep {
   readonly results: SeedResult[] = [];
   readonly groups = new Map<string, Group>();
   readonly #options: SweepOptions;
+  /** Whether a run had the fault `upgrade`. */
+  hasUpgraded = false;
   phase: 'searching' | 'shrinking' = 'searching';
 
   constructor(options: SweepOptions) {
@@ -103,6 +105,7 @@ export class StreamsSweep {
   #record(run: StreamsRun): void {
     const { seed, verdict, streams, faults } = run.summary;
     const findings = findingsOf(run.summary);
+    this.hasUpgraded ||= run.summary.upgradeTo !== null;
     this.results.push({
       seed,
       verdict,

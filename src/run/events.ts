@@ -45,7 +45,7 @@ export type RunEventBody =
       /** In a run with `streams` and in a service test. */
       readonly server?: ServerSummary;
     }
-  | { readonly kind: 'config'; readonly plan: Plan }
+  | { readonly kind: 'config'; readonly plan: Plan | Pick<Plan, 'name' | 'seed' | 'faults'> }
   | {
       readonly kind: 'fault';
       readonly id: string;
@@ -141,7 +141,7 @@ export type RunEvent<Kind extends RunEventBody['kind'] = RunEventBody['kind']> =
   readonly at: number;
 };
 
-/** The summary of a generated run: the fields that it shares with every run. */
+/** The summary of a generated run or of one with `streams`: the fields that it shares with every run. */
 export type DrawnSummary = Pick<
   RunSummary,
   'schema' | 'verdict' | 'driver' | 'seed' | 'elapsedMs' | 'reasons' | 'replay'

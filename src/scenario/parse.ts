@@ -23,6 +23,7 @@ import {
   type Written,
 } from './checks.js';
 import { planFault } from './faults/parse.js';
+import { withGuessedModel, type OnNote } from './guessed-model.js';
 import { issueError } from './schema-errors.js';
 import { isObject } from '../base/json.js';
 import { takesWhole } from './json-schema.js';
@@ -65,10 +66,12 @@ export function parseScenario(text: string, name: string, readFile: ReadFile): P
 
 /**
  * Reads a scenario file: data of unknown shape, and where its parts were written. Errors: usage.
+ *
+ * @param onNote  called if the fault model has to be guessed
  */
-export function scenarioSource(path: string, readFile: ReadFile): ScenarioSource {
+export function scenarioSource(path: string, readFile: ReadFile, onNote?: OnNote): ScenarioSource {
   const name = shownPath(path);
-  const source = readSource(readText('scenario', path, readFile, SCENARIO_BYTES_MAX), name);
+  const source = readSource(readText('scenario', path, readFile, SCENARIO_BYTES_MAX), name, onNote);
   const { raw } = source;
   if (typeof raw === 'object' && raw !== null && 'format' in raw && 'plan' in raw) {
     throw new LockstepError('usage', `${name}: is a replay file; lockstep replay runs it`);
@@ -77,7 +80,7 @@ export function scenarioSource(path: string, readFile: ReadFile): ScenarioSource
 }
 
 /** Checks numbers here, since parsing loses their text. Errors: usage. */
-function readSource(text: string, name: string): ScenarioSource {
+function readSource(text: string, name: string, onNote?: OnNote): ScenarioSource {
   const { raw, where, doubtful } = parseSource(text, name);
   for (const { path, text: written } of doubtful) {
     if (!written.includes(',') && !takesWhole(path)) continue;
@@ -87,15 +90,7 @@ function readSource(text: string, name: string): ScenarioSource {
       throw usageError(path, written, `a value: a comma ends it${meantNumber(written)}`);
     });
   }
-  return { raw: SHRUNK_HEADER.test(text) ? withSwarmDefault(raw) : raw, where };
-}
-
-/** The comment above a healed scenario that a sweep shrank. It may be the only mark that is left. */
-const SHRUNK_HEADER = /^# shrunk from \d+ faults and fates /m;
-
-function withSwarmDefault(raw: unknown): unknown {
-  if (!isObject(raw) || !isObject(raw['sim']) || !('healAfter' in raw['sim'])) return raw;
-  return { ...raw, sim: { faultModel: 'swarm', ...raw['sim'] } };
+  return { raw: withGuessedModel(raw, text, (note) => onNote?.(`${name}: ${note}`)), where };
 }
 
 /** Facts about a plan that are not in its file. */

@@ -279,12 +279,18 @@ export function planHeal({ name, sim }: NamedSim, slots: readonly Slot[]): HealP
  * shrinking removes `tuning` and `load`, and users delete `found` once the bug is fixed.
  */
 export function faultModelOf({ name = '', sim = {} }: NamedSim): FaultModelName {
-  const { faultModel, found, tuning, load } = sim;
-  const isGenerated =
-    /^drawn by seed \d/.test(name) ||
-    found !== undefined ||
-    (tuning !== undefined && load !== undefined);
-  return faultModel ?? (isGenerated ? 'swarm' : 'standard');
+  const isGenerated = hasGeneratedName(name) || hasGeneratedKeys(sim);
+  return sim.faultModel ?? (isGenerated ? 'swarm' : 'standard');
+}
+
+export function hasGeneratedName(name: string): boolean {
+  return /^drawn by seed \d/.test(name);
+}
+
+export function hasGeneratedKeys(
+  sim: Partial<Record<'found' | 'tuning' | 'load', unknown>>,
+): boolean {
+  return sim.found !== undefined || (sim.tuning !== undefined && sim.load !== undefined);
 }
 
 /** Errors: usage, if a fate names a member that does not exist. */

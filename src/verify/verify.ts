@@ -368,7 +368,9 @@ class Verification {
 function endingOf(error: unknown): string {
   const { code, message, detail } = toErrorData(error);
   if (detail?.['forbidden'] !== undefined) {
-    const advice = message.includes('.CONSUMER.') ? ': allow it, or use --depth state' : '';
+    const advice = String(detail['forbidden']).includes('.CONSUMER.')
+      ? ': allow it, or use --depth state'
+      : '';
     throw new LockstepError('usage', `${message}${advice}`);
   }
   if (code === 'interrupted') return 'it was interrupted';

@@ -28,10 +28,11 @@ function addCompareCommand(nats: Command): void {
     .argument('[scenarios...]', 'files with streams; default: the recipes that come with lockstep')
     .option('--runs <n>', 'runs of each scenario on each version', '3')
     .option('--cores <n>', 'three clusters run at a time for each; default: all cores')
+    .option('--clusters <n>', 'run this many clusters at a time, in place of --cores')
     .option(...CONFIG_FLAG)
     .option('--json', 'print only the summary')
     .option('--junit <file>', 'write a JUnit report to this file')
-    .option('--out-dir <dir>', 'the folder for the summary and the files of failed runs')
+    .option('--out-dir <dir>', 'the folder for the summary, the HTML report and failed runs')
     .action(async (old: string, next: string, scenarios: string[], flags: CompareFlags) => {
       const { natsCompare } = await import('../qualify/compare.js');
       process.exitCode = await natsCompare([old, next], scenarios, flags);

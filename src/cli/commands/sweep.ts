@@ -37,6 +37,7 @@ export function addSweepCommand(program: Command): void {
     .option('--until-plateau <n>', 'stop when this many seeds in a row add no coverage')
     .option('--shard <i/n>', 'run one part of the seeds: 3/16 is the third of sixteen')
     .option('--cores <n>', 'threads, or on nats a third of the clusters; default: all cores')
+    .option('--clusters <n>', 'on nats: run this many clusters at a time, in place of --cores')
     .option('--scaling', 'measure the same seeds on one core first');
   addRunFlags(command)
     .optionsGroup('Failures:')

@@ -3,23 +3,22 @@ import { sumOf } from '../../base/collections.js';
 import { jsonLine } from '../../base/text.js';
 import { parseCount } from '../../base/units.js';
 import { listing } from '../../io/input-file.js';
-import { parseCores } from '../../kit/environment.js';
 import { versionOf, binaryOf } from '../../nats/servers/binary.js';
 import { compare, rowsOf, type ComparedScenario } from '../../qualify/compare.js';
 import { comparisonJunit, comparisonOf, renderComparison } from '../../qualify/report/compare.js';
-import { CLUSTERS_PER_CORE } from '../../qualify/run.js';
+import { comparisonPage } from '../../qualify/report/pages.js';
 import { EXIT } from '../../run/types.js';
 import type { SummaryFlags } from '../output-flags.js';
 import { recipeNames } from '../packaged.js';
 import { Signals } from '../signals.js';
+import { clustersOf, type ClusterFlags } from './clusters.js';
 import { EvidenceFiles } from './files.js';
 import { Progress } from './progress.js';
 import { seededScenario } from './scenario.js';
 import { serverSetupOf } from './servers.js';
 
-export interface CompareFlags extends SummaryFlags {
+export interface CompareFlags extends SummaryFlags, ClusterFlags {
   readonly runs: string;
-  readonly cores?: string;
   readonly config?: string;
 }
 
@@ -31,7 +30,7 @@ export async function natsCompare(
   flags: CompareFlags,
 ): Promise<number> {
   const runs = parseCount('--runs', flags.runs, { min: 1, max: 1_000 });
-  const clusters = CLUSTERS_PER_CORE * parseCores('--cores', flags.cores);
+  const clusters = clustersOf(flags);
   const binaries = {
     natsServer: await binaryOf('old', old),
     upgradeTo: await binaryOf('new', next),
@@ -57,18 +56,18 @@ export async function natsCompare(
     signal: signals.asked,
     onFailure(row, run, own) {
       const side = own.binary === setup.binary ? 'old' : 'new';
-      files.keep(row.cells.length === 1 ? row.name : `${row.name} ${side}`, run, own);
+      return files.keep(row.way === undefined ? `${row.name} ${side}` : row.name, run, own).report;
     },
   });
   progress[Symbol.dispose]();
   const about = { config: setup.sealed?.changes ?? null, runs, elapsedMs: progress.elapsedMs };
   const comparison = comparisonOf(rows, { ...versions, ...about });
-  files.finish(comparison, () => comparisonJunit(comparison));
-  const text = renderComparison(
+  const report = files.finish(
     comparison,
-    files.hasRuns ? files.path : null,
-    flags.quiet === true,
+    () => comparisonJunit(comparison),
+    comparisonPage(comparison),
   );
+  const text = renderComparison(comparison, report, flags.quiet === true);
   process.stdout.write(flags.json === true ? jsonLine(comparison) : text);
   return CODES[comparison.result];
 }

@@ -6,6 +6,7 @@ import { listing } from '../../io/input-file.js';
 import { commandLine } from '../../io/program.js';
 import type { ScenarioSource } from '../../io/source.js';
 import { planStreams } from '../../qualify/plan.js';
+import { eventsOf } from '../../qualify/report/pages.js';
 import { renderStreamsRun, streamsRunJunit } from '../../qualify/report/run.js';
 import { runStreams, type RunPhase, type StreamsRun } from '../../qualify/run.js';
 import { EXIT } from '../../run/types.js';
@@ -43,7 +44,7 @@ export async function runWithStreams(
   };
   const run = await runOnce();
   const { verdict } = run.summary;
-  if (verdict !== 'held') files.keep(verdict, run, setup);
+  if (verdict !== 'held') files.keepScenario(verdict, run, setup);
   const words = wordsOf({
     '--on': 'nats',
     ...givenServerFlags(replayFlags(flags, setup, run.summary)),
@@ -52,10 +53,21 @@ export async function runWithStreams(
   });
   const replay = commandLine(['run', word, ...words]);
   const summary = { ...run.summary, replay };
-  files.finish(summary, () => streamsRunJunit(summary, replay));
+  const report = files.finish(
+    summary,
+    () => streamsRunJunit(summary, replay),
+    eventsOf(run, replay),
+  );
   const color = hasColor(flags, process.stdout, process.env);
   const { details = false, quiet = false, json = false } = flags;
-  const text = renderStreamsRun(summary, { color, details, quiet, logs: files.path, replay });
+  const text = renderStreamsRun(summary, {
+    color,
+    details,
+    quiet,
+    logs: files.path,
+    report,
+    replay,
+  });
   process.stdout.write(json ? jsonLine(summary) : text);
   return EXIT[verdict];
 }

@@ -4,13 +4,12 @@ import { ruleError } from '../../base/errors.js';
 import { counted, jsonLine } from '../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { listing } from '../../io/input-file.js';
-import { parseCores } from '../../kit/environment.js';
 import { versionOf } from '../../nats/servers/binary.js';
 import { labelOf } from '../../qualify/findings.js';
 import { generateScenario } from '../../qualify/generate.js';
 import { planExplicit } from '../../qualify/plan.js';
+import { sweepPage } from '../../qualify/report/pages.js';
 import { renderStreamsSweep, streamsSweepJunit, summaryOf } from '../../qualify/report/sweep.js';
-import { CLUSTERS_PER_CORE } from '../../qualify/run.js';
 import { StreamsSweep, type Group, type SweepOptions } from '../../qualify/sweep.js';
 import { EXIT } from '../../run/types.js';
 import { shownConnection } from '../connection-options.js';
@@ -18,7 +17,8 @@ import { refuseGiven, refuseTyped } from '../flag-rules.js';
 import { hasColor } from '../output-flags.js';
 import { Signals } from '../signals.js';
 import type { SweepFlags } from '../sweep/request.js';
-import { EvidenceFiles } from './files.js';
+import { clustersOf } from './clusters.js';
+import { EvidenceFiles, type KeptRun } from './files.js';
 import { Progress } from './progress.js';
 import { seededScenario } from './scenario.js';
 import { serverSetupOf } from './servers.js';
@@ -62,23 +62,29 @@ export async function sweepOnNats(
       : seededScenario(scenario, { readFile: listing(reads), canUpgrade });
   const setup = await serverSetupOf(flags, reads);
   const version = await versionOf(setup.binary);
+  const upgradeTo = setup.upgradeTo === undefined ? null : await versionOf(setup.upgradeTo);
   using files = await EvidenceFiles.open(flags, 'sweep-on-nats', reads);
   using signals = new Signals();
-  const replays = new Map<Group, string>();
+  const kept = new Map<Group, KeptRun>();
   const onGroup = (group: Group): void => {
     const label = labelOf({ ...group.finding, traits: group.traits });
-    if (!replays.has(group)) progress.line.keep(`seed ${group.run.plan.seed}: ${label}`);
-    replays.set(group, files.keep(label, group.run, setup));
+    if (!kept.has(group)) progress.line.keep(`seed ${group.run.plan.seed}: ${label}`);
+    kept.set(group, files.keep(label, group.run, setup));
   };
   const sweep = new StreamsSweep({ ...limits, setup, planOf, signal: signals.asked, onGroup });
   using progress = new Progress(flags, () => progressOf(sweep));
   await sweep.run();
   progress[Symbol.dispose]();
-  const about = { version, config: setup.sealed?.changes ?? null, elapsedMs: progress.elapsedMs };
-  const summary = summaryOf(sweep, about, (group) => replays.get(group)!);
-  files.finish(summary, () => streamsSweepJunit(summary));
+  const about = {
+    version,
+    upgradeTo: sweep.hasUpgraded ? upgradeTo : null,
+    config: setup.sealed?.changes ?? null,
+    elapsedMs: progress.elapsedMs,
+  };
+  const summary = summaryOf(sweep, about, (group) => kept.get(group)!);
+  const report = files.finish(summary, () => streamsSweepJunit(summary), sweepPage(summary));
   const color = hasColor(flags, process.stdout, process.env);
-  const text = renderStreamsSweep(summary, { color, quiet: flags.quiet === true });
+  const text = renderStreamsSweep(summary, { color, report, quiet: flags.quiet === true });
   process.stdout.write(flags.json === true ? jsonLine(summary) : text);
   return EXIT[summary.verdict];
 }
@@ -91,7 +97,7 @@ function limitsOf(flags: SweepFlags): Limits {
     first: parseCount('--seed', seed, { min: 0, max: 1e15 }),
     seeds: seeds === undefined ? null : parseCount('--seeds', seeds, { min: 1 }),
     timeLimitMs: timeLimit === undefined ? null : parsePositiveDuration('--time-limit', timeLimit),
-    clusters: CLUSTERS_PER_CORE * parseCores('--cores', flags.cores),
+    clusters: clustersOf(flags),
     shrinkLimitMs: parsePositiveDuration('--shrink-limit', shrinkLimit),
   };
   if (seeds !== undefined || timeLimit !== undefined) return limits;

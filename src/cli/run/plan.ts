@@ -10,6 +10,7 @@ import { faultLine, originCredentials, originLine } from '../../scenario/lines.j
 import { scenarioSource, type ReadFile, type ScenarioSource } from '../../scenario/parse.js';
 import type { Plan } from '../../scenario/types.js';
 import { connectionOf } from '../connection-options.js';
+import { warn } from '../warn.js';
 import { atFlag, FLAGS } from './flag-errors.js';
 import { wordOf } from '../flag-choices.js';
 import type { SummaryFlags } from '../output-flags.js';
@@ -61,7 +62,7 @@ export function planOf(
   drivers: readonly Driver[] = [],
   readFile: ReadFile = readInput,
 ): Plan {
-  const source = scenario === undefined ? DEFAULT_SOURCE : scenarioSource(scenario, readFile);
+  const source = scenario === undefined ? DEFAULT_SOURCE : scenarioSource(scenario, readFile, warn);
   const { raw, where } = source;
   if (!isObject(raw)) return planForDrivers(raw, where, readFile);
   checkTiming(flags, drivers);

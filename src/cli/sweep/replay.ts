@@ -23,6 +23,7 @@ import { EXIT } from '../../run/types.js';
 import type { SummaryFlags } from '../output-flags.js';
 import { RunFolders } from '../run/files.js';
 import { Signals } from '../signals.js';
+import { warn } from '../warn.js';
 
 export interface ReplayFlags extends Omit<SummaryFlags, 'junit'> {
   readonly until?: string;
@@ -100,7 +101,7 @@ export function readReplay(path: string): ReplayInput {
     const plan = planScenario(scenario, path, readInput);
     return { of: { ...ofScenario(plan), expected }, plan };
   }
-  const source = scenarioSource(path, (name) => (name === path ? text : readInput(name)));
+  const source = scenarioSource(path, (name) => (name === path ? text : readInput(name)), warn);
   const plan = planOnSim(source, readInput);
   return { of: ofScenario(plan), plan };
 }

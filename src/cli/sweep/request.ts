@@ -23,6 +23,7 @@ import { refuseGiven } from '../flag-rules.js';
 import type { SummaryFlags } from '../output-flags.js';
 import { scenarioFile } from '../packaged.js';
 import type { ServerFlags } from '../qualify/servers.js';
+import { warn } from '../warn.js';
 
 export interface SweepFlags extends SummaryFlags, ConnectionFlags, ServerFlags {
   readonly on?: 'sim' | 'nats';
@@ -44,6 +45,7 @@ export interface SweepFlags extends SummaryFlags, ConnectionFlags, ServerFlags {
   readonly scaling?: boolean;
   readonly shrink?: boolean;
   readonly shrinkLimit?: string;
+  readonly clusters?: string;
   readonly for?: string;
   readonly keep?: string;
 }
@@ -155,7 +157,7 @@ function sourceOf(
   { beyondQuorum, conditions, timing }: SweepFlags,
   readFile: ReadFile,
 ): ScenarioSource {
-  const { raw, where } = onSimulator(scenarioSource(path, readFile), { conditions, timing });
+  const { raw, where } = onSimulator(scenarioSource(path, readFile, warn), { conditions, timing });
   return { raw: beyondQuorum === true && isObject(raw) ? { ...raw, beyondQuorum } : raw, where };
 }
 

@@ -27,7 +27,10 @@ export async function sweep(
   given: SweepFlags,
   command: Command,
 ): Promise<number> {
-  refuseGiven(givenServerFlags(given), ' belongs to --on nats');
+  refuseGiven(
+    { ...givenServerFlags(given), '--clusters': given.clusters },
+    ' belongs to --on nats',
+  );
   refuseBesideVia(given, command);
   const farm = (given.for ?? given.keep) === undefined ? null : await import('./farm.js');
   const flags = farm?.farmFlags(given, command) ?? given;

@@ -99,7 +99,7 @@ export function scenarioArbitrary(options: ScenarioArbitraryOptions = {}): fc.Ar
  */
 export function pinnedScenarios(folder: string): [Scenario][] {
   return namesIn(folder).map((name) => {
-    const { raw, where } = scenarioSource(join(folder, name), readInput);
+    const { raw, where } = scenarioSource(join(folder, name), readInput, console.warn);
     planScenario(raw, where, readInput);
     return [raw as Scenario];
   });

@@ -7,17 +7,31 @@ export interface FaultMark {
   readonly text: string;
   /** The last message that had arrived when the fault was injected. */
   readonly seq: number;
+  /** @internal In a service test: milliseconds since it began. */
+  readonly atMs?: number;
 }
 
-/** The nearest fault, as `after the kill of n2 at 1.2 s`; null: there is no fault. */
-export function faultNear(faults: readonly FaultMark[], { first, last }: SeqRange): string | null {
-  let near: string | null = null;
+/** Messages about which a check has found something. */
+export interface Suspect {
+  readonly range: SeqRange;
+  /** The line of the report. */
+  readonly text: string;
+  /** The fault that the line names; null: none. */
+  readonly fault: FaultMark | null;
+}
+
+/** Adds the nearest fault to a line, as in `seq 7 never came, after the kill of n2 at 1.2 s`. */
+export function suspectNear(faults: readonly FaultMark[], range: SeqRange, line: string): Suspect {
+  const { first, last } = range;
+  let fault: FaultMark | null = null;
   let least = Number.POSITIVE_INFINITY;
-  for (const { text, seq } of faults) {
-    const distance = Math.max(first - seq, seq - last, 0);
+  for (const each of faults) {
+    const distance = Math.max(first - each.seq, each.seq - last, 0);
     if (distance > least) continue;
     least = distance;
-    near = `${first > seq ? 'after' : last <= seq ? 'before' : 'around'} ${text}`;
+    fault = each;
   }
-  return near;
+  if (fault === null) return { range, text: line, fault };
+  const when = first > fault.seq ? 'after' : last <= fault.seq ? 'before' : 'around';
+  return { range, text: `${line}, ${when} ${fault.text}`, fault };
 }

@@ -13,7 +13,7 @@ import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { reportOn, type CheckReport } from '../../base/check-report.js';
 import type { StreamMessage } from '../service/messages.js';
 import type { Stream } from '../service/stream.js';
-import { faultNear, type FaultMark } from './fault-marks.js';
+import { suspectNear, type FaultMark, type Suspect } from './fault-marks.js';
 import {
   isStream,
   publishedIn,
@@ -41,6 +41,8 @@ interface Folding<State, Message> extends Published<Message> {
   readonly fold: Fold<State, Message>;
   readonly from: State;
   readonly equals: Equals;
+  /** Called with the likely reason of a difference. */
+  readonly onSuspect?: (suspect: Suspect) => void;
 }
 
 /** The search covers this many messages before and after each fault. */
@@ -71,7 +73,12 @@ export async function checkFold<State, Message = StreamMessage>(
   }
   const published = isStream(source) ? await publishedIn(source) : publishedList(source);
   const { equals = refusingHiddenContent(isDeepStrictEqual) } = options;
-  return compareWithFold(state, { ...(published as Published<Message>), fold, from, equals });
+  const suspects: Suspect[] = [];
+  const onSuspect = (suspect: Suspect): void => void suspects.push(suspect);
+  const folding = { ...(published as Published<Message>), fold, from, equals, onSuspect };
+  const report = compareWithFold(state, folding);
+  if (isStream(source)) source.suspect(suspects);
+  return report;
 }
 
 export function compareWithFold<State, Message>(
@@ -99,9 +106,10 @@ export function compareWithFold<State, Message>(
     if (!differs) return ['no message changes the state; does the function return it?'];
     const differences = differencesIn(state, expected, equals);
     const reason = findReason(state, folding);
+    if (reason !== null) folding.onSuspect?.(reason);
     return [
       `the state differs from the result of applying ${counted(length, 'message')} once`,
-      ...(reason === null ? [] : [reason]),
+      ...(reason === null ? [] : [reason.text]),
       ...differences,
     ];
   });
@@ -129,7 +137,7 @@ function applyFold<State, Message>(
 function findReason<State, Message>(
   state: unknown,
   { messages, faults, fold, from, equals }: Folding<State, Message>,
-): string | null {
+): Suspect | null {
   const deadline = performance.now() + SEARCH_MS;
   const applyAll = (start: State, some: readonly Message[]): State =>
     some.reduce((before, message) => applyFold(fold, before, message), copyState(start));
@@ -153,9 +161,8 @@ function findReason<State, Message>(
     if (!isLost && !gives(first, [...run, ...run, ...after])) continue;
     const range = { first: seqs[first]!, last: seqs[first + count - 1]! };
     const many = count === 1 ? 'was' : `(${grouped(count)} messages) were`;
-    const near = faultNear(faults, range);
     const what = `${many} ${isLost ? 'lost' : 'counted twice'}`;
-    return `as if seq ${rangeText(range)} ${what}${near === null ? '' : `, ${near}`}`;
+    return suspectNear(faults, range, `as if seq ${rangeText(range)} ${what}`);
   }
   return null;
 }

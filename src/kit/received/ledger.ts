@@ -35,10 +35,11 @@ export async function checkLedger(
   }
   const published = await publishedIn(ledger);
   const { messages, faults } = published;
-  return (
-    reportIfIncomplete(published) ??
-    reportOf(await compareReceived(received, messages, await loadHasher(), options, faults))
-  );
+  const incomplete = reportIfIncomplete(published);
+  if (incomplete !== null) return incomplete;
+  const report = await compareReceived(received, messages, await loadHasher(), options, faults);
+  ledger.suspect(report.suspects);
+  return reportOf(report);
 }
 
 function reportOf({ counts, named, unknown, uncompared }: ReceivedReport): CheckReport {

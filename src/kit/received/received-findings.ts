@@ -2,7 +2,7 @@
  * Findings against a service that received messages: all are counted, the first few put in words.
  */
 import { inOneLine } from '../../base/one-line.js';
-import { faultNear, type FaultMark } from './fault-marks.js';
+import { suspectNear, type FaultMark, type Suspect } from './fault-marks.js';
 
 export type ReceivedKind = 'lost' | 'duplicated' | 'reordered' | 'corrupt' | 'phantom';
 
@@ -10,6 +10,8 @@ export interface ReceivedReport {
   readonly counts: Readonly<Record<'ok' | ReceivedKind, number>>;
   /** The first few of each kind: one line for each run of neighbours. */
   readonly named: readonly string[];
+  /** Those lines that name sequences. */
+  readonly suspects: readonly Suspect[];
   /** The first few messages that could not be compared, since one side has no body. */
   readonly unknown: readonly string[];
   /** How many received messages could not be compared. */
@@ -43,10 +45,12 @@ interface FoundRun {
   readonly at: number | null;
 }
 
+type Line = Suspect | Pick<Suspect, 'text'>;
+
 export class Findings {
   readonly #faults: readonly FaultMark[];
   readonly #counts = { lost: 0, duplicated: 0, reordered: 0, corrupt: 0, phantom: 0 };
-  readonly #named: (string | FoundRun)[] = [];
+  readonly #named: (Line | FoundRun)[] = [];
   readonly #unknown: string[] = [];
   readonly #runs = { lost: 0, duplicated: 0 };
   #run: FoundRun | null = null;
@@ -60,9 +64,13 @@ export class Findings {
     if (++this.#uncompared <= NAMED_OF_A_KIND) this.#unknown.push(inOneLine(text));
   }
 
-  add(kind: ReceivedKind, text: string): void {
+  add(kind: ReceivedKind, text: string, seq: number | null = null): void {
     this.#counts[kind]++;
-    if (this.#counts[kind] <= NAMED_OF_A_KIND) this.#named.push(inOneLine(`${kind}: ${text}`));
+    if (this.#counts[kind] > NAMED_OF_A_KIND) return;
+    const line = `${kind}: ${text}`;
+    this.#named.push(
+      seq === null ? { text: line } : suspectNear([], { first: seq, last: seq }, line),
+    );
   }
 
   /** Extends the last run if the message is the next one in it. */
@@ -79,24 +87,24 @@ export class Findings {
   }
 
   report(ok: number): ReceivedReport {
-    const named = this.#named.map((found) =>
-      typeof found === 'string' ? found : inOneLine(this.#runText(found)),
-    );
+    const lines = this.#named.map((found) => ('kind' in found ? this.#lineOf(found) : found));
     return {
       counts: { ok, ...this.#counts },
-      named,
+      named: lines.map(({ text }) => inOneLine(text)),
+      suspects: lines.filter((line) => 'range' in line),
       unknown: this.#unknown,
       uncompared: this.#uncompared,
     };
   }
 
-  #runText({ kind, first, last, count, at }: FoundRun): string {
+  #lineOf({ kind, first, last, count, at }: FoundRun): Line {
     const isOne = first === last;
     const names = isOne ? first.name : `${first.name} to ${last.name.replace(/^(seq|id) /, '')}`;
     const what = kind === 'lost' ? `${names} never came` : `received[${at}]: ${names} came again`;
     const many = isOne ? '' : ` (${count} messages)`;
-    const { seq } = first;
-    const near = seq === null ? null : faultNear(this.#faults, { first: seq, last: last.seq! });
-    return `${kind}: ${what}${many}${near === null ? '' : `, ${near}`}`;
+    const text = `${kind}: ${what}${many}`;
+    return first.seq === null
+      ? { text }
+      : suspectNear(this.#faults, { first: first.seq, last: last.seq! }, text);
   }
 }

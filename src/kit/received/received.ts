@@ -118,7 +118,7 @@ export async function compareReceived(
     }
     if (compared.corrupt !== undefined) {
       entry.seen = true;
-      findings.add('corrupt', `${where}: ${entry.name} has ${compared.corrupt}`);
+      findings.add('corrupt', `${where}: ${entry.name} has ${compared.corrupt}`, entry.seq);
     } else if (!entry.seen) {
       entry.seen = true;
       arrived.push({ entry, at });
@@ -128,7 +128,7 @@ export async function compareReceived(
   }
   const misplaced = misplacedIn(arrived, order);
   for (const { entry, at, text } of misplaced) {
-    findings.add('reordered', `received[${at}]: ${entry.name} ${text}`);
+    findings.add('reordered', `received[${at}]: ${entry.name} ${text}`, entry.seq);
   }
   for (const entry of expected.all) {
     if (!entry.seen && !entry.isOptional) findings.addRun('lost', entry, null);

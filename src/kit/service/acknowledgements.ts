@@ -18,6 +18,7 @@ export interface Audit {
   readonly text: string;
 }
 
+const SUSPECTS_MAX = 5;
 const CREATION_MS = 1_000;
 
 export async function auditConsumer(consumer: ListedConsumer, parts: TestParts): Promise<Audit> {
@@ -56,7 +57,13 @@ export async function auditConsumer(consumer: ListedConsumer, parts: TestParts):
     ...line(unseen, 'removed before lockstep saw whether this consumer had to deliver them'),
     ...(conflict === null ? [] : [conflict]),
   ]);
-  return { outcome: decision.outcome, text: lines.join('; ') };
+  const text = lines.join('; ');
+  const suspects = missing
+    .ranges()
+    .slice(0, SUSPECTS_MAX)
+    .map((range) => ({ range, text, fault: null }));
+  parts.faults.suspect({ stream, consumer: name }, suspects);
+  return { outcome: decision.outcome, text };
 }
 
 /** With TLS no acknowledgement can be seen. The counters prove less, and they name no sequence. */

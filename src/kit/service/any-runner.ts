@@ -2,10 +2,12 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { toErrorData } from '../../base/errors.js';
-import { ARTIFACTS_DIR, PAGE_FILE } from '../../io/layout.js';
+import { serverText } from '../../base/server-summary.js';
+import { ARTIFACTS_DIR } from '../../io/layout.js';
 import { OutputFolder } from '../../io/output-folder.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { unlessAborted } from '../../io/waits.js';
+import { writeEvents } from '../../report/timed-events.js';
 import { framesOf } from '../cluster/pending-calls.js';
 import { SearchError, type SearchReport } from './search/report.js';
 import {
@@ -16,7 +18,7 @@ import {
   type TrialContext,
 } from './search/search.js';
 import { SharedServers, type NatsOptions } from './shared-servers.js';
-import { captureTimeline, writeEvents, type Timeline } from './timeline.js';
+import { captureTimeline, type Timeline } from './timeline.js';
 
 /** The options of `withNats` and `searchFaults`, for test runners other than vitest. */
 export interface RunnerOptions {
@@ -53,7 +55,9 @@ export async function withNats<T>(
     if (problem !== undefined) throw problem;
     return result;
   } catch (error) {
-    if (error instanceof Error) await attachReport(error, captureTimeline(nats), test, options);
+    const remarks = [...nats.crashed, `on ${serverText(nats.server)}`];
+    if (error instanceof Error)
+      await attachReport(error, captureTimeline(nats), test, options, remarks);
     throw error;
   }
 }
@@ -83,16 +87,17 @@ async function attachReport(
   timeline: Timeline,
   test: SearchedTest,
   { name = 'a service test', outDir, seed = 1 }: SearchOptions & RunnerOptions,
+  remarks: readonly string[] = [],
 ): Promise<void> {
   const digest = createHash('sha256').update(`${name}${test.toString()}`).digest('hex');
   const path = outDir ?? join(ARTIFACTS_DIR, `service-${digest.slice(0, 8)}`);
-  const lines = [error.message];
+  const lines = [timeline.redact(error.message), ...remarks];
   const onWarning = (text: string): void => void lines.push(`report: not complete: ${text}`);
   try {
     using folder = await OutputFolder.openFree(path, { option: null, onWarning });
     for (const { file, text } of timeline.logs) folder.write(file, text);
     const events = timeline.events({ name, seed, replay: '' }, error.message);
-    const page = folder.write(PAGE_FILE, () => writeEvents(folder, events));
+    const { page } = writeEvents(folder, events);
     if (page !== null) lines.push(`report: ${page}`);
   } catch (problem) {
     onWarning(toErrorData(problem).message);

@@ -4,7 +4,7 @@
  */
 import { duration } from '../../base/duration-text.js';
 import type { ProcessEvent, TimedEvent } from '../../run/events.js';
-import type { FaultMark } from '../received/fault-marks.js';
+import type { FaultMark, Suspect } from '../received/fault-marks.js';
 import { timestamp } from './clock.js';
 
 /** For each stream, the last sequence that a consumer had acknowledged. */
@@ -24,6 +24,10 @@ interface LoggedFault extends Injection {
   healedMs: number | null;
 }
 
+export interface StreamSuspect extends Suspect {
+  readonly stream: string;
+}
+
 /** A message, and when the stream received it. */
 interface Stored {
   readonly seq: number;
@@ -39,6 +43,8 @@ export class FaultLog {
   readonly zeroMs = Date.now();
   readonly #faults: LoggedFault[] = [];
   readonly #processes: TimedEvent[] = [];
+  /** By stream and consumer: the findings of its latest check. */
+  readonly #suspects = new Map<string, readonly StreamSuspect[]>();
 
   /**
    * @param floors  for a fault of a service: it is located by what the service had processed, not
@@ -78,14 +84,24 @@ export class FaultLog {
     return this.#faults.map((logged) => {
       const { atMs, floors } = logged;
       const before = messages.findLast((message) => message.atMs <= atMs);
-      return { text: this.#textOf(logged), seq: floors.get(stream) ?? before?.seq ?? 0 };
+      const seq = floors.get(stream) ?? before?.seq ?? 0;
+      return { text: this.#textOf(logged), seq, atMs: atMs - this.zeroMs };
     });
   }
 
-  /** The last fault that this text names, in milliseconds since the test began; null: none. */
-  timeOfFaultIn(text: string): number | null {
-    const named = this.#faults.findLast((logged) => text.includes(this.#textOf(logged)));
-    return named === undefined ? null : named.atMs - this.zeroMs;
+  /** Replaces the findings of an earlier check of the same stream or consumer. */
+  suspect(
+    { stream, consumer }: { readonly stream: string; readonly consumer: string | null },
+    suspects: readonly Suspect[],
+  ): void {
+    this.#suspects.set(
+      `${stream} ${consumer ?? ''}`,
+      suspects.map((each) => ({ ...each, stream })),
+    );
+  }
+
+  get suspects(): StreamSuspect[] {
+    return [...this.#suspects.values()].flat();
   }
 
   /** The first fault between two times since the test began; null: none. */

@@ -13,7 +13,7 @@ import { publishOnce } from '../../nats/jetstream/publish.js';
 import { hasNoResponders, isTransient } from '../../nats/jetstream/requests.js';
 import { seenInError, until, type Look, type Within } from '../../testbed/until.js';
 import { matches } from '../../verify/selection.js';
-import type { FaultMark } from '../received/fault-marks.js';
+import type { FaultMark, Suspect } from '../received/fault-marks.js';
 import { Consumer } from './consumer.js';
 import { byName, bytesOf, checkSubject, StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
@@ -126,6 +126,11 @@ export class Stream {
   /** The faults of the test, each with the last message before it. */
   faults(messages: readonly StreamMessage[]): readonly FaultMark[] {
     return this.#parts.faults.marks(this.name, messages);
+  }
+
+  /** @internal Takes the findings of its latest check, for the report of a failed test. */
+  suspect(suspects: readonly Suspect[]): void {
+    this.#parts.faults.suspect({ stream: this.name, consumer: null }, suspects);
   }
 
   async #publish(

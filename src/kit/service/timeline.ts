@@ -2,18 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { toErrorData } from '../../base/errors.js';
+import type { ServerSummary } from '../../base/server-summary.js';
 import { duration, printable } from '../../base/text.js';
-import { EVENTS_FILE } from '../../io/layout.js';
-import type { OutputFolder } from '../../io/output-folder.js';
 import { version } from '../../io/version.js';
-import { renderPage } from '../../report/html/document.js';
-import { ReportBuilder } from '../../report/html/report-builder.js';
 import { actionText } from '../../report/html/trace.js';
-import { encodeEvent } from '../../run/events.js';
 import type { TimedEvent } from '../../run/events.js';
 import { leadersIn } from '../../testbed/leader-log.js';
 import { timestamp } from './clock.js';
-import type { FaultLog } from './fault-log.js';
+import type { FaultLog, StreamSuspect } from './fault-log.js';
 import type { Log, NatsFixture } from './nats-fixture.js';
 import type { Step, TimedStep } from './proxy/traffic.js';
 
@@ -29,6 +25,7 @@ export interface Observations {
   /** Log lines and changes of leaders. */
   readonly context?: readonly TimedEvent[];
   readonly logs?: readonly LogFile[];
+  readonly server?: ServerSummary;
   /** Removes credentials from the error of the test. */
   readonly redact?: (text: string) => string;
 }
@@ -66,6 +63,7 @@ export function captureTimeline(nats: NatsFixture): Timeline {
     .flatMap(({ name, text }) => leadersIn(name, text, nats.account));
   return new Timeline(faults, {
     steps: [...traffic.steps],
+    server: nats.server,
     redact: traffic.redactor.redact,
     trigger: nats.armed?.step ?? null,
     context: [...lines, ...leaders]
@@ -88,18 +86,23 @@ function readLog({ path, from }: Log): string {
 
 export class Timeline {
   readonly logs: readonly LogFile[];
+  readonly #server: ServerSummary | undefined;
+  /** Removes credentials from the error of the test. */
+  readonly redact: (text: string) => string;
   readonly #faults: FaultLog;
+  readonly #suspects: readonly StreamSuspect[];
   readonly #steps: readonly TimedStep[];
   readonly #trigger: Step | null;
   readonly #events: readonly TimedEvent[];
   readonly #endMs: number;
-  readonly #redact: (text: string) => string;
 
   constructor(faults: FaultLog, observed: Observations = {}) {
     const { steps = [], trigger = null, context = [], logs = [] } = observed;
     this.logs = logs;
-    this.#redact = observed.redact ?? ((text) => text);
+    this.redact = observed.redact ?? ((text) => text);
+    this.#server = observed.server;
     this.#faults = faults;
+    this.#suspects = faults.suspects;
     this.#steps = steps;
     this.#trigger = trigger;
     this.#events = [...faults.events(), ...context];
@@ -107,8 +110,8 @@ export class Timeline {
   }
 
   /** What happened to the message in question, with the faults in between. Empty if there is none. */
-  summary(error: string): string[] {
-    const [label] = this.#suspects(error);
+  summary(): string[] {
+    const [label] = this.#labels();
     if (label === undefined) return [];
     const steps = this.#steps
       .filter((step) => step.label === label)
@@ -129,55 +132,54 @@ export class Timeline {
   }
 
   /**
-   * The events of the report. A wrong state is shown at the fault that its error names, and a wrong
+   * The events of the report. A wrong state is shown at the fault that its check names, and a wrong
    * response at the first fault that can explain it.
    */
   events({ name, seed, replay }: TestRun, error: string, calls?: Calls): TimedEvent[] {
+    const server = this.#server;
     const faults = this.#faults;
-    const text = this.#redact(stripVTControlCharacters(error));
+    const text = this.redact(stripVTControlCharacters(error));
     const answers = (calls?.wrongAnswers() ?? []).map((wrong) => {
       const atMs = faults.firstBetween(wrong.fromMs, wrong.toMs) ?? wrong.toMs;
       return violation(atMs, 'answer', wrong.text);
     });
-    const states = text.split('\n').flatMap((line) => {
-      const atMs = faults.timeOfFaultIn(line);
-      return atMs === null ? [] : violation(atMs, 'state', line.replace(/^[\s|]+/, ''));
-    });
-    const suspects = this.#suspects(text);
+    const states = this.#suspects.flatMap(({ text: line, fault }) =>
+      fault?.atMs === undefined ? [] : violation(fault.atMs, 'state', line),
+    );
+    const suspects = this.#labels();
     const frames = this.#steps.map((step): TimedEvent => {
       const { service: slot, kind: frame, label: message, attempt = null, isLost } = step;
       const about = { frame, message, attempt, isLost, isSuspect: suspects.has(message) };
       return { atMs: step.atMs - faults.zeroMs, body: { kind: 'frame', slot, ...about } };
     });
     return [
-      { atMs: 0, body: { kind: 'run', name, driver: 'nats', seed, version: version() } },
+      {
+        atMs: 0,
+        body: {
+          kind: 'run',
+          name,
+          driver: 'nats',
+          seed,
+          version: version(),
+          ...(server && { server }),
+        },
+      },
       ...inOrder([this.#events, frames, calls?.events() ?? [], answers, states].flat()),
       { atMs: this.#endMs, body: { kind: 'failure', text, replay } },
     ];
   }
 
-  /** The labels of the messages that the error names, and then of the one that met the fault. */
-  #suspects(error: string): Set<string> {
-    const named = Array.from(error.matchAll(/\bseq (\d+(?:,\d{3})*)/g), ([, seq = '']) =>
-      Number(seq.replaceAll(',', '')),
-    );
-    const deliveries = named
+  /** The labels of the messages that checks have named, and then of the one that met the fault. */
+  #labels(): Set<string> {
+    const deliveries = this.#suspects
       .slice(0, SUMMARY_MAX)
-      .flatMap((seq) => this.#steps.filter((step) => step.kind === 'delivery' && step.seq === seq));
+      .flatMap(({ stream, range }) =>
+        this.#steps.filter(
+          (step) => step.kind === 'delivery' && step.stream === stream && step.seq === range.first,
+        ),
+      );
     return new Set([...deliveries, this.#trigger].flatMap((step) => step?.label ?? []));
   }
-}
-
-/** Writes the events into the folder, and returns their HTML report. */
-export function writeEvents(folder: OutputFolder, events: readonly TimedEvent[]): string {
-  const file = folder.file(EVENTS_FILE);
-  const builder = new ReportBuilder();
-  for (const { atMs, body } of events) {
-    const at = Number(atMs.toFixed(3));
-    file.write(`${encodeEvent(at, body)}\n`);
-    builder.take({ ...body, at });
-  }
-  return renderPage(builder.build());
 }
 
 function inOrder<T extends { readonly atMs: number }>(events: T[]): T[] {

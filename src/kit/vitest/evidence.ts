@@ -7,16 +7,17 @@ import { basename, dirname } from 'node:path';
 import type { TestContext } from 'vitest';
 import { toErrorData } from '../../base/errors.js';
 import type { TestDriver } from '../../drivers/driver-names.js';
-import { EVENTS_FILE, PAGE_FILE } from '../../io/layout.js';
+import { EVENTS_FILE } from '../../io/layout.js';
 import { settlesWithin } from '../../io/waits.js';
 import { EventLog } from '../../report/event-log.js';
+import { writeEvents } from '../../report/timed-events.js';
 import type { TimedEvent } from '../../run/events.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterObserver } from '../cluster/observer.js';
-import { writeEvents, type LogFile } from '../service/timeline.js';
+import type { LogFile } from '../service/timeline.js';
 import { recordRun, type FailedRun } from './artifacts.js';
 import { atMost, REMARKS_MAX } from './lines.js';
-import { replayOf } from './replay.js';
+import { replayOf, serverVariable } from './replay.js';
 import { groupOf, turnOf } from './seeds.js';
 import { addLines, nextErrorOf } from './test-error.js';
 import { TestFolder } from './test-folder.js';
@@ -40,6 +41,8 @@ export class Evidence implements ClusterObserver {
   #log: EventLog | null = null;
   /** The path of the HTML report. */
   #page: string | null = null;
+  /** The path of events that were written at once. */
+  #written: string | null = null;
   readonly #logs: string[] = [];
   /** The events of a test without a cluster, which are written if it fails. */
   #eventsOf: EventsOf | null = null;
@@ -77,6 +80,7 @@ export class Evidence implements ClusterObserver {
   }
 
   get #events(): string[] {
+    if (this.#written !== null) return [this.#written];
     const file = this.#folder.output?.file(EVENTS_FILE);
     return file?.isBegun === true ? [file.path] : [];
   }
@@ -84,12 +88,9 @@ export class Evidence implements ClusterObserver {
   /** Writes the HTML report of all events so far. */
   writePage(message = ''): void {
     const { output } = this.#folder;
-    const eventsOf = this.#eventsOf;
-    const page =
-      eventsOf === null
-        ? this.#log?.writePage()
-        : output?.write(PAGE_FILE, () => writeEvents(output, eventsOf(message)));
-    this.#page = page ?? null;
+    const written = output && this.#eventsOf && writeEvents(output, this.#eventsOf(message));
+    this.#written = written?.events ?? null;
+    this.#page = (written ? written.page : this.#log?.writePage()) ?? null;
   }
 
   /** Lines with the paths of the files, or the reason why files are missing. */
@@ -127,15 +128,23 @@ export interface Followed {
   ending: Promise<unknown>;
 }
 
-/** @param first  the seed of the test's first turn. If the test fails, later turns are skipped. */
+/**
+ * @param first  the seed of the test's first turn. If the test fails, later turns are skipped.
+ * @param natsServer  the server that the test names itself
+ */
 export async function follow(
   { task, onTestFinished }: Pick<TestContext, 'task' | 'onTestFinished'>,
   driver: TestDriver,
   first: number,
+  natsServer?: string,
 ): Promise<Followed> {
   const turn = turnOf(task);
   const seed = first + turn.offset;
-  const run = { driver, seed, replay: replayOf(task, driver, seed) };
+  const run = {
+    driver,
+    seed,
+    replay: `${driver === 'nats' ? await serverVariable(natsServer) : ''}${replayOf(task, driver, seed)}`,
+  };
   const nextError = nextErrorOf(task);
   const evidence = await Evidence.open(task);
   const remarks: string[] = [];

@@ -3,6 +3,7 @@
  * with `not` as well, because it is unknown whether the service is correct.
  */
 import { expect, type MatcherResult } from 'vitest';
+import { LockstepError } from '../../base/errors.js';
 import { isObject } from '../../base/json.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkCounter, type CounterOptions } from '../history/counter.js';
@@ -48,7 +49,7 @@ function matcher<O extends object>(name: string, check: Checker<O>) {
     const report = check(historyOf(name, received), options ?? ({} as O));
     Histories.checked(received, report);
     const lines = [`${name}: ${HEADS[report.verdict]}`, ...report.lines];
-    if (report.verdict === 'unknown') throw new Error(lines.join('\n'));
+    if (report.verdict === 'unknown') throw new LockstepError('undecided', lines.join('\n'));
     return { pass: report.verdict === 'ok', message: () => lines.join('\n') };
   };
 }

@@ -120,7 +120,12 @@ const clustered = base.extend<Shared>({
   natsOptions: {},
   nats: async ({ natsPool, natsOptions, task, skip, onTestFinished }, use) => {
     skipIfNeeded({ task, skip }, 'nats');
-    const followed = await follow({ task, onTestFinished }, 'nats', asked.seed ?? 1);
+    const followed = await follow(
+      { task, onTestFinished },
+      'nats',
+      asked.seed ?? 1,
+      natsOptions.natsServer,
+    );
     const against = await lendFixture(await natsPool.get(natsOptions), task, followed, use);
     // Only after the fixture has closed: an error from its end would hide this one.
     if (against.length > 0) failWith(atMost(against, FOUND_MAX));
@@ -266,7 +271,7 @@ function faultsTest(name: string, body: SearchedTest, options: SearchOptions = {
     throw refusal('test.faults', body, "the test's function; options come after it");
   const seed = asked.seed ?? parseCount('test.faults: seed', options.seed ?? 1, { min: 0 });
   clustered(name, { timeout: 0 }, async ({ natsOptions, task, signal, onTestFinished }) => {
-    const followed = await follow({ task, onTestFinished }, 'nats', seed);
+    const followed = await follow({ task, onTestFinished }, 'nats', seed, natsOptions.natsServer);
     await runSearch(body, options, { natsOptions, task, signal }, followed);
   });
 }

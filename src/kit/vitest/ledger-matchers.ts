@@ -2,6 +2,7 @@
 import { isDeepStrictEqual, types } from 'node:util';
 import type { MatcherResult, MatcherState } from 'vitest';
 import type { CheckReport } from '../../base/check-report.js';
+import { LockstepError } from '../../base/errors.js';
 import { checkFold, type Fold } from '../received/fold.js';
 import { refusingHiddenContent } from '../received/hidden-content.js';
 import { checkLedger, validateArguments, type Ledger } from '../received/ledger.js';
@@ -54,7 +55,7 @@ function match(
   const text = (head: string, lines: readonly string[]): string =>
     [`${name}: ${head}`, ...indented(someOfEach(lines, FOUND_MAX - 1))].join('\n');
   const result = check().then(({ verdict, lines }) => {
-    if (verdict === 'unknown') throw new Error(text('cannot decide', lines));
+    if (verdict === 'unknown') throw new LockstepError('undecided', text('cannot decide', lines));
     const pass = verdict === 'ok';
     const head = pass ? 'expected a difference, but found none' : `failed: ${lines[0]!}`;
     return { pass, message: () => text(head, lines.slice(1)) };

@@ -4,6 +4,7 @@
  * to repeat the run. If something was not checked, the matcher fails with `not` as well.
  */
 import { expect, type MatcherResult, type MatcherState } from 'vitest';
+import { LockstepError } from '../../base/errors.js';
 import { Cluster } from '../cluster/cluster.js';
 import { eventLines } from './evidence.js';
 import { awaitable } from './unawaited.js';
@@ -114,7 +115,7 @@ function answer(
   }
   // Thrown, so that the matcher also fails with `not`: the answer is unknown.
   if (decision.outcome === 'undecided') {
-    throw new Error(text('cannot decide', explain(decision, describe)));
+    throw new LockstepError('undecided', text('cannot decide', explain(decision, describe)));
   }
   return { pass: true, message: () => text('it does', []) };
 }

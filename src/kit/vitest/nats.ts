@@ -3,6 +3,8 @@
  * own account. A test that fails keeps the logs of its services and servers.
  */
 import type { TestContext } from 'vitest';
+import { LockstepError } from '../../base/errors.js';
+import { serverText } from '../../base/server-summary.js';
 import { joinLines } from '../../base/text.js';
 import { disposeAll } from '../../io/closing.js';
 import { askOnce } from '../../nats/jetstream/retry.js';
@@ -58,7 +60,8 @@ export async function lendFixture(
   const hasFailed = task.result?.state === 'fail';
   if (!hasFailed && problems.length === 0) return [];
   if (nats.faults.length > 0) followed.remarks.push(faultsText(nats.faults));
-  for (const line of nats.died) followed.remarks.push(line);
+  for (const line of [...nats.crashed, ...nats.died]) followed.remarks.push(line);
+  followed.remarks.push(`servers: ${serverText(nats.server)}`);
   keepTimeline(task, followed, captureTimeline(nats), histories);
   return hasFailed ? [] : problems;
 }
@@ -84,7 +87,9 @@ export async function runSearch(
     await test({ nats });
     // `expect.soft` records its error and throws nothing.
     const [soft] = task.result?.errors?.splice(errorsBefore) ?? [];
-    if (soft !== undefined) throw new Error(soft.message);
+    if (soft === undefined) return;
+    const isUndecided = soft.name === 'LockstepError' && soft['code'] === 'undecided';
+    throw isUndecided ? new LockstepError('undecided', soft.message) : new Error(soft.message);
   };
   const search = new Search(
     trial,

@@ -1,6 +1,13 @@
 /** The command that repeats one test with the same seed and driver. */
 import type { TestContext } from 'vitest';
 import { quoted } from '../../base/text.js';
+import {
+  binaryOf,
+  binaryWord,
+  defaultBinary,
+  SERVER_VARIABLE,
+  versionOf,
+} from '../../nats/servers/binary.js';
 
 type Task = TestContext['task'];
 
@@ -14,6 +21,17 @@ export function replayOf(task: Task, on: string, seed: number | string): string 
   const pattern = `^${escaped.join('( >)? ')}$`;
   const words = ['npx', 'vitest', 'run', task.file.name, '-t', pattern];
   return [`LOCKSTEP_SEED=${seed}`, `LOCKSTEP_ON=${on}`, ...words.map(quoted)].join(' ');
+}
+
+/** Names the server's version before a command. Empty if there is no such server. */
+export async function serverVariable(natsServer: string | undefined): Promise<string> {
+  try {
+    const binary = await (natsServer === undefined ? defaultBinary() : binaryOf('', natsServer));
+    return `${SERVER_VARIABLE}=${quoted(binaryWord(binary, await versionOf(binary)))} `;
+  } catch {
+    // The start of the servers reports why.
+    return '';
+  }
 }
 
 /** Removes what the name of a test got because it is run with many seeds. */

@@ -30,7 +30,7 @@ export async function testFile(
   const { annotate, signal } = context;
   const driver = driverOf('on', on);
   const hasher = await loadHasher();
-  const { raw, where } = scenarioSource(file, readInput);
+  const { raw, where } = scenarioSource(file, readInput, console.warn);
   const players = selectDrivers([driver], 'use on:');
   const planned = planForDrivers(raw, where, readInput, { players });
   const followed = await follow(context, on, asked.seed ?? planned.seed);

@@ -230,7 +230,7 @@ function notHeldLines(summary: SweepSummary): string[] {
 }
 
 function sourceOf(of: SweepScenario): ReturnType<typeof scenarioSource> {
-  if (typeof of === 'string') return scenarioSource(of, readInput);
+  if (typeof of === 'string') return scenarioSource(of, readInput, console.warn);
   if (typeof of === 'object' && of !== null) return { raw: of, where: () => 'test.sweep' };
   throw new LockstepError('usage', 'test.sweep: takes a scenario, the path of one, or drawn');
 }

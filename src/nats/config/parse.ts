@@ -13,9 +13,9 @@ import { Scanner } from './scanner.js';
 import type { Block, Setting, Value } from './values.js';
 
 /** Blocks, lists, includes and variables of the environment each count as a level. */
-export const DEPTH_MAX = 64;
-export const INCLUDES_MAX = 1_000;
-export const VALUES_MAX = 2_000_000;
+const DEPTH_MAX = 64;
+const INCLUDES_MAX = 1_000;
+const VALUES_MAX = 2_000_000;
 
 export interface ConfigSource {
   readonly text: string;

@@ -85,7 +85,7 @@ export async function versionOf(binary: string, signal?: AbortSignal): Promise<s
   throw new LockstepError('usage', text);
 }
 
-export function isExecutable(path: string): boolean {
+function isExecutable(path: string): boolean {
   return attempt(() => accessSync(path, constants.X_OK)) !== null && statSync(path).isFile();
 }
 

@@ -4,13 +4,13 @@ import { counted, duration, printed, section, table } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { resultOf, type Cell, type Row, type RowResult } from '../compare.js';
 
-export interface CellSummary extends Pick<Cell, 'held' | 'failed' | 'gaps'> {
+export interface CellSummary extends Pick<Cell, 'held' | 'failed' | 'gaps' | 'report'> {
   readonly symptoms: readonly string[];
   /** The first finding; null: there was none. */
   readonly example: string | null;
 }
 
-export interface RowSummary {
+export interface RowSummary extends Pick<Row, 'way'> {
   readonly name: string;
   readonly result: RowResult;
   readonly cells: readonly CellSummary[];
@@ -35,6 +35,7 @@ export function comparisonOf(
 ): Comparison {
   const summaries = rows.map((row) => ({
     name: row.name,
+    ...(row.way !== undefined && { way: row.way }),
     result: resultOf(row, about.runs),
     cells: row.cells.map(cellSummary),
   }));
@@ -44,35 +45,41 @@ export function comparisonOf(
   return { schema: 1, result, ...about, rows: summaries };
 }
 
-/** @param logs  the folder with the failed runs; null: it has none */
+/** @param report  the path of the page that leads to the failed runs; null: there is none */
 export function renderComparison(
   comparison: Comparison,
-  logs: string | null,
+  report: string | null,
   quiet: boolean,
 ): string {
   const { result, old, new: next, rows, elapsedMs } = comparison;
   const head = `${result}: nats-server ${next} compared with ${old}, in ${duration(elapsedMs, 0)}`;
   if (quiet) return printed([head]);
-  const cells = rows.map(({ name, result, cells }) => {
-    const texts = cells.map(cellText);
-    // A row of one direction stands in the column of the version that it ends with.
-    const columns =
-      texts.length === 2 ? texts : name.endsWith('upgrade') ? ['', ...texts] : [...texts, ''];
-    return [result, name, ...columns];
-  });
-  const gaps = rows.flatMap(({ name, cells }) =>
-    [...new Set(cells.flatMap((cell) => cell.gaps))].map((gap) => `undecided: ${name}: ${gap}`),
-  );
+  const cells = rows.map((row) => [
+    row.result,
+    row.name,
+    ...columnsOf(row).map((cell) => (cell === null ? '' : cellText(cell))),
+  ]);
+  const gaps = gapLines(rows);
   return printed([
     head,
     ...section('config', changeLines(comparison.config)).map((line) => `  ${line}`),
     '',
     ...table([['result', 'scenario', `failed on ${old}`, `failed on ${next}`], ...cells]),
     ...(gaps.length === 0 ? [] : ['', ...gaps]),
-    ...(logs === null
-      ? []
-      : ['', `The scenario and the logs of each first failure are in ${logs}.`]),
+    ...(report === null ? [] : ['', `report: ${report}`]),
   ]);
+}
+
+/** The old version and the new one. A row of one way stands under the version that it ends with. */
+export function columnsOf({ way, cells }: RowSummary): (CellSummary | null)[] {
+  if (way === undefined) return [...cells];
+  return way === 'upgrade' ? [null, ...cells] : [...cells, null];
+}
+
+export function gapLines(rows: readonly RowSummary[]): string[] {
+  return rows.flatMap(({ name, cells }) =>
+    [...new Set(cells.flatMap((cell) => cell.gaps))].map((gap) => `undecided: ${name}: ${gap}`),
+  );
 }
 
 export function comparisonJunit({ old, new: next, rows, elapsedMs }: Comparison): string {
@@ -87,19 +94,20 @@ export function comparisonJunit({ old, new: next, rows, elapsedMs }: Comparison)
   return renderJunit({ name, cases, seconds: elapsedMs / 1_000 });
 }
 
-export function cellSummary({ held, failed, gaps, findings }: Cell): CellSummary {
+export function cellSummary({ held, failed, gaps, findings, report }: Cell): CellSummary {
   const [first] = findings;
   return {
     held,
     failed,
     gaps,
+    report,
     symptoms: [...new Set(findings.map(({ symptom }) => symptom))].sort(),
     example: first === undefined ? null : `${first.stream ?? 'server'}: ${first.text}`,
   };
 }
 
 /** `2 of 3 (lost)`. Runs that decided nothing are counted apart. */
-export function cellText({ held, failed, gaps, symptoms }: CellSummary): string {
+export function cellText({ held, failed, gaps, symptoms }: Omit<CellSummary, 'report'>): string {
   const open = gaps.length === 0 ? [] : [`${counted(gaps.length, 'run')} undecided`];
   const notes = [...symptoms, ...open];
   return `${failed} of ${held + failed}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;

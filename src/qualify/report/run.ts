@@ -20,6 +20,8 @@ export interface RunTextOptions {
   readonly quiet: boolean;
   /** Where the logs of the servers are, or how to keep them. */
   readonly logs: string;
+  /** The path of the HTML report; null: there is none. */
+  readonly report: string | null;
   readonly replay: string;
 }
 
@@ -49,6 +51,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('consumers', few(streams.flatMap(consumerLines))),
     ...section('/healthz', verdict === 'held' && health.length === 0 ? [] : orOk(health, streams)),
     ...section('logs', verdict === 'held' ? [] : [options.logs]),
+    ...section('report', options.report === null ? [] : [options.report]),
   ];
   const replay = `replay: ${printable(options.replay)}`;
   return joinLines([head, ...lines.map((line) => `  ${printable(line)}`), replay]);

@@ -1,5 +1,6 @@
 /** A sweep on real servers as data, for a terminal and as a JUnit report. */
-import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
+import { changeLines } from '../../base/config-changes.js';
+import { serverText, type ServerSummary } from '../../base/server-summary.js';
 import { counted, duration, grouped, joinLines, printable, section } from '../../base/text.js';
 import { junitCase, renderJunit } from '../../io/junit-suite.js';
 import { junitKindOf } from '../../report/run-junit.js';
@@ -8,6 +9,7 @@ import type { Verdict } from '../../run/types.js';
 import { labelOf, type Finding } from '../findings.js';
 import type { StreamsSummary } from '../run.js';
 import type { Group, SeedResult, StreamsSweep } from '../sweep.js';
+import type { RunTextOptions } from './run.js';
 
 const GAPS_SHOWN = 3;
 
@@ -20,13 +22,13 @@ export interface GroupSummary extends Finding {
   /** The run whose scenario and logs were kept. */
   readonly run: StreamsSummary;
   readonly replay: string;
+  /** The name of that run's HTML report, beside the summary; null: it could not be written. */
+  readonly report: string | null;
 }
 
-export interface StreamsSweepSummary {
+export interface StreamsSweepSummary extends ServerSummary {
   readonly schema: 1;
   readonly verdict: Verdict;
-  readonly version: string;
-  readonly config: ConfigChanges | null;
   readonly seeds: readonly SeedResult[];
   readonly streams: number;
   readonly heldStreams: number;
@@ -37,8 +39,8 @@ export interface StreamsSweepSummary {
 
 export function summaryOf(
   sweep: StreamsSweep,
-  about: Pick<StreamsSweepSummary, 'version' | 'config' | 'elapsedMs'>,
-  replayOf: (group: Group) => string,
+  about: Pick<StreamsSweepSummary, keyof ServerSummary | 'elapsedMs'>,
+  filesOf: (group: Group) => Pick<GroupSummary, 'replay' | 'report'>,
 ): StreamsSweepSummary {
   const findings = [...sweep.groups.values()].map((group): GroupSummary => {
     const { finding, traits, streams, shrunk, run } = group;
@@ -50,7 +52,7 @@ export function summaryOf(
       streams,
       shrunk,
       run: run.summary,
-      replay: replayOf(group),
+      ...filesOf(group),
     };
   });
   return {
@@ -67,12 +69,12 @@ export function summaryOf(
 
 export function renderStreamsSweep(
   summary: StreamsSweepSummary,
-  { color, quiet }: { readonly color: boolean; readonly quiet: boolean },
+  { color, quiet, report }: Pick<RunTextOptions, 'color' | 'quiet' | 'report'>,
 ): string {
-  const { verdict, version, seeds, streams, heldStreams, faults, findings, elapsedMs } = summary;
+  const { verdict, seeds, streams, heldStreams, faults, findings, elapsedMs } = summary;
   const meaning =
     findings.length === 0 ? MEANINGS[verdict] : `${counted(findings.length, 'kind')} of finding`;
-  const head = `${verdictWord(verdict, color)}: ${meaning} on nats-server ${printable(version)}`;
+  const head = `${verdictWord(verdict, color)}: ${meaning} on ${printable(serverText(summary))}`;
   if (quiet) return joinLines([head]);
   const gaps = seeds.flatMap(({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`));
   const more = gaps.length > GAPS_SHOWN ? [`and ${grouped(gaps.length - GAPS_SHOWN)} more`] : [];
@@ -85,6 +87,7 @@ export function renderStreamsSweep(
     ...section('streams', [`${grouped(heldStreams)} of ${grouped(streams)} passed`]),
     ...section('config', changeLines(summary.config)),
     ...section('undecided', [...gaps.slice(0, GAPS_SHOWN), ...more]),
+    ...section('report', report === null ? [] : [report]),
   ];
   const indented = (lines: readonly string[]) => lines.map((line) => `  ${printable(line)}`);
   const groups = findings.flatMap((group) => [
@@ -96,7 +99,7 @@ export function renderStreamsSweep(
 }
 
 export function streamsSweepJunit(summary: StreamsSweepSummary): string {
-  const { version, seeds, findings, elapsedMs } = summary;
+  const { seeds, findings, elapsedMs } = summary;
   const failures = findings.map((group) => {
     const problem = { type: group.verdict, message: group.text };
     const lines = groupLines(group, seeds.length);
@@ -113,29 +116,30 @@ export function streamsSweepJunit(summary: StreamsSweepSummary): string {
   const isCutShort = summary.verdict === 'inconclusive' && seeds.every(({ gap }) => gap === null);
   const cut = { kind: 'error', type: 'inconclusive', message: 'ended by a signal' } as const;
   const cases = [...failures, ...others, ...(isCutShort ? [junitCase('the sweep', cut)] : [])];
-  const name = `lockstep sweep: nats-server ${version}`;
+  const name = `lockstep sweep: ${serverText(summary)}`;
   return renderJunit({ name, cases, seconds: elapsedMs / 1_000 });
 }
 
-function groupLines(group: GroupSummary, clusters: number): string[] {
-  const { stream, text, seeds, streams, shrunk, run, replay } = group;
+export function seenText({ stream, seeds, streams }: GroupSummary, clusters: number): string {
   const where = `${grouped(seeds.length)} of ${counted(clusters, 'cluster')}`;
+  return stream === null ? `in ${where}` : `on ${counted(streams, 'stream')} in ${where}`;
+}
+
+export function shrunkText({ shrunk, run }: GroupSummary): string {
+  if (shrunk === null || shrunk.repeats === 0) return 'no, because shrinking was cut short';
   const kinds = run.faults.map(({ kind }) => kind);
   const faults = kinds.length === 0 ? 'no fault' : kinds.join(', ');
   const size = `${counted(run.streams.length, 'stream')} and ${faults}`;
-  const rate =
-    shrunk === null || shrunk.repeats === 0
-      ? null
-      : `failed again in ${shrunk.failed} of ${counted(shrunk.repeats, 'run')}`;
-  const cut = shrunk?.isMinimal === false ? '; shrinking was cut short' : '';
+  const rate = `failed again in ${shrunk.failed} of ${counted(shrunk.repeats, 'run')}`;
+  return `${size}; ${rate}${shrunk.isMinimal ? '' : '; shrinking was cut short'}`;
+}
+
+function groupLines(group: GroupSummary, clusters: number): string[] {
+  const { stream, text, replay } = group;
   return [
     ...section('example', [stream === null ? text : `${stream}: ${text}`]),
-    ...section('seen', [
-      stream === null ? `in ${where}` : `on ${counted(streams, 'stream')} in ${where}`,
-    ]),
-    ...section('shrunk', [
-      rate === null ? 'no, because shrinking was cut short' : `${size}; ${rate}${cut}`,
-    ]),
+    ...section('seen', [seenText(group, clusters)]),
+    ...section('shrunk', [shrunkText(group)]),
     ...section('replay', [replay]),
   ];
 }

@@ -5,6 +5,7 @@
 import { getOrInsert } from '../../base/collections.js';
 import { listOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { slotOf } from '../../base/member.js';
+import { serverLines } from '../../base/server-summary.js';
 import { grouped } from '../../base/text.js';
 import { listOf as gapsIn, packed, type Gapped } from '../../base/packed-gaps.js';
 import { type BucketSeries, TimeAxis } from './buckets.js';
@@ -15,6 +16,7 @@ import { isFinding, Marks } from './marks.js';
 import { OperationBars } from './operations.js';
 import { SkipBatches } from './skip-batches.js';
 import { focusOn, locateStall, Pauses } from './stall.js';
+import { streamsTable } from './streams.js';
 import { Trace } from './trace.js';
 import type {
   FaultBand,
@@ -54,6 +56,7 @@ export class ReportBuilder {
   #beganAt: number | null = null;
   #firstDeliveryMs: number | null = null;
   #lastMs = 0;
+  #drawnStream = '';
   /** The first entry that a store rejected. Only the simulator also reports it as a violation. */
   #rejected: Mark | null = null;
 
@@ -64,7 +67,7 @@ export class ReportBuilder {
     if (kind === 'process' || kind === 'operation') this.#beganAt ??= 0;
     if (kind === 'run') this.#run = event;
     else if (kind === 'config') this.#addPlan(objectOf(event['plan']));
-    else if (kind === 'summary') this.#end = event;
+    else if (kind === 'summary') this.#addEnd(event);
     else return this.#addEvent(kind, this.#since(numberOf(event, 'at')), event);
     return true;
   }
@@ -84,6 +87,7 @@ export class ReportBuilder {
     const endOf = (bucket: number): number => Math.min((bucket + 1) * widthMs, this.#lastMs);
     const timesMs = Array.from({ length: used }, (_, at) => endOf(at) - originMs);
     const failed = this.#failure;
+    const results = streamsTable(summary);
     const skips = Array.from({ length: used }, (_, at) => this.#skips.get(at) ?? []).flat();
     const gaps = gapsOf(objectOf(this.#plan['origin']));
     const marks = this.#marksWith(skips, gaps).map(shifted);
@@ -93,6 +97,8 @@ export class ReportBuilder {
       driver: textOf(this.#run['driver']) || textOf(summary['driver']),
       seed: numberOrNull(this.#run, 'seed') ?? numberOrNull(summary, 'seed'),
       version: textOf(this.#run['version']),
+      servers: serversIn(objectOf(this.#run['server'] ?? summary['server'])),
+      streams: results && { results, drawn: this.#drawnStream },
       verdict: failed === null ? textOf(summary['verdict']) || null : 'failed',
       reasons:
         failed === null
@@ -136,6 +142,12 @@ export class ReportBuilder {
     return found === null ? marks : [...marks, found].sort((one, other) => one.atMs - other.atMs);
   }
 
+  /** A run with `streams` records nothing while it waits for a stream that has stalled. */
+  #addEnd(event: Json): void {
+    this.#end = event;
+    if ('streams' in objectOf(event['summary'])) this.#since(numberOf(event, 'at'));
+  }
+
   #addPlan(plan: Json): void {
     this.#plan = plan;
     this.#bands.addPlan(plan, textOf(this.#run['driver']));
@@ -161,6 +173,7 @@ export class ReportBuilder {
         this.#laneOf(slot).addRole(atMs, event);
         return true;
       case 'progress':
+        this.#drawnStream = textOf(event['stream']);
         this.#laneOf(slot).addProgress(atMs, event);
         this.#pauses.addProgress(atMs, numberOf(event, 'last'));
         return true;
@@ -291,6 +304,22 @@ function focusOf(
   const atMs = marks.find(isFinding)?.atMs;
   if (atMs !== undefined) return focusOn('finding', { fromMs: atMs, toMs: atMs }, faults);
   return stall === null ? null : focusOn('stall', stall, faults);
+}
+
+function serversIn({ version, upgradeTo, config }: Json): string[] {
+  if (typeof version !== 'string') return [];
+  const { file, ...lists } = objectOf(config);
+  const names = (key: string): string[] => [lists[key] ?? []].flat().map(textOf);
+  const changes = {
+    replaced: names('replaced'),
+    leftOut: names('leftOut'),
+    unknown: names('unknown'),
+  };
+  return serverLines({
+    version,
+    upgradeTo: textOf(upgradeTo) || null,
+    config: typeof file === 'string' ? { file, ...changes } : null,
+  });
 }
 
 function comparedIn(summary: Json): ReportData['compared'] {

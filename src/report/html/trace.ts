@@ -1,4 +1,4 @@
-/** The events of a service test as rows of a table. A long test keeps those near its findings. */
+/** The events of a service test or of a run with `streams` as rows of a table. A long test keeps those near its findings. */
 import { textOf, type Json } from '../../base/json.js';
 import { numberOrNull } from './fields.js';
 import type { TraceRow } from './types.js';
@@ -43,13 +43,13 @@ export class Trace {
   #count = 0;
   /** Entries below this index follow an important one closely. */
   #keepBelow = 0;
-  #isOfService = false;
+  #isShown = false;
 
   add(atMs: number, event: Json): void {
     const row = rowOf(event);
     if (row === null) return;
     const { kind } = row;
-    this.#isOfService ||= event['kind'] === 'frame' || kind === 'log';
+    this.#isShown ||= event['kind'] === 'frame' || kind === 'log' || kind === 'leader';
     const entry = {
       ...{ atMs, kind, index: this.#count++, who: textOf(event['slot']) },
       message: textOf(event['message']).slice(0, TEXT_MAX),
@@ -63,9 +63,9 @@ export class Trace {
     else if (this.#recent.push(entry) > CONTEXT) this.#recent.shift();
   }
 
-  /** Empty for a run without a service. */
+  /** Empty for a mirror scenario. */
   rows(): TraceRow[] {
-    if (!this.#isOfService) return [];
+    if (!this.#isShown) return [];
     const entries = [...this.#kept, ...this.#recent].sort((one, other) => one.index - other.index);
     return entries.map(({ index, ...row }, at) => {
       return { ...row, omitted: index - (entries[at - 1]?.index ?? -1) - 1 };

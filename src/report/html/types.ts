@@ -2,7 +2,8 @@
  * The content of a run's HTML report: plain data that the page carries as JSON. Its size has a
  * bound, whatever the length of the run. Times are milliseconds since the first delivery.
  */
-import type { BenchData } from './bench-types.js';
+import type { BenchData, TextTable } from './bench-types.js';
+import type { IndexData } from './index-types.js';
 
 /** `changes`: several roles, each too short to be drawn. `absent`: not a member of the cluster. */
 export type LaneRole =
@@ -172,6 +173,10 @@ export interface ReportData {
   readonly driver: string;
   readonly seed: number | null;
   readonly version: string;
+  /** The version of the nats-servers, then the changes to their configuration. Empty without any. */
+  readonly servers: readonly string[];
+  /** For a run with `streams`: their results, and the one whose progress is drawn. */
+  readonly streams: { readonly results: TextTable; readonly drawn: string } | null;
   /** Null: the file ends before the run did. */
   readonly verdict: string | null;
   readonly reasons: readonly string[];
@@ -196,4 +201,4 @@ export interface ReportData {
 }
 
 /** What a page can carry. */
-export type PageData = ReportData | BenchData;
+export type PageData = ReportData | BenchData | IndexData;

@@ -25,6 +25,8 @@ const OF_THE_RUN = {
       driver: '`threads`, `sim` or `nats`',
       seed: '',
       version: 'of lockstep',
+      server:
+        'with `streams` and in a service test: `version`, `upgradeTo` and `config` of the nats-servers',
     },
   },
   config: {
@@ -156,6 +158,8 @@ const OF_MEMBERS = {
     fields: {
       last: 'sequence',
       messages: 'stored so far',
+      stream:
+        'with `streams`: the one that the events follow, which is the first that did not pass',
       commitMs: 'how long the newest batch took to commit',
     },
   },

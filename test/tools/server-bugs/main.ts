@@ -33,12 +33,13 @@ async function measure(servers: readonly string[], flags: Flags): Promise<void> 
     runs: parseCount('--runs', flags.runs, { min: 1 }),
     clusters: parseCount('--clusters', flags.clusters, { min: 1 }),
     signal: signals.asked,
-    onFailure: () => undefined,
+    onFailure: () => null,
   });
   const results = existsSync(RESULTS_FILE) ? readResults() : {};
   for (const { name, cells } of rows) {
     const version = await versionOf(cells[0].setup.binary);
-    const cell = ((results[name] ??= {})[version] = cellSummary(cells[0]));
+    const { report: _report, ...cell } = cellSummary(cells[0]);
+    (results[name] ??= {})[version] = cell;
     process.stdout.write(`${name} on ${version}: ${cellText(cell)}\n`);
   }
   writeFileSync(RESULTS_FILE, jsonFile(results));

@@ -10,7 +10,14 @@ const RUNS = 2;
 function cell(held: number, ...streams: string[]): Cell {
   const finding = { verdict: 'violated', symptom: 'lost', traits: '', text: '' } as const;
   const findings = streams.map((stream) => ({ ...finding, stream }));
-  return { setup: { binary: '' }, held, failed: Math.min(1, streams.length), findings, gaps: [] };
+  return {
+    setup: { binary: '' },
+    held,
+    failed: Math.min(1, streams.length),
+    findings,
+    gaps: [],
+    report: null,
+  };
 }
 
 it.each<[Row['cells'], string, string]>([

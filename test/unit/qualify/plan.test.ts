@@ -24,6 +24,37 @@ function withConfig(config: object): object {
 }
 
 describe('a scenario with streams', () => {
+  it.each([
+    [{ faults: [{ consumerStepDown: true, at: '1s' }] }, 'its streams have no consumer'],
+    [{ streams: [{ ...ONE[0], consumers: ['a', 'a'] }] }, '"a" is not a name of its own'],
+    [
+      {
+        streams: [{ ...ONE[0], consumers: ['books'] }],
+        faults: [{ consumerStepDown: 'boks', at: '1s' }],
+      },
+      'did you mean books?',
+    ],
+  ])('consumers: %j is refused', (fields, text) => {
+    expect(() => planOf(fields)).toThrow(text);
+  });
+
+  it("a consumer's description is not taken for a stream's", () => {
+    const raw = { version: 1, name: 'a', streams: [{ info: 'c.json' }] };
+    const readFile = (): string => '{ "config": { "name": "billing", "ack_policy": "explicit" } }';
+    expect(() => planStreams({ raw, where: () => 'a' }, { ...OPTIONS, readFile })).toThrow(
+      'c.json describes a consumer, not a stream',
+    );
+  });
+
+  it('generated faults include step-downs of its consumers', () => {
+    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
+    const faults = Array.from(
+      { length: 20 },
+      (_, seed) => planOf({ streams, seed, faults: 'generated' }).faults,
+    );
+    expect(faults.flat().map(({ action }) => action.kind)).toContain('consumerStepDown');
+  });
+
   it('takes the output of nats stream info, and adds an origin that it does not list', () => {
     const info = 'test/fixtures/nats/M_ORDERS.info.json';
     const { streams } = planOf({ streams: [{ info, config: { max_msgs: 7, discard: null } }] });

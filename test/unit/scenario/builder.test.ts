@@ -28,6 +28,7 @@ const EACH: Readonly<Partial<Record<FaultKind, FaultText>>> = {
   upgrade: fault.upgrade('r2', WHEN),
   truncate: fault.truncate('follower', { part: 'head', restartAfter: '1s', ...WHEN }),
   update: fault.update({ max_msgs: 5 }, WHEN),
+  consumerStepDown: fault.consumerStepDown('books', WHEN),
   metaStepDown: fault.metaStepDown('meta', WHEN),
   slowDisk: fault.slowDisk('any', { by: '5ms', for: '20ms', ...WHEN }),
   clockRate: fault.clockRate('leader', { factor: 1.5, for: '20ms', ...WHEN }),

@@ -266,10 +266,7 @@ function crashIn({ crashed: [text] }: NatsFixture): LockstepError | null {
 }
 
 function outcomeOf(error: unknown): Trial['outcome'] {
-  const isUndecided =
-    error instanceof LockstepError
-      ? UNDECIDED.includes(error.code)
-      : /^\w+: cannot decide/.test(toErrorData(error).message);
+  const isUndecided = error instanceof LockstepError && UNDECIDED.includes(error.code);
   return isUndecided ? 'undecided' : 'failed';
 }
 
@@ -283,7 +280,7 @@ function failureLines(run: TrialRun, failure: SearchFailure): string[] {
   return [
     failureHead(run.trial, failure),
     ...message.split('\n', ERROR_LINES_MAX).map(indent),
-    ...timeline.summary(message),
+    ...timeline.summary(),
     ...(remark === null ? [] : [printable(remark)]),
     ...(failure.pin === null ? [] : [`pin it: ${printable(failure.pin)}`]),
   ];

@@ -55,8 +55,16 @@ onServers('streams on servers', () => {
     '2.14.0 has the bug of 8152, and 2.14.1 does not',
     async () => {
       const words = ['nats', 'compare', WITH_8152!, FIXED!, 'nats/refused-skip', '--runs', '1'];
-      const { code, json, stdout } = await command(words);
-      const cells = [{ failed: 1, symptoms: ['stuck'] }, { held: 1 }];
+      const { code, json, stdout, dir } = await command(words);
+      const report = 'replay-nats-refused-skip-old-1.html';
+      const textOf = (name: string): string => readFileSync(join(dir, name), 'utf8');
+      expect(textOf('report.html')).toContain(`{"text":"1 of 1 (stuck)","link":"${report}"}`);
+      expect(textOf(report)).toContain('"servers":["nats-server 2.14.0"]');
+      expect(textOf(report)).toContain('--nats-server 2.14.0');
+      const cells = [
+        { failed: 1, symptoms: ['stuck'], report },
+        { held: 1, report: null },
+      ];
       expect((json as Comparison).rows).toMatchObject([{ result: 'better', cells }]);
       expect(code).toBe(0);
       const shown = blockOf('README.md', 'no worse').split('\n').slice(1, 4);
@@ -180,6 +188,16 @@ onServers('streams on servers', () => {
     const { code } = await run(scenarioOf({ duration: '1m' }), '--time-limit', '1s');
     expect(code).toBe(2);
   });
+
+  it.concurrent(
+    'a run writes events, and the report that lockstep report makes of them',
+    async () => {
+      const { code, dir } = await run(scenarioOf({ faults: [{ stop: 'r1', at: '1ms' }] }));
+      const page = readFileSync(join(dir, 'report.html'), 'utf8');
+      expect([code, page]).toEqual([0, expect.stringContaining('"kind":"stop","slot":"n1"')]);
+      expect((await lockstep(['report', dir, '--out', '-'])).stdout).toBe(page);
+    },
+  );
 
   it.concurrent.each([
     [{ streams: [{ config: { name: 'S', max_mgs: 5 } }] }, /streams\[0\]: nats-server .*max_mgs/],

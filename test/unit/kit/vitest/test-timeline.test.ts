@@ -1,6 +1,7 @@
 /** What the report of a failed test with servers gets from its faults, histories and error. */
 import { describe, expect, it } from 'vitest';
 import { checkSet } from '../../../../src/kit/history/set.js';
+import { suspectNear } from '../../../../src/kit/received/fault-marks.js';
 import { FaultLog } from '../../../../src/kit/service/fault-log.js';
 import type { TimedEvent } from '../../../../src/run/events.js';
 import { Histories, recordHistory } from '../../../../src/kit/vitest/histories.js';
@@ -15,17 +16,17 @@ function violations(events: readonly TimedEvent[]): unknown[] {
 }
 
 describe('vitest: the timeline of a test', () => {
-  it('a wrong state is placed at the fault that its error names', () => {
+  it('a wrong state is placed at the fault that its check names, whatever the error says', () => {
     const log = new FaultLog();
     using histories = new Histories(log.zeroMs);
     log.add({ fault: 'kill', on: 'n1' }, undefined, log.zeroMs + 1_000);
     log.add({ fault: 'kill', on: 'shop', detail: ' on n2' }, undefined, log.zeroMs + 2_000);
+    const marks = log.marks('ORDERS', [{ seq: 6, atMs: log.zeroMs + 1_500 }]);
+    const of = { stream: 'ORDERS', consumer: null };
+    log.suspect(of, [suspectNear(marks, { first: 1, last: 1 }, 'an earlier finding')]);
+    log.suspect(of, [suspectNear(marks, { first: 7, last: 7 }, 'as if seq 7 was lost')]);
     const line = 'as if seq 7 was lost, after the kill of shop on n2 at 2 s';
-    const events = new Timeline(log).events(
-      run,
-      `toMatchFold: failed\n  ${line}\n  a: 1`,
-      histories,
-    );
+    const events = new Timeline(log).events(run, 'the kill of n1 at 1 s', histories);
     expect(violations(events)).toEqual([[2_000, 'state', line]]);
     expect(events.at(-1)!.body).toMatchObject({ kind: 'failure', replay: run.replay });
   });

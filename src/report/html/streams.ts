@@ -1,0 +1,32 @@
+/** The results of a run with `streams` as a table. */
+import { listOf, numberOf, textOf, type Json } from '../../base/json.js';
+import { grouped } from '../../base/text.js';
+import type { TextTable } from './bench-types.js';
+
+const HEAD = ['stream', 'result', 'kind', 'acknowledged', 'read back', 'from', 'consumers'];
+
+/** Streams that did not pass come first. Null: the run had no `streams`. */
+export function streamsTable(summary: Json): TextTable | null {
+  const streams = listOf(summary['streams']);
+  if (streams.length === 0) return null;
+  const hasHeld = (stream: Json): number => Number(stream['verdict'] === 'held');
+  const rows = streams.toSorted((one, other) => hasHeld(one) - hasHeld(other)).map(rowOf);
+  const columns = rows.some((row) => row.at(-1) !== '') ? HEAD.length : HEAD.length - 1;
+  return { head: HEAD.slice(0, columns), rows: rows.map((row) => row.slice(0, columns)) };
+}
+
+function rowOf(stream: Json): string[] {
+  const { name, symptom, verdict, traits, acknowledged, matched, servers, consumers } = stream;
+  const deliveries = listOf(consumers).map(
+    (each) => `${textOf(each['name'])}: ${grouped(numberOf(each['delivered']))} delivered`,
+  );
+  return [
+    textOf(name),
+    textOf(symptom) || textOf(verdict),
+    textOf(traits),
+    grouped(numberOf(acknowledged)),
+    grouped(numberOf(matched)),
+    Array.isArray(servers) ? servers.map(textOf).join(', ') : '',
+    deliveries.join(', '),
+  ];
+}

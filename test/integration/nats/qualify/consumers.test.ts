@@ -1,0 +1,66 @@
+/** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
+import { afterEach, expect, it, vi } from 'vitest';
+import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
+import { pullUntil } from '../../../../src/nats/jetstream/pull.js';
+import { findServer } from '../../../../src/nats/servers/binary.js';
+import { planStreams } from '../../../../src/qualify/plan.js';
+import { runStreams, type StreamsRun } from '../../../../src/qualify/run.js';
+import { Testbed } from '../../../../src/testbed/testbed.js';
+import { onServers } from '../../../support/nats/runs.js';
+
+type Harm = (admin: JetStreamAdmin, signal: AbortSignal) => Promise<void>;
+
+async function run(fields: object, harm?: Harm): Promise<StreamsRun> {
+  const raw = { version: 1, name: 'a', duration: '2s', ...fields };
+  const plan = planStreams({ raw, where: () => 'a' }, { readFile: () => '', canUpgrade: false });
+  const start = vi.spyOn(Testbed, 'start');
+  const over = new AbortController();
+  let harming: Promise<void> | undefined;
+  const begin = async (): Promise<void> => {
+    const bed = (await start.mock.results[0]!.value) as Testbed;
+    await using admin = await JetStreamAdmin.open(bed.settings);
+    await harm?.(admin, over.signal);
+  };
+  const result = await runStreams(plan, {
+    setup: { binary: findServer(process.env)! },
+    signal: new AbortController().signal,
+    onPhase: (phase) => void (phase === 'publishing' && (harming = begin())),
+  });
+  over.abort();
+  await harming;
+  return result;
+}
+
+onServers('consumers of a scenario', () => {
+  afterEach(() => vi.restoreAllMocks());
+
+  it('a consumer steps down, another server leads it, and it delivers everything', async () => {
+    const { summary, events } = await run({
+      streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books', 'mail'] }],
+      faults: [{ consumerStepDown: 'books', at: '500ms' }],
+    });
+    const [{ acknowledged, consumers }] = summary.streams as [(typeof summary.streams)[0]];
+    expect(summary).toMatchObject({ verdict: 'held', faults: [{ status: 'installed' }] });
+    expect(consumers.map(({ delivered }) => delivered)).toEqual([acknowledged, acknowledged]);
+    const leadersOf = (name: string): Set<string> =>
+      new Set(
+        events.flatMap(({ body }) =>
+          body.kind === 'leader' && body.consumer === name ? body.slot : [],
+        ),
+      );
+    expect([leadersOf('books').size, leadersOf('mail').size]).toEqual([2, 1]);
+  });
+
+  it.each<[string, string, Harm]>([
+    ['vanished', 'violated', (admin) => admin.deleteConsumer('S', 'books')],
+    [
+      'undelivered',
+      'stalled',
+      (admin, signal) => pullUntil(admin, { stream: 'S', name: 'books' }, () => undefined, signal),
+    ],
+  ])('%s is found', async (symptom, verdict, harm) => {
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
+    const { summary } = await run({ servers: 1, streams, expect: { stallAtMost: '3s' } }, harm);
+    expect(summary).toMatchObject({ verdict, streams: [{ symptom }] });
+  });
+});
