@@ -71,7 +71,7 @@ export class TestedConsumer {
     try {
       await admin.consumerInfo(this.stream, this.name);
       const owed = [...held].flatMap(([seq, message]) =>
-        message === null || message.seq === null || this.#delivered.has(message) ? [] : seq,
+        message !== null && this.#isOwed(message) ? seq : [],
       );
       // A limit may have removed some of them since.
       let stored = 0;
@@ -90,5 +90,9 @@ export class TestedConsumer {
             text: `${title} does not answer (${toErrorData(error).message})`,
           };
     }
+  }
+
+  #isOwed(message: Published): boolean {
+    return message.seq !== null && !this.#delivered.has(message);
   }
 }

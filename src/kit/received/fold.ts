@@ -77,7 +77,7 @@ export async function checkFold<State, Message = StreamMessage>(
   const onSuspect = (suspect: Suspect): void => void suspects.push(suspect);
   const folding = { ...(published as Published<Message>), fold, from, equals, onSuspect };
   const report = compareWithFold(state, folding);
-  if (isStream(source)) source.suspect(suspects);
+  if (isStream(source) && report.verdict !== 'unknown') source.suspect(suspects);
   return report;
 }
 

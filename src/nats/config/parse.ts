@@ -70,7 +70,9 @@ class Parser {
     const root: Scope = new Map();
     this.#scopes.push(root);
     let isInBraces = false;
-    for (scanner.skipSpaceAndComments(); scanner.next !== ''; scanner.skipSpaceAndComments()) {
+    for (;;) {
+      scanner.skipSpaceAndComments();
+      if (scanner.next === '') return root;
       if (!isInBraces && scanner.take('{')) isInBraces = true;
       else if (scanner.take('}')) {
         if (!isInBraces) this.#expectEnd();
@@ -80,7 +82,6 @@ class Parser {
         if (this.#endValue('\n;,', '}')) isInBraces = false;
       }
     }
-    return root;
   }
 
   /** A server overlooks one brace too many at the end of a file. */

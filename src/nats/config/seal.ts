@@ -8,7 +8,7 @@ import { readInput } from '../../io/input-file.js';
 import { readText, shownPath, type ReadFile } from '../../io/source.js';
 
 import { parseConfig } from './parse.js';
-import { SETTINGS, type Action, type Rule } from './rules.js';
+import { SETTINGS, type Rule } from './rules.js';
 import { isBlock, isList, isUnset, type Block, type Setting, type Value } from './values.js';
 
 /**
@@ -128,7 +128,7 @@ class Sealer {
   }
 
   #apply(rule: Rule, setting: Setting, path: string): Setting | null {
-    const action: Action = (this.#accounts === 'own' && rule.withOwnAccounts) || rule.action;
+    const action = this.#accounts === 'own' ? (rule.withOwnAccounts ?? rule.action) : rule.action;
     const isOwnMatter = action === 'leaveOut' || path === 'cluster' || path === 'resolver';
     if (this.#others === 'keep' && isOwnMatter) return this.#whole(setting, path);
     if (action === 'replace' || action === 'leaveOut') {

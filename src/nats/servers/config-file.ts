@@ -17,7 +17,7 @@ type Plan = Omit<ServerPlan, 'file'>;
 
 const NAME = 'server.conf';
 /** Prefix of an error about the configuration. The lines after it report more of them. */
-const SAYS = /^nats-server: /;
+const SAYS = 'nats-server: ';
 /** Prefix of a later fatal error, in the log. */
 const FATAL = /^.* \[FTL\] /;
 const PLACE = /^.*\/server\.conf:(\d+):\d+: /;
@@ -102,7 +102,7 @@ export class ConfigFile {
   refusalIn(log: string): LockstepError | null {
     if (this.#sealed === undefined) return null;
     const lines = log.trimEnd().split(/\s*\n/);
-    const at = lines.findLastIndex((line) => SAYS.test(line));
+    const at = lines.findLastIndex((line) => line.startsWith(SAYS));
     return this.#refusal(at === -1 ? lines.slice(-1) : lines.slice(at), this.#settings);
   }
 

@@ -98,17 +98,21 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   'docs/server-bugs.md': {
     'lockstep run nats/refused-skip': 'test/integration/nats/qualify/streams.test.ts',
   },
+  'docs/streams.md': {
+    'version: 1': 'test/unit/qualify/plan.test.ts',
+    'lockstep run ours.yaml': "needs the reader's files",
+    'faults:': 'test/unit/qualify/plan.test.ts',
+  },
   'docs/upgrades.md': {
     '$ lockstep nats install': 'takes minutes: the test of the README runs one recipe',
-    'version: 1': 'test/unit/qualify/plan.test.ts',
     'lockstep nats compare': "needs the reader's files",
-    'faults:': 'test/unit/qualify/plan.test.ts',
     '$ lockstep sweep --on nats':
       'takes minutes: test/integration/nats/qualify/streams.test.ts sweeps a recipe',
   },
   'docs/service.md': {
     'import { ': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',
     'SearchError: failed': 'test/e2e/examples/search.test.ts',
+    'test.override(': 'test/integration/nats/kit/upgrade.test.ts',
     'passed at ': 'examples/checkout.test.ts prints it',
   },
   'docs/start.md': {

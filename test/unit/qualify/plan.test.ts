@@ -131,11 +131,11 @@ describe('a scenario with streams', () => {
   });
 
   it('the example of the manual is valid', () => {
-    const text = blockOf('docs/upgrades.md', 'version: 1');
+    const text = blockOf('docs/streams.md', 'version: 1');
     const readFile = (): string => readInput('test/fixtures/nats/ORDERS.info.json');
     const plan = planStreams(parseSource(text, 'docs'), { ...OPTIONS, readFile });
     expect(plan.streams).toHaveLength(2);
-    const listed = text.replace('faults: generated\n', blockOf('docs/upgrades.md', 'faults:'));
+    const listed = text.replace('faults: generated\n', blockOf('docs/streams.md', 'faults:'));
     const { faults } = planStreams(parseSource(listed, 'docs'), { readFile, canUpgrade: true });
     expect(faults.map(({ action }) => action.kind)).toEqual(['update', 'kill', 'upgrade']);
   });

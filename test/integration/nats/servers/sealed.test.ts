@@ -85,7 +85,9 @@ async function expectPlainServer(
   writeFileSync(join(dir, 'nats.conf'), `host: "127.0.0.1"\n${port}\n${lines}\n`);
   const words = ['-c', join(dir, 'nats.conf')];
   const server = new OwnedProcess(findServer(process.env)!, words, join(dir, 'log'));
-  onTestFinished(async () => void (await server.end('SIGKILL')));
+  onTestFinished(async () => {
+    await server.end('SIGKILL');
+  });
   await expect.poll(() => outside.effects(), { timeout: 20_000 }).toContain(effect);
 }
 

@@ -90,7 +90,7 @@ function watch(): Seen {
     const { servers } = bed;
     const stat = `/proc/${servers.server('n1').pid!}/stat`;
     const timer = setInterval(() => {
-      if (/\) T /.test(readFileSync(stat, 'utf8'))) seen.conditions.add('n1 is stopped');
+      if (readFileSync(stat, 'utf8').includes(') T ')) seen.conditions.add('n1 is stopped');
       if (servers.isCutOff('n1')) seen.conditions.add('n1 is cut off');
     }, 5);
     const dispose = bed[Symbol.asyncDispose].bind(bed);

@@ -63,6 +63,7 @@ describe('received messages: published messages', () => {
     expect(await compareReceived(PUBLISHED, PUBLISHED, hasher)).toEqual({
       counts: { ok: 5, ...NONE },
       named: [],
+      suspects: [],
       unknown: [],
       uncompared: 0,
     });
