@@ -24,7 +24,9 @@ onServers('examples: a wrong service is found', () => {
     expect(message).toMatch(/^report: \.lockstep\/\S+\/report\.html$/m);
     const [text = ''] = message!.split(/^ +at /m);
     expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
-    expect(text).toMatch(/^replay: LOCKSTEP_SEED=1 LOCKSTEP_ON=nats npx vitest run /m);
+    expect(text).toMatch(
+      /^replay: LOCKSTEP_NATS_SERVER=2\.\S+ LOCKSTEP_SEED=1 LOCKSTEP_ON=nats npx vitest run /m,
+    );
     expect(message).toMatch(
       /^logs: \.lockstep\/\S+: log-\w+\.txt, log-n1\.txt, log-n2\.txt, log-n3\.txt$/m,
     );

@@ -15,6 +15,7 @@ import {
 /** Commands that give no verdict on a system. Every other command needs cases. */
 const WITHOUT_VERDICT = [
   'bench',
+  'check',
   'completion',
   'completion-server',
   'init',

@@ -234,7 +234,9 @@ onServers('the search', () => {
         { outDir, natsOptions: { config, login } },
       );
       await expect(failing).rejects.toThrow(
-        `counted twice\nreport: ${join(outDir, 'report.html')}`,
+        new RegExp(
+          `counted twice\non nats-server 2\\.\\S+\nreport: ${join(outDir, 'report.html')}`,
+        ),
       );
       const read = (name: string): string => readFileSync(join(outDir, name), 'utf8');
       expect(readdirSync(outDir).filter((name) => read(name).includes(login.password))).toEqual([]);

@@ -68,7 +68,7 @@ onServers('a service test through an upgrade', () => {
           [{ upgrade: 'n1' }, 'upgrade cannot happen: natsOptions.upgradeTo names no server'],
           [{ kill: 'n2' }, 'inject.kill: "r2" is not one of'],
           [{ slow: 'n1' }, 'slow cannot happen: a server cannot be slowed down'],
-          [{ kill: 'n1', at: '1s' }, /^at: /],
+          [{ kill: 'n1', at: '1s' }, '"at" is not a known key'],
         ] as const)
           await expect(nats.inject(fault as ServerFaultText)).rejects.toThrow(text);
         expect(nats.faults).toEqual([]);

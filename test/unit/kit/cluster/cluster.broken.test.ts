@@ -1,6 +1,11 @@
 /** The matchers and waits of a cluster, against simulated clusters and scripted drivers. */
 import type { Assertion } from 'vitest';
-import { startCluster, type Cluster, type PlayResult } from '../../../../src/index.js';
+import {
+  startCluster,
+  type Cluster,
+  type ErrorData,
+  type PlayResult,
+} from '../../../../src/index.js';
 import '../../../../src/kit/vitest/index.js';
 import {
   brokenSystems,
@@ -172,6 +177,21 @@ brokenSystems(
   'toHaveElected',
   matched((is) => is.toHaveElected({ times: 2, atLeast: 1 }), ['no fault']),
 );
+
+/** A leader that proposes a skip of this length as one batch. */
+function skipping(commands: number, refused: ErrorData | null = null): () => Promise<Outcome> {
+  const run = scripted((driver) => {
+    const batch = { term: 2, first: 1, last: commands, count: commands, refused };
+    driver.replica('r1', { kind: 'propose', what: 'skips', ...batch });
+  });
+  return async () => outcomeOfMatcher(await run(), (is) => is.toSkipInBatches({ atMost: 10_000 }));
+}
+
+brokenSystems('toSkipInBatches', {
+  correct: { 'a batch of 10,000': skipping(10_000) },
+  broken: { 'a batch of 10,001': skipping(10_001) },
+  nothingHappened: { 'the only batch is refused': skipping(5, { code: 'overrun', message: '' }) },
+});
 
 function waited(act: Act, wait: Act): () => Promise<Outcome> {
   return async () => {
