@@ -43,7 +43,7 @@ function chartsOf(report: ReportData): Chart[] {
   const applied = of(({ applied: values }) => values);
   const all: Chart[] = [
     { title: `Last sequence of each replica${ofStream}`, series: of(({ last }) => last) },
-    { title: `Messages${ofStream} stored per second`, series: of(rate) },
+    { title: 'Messages stored per second', series: of(rate) },
     { title: 'Longest response time, in ms', series: [responseTimesOf(report)] },
     {
       title: 'Raft log: commit index and applied index (dashed)',

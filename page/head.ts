@@ -28,12 +28,12 @@ export function head(view: View): HTMLElement {
     el('p', { class: 'about' }, aboutOf(report)),
     ...headline(view),
   ];
-  const [, ...changes] = report.servers;
-  if (changes.length > 0) parts.push(el('p', { class: 'about' }, changes.join('; ')));
   if (verdict === 'failed') parts.push(el('pre', { tabindex: 0 }, reasons.join('\n')));
   else if (reasons.length > 0) {
     parts.push(el('ul', { class: 'reasons' }, ...reasons.map((text) => el('li', {}, text))));
   }
+  const [, ...changes] = report.servers;
+  if (changes.length > 0) parts.push(el('p', { class: 'about' }, changes.join('; ')));
   if (replay !== '')
     parts.push(el('p', { class: 'replay' }, 'Run it again: ', el('code', {}, replay)));
   return el('header', {}, ...parts);

@@ -5,7 +5,7 @@ import { jsonLine, listed, printable } from '../base/text.js';
 import { parsePositiveDuration } from '../base/units.js';
 import { settlesWithin, unlessAborted } from '../io/waits.js';
 import { sealFile, type SealedConfig } from '../nats/config/seal.js';
-import { defaultBinary } from '../nats/servers/binary.js';
+import { binaryOf, defaultBinary } from '../nats/servers/binary.js';
 import { CLUSTER_SIZES, NatsCluster, type ClusterSize } from '../nats/servers/cluster.js';
 import type { NatsServer } from '../nats/servers/server.js';
 import { EXIT } from '../run/types.js';
@@ -15,6 +15,7 @@ export interface UpFlags {
   readonly servers: string;
   readonly for?: string;
   readonly config?: string;
+  readonly natsServer?: string;
   readonly json?: boolean;
 }
 
@@ -76,11 +77,15 @@ async function requestOf(flags: UpFlags): Promise<UpRequest> {
   const servers = CLUSTER_SIZES.find((size) => String(size) === flags.servers);
   if (servers === undefined) throw usageError('--servers', flags.servers, '1, 3 or 5');
   const forMs = flags.for === undefined ? null : parsePositiveDuration('--for', flags.for);
+  const { natsServer } = flags;
+  const binary = await (natsServer === undefined
+    ? defaultBinary()
+    : binaryOf('--nats-server', natsServer));
   const sealed =
     flags.config === undefined
       ? undefined
       : sealFile(flags.config, { option: '--config', accounts: 'file' });
-  return { servers, forMs, sealed, binary: await defaultBinary() };
+  return { servers, forMs, sealed, binary };
 }
 
 function placesOf({ version, urls, servers }: NatsCluster): object {

@@ -62,6 +62,19 @@ export function checkChanges(where: string, changes: Json): void {
   checkFeatures(where, changes);
 }
 
+/** Errors: usage, if a correct server could delete these consumers, or refuse lockstep's reader. */
+export function checkConsumerLimits(where: string, config: Json, consumers: number): void {
+  if (consumers === 0) return;
+  if (numberOf(objectOf(config['consumer_limits'])['inactive_threshold']) > 0) {
+    const why = 'its inactive_threshold lets the servers delete a consumer during a fault';
+    throw ruleError(`${where}.consumer_limits`, `${why}; write consumer_limits: null`);
+  }
+  const most = numberOf(config['max_consumers']);
+  if (most <= 0 || most > consumers) return;
+  const why = 'lockstep needs one more consumer to read the replicas';
+  throw ruleError(`${where}.max_consumers`, `${why}; write ${consumers + 1}`);
+}
+
 /** The name of the stream that this one mirrors; null: it is not a mirror. */
 export function originOf(config: Json): string | null {
   return textOf(objectOf(config['mirror'])['name']) || null;

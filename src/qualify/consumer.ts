@@ -3,6 +3,7 @@
  * every acknowledged message that its stream still holds. It may deliver one more than once.
  */
 import { toErrorData } from '../base/errors.js';
+import { numberOf, objectOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -14,6 +15,9 @@ import type { Obstacle } from './recovery.js';
 
 /** A delivery that a fault has lost is repeated after this time. */
 const ACK_WAIT_NS = 2e9;
+const BATCH = 1_000;
+/** A new leader of a consumer may briefly report no work. After this time its report is final. */
+const FINAL_AFTER_MS = 3_000;
 
 export interface ConsumerResult {
   readonly name: string;
@@ -25,9 +29,12 @@ export interface ConsumerResult {
 export class TestedConsumer {
   readonly stream: string;
   readonly name: string;
+  batch = BATCH;
   readonly #ledger: Ledger;
   readonly #delivered = new Set<Published>();
   #deliveries = 0;
+  /** Since when it has reported no work although it owes a message; null: it does not. */
+  #idleSinceMs: number | null = null;
 
   constructor(stream: string, name: string, ledger: Ledger) {
     this.stream = stream;
@@ -41,9 +48,11 @@ export class TestedConsumer {
   }
 
   /** Errors: timeout, originRefused. */
-  create(admin: JetStreamAdmin): Promise<void> {
+  async create(admin: JetStreamAdmin): Promise<void> {
     const config = { durable_name: this.name, ack_policy: 'explicit', ack_wait: ACK_WAIT_NS };
-    return withRetries(() => admin.createDurable(this.stream, config));
+    const created = await withRetries(() => admin.createDurable(this.stream, config));
+    // The servers' configuration may set a limit.
+    this.batch = Math.min(BATCH, numberOf(objectOf(created['config'])['max_batch']) || BATCH);
   }
 
   /** Resolves after the signal. */
@@ -69,7 +78,9 @@ export class TestedConsumer {
   ): Promise<Obstacle | null> {
     const title = `its consumer ${this.name}`;
     try {
-      await admin.consumerInfo(this.stream, this.name);
+      const info = await admin.consumerInfo(this.stream, this.name);
+      const isIdle = info['num_pending'] === 0 && info['num_ack_pending'] === 0;
+      this.#idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
       const owed = [...held].flatMap(([seq, message]) =>
         message !== null && this.#isOwed(message) ? seq : [],
       );
@@ -79,6 +90,11 @@ export class TestedConsumer {
         if (seq > stored) stored = (await admin.messageFrom(this.stream, seq))?.seq ?? Infinity;
         if (seq !== stored) continue;
         const lacks = `${counted(owed.length - at, 'message')}, from ${grouped(seq)}`;
+        if (performance.now() - (this.#idleSinceMs ?? Infinity) > FINAL_AFTER_MS)
+          return {
+            symptom: 'skipped',
+            text: `${title} has no work left, and never delivered ${lacks}`,
+          };
         return { symptom: 'undelivered', text: `${title} has not delivered ${lacks}` };
       }
       return null;

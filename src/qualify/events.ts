@@ -10,8 +10,8 @@ import type { StreamResult } from './judge.js';
 const SAMPLES_MAX = 500_000;
 
 export class StreamsEvents {
-  readonly #zeroMs = Date.now();
-  readonly #startedMs = performance.now();
+  #zeroMs = Date.now();
+  #startedMs = performance.now();
   readonly #events: TimedEvent[] = [];
   /** By stream. */
   readonly #progress = new Map<string, TimedEvent[]>();
@@ -21,6 +21,12 @@ export class StreamsEvents {
 
   get nowMs(): number {
     return performance.now() - this.#startedMs;
+  }
+
+  /** Times count from here. */
+  begin(): void {
+    this.#zeroMs = Date.now();
+    this.#startedMs = performance.now();
   }
 
   readonly add = (body: RunEventBody, agoMs = 0): void => {

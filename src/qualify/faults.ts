@@ -3,7 +3,7 @@ import { getOrInsert } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
-import { duration } from '../base/text.js';
+import { counted, duration, listed } from '../base/text.js';
 import { passes } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { complaintOf } from '../nats/servers/monitor.js';
@@ -34,6 +34,8 @@ export interface FaultOutcome {
   server: string | null;
   /** For a partition: the separated replicas. */
   links?: string;
+  /** For a fault that acts on no single server: its consumer, or its streams. */
+  readonly on?: string;
   /** The streams of which that server held a copy, by its role. */
   roles: Record<string, 'leader' | 'follower'>;
   reason: string | null;
@@ -199,7 +201,7 @@ export class FaultSchedule {
     const progress = this.#progress.get(id)!;
     const { outcome } = progress;
     const server = slot === null ? null : bed.serverOf(slot);
-    const lane = server ?? (links === undefined ? 'cluster' : null);
+    const lane = server ?? outcome.on ?? (links === undefined ? 'cluster' : null);
     onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     if (state === 'healed') {
       progress.overMs ??= atMs;
@@ -235,12 +237,18 @@ export class FaultSchedule {
   }
 }
 
+function subjectOf({ action, streams }: StreamFaultPlan): Pick<FaultOutcome, 'on'> {
+  if (action.kind === 'consumerStepDown') return { on: action.consumer ?? 'consumers' };
+  if (action.kind !== 'update') return {};
+  return { on: streams.length > 2 ? counted(streams.length, 'stream') : listed(streams) };
+}
+
 function progressOf(fault: StreamFaultPlan): Progress {
   const { id, action } = fault;
   const unknown = { atMs: null, server: null, roles: {}, reason: null };
   return {
     fault,
-    outcome: { id, kind: action.kind, status: 'uncovered', ...unknown },
+    outcome: { id, kind: action.kind, status: 'uncovered', ...unknown, ...subjectOf(fault) },
     status: 'waiting',
     atMs: null,
     overMs: null,

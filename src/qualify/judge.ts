@@ -133,7 +133,7 @@ class StreamJudge {
       reasons.push(undecided(`${obstacle.text}, and a server does not answer at all`));
     else if (obstacle !== null)
       reasons.push({
-        verdict: obstacle.symptom === 'vanished' ? 'violated' : 'stalled',
+        verdict: ['vanished', 'skipped'].includes(obstacle.symptom) ? 'violated' : 'stalled',
         ...obstacle,
       });
     const doubts = reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : [];

@@ -16,7 +16,15 @@ import { issueError } from '../scenario/schema-errors.js';
 import type { FaultPlan } from '../scenario/types.js';
 import { cannotOnServers } from '../testbed/effects.js';
 import { matches } from '../verify/selection.js';
-import { checkChanges, configOf, filled, originOf, replicasOf, selectionOf } from './config.js';
+import {
+  checkChanges,
+  checkConsumerLimits,
+  configOf,
+  filled,
+  originOf,
+  replicasOf,
+  selectionOf,
+} from './config.js';
 import type { StreamConfig } from './config.js';
 import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
@@ -156,6 +164,7 @@ function planStream(
 ): StreamPlan {
   const { config, publish, consumers = [] } = stream;
   checkConsumers(`${where}.consumers`, consumers);
+  checkConsumerLimits(`${where}.config`, config, consumers.length);
   const named = (name: string | null) => all.find((other) => other.config.name === name);
   if (named(config.name) !== stream)
     throw ruleError(`${where}.config.name`, `another stream is named ${plain(config.name)}`);
@@ -268,6 +277,9 @@ function planFaults(
     }
     if (action.kind !== 'update') continue;
     checkChanges(`${where}.update`, action.changes);
+    for (const { config, consumers = [] } of streams)
+      if (own.includes(config.name))
+        checkConsumerLimits(`${where}.update`, action.changes, consumers.length);
     checkReplicas(`${where}.update`, replicasOf(action.changes), run.replicas);
   }
   checkReferences(planned.map((plan): Written => ({ where: plan.where, plan })));

@@ -16,7 +16,7 @@ import type { Copy } from './check.js';
 import type { TestedStream } from './stream.js';
 
 export type ProgressSymptom =
-  'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated' | 'undelivered';
+  'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated' | 'undelivered' | 'skipped';
 
 export interface Obstacle {
   readonly symptom: ProgressSymptom;
@@ -140,7 +140,8 @@ export class Recovery {
     for (;;) {
       const startedMs = now();
       const obstacle = await attempt();
-      if (obstacle === null) return null;
+      // No wait can bring a skipped message, but a limit could remove it and so hide the loss.
+      if (obstacle === null || obstacle.symptom === 'skipped') return obstacle;
       const progress = progressOf();
       if (progress > best.progress) best = { progress, atMs: now() };
       if (startedMs > best.atMs + stallAtMostMs)

@@ -52,8 +52,10 @@ export interface StreamsRun {
   readonly summary: StreamsSummary;
   /** The logs and configurations of the servers, by name. Empty if the run passed. */
   readonly serverFiles: ReadonlyMap<string, string>;
-  /** In order, in milliseconds since the servers were started. */
+  /** In order, in milliseconds since the servers were ready. */
   readonly events: readonly TimedEvent[];
+  /** The end of the run, on the same clock. */
+  readonly endMs: number;
 }
 
 export interface RunOptions {
@@ -92,7 +94,13 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     elapsedMs: Math.round(performance.now() - startedMs),
   };
   const events = runner.events.all(streams);
-  return { plan, summary, events, serverFiles: verdict === 'held' ? new Map() : serverFiles };
+  return {
+    plan,
+    summary,
+    events,
+    endMs: runner.events.nowMs,
+    serverFiles: verdict === 'held' ? new Map() : serverFiles,
+  };
 }
 
 /** Why a run proves less than it should, apart from its findings; null: it does not. */
@@ -163,6 +171,7 @@ class Runner {
     const plan = this.#plan;
     const signal = this.#signal;
     const { servers } = bed.servers;
+    this.events.begin();
     for (const { name, untilDied } of servers) {
       this.events.add({ kind: 'process', slot: name, what: 'server', state: 'ready' });
       void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));

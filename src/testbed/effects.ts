@@ -165,7 +165,9 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
   metaStepDown: {
     how: 'Sends the request as the system account.',
     notExternal: 'it requires the system account',
-    apply: (_, { deployment }) => deployment.stepDownMeta!(),
+    refuses: (_, { workload, replicas }) =>
+      workload === 'streams' && replicas === 1 ? 'a single server has no meta leader' : null,
+    apply: (_, context) => context.deployment.stepDownMeta!(context),
   },
   dropConsumer: {
     how: "Kills and restarts the origin's server, which keeps the consumer in memory.",

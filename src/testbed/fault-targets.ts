@@ -2,6 +2,7 @@
 import type { Json } from '../base/json.js';
 import type { Slot } from '../base/member.js';
 import type { NatsCluster } from '../nats/servers/cluster.js';
+import type { NatsServer } from '../nats/servers/server.js';
 import type { Injection } from '../run/faults/lifecycle.js';
 import type { ActionOf, ContentChange, FaultPlan } from '../scenario/types.js';
 
@@ -14,8 +15,10 @@ export interface FaultedServers {
   readonly upgradeTo?: string | undefined;
   /** Returns why no fault may fire at this moment; null: one may. */
   refuses?(): Promise<string | null>;
-  /** Makes JetStream's meta leader step down. Errors: timeout, originRefused. */
-  stepDownMeta?(): Promise<void>;
+  /** Resolves when another server is JetStream's meta leader. Errors: those of moveLeader. */
+  stepDownMeta?(context: StepDownContext): Promise<boolean>;
+  /** Called when a server runs again. Errors: harness, if an upgrade did not take effect. */
+  checkRestart?(server: NatsServer): Promise<void>;
   /** Name of the server that holds a slot's copy. */
   serverOf(slot: Slot): string;
 }

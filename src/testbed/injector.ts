@@ -33,11 +33,16 @@ export interface ServerInjectorOptions {
   readonly onProcess?: (event: Omit<ProcessEvent, 'kind'>) => void;
 }
 
+export interface InjectedFault extends FaultPlan {
+  /** A partition is made even if its servers are down, so that they start into it. */
+  readonly evenIfDown?: true;
+}
+
 /** How a fault waits for its target, such as a leader or a server that is down. */
 export interface TargetWait {
   readonly withinMs: number;
-  /** Updates the view of the streams before each attempt. */
-  readonly look: () => Promise<void>;
+  /** Updates the view of the streams before each attempt; null: the fault needs none. */
+  readonly look: (() => Promise<void>) | null;
 }
 
 type End = (server: NatsServer) => Promise<void>;
@@ -81,9 +86,13 @@ export class ServerInjector {
     return this.#lifecycle.active.length === 0 && !servers.some((each) => each.isInTransition);
   }
 
-  /** Returns false if the fault has nothing to act on at this moment. An event has its outcome. */
-  async inject(fault: FaultPlan): Promise<boolean> {
-    const refusal = (await this.#options.deployment.refuses?.()) ?? null;
+  /**
+   * Returns false if the fault has nothing to act on at this moment. An event has its outcome. On
+   * lockstep's own servers, its effect begins before this call returns.
+   */
+  async inject(fault: InjectedFault): Promise<boolean> {
+    const { deployment } = this.#options;
+    const refusal = deployment.refuses === undefined ? null : await deployment.refuses();
     if (refusal !== null) return this.#refused(fault, refusal);
     const effect = effectOf(fault.action.kind);
     invariant(typeof effect !== 'string', 'an unsupported fault is never due');
@@ -103,10 +112,10 @@ export class ServerInjector {
   }
 
   /** Tries until the fault has a target. False: it had none in time, or before `release`. */
-  async injectWhenPossible(fault: FaultPlan, { withinMs, look }: TargetWait): Promise<boolean> {
+  async injectWhenPossible(fault: InjectedFault, { withinMs, look }: TargetWait): Promise<boolean> {
     const deadlineMs = performance.now() + withinMs;
     do {
-      await look();
+      if (look !== null) await look();
       if (await this.inject(fault)) return true;
     } while (performance.now() < deadlineMs && (await passes(RETRY_MS, this.#released.signal)));
     return false;
@@ -219,8 +228,12 @@ export class ServerInjector {
     const restart = async (): Promise<void> => {
       this.#reportProcess(server, 'starting');
       await server.restart();
-      this.ended.delete(slot);
-      this.#downtimes.delete(slot);
+      try {
+        await this.#options.deployment.checkRestart?.(server);
+      } finally {
+        this.ended.delete(slot);
+        this.#downtimes.delete(slot);
+      }
       this.#reportProcess(server, 'ready');
     };
     return (downtime.restarted ??= restart());
@@ -235,9 +248,11 @@ export class ServerInjector {
     return deployment.servers!.server(deployment.serverOf(slot));
   }
 
-  #view(fault: FaultPlan): ClusterView<{ readonly slot: Slot }> {
+  #view(fault: InjectedFault): ClusterView<{ readonly slot: Slot }> {
     const { slots, streams, deployment } = this.#options;
-    const living = slots.filter((slot) => !this.ended.has(slot)).map((slot) => ({ slot }));
+    const living = slots
+      .filter((slot) => fault.evenIfDown ?? !this.ended.has(slot))
+      .map((slot) => ({ slot }));
     const leader = streams.leader(fault);
     return {
       slots,

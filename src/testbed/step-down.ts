@@ -1,4 +1,7 @@
-/** A step-down on real servers. It has happened once another server leads. */
+/**
+ * A step-down on real servers. It has happened once another server leads, unless another fault took
+ * the leader away that was asked. Then its successor is asked.
+ */
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { formatDuration } from '../base/units.js';
 import { passes } from '../io/waits.js';
@@ -6,7 +9,7 @@ import { passes } from '../io/waits.js';
 /** A leader that still leads after this time is asked again, because it may have been re-elected. */
 const ASK_AGAIN_MS = 2_000;
 
-/** The Raft group of a stream or a consumer. */
+/** The Raft group of a stream, of a consumer or of JetStream itself. */
 export interface Group {
   readonly name: string;
   /** The server that leads; null: none does; false: the group has one replica now. */
@@ -18,38 +21,66 @@ export interface Patience {
   readonly withinMs: number;
   readonly everyMs: number;
   readonly signal: AbortSignal;
-  /** A user's cluster gets a single request. */
-  readonly asksOnce?: boolean;
+  /**
+   * The process id of a server; null: it is down, frozen or cut off. Not given: the servers are a
+   * user's, and get a single request.
+   */
+  readonly processOf?: ((server: string) => number | null) | undefined;
+}
+
+interface Request {
+  readonly leader: string;
+  readonly pid: number | null | undefined;
+  readonly atMs: number;
+  /** False: it was refused, or another fault has hit its server. */
+  counts: boolean;
 }
 
 /**
- * Returns false if the group has one replica.
+ * Returns the time of the request that moved the leader, as `performance.now`; null: the group has
+ * one replica.
  *
- * Errors: timeout, with the last state seen; usage; with `asksOnce`, those of the request.
+ * Errors: timeout, with the last state seen; usage; on a user's servers, those of the request.
  */
-export async function moveLeader(group: Group, patience: Patience): Promise<boolean> {
-  const { withinMs, everyMs, signal, asksOnce = false } = patience;
+export async function moveLeader(group: Group, patience: Patience): Promise<number | null> {
+  const { withinMs, everyMs, signal, processOf } = patience;
   const deadlineMs = performance.now() + withinMs;
-  let asked: { readonly leader: string; readonly atMs: number } | null = null;
+  let asked: Request | null = null;
   let seen = 'no leader';
   do {
     try {
       const leader = await group.leader();
-      if (leader === false) return false;
-      if (leader !== null && asked !== null && leader !== asked.leader) return true;
+      if (leader === false) return null;
+      if (asked !== null && processOf?.(asked.leader) !== asked.pid) asked.counts = false;
+      if (leader !== null && asked?.counts === true && leader !== asked.leader) return asked.atMs;
       seen = leader === null ? 'no leader' : `${leader} leads`;
-      const isDue: boolean =
-        asked === null || (!asksOnce && performance.now() - asked.atMs > ASK_AGAIN_MS);
-      if (leader === null || !isDue) continue;
-      asked = { leader, atMs: performance.now() };
-      await group.askToStepDown();
+      if (leader === null || !isDue(asked, leader, patience)) continue;
+      const pid: Request['pid'] = processOf?.(leader);
+      asked = { leader, pid, atMs: performance.now(), counts: pid !== null };
+      await ask(group, asked);
     } catch (error) {
       const { code, message } = toErrorData(error);
-      if (asksOnce || code === 'usage' || code === 'harness') throw error;
+      if (processOf === undefined || code === 'usage' || code === 'harness') throw error;
       seen = message;
     }
   } while (performance.now() < deadlineMs && (await passes(everyMs, signal)));
   const waited = signal.aborted ? 'until the end' : formatDuration(withinMs);
   const text = `waited ${waited} for another server to lead ${group.name}; last seen: ${seen}`;
   throw new LockstepError('timeout', text);
+}
+
+function isDue(asked: Request | null, leader: string, { processOf }: Patience): boolean {
+  if (asked === null) return true;
+  if (processOf === undefined) return false;
+  return asked.leader !== leader || performance.now() - asked.atMs > ASK_AGAIN_MS;
+}
+
+/** A request without a response may have taken effect. */
+async function ask(group: Group, request: Request): Promise<void> {
+  try {
+    await group.askToStepDown();
+  } catch (error) {
+    request.counts &&= toErrorData(error).code === 'timeout';
+    throw error;
+  }
 }

@@ -6,7 +6,7 @@ import type { FaultPlan } from '../scenario/types.js';
 import type { AskAdmin } from './client.js';
 import type { FaultedStreams, StepDownContext } from './fault-targets.js';
 import type { ClusterMonitor } from './monitor.js';
-import { moveLeader, type Group } from './step-down.js';
+import type { Group } from './step-down.js';
 import type { Testbed } from './testbed.js';
 
 /** Many groups share these looks. One alone is looked at most often. */
@@ -91,17 +91,9 @@ export class StreamFaults implements FaultedStreams {
     return followers.length > 0 || (await this.#options.isReplicated(stream)) ? leader : false;
   }
 
-  /** The fault counts from its requests, once every group has another leader. */
   async #moveLeaders(groups: readonly Group[], context: StepDownContext): Promise<boolean> {
-    const { signal, now, confirm } = context;
-    const askedMs = now();
+    const { bed, withinMs } = this.#options;
     const everyMs = Math.min(LOOK_EVERY_MS.most, LOOK_EVERY_MS.least * groups.length);
-    const patience = { withinMs: this.#options.withinMs, everyMs, signal };
-    const results = await Promise.allSettled(groups.map((group) => moveLeader(group, patience)));
-    const failed = results.find((result) => result.status === 'rejected');
-    if (failed !== undefined) throw failed.reason;
-    const hasMoved = results.some((result) => result.status === 'fulfilled' && result.value);
-    if (hasMoved) confirm(askedMs);
-    return hasMoved;
+    return await bed.moveLeaders(groups, context, { withinMs, everyMs });
   }
 }

@@ -3,7 +3,10 @@
  * starts them sealed, and knows their accounts, their health, their crashes and their logs.
  */
 import { randomUUID } from 'node:crypto';
+import { maxOf } from '../base/collections.js';
+import { LockstepError } from '../base/errors.js';
 import type { Slot } from '../base/member.js';
+import { plain } from '../base/one-line.js';
 import type { ServerSummary } from '../base/server-summary.js';
 import { textIn } from '../io/directory.js';
 import { accountsConfig, SYSTEM_USER, type Account } from '../nats/config/accounts.js';
@@ -12,16 +15,19 @@ import { settingsFor, type Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { versionOf } from '../nats/servers/binary.js';
 import { NatsCluster } from '../nats/servers/cluster.js';
-import { complaintOf } from '../nats/servers/monitor.js';
+import { complaintOf, isMetaLeader } from '../nats/servers/monitor.js';
+import type { NatsServer } from '../nats/servers/server.js';
 import type { StartOptions } from '../run/driver.js';
-import type { FaultedServers } from './fault-targets.js';
+import type { FaultedServers, StepDownContext } from './fault-targets.js';
 import { untilRouted } from './routes.js';
+import { moveLeader, type Group, type Patience } from './step-down.js';
 import { MET, until, type Look } from './until.js';
 
 /** The account of a run. */
 export const ACCOUNT = 'LOCKSTEP';
 const USER = 'lockstep';
 const HEALTH_EVERY_MS = 100;
+const META_STEP_DOWN = { withinMs: 60_000, everyMs: 25 };
 
 /** The programs of the servers, and their configuration. */
 export interface ServerSetup {
@@ -61,6 +67,7 @@ export class Testbed implements FaultedServers, AsyncDisposable {
   readonly password: string;
   readonly #options: TestbedOptions;
   readonly #upgradeVersion: string | null;
+  #isUpgraded = false;
 
   private constructor(
     servers: NatsCluster,
@@ -92,9 +99,8 @@ export class Testbed implements FaultedServers, AsyncDisposable {
   }
 
   get summary(): ServerSummary {
-    const { version, servers } = this.servers;
-    const isUpgraded = servers.some(({ binary }) => binary === this.upgradeTo);
-    const upgradeTo = isUpgraded ? this.#upgradeVersion : null;
+    const { version } = this.servers;
+    const upgradeTo = this.#isUpgraded ? this.#upgradeVersion : null;
     return { version, upgradeTo, config: this.#options.sealed?.changes ?? null };
   }
 
@@ -114,9 +120,62 @@ export class Testbed implements FaultedServers, AsyncDisposable {
     return `r${server.slice(1)}`;
   }
 
-  async stepDownMeta(): Promise<void> {
-    await using admin = await JetStreamAdmin.open(this.#settingsOf(SYSTEM_USER));
-    await admin.stepDownMeta();
+  /** The process id of a server; null: it is down, frozen or cut off. */
+  readonly processOf = (name: string): number | null => {
+    const { isUp, pid } = this.servers.server(name);
+    return isUp && !this.servers.isCutOff(name) ? pid : null;
+  };
+
+  /**
+   * Confirms the fault once every group has another leader, at the time of the last request that
+   * this took. False: none has several replicas. Errors: those of moveLeader.
+   */
+  async moveLeaders(
+    groups: readonly Group[],
+    { signal, now, confirm }: StepDownContext,
+    times: Pick<Patience, 'withinMs' | 'everyMs'>,
+  ): Promise<boolean> {
+    const patience = { ...times, signal, processOf: this.processOf };
+    const results = await Promise.allSettled(groups.map((group) => moveLeader(group, patience)));
+    const requests = results.flatMap((result) => {
+      if (result.status === 'rejected') throw result.reason;
+      return result.value ?? [];
+    });
+    if (requests.length > 0) confirm(now() - (performance.now() - maxOf(requests)));
+    return requests.length > 0;
+  }
+
+  stepDownMeta(context: StepDownContext): Promise<boolean> {
+    const reachable = (): NatsServer[] =>
+      this.servers.servers.filter(({ name }) => this.processOf(name) !== null);
+    const group = {
+      name: 'JetStream',
+      leader: async () => {
+        const servers = reachable();
+        const leads = await Promise.all(servers.map(isMetaLeader));
+        return servers[leads.indexOf(true)]?.name ?? null;
+      },
+      askToStepDown: async () => {
+        const servers = reachable().map(({ url }) => url);
+        await using admin = await JetStreamAdmin.open({
+          ...this.#settingsOf(SYSTEM_USER),
+          servers,
+        });
+        await admin.stepDownMeta();
+      },
+    };
+    return this.moveLeaders([group], context, META_STEP_DOWN);
+  }
+
+  /** Asks a server that was upgraded for its version. Errors: harness, if it is another one. */
+  async checkRestart(server: NatsServer): Promise<void> {
+    if (server.binary !== this.upgradeTo) return;
+    const { version } = await server.monitor<{ readonly version: string }>('varz');
+    if (version !== this.#upgradeVersion) {
+      const text = `${server.name} runs ${plain(version)} after its upgrade to ${this.#upgradeVersion!}`;
+      throw new LockstepError('harness', text);
+    }
+    this.#isUpgraded = true;
   }
 
   /** Waits until the servers form one cluster. Errors: harness. */

@@ -88,7 +88,8 @@ function addUpCommand(nats: Command): void {
     .description('start a throw-away cluster with JetStream; Ctrl-C stops and removes it')
     .option('--servers <n>', '1, 3 or 5', '3')
     .option('--for <duration>', 'stop after this long')
-    .option('--config <file>', "lines for every server's configuration: accounts, users, TLS")
+    .option('--nats-server <server>', 'a path, or a version from lockstep nats install')
+    .option('--config <file>', 'a nats.conf, whose accounts, TLS and limits every server gets')
     .option('--json', 'print where the servers are as one line of JSON')
     .action(async (flags: UpFlags) => {
       const { natsUp } = await import('../nats-up.js');

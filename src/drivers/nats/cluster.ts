@@ -109,10 +109,13 @@ export class DrivenCluster implements RunningCluster {
       leader: () => observer.leader(),
       lastOf: (_, slot) => observer.lastOf(slot),
       gone: (slot) => observer.gone(slot),
-      stepDown: ({ confirm, signal }, preferred) => {
+      stepDown: async ({ confirm, signal }, preferred) => {
         const group = {
           name: names.mirror,
-          leader: () => observer.leader(),
+          leader: () => {
+            const slot = observer.leader();
+            return slot === null ? null : this.#deployment.serverOf(slot);
+          },
           // The run must know of the fault before its election, which may overtake the response.
           askToStepDown: async () => {
             await observer.watchingLeader(confirm, admin.stepDown(names.mirror, preferred));
@@ -120,7 +123,7 @@ export class DrivenCluster implements RunningCluster {
           },
         };
         const times = { withinMs: this.targetWaitMs, everyMs: LOOK_EVERY_MS };
-        return moveLeader(group, { ...times, signal, asksOnce: bed === null });
+        return (await moveLeader(group, { ...times, signal, processOf: bed?.processOf })) !== null;
       },
       origin: {
         stepDown: () => admin.stepDown(names.origin, null),

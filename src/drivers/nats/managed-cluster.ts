@@ -10,8 +10,10 @@ import { budgetText } from '../../nats/budgets.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import type { NatsCluster } from '../../nats/servers/cluster.js';
 import { groupOn, streamOn } from '../../nats/servers/monitor.js';
+import type { NatsServer } from '../../nats/servers/server.js';
 import { isAtLeast } from '../../nats/version.js';
 import type { StreamNames } from '../../run/driver.js';
+import type { StepDownContext } from '../../testbed/fault-targets.js';
 import { ACCOUNT, Testbed, type TestbedOptions } from '../../testbed/testbed.js';
 import type { Deployment } from './deployment.js';
 import type { ReplicaObservation } from './observer.js';
@@ -80,8 +82,12 @@ export class ManagedCluster implements Deployment {
     return this.bed.summary;
   }
 
-  stepDownMeta(): Promise<void> {
-    return this.bed.stepDownMeta();
+  stepDownMeta(context: StepDownContext): Promise<boolean> {
+    return this.bed.stepDownMeta(context);
+  }
+
+  checkRestart(server: NatsServer): Promise<void> {
+    return this.bed.checkRestart(server);
   }
 
   serverOf(slot: Slot): string {

@@ -57,8 +57,10 @@ export interface Place {
   readonly settings: Settings;
   /** Knows the credentials of the servers. */
   readonly redactor: Redactor;
-  /** @param isSpent  no further test may use the servers; otherwise the account has no streams */
-  readonly release: (isSpent: boolean) => Promise<void>;
+  /** No test that begins later may use these servers. */
+  readonly retire: () => void;
+  /** Called when the test is over. */
+  readonly release: () => Promise<void>;
 }
 
 export interface Log {
@@ -113,7 +115,7 @@ export class NatsFixture implements AsyncDisposable {
       isUnderFault: () => this.#armed !== null && this.#armed.state !== 'armed',
     };
     this.parts.waits.tell();
-    this.#servers = new ServerFaults(bed, this.account, this.parts);
+    this.#servers = new ServerFaults(place, this.account, this.parts);
     this.#serverLogs = cluster.servers.map(({ name, logFile: path }) => {
       return { name, path, from: statSync(path).size };
     });
@@ -330,13 +332,12 @@ export class NatsFixture implements AsyncDisposable {
   }
 
   /**
-   * Servers that ended by themselves. A failure of the test is then not the service's fault.
+   * Servers that crashed, or did not stop or start. A failure of the test is then not the service's fault.
    *
    * @internal
    */
   get crashed(): string[] {
-    const dead = this.#place.bed.crashes.filter(({ hasDied }) => hasDied);
-    return dead.map(({ server, text }) => `nats-server ${server} ${text}`);
+    return this.#place.bed.crashes.map(({ server, text }) => `nats-server ${server} ${text}`);
   }
 
   /** @internal */
@@ -379,15 +380,17 @@ export class NatsFixture implements AsyncDisposable {
       const problems = await healings.all();
       await this.#servers.healAll();
       if (problems.length > 0) throw new LockstepError('harness', problems.join('; '));
+      if (this.crashed.length > 0) return;
       await this.#place.bed.untilJoined();
       const names = await client.requestWithRetries((admin) => admin.streamNames());
       await Promise.all(
         names.map((name) => client.requestWithRetries((admin) => admin.deleteStream(name))),
       );
-      isClean = !this.#servers.hasSpentServers;
+      isClean = true;
     } finally {
+      if (!isClean) this.#place.retire();
       await disposeAll([this.#proxies, client]);
-      await this.#place.release(!isClean);
+      await this.#place.release();
       if (this.#folder !== null) rmSync(this.#folder, { recursive: true, force: true });
     }
   }

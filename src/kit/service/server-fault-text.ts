@@ -1,6 +1,6 @@
 /** The argument of `nats.inject`: a fault of the catalog, without a trigger. */
 import type * as z from 'zod';
-import { ruleError } from '../../base/errors.js';
+import { ruleError, usageError } from '../../base/errors.js';
 import { slotsOf } from '../../base/member.js';
 import { FAULT_KINDS, factsOf, isMemberKind } from '../../scenario/faults/catalog.js';
 import { planFault } from '../../scenario/faults/parse.js';
@@ -42,7 +42,7 @@ export function planServerFault(
 ): { plan: FaultPlan; streams: readonly string[] | null } {
   const result = schema.safeParse(raw);
   if (!result.success) throw issueError(result.error.issues, raw, schema);
-  const { stream, ...text } = withSlots(result.data);
+  const { stream, ...text } = withSlots(result.data, replicas);
   const [plan] = planFault('inject', { ...text, at: '0ms' }, slotsOf(replicas), {
     seed: 1,
     replicas,
@@ -73,11 +73,15 @@ export function namesRole({ action, target }: FaultPlan): boolean {
   return links.kind === 'isolate' ? isRole(links.who) : !['sides', 'all'].includes(links.kind);
 }
 
-/** Replaces the names of servers in the target by those of their slots. */
-function withSlots(text: ServerFaultText): ServerFaultText {
+/** Replaces the names of servers in the target by those of their slots. Errors: usage. */
+function withSlots(text: ServerFaultText, servers: number): ServerFaultText {
+  const slotOf = (name: string, number: string): string => {
+    if (slotsOf(servers).includes(`r${number}`)) return `r${number}`;
+    throw usageError('inject', name, servers === 1 ? 'n1' : `one of n1 to n${servers}`);
+  };
   const renamed = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(renamed);
-    return typeof value === 'string' ? value.replaceAll(/\bn(?=\d+\b)/g, 'r') : value;
+    return typeof value === 'string' ? value.replaceAll(/\bn(\d+)\b/g, slotOf) : value;
   };
   const kinds = FAULT_KINDS.filter(
     (kind) => isMemberKind(kind) || factsOf(kind).strikes === 'links',

@@ -4,12 +4,12 @@ import { objectOf, type Json } from '../../base/json.js';
 import { slotsOf, type Slot } from '../../base/member.js';
 import { listed } from '../../base/text.js';
 import { formatDuration, parsePositiveDuration } from '../../base/units.js';
-import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { checkKeys, nearest, refusal } from '../../io/usage-errors.js';
 import { isReplicated } from '../../nats/jetstream/descriptions.js';
 import type { ClusterEvent, FaultEvent } from '../../run/driver.js';
 import { endsMember, isLinkAction } from '../../scenario/faults/catalog.js';
 import type { FaultAction, FaultKind, FaultPlan } from '../../scenario/types.js';
-import { ServerInjector } from '../../testbed/injector.js';
+import { ServerInjector, type InjectedFault } from '../../testbed/injector.js';
 import { ClusterMonitor } from '../../testbed/monitor.js';
 import { StreamFaults } from '../../testbed/stream-faults.js';
 import type { Testbed } from '../../testbed/testbed.js';
@@ -17,6 +17,7 @@ import { timestamp } from './clock.js';
 import { Consumer } from './consumer.js';
 import type { Injection } from './fault-log.js';
 import type { Lasting } from './healings.js';
+import type { Place } from './nats-fixture.js';
 import { namesRole, planServerFault, type ServerFaultText } from './server-fault-text.js';
 import { Stream } from './stream.js';
 import type { TestParts } from './test-parts.js';
@@ -49,18 +50,22 @@ interface Requested {
 
 /** @internal */
 export class ServerFaults {
-  /** Whether a fault has changed the servers' files or programs, so no other test may use them. */
-  hasSpentServers = false;
   readonly #bed: Testbed;
+  readonly #retire: Place['retire'];
   readonly #parts: TestParts;
   readonly #monitor: ClusterMonitor;
   readonly #injector: ServerInjector;
   readonly #requested = new Map<string, Requested>();
 
   /** @param account  null: the user's configuration determines it */
-  constructor(bed: Testbed, account: string | null, parts: TestParts) {
+  constructor(
+    { bed, retire }: Pick<Place, 'bed' | 'retire'>,
+    account: string | null,
+    parts: TestParts,
+  ) {
     const { client, faults, servers } = parts;
     this.#bed = bed;
+    this.#retire = retire;
     this.#parts = parts;
     this.#monitor = new ClusterMonitor(bed.servers.servers, account);
     const streams = new StreamFaults({
@@ -95,21 +100,19 @@ export class ServerFaults {
   async inject(text: ServerFaultText): Promise<() => Promise<void>> {
     const { plan, streams } = this.#plan(text);
     const needsStreams = namesRole(plan) || OF_STREAMS.includes(plan.action.kind);
-    const all = (): Promise<string[]> =>
-      this.#parts.client.requestWithRetries((admin) => admin.streamNames());
-    return await this.#inject(plan, streams ?? (needsStreams ? await all() : []));
+    return await this.#inject(plan, needsStreams ? await this.#streamsFor(plan, streams) : []);
   }
 
   async kill(name: ServerName, options: Lasting): Promise<void> {
     const restartAfter = lengthOf('kill', options);
-    await this.inject({ kill: await this.#running(name), restartAfter });
+    await this.inject({ kill: this.#running(await this.#find(name)), restartAfter });
   }
 
   async stop(name: ServerName, options: ServerStop): Promise<void> {
     checkKeys('stop', options, ['for', 'lameDuck']);
     const { lameDuck = false, ...lasting } = options;
     const restartAfter = lengthOf('stop', lasting);
-    await this.inject({ stop: await this.#running(name), lameDuck, restartAfter });
+    await this.inject({ stop: this.#running(await this.#find(name)), lameDuck, restartAfter });
   }
 
   async start(name: ServerName): Promise<void> {
@@ -120,7 +123,7 @@ export class ServerFaults {
   async rollingRestart(): Promise<void> {
     for (const name of this.#parts.servers) {
       if (this.#bed.upgradeTo === undefined) await this.stop(name, { lameDuck: true });
-      else await this.inject({ upgrade: await this.#running(name) });
+      else await this.inject({ upgrade: this.#running(await this.#find(name)) });
       await this.start(name);
       await this.untilHealthy();
     }
@@ -128,7 +131,7 @@ export class ServerFaults {
 
   async freeze(name: ServerName, options: Lasting): Promise<void> {
     const length = lengthOf('freeze', options);
-    await this.#hold({ freeze: await this.#running(name), for: length });
+    await this.#hold({ freeze: this.#running(await this.#find(name)), for: length });
   }
 
   async thaw(name: ServerName): Promise<void> {
@@ -157,7 +160,7 @@ export class ServerFaults {
     if (!(await this.#isReplicated(stream, consumer)))
       throw ruleError('stepDown', `${of.name} has one replica, so no other server can lead it`);
     const kind = consumer === null ? { stepDown: 'leader' } : { consumerStepDown: consumer };
-    await this.inject({ ...kind, stream });
+    await this.#inject(this.#plan(kind).plan, [stream]);
   }
 
   /** Errors: harness, timeout. */
@@ -165,9 +168,10 @@ export class ServerFaults {
     return this.#bed.untilHealthy();
   }
 
-  /** Errors: harness. */
-  healAll(): Promise<void> {
-    return this.#injector.healAll();
+  /** A server that has crashed is not started again. Errors: harness. */
+  async healAll(): Promise<void> {
+    if (this.#bed.crashes.length === 0) await this.#injector.healAll();
+    else this.#injector.release();
   }
 
   /** Without `for`, the fault lasts until it is healed. */
@@ -176,7 +180,11 @@ export class ServerFaults {
     const action = (
       text.for === undefined ? { ...plan.action, forMs: 0 } : plan.action
     ) as FaultAction;
-    return this.#inject({ ...plan, action }, [], on);
+    return this.#inject(
+      { ...plan, action, ...(isLinkAction(action) && { evenIfDown: true }) },
+      [],
+      on,
+    );
   }
 
   #plan(text: ServerFaultText): ReturnType<typeof planServerFault> {
@@ -189,7 +197,7 @@ export class ServerFaults {
   }
 
   async #inject(
-    unnamed: FaultPlan,
+    unnamed: InjectedFault,
     streams: readonly string[],
     on?: string,
   ): Promise<() => Promise<void>> {
@@ -197,14 +205,13 @@ export class ServerFaults {
     const { kind } = plan.action;
     const requested: Requested = { plan, streams, on, outcome: null, healed: () => undefined };
     this.#requested.set(plan.id, requested);
-    this.hasSpentServers ||= kind === 'upgrade' || kind === 'wipe' || kind === 'truncate';
-    const look = (): Promise<void> =>
-      namesRole(plan) ? this.#monitor.refresh() : Promise.resolve();
+    if (kind === 'upgrade' || kind === 'wipe' || kind === 'truncate') this.#retire();
+    const look = namesRole(plan) ? () => this.#monitor.refresh() : null;
     await this.#injector.injectWhenPossible(plan, { withinMs: WITHIN_MS, look });
     const { outcome } = requested;
     this.#checkNotOver();
     if (outcome?.state !== 'installed') {
-      const why = outcome?.reason ?? `it was not possible within ${formatDuration(WITHIN_MS)}`;
+      const why = outcome?.reason ?? `it had no target within ${formatDuration(WITHIN_MS)}`;
       throw new LockstepError(
         outcome?.state === 'skipped' ? 'usage' : 'timeout',
         `${kind}: ${why}`,
@@ -216,6 +223,27 @@ export class ServerFaults {
       if (endsMember(kind))
         await Promise.all([...ended].map((slot) => this.#injector.restart(slot)));
     };
+  }
+
+  /** The named streams, or else all of the test. Errors: usage, if they lack what the fault names. */
+  async #streamsFor(
+    { action }: FaultPlan,
+    named: readonly string[] | null,
+  ): Promise<readonly string[]> {
+    const all = await this.#parts.client.requestWithRetries((admin) => admin.streamNames());
+    const stray = named?.find((name) => !all.includes(name));
+    if (stray !== undefined)
+      throw refusal('inject.stream', stray, `a stream of this test${nearest(stray, all)}`);
+    const streams = named ?? all;
+    if (streams.length === 0)
+      throw ruleError('inject', `${action.kind} needs a stream; create one first`);
+    if (action.kind !== 'consumerStepDown') return streams;
+    const known = (
+      await Promise.all(streams.map((name) => this.#replicatedConsumers(name)))
+    ).flat();
+    if (known.some((name) => name === (action.consumer ?? name))) return streams;
+    const rule = `${listed(streams)} has no such consumer with several replicas`;
+    throw ruleError('inject.consumerStepDown', `${rule}${nearest(action.consumer ?? '', known)}`);
   }
 
   #record(event: ClusterEvent): void {
@@ -235,7 +263,10 @@ export class ServerFaults {
     if (action.kind === 'stepDown') return { ...ofLeader, on: listed(streams) };
     if (action.kind === 'metaStepDown') return { ...ofLeader, on: 'JetStream' };
     if (action.kind === 'consumerStepDown')
-      return { ...ofLeader, on: `consumer ${action.consumer ?? `* of ${listed(streams)}`}` };
+      return {
+        ...ofLeader,
+        on: action.consumer === null ? 'each consumer' : `consumer ${action.consumer}`,
+      };
     if (isLinkAction(action))
       return { fault: 'cut', on: on ?? links!.text.replaceAll(/\br(?=\d)/g, 'n') };
     if (action.kind === 'update') return { fault: 'update', on: listed(streams) };
@@ -276,8 +307,7 @@ export class ServerFaults {
   }
 
   /** Errors: usage. */
-  async #running(name: ServerName): Promise<Slot> {
-    const slot = await this.#find(name);
+  #running(slot: Slot): Slot {
     const server = this.#bed.servers.server(this.#bed.serverOf(slot));
     if (server.pid === null) throw new LockstepError('usage', `${server.name} is not running`);
     return slot;

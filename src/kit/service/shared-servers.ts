@@ -117,16 +117,27 @@ export class SharedServers implements AsyncDisposable {
     }
     const account = accounts?.take() ?? null;
     this.#tests.set(bed, tests + 1);
-    const release = async (isSpent: boolean): Promise<void> => {
+    const release = async (): Promise<void> => {
       if (account !== null) accounts?.give(account);
-      await this.#release(bed, isSpent);
+      await this.#release(bed);
+    };
+    const retire = (): void => {
+      if (!this.#spent.has(bed)) this.#bed = null;
+      this.#spent.add(bed);
     };
     const redactor = new Redactor(this.#setup.sealed?.secrets);
     redactor.add(this.#login.password ?? '');
     const user = account === null ? null : { user: account, pass: bed.password };
-    const place = { bed, user, settings: this.#settingsOf(bed, account), redactor, release };
+    const place = {
+      bed,
+      user,
+      settings: this.#settingsOf(bed, account),
+      redactor,
+      retire,
+      release,
+    };
     return await NatsFixture.open(place).catch(async (error: unknown) => {
-      await release(false);
+      await release();
       throw error;
     });
   }
@@ -155,14 +166,10 @@ export class SharedServers implements AsyncDisposable {
   }
 
   /** Spent servers end with their last test. */
-  async #release(bed: Testbed, isSpent: boolean): Promise<void> {
+  async #release(bed: Testbed): Promise<void> {
     if (bed.summary.upgradeTo !== null) this.#summary = bed.summary;
     const tests = this.#tests.get(bed)! - 1;
     this.#tests.set(bed, tests);
-    if (isSpent && !this.#spent.has(bed)) {
-      this.#spent.add(bed);
-      this.#bed = null;
-    }
     if (tests > 0 || !this.#spent.has(bed)) return;
     this.#tests.delete(bed);
     await bed[Symbol.asyncDispose]();

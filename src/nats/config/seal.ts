@@ -158,9 +158,8 @@ class Sealer {
     if (isList(value)) return value.map((each) => this.#value(each, rule, path, setting));
     if (!isUnset(value)) return value;
     // The rest of a password that begins with a dollar sign must not be printed.
-    const isShown = rule.action !== 'secret' || /^[A-Z][A-Z\d_]*$/.test(value.unset);
-    const variable = isShown ? `$${plain(value.unset)}` : 'its variable';
-    const advice = 'set it in the environment, or put the value in quotes';
+    const variable = rule.action === 'secret' ? 'its variable' : `$${plain(value.unset)}`;
+    const advice = 'set it in the environment; only text in quotes may begin with $';
     throw new LockstepError(
       'usage',
       `${setting.place!}: ${path}: ${variable} is not set; ${advice}`,

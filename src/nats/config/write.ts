@@ -9,6 +9,7 @@ export interface WrittenConfig {
   readonly places: readonly (string | null)[];
 }
 
+const INDENT_MAX = 12;
 /** What a quoted string cannot hold as it is. */
 const ESCAPED = /["\\]|[^ -~\x80-\u{10ffff}]|\p{Surrogate}/gu;
 
@@ -33,16 +34,21 @@ export function writeConfig(root: Block, secrets: 'written' | 'hidden'): Written
   const addValue = (indent: string, head: string, value: Value, place: string | null): void => {
     if (isBlock(value)) {
       add(`${indent}${head}{`, place);
-      addSettings(value, `${indent}  `);
+      addSettings(value, deeper(indent));
       add(`${indent}}`, place);
     } else if (isList(value)) {
       add(`${indent}${head}[`, place);
-      for (const each of value) addValue(`${indent}  `, '', each, place);
+      for (const each of value) addValue(deeper(indent), '', each, place);
       add(`${indent}]`, place);
     } else add(`${indent}${head}${scalarText(value)}`, place);
   };
   addSettings(root, '');
   return { text: `${lines.join('\n')}\n`, places };
+}
+
+/** With a limit, so that nesting does not multiply the size of a file. */
+function deeper(indent: string): string {
+  return `${indent}  `.slice(0, INDENT_MAX);
 }
 
 /** Keys have no escapes. One with both kinds of quotes was written without any. */

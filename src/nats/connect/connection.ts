@@ -4,6 +4,7 @@
  * and no server is asked more often than it should be.
  */
 import { isIP } from 'node:net';
+import { checkServerIdentity as checkIdentity } from 'node:tls';
 import { connect, type ConnectionOptions, type NatsConnection, type TlsOptions } from 'nats';
 import type { LockstepError } from '../../base/errors.js';
 import { interrupted, unlessAborted } from '../../io/waits.js';
@@ -74,6 +75,7 @@ function optionsOf(settings: Settings, dials: Dials, reconnector: Reconnector): 
   const { timeoutMs, inboxPrefix } = settings;
   const authenticator = authenticatorsOf(settings);
   const tls = tlsOf(settings);
+  const checkServerIdentity = identityCheck(settings.servers);
   return {
     name: 'lockstep',
     timeout: timeoutMs,
@@ -84,14 +86,34 @@ function optionsOf(settings: Settings, dials: Dials, reconnector: Reconnector): 
     reconnectDelayHandler: reconnector.pauseMs,
     ignoreAuthErrorAbort: true,
     ...(authenticator.length === 0 ? {} : { authenticator }),
-    ...(tls === null ? {} : { tls: { ...tls, signal: dials.signal } as TlsOptions }),
+    ...(tls === null
+      ? {}
+      : { tls: { ...tls, signal: dials.signal, checkServerIdentity } as TlsOptions }),
     ...(inboxPrefix === null ? {} : { inboxPrefix }),
   };
 }
 
+/**
+ * nats 2.29 gives Node no name for a server that is known by its IP address, and Node then expects
+ * `localhost`. A certificate for that address is right too.
+ */
+function identityCheck(servers: readonly string[]): typeof checkIdentity {
+  const addresses = servers.map(hostOf).filter((host) => isIP(host) !== 0);
+  return (name, certificate) => {
+    const isRight = (host: string): boolean => checkIdentity(host, certificate) === undefined;
+    return name === 'localhost' && addresses.some(isRight)
+      ? undefined
+      : checkIdentity(name, certificate);
+  };
+}
+
+function hostOf(server: string): string {
+  return new URL(server).hostname.replace(/^\[|\]$/g, '');
+}
+
 /** The host name to send in the TLS handshake. A router may choose the server by it. */
 function tlsNameOf(server: string, { tls }: ConnectionOptions): Pick<ConnectionOptions, 'tls'> {
-  const hostname = new URL(server).hostname.replace(/^\[|\]$/g, '');
+  const hostname = hostOf(server);
   if (tls === undefined || tls === null || isIP(hostname) !== 0) return {};
   return { tls: { ...tls, servername: hostname } as TlsOptions };
 }

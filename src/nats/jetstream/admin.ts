@@ -65,9 +65,9 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   async createDurable(
     stream: string,
     config: Json & { readonly durable_name: string },
-  ): Promise<void> {
+  ): Promise<Json> {
     const subject = `CONSUMER.DURABLE.CREATE.${stream}.${config.durable_name}`;
-    await this.request(subject, { stream_name: stream, config });
+    return await this.request(subject, { stream_name: stream, config });
   }
 
   async stepDownConsumer(stream: string, consumer: string): Promise<void> {

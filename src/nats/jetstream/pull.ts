@@ -7,12 +7,19 @@ import type { JetStreamAdmin } from './admin.js';
 /** A request is lost with its server or leader, so a new one follows when it expires. */
 const PULL_MS = 250;
 /** Far less than a server lets wait for one client. */
-const REQUEST = JSON.stringify({ batch: 1_000, max_bytes: 8_388_608, expires: PULL_MS * 1e6 });
+const BYTES_MAX = 8_388_608;
+
+export interface Pulled {
+  readonly stream: string;
+  readonly name: string;
+  /** The most messages that one request may ask for. */
+  readonly batch: number;
+}
 
 /** Resolves after the signal. */
 export async function pullUntil(
   { connection, prefix }: JetStreamAdmin,
-  { stream, name }: { readonly stream: string; readonly name: string },
+  { stream, name, batch }: Pulled,
   onPayload: (payload: Uint8Array) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -26,7 +33,8 @@ export async function pullUntil(
     },
   });
   const subject = `${prefix}.CONSUMER.MSG.NEXT.${stream}.${name}`;
-  do attempt(() => connection.publish(subject, REQUEST, { reply }));
+  const request = JSON.stringify({ batch, max_bytes: BYTES_MAX, expires: PULL_MS * 1e6 });
+  do attempt(() => connection.publish(subject, request, { reply }));
   while (await passes(PULL_MS, signal));
   subscription.unsubscribe();
 }

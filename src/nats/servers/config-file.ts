@@ -21,6 +21,8 @@ const SAYS = 'nats-server: ';
 /** Prefix of a later fatal error, in the log. */
 const FATAL = /^.* \[FTL\] /;
 const PLACE = /^.*\/server\.conf:(\d+):\d+: /;
+/** The server prints a value of the wrong type whole, with any passwords in it. */
+const WRONG_VALUE = /(?<=\bgot ).*|(map)?\[.*0x.*/;
 const ERRORS_SHOWN = 3;
 const CHECK_WITHIN_MS = 20_000;
 
@@ -115,8 +117,7 @@ export class ConfigFile {
         .replace(SAYS, '')
         .replace(FATAL, ''),
     );
-    // The server prints a value of the wrong type whole, with any passwords in it.
-    const told = errors.slice(0, ERRORS_SHOWN).map((line) => line.replace(/(map)?\[.*0x.*/, '…'));
+    const told = errors.slice(0, ERRORS_SHOWN).map((line) => line.replace(WRONG_VALUE, '…'));
     const why = inOneLine(new Redactor(secrets).redact(told.join('; ')));
     return new LockstepError('usage', `${option} ${changes.file}: nats-server refuses it: ${why}`);
   }

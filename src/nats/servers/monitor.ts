@@ -63,6 +63,12 @@ export async function streamsOn(
   );
 }
 
+/** Whether the server reports itself as JetStream's meta leader. */
+export async function isMetaLeader(server: NatsServer): Promise<boolean> {
+  const answer = await server.monitor<Json>('jsz').catch(() => null);
+  return objectOf(answer?.['meta_cluster'])['leader'] === server.name;
+}
+
 /** Why the server's `/healthz` is not ok; null: it is. */
 export async function complaintOf(server: NatsServer): Promise<string | null> {
   const answer = await server.monitor<Json>('healthz').catch(() => null);

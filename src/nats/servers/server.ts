@@ -370,6 +370,7 @@ export class NatsServer implements AsyncDisposable {
     if (server !== this.#process) return;
     // Its log says why it ended.
     this.keep();
+    this.#config?.hideSecrets();
     this.#onDeath();
   }
 
@@ -381,6 +382,8 @@ export class NatsServer implements AsyncDisposable {
       configFile === undefined
         ? sealed
         : sealFile(configFile, { option: 'configFile', accounts: 'file' });
+    // The file may have been edited.
+    if (configFile !== undefined) this.#confirmed = null;
     const plan = { name, dir, ports, jetStream, membership, tags, lines: this.#lines };
     this.#config = new ConfigFile(plan, this.#sealed);
     return this.#config;

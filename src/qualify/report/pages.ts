@@ -1,5 +1,5 @@
 /** The HTML reports of runs with `streams`, and the pages that lead to them. */
-import { changeLines } from '../../base/config-changes.js';
+import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
 import { serverText } from '../../base/server-summary.js';
 import { counted, duration, grouped } from '../../base/text.js';
 import { version } from '../../io/version.js';
@@ -14,7 +14,10 @@ import { seenText, shrunkText, type StreamsSweepSummary } from './sweep.js';
 const TONES = { 'no worse': 'held', worse: 'violated', inconclusive: 'inconclusive' } as const;
 
 /** All events of a run, from `run` to `summary`. */
-export function eventsOf({ plan, summary, events }: StreamsRun, replay: string): TimedEvent[] {
+export function eventsOf(
+  { plan, summary, events, endMs }: StreamsRun,
+  replay: string,
+): TimedEvent[] {
   const { name, seed, upgradeTo, config, streams } = summary;
   const server = { version: summary.version, upgradeTo, config };
   const reasons = [
@@ -28,7 +31,7 @@ export function eventsOf({ plan, summary, events }: StreamsRun, replay: string):
     { atMs: 0, body: { kind: 'run', name, driver: 'nats', seed, version: version(), server } },
     { atMs: 0, body: { kind: 'config', plan: { name, seed, faults: plan.faults } } },
     ...events,
-    { atMs: summary.elapsedMs, body: { kind: 'summary', summary: whole, reasons } },
+    { atMs: endMs, body: { kind: 'summary', summary: whole, reasons } },
   ];
 }
 
@@ -44,7 +47,7 @@ export function comparisonPage(comparison: Comparison): IndexData {
     index: {
       tone: TONES[result],
       about: [`${counted(runs, 'run')} of each scenario`, duration(elapsedMs, 0), ownVersion()],
-      notes: [...gapLines(rows), ...changeLines(config)],
+      notes: [...gapLines(rows), ...configNote(config)],
       head: ['result', 'scenario', `failed on ${old}`, `failed on ${next}`],
       rows: rows.map((row) => [{ text: row.result }, { text: row.name }, ...cellsOf(row)]),
     },
@@ -68,7 +71,7 @@ export function sweepPage(summary: StreamsSweepSummary): IndexData {
         duration(elapsedMs, 0),
         ownVersion(),
       ],
-      notes: [...gaps, ...changeLines(config)],
+      notes: [...gaps, ...configNote(config)],
       head: ['finding', 'example', 'seen', 'shrunk'],
       rows: findings.map((group) => [
         linked(labelOf(group), group.report),
@@ -82,6 +85,10 @@ export function sweepPage(summary: StreamsSweepSummary): IndexData {
 
 function linked(text: string, report: string | null): IndexCell {
   return report === null ? { text } : { text, link: report };
+}
+
+function configNote(config: ConfigChanges | null): string[] {
+  return config === null ? [] : [changeLines(config).join('; ')];
 }
 
 function ownVersion(): string {

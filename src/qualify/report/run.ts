@@ -86,8 +86,9 @@ function consumerLines({ name: stream, consumers }: StreamResult): string[] {
   });
 }
 
-function faultText({ kind, status, server, links, atMs, changedNothing }: FaultOutcome): string {
-  const what = `${kind} ${server ?? links ?? ''}`.trimEnd();
+function faultText(fault: FaultOutcome): string {
+  const { kind, status, server, links, on, atMs, changedNothing } = fault;
+  const what = `${kind} ${server ?? links ?? on ?? ''}`.trimEnd();
   if (status === 'installed')
     return `${what} at ${duration(atMs!)}${changedNothing === true ? ' changed nothing' : ''}`;
   return `${what} ${status === 'indeterminate' ? 'may not have happened' : 'did not happen'}`;

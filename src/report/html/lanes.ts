@@ -34,7 +34,6 @@ export class LaneBuilder {
   #joined: string | null = null;
   /** When it was killed, until its exit is reported. */
   #killedMs: number | null = null;
-  #hasProgress = false;
   #what: Lane['what'] = 'replica';
 
   constructor(slot: string, axis: TimeAxis) {
@@ -85,7 +84,6 @@ export class LaneBuilder {
     this.#last.add(bucket, numberOf(event, 'last'));
     this.#messages.add(bucket, Math.max(0, messages - this.#held));
     this.#held = messages;
-    this.#hasProgress = true;
   }
 
   /** When its store last passed this sequence, to the end of a bucket; null: it never did. */
@@ -112,7 +110,7 @@ export class LaneBuilder {
   /** @param freezes  in milliseconds since `originMs`, like the times of the lane */
   build(toMs: number, originMs: number, freezes: readonly Interval[]): Lane {
     const { used } = this.#axis;
-    const buckets = this.#what === 'replica' || this.#hasProgress ? used : 0;
+    const buckets = this.#what === 'replica' ? used : 0;
     const messages = Array.from({ length: buckets }, (_, at) => this.#messages.get(at) ?? 0);
     return {
       slot: this.slot,

@@ -16,7 +16,7 @@ import { isFinding, Marks } from './marks.js';
 import { OperationBars } from './operations.js';
 import { SkipBatches } from './skip-batches.js';
 import { focusOn, locateStall, Pauses } from './stall.js';
-import { streamsTable } from './streams.js';
+import { healthLines, streamsTable } from './streams.js';
 import { Trace } from './trace.js';
 import type {
   FaultBand,
@@ -102,7 +102,10 @@ export class ReportBuilder {
       verdict: failed === null ? textOf(summary['verdict']) || null : 'failed',
       reasons:
         failed === null
-          ? listOf(this.#end['reasons']).map((reason) => textOf(reason['text']))
+          ? [
+              ...listOf(this.#end['reasons']).map((reason) => textOf(reason['text'])),
+              ...healthLines(summary),
+            ]
           : textOf(failed['text']).split('\n'),
       replay: textOf((failed ?? summary)['replay']),
       fromMs: -originMs,
@@ -110,7 +113,8 @@ export class ReportBuilder {
       timesMs,
       lanes,
       stall,
-      focus: focusOf(marks, stall, faults),
+      // Only one of many streams is drawn, so the nearest fault would be a guess.
+      focus: results === null ? focusOf(marks, stall, faults) : null,
       compared: comparedIn(summary),
       faults,
       marks,

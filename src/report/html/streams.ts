@@ -1,5 +1,5 @@
 /** The results of a run with `streams` as a table. */
-import { listOf, numberOf, textOf, type Json } from '../../base/json.js';
+import { listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { grouped } from '../../base/text.js';
 import type { TextTable } from './bench-types.js';
 
@@ -15,10 +15,18 @@ export function streamsTable(summary: Json): TextTable | null {
   return { head: HEAD.slice(0, columns), rows: rows.map((row) => row.slice(0, columns)) };
 }
 
+/** The errors of the servers' health checks at the end of a run with `streams`. */
+export function healthLines({ unhealthy }: Json): string[] {
+  return Object.entries(objectOf(unhealthy)).map(
+    ([server, error]) => `/healthz of ${server}: ${textOf(error)}`,
+  );
+}
+
 function rowOf(stream: Json): string[] {
   const { name, symptom, verdict, traits, acknowledged, matched, servers, consumers } = stream;
   const deliveries = listOf(consumers).map(
-    (each) => `${textOf(each['name'])}: ${grouped(numberOf(each['delivered']))} delivered`,
+    (each) =>
+      `${textOf(each['name'])}: ${grouped(numberOf(each['delivered']))} delivered, ${grouped(numberOf(each['redelivered']))} again`,
   );
   return [
     textOf(name),
@@ -27,6 +35,6 @@ function rowOf(stream: Json): string[] {
     grouped(numberOf(acknowledged)),
     grouped(numberOf(matched)),
     Array.isArray(servers) ? servers.map(textOf).join(', ') : '',
-    deliveries.join(', '),
+    deliveries.join('; '),
   ];
 }

@@ -67,7 +67,7 @@ onServer('nats up', () => {
     ['include "more.conf"', ': FILE:1: include: DIR/more.conf: no such file'],
     ['debug: false\nlimit: 1', ' FILE: nats-server refuses it: FILE:2: unknown field "limit"'],
     [
-      'accounts { A {\n users: [[{ password: sesame }]] } }',
+      'accounts { A {\n users: ["alice:sesame"] } }',
       ' FILE: nats-server refuses it: FILE:2: Expected user entry to be a map/struct, got …',
     ],
     [

@@ -25,6 +25,15 @@ function withConfig(config: object): object {
 
 describe('a scenario with streams', () => {
   it.each([
+    [{ streams: [{ config: { name: 'S', max_consumers: 1 }, consumers: ['a'] }] }, 'write 2'],
+    [
+      {
+        streams: [
+          { config: { name: 'S', consumer_limits: { inactive_threshold: 5e9 } }, consumers: ['a'] },
+        ],
+      },
+      'write consumer_limits: null',
+    ],
     [{ faults: [{ consumerStepDown: true, at: '1s' }] }, 'its streams have no consumer'],
     [{ streams: [{ ...ONE[0], consumers: ['a', 'a'] }] }, '"a" is not a name of its own'],
     [

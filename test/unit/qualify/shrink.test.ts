@@ -33,7 +33,7 @@ function runOf(scenario: ExplicitScenario, fails: (kinds: string[]) => boolean):
   const lost = { name: 'M', verdict: 'violated', symptom: 'lost', traits: '', reasons: [] };
   const streams = fails(faults.map(({ kind }) => kind)) ? [lost] : [];
   const summary = { reasons: [], faults, streams } as unknown as StreamsSummary;
-  return { plan, summary, events: [], serverFiles: new Map() };
+  return { plan, summary, events: [], endMs: 0, serverFiles: new Map() };
 }
 
 function shrunk(fails: (kinds: string[]) => boolean, runsLeft = Infinity): Promise<Shrunk> {

@@ -25,9 +25,10 @@ async function moved(
     withinMs: Infinity,
     everyMs: 0,
     signal: end.signal,
+    processOf: () => 1,
     ...patience,
   }).catch((error: unknown) => (error as Error).message);
-  return { result, requests };
+  return { result: typeof result === 'string' ? result : result !== null, requests };
 }
 
 describe('a step-down on real servers', () => {
@@ -40,7 +41,7 @@ describe('a step-down on real servers', () => {
     [['n1', null], `${waited}no leader`, 1],
     [[null, null], `${waited}no leader`, 0],
   ] as const)('leaders %j', async (leaders, result, requests) => {
-    expect(await moved(leaders, { asksOnce: true })).toEqual({ result, requests });
+    expect(await moved(leaders, { processOf: undefined })).toEqual({ result, requests });
   });
 
   it('a leader that is elected again is asked again', async () => {
@@ -51,10 +52,20 @@ describe('a step-down on real servers', () => {
     expect(await moved(leaders)).toEqual({ result: true, requests: 2 });
   });
 
+  it.each([
+    ['killed', [1, null]],
+    ['restarted', [1, 2]],
+    ['cut off before the request', [null, null]],
+  ])('a leader that is %s has not stepped down, so its successor is asked', async (_, ids) => {
+    const processOf = (server: string): number | null =>
+      server === 'n1' ? (ids.shift() ?? null) : 9;
+    expect(await moved(['n1', 'n2', 'n3'], { processOf })).toEqual({ result: true, requests: 2 });
+  });
+
   it("a refusal is reported, and on a user's cluster it is final", async () => {
     const refusal = new LockstepError('originRefused', 'not now');
     expect(await moved(['n1'], { refusal })).toEqual({ result: `${waited}not now`, requests: 1 });
-    const once = await moved(['n1', 'n2'], { refusal, asksOnce: true });
+    const once = await moved(['n1', 'n2'], { refusal, processOf: undefined });
     expect(once).toEqual({ result: 'not now', requests: 1 });
   });
 });

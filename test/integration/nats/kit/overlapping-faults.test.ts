@@ -43,6 +43,17 @@ onServers('faults that overlap on one server', () => {
     await nats.settled({ within: '10s' });
   });
 
+  test('calls that are not awaited take effect in their order', async ({ nats }) => {
+    const kills = await Promise.allSettled([nats.kill('n1'), nats.kill('n1')]);
+    expect(kills).toMatchObject([
+      { status: 'fulfilled' },
+      { reason: { message: 'n1 is not running' } },
+    ]);
+    await nats.start('n1');
+    await Promise.all([nats.kill('n1'), nats.start('n1')]);
+    await nats.stream(JOBS);
+  });
+
   test('restarts queue, and a freeze ends with its process', async () => {
     await using server = await NatsServer.start({ binary: findServer(process.env)! });
     const endOld = server.freeze();
@@ -53,5 +64,14 @@ onServers('faults that overlap on one server', () => {
     expect(server.isFrozen).toBe(true);
     endNew();
     expect(server.isUp).toBe(true);
+  });
+});
+
+onServers('faults that overlap in a cluster', () => {
+  test('a server starts into a partition that was made while it was down', async ({ nats }) => {
+    await nats.kill('n1');
+    await nats.partition('n1');
+    await nats.start('n1');
+    expect(nats.faults.at(-1)).toMatch(/^the cut of n1 at /);
   });
 });

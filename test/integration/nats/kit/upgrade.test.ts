@@ -1,5 +1,8 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { connect } from 'nats';
-import { describe, it } from 'vitest';
+import { describe, it, onTestFinished } from 'vitest';
 import { searchFaults, withNats } from '../../../../src/kit/service/any-runner.js';
 import type { NatsFixture } from '../../../../src/kit/service/nats-fixture.js';
 import type { ServerFaultText } from '../../../../src/kit/service/server-fault-text.js';
@@ -61,12 +64,42 @@ onServers('a service test through an upgrade', () => {
     });
   });
 
+  it.skipIf(lacksOld).each([
+    [
+      'runs the old version',
+      `[ "$1" = -c ] && exec '${OLD}' "$@"`,
+      /^n1 runs 2\.14\.1 after its upgrade/,
+    ],
+    [
+      'does not start',
+      '[ "$1" = -c ] && echo "panic: planted" && exit 2',
+      /n1 does not start: panic: planted/,
+    ],
+  ])('a new server that %s fails the test', async (_, script, message) => {
+    const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const upgradeTo = join(dir, 'nats-server');
+    writeFileSync(upgradeTo, `#!/bin/sh\n${script}\nexec '${natsOptions.upgradeTo}' "$@"\n`, {
+      mode: 0o755,
+    });
+    const options = {
+      outDir: join(dir, 'out'),
+      natsOptions: { servers: 1, natsServer: OLD, upgradeTo },
+    };
+    await expect(withNats(({ nats }) => nats.rollingRestart(), options)).rejects.toMatchObject({
+      code: 'harness',
+      message: expect.stringMatching(message),
+    });
+  });
+
   it('nats.inject refuses what cannot happen, in one line', () =>
     withNats(
       async ({ nats }) => {
+        await nats.stream({ name: 'ORDERS' });
         for (const [fault, text] of [
           [{ upgrade: 'n1' }, 'upgrade cannot happen: natsOptions.upgradeTo names no server'],
-          [{ kill: 'n2' }, 'inject.kill: "r2" is not one of'],
+          [{ kill: 'n2' }, 'inject: "n2" is not n1'],
+          [{ kill: 'leader', stream: 'ORDRES' }, 'did you mean ORDERS?'],
           [{ slow: 'n1' }, 'slow cannot happen: a server cannot be slowed down'],
           [{ kill: 'n1', at: '1s' }, '"at" is not a known key'],
         ] as const)

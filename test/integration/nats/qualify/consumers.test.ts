@@ -54,13 +54,18 @@ onServers('consumers of a scenario', () => {
   it.each<[string, string, Harm]>([
     ['vanished', 'violated', (admin) => admin.deleteConsumer('S', 'books')],
     [
-      'undelivered',
-      'stalled',
-      (admin, signal) => pullUntil(admin, { stream: 'S', name: 'books' }, () => undefined, signal),
+      'skipped',
+      'violated',
+      (admin, signal) =>
+        pullUntil(admin, { stream: 'S', name: 'books', batch: 100 }, () => undefined, signal),
     ],
   ])('%s is found', async (symptom, verdict, harm) => {
-    const streams = [{ config: { name: 'S' }, consumers: ['books'] }];
-    const { summary } = await run({ servers: 1, streams, expect: { stallAtMost: '3s' } }, harm);
+    // The stream's limit must not hide the loss during the wait.
+    const streams = [{ config: { name: 'S', max_age: 60e9 }, consumers: ['books'] }];
+    const { summary } = await run(
+      { servers: 1, streams, expect: { stallAtMost: symptom === 'skipped' ? '90s' : '3s' } },
+      harm,
+    );
     expect(summary).toMatchObject({ verdict, streams: [{ symptom }] });
   });
 });

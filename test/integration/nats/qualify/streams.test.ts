@@ -214,8 +214,11 @@ onServers('streams on servers', () => {
         'max_payload: 5000',
         'authorization { user: a, password: b }',
         'websocket { port: 1 }',
+        'jetstream { limits { max_request_batch: 50 } }',
       ];
-      const streams = [{ config: { name: 'S' }, publish: { size: [16, 8_000] } }];
+      const streams = [
+        { config: { name: 'S' }, publish: { size: [16, 8_000] }, consumers: ['books'] },
+      ];
       const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
       const [stream] = (json as StreamsSummary).streams;
       expect(stream).toMatchObject({ verdict: 'held' });

@@ -205,6 +205,18 @@ onServer('sealed servers', () => {
     expect(await outside.effects()).toEqual([]);
   });
 
+  it('a service test accepts a certificate that names only the address', async () => {
+    using outside = await Outside.open();
+    const lines = `tls { ${FILES}, cert_file: "${resolve('test/fixtures/tls/address-only.pem')}" }`;
+    const natsOptions = {
+      servers: 1,
+      config: outside.write('nats.conf', lines),
+      login: { tlsCa: CERT },
+    };
+    const created = withNats(({ nats }) => nats.stream({ name: 'ORDERS' }), { natsOptions });
+    await expect(created).resolves.toMatchObject({ name: 'ORDERS' });
+  });
+
   it('a server that runs without a setting of the file is refused', async () => {
     using outside = await Outside.open();
     const script = `#!/bin/sh\n[ "$1" = -c ] && sed -i '/key: /d' "$2"\nexec '${findServer(process.env)!}' "$@"\n`;

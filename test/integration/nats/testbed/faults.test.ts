@@ -16,6 +16,7 @@ import { jobs, JOBS, startWorker } from '../../../support/nats/services.js';
 /** In this order. Each fault follows the end of the one before it. */
 const FAULTS = [
   { stepDown: 'leader' },
+  { metaStepDown: true },
   { reload: 'r3' },
   { freeze: 'r1', for: '200ms' },
   { partition: 'isolate:r1', for: '200ms' },
@@ -68,6 +69,7 @@ const HARNESSES: Readonly<Record<string, () => Promise<unknown>>> = {
       }
       expect(nats.faults.map((line) => line.replace(/ at .*/, ''))).toEqual([
         "the step-down of MIRROR's leader",
+        "the step-down of JetStream's leader",
         'the reload of n3',
         'the freeze of n1',
         'the cut of n1 | n2 n3',
@@ -116,6 +118,13 @@ onServers('the test bed', () => {
       expect(counts(/Starting nats-server/g)).toEqual([1, 2, 1]);
       expect(counts(/Reloaded server configuration/g)).toEqual([0, 0, 1]);
       expect([...seen.conditions]).toEqual(['n1 is stopped', 'n1 is cut off']);
+      expect(
+        seen.logs
+          .join()
+          .match(
+            /Self is new JetStream cluster metadata leader|JetStream cluster new metadata leader/g,
+          )!.length,
+      ).toBeGreaterThan(3);
       const leaders = seen.logs.flatMap((log, server) =>
         Array.from(
           log.matchAll(/\] (\S+ \S+) .* new stream leader for '\w+ > MIRROR'/g),

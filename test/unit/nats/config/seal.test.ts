@@ -75,7 +75,7 @@ describe("a server's configuration: sealing", () => {
 
   it.each([
     ['max_payload: $SIZE', 'nats.conf:1: max_payload: $SIZE is not set; set it in the environment'],
-    ['jetstream { key: $esame }', 'nats.conf:1: jetstream.key: its variable is not set'],
+    ['jetstream { key: $ESAME }', 'nats.conf:1: jetstream.key: its variable is not set'],
     ['max_conn: 1\nMAX_CONN: 2', 'nats.conf:2: max_connections is also set at nats.conf:1'],
   ])('%j is refused', (text, message) => {
     expect(() => sealed(text)).toThrow(`--config: ${message}`);
