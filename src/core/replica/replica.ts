@@ -172,7 +172,7 @@ export class Replica {
   }
 
   /** What the fault `storeAhead` does to the mirror at present. */
-  get storeAhead(): Pick<StoreAhead, 'holdsMirror' | 'silencesMirror'> {
+  get storeAhead(): Pick<StoreAhead, 'holdsMirror'> {
     return this.#storeAhead;
   }
 
@@ -245,8 +245,11 @@ export class Replica {
       case 'storeAhead':
         this.#storeAhead.arm(input.isHidden);
         break;
+      case 'failNoMore':
+        this.#storeAhead.disarm();
+        this.#proposeFaults.arm(input);
+        break;
       default:
-        if (input.type === 'failNoMore') this.#storeAhead.disarm();
         this.#proposeFaults.arm(input);
         break;
     }

@@ -268,7 +268,7 @@ export class SimWorld {
       received: (node, message, replica) => this.#watch.of(node).on.received?.(message, replica),
       reads: (node, message, replica) => this.#watch.of(node).reads(message, replica),
       takesIn: (node, frame) => this.#watch.of(node).takesIn(frame),
-      ordered: (node, order, replica) => this.#watch.of(node).on.ordered?.(order, replica),
+      ordered: (node, order, replica) => this.#watch.of(node).ordered(order, replica),
       commanded: (node, command, atUs) => {
         this.#watch.of(node).on.commanded?.(command);
         this.tiesOf(node).toOrigin.send(command, atUs);

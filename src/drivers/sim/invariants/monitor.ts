@@ -6,7 +6,8 @@ import type { Member, Slot } from '../../../base/member.js';
 import type { OriginFrame } from '../../../core/mirror/types.js';
 import type { Message, Persist } from '../../../core/raft/types.js';
 import type { Replica } from '../../../core/replica/replica.js';
-import type { ReplicaEvent } from '../../../core/replica/types.js';
+import type { Input, ReplicaEvent } from '../../../core/replica/types.js';
+import { HiddenMismatch } from '../../../run/check/hidden-mismatch.js';
 import type { JournalView } from '../storage/log-model.js';
 import { Followers } from './followers.js';
 import { Configs } from './configs.js';
@@ -84,6 +85,7 @@ class WatchedLife implements Life {
   /** The hooks of all invariants together. */
   readonly on: Partial<Hooks>;
   readonly #applied: number[];
+  readonly #hidden = new HiddenMismatch();
   #heardAt = -Infinity;
   /** The term of the last vote. A vote that the disk lost was never given. */
   #votedIn: number | null;
@@ -106,12 +108,17 @@ class WatchedLife implements Life {
     return this.node.ticks - this.#heardAt < this.run.leaseTicks ? leader : null;
   }
 
+  ordered(order: Input, replica: Replica): void {
+    this.#hidden.ordered(order);
+    this.on.ordered?.(order, replica);
+  }
+
   takesIn(frame: OriginFrame): void {
-    if (!this.#isMirrorSilenced) this.on.takesIn?.(frame);
+    if (!this.#hidden.silencesMirror) this.on.takesIn?.(frame);
   }
 
   reported(event: ReplicaEvent): void {
-    if (event.kind === 'propose' && this.#isMirrorSilenced) return;
+    if (this.#hidden.hides(event)) return;
     if (event.kind === 'apply') this.#applied[event.index] = event.term;
     else if (event.kind === 'role') {
       this.leads = event.role === 'leader' ? event.term : null;
@@ -167,11 +174,6 @@ class WatchedLife implements Life {
       this.on.committed?.({ index, term: this.node.disk.written.termAt(index) ?? 0 }, term);
     }
     this.#commit = commit;
-  }
-
-  /** A fault hides a refusal and all frames from the mirror, which cannot be blamed for them. */
-  get #isMirrorSilenced(): boolean {
-    return this.node.replica?.storeAhead.silencesMirror === true;
   }
 
   /** The log before the entries of a write. A chunk in the write replaces the written log. */
