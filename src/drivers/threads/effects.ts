@@ -25,7 +25,7 @@ interface MainContext {
 
 /** The means of a fault inside its member's thread. */
 interface WorkerContext {
-  readonly host: ReplicaHost;
+  readonly host: Pick<ReplicaHost, 'replica' | 'input'>;
   readonly journal: MemberJournal;
   readonly freeze: (forMs: number) => void;
   /** The successor that a step-down names. */

@@ -8,7 +8,7 @@ import { REPLICAS_MAX } from '../../base/limits.js';
 import { positionOf, slotOf, slotsOf, type Member, type Slot } from '../../base/member.js';
 import { everyoneIn } from '../../base/membership.js';
 import type { ReplicaHost } from '../../core/replica/host.js';
-import type { ReplicaView } from '../../core/replica/types.js';
+import type { Input, ReplicaView } from '../../core/replica/types.js';
 import { StateTriggers, type Due } from '../../run/faults/state-triggers.js';
 import { FaultBudget } from '../../run/faults/budget.js';
 import { reserve } from '../../run/faults/lifecycle.js';
@@ -32,6 +32,8 @@ export interface HostFaultsOptions {
   readonly start: ReplicaStart;
   readonly host: () => ReplicaHost;
   readonly reporter: Reporter;
+  /** Called before a fault gives an input to the replica. */
+  readonly onInput: (input: Input) => void;
   readonly journal: () => MemberJournal;
   readonly conditions: SharedConditions;
   /** Notifies the origin that a member reached the state of one of its faults. */
@@ -110,12 +112,18 @@ export class HostFaults {
   }
 
   #apply(order: FaultOrder): void {
-    const { host, journal, reporter } = this.#options;
+    const { host, journal, reporter, onInput } = this.#options;
     const { action, to } = order;
     // The thread may end or stand still.
     if (breaksMember(action)) reporter.flush(host());
     effectOf(action).inside?.(action, {
-      host: host(),
+      host: {
+        replica: host().replica,
+        input(input) {
+          onInput(input);
+          host().input(input);
+        },
+      },
       journal: journal(),
       freeze: (forMs) => this.#freeze(order, forMs),
       to,

@@ -27,6 +27,7 @@ import { Reporter } from './reporter.js';
 import { SegmentTable } from './segments.js';
 import { AppliedEntries } from '../../run/check/applied-entries.js';
 import { DurabilityRecord } from '../../run/check/durability.js';
+import { MirrorRules } from '../../run/check/mirror-rules.js';
 
 export class ReplicaWorker implements ReplicaControl {
   readonly #hasher: Hasher;
@@ -125,6 +126,7 @@ class RunningReplica {
   readonly #durability: DurabilityRecord;
   /** Null after a difference: every later entry would differ too. */
   #applied: AppliedEntries | null;
+  readonly #rules: MirrorRules;
   readonly #start: ReplicaStart;
   readonly #clock: HostClock;
   #ticker: NodeJS.Timeout;
@@ -145,10 +147,15 @@ class RunningReplica {
     this.#inbox.holdsTimer = start.holdsTimer;
     for (const peer of start.peers) this.connect(peer);
     this.#reporter = new Reporter(start.reports);
+    this.#rules = new MirrorRules(
+      (property, text) => this.#reporter.violation(property, `${start.slot} ${text}`),
+      start.limits.batchCountMax,
+    );
     this.faults = new HostFaults({
       start,
       conditions,
       reporter: this.#reporter,
+      onInput: (input) => this.#rules.ordered(input),
       host: () => this.host,
       journal: () => this.#journal,
       injectAtOrigin: (at) => {
@@ -253,12 +260,14 @@ class RunningReplica {
         else edge.pass(() => link.sendMessage(message));
       },
       origin: (command) => {
+        this.#rules.commanded(command);
         const { link, edge } = this.#origin;
         if (edge.isCalm) link.sendCommand(command);
         else edge.pass(() => link.sendCommand(command));
       },
       report: (event) => {
         if (event.kind === 'apply') this.#checkApplied(event.index, event.hash);
+        this.#rules.reported(event);
         this.#reporter.event(event);
       },
       recover: () => this.#recover(),
@@ -281,6 +290,8 @@ class RunningReplica {
 
   #turn(): void {
     const more = this.host.turn(this.#inbox);
+    // After a failed write the replica takes no input, so nothing is due.
+    if (this.host.replica.failed === null) this.#rules.turnEnded();
     this.#journal.flush();
     this.#reporter.turnEnded(this.host);
     this.faults.turnEnded();

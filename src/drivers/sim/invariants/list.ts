@@ -40,6 +40,7 @@ import { ownTermCommits } from './own-term-commits.js';
 import { proposalsFit } from './proposals-fit.js';
 import { refusalRestores } from './refusal-restores.js';
 import { requestsAnswered } from './requests-answered.js';
+import { removalObeyed } from './removal-obeyed.js';
 import { removedIgnored } from './removed-ignored.js';
 import { retryPacing } from './retry-pacing.js';
 import { skipBatches } from './skip-batches.js';
@@ -80,6 +81,7 @@ export const INVARIANTS = [
   skipBatches,
   asksAgain,
   oneConsumer,
+  removalObeyed,
   retryPacing,
   ownNoopFirst,
   identityFirst,
