@@ -1,4 +1,5 @@
 /** The skip, batch by batch: who proposed which sequences, drawn on a common axis of sequences. */
+import { refusalText } from '../src/report/html/refusal-text.js';
 import type { SkipBatch, SkipList } from '../src/report/html/types.js';
 import { el } from './dom.js';
 import { goTo } from './lists.js';
@@ -36,7 +37,7 @@ export function skipList(view: View): HTMLElement | string {
 }
 
 function summaryOf({ accepted, refused, sequences, largest, listed }: SkipList): string {
-  const taken = `${counted(sequences, 'sequence')}, at most ${number(largest)} in one`;
+  const taken = `${counted(sequences, 'sequence')}, largest ${counted(largest, 'command')}`;
   const counts = `${batches(accepted)} accepted (${taken}), ${number(refused)} refused.`;
   if (listed.length === accepted + refused) return counts;
   const which =
@@ -46,11 +47,7 @@ function summaryOf({ accepted, refused, sequences, largest, listed }: SkipList):
 
 function outcomeOf(batch: SkipBatch, before: SkipBatch | undefined): string {
   const { term, first, refused, rolledBackTo } = batch;
-  if (refused !== null) {
-    const then =
-      rolledBackTo === null ? 'not rolled back' : `rolled back to ${number(rolledBackTo)}`;
-    return `refused (${refused}), ${then}`;
-  }
+  if (refused !== null) return refusalText(refused, rolledBackTo, number);
   const takesOver = before !== undefined && before.term !== term && first <= before.last + 1;
   return takesOver ? 'accepted: the next leader continues here' : 'accepted';
 }

@@ -3,7 +3,7 @@
  * hold, and where to look for more.
  */
 import { serverLines } from '../base/server-summary.js';
-import type { SkipSpan } from '../run/skip-spans.js';
+import type { Moment, RunTimeline } from '../run/timeline.js';
 import type { Difference, FaultSummary, RunSummary } from '../run/types.js';
 import { verdictLines } from './run-verdict.js';
 import { skipLines } from './skip-lines.js';
@@ -13,10 +13,10 @@ import { duration, grouped, joinLines, listed, printable, section } from '../bas
 /** How many lines each part shows. The rest is counted. */
 const SHOWN = 3;
 
-export interface ResultExtras extends Omit<RunExtras, 'isBrief'> {
+export interface ResultExtras
+  extends Omit<RunExtras, 'isBrief'>, Pick<RunTimeline, 'skips' | 'mismatches'> {
   /** Where the details of this run are. */
   readonly look: string;
-  readonly skips: readonly SkipSpan[];
 }
 
 /** Lines end with a newline. Text of the user or of a stream is escaped. */
@@ -24,13 +24,15 @@ export function renderResult(summary: RunSummary, extras: ResultExtras): string 
   const [verdict = '', ...rest] = verdictLines(summary, extras);
   const replay = rest.pop()!;
   const { driver, seed, elapsedMs, replicas, stallMs } = summary;
+  const { skips = [], mismatches = [] } = extras;
   const lines = [
     verdict,
     ...few(rest, 'reasons').map((line) => line.trimStart()),
     ...section('scenario', [
       `${printable(extras.name)}, on ${driver}, seed ${seed}, ${duration(elapsedMs)}`,
     ]),
-    ...section('skipped', skipLines(summary, extras.skips)),
+    ...section('skipped', skipLines(summary, skips)),
+    ...section('mismatch', few(mismatches.map(momentText), 'events')),
     ...section('servers', serverLines(summary.server).map(printable)),
     ...section('faults', few(worstFirst(summary.faults).map(faultText), 'faults')),
     ...section('messages', [
@@ -64,6 +66,10 @@ function faultText(fault: FaultSummary): string {
   if (status !== 'installed') return `${what}${at} ${STATUS_WORDS[status]}${why}`;
   if (newLeaderMs !== null) return `${what}${at}, new leader after ${duration(newLeaderMs)}`;
   return `${what}${at}${caughtUpMs === null ? '' : `, caught up after ${duration(caughtUpMs)}`}`;
+}
+
+function momentText({ atMs, who, text }: Moment): string {
+  return `${who} at ${duration(atMs)}: ${printable(text)}`;
 }
 
 function ofReplicas(ids: readonly string[]): string {

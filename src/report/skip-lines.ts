@@ -2,10 +2,11 @@
 import { counted, grouped } from '../base/text.js';
 import type { SkipSpan } from '../run/skip-spans.js';
 import type { RunSummary } from '../run/types.js';
+import { refusalText } from './html/refusal-text.js';
 
 const SPANS_SHOWN = 4;
 
-/** `25,000 sequences proposed in 3 batches, largest 10,000, 1 refused`. */
+/** `25,000 sequences proposed in 3 batches, largest 10,000 commands, 1 refused`. */
 export function skipText({ skip, driver }: RunSummary): string {
   const { sequences, batches, largestBatch, refused } = skip;
   if (sequences === null || batches === null || largestBatch === null || refused === null) {
@@ -13,7 +14,7 @@ export function skipText({ skip, driver }: RunSummary): string {
   }
   return (
     `${counted(sequences, 'sequence')} proposed in ${batchesText(batches)}, ` +
-    `largest ${grouped(largestBatch)}, ${grouped(refused)} refused`
+    `largest ${counted(largestBatch, 'command')}, ${grouped(refused)} refused`
   );
 }
 
@@ -33,9 +34,7 @@ function worthShowing(spans: readonly SkipSpan[]): readonly SkipSpan[] {
 function spanText({ slot, first, last, batches, refused, rolledBackTo }: SkipSpan): string {
   const proposed = `${slot} proposed ${grouped(first)} to ${grouped(last)}`;
   if (refused === null) return `${proposed} in ${batchesText(batches)}`;
-  const then =
-    rolledBackTo === null ? 'not rolled back' : `rolled back to ${grouped(rolledBackTo)}`;
-  return `${proposed}: refused (${refused}), ${then}`;
+  return `${proposed}: ${refusalText(refused, rolledBackTo, grouped)}`;
 }
 
 function batchesText(count: number): string {

@@ -38,11 +38,7 @@ export interface RunExtras {
 }
 
 /** Formats a run for a terminal. Lines end with a newline, and users' text is escaped. */
-export function renderRun(
-  summary: RunSummary,
-  timeline: Omit<RunTimeline, 'skips'>,
-  extras: RunExtras,
-): string {
+export function renderRun(summary: RunSummary, timeline: RunTimeline, extras: RunExtras): string {
   if (extras.isBrief === true) {
     const lines = verdictLines(summary, extras);
     return joinLines(summary.verdict === 'held' ? lines.slice(0, 1) : lines);

@@ -49,6 +49,7 @@ export class SkipSpans {
     if (!isSkip(event)) return;
     const { term, first, last } = event;
     const refused = event.refused?.code ?? null;
+    if (at !== undefined && ignores(this.#spans[at]!, event)) return;
     if (at !== undefined && continues(this.#spans[at]!, event)) {
       const span = this.#spans[at]!;
       this.#spans[at] = { ...span, last, batches: span.batches + 1 };
@@ -65,6 +66,11 @@ export class SkipSpans {
     if (at === undefined || this.#spans[at]!.refused === null) return;
     this.#spans[at] = { ...this.#spans[at]!, rolledBackTo };
   }
+}
+
+/** Whether the leader reports the batch that was just refused as accepted. */
+function ignores(span: SkipSpan, { first, refused }: Proposed): boolean {
+  return span.refused !== null && refused === null && span.first === first;
 }
 
 function continues(span: SkipSpan, { term, first, refused }: Proposed): boolean {

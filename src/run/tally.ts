@@ -2,6 +2,7 @@
 import { counted } from '../base/text.js';
 import type { SkipEncoding } from '../core/mirror/types.js';
 import type { ReplicaEvent } from '../core/replica/types.js';
+import { SkipCounts } from './skip-counts.js';
 import { isSkip } from './skip-spans.js';
 import type { RunSummary, Unseen } from './types.js';
 
@@ -11,16 +12,10 @@ export class Tally {
   #openings = 0;
   #rollbacks = 0;
   #retries = 0;
-  #refused = 0;
-  #sequences = 0;
-  #batches = 0;
-  #largestBatch = 0;
+  readonly #skips = new SkipCounts();
   #mismatches = 0;
   /** The last entry whose mismatches were counted. Every replica reports each entry. */
   #mismatchedAt = 0;
-  /** A refused skip that no rollback has followed yet, and the first one that was taken for done. */
-  #refusedSkip: string | null = null;
-  #ignoredSkip: string | null = null;
   readonly #unseen: readonly Unseen[];
 
   /** @param unseen  what the driver does not report: its count is null, not 0 */
@@ -32,8 +27,9 @@ export class Tally {
   get mismatch(): string | null {
     if (this.#mismatches === 0) return null;
     const text = `${counted(this.#mismatches, 'committed command')} did not follow the last sequence`;
-    if (this.#ignoredSkip === null) return text;
-    return `${text}: the leader went on although its skip of ${this.#ignoredSkip} was refused`;
+    const { ignored } = this.#skips;
+    if (ignored === null) return text;
+    return `${text}: the leader went on although its skip of ${ignored} was refused`;
   }
 
   add(event: ReplicaEvent): void {
@@ -47,7 +43,7 @@ export class Tally {
         return;
       case 'rollback':
         this.#rollbacks++;
-        this.#refusedSkip = null;
+        this.#skips.rolledBack();
         return;
       case 'retry':
         if (event.inTicks !== null && event.cause !== 'leading') this.#retries++;
@@ -68,13 +64,8 @@ export class Tally {
     if (this.#unseen.includes('skips')) {
       return { encoding, sequences: null, batches: null, largestBatch: null, refused: null };
     }
-    return {
-      encoding,
-      sequences: this.#sequences,
-      batches: this.#batches,
-      largestBatch: this.#largestBatch,
-      refused: this.#refused,
-    };
+    const { sequences, accepted: batches, largest: largestBatch, refused } = this.#skips;
+    return { encoding, sequences, batches, largestBatch, refused };
   }
 
   get leadership(): RunSummary['leadership'] {
@@ -95,15 +86,7 @@ export class Tally {
 
   #proposal(event: Extract<ReplicaEvent, { kind: 'propose' }>): void {
     if (!isSkip(event)) return;
-    const skip = `${event.first}..${event.last} in term ${event.term}`;
-    if (event.refused !== null) {
-      this.#refused++;
-      this.#refusedSkip = skip;
-      return;
-    }
-    if (skip === this.#refusedSkip) this.#ignoredSkip ??= skip;
-    this.#sequences += event.last - event.first + 1;
-    this.#batches++;
-    this.#largestBatch = Math.max(this.#largestBatch, event.count);
+    const { term, first, last, count: commands, refused } = event;
+    this.#skips.add({ term, first, last, commands, isRefused: refused !== null });
   }
 }

@@ -49,7 +49,9 @@ export interface Moment {
 export interface RunTimeline {
   readonly leaders: readonly LeaderSpan[];
   /** Who proposed which skipped sequences; at most the first 200 spans. */
-  readonly skips: readonly SkipSpan[];
+  readonly skips?: readonly SkipSpan[];
+  /** The moments of sequence mismatches: the refusal, the move of the cursor and the retry. */
+  readonly mismatches?: readonly Moment[];
   /** In order of time. */
   readonly moments: readonly Moment[];
   /** How many more moments there were. */
@@ -60,6 +62,7 @@ export class Timeline {
   readonly #ended: LeaderSpan[] = [];
   readonly #leading = new Map<Slot, LeaderSpan>();
   readonly #moments: Moment[] = [];
+  readonly #mismatches: Moment[] = [];
   readonly #skips = new SkipSpans();
   #omitted = 0;
 
@@ -68,7 +71,10 @@ export class Timeline {
     if (event.kind === 'role') this.#role(slot, atMs, event);
     this.#skips.add(slot, event);
     const text = momentText(event);
-    if (text !== null) this.note(atMs, slot, text);
+    if (text === null) return;
+    this.note(atMs, slot, text);
+    if (isOfMismatch(event) && this.#mismatches.length < MOMENTS_MAX)
+      this.#mismatches.push({ atMs, who: slot, text });
   }
 
   /** A member ended, and its leadership with it. */
@@ -89,11 +95,15 @@ export class Timeline {
       fromMs: span.fromMs - zeroMs,
       toMs: span.toMs === null ? null : span.toMs - zeroMs,
     }));
-    const moments = this.#moments.map((moment) => ({ ...moment, atMs: moment.atMs - zeroMs }));
+    const inOrder = (moments: readonly Moment[]): Moment[] =>
+      moments
+        .map((moment) => ({ ...moment, atMs: moment.atMs - zeroMs }))
+        .sort((one, other) => one.atMs - other.atMs);
     return {
       leaders: leaders.sort((one, other) => one.term - other.term),
       skips: this.#skips.report(),
-      moments: moments.sort((one, other) => one.atMs - other.atMs),
+      mismatches: inOrder(this.#mismatches),
+      moments: inOrder(this.#moments),
       omitted: this.#omitted,
     };
   }
@@ -110,6 +120,11 @@ export class Timeline {
     this.#leading.delete(slot);
     this.#ended.push({ ...span, toMs: atMs });
   }
+}
+
+function isOfMismatch(event: ReplicaEvent): boolean {
+  if (event.kind === 'propose') return event.refused?.code === 'mismatch';
+  return (event.kind === 'rollback' || event.kind === 'retry') && event.cause === 'mismatch';
 }
 
 function momentText(event: ReplicaEvent): string | null {

@@ -59,7 +59,15 @@ export const LOST: readonly Event[] = [
 export function batch(ms: number, term: number, first: number, code?: string): Event {
   const refused = code === undefined ? null : { code };
   const slot = `r${term}`;
-  return at(ms, 'propose', { slot, what: 'skips', term, first, last: first + 9_999, refused });
+  return at(ms, 'propose', {
+    slot,
+    what: 'skips',
+    term,
+    first,
+    last: first + 9_999,
+    count: 10_000,
+    refused,
+  });
 }
 
 /** r1 steps down in the middle of a skip. The file has the events of r2 before the last of r1. */

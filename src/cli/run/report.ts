@@ -31,7 +31,7 @@ export function printRun(plan: Plan, flags: RunFlags, result: PlayResult): void 
   const text =
     flags.details === true || isBrief
       ? renderRun(summary, timeline, { ...extras, isBrief })
-      : renderResult(summary, { ...extras, skips: timeline.skips, look: lookAt(flags) });
+      : renderResult(summary, { ...extras, ...timeline, look: lookAt(flags) });
   process.stdout.write(text);
 }
 

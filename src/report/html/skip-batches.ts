@@ -1,5 +1,6 @@
 /** The batches of a run's skips that the report lists one by one, and the counts of all of them. */
 import { objectOf, textOf, type Json } from '../../base/json.js';
+import { SkipCounts } from '../../run/skip-counts.js';
 import { numberOf, numberOrNull } from './fields.js';
 import type { SkipBatch, SkipList } from './types.js';
 
@@ -13,7 +14,7 @@ export class SkipBatches {
   readonly #kept: SkipBatch[] = [];
   /** For each replica, the kept batch that was refused and has had no rollback yet. */
   readonly #refusedOf = new Map<string, SkipBatch>();
-  readonly #counts = { accepted: 0, refused: 0, sequences: 0, largest: 0 };
+  readonly #counts = new SkipCounts();
 
   /** Takes the `propose` event of a skip. */
   addBatch(atMs: number, slot: string, event: Json): void {
@@ -22,17 +23,13 @@ export class SkipBatches {
     const term = numberOrNull(event, 'term') ?? 0;
     const batch = { atMs, slot, term, first, last, refused, rolledBackTo: null };
     this.#refusedOf.delete(slot);
+    const commands = numberOf(event, 'count');
+    if (!this.#counts.add({ term, first, last, commands, isRefused: refused !== null })) return;
     if (this.#keep(batch) && refused !== null) this.#refusedOf.set(slot, batch);
-    const counts = this.#counts;
-    if (refused !== null) counts.refused++;
-    else {
-      counts.accepted++;
-      counts.sequences += last - first + 1;
-      counts.largest = Math.max(counts.largest, last - first + 1);
-    }
   }
 
   addRollback(slot: string, event: Json): void {
+    this.#counts.rolledBack();
     const batch = this.#refusedOf.get(slot);
     this.#refusedOf.delete(slot);
     const at = batch === undefined ? -1 : this.#kept.indexOf(batch);
@@ -46,8 +43,12 @@ export class SkipBatches {
     const refusal = ordered.findIndex(({ refused }) => refused !== null);
     const from = Math.max(0, Math.min(refusal - BEFORE_REFUSAL, ordered.length - LISTED));
     const listed = ordered.slice(from, from + LISTED);
+    const { accepted, refused, sequences, largest } = this.#counts;
     return {
-      ...this.#counts,
+      accepted,
+      refused,
+      sequences,
+      largest,
       listed: listed.map((one) => ({ ...one, atMs: one.atMs - originMs })),
     };
   }

@@ -131,7 +131,7 @@ export interface SkipList {
   /** Numbers of batches in the whole run. */
   readonly accepted: number;
   readonly refused: number;
-  /** The sequences of all accepted batches, and of the largest one. */
+  /** The sequences of all accepted batches, and the commands of the largest one. */
   readonly sequences: number;
   readonly largest: number;
 }

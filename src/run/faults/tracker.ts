@@ -185,7 +185,9 @@ export class FaultTracker {
       this.#refused(slot, atMs, event.refused.code);
     }
     const kind = hitBy(event);
-    if (kind !== null) this.#hitOnce(slot, atMs, kind);
+    const recovery = kind === null ? null : this.#hitOnce(slot, atMs, kind);
+    if (recovery !== null && event.kind === 'propose')
+      this.#recovery.storedByFault(recovery, event.first);
     if (event.kind !== 'role') return;
     if (event.cause === 'overrun') this.#overrun(slot);
     if (event.role === 'leader') this.#recovery.leader(slot, atMs);
@@ -200,14 +202,19 @@ export class FaultTracker {
     countRefusal(armed, atMs);
   }
 
-  /** One event proves one fault: the first that is still in effect and has not fired. */
-  #hitOnce(slot: Slot, atMs: number, kind: FaultKind): void {
+  /**
+   * One event proves one fault: the first that is still in effect and has not fired. Returns that
+   * fault's recovery.
+   */
+  #hitOnce(slot: Slot, atMs: number, kind: FaultKind): Recovery | null {
     const record = this.#faults.find(({ fault, target, hits, overMs }) => {
       return (
         fault.action.kind === kind && target === slot && hits === 0 && atMs <= (overMs ?? atMs)
       );
     });
-    if (record !== undefined) record.hits = 1;
+    if (record === undefined) return null;
+    record.hits = 1;
+    return record.recovery;
   }
 
   /** This leader stepped down because it was overrun. */

@@ -24,7 +24,7 @@ export interface Effect {
 
 interface Watched {
   readonly atMs: number;
-  readonly level: number;
+  level: number;
   readonly ofLeader: boolean;
   readonly effect: Effect;
   /** The member that has yet to return; null: there is none, or it is back. */
@@ -63,6 +63,13 @@ export class RecoveryWatch {
     const state = { healed: false, isOver: false, awaits };
     this.#watched.push({ atMs, level, ofLeader, effect, ...state, recovery });
     return recovery;
+  }
+
+  /** The fault itself stored the sequences up to `level`, so only later ones show a recovery. */
+  storedByFault(recovery: Recovery, level: number): void {
+    for (const watched of this.#watched) if (watched.recovery === recovery) watched.level = level;
+    recovery.firstMessageMs = null;
+    recovery.caughtUpMs = null;
   }
 
   /** The fault healed. A leader that nobody has replaced stays. */

@@ -95,7 +95,12 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
     const rows = await page.locator('.skip-list li').allInnerTexts();
     expect(rows.map((row) => row.split(/\n+/))).toEqual([
       ['600 ms', 'r1, term 1', '25,001 to 35,000', 'accepted'],
-      ['605 ms', 'r1, term 1', '35,001 to 45,000', 'refused (transferring), rolled back to 25,000'],
+      [
+        '605 ms',
+        'r1, term 1',
+        '35,001 to 45,000',
+        'refused (transferring), cursor rolled back to 25,000',
+      ],
       ['620 ms', 'r2, term 2', '35,001 to 45,000', 'accepted: the next leader continues here'],
     ]);
     const last = (await page.locator('.skip-list .outcome').last().boundingBox())!;

@@ -21,8 +21,12 @@ describe.each([
 ] as const)('%s', (_, play) => {
   it('a refused skip is ignored -> violated, and the first reason names the skip', async () => {
     const { summary, reasons } = await play(planOf('a1-a-ignored-refused-skip'));
-    expect(summary).toMatchObject({ verdict: 'violated', skip: { refused: 1 } });
+    expect(summary).toMatchObject({
+      verdict: 'violated',
+      skip: { sequences: 10, batches: 1, refused: 1 },
+    });
     expect(reasons[0]?.text).toContain('6..15');
+    expect(reasons.filter(({ text }) => /r\d\.1/.test(text))).toEqual([]);
   });
 
   it('a refused skip is rolled back -> held', async () => {
@@ -35,7 +39,7 @@ describe.each([
     const result = await play(planOf('a1-e-mirror-removed'));
     expect(result.summary.verdict).toBe('held');
     expect(eventsOf(result)).toContain('closed its consumer: the mirror was removed');
-    const { skips } = result.timeline;
+    const { skips = [] } = result.timeline;
     expect(skips[0]).toMatchObject({ first: 21, last: 10_020, batches: 1 });
     expect(skips.at(-1)).toMatchObject({ last: 25_020, refused: null });
   });
@@ -48,6 +52,7 @@ describe.each([
         eventsOf(result).join('\n'),
       )!;
     expect(moved).toBe(stored);
+    expect(result.timeline.mismatches).toEqual(result.timeline.moments.slice(-3));
     expect(eventsOf(result).at(-1)).toMatch(/^new consumer in .*: sequence mismatch$/);
   });
 
@@ -55,6 +60,8 @@ describe.each([
     const result = await play(planOf('a1-d-seen-sequence-waits'));
     expect(result.summary).toMatchObject({ messages: { ok: 301 }, mirror: { rollbacks: 0 } });
     expect(result.summary.stallMs).toBeGreaterThan(1_900);
+    expect(result.summary.faults[0]?.caughtUpMs).toBeGreaterThan(1_900);
+    expect(result.violations).toEqual([]);
     expect(eventsOf(result).slice(-2)).toEqual([
       expect.stringMatching(/^refused messages .*: mismatch$/),
       expect.stringMatching(/^new consumer in .*: the consumer went silent$/),

@@ -30,15 +30,15 @@ it('names each leader in the order of the terms, the refused batch and its rollb
   const first = [batch(1, 25_001, 35_000), batch(1, 35_001, 45_000, true), rollback('r1', 25_000)];
   expect(shown([...next, ...first])).toEqual([
     'r1 proposed 25,001 to 35,000 in 1 batch',
-    'r1 proposed 35,001 to 45,000: refused (transferring), rolled back to 25,000',
+    'r1 proposed 35,001 to 45,000: refused (transferring), cursor rolled back to 25,000',
     'r2 proposed 35,001 to 50,000 in 2 batches',
   ]);
 });
 
 it('shows a refusal that the leader ignored, and does not give it a later rollback', () => {
-  expect(shown([batch(1, 6, 15, true), batch(1, 6, 15), rollback('r1', 5)])[0]).toBe(
-    'r1 proposed 6 to 15: refused (transferring), not rolled back',
-  );
+  expect(shown([batch(1, 6, 15, true), batch(1, 6, 15), rollback('r1', 5)])).toEqual([
+    'r1 proposed 6 to 15: refused (transferring), cursor not rolled back',
+  ]);
 });
 
 it('of many gaps shows only those around the first refusal', () => {
@@ -46,7 +46,7 @@ it('of many gaps shows only those around the first refusal', () => {
   expect(shown(gaps)).toEqual([]);
   expect(shown([...gaps, batch(1, 91, 95, true)])).toEqual([
     'r1 proposed 81 to 85 in 1 batch',
-    'r1 proposed 91 to 95: refused (transferring), not rolled back',
+    'r1 proposed 91 to 95: refused (transferring), cursor not rolled back',
   ]);
 });
 

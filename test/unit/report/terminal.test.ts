@@ -37,7 +37,7 @@ test('report: terminal: virtual time, one batch -> no time of comparing, and no 
   const lines = renderRun(virtual, timeline, extras).split('\n');
   expect(lines.filter((line) => /^(messages|skipped) /.test(line))).toEqual([
     'messages   100,001 ok, compared',
-    'skipped    9 sequences proposed in 1 batch, largest 1, 0 refused',
+    'skipped    9 sequences proposed in 1 batch, largest 1 command, 0 refused',
   ]);
 });
 
@@ -68,7 +68,7 @@ test('report: terminal: a run that held -> everything, in this order', () => {
     '  r3          1  125,001   100,001   25,000  0123456789abcdef',
     '',
     'messages   100,001 ok, compared in 61 ms',
-    'skipped    25,000 sequences proposed in 3 batches, largest 10,000, 1 refused',
+    'skipped    25,000 sequences proposed in 3 batches, largest 10,000 commands, 1 refused',
     'elections  2, last term 2',
     'mirror     consumers 2, rollbacks 1, retries 1',
     'progress   longest pause 12.3 ms (limit 2 s), starting at 210 ms',
@@ -130,7 +130,7 @@ test('report: terminal: a violation in few words -> differences and reasons, esc
     '  r1          1  125,001   100,001   25,000  0123456789abcdef',
     '',
     'messages   5 ok, 1,234 lost, 2 unknown, not compared',
-    'skipped    25,000 sequences proposed in 3 batches, largest 10,000, 1 refused',
+    'skipped    25,000 sequences proposed in 3 batches, largest 10,000 commands, 1 refused',
     'elections  2, last term 2',
     'mirror     consumers 2, rollbacks 1, retries 1',
     'progress   longest pause 0 ms (limit 2 s)',

@@ -114,6 +114,7 @@ describe('play: held', () => {
       timeline: {
         leaders: [{ slot: 'r1', term: 1, fromMs: -1, toMs: null }],
         skips: [],
+        mismatches: [],
         moments: [],
         omitted: 0,
       },

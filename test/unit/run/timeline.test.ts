@@ -26,6 +26,7 @@ test('timeline: leaders -> one span for each leadership, also of one slot twice'
       { slot: 'r3', term: 4, fromMs: 60, toMs: null },
     ],
     skips: [],
+    mismatches: [],
     moments: [{ atMs: 50, who: 'r1', text: 'ended: kill' }],
     omitted: 0,
   });

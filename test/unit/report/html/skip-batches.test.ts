@@ -40,3 +40,8 @@ it.each([
 ])('lists the batches around a refusal of batch %i of 1,000', (refusedAt, listed) => {
   expect(listedOf(batches(1_000, refusedAt))).toEqual(listed);
 });
+
+it('counts a range as one command, as the terminal does', () => {
+  const range = { ...batch(0, 1, 1), what: 'range', count: 1 };
+  expect(reportOf([range]).skipList).toMatchObject({ sequences: 10_000, largest: 1 });
+});
