@@ -22,7 +22,7 @@ import { RunRecord } from '../../run/record.js';
 import { resultOf, Run, type Outcome, type PlayResult } from '../../run/run.js';
 import type { AddedFaultText } from '../../scenario/schema.js';
 import type { FaultKind, Plan, FaultPlan } from '../../scenario/types.js';
-import type { CheckedFault, CheckedReplicas, GenericFault } from '../../scenario/literal-checks.js';
+import type { CheckedFault, GenericFault, WordsAt } from '../../scenario/literal-checks.js';
 import type { FaultKinds, RunEvent } from '../../run/events.js';
 import { testLedger, type TestLedger } from '../received/test-ledger.js';
 import type { FaultSummary } from '../../run/types.js';
@@ -59,9 +59,7 @@ const WITHIN_DEFAULT = '30s';
  *
  * Errors: usage; timeout, if no leader was elected.
  */
-export function startCluster<const N extends number = number>(
-  options: (ClusterOptions | WholeScenario) & CheckedReplicas<N> = {},
-): Promise<Cluster> {
+export function startCluster(options: ClusterOptions | WholeScenario = {}): Promise<Cluster> {
   return startObserved(options, null);
 }
 
@@ -221,8 +219,8 @@ export class Cluster implements AsyncDisposable {
    * state seen); overBudget: it would break more than the cluster tolerates; unsupported: the
    * driver does not support it.
    */
-  inject<const T extends AddedFaultText, U = never>(
-    text: T & (CheckedFault<T> | GenericFault<U>),
+  inject<const T extends AddedFaultText, U = never, Word extends Lowercase<string> = never>(
+    text: T & (CheckedFault<T, Word> | GenericFault<U> | WordsAt<FaultKind, Word>),
   ): Promise<FaultSummary>;
   inject(text: AddedFaultText): Promise<FaultSummary> {
     const kind = FAULT_KINDS.find((known) => Object.hasOwn(text, known));

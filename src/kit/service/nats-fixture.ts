@@ -40,7 +40,12 @@ import { ServerFaults, type ServerName, type ServerStop } from './server-faults.
 import { checkService, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
 import { settle, type SettleOptions, type Settling } from './settle.js';
-import type { CheckedStreamConfig, GenericStreamConfig, StreamConfig } from './stream-config.js';
+import type {
+  CheckedStreamConfig,
+  GenericStreamConfig,
+  StreamConfig,
+  StreamWords,
+} from './stream-config.js';
 import { readHeld } from './stream-contents.js';
 import { Stream } from './stream.js';
 import { quietAfterTest, type TestParts } from './test-parts.js';
@@ -156,8 +161,9 @@ export class NatsFixture implements AsyncDisposable {
    *
    * Errors: usage; originRefused, if the servers reject the configuration.
    */
-  stream<const C extends StreamConfig, V = never>(
-    config: (C & (CheckedStreamConfig<C> | GenericStreamConfig<V>)) | string,
+  stream<const C extends StreamConfig, V = never, Word extends Lowercase<string> = never>(
+    config:
+      (C & (CheckedStreamConfig<C, Word> | GenericStreamConfig<V> | StreamWords<Word>)) | string,
   ): Promise<Stream>;
   async stream(config: StreamConfig | string): Promise<Stream> {
     const name: unknown = typeof config === 'string' ? config : config.name;

@@ -1,5 +1,5 @@
 /** The configuration of a test's stream, and the check of its literal keys at compile time. */
-import type { Spelt } from '../../scenario/literal-checks.js';
+import type { Spelt, WordsAt } from '../../scenario/literal-checks.js';
 
 /**
  * The configuration of a stream, with the server's field names, such as `max_age`. A value of this
@@ -45,17 +45,32 @@ type OtherKey =
   | 'sealed'
   | 'template_owner';
 
-/** A literal configuration without a misspelt key or word. */
-export type CheckedStreamConfig<C> = C extends unknown ? CheckedKeys<C> : never;
+/** `Word` with any one character left out. */
+type Shortened<Word, Before extends string = ''> = Word extends `${infer First}${infer Rest}`
+  ? `${Before}${Rest}` | Shortened<Rest, `${Before}${First}`>
+  : never;
 
-type CheckedKeys<C> = string extends keyof C
+type CamelCase<Word> = Word extends `${infer Head}_${infer Rest}`
+  ? `${Head}${Capitalize<CamelCase<Rest>>}`
+  : Word;
+
+/** Any other unknown key or word may be that of a newer server. */
+type NearMiss<Known> = Exclude<Shortened<Known> | CamelCase<Known>, Known>;
+
+/** A literal configuration without a near miss of a key or a word. */
+export type CheckedStreamConfig<C, Word> = C extends unknown ? CheckedKeys<C, Word> : never;
+
+/** Infers the literal words of a configuration. */
+export type StreamWords<Word extends string> = WordsAt<keyof Words, Word>;
+
+type CheckedKeys<C, Word> = string extends keyof C
   ? C
   : {
       [K in keyof C]: K extends keyof Words
-        ? Spelt<C[K], Words[K]>
-        : K extends OtherKey
-          ? C[K]
-          : { unknownKey: K };
+        ? Spelt<C[K], Extract<Word, NearMiss<Words[K]>>, Words[K]>
+        : K extends NearMiss<keyof Words | OtherKey>
+          ? { misspeltKey: K }
+          : C[K];
     };
 
 /**

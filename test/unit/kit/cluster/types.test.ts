@@ -7,6 +7,7 @@ import {
   type AddedFaultText,
   type Cluster,
   type NatsFixture,
+  type PlayResult,
   type Stream,
   type StreamConfig,
 } from '../../../../src/index.js';
@@ -25,15 +26,13 @@ it('a wrong fault does not compile, and is refused at run time too', async () =>
     // @ts-expect-error: only a leader steps down
     () => cluster.inject({ stepDown: 'follower' }),
     // @ts-expect-error: misspelt links
-    () => cluster.inject({ partition: 'isolate:laeder' }),
+    () => cluster.inject({ partition: 'hlaves' }),
     // @ts-expect-error: two kinds
     () => cluster.inject({ kill: 'leader', freeze: 'leader' }),
     // @ts-expect-error: a misspelt key
     () => cluster.inject({ freeze: 'leader', fro: '1s' }),
     // @ts-expect-error: a misspelt state
     () => cluster.inject({ kill: 'leader', when: { aplied: 1 } }),
-    // @ts-expect-error: an even size
-    () => startCluster({ on: 'sim', replicas: 4 }),
     // @ts-expect-error: a misspelt option
     () => startCluster({ on: 'sim', replicsa: 3 }),
   ];
@@ -63,14 +62,7 @@ it('faults of wide types, and every way to write a target, still compile and wor
   }
 });
 
-it('a scenario has an even size only with a `sim` block', () => {
-  // @ts-expect-error: an even size
-  scenario('four', { origin, replicas: 4 });
-  expect(scenario('four', { origin, replicas: 4, sim: { healAfter: '1s' } }).replicas).toBe(4);
-  expect(scenario('five', { origin, replicas: '5' }).replicas).toBe('5');
-});
-
-it("a stream's literal keys and words are checked, and a `StreamConfig` may have any key", () => {
+it("near misses of a stream's keys and words do not compile, and those of a newer server do", () => {
   const newer: StreamConfig = { name: 'A', key_of_a_newer_server: true };
   const storage = 'memory' as string;
   const create = (
@@ -79,11 +71,14 @@ it("a stream's literal keys and words are checked, and a `StreamConfig` may have
   ) => [
     nats.stream(either),
     nats.stream(newer),
+    nats.stream({ name: 'A', key_of_a_newer_server: true, compression: 'zstd' }),
     nats.stream({ name: 'A', subjects: ['a'], retention: 'workqueue', storage, max_age: 1 }),
     // @ts-expect-error: a misspelt key
     nats.stream({ name: 'A', subjcts: ['a'] }),
     // @ts-expect-error: a misspelt word
-    nats.stream({ name: 'A', retention: 'workque' }),
+    nats.stream({ name: 'A', retention: 'workqeue' }),
+    // @ts-expect-error: not the server's spelling
+    nats.stream({ name: 'A', maxAge: 1 }),
   ];
   expectTypeOf(create).returns.toEqualTypeOf<Promise<Stream>[]>();
 });
@@ -95,4 +90,36 @@ it('generic wrappers compile', () => {
     [config, nats.stream(config)] as const;
   expectTypeOf(inject).toBeFunction();
   expectTypeOf(create).toBeFunction();
+});
+
+it("patterns, and values of a caller's own type parameters, compile", () => {
+  type When = NonNullable<AddedFaultText['when']>;
+  interface Given<T, N, W, S> {
+    text: string;
+    who: T;
+    replicas: N;
+    when: W;
+    slot: S;
+  }
+  const calls = <T extends string, N extends number, W extends When, S extends 'r1' | 'r2'>(
+    { cluster, nats }: { cluster: Cluster; nats: NatsFixture },
+    given: Given<T, N, W, S>,
+  ) => {
+    const { text, who, replicas, when, slot } = given;
+    return [
+      cluster.inject({ freeze: `r${text}`, for: '10ms' }),
+      cluster.inject({ freeze: `follower:${text}`, for: '10ms' }),
+      cluster.inject({ partition: `isolate:${who}`, for: who }),
+      cluster.inject({ freeze: who, for: '10ms' }),
+      cluster.inject({ freeze: text === '' ? who : 'leader', when }),
+      cluster.inject({ kill: text === '' ? 'follower' : 'leader', when: { applied: replicas } }),
+      cluster.inject({ partition: `isolate:${slot}` }),
+      cluster.inject({ kill: `r${replicas}` }),
+      startCluster({ replicas }),
+      scenario('any size', { origin, replicas }),
+      nats.stream({ name: who, storage: who, num_replicas: replicas }),
+    ] as const;
+  };
+  expectTypeOf(calls).toBeFunction();
+  expectTypeOf({ leaders: [], moments: [], omitted: 0 }).toExtend<PlayResult['timeline']>();
 });
