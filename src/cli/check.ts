@@ -7,11 +7,15 @@ import { driverOf, selectDrivers } from '../drivers/drivers.js';
 import { natsDriverWith } from '../drivers/nats/driver.js';
 import { readInput } from '../io/input-file.js';
 import { readText, shownPath, type ScenarioSource } from '../io/source.js';
+import { authenticatorsOf, tlsOf } from '../nats/connect/credentials.js';
+import { resolveSettings } from '../nats/connect/settings.js';
 import { BINARY } from '../nats/servers/cache.js';
 import { planStreams } from '../qualify/plan.js';
 import type { Driver } from '../run/driver.js';
-import { planForDrivers } from '../run/supported-faults.js';
+import { countImpossible, planForDrivers } from '../run/supported-faults.js';
+import { moduleFile } from '../scenario/origins/module-origin.js';
 import { hasStreams, scenarioSource } from '../scenario/parse.js';
+import type { OriginPlan, Plan } from '../scenario/types.js';
 import { scenarioFile } from './packaged.js';
 import { readReplay } from './sweep/replay.js';
 import { warn } from './warn.js';
@@ -22,6 +26,8 @@ const DRIVERS: readonly Driver[] = [
   driverOf('check', 'sim'),
   natsDriverWith({ binary: BINARY, upgradeTo: BINARY }),
 ];
+
+const WITH_UPGRADE = ' with --upgrade-to';
 
 /** Prints a line for each file, and returns the exit code. */
 export function check(words: readonly string[]): number {
@@ -52,21 +58,43 @@ function describeFile(path: string): string {
 }
 
 function describeStreams(source: ScenarioSource): string {
-  const { streams, faults } = planStreams(source, { readFile: readInput, canUpgrade: true });
-  return `${counted(streams.length, 'stream')}, ${counted(faults.length, 'fault')}; runs on nats`;
+  const planWith = (canUpgrade: boolean) =>
+    planStreams(source, { readFile: readInput, canUpgrade });
+  const { streams, faults } = planWith(true);
+  const needs = attempt(() => planWith(false)) === null ? WITH_UPGRADE : '';
+  const size = `${counted(streams.length, 'stream')}, ${counted(faults.length, 'fault')}`;
+  return `${size}; runs on nats${needs}`;
 }
 
 /** Errors: usage. If no driver can run the scenario, the error is that of the default driver. */
 function describeMirror({ raw, where }: ScenarioSource): string {
-  const { replicas, faults } = planForDrivers(raw, where, readInput);
+  const plan = planForDrivers(raw, where, readInput);
+  checkFiles(plan.origin);
   const checkOn = (driver: Driver): Driver => {
     const players = selectDrivers([driver], 'use --on');
-    const plan = planForDrivers(raw, where, readInput, { players });
-    driver.check?.(plan);
+    const planned = planForDrivers(raw, where, readInput, { players });
+    driver.check?.(planned);
     return driver;
   };
   const able = DRIVERS.filter((driver) => attempt(() => checkOn(driver)) !== null);
   if (able.length === 0) checkOn(DRIVERS[0]!);
-  const size = `${counted(replicas, 'replica')}, ${counted(faults.length, 'fault')}`;
-  return `${size}; runs on ${listed(able.map(({ name }) => name))}`;
+  const size = `${counted(plan.replicas, 'replica')}, ${counted(plan.faults.length, 'fault')}`;
+  return `${size}; runs on ${listed(able.map((driver) => driverText(plan, driver)))}`;
+}
+
+/** The driver's name, with what a run needs or leaves out there. */
+function driverText(plan: Plan, driver: Driver): string {
+  const upgrades = plan.faults.some(({ action }) => action.kind === 'upgrade');
+  const name = driver.name === 'nats' && upgrades ? `nats${WITH_UPGRADE}` : driver.name;
+  const impossible = countImpossible(plan, driver);
+  return impossible === 0 ? name : `${name} (${counted(impossible, 'fault')} cannot happen there)`;
+}
+
+/** Requires the files that a run opens at its start. A module is not executed. Errors: usage. */
+function checkFiles(origin: OriginPlan): void {
+  if (origin.kind === 'module') moduleFile(origin.path);
+  if (origin.kind !== 'nats') return;
+  const settings = resolveSettings(origin.connection, process.env);
+  authenticatorsOf(settings);
+  tlsOf(settings);
 }

@@ -39,6 +39,12 @@ export function whyNotSeen({ trigger }: FaultPlan, driver: Driver): string | nul
   return trigger.kind === 'state' ? (driver.cannotSee?.(trigger.state) ?? null) : null;
 }
 
+/** How many of the plan's faults for this driver cannot happen there. */
+export function countImpossible(plan: Plan, driver: Driver): number {
+  const reasons = reasonsOf(planOn(plan, driver.name), driver).values();
+  return [...reasons].filter((reason) => reason !== null).length;
+}
+
 interface DriverPlanOptions extends Omit<PlanOptions, 'check'> {
   /** Faults that these drivers cannot inject are refused. Without it, the run reports them. */
   readonly players?: DriverSelection;

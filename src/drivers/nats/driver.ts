@@ -2,12 +2,13 @@
  * The nats driver: real servers with their own raft and their own mirror, in real time. The modules
  * that talk to servers are loaded when a run starts.
  */
-import { LockstepError, usageError } from '../../base/errors.js';
+import { LockstepError, ruleError, usageError } from '../../base/errors.js';
 import { loadHasher } from '../../base/hasher.js';
+import { grouped } from '../../base/text.js';
 import { defaultBinary, lacksServer } from '../../nats/servers/binary.js';
 import type { Driver } from '../../run/driver.js';
 import { refuseLive } from '../../scenario/origins/origins.js';
-import type { Plan } from '../../scenario/types.js';
+import type { OriginPlan, Plan } from '../../scenario/types.js';
 import { cannotOnServers, unseenOnServers } from '../../testbed/effects.js';
 import type { ServerSetup } from '../../testbed/testbed.js';
 import type { ExternalClusterOptions } from './external-cluster.js';
@@ -19,6 +20,9 @@ const REPLICAS = [1, 3, 5];
  * either.
  */
 const UNSEEN = ['skips', 'rollbacks', 'retries'] as const;
+
+/** Every sequence is published, so a gap costs as much as messages do. */
+const GAPS_MAX = 2_000_000;
 
 const EXTERNAL = { ownership: 'external', workload: 'origin', canUpgrade: false } as const;
 
@@ -80,6 +84,18 @@ export function natsDriverOn(options: ExternalClusterOptions): Driver {
 /** Errors: usage, if the plan cannot run on servers. */
 function checkPlan(plan: Plan): void {
   refuseLive('nats', plan);
+  const deleted = deletedIn(plan.origin);
+  if (deleted > GAPS_MAX) {
+    const text = `its gaps have ${grouped(deleted)} sequences (limit ${grouped(GAPS_MAX)} on nats, which publishes each one)`;
+    throw ruleError('origin', `${text}; shorten them, or use --on threads or sim`);
+  }
   if (REPLICAS.includes(plan.replicas)) return;
   throw usageError('replicas', plan.replicas, `one of ${REPLICAS.join(', ')} on nats`);
+}
+
+/** The sequences that are missing after the first message; 0 if the origin is not loaded yet. */
+function deletedIn(origin: OriginPlan): number {
+  if (origin.kind === 'module' || origin.kind === 'nats') return 0;
+  if (origin.kind !== 'synthetic') return origin.last - origin.first + 1 - origin.messages;
+  return origin.gaps.reduce((sum, { after, count }) => (after === 0 ? sum : sum + count), 0);
 }

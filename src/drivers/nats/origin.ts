@@ -4,7 +4,7 @@
  * mirror is compared with. Messages that a fault removes are read first, so that their bytes are
  * known. The mirror has to keep those that it was seen to hold.
  */
-import { LockstepError, toErrorData, usageError } from '../../base/errors.js';
+import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { Hasher } from '../../base/hasher.js';
 import { OriginContent } from '../origin/content.js';
 import { OriginStream } from '../origin/stream.js';
@@ -53,8 +53,6 @@ export interface DrivenOriginOptions {
 
 type Change = Extract<OriginAction, { readonly kind: ContentChange }>;
 
-/** Every sequence is published, so a gap costs as much as messages do. */
-const GAPS_MAX = 2_000_000;
 const DELETES_AT_A_TIME = 32;
 
 export class DrivenOrigin {
@@ -90,10 +88,6 @@ export class DrivenOrigin {
     this.#stream = new OriginStream(this.#content);
     this.#taken = new StreamCopy(hasher);
     this.#left = new StreamCopy(hasher);
-    const { deleted } = this.#content.state();
-    if (deleted <= GAPS_MAX) return;
-    const found = `gaps of ${deleted} sequences`;
-    throw usageError('origin', found, `at most ${GAPS_MAX} on nats: each of them is published`);
   }
 
   /** The last sequence that the mirror has to reach, and the number of messages up to it. */

@@ -70,13 +70,19 @@ export async function loadOrigin(plan: Plan, limits = LIMITS): Promise<Plan> {
   return origin.kind === 'module' ? { ...plan, origin: await load(origin, limits) } : plan;
 }
 
+/** The file of an origin module. Errors: usage, if it does not exist. */
+export function moduleFile(path: string): string {
+  const file = resolve(path);
+  if (existsSync(file)) return file;
+  throw new LockstepError('usage', `origin.module: ${plain(path)}: no such file`);
+}
+
 async function load(
   { path, options, rate }: ModuleOriginPlan,
   limits: OwnLimits,
 ): Promise<OwnOriginPlan> {
   const where = `origin.module: ${plain(path)}`;
-  const file = resolve(path);
-  if (!existsSync(file)) throw new LockstepError('usage', `${where}: no such file`);
+  const file = moduleFile(path);
   const own = await watched(where, limits, () => opened(file, options));
   const { name, messages } = (own ?? {}) as Partial<OwnOrigin>;
   if (typeof name !== 'string' || typeof messages?.[Symbol.iterator] !== 'function') {

@@ -25,7 +25,9 @@ describe('cli: check', () => {
     expect(stdout).toContain(
       'valid: tail-gap: 3 replicas, 0 faults; runs on threads, sim and nats\n',
     );
-    expect(stdout).toContain('valid: nats/rolling-upgrade: 5 streams, 3 faults; runs on nats\n');
+    expect(stdout).toContain(
+      'valid: nats/rolling-upgrade: 5 streams, 3 faults; runs on nats with --upgrade-to\n',
+    );
   });
 
   it('names only the drivers that can run the scenario', async () => {
@@ -33,6 +35,32 @@ describe('cli: check', () => {
     const reload = scenario('reload.yaml', `${ORIGIN}\nfaults: [{ reload: leader, at: 1s }]`);
     const { stdout } = await lockstepHere(['check', seven, reload]);
     expect(stdout.match(/runs on .*/g)).toEqual(['runs on threads and sim', 'runs on nats']);
+  });
+
+  it('leaves out a driver that refuses the origin, and says what the others need or leave out', async () => {
+    const gapped = (after: number): string =>
+      scenario(
+        `gap-${after}.yaml`,
+        `origin: { synthetic: { messages: 9, gaps: [{ after: ${after}, count: 3000000 }] } }`,
+      );
+    const upgrade = scenario('upgrade.yaml', `${ORIGIN}\nfaults: [{ upgrade: leader, at: 1s }]`);
+    const files = [gapped(5), gapped(0), upgrade, 'scenarios/found/chunk-in-a-clog.yaml'];
+    const { stdout } = await lockstepHere(['check', ...files]);
+    expect(stdout.match(/(?<=runs on ).*/g)).toEqual([
+      'threads and sim',
+      'threads, sim and nats',
+      'nats with --upgrade-to',
+      'threads (2 faults cannot happen there), sim and nats (4 faults cannot happen there)',
+    ]);
+  });
+
+  it.each([
+    'origin: { module: { path: absent.mjs } }',
+    'origin: { nats: { url: "nats://127.0.0.1:1", stream: A, creds: absent.creds } }',
+    'origin: { nats: { url: "nats://127.0.0.1:1", stream: A, tlsCa: absent.pem } }',
+  ])('refuses a missing file: %s', async (origin) => {
+    const { code, stderr } = await lockstepHere(['check', scenario('needs.yaml', origin)]);
+    expect([code, stderr]).toEqual([64, expect.stringContaining('absent.')]);
   });
 
   it('accepts replay files of both formats', async () => {
