@@ -27,12 +27,22 @@ export function commandLine(words: readonly string[]): string {
 
 export function programWords({ script, cwd, env }: Start): string[] {
   const isBin = basename(script) === BIN;
+  if (isUnderPnpm(env) && isInstalledFor(cwd)) return [...execWords(env), BIN];
   if (isBin && env['npm_command'] === 'exec') return ['npx', ...packageFlags(env), BIN];
   if (isInstalledFor(cwd)) return ['npx', BIN];
   if (isBin) return isOnPath(env['PATH'] ?? '') ? [BIN] : [script];
   const main = packagePath('dist/src/cli/main.js');
   const near = relative(cwd, main);
   return ['node', near.startsWith('..') ? main : near];
+}
+
+/** The words that start a program of the project's packages, with the user's package manager. */
+export function execWords(env: Start['env']): string[] {
+  return isUnderPnpm(env) ? ['pnpm', 'exec'] : ['npx'];
+}
+
+function isUnderPnpm(env: Start['env']): boolean {
+  return env['npm_config_user_agent']?.startsWith('pnpm/') === true;
 }
 
 /**

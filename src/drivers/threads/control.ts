@@ -41,7 +41,7 @@ export class ControlledWorker<T extends object> {
     this.#worker = new Worker(file, { ...workerFlags(), ...options, name });
     this.#remote = Comlink.wrap<T>(nodeEndpoint(this.#worker));
     this.#worker.on('error', (error) => {
-      this.#error = error instanceof Error ? (error.stack ?? error.message) : String(error);
+      this.#error = error instanceof Error ? crashText(error) : String(error);
     });
     this.#exited = new Promise((resolve) => {
       this.#worker.once('exit', (code) => {
@@ -123,4 +123,10 @@ export class ControlledWorker<T extends object> {
 function withTransfer(args: unknown[], transfer: Transferable[]): unknown[] {
   const [first, ...rest] = args;
   return [Comlink.transfer(first, transfer), ...rest];
+}
+
+/** The error and the place that threw it, in one line: `TypeError: x, at f (file:1:2)`. */
+export function crashText({ message, stack = message }: Error): string {
+  const [head = '', place] = stack.split(/\n +at /);
+  return place === undefined ? head : `${head}, at ${place}`;
 }

@@ -1,6 +1,7 @@
 /** The command that repeats one test with the same seed and driver. */
 import type { TestContext } from 'vitest';
 import { quoted } from '../../base/text.js';
+import { execWords } from '../../io/program.js';
 import {
   binaryOf,
   binaryWord,
@@ -19,7 +20,7 @@ export function replayOf(task: Task, on: string, seed: number | string): string 
   const escaped = names.map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   // vitest 4 joins the names of suite and test with a space, and vitest 5 with ` > `.
   const pattern = `^${escaped.join('( >)? ')}$`;
-  const words = ['npx', 'vitest', 'run', task.file.name, '-t', pattern];
+  const words = [...execWords(process.env), 'vitest', 'run', task.file.name, '-t', pattern];
   return [`LOCKSTEP_SEED=${seed}`, `LOCKSTEP_ON=${on}`, ...words.map(quoted)].join(' ');
 }
 

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterEvent } from '../../../src/run/driver.js';
 import { play, type PlayResult } from '../../../src/run/play.js';
-import { ControlledWorker } from '../../../src/drivers/threads/control.js';
+import { ControlledWorker, crashText } from '../../../src/drivers/threads/control.js';
 import { threadsDriver } from '../../../src/drivers/threads/driver.js';
 import { endingOf } from '../../../src/drivers/threads/replica-handle.js';
 import { loadHasher } from '../../../src/base/hasher.js';
@@ -36,6 +36,13 @@ it.each<[string, (event: ClusterEvent) => boolean]>([
     'harness',
     { verdict: 'harness', text: 'r3 crashed without an injected fault: ended with code 1' },
   ]);
+});
+
+it("a crash is one line: the error with Node's code, and the place that threw it", () => {
+  const stack = 'Error [ERR_X]: no\n    at inner (a.js:1:2)\n    at outer (a.js:3:4)';
+  expect(crashText(Object.assign(new Error('no'), { stack }))).toBe(
+    'Error [ERR_X]: no, at inner (a.js:1:2)',
+  );
 });
 
 it('a thread that throws has crashed, although a fault was to end it', () => {

@@ -68,6 +68,9 @@ describe('cli: how the program is started again', () => {
     symlinkSync(resolve(before), 'node_modules/lockstep');
     process.chdir('a/b');
     expect(started(join(dir, 'node_modules/.bin/lockstep'))).toBe('npx lockstep');
+    expect(started(main, { npm_config_user_agent: 'pnpm/10.0.0 npm/?' })).toBe(
+      'pnpm exec lockstep',
+    );
     expect(started(main)).toBe('npx lockstep');
   });
 
