@@ -1,4 +1,4 @@
-/** Every link between the pages of the manual leads to a file, and to a heading of it. */
+/** Every link between the pages of the manual leads to a file and a heading, also in the package. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -25,10 +25,20 @@ function anchorsOf(page: string): string[] {
   });
 }
 
+const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as { files: string[] };
+
+/** npm packs the first three files in any case. A later entry of `files` overrides an earlier one. */
+function isShipped(path: string): boolean {
+  const entry = ['README.md', 'LICENSE', 'package.json', ...files].findLast((each) =>
+    `${path}/`.startsWith(`${each.replace(/^!/, '')}/`),
+  );
+  return entry?.startsWith('!') === false;
+}
+
 function isBroken(page: string, link: string): boolean {
   const [path = '', anchor] = link.split('#');
   const target = path === '' ? page : join(dirname(page), path);
-  if (!existsSync(target)) return true;
+  if (!existsSync(target) || (isShipped(page) && !isShipped(target))) return true;
   return anchor !== undefined && !anchorsOf(target).includes(anchor);
 }
 
