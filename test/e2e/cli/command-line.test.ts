@@ -32,8 +32,8 @@ const BAD: readonly (readonly [what: string, args: readonly string[], says: RegE
   ['streams on threads', ['run', 'nats/kill-all', '--on', 'threads'], /streams: .* --on nats/],
   [
     'streams select nats without --on',
-    ['run', 'nats/kill-all', '--nats-server', '0.0.1'],
-    /--nats-server: 0\.0\.1 is not installed/,
+    ['run', 'nats/kill-all', '--nats-server', '2.0.99'],
+    /--nats-server: 2\.0\.99 is not installed/,
   ],
   ['a slip in a flag', ['run', '--sed', '5'], /'--sed'; did you mean --seed\?/],
   ['no command of a group', ['nats'], /no command is given; lockstep nats --help/],
