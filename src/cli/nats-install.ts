@@ -1,19 +1,11 @@
 /** `lockstep nats install`: puts a nats-server into the cache that commands and tests use. */
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { attempt, ruleError, usageError } from '../base/errors.js';
 import { printed, quoted } from '../base/text.js';
 import { isSameFile } from '../io/output-file.js';
 import { requirePosix } from '../io/platform.js';
 import { commandLine } from '../io/program.js';
 import { findServer } from '../nats/servers/binary.js';
-import {
-  cacheFolder,
-  CURRENT,
-  currentVersion,
-  DEFAULT_VERSION,
-  versionIn,
-} from '../nats/servers/cache.js';
+import { cacheFolder, currentVersion, DEFAULT_VERSION, versionIn } from '../nats/servers/cache.js';
 import { installServer, latestVersion } from '../nats/servers/install.js';
 import { OFFICIAL_RELEASES } from '../nats/servers/release.js';
 import { Signals } from './signals.js';
@@ -51,8 +43,6 @@ export async function natsInstall(word: string, flags: InstallFlags): Promise<nu
     const asDefault = flags.default === true;
     const before = currentVersion(cache);
     const binary = await installServer({ cache, version, source, asDefault, signal, onCacheMiss });
-    const isForComparison = !asDefault && named !== undefined && named !== DEFAULT_VERSION;
-    if (isForComparison && before === null) unsetDefault(cache, version);
     const after = currentVersion(cache);
     const installed = `nats-server ${version} is installed: ${binary}`;
     process.stdout.write(printed([installed, defaultText(version, before, after)]));
@@ -64,20 +54,14 @@ export async function natsInstall(word: string, flags: InstallFlags): Promise<nu
   }
 }
 
-/** The first server in a cache becomes its default, which an old or buggy version must not. */
-function unsetDefault(cache: string, version: string): void {
-  if (currentVersion(cache) === version) rmSync(join(cache, CURRENT), { force: true });
-}
-
 function installCommand(...words: readonly string[]): string {
   return commandLine(['nats', 'install', ...words]);
 }
 
 /** Reports the default server before and after the installation of a version. */
 function defaultText(version: string, before: string | null, after: string | null): string {
-  const choose = installCommand(version, '--default');
-  if (after === null) return `There is no default server. To make it the default: ${choose}`;
-  if (after !== version) return `The default stays ${after}. To change it: ${choose}`;
+  if (after !== null && after !== version)
+    return `The default stays ${after}. To change it: ${installCommand(version, '--default')}`;
   if (before === version) return 'It is the default for all your projects.';
   const former = before === null ? 'which had none' : `in place of ${before}`;
   return `It is now the default for all your projects, ${former}.`;

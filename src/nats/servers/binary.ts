@@ -13,7 +13,7 @@ import { isSameFile } from '../../io/output-file.js';
 import { lacksPosix, requirePosix } from '../../io/platform.js';
 import { commandLine } from '../../io/program.js';
 import { refuseIfEnded } from '../../io/waits.js';
-import { BINARY, cachedVersions, cacheFolder, CURRENT, versionIn } from './cache.js';
+import { BINARY, cacheFolder, CURRENT, versionIn } from './cache.js';
 
 export const SERVER_VARIABLE = 'LOCKSTEP_NATS_SERVER';
 const VERSION_WITHIN_MS = 10_000;
@@ -36,12 +36,6 @@ export function lacksServer(env: Environment): string | null {
   const named = env[SERVER_VARIABLE] ?? '';
   if (named !== '') return `${SERVER_VARIABLE}: ${whyMissing(named, '')}`;
   const install = commandLine(['nats', 'install']);
-  const cache = cacheFolder(env);
-  const installed = cache === null ? [] : cachedVersions(cache);
-  if (installed.length > 0) {
-    const choose = commandLine(['nats', 'install', installed.at(-1)!, '--default']);
-    return `there is no nats-server by default (installed: ${installed.join(', ')}): run \`${choose}\` or \`${install}\``;
-  }
   return `there is no nats-server: run \`${install}\`, put one on the PATH, or set ${SERVER_VARIABLE}`;
 }
 

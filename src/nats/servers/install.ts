@@ -59,7 +59,8 @@ export async function installServer(installation: Installation): Promise<string>
 
 /**
  * The default is the version that the user chose. Until then it is the one that lockstep is tested
- * with, or else the first that was installed. So a version for a comparison replaces no other.
+ * with, or else the first that was installed. So a version for a comparison replaces no other,
+ * and a CI job that installs a single version runs its tests on it.
  */
 function replacesDefault(cache: string, version: string): boolean {
   if (currentVersion(cache) === null) return true;

@@ -92,13 +92,10 @@ describe('cli: nats install', () => {
     expect(await versionOf(found())).toBe('2.14.0');
   });
 
-  it('does not make a named version the default, and lists it where a server is missing', async () => {
+  it('uses the first version only until the tested one is installed', async () => {
     publish('2.14.0');
-    expect((await install(['2.14.0'])).stdout).toContain('There is no default server');
-    expect(found()).toBeNull();
-    expect((await nats(['list'], { PATH: '' })).stdout).toMatch(
-      /installed: 2.14.0.* 2.14.0 --default/,
-    );
+    expect((await install(['2.14.0'])).stdout).toContain('It is now the default');
+    expect(await versionOf(found())).toBe('2.14.0');
     publish('2.15.2');
     await install(['2.15.2']);
     expect(await versionOf(found())).toBe('2.15.2');
@@ -108,9 +105,9 @@ describe('cli: nats install', () => {
     publish('2.14.0');
     await install(['2.14.0', '--default']);
     rmSync(join(dir, 'lockstep/nats-server/2.14.0'), { recursive: true });
-    publish('2.15.2');
-    await install();
-    expect(await versionOf(found())).toBe('2.15.2');
+    publish('2.14.1');
+    await install(['2.14.1']);
+    expect(await versionOf(found())).toBe('2.14.1');
   });
 
   it('finds the latest release, also where GitHub keeps it', async () => {
