@@ -137,11 +137,9 @@ export class SimWorld {
       nodeOf: (member) => this.nodeOf(member),
       linkFaults: (from, to) => this.tiesOf(this.nodeOf(from)).peers.get(to)?.faults ?? null,
     });
-    this.#watch = new Watch(run, (violation) => {
-      // Users know the first member of a slot, `r1.1`, as `r1`.
-      const text = violation.text.replaceAll(/\b(r\d)\.1\b/g, '$1');
-      onEvent({ kind: 'violation', ...violation, text, seq: null, atMs: eventQueue.nowMs });
-    });
+    this.#watch = new Watch(run, (violation) =>
+      onEvent({ kind: 'violation', ...violation, seq: null, atMs: eventQueue.nowMs }),
+    );
     const conducts = plan.election !== 'timers' && run.hasRaft;
     this.#conductor = conducts ? new Conductor({ members, ...CONDUCTOR_TIMES }) : null;
     this.#ties = connectAll({
