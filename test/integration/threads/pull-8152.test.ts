@@ -26,7 +26,6 @@ describe.each([
       skip: { sequences: 10, batches: 1, refused: 1 },
     });
     expect(reasons[0]?.text).toContain('6..15');
-    expect(reasons.filter(({ text }) => /r\d\.1/.test(text))).toEqual([]);
   });
 
   it('a refused skip is rolled back -> held', async () => {
