@@ -1,9 +1,9 @@
-/** The built files that threads start from, and the flags of Node that they get. */
+/** The built files that threads and helper processes start from, and the flags that threads get. */
 import { existsSync } from 'node:fs';
 import { LockstepError } from '../base/errors.js';
 
 /** The compiled worker, even if this file itself runs from its source (under a test runner). */
-export function workerFile(name: 'replica' | 'origin' | 'service' | 'simulation'): URL {
+export function workerFile(name: 'replica' | 'origin' | 'service' | 'simulation' | 'reaper'): URL {
   const source = import.meta.url.endsWith('.ts');
   const file = new URL(`${source ? '../../dist' : '../..'}/workers/${name}.js`, import.meta.url);
   if (existsSync(file)) return file;

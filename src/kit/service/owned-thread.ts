@@ -1,12 +1,13 @@
 /**
  * A function of the user's that runs in a thread, with the controls of a process: it is killed,
- * stopped and frozen, and its output goes to a log.
+ * stopped and frozen, and its output goes to a log. The processes that it starts share its fate.
  */
 import { appendFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { LockstepError } from '../../base/errors.js';
 import { workerFile, workerFlags } from '../../io/workers.js';
 import { STOP_WITHIN_MS, type Shutdown } from '../../nats/servers/owned-process.js';
+import { ProcessTree } from '../../nats/servers/process-tree.js';
 import { poll, settlesWithin } from '../../io/waits.js';
 import { FREEZE, FROZEN, type ThreadOrder, type ThreadStart } from './thread-start.js';
 
@@ -15,6 +16,7 @@ const FREEZING = { withinMs: 10_000, everyMs: 1 };
 export class OwnedThread {
   readonly #worker: Worker;
   readonly #freeze = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  readonly #tree: ProcessTree;
   /** Resolves when the thread has ended. */
   readonly gone: Promise<void>;
   #reason: string | null = null;
@@ -26,10 +28,11 @@ export class OwnedThread {
     const workerData: ThreadStart = { ...start, freeze: this.#freeze };
     const write = (text: string | Uint8Array): void => appendFileSync(log, text);
     write('');
+    this.#tree = ProcessTree.create(log);
     this.#worker = new Worker(workerFile('service'), {
       ...workerFlags(),
       workerData,
-      env,
+      env: this.#tree.marked(env),
       stdout: true,
       stderr: true,
     });
@@ -43,7 +46,7 @@ export class OwnedThread {
       this.#worker.once('exit', (code) => {
         this.#code = code;
         this.#reason ??= `ended with code ${code}`;
-        resolve();
+        resolve(this.#tree.kill());
       });
     });
   }
@@ -58,6 +61,11 @@ export class OwnedThread {
     return this.#isEndedByUs;
   }
 
+  /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. */
+  survey(): void {
+    this.#tree.survey();
+  }
+
   /**
    * Stops the thread at its next turn. Its connections stay open. Errors: timeout, if its function
    * does not return to the event loop.
@@ -66,13 +74,17 @@ export class OwnedThread {
     Atomics.store(this.#freeze, FREEZE, 1);
     this.#order('freeze');
     const isStill = (): boolean => Atomics.load(this.#freeze, FROZEN) !== 0 || this.ended !== null;
-    if (await poll(FREEZING, isStill)) return;
+    if (await poll(FREEZING, isStill)) {
+      this.#tree.freeze();
+      return;
+    }
     this.thaw();
     const text = 'a thread freezes between two turns of its event loop, and this one is in one';
     throw new LockstepError('timeout', text);
   }
 
   thaw(): void {
+    this.#tree.thaw();
     Atomics.store(this.#freeze, FREEZE, 0);
     Atomics.notify(this.#freeze, FREEZE);
   }
@@ -86,6 +98,8 @@ export class OwnedThread {
       this.#order('stop');
       isInTime = await settlesWithin(withinMs, this.gone);
     }
+    // Its processes stop now, and are killed once the thread can start no more.
+    this.#tree.freeze();
     await this.#worker.terminate();
     await this.gone;
     if (!isInTime) return 'killed';

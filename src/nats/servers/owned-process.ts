@@ -5,15 +5,15 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import { attempt } from '../../base/errors.js';
-import { poll, settlesWithin } from '../../io/waits.js';
-import { watchGroup } from './process-group.js';
+import { fileURLToPath } from 'node:url';
+import { settlesWithin } from '../../io/waits.js';
+import { workerFile } from '../../io/workers.js';
+import { ProcessTree, send } from './process-tree.js';
 
 export const STOP_WITHIN_MS = 5_000;
-/** Reads until the pipe closes, then kills the process. */
-const WATCH = 'read -r _; kill -KILL "$1"';
+/** Reads until the pipe closes. Then it runs its other arguments, if any, and kills the process. */
+const WATCH = 'read -r _; target=$1; shift; "$@"; kill -KILL "$target"';
 
-const GROUP_EVERY_MS = 10;
 /** The exit code with which a shell reports SIGTERM. */
 const TERMINATED = 143;
 
@@ -25,8 +25,8 @@ export interface ProcessOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
   /**
-   * Signals also reach the processes that it started, and they end with it: `npm start` runs
-   * another.
+   * Kills and freezes also reach all processes that it started, and they end with it: `npm start`
+   * runs another. Other signals go to its group.
    */
   readonly withChildren?: boolean;
 }
@@ -38,34 +38,44 @@ export class OwnedProcess {
   readonly gone: Promise<void>;
   #reason: string | null = null;
   #code: number | null = null;
+  #hasExited = false;
   #isCleanExit = false;
   /** How long its children may outlive it. This is above 0 only during a graceful shutdown. */
   #graceMs = 0;
   #frozen = false;
   #isEndedByUs = false;
-  readonly #withChildren: boolean;
+  readonly #tree: ProcessTree | null;
 
   /** @param log  file to which the output is appended, including the messages of a crash */
   constructor(binary: string, args: readonly string[], log: string, options: ProcessOptions = {}) {
-    const { withChildren = false, ...place } = options;
+    const { withChildren = false, env = process.env, cwd } = options;
+    const reaper = withChildren ? [process.execPath, fileURLToPath(workerFile('reaper'))] : [];
     const out = openSync(log, 'a');
-    this.#withChildren = withChildren;
+    const tree = withChildren ? ProcessTree.create(log) : null;
+    this.#tree = tree;
+    const place = { cwd, env: tree?.marked(env) ?? env };
     // A process group of its own, because an interrupt typed at a terminal is for lockstep.
     this.#process = spawn(binary, args, { stdio: ['ignore', out, out], detached: true, ...place });
     closeSync(out);
     const { pid } = this.#process;
-    this.#watcher = pid === undefined ? null : watch(withChildren ? -pid : pid);
+    if (tree !== null) tree.group = pid ?? null;
+    if (pid === undefined) this.#watcher = null;
+    else if (tree === null) this.#watcher = watch(pid);
+    else this.#watcher = watch(-pid, [...reaper, tree.marks.variable, tree.marks.log, String(pid)]);
     this.gone = new Promise((resolve) => {
-      const end = (reason: string): void => {
+      const end = async (reason: string): Promise<void> => {
+        this.#hasExited = true;
+        if (tree !== null) {
+          // A wrapper such as `npm start` or `go run` ends at once, while its child still shuts down.
+          if (this.#graceMs > 0) await tree.drain(this.#graceMs);
+          await tree.kill();
+        }
         this.#reason ??= reason;
-        if (withChildren) this.#signalGroup('SIGKILL');
         // Only after the process: until then, its id cannot belong to another process.
         this.#watcher?.kill('SIGKILL');
         resolve();
       };
-      this.#process.once('error', (error) => {
-        end(error.message);
-      });
+      this.#process.once('error', (error) => void end(error.message));
       // If lockstep were killed, nothing would end an unwatched process. So it must not run.
       this.#watcher?.once('error', (error) => {
         this.#reason ??= `was ended, since it cannot be watched: ${error.message}`;
@@ -74,12 +84,7 @@ export class OwnedProcess {
       this.#process.once('exit', (code, signal) => {
         this.#code = code;
         this.#isCleanExit = signal === 'SIGTERM' || code === 0 || code === TERMINATED;
-        const reason = `ended with ${signal ?? `code ${code ?? 0}`}`;
-        if (!withChildren || this.#graceMs === 0) return end(reason);
-        // A wrapper such as `npm start` or `go run` ends at once, while its child still shuts down.
-        const isRunning = watchGroup(this.pid);
-        const grace = { withinMs: this.#graceMs, everyMs: GROUP_EVERY_MS };
-        void poll(grace, () => !isRunning()).then(() => end(reason));
+        void end(`ended with ${signal ?? `code ${code ?? 0}`}`);
       });
     });
   }
@@ -108,15 +113,19 @@ export class OwnedProcess {
     return this.#frozen;
   }
 
-  signal(signal: NodeJS.Signals): void {
-    if (this.#reason !== null) return;
-    if (this.#withChildren) this.#signalGroup(signal);
-    else this.#process.kill(signal);
+  /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. */
+  survey(): void {
+    this.#tree?.survey();
   }
 
-  #signalGroup(signal: NodeJS.Signals): void {
-    // This fails if no process of the group is left.
-    if (this.pid > 0) attempt(() => process.kill(-this.pid, signal));
+  signal(signal: NodeJS.Signals): void {
+    const tree = this.#tree;
+    if (this.#reason !== null) return;
+    if (tree === null) this.#process.kill(signal);
+    else if (signal === 'SIGKILL') void tree.kill();
+    else if (signal === 'SIGSTOP') tree.freeze();
+    else if (signal === 'SIGCONT') tree.thaw();
+    else if (tree.group !== null) send(-tree.group, signal);
   }
 
   /** The process keeps its sockets and answers nothing. */
@@ -133,7 +142,9 @@ export class OwnedProcess {
   /** Resolves when the process has ended. If it does not end in time, it is killed. */
   async end(signal: NodeJS.Signals, withinMs = STOP_WITHIN_MS): Promise<Shutdown> {
     this.#graceMs = signal === 'SIGKILL' ? 0 : withinMs;
-    this.#isEndedByUs ||= this.#reason === null;
+    this.#isEndedByUs ||= !this.#hasExited;
+    // A launcher that SIGTERM ends no longer shows which processes were its children.
+    if (signal !== 'SIGKILL') this.survey();
     this.signal(signal);
     // A frozen process receives other signals only once it continues.
     if (this.#frozen && signal !== 'SIGKILL') this.thaw();
@@ -145,8 +156,10 @@ export class OwnedProcess {
   }
 }
 
-function watch(pid: number): ChildProcess {
-  const watcher = spawn('/bin/sh', ['-c', WATCH, 'watch', String(pid)], {
+function watch(target: number, command: readonly string[] = []): ChildProcess {
+  const watcher = spawn('/bin/sh', ['-c', WATCH, 'watch', String(target), ...command], {
+    // NODE_OPTIONS may name a loader or a debugger that is meant for the test.
+    env: { ...process.env, NODE_OPTIONS: '' },
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
