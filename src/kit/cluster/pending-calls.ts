@@ -4,7 +4,7 @@
  * list the forgotten calls here.
  */
 import { fileURLToPath } from 'node:url';
-import { toErrorData } from '../../base/errors.js';
+import { LockstepError, toErrorData } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
 import { checkKeys } from '../../io/usage-errors.js';
 
@@ -72,8 +72,21 @@ function askedFrom(call: string, error: unknown): unknown {
 
 const WAITING = 'was still waiting when the test ended';
 
+const CHECK_EVERY_MS = 50;
+
+/** Something that the waits of a test need, such as a running service. */
+export interface Dependency {
+  /** Throws if waiting has become pointless. */
+  check(): void;
+  /** A fact that may explain a timeout; null: none. */
+  remark(): string | null;
+}
+
 export class Waits {
   readonly #begun: Begun[] = [];
+  readonly #dependencies: Dependency[] = [];
+  /** Each one fails a guarded wait that is not over. */
+  readonly #guarded = new Set<(error: unknown) => void>();
   #isReported = false;
 
   /**
@@ -83,13 +96,31 @@ export class Waits {
     this.#isReported = true;
   }
 
+  dependOn(dependency: Dependency): void {
+    this.#dependencies.push(dependency);
+  }
+
+  /** Waits for the work. If a dependency fails first, all guarded waits end with its error. */
+  guard<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const timer = setInterval(() => this.#check(), CHECK_EVERY_MS).unref();
+      const end = (): void => {
+        clearInterval(timer);
+        this.#guarded.delete(reject);
+      };
+      this.#guarded.add(reject);
+      work.finally(end).then(resolve, (error: unknown) => reject(this.#explained(error) as Error));
+    });
+  }
+
   /**
-   * Tracks a call. A failure occurs in a later turn, without the test on the stack. So the error
+   * Tracks and guards a call. A failure occurs in a later turn, without the test on the stack. So the error
    * gets the stack of this call, and a test runner shows the line that made it.
    *
    * @param what  the name that the test uses: `caughtUp`
    */
-  add<T>(what: string, outcome: Promise<T>): Promise<T> {
+  add<T>(what: string, work: Promise<T>): Promise<T> {
+    const outcome = this.guard(work);
     const call = callFrames(what);
     const wait = new Wait<T>((resolve, reject) => {
       outcome.then(resolve, (error: unknown) => reject(askedFrom(call, error) as Error));
@@ -114,5 +145,24 @@ export class Waits {
   unfinished(): string[] {
     const left = this.#begun.filter(({ wait, state }) => wait.isAwaited && state === WAITING);
     return left.map(({ what }) => `${what} ${WAITING}`);
+  }
+
+  #check(): void {
+    // A failure counts as reported once it is thrown, so a wait must be there to take it.
+    if (this.#guarded.size === 0) return;
+    try {
+      for (const dependency of this.#dependencies) dependency.check();
+    } catch (error) {
+      for (const fail of this.#guarded) fail(error);
+      this.#guarded.clear();
+    }
+  }
+
+  #explained(error: unknown): unknown {
+    if (!(error instanceof LockstepError) || error.code !== 'timeout') return error;
+    const remarks = this.#dependencies.flatMap((dependency) => dependency.remark() ?? []);
+    const added = remarks.filter((remark) => !error.message.includes(remark));
+    if (added.length === 0) return error;
+    return new LockstepError('timeout', [error.message, ...added].join('. '));
   }
 }

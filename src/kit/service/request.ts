@@ -32,7 +32,7 @@ export interface Reply {
 
 /** @internal */
 export async function sendRequest(
-  { client, traffic, beforeSend, requestTimeout }: TestParts,
+  { client, traffic, beforeSend, requestTimeout, waits }: TestParts,
   { subject, body }: { readonly subject: string; readonly body: unknown },
   options: RequestOptions,
 ): Promise<Reply> {
@@ -58,8 +58,10 @@ export async function sendRequest(
         return retry || hasNoResponders(failure) ? seen : { value: null };
       }
     });
-  await beforeSend('single');
-  const reply = await until(`a reply on ${subject}`, { within }, () => look().catch(seenInError));
+  await waits.guard(beforeSend('single'));
+  const reply = await waits.guard(
+    until(`a reply on ${subject}`, { within }, () => look().catch(seenInError)),
+  );
   if (reply !== null) return reply;
   throw new LockstepError('timeout', `the request on ${subject} got no reply within ${timeout}`);
 }

@@ -1,5 +1,7 @@
-/** The output of a service, with the time at which each line appeared. */
-import { readFileSync, statSync } from 'node:fs';
+/** The output of a service, with the time at which each line appeared. It is read in parts. */
+import { constants } from 'node:buffer';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
 import { attempt } from '../../base/errors.js';
 import { inOneLine } from '../../base/one-line.js';
 import { timestamp } from './clock.js';
@@ -13,6 +15,10 @@ const SAMPLE_EVERY_MS = 20;
 const SAMPLES_MAX = 100_000;
 const LINES_MAX = 100_000;
 const LINE_FEED = 0x0a;
+/** The end of a log that the evidence keeps, in bytes. */
+export const KEPT_BYTES = 10 * 1_048_576;
+/** A search reads this many bytes at a time. A match of a regular expression may be this long. */
+const PART_BYTES = 1_048_576;
 
 export interface LogLine {
   /** Milliseconds since 1970. */
@@ -23,6 +29,8 @@ export interface LogLine {
 export class ServiceLog implements Disposable {
   readonly path: string;
   readonly #samples: { readonly size: number; readonly atMs: number }[] = [];
+  /** The times of the lines before this offset are forgotten. */
+  #timedFrom = 0;
   readonly #timer = setInterval(() => this.sample(), SAMPLE_EVERY_MS).unref();
 
   constructor(path: string) {
@@ -34,40 +42,103 @@ export class ServiceLog implements Disposable {
     return statSync(this.path, { throwIfNoEntry: false })?.size ?? 0;
   }
 
-  textFrom(offset: number): string {
-    return this.#read().toString('utf8', offset);
+  /** The text from the offset on, or its last lines if it has more than `bytesMax`. */
+  textFrom(offset: number, bytesMax: number = constants.MAX_STRING_LENGTH): string {
+    return attempt(() => readEnd(this.path, offset, bytesMax).bytes.toString()) ?? '';
   }
 
-  /** The first lines, each with the time by which it had been written. */
+  /**
+   * Returns a function that says whether the log contains the pattern after the offset. Each call
+   * reads only what is new.
+   */
+  search(pattern: string | RegExp, offset: number): () => boolean {
+    const overlap = typeof pattern === 'string' ? pattern.length : PART_BYTES;
+    const decoder = new StringDecoder();
+    let next = offset;
+    let text = '';
+    let isCut = false;
+    let isFound = false;
+    return () => {
+      const { size } = this;
+      if (next === offset) isFound = isIn(pattern, '', false);
+      while (!isFound && next < size) {
+        const part = readPart(this.path, next, Math.min(size, next + PART_BYTES));
+        if (part.length === 0) break;
+        next += part.length;
+        isCut ||= text.length > overlap;
+        text = text.slice(-overlap) + decoder.write(part);
+        isFound = isIn(pattern, text, isCut);
+      }
+      return isFound;
+    };
+  }
+
+  /** The last lines, each with the time by which it had been written. */
   lines(): LogLine[] {
     this.sample();
-    const bytes = this.#read();
+    const end = attempt(() => readEnd(this.path, this.#timedFrom, KEPT_BYTES));
+    if (end === null) return [];
+    const { bytes, offset } = end;
     const lines: LogLine[] = [];
     let from = 0;
     for (const { size, atMs } of this.#samples) {
-      while (from < Math.min(size, bytes.length) && lines.length < LINES_MAX) {
-        const end = bytes.indexOf(LINE_FEED, from) + 1 || bytes.length;
-        lines.push({ atMs, text: bytes.toString('utf8', from, end).trimEnd() });
-        from = end;
+      while (from < Math.min(size - offset, bytes.length)) {
+        const to = bytes.indexOf(LINE_FEED, from) + 1 || bytes.length;
+        lines.push({ atMs, text: bytes.toString('utf8', from, to).trimEnd() });
+        if (lines.length === 2 * LINES_MAX) lines.splice(0, LINES_MAX);
+        from = to;
       }
     }
-    return lines;
+    return lines.slice(-LINES_MAX);
   }
 
   /** Notes the time of the lines that have appeared since the last call. */
   sample(): void {
     const { size } = this;
-    if (size === this.#samples.at(-1)?.size || this.#samples.length === SAMPLES_MAX) return;
+    if (size === this.#samples.at(-1)?.size) return;
     this.#samples.push({ size, atMs: timestamp() });
+    if (this.#samples.length < 2 * SAMPLES_MAX) return;
+    this.#timedFrom = this.#samples.splice(0, SAMPLES_MAX).at(-1)!.size;
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
   }
+}
 
-  #read(): Buffer {
-    return attempt(() => readFileSync(this.path)) ?? Buffer.alloc(0);
+/**
+ * Reads a file from an offset on. Of more than `bytesMax` it returns the last lines: a line that is
+ * cut could show a part of a password. Errors: those of the file system.
+ */
+export function readEnd(
+  path: string,
+  from: number,
+  bytesMax: number,
+): { readonly bytes: Buffer; readonly offset: number } {
+  const { size } = statSync(path);
+  const offset = Math.max(from, size - bytesMax);
+  const bytes = readPart(path, offset, size);
+  const cut = offset === from ? 0 : bytes.subarray(0, -1).indexOf(LINE_FEED) + 1;
+  return { bytes: bytes.subarray(cut), offset: offset + cut };
+}
+
+function readPart(path: string, from: number, to: number): Buffer {
+  const bytes = Buffer.allocUnsafe(Math.max(0, to - from));
+  const file = openSync(path, 'r');
+  try {
+    return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, from));
+  } finally {
+    closeSync(file);
   }
+}
+
+/** @param isCut  the text lacks its beginning, so `^` must not match there */
+function isIn(pattern: string | RegExp, text: string, isCut: boolean): boolean {
+  if (typeof pattern === 'string') return text.includes(pattern);
+  if (pattern.sticky && isCut) return false;
+  const own = new RegExp(pattern.source, `${pattern.flags.replace('g', '')}g`);
+  own.lastIndex = isCut ? 1 : 0;
+  return own.test(text);
 }
 
 /** The end of a log in one line, for errors. */

@@ -2,8 +2,10 @@
  * A user's service in a test: a process or a thread that the test can start, kill, freeze and
  * partition like a server. It reaches the servers through proxies of its own.
  */
+import { getOrInsert } from '../../base/collections.js';
 import { checkWord, LockstepError, ruleError } from '../../base/errors.js';
 import { plain } from '../../base/one-line.js';
+import { counted } from '../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { poll } from '../../io/waits.js';
@@ -72,6 +74,10 @@ const FIRST_CONNECTION = { withinMs: 3_000, everyMs: 10 };
 /** The pause before a restart doubles with each exit. */
 const RESTART_MIN_MS = 100;
 const RESTART_MAX_MS = 2_000;
+/** A wait that the service fulfilled just before it ended gets this long to notice that. */
+const LAST_LOOK_MS = 200;
+/** The end of the log in which errors look for the last words. */
+const TAIL_BYTES = 65_536;
 
 /** A program under test, started with `nats.service()`. */
 export class Service implements AsyncDisposable {
@@ -95,9 +101,12 @@ export class Service implements AsyncDisposable {
   #state: 'up' | 'stopped' | 'died' = 'stopped';
   #restart: NodeJS.Timeout | undefined;
   #exits = 0;
-  /** The size of the log when the test started the service, and when the present process began. */
+  /** When and how a process last ended by itself. */
+  #lastExit = { atMs: 0, text: '' };
+  /** The size of the log when the test started the service. */
   #startOffset = 0;
-  #processOffset = 0;
+  /** Whether the present process is ready. */
+  #isReady: () => boolean | Promise<boolean> = () => false;
   #wasReady = false;
   /** Whether an error has already reported that the process ended. */
   #isReported = false;
@@ -112,6 +121,7 @@ export class Service implements AsyncDisposable {
     this.#options = options;
     this.#parts = place.parts;
     this.#parts.traffic.logs.set(this.name, this.output);
+    this.#parts.waits.dependOn({ check: () => this.#checkAlive(), remark: () => this.#restarts });
   }
 
   /**
@@ -123,8 +133,8 @@ export class Service implements AsyncDisposable {
     if (this.#current?.ended === null) {
       throw new LockstepError('usage', `${this.name} is running: kill it or stop it first`);
     }
+    this.#startOffset = this.output.size;
     this.#launch();
-    this.#startOffset = this.#processOffset;
     await this.ready(options);
   }
 
@@ -138,9 +148,14 @@ export class Service implements AsyncDisposable {
 
   /** Waits until `log` contains this text. Errors: timeout; workerExited. */
   logged(text: string | RegExp, options: Within = {}): Promise<void> {
+    if (typeof text !== 'string' && !((text as unknown) instanceof RegExp)) {
+      return Promise.reject(refusal('logged', text, 'a text or a regular expression'));
+    }
     const what = typeof text === 'string' ? `"${plain(text)}"` : String(text);
+    const searches = new Map<number, () => boolean>();
     const wait = until(`${this.name} to log ${what}`, options, () => {
-      if (isIn(text, this.log)) return MET;
+      const from = this.#startOffset;
+      if (getOrInsert(searches, from, () => this.output.search(text, from))()) return MET;
       this.#checkUp();
       return { seen: this.#tail };
     });
@@ -316,11 +331,12 @@ export class Service implements AsyncDisposable {
   }
 
   #launch(): void {
-    const { cwd } = this.#options;
+    const { cwd, ready = () => this.server() !== null } = this.#options;
     const { urls, observer } = this.proxies;
     clearTimeout(this.#restart);
     observer.onRestart();
-    this.#processOffset = this.output.size;
+    this.#isReady =
+      typeof ready === 'function' ? ready : this.output.search(ready, this.output.size);
     const running = run(this.#program, { cwd, urls, log: this.logFile, env: this.#env(urls) });
     this.#current = running;
     this.#state = 'up';
@@ -335,6 +351,7 @@ export class Service implements AsyncDisposable {
     this.#freezes.releaseAll();
     this.#recordState('ended', isEndedByUs ? undefined : (ended ?? undefined));
     if (this.#state !== 'up' || running !== this.#current) return;
+    if (!isEndedByUs) this.#lastExit = { atMs: performance.now(), text: `${ended}; ${this.#tail}` };
     if (!isEndedByUs && !this.#isSupervised) {
       this.#state = 'died';
       return;
@@ -424,17 +441,15 @@ export class Service implements AsyncDisposable {
     const current = this.#current!;
     if (current.ended !== null) return { seen: `it ${current.ended}, ${this.#tail}` };
     const server = this.server();
-    const { ready = () => server !== null } = this.#options;
-    const isReady =
-      typeof ready === 'function'
-        ? await ready()
-        : isIn(ready, this.output.textFrom(this.#processOffset));
-    if (!isReady) {
+    if (!(await this.#isReady())) {
       return {
         seen: `${server === null ? 'not connected to a server' : `connected to ${server}`}, ${this.#tail}`,
       };
     }
-    if (!this.#wasReady) this.#recordState('ready');
+    if (!this.#wasReady) {
+      current.survey();
+      this.#recordState('ready');
+    }
     this.#wasReady = true;
     return MET;
   }
@@ -446,12 +461,26 @@ export class Service implements AsyncDisposable {
     throw this.#notRunning('workerExited');
   }
 
+  /** Errors: workerExited, if the service has ended by itself and no error has said so. */
+  #checkAlive(): void {
+    if (this.#state !== 'died' || this.#isReported) return;
+    if (performance.now() - this.#lastExit.atMs >= LAST_LOOK_MS) this.#checkUp();
+  }
+
+  get #restarts(): string | null {
+    if (this.#exits === 0) return null;
+    const times = counted(this.#exits, 'time');
+    return `${this.name} ended by itself and was restarted ${times}. It last ${this.#lastExit.text}`;
+  }
+
   #notRunning(code: 'usage' | 'workerExited'): LockstepError {
     return new LockstepError(code, this.died ?? `${this.name} is not running`);
   }
 
   get #tail(): string {
-    const tail = logTail(this.#parts.traffic.redactor.redact(this.log));
+    const tail = logTail(
+      this.#parts.traffic.redactor.redact(this.output.textFrom(this.#startOffset, TAIL_BYTES)),
+    );
     if (!this.proxies.observer.wasRefused) return tail;
     return `a server refused its credentials (define its user in natsOptions.config), and ${tail}`;
   }
@@ -472,9 +501,4 @@ export class Service implements AsyncDisposable {
       ...own,
     };
   }
-}
-
-function isIn(pattern: unknown, text: string): boolean {
-  if (typeof pattern === 'string') return text.includes(pattern);
-  return pattern instanceof RegExp && new RegExp(pattern.source, pattern.flags).test(text);
 }

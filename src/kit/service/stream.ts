@@ -69,13 +69,14 @@ export class Stream {
   /**
    * Publishes messages in order. Each one is sent after the previous one was stored.
    *
-   * Errors: usage; originRefused; timeout, if a message is not answered within 30 s.
+   * Errors: usage; originRefused; timeout, if a message is not answered within 30 s; workerExited.
    */
   publish(
     messages: NewMessage | Iterable<NewMessage>,
     options: PublishOptions = {},
   ): Promise<void> {
-    return quietAfterTest(this.#parts.signal, this.#publish(messages, options));
+    const { signal, waits } = this.#parts;
+    return quietAfterTest(signal, waits.guard(this.#publish(messages, options)));
   }
 
   /** Whether the test still publishes, so that a comparison would lack messages. */
@@ -92,12 +93,14 @@ export class Stream {
 
   /** Waits for a leader and returns the name of its server. Errors: timeout. */
   leader(options: Within = {}): Promise<string> {
-    const { client, servers } = this.#parts;
+    const { client, servers, waits } = this.#parts;
     const look = async (): Promise<Look<string>> => {
       const leader = leaderIn(await client.ask((admin) => admin.streamInfo(this.name)), servers);
       return leader === null ? { seen: 'no leader' } : { value: leader };
     };
-    return until(`${this.name} to have a leader`, options, () => look().catch(seenInError));
+    return waits.guard(
+      until(`${this.name} to have a leader`, options, () => look().catch(seenInError)),
+    );
   }
 
   /**

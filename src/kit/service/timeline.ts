@@ -1,5 +1,4 @@
 /** What happened in a failed test, on one clock: faults, messages, log lines and leaders. */
-import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { toErrorData } from '../../base/errors.js';
 import type { ServerSummary } from '../../base/server-summary.js';
@@ -12,6 +11,7 @@ import { timestamp } from './clock.js';
 import type { FaultLog, StreamSuspect } from './fault-log.js';
 import type { Log, NatsFixture } from './nats-fixture.js';
 import type { Step, TimedStep } from './proxy/traffic.js';
+import { KEPT_BYTES, readEnd } from './service-log.js';
 
 export interface LogFile {
   readonly file: string;
@@ -42,8 +42,6 @@ interface TestRun {
   readonly replay: string;
 }
 
-/** The size of the kept end of a log, in bytes. */
-const LOG_MAX = 10 * 1_048_576;
 const SUMMARY_MAX = 8;
 
 /** Call it before the fixture closes, which removes the logs. */
@@ -78,7 +76,7 @@ export function captureTimeline(nats: NatsFixture): Timeline {
 
 function readLog({ path, from }: Log): string {
   try {
-    return readFileSync(path).subarray(from).subarray(-LOG_MAX).toString();
+    return readEnd(path, from, KEPT_BYTES).bytes.toString();
   } catch (error) {
     return `This log cannot be read: ${toErrorData(error).message}\n`;
   }

@@ -4,7 +4,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { connect, type NatsConnection } from 'nats';
 import { afterAll, describe } from 'vitest';
-import { expect, test, type Service, type Stage } from '../../../../src/kit/vitest/index.js';
+import {
+  expect,
+  test,
+  type Service,
+  type Stage,
+  type Stream,
+} from '../../../../src/kit/vitest/index.js';
 import {
   consume,
   doneBy,
@@ -187,6 +193,40 @@ describe('nats: on one server', () => {
     await expect((await start()).stop({ within: '10ms' })).rejects.toMatchObject({
       code: 'checkFailed',
     });
+  });
+
+  /** Crashes once the file `end` is in its folder. */
+  const CRASHING = 'echo ready; until [ -e end ]; do sleep 0.01; done; echo no database; exit 1';
+  const WAITS: Record<string, (nats: Stage, other: Service, stream: Stream) => Promise<unknown>> = {
+    publish: (_, __, stream) => stream.publish(jobs(1)),
+    leader: (_, __, stream) => stream.leader(),
+    acked: (_, __, stream) => stream.consumer('worker').acked(1),
+    request: (nats) => nats.request('greet'),
+    logged: (_, other) => other.logged('never'),
+  };
+
+  for (const [name, wait] of Object.entries(WAITS)) {
+    test(`${name}() reports a service that has crashed`, async ({ nats }) => {
+      const options = { ready: 'ready', cwd: nats.dir };
+      const other = await nats.service('echo ready; sleep 600', options);
+      await nats.service(CRASHING, { ...options, name: 'worker' });
+      const waiting = wait(nats, other, await nats.stream('JOBS'));
+      writeFileSync(join(nats.dir, 'end'), '');
+      await expect(waiting).rejects.toMatchObject({
+        code: 'workerExited',
+        message: 'worker ended with code 1; its log ends with: ready | no database',
+      });
+    });
+  }
+
+  test('a wait outlasts restarts, and its timeout names them', async ({ nats }) => {
+    const options = { name: 'worker', ready: 'ready', cwd: nats.dir, supervised: true };
+    const worker = await nats.service(CRASHING, options);
+    writeFileSync(join(nats.dir, 'end'), '');
+    await worker.logged(/(no database[^]*){3}/);
+    await expect(nats.request('greet', '', { within: '10ms' })).rejects.toThrow(
+      /worker ended by itself and was restarted \d+ times. It last ended with code 1; .*no database$/,
+    );
   });
 
   test('a refused login names the option that defines users', async ({ nats }) => {

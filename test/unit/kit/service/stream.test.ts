@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Waits } from '../../../../src/kit/cluster/pending-calls.js';
 import { Traffic } from '../../../../src/kit/service/proxy/traffic.js';
 import { Stream } from '../../../../src/kit/service/stream.js';
 
@@ -7,6 +8,7 @@ function streamThat(request: () => Promise<unknown>, subjects: string[] | null):
     client: { ask: (use: (admin: object) => unknown) => use({ connection: { request } }) },
     traffic: new Traffic(),
     signal: new AbortController().signal,
+    waits: new Waits(),
     beforeSend: () => undefined,
   };
   return new Stream('ORDERS', parts as never, subjects);
