@@ -21,7 +21,7 @@ import {
   reportIfIncomplete,
   type Published,
 } from './published.js';
-import { privateFieldsError, refusingHiddenContent } from './hidden-content.js';
+import { hasNaN, privateFieldsError, refusingHiddenContent } from './hidden-content.js';
 import { copyState } from './state-copy.js';
 import { differencesIn, type Equals } from './state-differences.js';
 
@@ -97,12 +97,23 @@ export function compareWithFold<State, Message>(
   }
   const { length } = messages;
   const differs = length > 0 && !equals(state, expected);
+  // NaN stays NaN, whichever messages are lost or repeated.
+  const isBlind = hasNaN(expected) && !hasNaN(from);
   const decision = decideOn([
     { unit: 'messages', required: length, examined: length, violations: Number(differs) },
-    { unit: 'changed states', required: 1, examined: Number(hasChanged), violations: 0 },
+    {
+      unit: 'changed states',
+      required: 1,
+      examined: Number(hasChanged && !isBlind),
+      violations: 0,
+    },
   ]);
   return reportOn(decision, () => {
     if (length === 0) return ['nothing was published'];
+    if (!differs && isBlind)
+      return [
+        'the function gives NaN, which hides a lost message; does it read a field that the messages lack?',
+      ];
     if (!differs) return ['no message changes the state; does the function return it?'];
     const differences = differencesIn(state, expected, equals);
     const reason = findReason(state, folding);

@@ -1,4 +1,4 @@
-/** Refuses states that look equal only because deep equality cannot see all of their content. */
+/** Finds states that look equal only because deep equality cannot see their content, or it is NaN. */
 import { types } from 'node:util';
 import { ruleError } from '../../base/errors.js';
 import { hasPrivateFields } from '../../base/private-fields.js';
@@ -12,16 +12,34 @@ export function privateFieldsError(): Error {
 export function refusingHiddenContent(equals: Equals): Equals {
   return (actual, expected) => {
     if (!equals(actual, expected)) return false;
-    // A set's iterator also visits the values that are added on the way.
-    const values = new Set([expected]);
-    for (const value of values) {
-      if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) continue;
-      checkVisible(value);
-      const inner = types.isMap(value) || types.isSet(value) ? [...value.entries()].flat() : [];
-      for (const each of [...inner, ...Object.values<unknown>({ ...value })]) values.add(each);
-    }
+    for (const value of valuesIn(expected)) if (isContainer(value)) checkVisible(value);
     return true;
   };
+}
+
+/** Whether the state has a value that arithmetic on a missing field gives: NaN, or an invalid date. */
+export function hasNaN(state: unknown): boolean {
+  return [...valuesIn(state)].some((value) =>
+    types.isFloat64Array(value) || types.isFloat32Array(value)
+      ? value.includes(NaN)
+      : Number.isNaN(types.isDate(value) ? value.getTime() : value),
+  );
+}
+
+/** The state and everything in it. */
+function valuesIn(state: unknown): Set<unknown> {
+  // A set's iterator also visits the values that are added on the way.
+  const values = new Set([state]);
+  for (const value of values) {
+    if (!isContainer(value)) continue;
+    const inner = types.isMap(value) || types.isSet(value) ? [...value.entries()].flat() : [];
+    for (const each of [...inner, ...Object.values<unknown>({ ...value })]) values.add(each);
+  }
+  return values;
+}
+
+function isContainer(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
 }
 
 function checkVisible(value: object): void {

@@ -1,5 +1,6 @@
 /** The command that repeats one test with the same seed and driver. */
 import type { TestContext } from 'vitest';
+import { OBEYED } from '../../base/one-line.js';
 import { quoted } from '../../base/text.js';
 import { execWords } from '../../io/program.js';
 import {
@@ -17,7 +18,7 @@ export function replayOf(task: Task, on: string, seed: number | string): string 
   for (let each: Task | Task['suite'] = task; each !== undefined; each = each.suite) {
     if (each !== task.file) names.unshift(each === task ? ownName(task) : each.name);
   }
-  const escaped = names.map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  const escaped = names.map(patternOf);
   // vitest 4 joins the names of suite and test with a space, and vitest 5 with ` > `.
   const pattern = `^${escaped.join('( >)? ')}$`;
   const words = [...execWords(process.env), 'vitest', 'run', task.file.name, '-t', pattern];
@@ -33,6 +34,15 @@ export async function serverVariable(natsServer: string | undefined): Promise<st
     // The start of the servers reports why.
     return '';
   }
+}
+
+/** Matches the name, and has no character that a terminal or a CI system would obey. */
+function patternOf(name: string): string {
+  const escapeUnit = (unit: string): string =>
+    `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  // vitest compiles the pattern without the flag `u`, so each half of a surrogate pair is escaped.
+  const escapeAll = (found: string): string => found.replace(/[^]/g, escapeUnit);
+  return name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(OBEYED, escapeAll);
 }
 
 /** Removes what the name of a test got because it is run with many seeds. */

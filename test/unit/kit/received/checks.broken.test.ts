@@ -158,7 +158,7 @@ brokenSystems(['checkLedger', 'toMatchLedger'], {
   },
 });
 
-it('a fold passes exactly if the states are deeply equal', () => {
+it('a fold passes exactly if the states are deeply equal and hold no NaN', () => {
   const leaf = fc.constantFrom<unknown>(
     null,
     NaN,
@@ -183,8 +183,9 @@ it('a fold passes exactly if the states are deeply equal', () => {
     const [state, expected] = [0, -1].map((at) =>
       shapes.at(at)!.reduce((inner, wrap) => wrap(inner), leaves.at(at)),
     );
+    const ifEqual = Number.isNaN(leaves.at(-1)) ? 'undecided' : 'passed';
     expect(await lastOf(state, expected)).toBe(
-      isDeepStrictEqual(state, expected) ? 'passed' : 'failed',
+      isDeepStrictEqual(state, expected) ? ifEqual : 'failed',
     );
   });
   return fc.assert(property, { seed: 1, numRuns: 150 });

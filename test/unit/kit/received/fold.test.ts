@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkFold, compareWithFold, type Fold } from '../../../../src/kit/received/fold.js';
@@ -131,4 +131,23 @@ describe('a fold', () => {
       ),
       { seed: 1, numRuns: 100 },
     ));
+});
+
+describe('fold: a misspelt field', () => {
+  const amountOf = (order: Order): number => (order as Order & { amount: number }).amount;
+
+  it.each<[string, unknown, (state: never, order: Order) => unknown]>([
+    ['a number', 0, (sum: number, order) => sum + amountOf(order)],
+    [
+      'a map',
+      new Map(),
+      (sums: Map<string, number>, order) => sums.set(order.who, 1 + amountOf(order)),
+    ],
+    ['a date', {}, (_, order) => ({ seq: order.seq, at: new Date(amountOf(order)) })],
+  ])('NaN in %s decides nothing', async (_, from, fold) => {
+    const options = { equals: (one: unknown, other: unknown) => inspect(one) === inspect(other) };
+    const state = ORDERS.reduce(fold as never, structuredClone(from));
+    const { verdict, lines } = await checkFold(state, ORDERS, fold as never, from, options);
+    expect([verdict, lines.join()]).toEqual(['unknown', expect.stringContaining('gives NaN')]);
+  });
 });

@@ -8,4 +8,13 @@ describe('a replay (command)', () => {
     const titles = [names.join(' '), names.join(' > '), task.name, `${names.join(' ')} too`];
     expect(titles.map((title) => pattern.test(title))).toEqual([true, true, false, false]);
   });
+
+  it.for(['a\nb', 'a\u001b[2Jb', 'a\u202eb\u{e0041}', 'a\\\tb'])(
+    'escapes the name %j',
+    (name, { task }) => {
+      const command = replayOf({ name, meta: {}, file: task.file } as never, 'sim', 1);
+      expect(command).toMatch(/^[ -~]+$/);
+      expect(name).toMatch(new RegExp(/ -t '(.*)'$/.exec(command)![1]!));
+    },
+  );
 });
