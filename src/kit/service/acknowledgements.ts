@@ -7,6 +7,7 @@ import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { ListedConsumer } from '../../testbed/client.js';
 import { matches } from '../../verify/selection.js';
+import { feedsCopy } from './copies.js';
 import type { StreamMessage } from './messages.js';
 import { sequencesText, type ConsumerRecord } from './records.js';
 import { assignedSequences, readContents } from './stream-contents.js';
@@ -22,7 +23,7 @@ const SUSPECTS_MAX = 5;
 const CREATION_MS = 1_000;
 
 export async function auditConsumer(consumer: ListedConsumer, parts: TestParts): Promise<Audit> {
-  if (parts.traffic.isOpaque) return auditCounters(consumer, parts);
+  if (isUnseen(consumer, parts)) return auditCounters(consumer, parts);
   const { stream, name, info } = consumer;
   const streamInfo = await parts.client.ask((admin) => admin.streamInfo(stream));
   const record = parts.traffic.stream(stream);
@@ -66,7 +67,12 @@ export async function auditConsumer(consumer: ListedConsumer, parts: TestParts):
   return { outcome: decision.outcome, text };
 }
 
-/** With TLS no acknowledgement can be seen. The counters prove less, and they name no sequence. */
+/** Whether its acknowledgements pass no proxy, or TLS hides them. */
+function isUnseen({ info }: ListedConsumer, { traffic }: TestParts): boolean {
+  return traffic.isOpaque || feedsCopy(info);
+}
+
+/** The counters prove less than acknowledgements do, and they name no sequence. */
 async function auditCounters(consumer: ListedConsumer, parts: TestParts): Promise<Audit> {
   const { config, delivered, num_redelivered: redelivered } = consumer.info;
   const { max_deliver: maxDeliver, ack_policy: policy } = objectOf(config);
@@ -93,7 +99,7 @@ export async function countAcked(consumer: ListedConsumer, parts: TestParts): Pr
   const { stream, name, info } = consumer;
   const floor = objectOf(info['ack_floor']);
   const floorSeq = numberOf(floor['stream_seq']);
-  if (parts.traffic.isOpaque) {
+  if (isUnseen(consumer, parts)) {
     const { required, unknown } = await requiredOf(consumer, parts);
     const below = required.countWithin(1, floorSeq) + unknown.countWithin(1, floorSeq);
     return Math.min(below, numberOf(floor['consumer_seq']));

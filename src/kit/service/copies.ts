@@ -1,7 +1,16 @@
 /** Finds mirrors and sources that may not have copied everything yet. */
-import { listOf, numberOf, objectOf, textOf } from '../../base/json.js';
+import { listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { MET, type Look } from '../../testbed/until.js';
+
+/**
+ * Whether a server reads this consumer, for a mirror or a source. Its traffic passes no proxy. Since
+ * 2.14 the consumer is durable if the origin is a work queue or an interest stream.
+ */
+export function feedsCopy({ config }: Json): boolean {
+  const { ack_policy: policy, sourcing, direct } = objectOf(config);
+  return policy === 'flow_control' || sourcing === true || direct === true;
+}
 
 /**
  * A copy that has lost its origin still reports its old lag. So it must also have heard from the

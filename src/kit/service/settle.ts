@@ -9,7 +9,8 @@ import { isDurable, listConsumers, type ListedConsumer } from '../../testbed/cli
 import { MET, seenInError, until, type Look } from '../../testbed/until.js';
 import { auditConsumer } from './acknowledgements.js';
 import type { Consumer, DrainOptions } from './consumer.js';
-import { lookAtCopies } from './copies.js';
+import { feedsCopy, lookAtCopies } from './copies.js';
+import { Heartbeats } from './heartbeats.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 
@@ -24,6 +25,11 @@ export interface SettleOptions extends DrainOptions {
   readonly quiet?: string;
   /** The names of consumers that need not be drained, such as one for dead letters. */
   readonly ignore?: readonly string[];
+  /**
+   * Subjects whose messages are not work, such as `status.>`. Without it, lockstep needs some
+   * seconds to recognise a frequent heartbeat, and does not recognise every one.
+   */
+  readonly heartbeats?: readonly string[];
 }
 
 /** @internal */
@@ -39,12 +45,16 @@ const LOOK_EVERY_MS = 50;
 
 /** @internal */
 export async function settle(test: Settling, options: SettleOptions): Promise<void> {
-  checkKeys('settled', options, ['within', 'quiet', 'ignore', 'unacknowledged']);
-  const { within = '60s', quiet = '300ms', ignore = [], unacknowledged } = options;
+  checkKeys('settled', options, ['within', 'quiet', 'ignore', 'heartbeats', 'unacknowledged']);
+  const { within = '60s', quiet = '300ms', ignore = [], heartbeats = [], unacknowledged } = options;
   checkWord('settled: unacknowledged', unacknowledged, 'allowed');
   if (!Array.isArray(ignore)) throw refusal('settled: ignore', ignore, 'a list of consumer names');
+  if (!Array.isArray(heartbeats) || heartbeats.some((subject) => typeof subject !== 'string')) {
+    throw refusal('settled: heartbeats', heartbeats, 'a list of subjects');
+  }
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
   const { client, traffic } = test.parts;
+  const beats = new Heartbeats(traffic, heartbeats);
   let busyMs = Date.now();
   let laggedMs = 0;
   const look = async (): Promise<Look<void>> => {
@@ -53,8 +63,8 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
       busyMs = Date.now();
       return { seen: busy };
     }
-    const activity = traffic.lastActivity;
-    const active = { seen: plain(activity.text) };
+    const activity = beats.lastWork();
+    const active = { seen: beats.describe() };
     const sinceMs = Math.max(busyMs, activity.atMs);
     if (Date.now() - sinceMs < quietMs) return active;
     const copies = await client.ask((admin) => lookAtCopies(admin, sinceMs)).catch(seenInError);
@@ -65,7 +75,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     // A copy that has just found its origin again does not know its lag yet.
     if (Date.now() - laggedMs < quietMs) return { seen: 'a stream has only just caught up' };
     const found = await lookAtConsumers(test, options).catch(seenInError);
-    return traffic.lastActivity === activity && test.busyWith() === null ? found : active;
+    return beats.lastWork() === activity && test.busyWith() === null ? found : active;
   };
   await until('everything to settle', { within }, look, LOOK_EVERY_MS);
 }
@@ -81,7 +91,7 @@ async function unreadyService(services: readonly Service[]): Promise<string | nu
 async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<Look<void>> {
   const { ignore = [] } = options;
   const { client, traffic } = test.parts;
-  const all = await client.ask(listConsumers);
+  const all = (await client.ask(listConsumers)).filter(({ info }) => !feedsCopy(info));
   const subscribed = test.services.flatMap(({ proxies }) => proxies.observer.consuming);
   // A process that has ended leaves its ephemeral consumers behind for a while.
   const required = new Set(all.filter((each) => isDurable(each) || hasReader(each)));
