@@ -9,12 +9,16 @@ import type { StreamMessage } from './messages.js';
  */
 const REMOVES = ['kv-operation', 'nats-marker-reason'];
 
+export function removesKey({ headers }: StreamMessage): boolean {
+  return REMOVES.some((name) => headers[name] !== undefined);
+}
+
 /** The values of all existing keys, as text. */
 export function keysOf(bucket: string, held: readonly StreamMessage[]): Record<string, string> {
   const entries = new Map<string, string>();
   for (const message of held) {
     const key = message.subject.slice(`$KV.${bucket}.`.length);
-    if (REMOVES.some((name) => message.headers[name] !== undefined)) entries.delete(key);
+    if (removesKey(message)) entries.delete(key);
     else entries.set(key, message.text);
   }
   return Object.fromEntries(entries);

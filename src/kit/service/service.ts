@@ -168,8 +168,8 @@ export class Service implements AsyncDisposable {
   }
 
   /**
-   * Sends SIGTERM to all processes of the service, or aborts the signal of a thread, and waits until
-   * they have ended. Without a time limit it kills them after 5 s, and says so in its result.
+   * Sends SIGTERM to the service's process group, or aborts the signal of a thread, and waits until all
+   * its processes have ended. Without a time limit it kills them after 5 s, and says so in its result.
    *
    * Errors: checkFailed, if the service exits with an error or exceeds a given time limit.
    */

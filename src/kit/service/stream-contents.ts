@@ -1,11 +1,13 @@
 /** Reads what a stream holds, and joins it with the record of what the stream has removed. */
-import { numberOf, objectOf, type Json } from '../../base/json.js';
+import { listOf, numberOf, objectOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { describe } from '../../nats/jetstream/descriptions.js';
-import type { TestbedClient } from '../../testbed/client.js';
+import { listConsumers, type TestbedClient } from '../../testbed/client.js';
+import { streamFacts } from '../../verify/stream-facts.js';
 import { StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
+import { beyondLimits } from './removals.js';
 import type { TestParts } from './test-parts.js';
 
 export interface StreamContents {
@@ -13,11 +15,15 @@ export interface StreamContents {
   readonly messages: StreamMessage[];
   /** Sequences that the stream removed before lockstep saw their messages. */
   readonly unknown: IntervalSet;
+  /** The sequences of the known messages that the stream no longer holds. */
+  readonly removed: IntervalSet;
   /** Why the stream contradicts the record; null: it does not. */
   readonly conflict: string | null;
 }
 
 const READS_AT_A_TIME = 64;
+/** A server drops a client for which 64 MiB are waiting, and a response is a third larger than its message. */
+const BYTES_AT_A_TIME = 16 * 1_048_576;
 
 export async function readContents(
   name: string,
@@ -40,7 +46,55 @@ export async function readContents(
   const replaced = IntervalSet.span(state.last + 1, recordedLast);
   for (const { first, last } of record.reused) replaced.add(first, last);
   const conflict = `${name} was created again or has lost data: it once stored other messages as ${sequencesText(replaced)}`;
-  return { messages, unknown, conflict: replaced.count === 0 ? null : conflict };
+  const present = new IntervalSet();
+  for (const { seq } of held) present.add(seq, seq);
+  return {
+    messages,
+    unknown,
+    removed: known.without(present),
+    conflict: replaced.count === 0 ? null : conflict,
+  };
+}
+
+/** The removed messages that neither a limit of the stream nor its retention explains. */
+export async function findDestroyed(
+  name: string,
+  { messages, removed }: StreamContents,
+  parts: TestParts,
+): Promise<IntervalSet> {
+  if (removed.count === 0) return removed;
+  const { client, traffic } = parts;
+  // A message that arrived during the reading may have pushed out another.
+  const facts = streamFacts(await client.requestWithRetries((admin) => admin.streamInfo(name)));
+  // An interest stream also drops what nobody wants. `settled()` checks what its consumers got.
+  if (facts.retention === 'interest') return new IntervalSet();
+  const rest = beyondLimits(facts, messages, removed, Date.now());
+  if (facts.retention !== 'workqueue') return rest;
+  const unfinished = traffic
+    .stream(name)
+    .consumers.reduce((seqs, { acked, refused }) => seqs.without(acked).without(refused), rest);
+  return unfinished.count > 0 && (await hasUnseenReader(name, parts))
+    ? new IntervalSet()
+    : unfinished;
+}
+
+/** Whether a copy of the stream, or a client that no proxy can read, may have taken messages. */
+async function hasUnseenReader(name: string, { client, traffic }: TestParts): Promise<boolean> {
+  if (traffic.isOpaque) return true;
+  return client.requestWithRetries(async (admin) => {
+    for (const other of await admin.streamNames()) {
+      const { mirror, sources } = objectOf((await admin.streamInfo(other))['config']);
+      if ([objectOf(mirror), ...listOf(sources)].some((from) => from['name'] === name)) return true;
+    }
+    return (await listConsumers(admin)).some(({ stream, name: consumer, info }) => {
+      const hasDelivered = numberOf(objectOf(info['delivered'])['consumer_seq']) > 0;
+      return (
+        stream === name &&
+        hasDelivered &&
+        traffic.stream(name).consumer(consumer).delivered.count === 0
+      );
+    });
+  });
 }
 
 /** All sequences that the stream has given to messages. */
@@ -59,8 +113,13 @@ export async function readHeld(name: string, client: TestbedClient): Promise<Str
 async function readRange(
   name: string,
   client: TestbedClient,
-  { first, last }: SeqRange,
+  { first, last, bytes }: SeqRange & { readonly bytes: number },
 ): Promise<StreamMessage[]> {
+  const payloadMax = await client.requestWithRetries(({ connection }) =>
+    Promise.resolve(connection.info?.max_payload),
+  );
+  const fitting = Math.floor(BYTES_AT_A_TIME / Math.min(bytes, payloadMax ?? Infinity));
+  const widthMax = Math.min(READS_AT_A_TIME, Math.max(1, fitting));
   const messages: StreamMessage[] = [];
   for (let next = Math.max(1, first), width = 1; next <= last;) {
     const seqs = Array.from({ length: Math.min(width, last - next + 1) }, (_, at) => next + at);
@@ -74,7 +133,7 @@ async function readRange(
       messages.push(StreamMessage.of(stored));
       next = stored.seq + 1;
     }
-    width = Math.min(READS_AT_A_TIME, 2 * (messages.length - before));
+    width = Math.min(widthMax, 2 * (messages.length - before));
   }
   return messages;
 }

@@ -17,7 +17,7 @@ import type { FaultMark, Suspect } from '../received/fault-marks.js';
 import { Consumer } from './consumer.js';
 import { byName, bytesOf, checkSubject, StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
-import { readContents, type StreamContents } from './stream-contents.js';
+import { findDestroyed, readContents, type StreamContents } from './stream-contents.js';
 import { quietAfterTest, type Position, type TestParts } from './test-parts.js';
 
 /** A message for `publish`. */
@@ -40,6 +40,8 @@ export interface PublishOptions extends Within {
 export interface MessagesOptions {
   /** Leaves out the messages that lockstep cannot know, instead of failing. */
   readonly missing?: 'allowed';
+  /** Also returns the messages that a service has purged or deleted, instead of failing. */
+  readonly removed?: 'allowed';
 }
 
 const ANSWER_WITHIN_MS = 1_000;
@@ -104,15 +106,19 @@ export class Stream {
   }
 
   /**
-   * Returns every message that any client has stored, in order. That includes those that the stream
-   * has since removed, as a work queue does.
+   * Returns every message that any client has stored, in order. That includes those that a limit or
+   * the retention has since removed, as a work queue does.
    *
-   * Errors: undecided, if the stream removed a message that lockstep never saw, or was created again.
+   * Errors: checkFailed, if the stream removed a message for another reason; undecided, if it removed
+   * a message that lockstep never saw, or was created again.
    */
   async messages(options: MessagesOptions = {}): Promise<StreamMessage[]> {
-    checkKeys('messages', options, ['missing']);
+    checkKeys('messages', options, ['missing', 'removed']);
     checkWord('messages: missing', options.missing, 'allowed');
-    const { messages, unknown, conflict } = await this.contents();
+    checkWord('messages: removed', options.removed, 'allowed');
+    const contents = await this.contents();
+    const { messages, unknown, conflict } = contents;
+    if (options.removed !== 'allowed' && conflict === null) await this.#checkRemoved(contents);
     if (options.missing === 'allowed' || (unknown.count === 0 && conflict === null))
       return messages;
     const reason =
@@ -134,6 +140,15 @@ export class Stream {
   /** @internal Takes the findings of its latest check, for the report of a failed test. */
   suspect(suspects: readonly Suspect[]): void {
     this.#parts.faults.suspect({ stream: this.name, consumer: null }, suspects);
+  }
+
+  async #checkRemoved(contents: StreamContents): Promise<void> {
+    const destroyed = await findDestroyed(this.name, contents, this.#parts);
+    if (destroyed.count === 0) return;
+    const what = `${this.name} no longer holds ${sequencesText(destroyed)}`;
+    const why = 'neither its limits nor its retention explain that';
+    const hint = "If a service purges or deletes messages on purpose, pass { removed: 'allowed' }";
+    throw new LockstepError('checkFailed', `messages: ${what}, and ${why}. ${hint}`);
   }
 
   async #publish(
@@ -169,6 +184,7 @@ export class Stream {
     this.#sent++;
     const payload = bytesOf(body);
     const lastTry = performance.now() + withinMs;
+    const firstMs = Date.now();
     const sent = { subject, payload, headers: { 'Nats-Msg-Id': id, ...headers } };
     for (;;) {
       try {
@@ -177,7 +193,8 @@ export class Stream {
         );
         if (stream !== this.name) throw this.#foreign(subject, `${stream} stores it`);
         const named = byName(Object.entries(sent.headers));
-        const stored = { seq, subject, body: payload, headers: named, atMs: Date.now() };
+        const atMs = isDuplicate ? firstMs : Date.now();
+        const stored = { seq, subject, body: payload, headers: named, atMs };
         traffic.stream(stream).add(new StreamMessage(stored), isDuplicate ? 'retry' : 'publisher');
         return;
       } catch (error) {

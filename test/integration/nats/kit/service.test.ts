@@ -31,6 +31,15 @@ const GREETER = [
 ].join('\n');
 const COMMAND = ['node', '--input-type=module', '-e', GREETER];
 
+function purging(stream: string): string[] {
+  const program = [
+    "const client = await (await import('nats')).connect({ servers: process.env.NATS_URL });",
+    `await (await client.jetstreamManager()).streams.purge('${stream}');`,
+    "console.log('purged');",
+  ];
+  return ['node', '--input-type=module', '-e', program.join('\n')];
+}
+
 async function withClient<T>(
   urls: readonly string[],
   use: (client: NatsConnection) => Promise<T>,
@@ -238,6 +247,43 @@ describe('nats: on one server', () => {
     const full = await nats.stream({ ...JOBS, max_msgs: 1, discard: 'new' });
     await expect(full.publish(jobs(2))).rejects.toMatchObject({ code: 'originRefused' });
   });
+
+  test('messages() reports what a service purged, and not what a limit removed', async ({
+    nats,
+  }) => {
+    const stream = await nats.stream({ ...JOBS, max_msgs: 3 });
+    await stream.publish(jobs(5));
+    expect(await stream.messages()).toHaveLength(5);
+    await nats.service(purging('JOBS'), { ready: 'purged' });
+    await expect(stream.messages()).rejects.toThrow('JOBS no longer holds seq 3 to 5, and neither');
+    expect(await stream.messages({ removed: 'allowed' })).toHaveLength(5);
+  });
+
+  test('a work queue explains only the removal of messages that were worked on', async ({
+    nats,
+  }) => {
+    const stream = await nats.stream({ ...JOBS, retention: 'workqueue' });
+    await stream.publish(jobs(3));
+    await (await consume(nats, (job) => (job.seq === 1 ? job.ack() : job.working()))).acked(1);
+    await nats.service(purging('JOBS'), { ready: 'purged' });
+    await expect(stream.messages()).rejects.toThrow('JOBS no longer holds seq 2 to 3');
+  });
+
+  for (const [retention, copy] of [
+    ['interest', { sources: [{ name: 'INBOX' }] }],
+    ['workqueue', { mirror: { name: 'INBOX' } }],
+  ] as const) {
+    test(`a copy of a stream with the retention ${retention} settles`, async ({ nats }) => {
+      const inbox = await nats.stream({ name: 'INBOX', subjects: ['jobs.*'], retention });
+      await nats.stream({ name: 'JOBS', ...copy });
+      const worker = await startWorker(nats);
+      const manager = await (await openClient(nats)).jetstreamManager();
+      await expect.poll(() => manager.consumers.list('INBOX').next()).toHaveLength(1);
+      await inbox.publish(jobs(3));
+      await nats.settled();
+      expect([doneBy(worker), (await inbox.messages()).length]).toEqual([[1, 2, 3], 3]);
+    });
+  }
 
   test('a bucket with many replaced values is read with few requests', async ({ nats }) => {
     const client = await openClient(nats);

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Waits } from '../../../../src/kit/cluster/pending-calls.js';
 import { Traffic } from '../../../../src/kit/service/proxy/traffic.js';
+import { readHeld } from '../../../../src/kit/service/stream-contents.js';
 import { Stream } from '../../../../src/kit/service/stream.js';
 
 function streamThat(request: () => Promise<unknown>, subjects: string[] | null): Stream {
@@ -35,4 +36,24 @@ it('stream: its own subject is sent again until a leader answers', async () => {
   const request = (): Promise<unknown> => (++tries < 3 ? nobody() : Promise.resolve(answer));
   await streamThat(request, ['x', 'order.>']).publish(message);
   expect(tries).toBe(3);
+});
+
+it.each([
+  [100, 64],
+  [8_000_000, 2],
+])('stream: messages of %d bytes are read %d at a time', async (size, width) => {
+  const reads = { open: 0, most: 0 };
+  const admin = {
+    connection: { info: { max_payload: 8_000_000 } },
+    stream: () => ({ first: 1, last: 200, bytes: 200 * size }),
+    async messageFrom(_: string, seq: number): Promise<object> {
+      reads.most = Math.max(reads.most, ++reads.open);
+      await Promise.resolve();
+      reads.open--;
+      const none = new Uint8Array();
+      return { seq, timestamp: 0n, subject: none, headers: none, payload: none };
+    },
+  };
+  const client = { requestWithRetries: (use: (admin: object) => unknown) => use(admin) };
+  expect([(await readHeld('FILES', client as never)).length, reads.most]).toEqual([200, width]);
 });
