@@ -107,6 +107,7 @@ export type RunEventBody =
       readonly attempt: number | null;
       readonly isLost: boolean;
       readonly isSuspect: boolean;
+      readonly isEarly?: boolean;
     }
   /** A service wrote a line. */
   | { readonly kind: 'log'; readonly slot: string; readonly text: string }

@@ -10,13 +10,8 @@ import { unlessAborted } from '../../io/waits.js';
 import { writeEvents } from '../../report/timed-events.js';
 import { framesOf } from '../cluster/pending-calls.js';
 import { SearchError, type SearchReport } from './search/report.js';
-import {
-  Search,
-  SEARCH_OPTIONS,
-  type SearchedTest,
-  type SearchOptions,
-  type TrialContext,
-} from './search/search.js';
+import { Search, SEARCH_OPTIONS, type SearchOptions } from './search/search.js';
+import type { SearchedTest, TrialContext } from './search/trial.js';
 import { SharedServers, type NatsOptions } from './shared-servers.js';
 import { captureTimeline, type Timeline } from './timeline.js';
 

@@ -28,13 +28,9 @@ import { ClientObserver } from './proxy/client-observer.js';
 import { ClientProxies } from './proxy/client-proxies.js';
 import { Traffic } from './proxy/traffic.js';
 import { sendRequest, type Reply, type RequestOptions } from './request.js';
-import { ArmedFault } from './search/armed-fault.js';
-import {
-  checkArmOptions,
-  checkPoint,
-  type ArmOptions,
-  type FaultPoint,
-} from './search/fault-point.js';
+import { checkArmOptions, checkPoint } from './search/arguments.js';
+import { ArmedFault, type Expected } from './search/armed-fault.js';
+import type { ArmOptions, FaultPoint } from './search/fault-point.js';
 import type { ServerFaultText } from './server-fault-text.js';
 import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
 import { checkService, type ServiceOptions } from './service-options.js';
@@ -117,7 +113,7 @@ export class NatsFixture implements AsyncDisposable {
       },
       // NATS clients give up a publish after 5 s by default.
       requestTimeout: () => (this.#armed?.needsPatience === true ? '10s' : '1s'),
-      isUnderFault: () => this.#armed !== null && this.#armed.state !== 'armed',
+      isUnderFault: () => this.#armed?.isReached === true,
     };
     this.parts.waits.tell();
     this.#servers = new ServerFaults(place, this.account, this.parts);
@@ -249,15 +245,20 @@ export class NatsFixture implements AsyncDisposable {
   arm(point: FaultPoint, options: ArmOptions = {}): void {
     checkPoint(point);
     checkArmOptions('arm', options);
+    this.armForSearch(point, options, null);
+  }
+
+  /** @internal */
+  armForSearch(point: FaultPoint, options: ArmOptions, expected: Expected | null): ArmedFault {
     if (this.#armed !== null) throw ruleError('arm', 'this test has an armed fault already');
-    const { parts, services } = this;
-    const stream = (name: string): Stream => this.#stream(name);
-    this.#armed = new ArmedFault(point, options, {
-      parts,
-      services,
-      stream,
+    const target = {
+      parts: this.parts,
+      services: this.services,
       servers: this.#servers,
-    });
+      stream: (name: string) => this.#stream(name),
+      sending: () => this.#sending,
+    };
+    return (this.#armed = new ArmedFault(point, options, target, expected));
   }
 
   /**
@@ -417,12 +418,14 @@ export class NatsFixture implements AsyncDisposable {
   #busyWith(): string | null {
     const error = this.#armed?.error ?? null;
     if (error !== null) throw error;
-    const isFaulted = this.parts.healings.isPending || !this.#servers.isIdle;
-    if (this.#armed?.state === 'injecting' || isFaulted) {
-      return 'a fault is not over';
-    }
-    const isPublishing = [...this.#streams.values()].some((stream) => stream.isPublishing);
-    return isPublishing || this.#requesting > 0 ? 'the test is still sending' : null;
+    if (this.parts.healings.isPending || !this.#servers.isIdle) return 'a fault is not over';
+    return this.#armed?.busyWith ?? (this.#sending > 0 ? 'the test is still sending' : null);
+  }
+
+  get #sending(): number {
+    return (
+      this.#requesting + [...this.#streams.values()].filter((each) => each.isPublishing).length
+    );
   }
 }
 

@@ -7,6 +7,7 @@ import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { StreamMessage } from './messages.js';
+import type { ClientProcess } from './proxy/client-process.js';
 import type { AckKind } from './proxy/protocol.js';
 
 /**
@@ -92,8 +93,10 @@ interface Creation {
   readonly start: number;
 }
 
-interface Holder {
-  readonly isOpen: boolean;
+/** Who has received a message. */
+export interface Holder {
+  readonly connection: { readonly isOpen: boolean };
+  readonly process: ClientProcess;
 }
 
 export class ConsumerRecord {
@@ -101,14 +104,22 @@ export class ConsumerRecord {
   readonly acked = new IntervalSet();
   /** Messages whose last delivery a client answered with a nak or a term. */
   readonly refused = new IntervalSet();
+  /** Messages whose next delivery lockstep has asked for. */
+  readonly hastened = new IntervalSet();
   /** Null: no proxy saw how the consumer was created. */
   creation: Creation | null = null;
-  /** The connection that received each message, until the client acknowledges or terminates it. */
+  /** Until the client acknowledges or terminates the message. */
   readonly #holders = new Map<number, Holder>();
+
+  /** Empty if no proxy saw how the consumer was created. */
+  get config(): Json {
+    return objectOf(this.creation?.info['config']);
+  }
 
   addDelivery(seq: number, to: Holder): void {
     this.delivered.add(seq, seq);
     this.refused.remove(seq, seq);
+    this.hastened.remove(seq, seq);
     this.#holders.set(seq, to);
   }
 
@@ -118,9 +129,13 @@ export class ConsumerRecord {
     if (kind !== 'nak') this.#holders.delete(seq);
   }
 
-  /** Whether a connected client is working on the message, or has chosen when it comes again. */
-  isHeld(seq: number): boolean {
-    return this.#holders.get(seq)?.isOpen === true;
+  addLostAck(seq: number): void {
+    this.#holders.delete(seq);
+  }
+
+  /** Who may be working on the message, or has chosen when it comes again; null: nobody. */
+  holderOf(seq: number): Holder | null {
+    return this.#holders.get(seq) ?? null;
   }
 }
 

@@ -34,6 +34,9 @@ export interface ServerStop extends Lasting {
 /** How long a fault waits for its target, and a step-down for another leader. */
 const WITHIN_MS = 30_000;
 
+/** An upgrade starts its server by itself, unless `start` comes first. */
+const UNTIL_STARTED = '1h';
+
 /** These act on all streams of the test, unless they name some. */
 const OF_STREAMS: readonly FaultKind[] = ['consumerStepDown', 'update', 'truncate'];
 
@@ -119,14 +122,22 @@ export class ServerFaults {
     await this.#injector.restart(await this.#find(name));
   }
 
-  /** With a second binary, each server comes back with that one. */
   async rollingRestart(): Promise<void> {
     for (const name of this.#parts.servers) {
-      if (this.#bed.upgradeTo === undefined) await this.stop(name, { lameDuck: true });
-      else await this.inject({ upgrade: this.#running(await this.#find(name)) });
+      await this.stopForRestart(name);
       await this.start(name);
       await this.untilHealthy();
     }
+  }
+
+  /** Stops a server as a lame duck. With a second binary, `start` then runs that one. */
+  async stopForRestart(name: string): Promise<void> {
+    const server = this.#running(await this.#find(name));
+    await this.inject(
+      this.#bed.upgradeTo === undefined
+        ? { stop: server, lameDuck: true }
+        : { upgrade: server, restartAfter: UNTIL_STARTED },
+    );
   }
 
   async freeze(name: ServerName, options: Lasting): Promise<void> {

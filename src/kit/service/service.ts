@@ -108,6 +108,7 @@ export class Service implements AsyncDisposable {
   /** Whether the present process is ready. */
   #isReady: () => boolean | Promise<boolean> = () => false;
   #wasReady = false;
+  #knowsAllServers = true;
   /** Whether an error has already reported that the process ended. */
   #isReported = false;
 
@@ -177,7 +178,9 @@ export class Service implements AsyncDisposable {
     checkKeys('stop', options, ['within', 'unclean']);
     checkWord('stop: unclean', options.unclean, 'allowed');
     if (options.within !== undefined) parsePositiveDuration('stop: within', options.within);
-    return this.#stop(this.#takeDown(), options);
+    const running = this.#takeDown();
+    running.survey();
+    return this.#stop(running, options);
   }
 
   /** Stops the service and starts it again, like a deployment. `within` limits the start. */
@@ -293,6 +296,24 @@ export class Service implements AsyncDisposable {
   }
 
   /**
+   * Whether it runs or is about to be restarted.
+   *
+   * @internal
+   */
+  get isUp(): boolean {
+    return this.#state === 'up';
+  }
+
+  /**
+   * False if the test has given it the address of one server only.
+   *
+   * @internal
+   */
+  get knowsAllServers(): boolean {
+    return this.#knowsAllServers;
+  }
+
+  /**
    * Ends the process for an armed fault, waits until the next one is ready, and returns when the old
    * one ended. The signal is sent at once, and after SIGKILL no further frame of the process passes.
    *
@@ -302,7 +323,7 @@ export class Service implements AsyncDisposable {
     const running = this.#current!;
     const { stopWithin: within = STOP_WITHIN } = this.#options;
     const ending = signal === 'SIGKILL' ? this.#kill(running) : this.#stop(running, { within });
-    if (signal === 'SIGKILL') this.proxies.observer.closeConnections();
+    if (signal === 'SIGKILL') this.proxies.observer.onKill();
     await ending;
     const endedMs = Date.now();
     if (this.#state === 'up') await this.ready();
@@ -316,7 +337,8 @@ export class Service implements AsyncDisposable {
       const look = await this.#lookReady();
       if ('seen' in look) return look;
     }
-    const { hasConnected, awaited, mayRetryUnseen } = this.proxies.observer;
+    const { hasConnected, process: running } = this.proxies.observer;
+    const { awaited, mayRetryUnseen } = running;
     if (hasConnected && this.server() === null) return { seen: `not connected, ${this.#tail}` };
     if (mayRetryUnseen) return { seen: 'it has just reconnected, and may retry what was lost' };
     return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
@@ -491,6 +513,9 @@ export class Service implements AsyncDisposable {
       ([name]) => !/^(VITEST|NODE_TEST_)/.test(name),
     );
     const own = typeof env === 'function' ? env(urls) : env;
+    const given = Object.values(own).join(' ');
+    const ports = urls.filter((url) => new RegExp(`\\b${new URL(url).port}\\b`).test(given));
+    this.#knowsAllServers = ports.length !== 1;
     for (const value of Object.values({ ...process.env, ...own }))
       this.#parts.traffic.redactor.addUrlsIn(String(value));
     // Python buffers output to a file, so a line such as "ready" would not appear.

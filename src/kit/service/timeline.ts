@@ -114,7 +114,8 @@ export class Timeline {
     const steps = this.#steps
       .filter((step) => step.label === label)
       .map((step) => {
-        const action = actionText(step.kind, step.attempt ?? null, step.isLost);
+        const { kind, attempt = null, isLost, isEarly = false } = step;
+        const action = actionText(kind, { attempt, isLost, isEarly });
         return { atMs: step.atMs - this.#faults.zeroMs, text: `${step.service} ${action}` };
       });
     const faults = this.#events.flatMap(({ atMs, body }) =>
@@ -126,7 +127,11 @@ export class Timeline {
     const lines = rows.map(
       ({ atMs, text }) => `  at ${duration(atMs, atMs < 1_000 ? 0 : 3)}: ${text}`,
     );
-    return [`what happened to ${label}:`, ...lines].map(printable);
+    // Unless a check has named the message, another one may have come to harm.
+    const isNamed = this.#suspects.length > 0 || label !== this.#trigger?.label;
+    return [`${isNamed ? 'what happened to' : 'the fault struck at'} ${label}:`, ...lines].map(
+      printable,
+    );
   }
 
   /**
@@ -148,7 +153,8 @@ export class Timeline {
     const frames = this.#steps.map((step): TimedEvent => {
       const { service: slot, kind: frame, label: message, attempt = null, isLost } = step;
       const about = { frame, message, attempt, isLost, isSuspect: suspects.has(message) };
-      return { atMs: step.atMs - faults.zeroMs, body: { kind: 'frame', slot, ...about } };
+      const early = step.isEarly === true && { isEarly: true };
+      return { atMs: step.atMs - faults.zeroMs, body: { kind: 'frame', slot, ...about, ...early } };
     });
     return [
       {

@@ -139,12 +139,13 @@ export class OwnedProcess {
     this.signal('SIGCONT');
   }
 
-  /** Resolves when the process has ended. If it does not end in time, it is killed. */
+  /**
+   * Resolves when the process has ended. If it does not end in time, it is killed. A launcher that
+   * SIGTERM ends no longer shows its children, so call `survey` first, unless the signal cannot wait.
+   */
   async end(signal: NodeJS.Signals, withinMs = STOP_WITHIN_MS): Promise<Shutdown> {
     this.#graceMs = signal === 'SIGKILL' ? 0 : withinMs;
     this.#isEndedByUs ||= !this.#hasExited;
-    // A launcher that SIGTERM ends no longer shows which processes were its children.
-    if (signal !== 'SIGKILL') this.survey();
     this.signal(signal);
     // A frozen process receives other signals only once it continues.
     if (this.#frozen && signal !== 'SIGKILL') this.thaw();

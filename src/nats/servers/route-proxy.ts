@@ -29,6 +29,7 @@ export class RouteProxy implements AsyncDisposable {
   /** How many cuts hold each direction, and how many reject. Overlapping cuts end one by one. */
   readonly #held = { there: 0, back: 0 };
   #rejecting = 0;
+  #refusals = 0;
   /** The proxy through which the other server dials this one. */
   opposite: RouteProxy | null = null;
   #connectedMs = -Infinity;
@@ -70,6 +71,11 @@ export class RouteProxy implements AsyncDisposable {
   /** How many connections reach the other server. */
   get connected(): number {
     return [...this.#passages].filter(({ isWhole }) => isWhole).length;
+  }
+
+  /** How many connections it has refused, because of a cut or because the server was down. */
+  get refusals(): number {
+    return this.#refusals;
   }
 
   /**
@@ -115,6 +121,7 @@ export class RouteProxy implements AsyncDisposable {
   #accept(near: Socket): void {
     const port = this.#target();
     if (this.#rejecting > 0 || port === null) {
+      this.#refusals++;
       near.on('error', () => undefined);
       near.resetAndDestroy();
       return;

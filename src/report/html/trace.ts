@@ -18,6 +18,7 @@ const ACTIONS = new Map([
   ['term', 'terminated it'],
   ['publish', 'published it'],
   ['publishAck', 'was told that it is stored'],
+  ['refusal', 'was told that no stream responds'],
   ['reply', 'replied to it'],
 ]);
 const LOSSES = new Map([
@@ -28,11 +29,15 @@ const LOSSES = new Map([
 ]);
 
 /** What a service did with a message, to follow the name of the service. */
-export function actionText(frame: string, attempt: number | null, isLost: boolean): string {
+export function actionText(
+  frame: string,
+  { attempt, isLost, isEarly }: { attempt: number | null; isLost: boolean; isEarly: boolean },
+): string {
   const action = ACTIONS.get(frame) ?? frame;
   if (isLost) return LOSSES.get(frame) ?? `${action}, but the ${frame} was lost`;
   const isAgain = frame === 'delivery' && attempt !== null && attempt > 1;
-  return isAgain ? `${action} again (delivery ${attempt})` : action;
+  const early = isEarly ? ', which lockstep asked for early' : '';
+  return isAgain ? `${action} again (delivery ${attempt}${early})` : action;
 }
 
 type Entry = Omit<TraceRow, 'omitted'> & { readonly index: number };
@@ -83,7 +88,11 @@ function rowOf(event: Json): Pick<TraceRow, 'kind' | 'text'> | null {
     case 'frame':
       return {
         kind: event['isSuspect'] === true ? 'suspect' : 'frame',
-        text: actionText(field('frame'), numberOrNull(event, 'attempt'), event['isLost'] === true),
+        text: actionText(field('frame'), {
+          attempt: numberOrNull(event, 'attempt'),
+          isLost: event['isLost'] === true,
+          isEarly: event['isEarly'] === true,
+        }),
       };
     case 'log':
       return { kind: 'log', text: field('text') };

@@ -125,6 +125,7 @@ it.each([
   [['deaf'], 100, 'killed'],
 ])('process tree: SIGTERM for %j, then a kill after %d ms: %s', async (ways, withinMs, result) => {
   const [owned, ids] = await launched(ways);
+  owned.survey();
   expect([await owned.end('SIGTERM', withinMs), statesOf(ids)]).toEqual([result, '']);
 });
 

@@ -209,10 +209,11 @@ const OF_TESTS = {
     about: 'a service received or sent a frame of the NATS protocol',
     fields: {
       frame:
-        '`delivery`, `ack`, `nak`, `term`, `request`, `reply`, `message`, `publish` or `publishAck`',
+        '`delivery`, `ack`, `nak`, `term`, `request`, `reply`, `message`, `publish`, `publishAck` or `refusal`',
       message: 'a label that all frames about one message share',
       attempt: 'the number of the delivery, or null',
       isLost: 'whether a fault kept the frame from arriving',
+      isEarly: 'only if lockstep asked for this delivery before the end of the ack wait',
       isSuspect: 'whether the error names the message, or the fault was injected at it',
     },
   },

@@ -44,8 +44,7 @@ function judge({ report, cause }: SearchError): Pick<Answer, 'verdict' | 'fault'
   const fault = report.failure?.point?.fault ?? null;
   if (report.verdict === 'violated')
     return { verdict: fault === null ? 'faultless' : 'found', fault };
-  const idle = report.trials.find(({ idleSources }) => idleSources.length > 0)?.point?.fault;
   const hasTimedOut = code === 'timeout' && report.trials.at(-1)?.reached === true;
-  const stall = (hasTimedOut ? fault : null) ?? idle ?? null;
+  const stall = hasTimedOut ? fault : null;
   return { verdict: stall === null ? 'undecided' : 'found', fault: stall };
 }

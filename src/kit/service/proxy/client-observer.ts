@@ -1,42 +1,40 @@
 /** Interprets the frames of one client as steps of its work, and enters them in the records. */
 import { createHash } from 'node:crypto';
+import { defined } from '../../../base/collections.js';
 import { attempt } from '../../../base/errors.js';
 import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
+import { timestamp } from '../clock.js';
 import { byName, StreamMessage } from '../messages.js';
+import { ClientProcess } from './client-process.js';
 import type { Connection, ConnectionObserver } from './connection.js';
 import { parseAck, parseAckSubject, type Delivery, type MessageFrame } from './protocol.js';
+import { createsConsumer, endsBatch, isPoll, pulledConsumer, storedSubject } from './subjects.js';
 import { setBounded, type OpenRequest, type Step, type Traffic } from './traffic.js';
 
-/** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
-const RETRY_WITHIN_MS = 7_000;
-/** The retry of a stored message without an id makes a duplicate, so it is awaited for longer. */
-const DUPLICATE_WITHIN_MS = 32_000;
-const SYSTEM_SUBJECT = /^\$(JS|SYS)\./;
-/** Requests that an idle client sends, too. */
-const POLL_SUBJECT = /^\$JS\..*\.(MSG\.NEXT|INFO)\./;
-const CREATE_SUBJECT = /^\$JS\..*\.CONSUMER\.(DURABLE\.)?CREATE\./;
 const STATUS = /^NATS\/1\.0 \d/;
+const WITH_ID = /^Nats-Msg-Id:/im;
 const INBOX = '_INBOX.';
+
+type OwnStep = Omit<Step, 'service'>;
 
 export class ClientObserver implements ConnectionObserver {
   readonly #traffic: Traffic;
   readonly #service: string | null;
   readonly #connections = new Set<Connection>();
   /** Requests that the client has received, by their reply subjects. */
-  readonly #received = new Map<string, Omit<Step, 'service'>>();
+  readonly #received = new Map<string, OwnStep>();
   /** The subjects of the messages that consumers have delivered to it, by their ack subjects. */
   readonly #subjects = new Map<string, string>();
-  /** Until when the client may retry each message that has no response yet, by its label. */
-  readonly #unanswered = new Map<string, number>();
   /** The last delivery to each subscription, by its subject, which outlasts a reconnect. */
   readonly #lastDeliveries = new Map<string, Delivery>();
   /** The reply subjects of its polls and acks. With a custom inbox prefix nothing else marks them. */
   readonly #inboxes = new Map<string, true>();
-  #hasProcessConnected = false;
-  /** When the present process connected again, unless it has published or acknowledged since. */
-  #reconnectedMs = -Infinity;
+  readonly #shares = new Map<string, true>();
+  readonly #consumers = new Map<string, true>();
+  #process: ClientProcess;
+  #refusal = { subject: '', untilMs: 0, count: 0 };
   #hasConnected = false;
   #wasRefused = false;
 
@@ -44,6 +42,7 @@ export class ClientObserver implements ConnectionObserver {
   constructor(traffic: Traffic, service: string | null) {
     this.#traffic = traffic;
     this.#service = service;
+    this.#process = this.#newProcess();
   }
 
   get hasConnected(): boolean {
@@ -55,15 +54,13 @@ export class ClientObserver implements ConnectionObserver {
     return this.#wasRefused;
   }
 
-  /** A message that the client may still send again, because no response came; null: none. */
-  get awaited(): string | null {
-    const nowMs = Date.now();
-    return [...this.#unanswered].find(([, untilMs]) => untilMs > nowMs)?.[0] ?? null;
+  /** The present one. */
+  get process(): ClientProcess {
+    return this.#process;
   }
 
-  /** Whether it may still retry a message that it sent into a broken connection, unseen. */
-  get mayRetryUnseen(): boolean {
-    return Date.now() - this.#reconnectedMs < RETRY_WITHIN_MS;
+  get connections(): Connection[] {
+    return [...this.#connections];
   }
 
   /** The last delivery of each consumer to which the client is still subscribed. */
@@ -73,27 +70,50 @@ export class ClientObserver implements ConnectionObserver {
       .flatMap((subject) => this.#lastDeliveries.get(subject) ?? []);
   }
 
-  /** Nothing more passes on its present connections. */
-  closeConnections(): void {
-    for (const connection of this.#connections) connection.close();
+  /** How many publishes `refuse` has answered. */
+  get refused(): number {
+    return this.#refusal.count;
+  }
+
+  /** Whether it has ever pulled from this consumer, or received a message of it. */
+  reads(stream: string, consumer: string): boolean {
+    return this.#consumers.has(`${stream}.${consumer}`);
+  }
+
+  /** Whether both pull from one consumer or are in one queue group, so that a message goes to either. */
+  sharesWorkWith(other: ClientObserver): boolean {
+    return [...this.#shares.keys()].some((share) => other.#shares.has(share));
+  }
+
+  /** For this time its publishes on the subject reach nobody, and are answered with "no responders". */
+  refuse(subject: string, forMs: number): void {
+    this.#refusal = { subject, untilMs: Date.now() + forMs, count: 0 };
+  }
+
+  /** The process was killed, so nothing more passes on its connections. */
+  onKill(): void {
+    this.#process.isEnded = true;
+    for (const connection of this.#connections) connection.silence();
   }
 
   /** A new process takes the place of the client, and retries nothing that the old one sent. */
   onRestart(): void {
-    this.#unanswered.clear();
-    this.#hasProcessConnected = false;
-    this.#reconnectedMs = -Infinity;
+    this.#process.isEnded = true;
+    this.#process = this.#newProcess();
   }
 
   onOpen(connection: Connection): void {
-    if (this.#hasProcessConnected && this.#connections.size === 0) this.#reconnectedMs = Date.now();
-    this.#hasProcessConnected = true;
+    this.#process.onConnected(this.#connections.size > 0);
     this.#hasConnected = true;
     this.#connections.add(connection);
   }
 
   onClose(connection: Connection): void {
     this.#connections.delete(connection);
+  }
+
+  onQueueGroup(subject: string, group: string): void {
+    setBounded(this.#shares, `${subject} ${group}`, true);
   }
 
   onSecret(secret: string): void {
@@ -121,37 +141,70 @@ export class ClientObserver implements ConnectionObserver {
     const request = this.#traffic.requests.get(subject);
     if (request?.sender === this) return this.#onResponse(frame, request, connection);
     const isInbox = subject.startsWith(INBOX) || this.#inboxes.has(subject);
-    if (STATUS.test(headers) || isInbox || SYSTEM_SUBJECT.test(subject)) {
+    if (STATUS.test(headers) || isInbox || storedSubject(subject) === null) {
       return connection.isOpen;
     }
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
-    if (reply !== null) setBounded(this.#received, reply, step);
-    return this.#pass(step, connection);
+    if (reply === null) return this.#pass(step, connection.isOpen);
+    setBounded(this.#received, reply, step);
+    return this.#receive(step, connection);
+  }
+
+  #newProcess(): ClientProcess {
+    return new ClientProcess((step) => {
+      if (this.#service !== null) this.#traffic.onWork(step);
+    });
   }
 
   #onSent(frame: MessageFrame, connection: Connection): boolean {
     const { subject, reply } = frame;
     const delivery = parseAckSubject(subject);
-    const isPoll = POLL_SUBJECT.test(subject);
-    if (reply !== null && (isPoll || delivery !== null)) setBounded(this.#inboxes, reply, true);
+    if (reply !== null && (delivery !== null || isPoll(subject))) {
+      setBounded(this.#inboxes, reply, true);
+    }
     if (delivery !== null) return this.#onAck(frame, delivery, connection);
     const answered = this.#traffic.requests.get(subject);
     if (answered !== undefined) answered.mayBeStored = false;
     const request = this.#received.get(subject);
-    if (request !== undefined) return this.#pass({ ...request, kind: 'reply' }, connection);
-    if (isPoll || subject.startsWith(INBOX)) return connection.isOpen;
-    const isSystem = SYSTEM_SUBJECT.test(subject);
-    const label = isSystem ? subject : labelOf(frame);
-    if (reply !== null && connection.isOpen) {
-      const sentMs = Date.now();
-      const open = { sender: this, frame, label, sentMs, mayBeStored: !isSystem };
-      setBounded(this.#traffic.requests, reply, open);
-      setBounded(this.#unanswered, label, sentMs + RETRY_WITHIN_MS);
+    if (request !== undefined) return this.#finish({ ...request, kind: 'reply' }, connection);
+    const pulled = pulledConsumer(subject);
+    if (pulled !== null) {
+      for (const each of [this.#shares, this.#consumers]) setBounded(each, pulled, true);
     }
-    if (!isSystem) return this.#pass({ kind: 'publish', subject, label }, connection);
+    if (isPoll(subject) || subject.startsWith(INBOX)) return connection.isOpen;
+    const stored = storedSubject(subject);
+    if (stored !== null) return this.#onPublish({ ...frame, subject: stored }, connection);
+    this.#awaitResponse(frame, subject, false, connection);
     if (this.#service !== null) this.#traffic.noteActivity(`${this.#service} sent ${subject}`);
     return connection.isOpen;
+  }
+
+  #onPublish(frame: MessageFrame, connection: Connection): boolean {
+    const { subject, reply, headers } = frame;
+    const label = labelOf(frame);
+    this.#awaitResponse(frame, label, true, connection);
+    if (this.#service !== null && WITH_ID.test(headers)) {
+      setBounded(this.#traffic.subjectsWithIds, subject, true);
+    }
+    const isRefused = (): boolean =>
+      reply !== null && subject === this.#refusal.subject && Date.now() < this.#refusal.untilMs;
+    const step = { kind: 'publish', subject, label, hasReply: reply !== null } as const;
+    // The refusal may begin with this very frame.
+    if (this.#pass(step, connection.isOpen && !isRefused())) return true;
+    if (isRefused() && connection.respondWithNoResponders(reply!)) {
+      this.#refusal.count++;
+      this.#pass({ kind: 'refusal', subject, label }, true);
+    }
+    return false;
+  }
+
+  #awaitResponse(frame: MessageFrame, label: string, mayBeStored: boolean, on: Connection): void {
+    if (frame.reply === null || !on.isOpen) return;
+    const sentMs = Date.now();
+    const open = { sender: this, frame, label, sentMs, mayBeStored };
+    setBounded(this.#traffic.requests, frame.reply, open);
+    this.#process.onRequest(label, sentMs);
   }
 
   #onDelivery(frame: MessageFrame, delivery: Delivery, connection: Connection): boolean {
@@ -160,18 +213,31 @@ export class ClientObserver implements ConnectionObserver {
     const message = messageOf(frame, seq, storedMs);
     // A consumer with `headers_only` delivers the size in place of the body.
     if (message.headers['nats-msg-size'] === undefined) record.add(message, 'stream');
-    const passes = this.#pass(stepOf('delivery', frame.subject, delivery), connection);
-    if (passes) record.consumer(consumer).addDelivery(seq, connection);
+    setBounded(this.#consumers, `${stream}.${consumer}`, true);
+    const own = record.consumer(consumer);
+    const step = {
+      ...stepOf('delivery', frame.subject, delivery),
+      ...(delivery.attempt > 1 && own.hastened.has(seq) && { isEarly: true }),
+    };
+    const passes =
+      own.config['ack_policy'] === 'none'
+        ? this.#pass(step, connection.isOpen)
+        : this.#receive(step, connection);
+    if (passes) own.addDelivery(seq, { connection, process: this.#process });
     return passes;
   }
 
   #onAck(frame: MessageFrame, delivery: Delivery, connection: Connection): boolean {
     const kind = parseAck(frame.payload);
+    this.#process.onProgress();
     if (kind === null) return connection.isOpen;
     const { stream, consumer, seq } = delivery;
+    const record = this.#traffic.stream(stream).consumer(consumer);
     const subject = this.#subjects.get(frame.subject) ?? frame.subject;
-    const passes = this.#pass(stepOf(kind, subject, delivery), connection);
-    if (passes) this.#traffic.stream(stream).consumer(consumer).addAck(seq, kind);
+    const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
+    const passes = this.#finish(stepOf(kind, subject, delivery), connection, withEarlier);
+    if (passes) record.addAck(seq, kind);
+    else record.addLostAck(seq);
     return passes;
   }
 
@@ -179,22 +245,20 @@ export class ClientObserver implements ConnectionObserver {
     const { frame, label, sentMs, mayBeStored } = request;
     this.#traffic.requests.delete(response.subject);
     const parse = (): unknown => JSON.parse(response.payload.toString());
-    if (CREATE_SUBJECT.test(frame.subject)) this.#onConsumerCreated(objectOf(attempt(parse)));
+    if (createsConsumer(frame.subject)) this.#onConsumerCreated(objectOf(attempt(parse)));
     const { stream, seq, duplicate, val } = objectOf(mayBeStored ? attempt(parse) : null);
     let passes = connection.isOpen;
     if (typeof stream === 'string' && isSeq(seq) && seq > 0) {
       // A counter stream stores the new total, `val`, in place of the published body.
       const source = duplicate === true || val !== undefined ? 'retry' : 'publisher';
-      const message = messageOf(frame, seq, sentMs);
-      this.#traffic.stream(stream).add(message, source);
-      const hasId = message.headers['nats-msg-id'] !== undefined;
-      if (hasId && this.#service !== null) this.#traffic.deduplicating.add(stream);
-      const { subject } = frame;
-      passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection);
-      if (!passes && !hasId) setBounded(this.#unanswered, label, sentMs + DUPLICATE_WITHIN_MS);
+      if (!endsBatch(frame))
+        this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
+      const { subject, headers } = frame;
+      passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection.isOpen);
+      if (!passes && !WITH_ID.test(headers)) this.#process.onLostConfirmation(label, sentMs);
     }
     // After "no responders" a client usually tries again.
-    if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#unanswered.delete(label);
+    if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#process.onResponse(label);
     return passes;
   }
 
@@ -202,12 +266,32 @@ export class ClientObserver implements ConnectionObserver {
     const { stream_name: stream, name } = info;
     if (typeof stream !== 'string' || typeof name !== 'string') return;
     this.#traffic.stream(stream).addConsumer(name, info, this.#service !== null);
+    if (this.#service !== null) setBounded(this.#consumers, `${stream}.${name}`, true);
   }
 
-  #pass(step: Omit<Step, 'service'>, { isOpen }: Connection): boolean {
-    const service = this.#service;
-    if (isOpen && (step.kind === 'publish' || step.kind === 'ack')) this.#reconnectedMs = -Infinity;
-    return service === null ? isOpen : this.#traffic.pass({ ...step, service }, isOpen);
+  /** A message that the client has to finish. */
+  #receive(step: OwnStep, { isOpen }: Connection): boolean {
+    const passes = this.#pass(step, isOpen);
+    if (passes) this.#process.inHand.receive(this.#named(step), timestamp());
+    return passes;
+  }
+
+  /** The process is done with the message, even if this frame is lost. */
+  #finish(step: OwnStep, { isOpen }: Connection, withEarlier = false): boolean {
+    const { inHand } = this.#process;
+    const handling = inHand.handling(this.#named(step), timestamp()) ?? undefined;
+    const passes = this.#pass({ ...step, ...defined({ handling }) }, isOpen);
+    inHand.finish(this.#named(step), timestamp(), withEarlier);
+    return passes;
+  }
+
+  #pass(step: OwnStep, isOpen: boolean): boolean {
+    if (isOpen && (step.kind === 'publish' || step.kind === 'ack')) this.#process.onOutput();
+    return this.#service === null ? isOpen : this.#traffic.pass(this.#named(step), isOpen);
+  }
+
+  #named(step: OwnStep): Step {
+    return { ...step, service: this.#service ?? '' };
   }
 }
 
@@ -215,7 +299,7 @@ function stepOf(
   kind: Step['kind'],
   subject: string,
   { storedMs: _, ...delivery }: Delivery,
-): Omit<Step, 'service'> {
+): OwnStep {
   return { kind, subject, label: `seq ${delivery.seq} of ${delivery.stream}`, ...delivery };
 }
 

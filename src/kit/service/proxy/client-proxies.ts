@@ -61,6 +61,11 @@ export class ClientProxies implements AsyncDisposable {
     return [...this.#proxies].flatMap(([name, { connected }]) => (connected > 0 ? name : []));
   }
 
+  /** For each server, how many attempts to connect to it have been refused. */
+  get refusals(): Map<string, number> {
+    return new Map(Array.from(this.#proxies, ([name, { refusals }]) => [name, refusals]));
+  }
+
   /**
    * Holds all data back without closing the connections. Returns a function that ends this.
    *

@@ -1,6 +1,7 @@
 /** One client connection through a proxy. It shows each message to an observer before it passes. */
 import { Transform } from 'node:stream';
 import type { Tap } from '../../../nats/servers/route-proxy.js';
+import { matches } from '../../../verify/selection.js';
 import { admit, secretsIn, type User } from './admission.js';
 import { DelayLine } from './delay-line.js';
 import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from './protocol.js';
@@ -8,12 +9,15 @@ import { FrameReader, type ControlFrame, type Frame, type MessageFrame } from '.
 export interface ConnectionObserver {
   /** Returns whether the message passes. */
   onMessage(frame: MessageFrame, connection: Connection): boolean;
+  onQueueGroup(subject: string, group: string): void;
   onSecret(secret: string): void;
   onLoginRefused(): void;
   /** The connection cannot be read, because it uses TLS. */
   onOpaque(): void;
   onClose(connection: Connection): void;
 }
+
+const NO_RESPONDERS = 'NATS/1.0 503\r\n\r\n';
 
 export class Connection implements Tap {
   readonly there: Transform;
@@ -24,6 +28,7 @@ export class Connection implements Tap {
   readonly #user: User | null;
   readonly #sent = new FrameReader();
   #isOpen = true;
+  #isEnded = false;
 
   /**
    * @param user  null: clients without credentials are not admitted
@@ -52,11 +57,30 @@ export class Connection implements Tap {
     return this.#isOpen;
   }
 
+  /** Whether its sockets are closed. */
+  get isEnded(): boolean {
+    return this.#isEnded;
+  }
+
   /** No later message passes in either direction. The observer still sees those that are lost. */
-  close(unsent: Buffer | null = null): void {
+  silence(): void {
     this.#isOpen = false;
     this.#observer.onClose(this);
+  }
+
+  close(unsent: Buffer | null = null): void {
+    this.#isEnded = true;
+    this.silence();
     if (unsent !== null) for (const frame of this.#sent.read(unsent)) this.#inspect(frame);
+  }
+
+  /** Answers a request as a server does if nobody listens. False: the client cannot receive that. */
+  respondWithNoResponders(reply: string): boolean {
+    const [sid] = [...this.subscriptions].find(([, subject]) => matches(subject, reply)) ?? [];
+    if (sid === undefined || !this.#isOpen || this.back.writableEnded) return false;
+    const { length } = NO_RESPONDERS;
+    this.back.push(`HMSG ${reply} ${sid} ${length} ${length}\r\n${NO_RESPONDERS}\r\n`);
+    return true;
   }
 
   #forward(frames: readonly Frame[], to: Transform): void {
@@ -75,6 +99,7 @@ export class Connection implements Tap {
   #inspectControl({ operation, args, bytes }: ControlFrame): Buffer {
     const [first = ''] = args;
     if (operation === 'SUB') this.subscriptions.set(args.at(-1) ?? '', first);
+    if (operation === 'SUB' && args.length === 3) this.#observer.onQueueGroup(first, args[1]!);
     if (operation === 'UNSUB') this.subscriptions.delete(first);
     if (operation === '-ERR' && /authorization/i.test(first)) this.#observer.onLoginRefused();
     if (operation !== 'CONNECT') return bytes;

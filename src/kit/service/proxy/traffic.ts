@@ -7,11 +7,16 @@ import type { AckKind, MessageFrame } from './protocol.js';
 
 /** What a service receives: from a consumer, with a reply subject, or without one. */
 export const INPUTS: readonly StepKind[] = ['delivery', 'request', 'message'];
-/** What shows that a service has done some work. */
-export const OUTPUTS: readonly StepKind[] = ['ack', 'publish', 'reply'];
 
 export type StepKind =
-  'delivery' | 'request' | 'message' | 'publish' | 'publishAck' | 'reply' | AckKind;
+  'delivery' | 'request' | 'message' | 'publish' | 'publishAck' | 'refusal' | 'reply' | AckKind;
+
+/** How a process came to finish a message. */
+export interface Handling {
+  readonly receivedMs: number;
+  /** The time since it finished all earlier messages of that source; null: it has not. */
+  readonly workMs: number | null;
+}
 
 /** A frame that belongs to the work of a service. It holds no body and no headers. */
 export interface Step {
@@ -27,6 +32,12 @@ export interface Step {
   readonly consumer?: string;
   readonly seq?: number;
   readonly attempt?: number;
+  /** Of a delivery: lockstep has asked for it before the end of the ack wait. */
+  readonly isEarly?: boolean;
+  /** Of a publish: it asks for a response. */
+  readonly hasReply?: boolean;
+  /** Of a step that finishes a message. */
+  readonly handling?: Handling;
 }
 
 export interface TimedStep extends Step {
@@ -45,7 +56,7 @@ export interface OpenRequest {
   mayBeStored: boolean;
 }
 
-const STEPS_MAX = 100_000;
+export const STEPS_MAX = 100_000;
 const ENTRIES_MAX = 65_536;
 
 export class Traffic {
@@ -57,8 +68,8 @@ export class Traffic {
   readonly logs = new Map<string, { sample(): void }>();
   /** Whether some connection could not be read, so that the records are incomplete. */
   isOpaque = false;
-  /** The streams in which a service has stored a message with an id. */
-  readonly deduplicating = new Set<string>();
+  /** The subjects on which a service has published a message with an id. */
+  readonly subjectsWithIds = new Map<string, true>();
   /** The test's own messages since its first service started, and those that were not in a list. */
   sentByTest = 0;
   sentSingly = 0;
@@ -66,6 +77,10 @@ export class Traffic {
   replies = 0;
   /** Sees each step before it passes, and returns whether it does. */
   intercept: (step: Step) => boolean = () => true;
+  /** Sees each step afterwards, also beyond the limit of `steps`. */
+  onStep: (step: TimedStep) => void = () => undefined;
+  /** Sees a delivery or a request again when the service begins to work on it. */
+  onWork: (step: Step) => void = () => undefined;
   readonly #streams = new Map<string, StreamRecord>();
   /** Also learns the credentials of all CONNECT frames. */
   readonly redactor: Redactor;
@@ -96,7 +111,9 @@ export class Traffic {
     this.logs.get(step.service)?.sample();
     const atMs = timestamp();
     const passes = isOpen && this.intercept(step);
-    if (this.steps.length < STEPS_MAX) this.steps.push({ ...step, atMs, isLost: !passes });
+    const timed = { ...step, atMs, isLost: !passes };
+    if (this.steps.length < STEPS_MAX) this.steps.push(timed);
+    this.onStep(timed);
     this.noteActivity(`${step.service} worked on ${step.label}`);
     return passes;
   }

@@ -1,66 +1,91 @@
 /** A fault that waits for its point, is injected once, and then watches the service recover. */
-import { getOrInsert } from '../../../base/collections.js';
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
 import { matches } from '../../../verify/selection.js';
-import { INPUTS, OUTPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
-import type { Position, TestParts } from '../test-parts.js';
+import type { Step, TimedStep } from '../proxy/traffic.js';
+import type { Service } from '../service.js';
+import type { Position } from '../test-parts.js';
+import { leaveAlone } from './alone.js';
+import type { Baseline } from './baseline.js';
+import { Circumstances } from './circumstances.js';
 import { redeliverEarly } from './early-redelivery.js';
-import {
-  FRAME_FAULTS,
-  isStepDown,
-  pointText,
-  triggerOf,
-  type ArmOptions,
-  type FaultPoint,
-  type FaultTrigger,
-} from './fault-point.js';
-import { inject, type FaultTarget } from './inject.js';
+import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
+import { FAULTS, triggerOf, type SearchFault } from './faults.js';
+import { Gate } from './gate.js';
+import { missed, siblingsOf, type FaultTarget, type Injection, type Proof } from './injection.js';
 import { LagMeter } from './lag.js';
-import { withoutIds } from './sites.js';
+import { pointText } from './point-text.js';
+import { isTriggeredBy } from './points.js';
+import { Recovery } from './recovery.js';
 
-/** The test's last message waits for the point until the services have been idle for this long. */
+/** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
-/** A kill that comes later than this after its frame misses even a slow write. */
-const LATE_MS = 15;
-const FOR_THE_POINT = { withinMs: 10_000, everyMs: 10 };
+/** After this time the server knows of the last ack. It is below `IDLE_MS`. */
+const RESTING_MS = 100;
+const FOR_THE_POINT_MS = 10_000;
+const LOOK_EVERY_MS = 10;
 
-export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
-  return trigger === 'receive' ? INPUTS.includes(kind) : trigger === kind;
+/** What a search knows of the test, and `nats.arm()` does not. */
+export interface Expected extends Pick<Baseline, 'sentByTest' | 'slowestHandlerMs'> {
+  /** For how long the test does not settle without the point, as one that a timer reaches. */
+  readonly lingerMs: number;
 }
 
 /** @internal */
 export class ArmedFault {
+  readonly recovery: Recovery;
+  readonly circumstances = new Circumstances();
   readonly #point: FaultPoint;
+  readonly #fault: SearchFault;
+  readonly #trigger: FaultTrigger;
   readonly #options: ArmOptions;
   readonly #target: FaultTarget;
-  readonly #parts: TestParts;
+  readonly #expected: Expected | null;
+  readonly #gate = new Gate();
   /** Null: the fault does not race with the service. */
   readonly #lag: LagMeter | null;
-  #isLate = false;
-  #state: 'armed' | 'injecting' | 'over' = 'armed';
+  #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
   #count = 0;
-  #step: Step | null = null;
+  /** When the services last came closer to the point. */
+  #movedMs = 0;
+  #hit: Pick<Injection, 'service' | 'step'> | null = null;
+  #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
-  #remark: string | null = null;
-  /** When the cause was gone, so that the service could recover. */
-  #endedMs = Infinity;
 
-  constructor(point: FaultPoint, options: ArmOptions, target: FaultTarget) {
+  constructor(
+    point: FaultPoint,
+    options: ArmOptions,
+    target: FaultTarget,
+    expected: Expected | null,
+  ) {
+    const { traffic, signal } = target.parts;
     this.#point = point;
+    this.#fault = FAULTS[point.fault];
+    this.#trigger = triggerOf(point);
     this.#options = options;
     this.#target = target;
-    this.#parts = target.parts;
-    this.#lag = FRAME_FAULTS[point.fault]?.passes === true ? new LagMeter() : null;
-    this.#parts.signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
-    this.#parts.traffic.intercept = (step) => this.#intercept(step);
+    this.#expected = expected;
+    this.#lag = this.#fault.frame?.passes === true ? new LagMeter() : null;
+    this.recovery = new Recovery({
+      teamOf: (name) => (this.#isWatched(name) ? this.#teamOf(name) : null),
+      counts: (name) => !this.#isLeftOut(name),
+      isDurable: ({ stream, consumer }) =>
+        consumer !== undefined &&
+        traffic.stream(stream!).consumer(consumer).config['durable_name'] !== undefined,
+    });
+    signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
+    traffic.intercept = (step) => !isTriggeredBy(this.#trigger, step) || this.#onTrigger(step);
+    traffic.onWork = (step) => {
+      if (this.#trigger === 'work') this.#onTrigger(step);
+    };
+    traffic.onStep = (step) => this.#onStep(step);
   }
 
-  get state(): 'armed' | 'injecting' | 'over' {
-    return this.#state;
+  get isReached(): boolean {
+    return this.#state !== 'armed';
   }
 
   /** Resolves when no injection is in progress. */
@@ -68,9 +93,17 @@ export class ArmedFault {
     return this.#injection;
   }
 
+  /** Why the test has not settled; null: no reason. */
+  get busyWith(): string | null {
+    if (this.#state === 'injecting') return 'a fault is not over';
+    if (this.#state === 'alone') return `${this.#hit!.service.name} has not worked again`;
+    const untilMs = this.#target.parts.faults.zeroMs + (this.#expected?.lingerMs ?? 0);
+    return !this.isReached && Date.now() < untilMs ? 'the fault has not reached its point' : null;
+  }
+
   /** The step that triggered the fault; null: none. */
   get step(): Step | null {
-    return this.#step;
+    return this.#hit?.step ?? null;
   }
 
   /** What went wrong during the injection; null: nothing. */
@@ -80,151 +113,178 @@ export class ArmedFault {
 
   /** Whether the test's requests must outwait the service, because a retry would repair the damage. */
   get needsPatience(): boolean {
-    return this.#point.fault === 'losePublish';
+    return this.#fault.hits === 'publish' && this.#trigger === 'publish';
   }
 
-  /** Whether a kill after a frame may have come too late, because this process was held up. */
-  get isLate(): boolean {
-    return this.#isLate;
-  }
-
-  /** What else a reader of a failure should know; null: nothing. */
-  get remark(): string | null {
-    return this.#remark;
-  }
-
-  /** The streams and subjects that gave a service work before the end of the fault, but none later. */
-  get idleSources(): string[] {
-    const inputs = this.#steps.filter(({ kind }) => INPUTS.includes(kind));
-    const later = this.#firstLaterInputs();
-    const idle = inputs.filter((step) => !later.has(this.#keyOf(step)));
-    return [...new Set(idle.map(sourceOf))];
-  }
-
-  /**
-   * The time from the end of the fault until the slowest source of the service's work gave it a new
-   * message, and it responded; null: no work was seen after the fault.
-   */
-  get recoveryMs(): number | null {
-    const own = this.#steps;
-    const later = own.filter(({ atMs }) => atMs >= this.#endedMs);
-    const inputMs = [...this.#firstLaterInputs().values()].at(-1);
-    if (inputMs === undefined && own.some(({ kind }) => INPUTS.includes(kind))) return null;
-    const output = later.find(({ kind, atMs }) => OUTPUTS.includes(kind) && atMs >= (inputMs ?? 0));
-    const workedMs = output?.atMs ?? inputMs;
-    return workedMs === undefined ? null : workedMs - this.#endedMs;
+  /** Whether the fault made its situation. */
+  get proof(): Proof {
+    if (this.isReached) return this.#proof?.() ?? missed('noEffect', 'the fault did not end');
+    const hint = this.#target.parts.traffic.isOpaque ? ', and TLS hides the frames' : '';
+    return missed('unreached', `its trigger was seen ${counted(this.#count, 'time')}${hint}`);
   }
 
   /** Why a test that ends at this moment has not passed under this fault; null: no reason. */
   get problem(): LockstepError | null {
     const name = pointText(this.#point);
     const undecided = (text: string): LockstepError => new LockstepError('undecided', text);
-    if (this.#state === 'armed') {
-      const hint = this.#parts.traffic.isOpaque ? ', and TLS hides the frames' : '';
-      const seen = `its trigger was seen ${counted(this.#count, 'time')}${hint}`;
-      return undecided(`${name} was not reached: ${seen}`);
-    }
+    // A search tries such a point another way.
+    if (!this.isReached)
+      return this.#expected === null
+        ? undecided(`${name} was not reached: ${this.proof.text}`)
+        : null;
     if (this.#state === 'injecting') {
       return undecided(`the test ended during ${name}: await nats.settled() before the checks`);
     }
     const { recoverWithin } = this.#options;
     if (this.#error !== null || recoverWithin === undefined) return this.#error;
-    const { recoveryMs } = this;
+    const { recoveryMs } = this.recovery;
     if (recoveryMs === null) return undecided(`recoverWithin: no work was seen after ${name}`);
-    if (recoveryMs <= parsePositiveDuration('recoverWithin', recoverWithin)) return null;
-    const text = `the service worked again ${duration(recoveryMs)} after ${name}`;
-    return new LockstepError('checkFailed', `${text}, and the limit is ${recoverWithin}`);
+    if (recoveryMs <= this.#limitMs) return null;
+    const helped = this.isHelped ? ', and only after lockstep had cut the ack wait short' : '';
+    const text = `the service worked again ${duration(recoveryMs)} after ${name}${helped}`;
+    return new LockstepError('checkFailed', `${text}; the limit is ${recoverWithin}`);
+  }
+
+  /** Whether the service worked again only after an early redelivery. */
+  get isHelped(): boolean {
+    const [first] = this.circumstances.earlyDeliveries;
+    return (first?.atMs ?? Infinity) <= (this.recovery.workedMs ?? -Infinity);
   }
 
   /** Keeps some of the test's messages until the fault is over, so that work follows the fault. */
   async beforeSend(position: Position): Promise<void> {
-    const service = this.#target.services.find(({ name }) => this.#isWatched(name));
-    if (service === undefined) return;
-    const { traffic } = this.#parts;
+    const watched = this.#target.services.filter(({ name }) => this.#isWatched(name));
+    if (watched.length === 0) return;
+    const number = this.#target.parts.traffic.sentByTest;
     const { hold } = this.#point;
-    const isSingle = position === 'single';
-    // It is sent during the fault, if the fault has begun.
-    const isEarly = position === 'early' || (isSingle && traffic.sentSingly < (hold ?? 1));
-    if (triggerOf(this.#point) === 'test') {
-      if (this.#isDue()) this.#injection = this.#inject(service.name);
-    } else if (position === 'last' || (hold !== undefined && !isEarly)) {
-      const fromMs = Date.now();
-      const idleMs = (): number => Date.now() - Math.max(fromMs, traffic.lastActivity.atMs);
-      await poll(FOR_THE_POINT, () => this.#state !== 'armed' || idleMs() > IDLE_MS);
+    const isHeld = position === 'last' || number >= (hold ?? Infinity);
+    if (this.#trigger === 'test') {
+      if (this.#isDue()) this.#injection = this.#inject(watched[0]!, null);
+    } else if (isHeld) await this.#untilIdle(watched, IDLE_MS);
+    // Any other message is sent during the fault.
+    if (isHeld || (position === 'single' && hold === undefined)) {
+      await this.#gate.pass(position !== 'last' && number !== this.#expected?.sentByTest);
     }
-    if (!isEarly) await this.#injection;
   }
 
-  /** The steps of the watched services that were not lost. */
-  get #steps(): TimedStep[] {
-    const { steps } = this.#parts.traffic;
-    return steps.filter(({ isLost, service }) => !isLost && this.#isWatched(service));
+  get #limitMs(): number {
+    const { recoverWithin } = this.#options;
+    return recoverWithin === undefined ? 0 : parsePositiveDuration('recoverWithin', recoverWithin);
   }
 
-  /** When each source first gave a service work after the fault, in order. */
-  #firstLaterInputs(): Map<string, number> {
-    const firsts = new Map<string, number>();
-    for (const step of this.#steps) {
-      if (step.atMs < this.#endedMs || !INPUTS.includes(step.kind)) continue;
-      getOrInsert(firsts, this.#keyOf(step), () => step.atMs);
-    }
-    return firsts;
+  /** It also ends when the point is reached. */
+  async #untilIdle(services: readonly Service[], forMs: number): Promise<void> {
+    const fromMs = Date.now();
+    const withinMs = FOR_THE_POINT_MS + 2 * (this.#expected?.slowestHandlerMs ?? 0);
+    const isIdle = (): boolean =>
+      Date.now() - Math.max(fromMs, this.#movedMs) > forMs &&
+      services.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
+    const isOver = (): boolean => this.isReached || this.#target.parts.signal.aborted;
+    await poll({ withinMs, everyMs: LOOK_EVERY_MS }, () => isOver() || isIdle());
   }
 
-  /** The instances of a service share their work. */
-  #keyOf(step: Step): string {
-    const { group } = this.#target.services.find(({ name }) => name === step.service)!;
-    return `${group} ${sourceOf(step)}`;
+  #onStep(step: TimedStep): void {
+    this.recovery.add(step);
+    this.circumstances.add(step);
+    // A heartbeat would never let the services look idle.
+    if (step.kind !== 'publish' && step.kind !== 'publishAck') this.#movedMs = Date.now();
   }
 
-  #intercept(step: Step): boolean {
-    const { fault, stream, consumer, subject } = this.#point;
+  /** Returns whether the frame passes. */
+  #onTrigger(step: Step): boolean {
+    const { stream, consumer, subject } = this.#point;
+    const { frame, hits } = this.#fault;
     const isCounted =
-      isTriggeredBy(triggerOf(this.#point), step) &&
       this.#isWatched(step.service) &&
-      (stream === undefined || isStepDown(fault) || stream === step.stream) &&
+      frame?.counts?.(step) !== false &&
+      (stream === undefined || hits === 'leader' || stream === step.stream) &&
       (consumer === undefined || consumer === step.consumer) &&
       (subject === undefined || matches(subject, step.subject));
-    if (!isCounted || !this.#isDue()) return true;
-    this.#step = step;
-    this.#injection = this.#inject(step.service);
-    this.#isLate = (this.#lag?.lagMs ?? 0) > LATE_MS;
-    return FRAME_FAULTS[fault]?.passes ?? true;
+    if (!isCounted) return true;
+    this.#movedMs = Date.now();
+    if (!this.#isDue()) return true;
+    const service = this.#service(step.service);
+    const isIdle = this.#trigger === 'idle';
+    this.#injection = isIdle ? this.#injectWhenIdle(service) : this.#inject(service, step);
+    return frame?.passes ?? true;
   }
 
   #isDue(): boolean {
-    if (this.#state !== 'armed' || this.#parts.signal.aborted) return false;
-    return ++this.#count >= (this.#point.nth ?? 1);
+    if (this.isReached || this.#target.parts.signal.aborted) return false;
+    return ++this.#count === (this.#point.nth ?? 1);
   }
 
-  #isWatched(service: string): boolean {
-    const wanted = this.#point.service;
-    if (wanted === undefined || wanted === service) return true;
-    return this.#target.services.some(({ name, group }) => name === service && group === wanted);
+  async #injectWhenIdle(service: Service): Promise<void> {
+    await this.#untilIdle([service, ...siblingsOf(service, this.#target.services)], RESTING_MS);
+    await this.#inject(service, null);
   }
 
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
-  async #inject(serviceName: string): Promise<void> {
-    const point = this.#point;
-    const { signal } = this.#parts;
-    const service = this.#target.services.find(({ name }) => name === serviceName)!;
-    const delayMs = parsePositiveDuration('delay', point.delay ?? '1ms');
+  async #inject(service: Service, step: Step | null): Promise<void> {
+    const { fault, delay = '1ms', alone = false } = this.#point;
+    const { recovery } = this;
+    const lagMs = this.#lag?.lagMs ?? 0;
+    const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
+    const on = { ...this.#target, ...given, service, step, lagMs };
     this.#state = 'injecting';
+    this.#hit = on;
+    this.#gate.close();
+    recovery.begin();
     try {
-      if (!(point.fault in FRAME_FAULTS) && !(await passes(delayMs, signal))) return;
-      this.#endedMs = await inject(point, this.#options, service, this.#target);
+      const delayMs = parsePositiveDuration('delay', delay);
+      if (this.#fault.frame === null && !(await passes(delayMs, on.parts.signal))) return;
+      this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
+      const { endedMs, proof } = await this.#fault.inject(on);
+      this.#proof = proof;
+      const fromMs = Date.now();
+      const workAlone = alone ? await leaveAlone(on) : null;
+      // The wait for its siblings is not its own.
+      this.#end(endedMs + Date.now() - fromMs);
+      this.#state = 'alone';
+      await workAlone?.();
     } catch (error) {
       const { code, message } = toErrorData(error);
-      this.#error = new LockstepError(code, `${point.fault}: ${message}`);
+      this.#error = new LockstepError(code, `${fault}: ${message}`);
+    } finally {
+      this.#state = 'over';
+      this.#gate.open();
     }
-    this.#state = 'over';
-    const { redelivery } = this.#options;
-    if (redelivery === 'ackWait') return;
-    const onWait = (reason: string): void => void (this.#remark = reason);
-    void redeliverEarly(this.#target, redelivery === 'early' ? null : onWait);
   }
-}
 
-function sourceOf({ stream, subscription = '' }: Step): string {
-  return stream ?? withoutIds(subscription);
+  #end(endedMs: number): void {
+    const { recovery } = this;
+    const { redelivery } = this.#options;
+    recovery.end(endedMs);
+    this.#gate.open();
+    if (redelivery === 'ackWait') return;
+    void redeliverEarly(this.#target, {
+      slowestHandlerMs: this.#expected?.slowestHandlerMs ?? null,
+      isOnItsOwn: (stream) =>
+        Date.now() <= endedMs + this.#limitMs &&
+        (recovery.workedMs === null || recovery.idleSources.includes(stream)),
+      onWait: redelivery === 'early' ? null : (reason) => void (this.circumstances.remark = reason),
+    });
+  }
+
+  #service(name: string): Service {
+    return this.#target.services.find((each) => each.name === name)!;
+  }
+
+  #isWatched(name: string): boolean {
+    const wanted = this.#point.service;
+    return wanted === undefined || wanted === name || wanted === this.#service(name).group;
+  }
+
+  /** The first of the instances that share their work. */
+  #teamOf(name: string): string {
+    const service = this.#service(name);
+    const team = [service, ...siblingsOf(service, this.#target.services)];
+    return this.#target.services.find((each) => team.includes(each))!.name;
+  }
+
+  /** Whether it is a sibling whose work must not stand for that of the instance that was hit. */
+  #isLeftOut(name: string): boolean {
+    if (this.#point.alone !== true || this.#hit === null) return false;
+    return siblingsOf(this.#hit.service, this.#target.services).includes(this.#service(name));
+  }
 }

@@ -1,29 +1,41 @@
 /**
  * Shortens the ack wait after a fault. If a consumer stands still, lockstep sends a negative
- * acknowledgement for each pending message that no connected client holds. The server then does
- * what it would do after the ack wait, which is 30 s by default.
+ * acknowledgement for each pending message on which no process works. The server then does what it
+ * would do after the ack wait, which is 30 s by default.
  */
 import { numberOf, objectOf } from '../../../base/json.js';
 import { duration } from '../../../base/text.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
-import type { FaultTarget } from './inject.js';
+import { matches } from '../../../verify/selection.js';
+import type { Holder } from '../records.js';
+import type { FaultTarget } from './injection.js';
 
 const LOOK_EVERY_MS = 150;
 /** How many sequences above the ack floor one round covers. */
 const SEQUENCES_MAX = 10_000;
+/** The default ack wait. A process that is silent for this long would lose a message anyway. */
+const SILENT_MS = 30_000;
+const SLACK_MS = 2_000;
+
+export interface RedeliveryRules {
+  /** The longest time that a handler is known to take; null: not known. */
+  readonly slowestHandlerMs: number | null;
+  /** Whether a consumer of this stream has to do without help for now. */
+  readonly isOnItsOwn: (stream: string) => boolean;
+  /** Told why a consumer keeps its ack wait; null: no consumer does. */
+  readonly onWait: ((reason: string) => void) | null;
+}
 
 /**
  * Runs until the test is over. With TLS it does nothing, because it cannot see who holds what.
- *
- * @param onWait  told why a consumer keeps its ack wait; null: no consumer does
  *
  * @internal
  */
 export async function redeliverEarly(
   { parts: { client, traffic, signal }, services }: FaultTarget,
-  onWait: ((reason: string) => void) | null,
+  { slowestHandlerMs, isOnItsOwn, onWait }: RedeliveryRules,
 ): Promise<void> {
   const positions = new Map<string, string>();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
@@ -36,8 +48,9 @@ export async function redeliverEarly(
       const [key, position] = [`${stream}.${name}`, `${deliveries} ${pending}`];
       const isStill = positions.get(key) === position;
       positions.set(key, position);
-      if (!isStill || pending === 0) continue;
-      const reason = onWait && (await whyWait(consumer, traffic.deduplicating, admin));
+      if (!isStill || pending === 0 || isOnItsOwn(stream)) continue;
+      const reason =
+        onWait && (await whyWait(consumer, [...traffic.subjectsWithIds.keys()], admin));
       if (reason !== null) {
         onWait?.(reason);
         continue;
@@ -45,31 +58,47 @@ export async function redeliverEarly(
       const record = traffic.stream(stream).consumer(name);
       const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
       for (let seq = floor + 1; seq <= last; seq++) {
+        if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs)) continue;
+        record.hastened.add(seq, seq);
         // The server ignores a sequence that is not pending. Upstream: consumer.go, processNak.
-        const subject = `$JS.ACK.${key}.1.${seq}.${deliveries}.0.0`;
-        if (!record.isHeld(seq)) admin.connection.publish(subject, '-NAK');
+        admin.connection.publish(`$JS.ACK.${key}.1.${seq}.${deliveries}.0.0`, '-NAK');
       }
     }
   };
   while (!traffic.isOpaque && (await passes(LOOK_EVERY_MS, signal))) {
     // A service that awaits a response is still at work, and a second delivery could hide its mistake.
-    if (services.some(({ proxies }) => proxies.observer.awaited !== null)) continue;
+    if (services.some(({ proxies }) => proxies.observer.process.awaited !== null)) continue;
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
 }
 
+/**
+ * A process keeps its messages when its connection breaks. But a delivery or an ack may have been
+ * lost unseen, so one that has been silent for much longer than any handler takes has let go.
+ */
+export function mayBeAtWork(holder: Holder | null, slowestHandlerMs: number | null): boolean {
+  if (holder === null || holder.process.isEnded) return false;
+  if (holder.connection.isOpen) return true;
+  const { silentMs, hasUnanswered } = holder.process;
+  const handlerMs = 2 * (slowestHandlerMs ?? 0) + SLACK_MS;
+  const mayWait = hasUnanswered || slowestHandlerMs === null;
+  return silentMs < (mayWait ? Math.max(SILENT_MS, handlerMs) : handlerMs);
+}
+
 /** A stream would drop the repeated publish of an early redelivery, but not that of a real one. */
 async function whyWait(
   { name, info }: ListedConsumer,
-  streams: Iterable<string>,
+  withIds: readonly string[],
   admin: JetStreamAdmin,
 ): Promise<string | null> {
   const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
-  for (const stream of streams) {
-    const { config } = await admin.streamInfo(stream);
-    const windowMs = numberOf(objectOf(config)['duplicate_window']) / 1e6;
-    if (ackWaitMs < windowMs) continue;
+  for (const stream of withIds.length === 0 ? [] : await admin.streamNames()) {
+    const config = objectOf((await admin.streamInfo(stream))['config']);
+    const { subjects = [] } = config as { subjects?: string[] };
+    const windowMs = numberOf(config['duplicate_window']) / 1e6;
+    const isUsed = subjects.some((pattern) => withIds.some((each) => matches(pattern, each)));
+    if (!isUsed || ackWaitMs < windowMs) continue;
     const ackWait = `the ack wait of ${name} (${duration(ackWaitMs)})`;
     const window = `the duplicate window of ${stream} (${duration(windowMs)})`;
     return `${ackWait} outlasts ${window}, so it was not shortened; { redelivery: 'early' } does that`;

@@ -1,42 +1,43 @@
 /** The faults of the search, and the points in a service's work at which they are injected. */
-import { ruleError } from '../../../base/errors.js';
-import { isObject } from '../../../base/json.js';
-import { parseCount, parsePositiveDuration } from '../../../base/units.js';
-import { checkKeys, nearest, refusal } from '../../../io/usage-errors.js';
-
-export const SERVICE_FAULTS = [
-  'killBeforeAck',
-  'killAfterAck',
-  'killBeforePublish',
-  'killAfterPublish',
-  'killBeforeReply',
-  'killAfterReply',
-  'losePublish',
-  'losePublishAck',
-  'sigterm',
-  'randomKill',
-  'streamStepDown',
-  'consumerStepDown',
-  'partition',
-  'serverRestart',
-  'rollingRestart',
-] as const;
 
 /** A fault of the search. Later releases may add more. */
-export type ServiceFault = (typeof SERVICE_FAULTS)[number];
+export type ServiceFault =
+  | 'killBeforeAck'
+  | 'killAfterAck'
+  | 'killBeforeTerm'
+  | 'killAfterTerm'
+  | 'killBeforePublish'
+  | 'killAfterPublish'
+  | 'killBeforeReply'
+  | 'killAfterReply'
+  | 'losePublish'
+  | 'losePublishAck'
+  | 'refusePublish'
+  | 'sigterm'
+  | 'randomKill'
+  | 'streamStepDown'
+  | 'consumerStepDown'
+  | 'partition'
+  | 'serverRestart'
+  | 'rollingRestart';
 
-/** These faults test whether a service goes on working, which only later work can show. */
-export const OUTAGES: readonly ServiceFault[] = [
-  'streamStepDown',
-  'consumerStepDown',
-  'partition',
-  'serverRestart',
-  'rollingRestart',
-];
+export const TRIGGERS = [
+  'receive',
+  'work',
+  'ack',
+  'term',
+  'publish',
+  'publishAck',
+  'reply',
+  'idle',
+  'test',
+] as const;
 
-const TRIGGERS = ['receive', 'ack', 'publish', 'publishAck', 'reply', 'test'] as const;
-
-/** What a service does at a point. `test` is a message that the test itself is about to send. */
+/**
+ * What a service does at a point. `work`: it has finished all that it received before a message, so
+ * it works on that one. `idle`: it has finished all that it has received, after that many messages.
+ * `test`: the test itself is about to send a message.
+ */
 export type FaultTrigger = (typeof TRIGGERS)[number];
 
 /** A fault and the moment at which it is injected. A failed search prints one for `nats.arm()`. */
@@ -57,10 +58,15 @@ export interface FaultPoint {
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
   /**
-   * Of the messages that the test sends one at a time, those from this number on wait until the
-   * fault has come and gone, so that work follows it. Default: they wait only during the fault.
+   * The test's messages from this number on wait until the fault has come and gone, so that work
+   * follows it. The last of a list always does. Default: single ones wait only during the fault.
    */
   readonly hold?: number;
+  /**
+   * After the fault, disconnects the instances that share their work with the one that was hit,
+   * until that one has worked again. Default false.
+   */
+  readonly alone?: boolean;
 }
 
 /** The options of `nats.arm()`. */
@@ -71,98 +77,13 @@ export interface ArmOptions {
    * the ack wait outlasts a duplicate window on which a service relies.
    */
   readonly redelivery?: 'early' | 'ackWait';
-  /** The length of a partition. Default 15s. */
+  /** The length of a partition. Default: 15s to 45s, until the client has tried 12 times to connect. */
   readonly partitionFor?: string;
-  /** Fails unless the service is seen to work again within this time after the fault. */
+  /**
+   * Fails unless the service is seen to finish new work within this time after the fault. Until it
+   * has, nothing is redelivered early.
+   */
   readonly recoverWithin?: string;
 }
 
 export const ARM_OPTIONS = ['redelivery', 'partitionFor', 'recoverWithin'] as const;
-
-/** The faults that act on one frame: their trigger, and whether that frame still passes. */
-export const FRAME_FAULTS: Partial<
-  Record<ServiceFault, { readonly at: FaultTrigger; readonly passes: boolean }>
-> = {
-  killBeforeAck: { at: 'ack', passes: false },
-  killAfterAck: { at: 'ack', passes: true },
-  killBeforePublish: { at: 'publish', passes: false },
-  killAfterPublish: { at: 'publish', passes: true },
-  killBeforeReply: { at: 'reply', passes: false },
-  killAfterReply: { at: 'reply', passes: true },
-  losePublish: { at: 'publish', passes: false },
-  losePublishAck: { at: 'publishAck', passes: false },
-};
-
-export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
-  return FRAME_FAULTS[fault]?.at ?? at;
-}
-
-export function isStepDown(fault: ServiceFault): boolean {
-  return fault === 'streamStepDown' || fault === 'consumerStepDown';
-}
-
-/** Errors: usage. */
-export function checkChoice(where: string, value: unknown, choices: readonly string[]): void {
-  if (typeof value === 'string' && choices.includes(value)) return;
-  throw refusal(where, value, `one of ${choices.join(', ')}${nearest(String(value), choices)}`);
-}
-
-/** Errors: usage. */
-export function checkPoint(point: FaultPoint): void {
-  if (!isObject(point)) throw refusal('arm', point, "a point, such as { fault: 'killBeforeAck' }");
-  checkKeys('arm', point, [
-    'fault',
-    'at',
-    'service',
-    'stream',
-    'consumer',
-    'subject',
-    'nth',
-    'delay',
-    'hold',
-  ]);
-  const { fault, at, nth = 1, delay, hold = 1 } = point;
-  checkChoice('arm: fault', fault, SERVICE_FAULTS);
-  parseCount('arm: nth', nth, { min: 1 });
-  parseCount('arm: hold', hold, { min: 1 });
-  if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
-  if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
-  for (const key of ['service', 'stream', 'consumer', 'subject'] as const) {
-    if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
-  }
-  if (fault in FRAME_FAULTS && (at ?? delay) !== undefined) {
-    throw ruleError('arm', `${fault} has its own moment: leave out at and delay`);
-  }
-  if (isStepDown(fault) && point.stream === undefined) {
-    throw refusal('arm: stream', undefined, `the name of the stream for ${fault}`);
-  }
-}
-
-/** Errors: usage. */
-export function checkArmOptions(where: string, options: ArmOptions): void {
-  checkKeys(where, options, ARM_OPTIONS);
-  checkChoice(`${where}: redelivery`, options.redelivery ?? 'early', ['early', 'ackWait']);
-  for (const key of ['partitionFor', 'recoverWithin'] as const) {
-    if (options[key] !== undefined) parsePositiveDuration(`${where}: ${key}`, options[key]);
-  }
-}
-
-/** `killBeforeAck (worker, JOBS, ack 3)`. */
-export function pointText(point: FaultPoint): string {
-  const { fault, service, stream, consumer, subject, nth = 1, delay } = point;
-  const moment = `${triggerOf(point)} ${nth}${delay === undefined ? '' : ` + ${delay}`}`;
-  return `${fault} (${[service, stream, consumer, subject, moment].filter(Boolean).join(', ')})`;
-}
-
-/** The line of code that injects the same fault in an ordinary test. */
-export function pinLine(point: FaultPoint, options: ArmOptions): string {
-  const literals = [point, options].flatMap((object) => {
-    const fields = Object.entries(object).map(([key, value]) => `${key}: ${literal(value)}`);
-    return fields.length === 0 ? [] : `{ ${fields.join(', ')} }`;
-  });
-  return `nats.arm(${literals.join(', ')});`;
-}
-
-function literal(value: unknown): string {
-  return typeof value === 'string' ? `'${value.replace(/['\\]/g, '\\$&')}'` : String(value);
-}

@@ -7,10 +7,14 @@ import { matches } from '../../../verify/selection.js';
 import type { Step } from '../proxy/traffic.js';
 import type { FaultPoint } from './fault-point.js';
 
+type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
+
 /** Frames of one kind, at any of which a fault can be injected. */
-export interface Site {
-  readonly where: Omit<FaultPoint, 'fault' | 'nth' | 'delay' | 'hold'>;
-  readonly count: number;
+export interface Site<S extends Step> {
+  readonly where: Source;
+  readonly steps: readonly S[];
+  /** The `nth` of each step. A pattern with `*` also counts the frames of other sites. */
+  readonly places: readonly number[];
 }
 
 export interface KnownStream {
@@ -20,15 +24,20 @@ export interface KnownStream {
   readonly durables: readonly string[];
 }
 
-type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
-
-/** A token that names a kind of message, or a wildcard. Any other may be an id. */
-const WORD = /^([a-z$_-]{2,21}|v\d|[*>])$/i;
-/** More words than this in one place of a subject are names of things, such as customers. */
-const WORDS_MAX = 8;
+/** A token that names a kind of message, or a wildcard. */
+const WORD = /^([a-z$_-]{2,}|v\d|[*>])$/i;
+/** A NUID has 22 characters, and now and then no digit. A name has no three capitals in a row. */
+const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
+/** A name with a version or a number, such as `OrderPaidV2` or `s3-upload`. */
+const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
+/** More words than this in one place of a subject may be names of things, such as customers. */
+const WORDS_MAX = 12;
 
 /** The sites of these steps, under names that are the same in the next trial. */
-export function sitesIn(steps: readonly Step[], streams: readonly KnownStream[]): Site[] {
+export function sitesIn<S extends Step>(
+  steps: readonly S[],
+  streams: readonly KnownStream[],
+): Site<S>[] {
   const bySource = groupBy(steps, (step) => JSON.stringify(sourceOf(step, streams)));
   const sources = [...bySource.values()].map((own) => ({ own, ...sourceOf(own[0]!, streams) }));
   return sources.flatMap(({ own, consumer, ...source }) => {
@@ -36,11 +45,12 @@ export function sitesIn(steps: readonly Step[], streams: readonly KnownStream[])
       (other) => other.stream === source.stream && other.consumer !== consumer,
     );
     const where = isShared && consumer !== undefined ? { ...source, consumer } : source;
-    const patterns = patternsOf(own.map(({ subject }) => subject.split('.')));
-    if (patterns.length === 1) return { where, count: own.length };
-    return patterns.map((subject) => {
-      const count = own.filter((step) => matches(subject, step.subject)).length;
-      return { where: { ...where, subject }, count };
+    const kinds = kindsOf(own.map((step) => ({ step, tokens: step.subject.split('.') })));
+    return kinds.map(({ subject, steps: ofKind }) => {
+      const members = new Set(ofKind);
+      const counted = own.filter((step) => matches(subject, step.subject));
+      const places = counted.flatMap((step, at) => (members.has(step) ? at + 1 : []));
+      return { where: kinds.length === 1 ? where : { ...where, subject }, steps: ofKind, places };
     });
   });
 }
@@ -48,9 +58,13 @@ export function sitesIn(steps: readonly Step[], streams: readonly KnownStream[])
 /** `orders.*.paid` for `orders.17.paid`. */
 export function withoutIds(subject: string): string {
   const tokens = subject.split('.');
-  const words = tokens.map((token) => (WORD.test(token) ? token : '*'));
+  const words = tokens.map((token) => (isWord(token) ? token : '*'));
   // Wildcards alone would also match the service's other subjects.
   return words.every((word) => word === '*' || word === '>') ? subject : words.join('.');
+}
+
+function isWord(token: string): boolean {
+  return WORD.test(token) && !NUID.test(token);
 }
 
 function sourceOf(
@@ -68,17 +82,44 @@ function sourceOf(
   return { subject: stored ?? subject.replace(/\..*/, '.>') };
 }
 
+interface Tokenized<S> {
+  readonly step: S;
+  readonly tokens: readonly string[];
+}
+
 /** One pattern for each kind of subject, with `*` where the subjects have ids. */
-function patternsOf(subjects: readonly (readonly string[])[], prefix: string[] = []): string[] {
+function kindsOf<S>(
+  all: readonly Tokenized<S>[],
+  prefix: string[] = [],
+): { subject: string; steps: S[] }[] {
   const at = prefix.length;
-  const longer = subjects.filter(({ length }) => length > at);
-  const byToken = groupBy(longer, (tokens) => tokens[at]!);
-  const areWords = byToken.size <= WORDS_MAX && [...byToken.keys()].every((key) => WORD.test(key));
-  const branches = areWords ? [...byToken] : [['*', longer] as const];
+  const ended = all.filter(({ tokens }) => tokens.length === at).map(({ step }) => step);
+  const longer = all.filter(({ tokens }) => tokens.length > at);
+  const names = namesAmong(groupBy(longer, ({ tokens }) => tokens[at]!));
+  const branches = groupBy(longer, ({ tokens }) => (names.has(tokens[at]!) ? tokens[at]! : '*'));
   return [
-    ...(longer.length < subjects.length ? [prefix.join('.')] : []),
-    ...branches.flatMap(([token, own]) => patternsOf(own, [...prefix, token])),
+    ...(ended.length > 0 ? [{ subject: prefix.join('.'), steps: ended }] : []),
+    ...[...branches].flatMap(([token, own]) => kindsOf(own, [...prefix, token])),
   ];
+}
+
+/** The tokens in one place that name a kind of message. Each is judged by itself, as far as it can be. */
+function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<string> {
+  const tokens = [...byToken.keys()];
+  const stemOf = (token: string): string => token.replaceAll(/\d+/g, '0');
+  const stems = groupBy(tokens, stemOf);
+  const isNumbered = (token: string): boolean =>
+    NUMBERED.test(token) && stems.get(stemOf(token))!.length <= 2;
+  const ids = tokens.filter((token) => !isWord(token) && !isNumbered(token));
+  const idLengths = new Set(ids.map(({ length }) => length));
+  const repeats = (token: string): boolean => byToken.get(token)!.length > 1;
+  // A random id may have no digit by chance.
+  const names = tokens.filter(
+    (token) =>
+      (isWord(token) || isNumbered(token)) && (repeats(token) || !idLengths.has(token.length)),
+  );
+  const likely = names.length <= WORDS_MAX ? names : names.filter(repeats);
+  return new Set(likely.length <= WORDS_MAX ? likely : []);
 }
 
 function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {

@@ -116,10 +116,9 @@ onServers('the search', () => {
           return outcomeOfReport(report);
         },
         'a point of the first trial is not reached again': async () => {
-          const trials = [eachJobIsDone(), () => Promise.resolve()];
-          return outcomeOfReport(
-            await search((context) => trials.shift()!(context), { only: ['killBeforeAck'] }),
-          );
+          const trials = [eachJobIsDone()];
+          const test: SearchedTest = async (context) => trials.shift()?.(context);
+          return outcomeOfReport(await search(test, { only: ['killBeforeAck'] }));
         },
       },
       correct: {
@@ -309,22 +308,21 @@ onServers('the search', () => {
     });
   });
 
-  it('a kill that may have come too late is tried again, and the pass says so', async () => {
+  it('a kill that always comes too late is tried again, and is no pass', async () => {
     const blocked = new Int32Array(new SharedArrayBuffer(4));
     let trials = 0;
     const test: SearchedTest = async ({ nats }) => {
       trials++;
       const stream = await nats.stream(JOBS);
-      await nats.stream({ name: 'RESULTS', subjects: ['results'] });
-      const worker = await startWorker(nats, { MODE: 'publishes once' });
+      const worker = await startWorker(nats);
       const busy = setInterval(() => Atomics.wait(blocked, 0, 0, 20), 1);
       await stream.publish(jobs(1));
       await worker.logged('done 1').finally(() => clearInterval(busy));
       await nats.settled({ quiet: '10ms', ignore: ['worker'] });
     };
-    const { lines } = await search(test, { only: ['killAfterPublish'] });
-    expect(lines[1]).toContain('may have come too late');
-    expect(trials).toBe(5);
+    const report = await search(test, { only: ['killAfterAck'] });
+    expect(report).toMatchObject({ verdict: 'unknown', trials: [{}, { isLate: true }] });
+    expect(trials).toBeGreaterThan(4);
   });
 
   it.each([

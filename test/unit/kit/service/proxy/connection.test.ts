@@ -80,14 +80,14 @@ describe('a retry is expected', () => {
   it('after a reconnect, until the process publishes or is replaced', () => {
     const observer = new ClientObserver(new Traffic(), 'worker');
     connect(observer).close();
-    expect(observer.mayRetryUnseen).toBe(false);
+    expect(observer.process.mayRetryUnseen).toBe(false);
     const second = connect(observer);
-    expect(observer.mayRetryUnseen).toBe(true);
+    expect(observer.process.mayRetryUnseen).toBe(true);
     second.there.write(frame('PUB a', ''));
     second.close();
     observer.onRestart();
     connect(observer);
-    expect(observer.mayRetryUnseen).toBe(false);
+    expect(observer.process.mayRetryUnseen).toBe(false);
   });
 
   it('for long if it would store a duplicate', () => {
@@ -99,6 +99,6 @@ describe('a retry is expected', () => {
     back.write(frame('MSG _INBOX.1 1', PUBLISH_ACK));
     const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10_000);
     onTestFinished(() => clock.mockRestore());
-    expect(observer.awaited).toContain(' on a');
+    expect(observer.process.awaited).toContain(' on a');
   });
 });

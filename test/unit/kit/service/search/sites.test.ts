@@ -6,8 +6,8 @@ const STREAMS = [{ name: 'IN', subjects: ['in.>'], durables: ['books', 'mail'] }
 
 function sitesOf(...steps: (Partial<Step> & { subject: string })[]): string[] {
   const whole = steps.map((step) => ({ service: 's', kind: 'ack', label: '', ...step }) as const);
-  return sitesIn(whole, STREAMS).map(({ where, count }) =>
-    [...Object.values(where), count].join(' '),
+  return sitesIn(whole, STREAMS).map(({ where, places }) =>
+    [...Object.values(where), places.length].join(' '),
   );
 }
 
@@ -16,10 +16,25 @@ it.each([
   ['in.17.paid in.18.paid in.18.sent', ['IN in.*.paid 2', 'IN in.*.sent 1']],
   ['in.order in.order.x7', ['IN in.order 1', 'IN in.order.* 1']],
   ['in.abcdef in.0c4e11', ['IN 2']],
-  ['in.aa in.bb in.cc in.dd in.ee in.ff in.gg in.hh in.ii', ['IN 9']],
+  [Array.from('abcdefghijklm', (letter) => `in.x${letter}`).join(' '), ['IN 13']],
+  ['in.Paid in.PaymentAuthorizationFailed', ['IN in.Paid 1', 'IN in.PaymentAuthorizationFailed 1']],
+  ['in.17 in.refund in.18', ['IN in.* 2', 'IN in.refund 1']],
+  ['in.paidV2 in.s3-upload', ['IN in.paidV2 1', 'IN in.s3-upload 1']],
+  ['in.user1 in.user2 in.user3', ['IN 3']],
+  ['in.XKQbLmZpRtWcVnHsJdFgYu in.QWErTyUiOpAsDfGhJkLzXc', ['IN 2']],
 ])('tells kinds of subjects from ids: %s', (subjects, sites) => {
   const steps = subjects.split(' ').map((subject) => ({ subject, stream: 'IN' }));
   expect(sitesOf(...steps)).toEqual(sites);
+});
+
+it('counts the frames of other kinds that a pattern with ids matches too', () => {
+  const steps = ['in.refund', 'in.17', 'in.refund', 'in.18'].map(
+    (subject) => ({ service: 's', kind: 'ack', label: '', stream: 'IN', subject }) as const,
+  );
+  expect(sitesIn(steps, STREAMS).map(({ where, places }) => [where.subject, places])).toEqual([
+    ['in.refund', [1, 2]],
+    ['in.*', [2, 4]],
+  ]);
 });
 
 it('names a consumer only if it is durable and shares its stream', () => {

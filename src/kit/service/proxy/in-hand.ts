@@ -1,0 +1,90 @@
+/**
+ * The messages that one process has received and not finished with an ack, a nak, a term or a reply.
+ * Clients fetch ahead, so a delivery is no sign of work. But once all earlier messages of a source
+ * are finished, the handler is at work on the next one.
+ */
+import { getOrInsert } from '../../../base/collections.js';
+import { setBounded, type Handling, type Step } from './traffic.js';
+
+export interface Unfinished {
+  readonly step: Step;
+  readonly receivedMs: number;
+  /** When it became the oldest of its source; null: not yet. */
+  beganMs: number | null;
+  isFinished: boolean;
+}
+
+export class InHand {
+  /** By source and message, the oldest first. */
+  readonly #sources = new Map<string, Map<string, Unfinished>>();
+  /** The sources whose messages get an ack or a reply. A subscriber need not reply. */
+  readonly #finishing = new Set<string>();
+  readonly #onWork: (step: Step) => void;
+
+  /** @param onWork  called when a message becomes the oldest of its source */
+  constructor(onWork: (step: Step) => void) {
+    this.#onWork = onWork;
+  }
+
+  /** Whether the process is expected to finish a message. */
+  get isBusy(): boolean {
+    return [...this.#finishing].some((source) => (this.#sources.get(source)?.size ?? 0) > 0);
+  }
+
+  get steps(): Step[] {
+    return [...this.#sources.values()].flatMap((own) => [...own.values()].map(({ step }) => step));
+  }
+
+  expectsFinish(step: Step): boolean {
+    return this.#finishing.has(sourceKey(step));
+  }
+
+  find(step: Step): Unfinished | null {
+    return this.#sources.get(sourceKey(step))?.get(step.label) ?? null;
+  }
+
+  receive(step: Step, nowMs: number): void {
+    const source = sourceKey(step);
+    const own = getOrInsert(this.#sources, source, () => new Map());
+    if (step.kind === 'delivery') this.#finishing.add(source);
+    // A second delivery waits behind the others.
+    own.delete(step.label);
+    setBounded(own, step.label, { step, receivedMs: nowMs, beganMs: null, isFinished: false });
+    this.#begin(own, nowMs);
+  }
+
+  /** How the message has been handled so far; null: it is not in hand. */
+  handling(step: Step, nowMs: number): Handling | null {
+    const message = this.find(step);
+    if (message === null) return null;
+    const { receivedMs, beganMs } = message;
+    return { receivedMs, workMs: beganMs === null ? null : nowMs - beganMs };
+  }
+
+  /** @param withEarlier  as for a consumer whose acks cover all lower sequences */
+  finish(step: Step, nowMs: number, withEarlier = false): void {
+    const source = sourceKey(step);
+    const own = this.#sources.get(source);
+    if (own === undefined) return;
+    this.#finishing.add(source);
+    const covered = withEarlier
+      ? [...own.values()].filter((each) => each.step.seq! <= step.seq!)
+      : [own.get(step.label) ?? []].flat();
+    for (const message of covered) {
+      message.isFinished = true;
+      own.delete(message.step.label);
+    }
+    this.#begin(own, nowMs);
+  }
+
+  #begin(own: ReadonlyMap<string, Unfinished>, nowMs: number): void {
+    const [oldest] = own.values();
+    if (oldest?.beganMs !== null) return;
+    oldest.beganMs = nowMs;
+    this.#onWork(oldest.step);
+  }
+}
+
+function sourceKey({ stream, consumer, subscription = '' }: Step): string {
+  return stream === undefined ? subscription : `${stream} ${consumer ?? ''}`;
+}

@@ -1,0 +1,35 @@
+/** Leaves the later work to the instance that was hit, because a second one would hide that it is dead. */
+import { poll } from '../../../io/waits.js';
+import { awaitWork } from './await-work.js';
+import { siblingsOf, type Injection } from './injection.js';
+
+const FOR_IDLE_SIBLINGS = { withinMs: 10_000, everyMs: 10 };
+
+/**
+ * Disconnects its siblings once they have nothing in hand. Returns a wait for its work, at the end
+ * of which they may connect again; null: it has no siblings.
+ *
+ * @internal
+ */
+export async function leaveAlone(on: Injection): Promise<(() => Promise<void>) | null> {
+  const { service, services, parts, recovery } = on;
+  const siblings = siblingsOf(service, services);
+  if (siblings.length === 0) return null;
+  const areIdle = (): boolean =>
+    siblings.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
+  await poll(FOR_IDLE_SIBLINGS, () => parts.signal.aborted || areIdle());
+  const ends = siblings.map(({ name, proxies }) => {
+    const detail = ` (to leave the work to ${service.name})`;
+    parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
+    return proxies.reject();
+  });
+  return async () => {
+    const what = `${service.name} to work again without the other instances`;
+    const isMet = (): boolean => recovery.workedMs !== null && recovery.idleSources.length === 0;
+    try {
+      await awaitWork({ what, services: [service], isMet }, on);
+    } finally {
+      for (const end of ends) end();
+    }
+  };
+}

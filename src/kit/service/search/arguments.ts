@@ -1,0 +1,52 @@
+/** What is wrong with the arguments of `nats.arm()` and of a search. */
+import { ruleError } from '../../../base/errors.js';
+import { isObject } from '../../../base/json.js';
+import { parseCount, parsePositiveDuration } from '../../../base/units.js';
+import { checkKeys, nearest, refusal } from '../../../io/usage-errors.js';
+import { ARM_OPTIONS, TRIGGERS, type ArmOptions, type FaultPoint } from './fault-point.js';
+import { FAULTS, SERVICE_FAULTS } from './faults.js';
+
+const NAMES = ['service', 'stream', 'consumer', 'subject'] as const;
+
+/** Errors: usage. */
+export function checkPoint(point: FaultPoint): void {
+  if (!isObject(point)) throw refusal('arm', point, "a point, such as { fault: 'killBeforeAck' }");
+  checkKeys('arm', point, ['fault', 'at', ...NAMES, 'nth', 'delay', 'hold', 'alone']);
+  const { fault, at, nth = 1, delay, hold = 1, alone = false } = point;
+  checkChoice('arm: fault', fault, SERVICE_FAULTS);
+  parseCount('arm: nth', nth, { min: 1 });
+  parseCount('arm: hold', hold, { min: 1 });
+  if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
+  if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
+  if (typeof alone !== 'boolean') throw refusal('arm: alone', alone, 'true or false');
+  for (const key of NAMES) {
+    if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
+  }
+  const { frame, hits } = FAULTS[fault];
+  if (frame !== null && (at ?? delay) !== undefined) {
+    throw ruleError('arm', `${fault} has its own moment: leave out at and delay`);
+  }
+  if (hits === 'leader' && point.stream === undefined) {
+    throw refusal('arm: stream', undefined, `the name of the stream for ${fault}`);
+  }
+}
+
+/** Errors: usage. */
+export function checkArmOptions(where: string, options: ArmOptions): void {
+  checkKeys(where, options, ARM_OPTIONS);
+  checkChoice(`${where}: redelivery`, options.redelivery ?? 'early', ['early', 'ackWait']);
+  for (const key of ['partitionFor', 'recoverWithin'] as const) {
+    if (options[key] !== undefined) parsePositiveDuration(`${where}: ${key}`, options[key]);
+  }
+}
+
+/** Errors: usage. */
+export function checkFaults(where: string, faults: unknown): void {
+  if (!Array.isArray(faults)) throw refusal(where, faults, "a list of faults, such as ['sigterm']");
+  for (const fault of faults) checkChoice(where, fault, SERVICE_FAULTS);
+}
+
+function checkChoice(where: string, value: unknown, choices: readonly string[]): void {
+  if (typeof value === 'string' && choices.includes(value)) return;
+  throw refusal(where, value, `one of ${choices.join(', ')}${nearest(String(value), choices)}`);
+}

@@ -1,0 +1,54 @@
+/** Requires work of a service, as far as the test has any for it. */
+import { numberOf } from '../../../base/json.js';
+import { plain } from '../../../base/one-line.js';
+import { listConsumers } from '../../../testbed/client.js';
+import { seenInError, until, type Look } from '../../../testbed/until.js';
+import type { Service } from '../service.js';
+import type { Injection } from './injection.js';
+
+/** With its defaults, the Java client needs up to 90 s to pull again. */
+const WORK_WITHIN = '100s';
+/** A message that has given no work after this time was not for these services. */
+const NO_WORK_MS = 1_000;
+const LOOK_EVERY_MS = 100;
+
+interface Demand {
+  /** As in `waited 100s for shop to work while n1 is away`. */
+  readonly what: string;
+  readonly services: readonly Service[];
+  readonly isMet: () => boolean;
+}
+
+/**
+ * False: the test had no work for them. Errors: timeout, if work was left undone.
+ *
+ * @internal
+ */
+export function awaitWork({ what, services, isMet }: Demand, on: Injection): Promise<boolean> {
+  on.gate.letOneThrough();
+  let busyMs = Date.now();
+  const look = async (): Promise<Look<boolean>> => {
+    if (isMet() || on.parts.signal.aborted) return { value: isMet() };
+    const waiting = await lookForWork(services, on).catch(seenInError);
+    if (waiting !== null) busyMs = Date.now();
+    if (Date.now() - busyMs < NO_WORK_MS) return waiting ?? { seen: 'no work waits' };
+    busyMs = Date.now();
+    return on.gate.letOneThrough() ? { seen: 'no work waits' } : { value: isMet() };
+  };
+  return until(what, { within: WORK_WITHIN }, look, LOOK_EVERY_MS);
+}
+
+/** Null: no work waits for them. */
+async function lookForWork(
+  services: readonly Service[],
+  { parts, gate, sending }: Injection,
+): Promise<Look<never> | null> {
+  for (const { stream, name, info } of await parts.client.ask(listConsumers)) {
+    const left = numberOf(info['num_pending']) + numberOf(info['num_ack_pending']);
+    const isRead = services.some(({ proxies }) => proxies.observer.reads(stream, name));
+    if (left === 0 || !isRead) continue;
+    const pulls = `${numberOf(info['num_waiting'])} pull requests`;
+    return { seen: `consumer ${plain(name)} of ${stream} has ${left} messages left, and ${pulls}` };
+  }
+  return sending() > gate.waiting ? { seen: 'the test is sending' } : null;
+}

@@ -1,0 +1,84 @@
+/** What the trial without a fault has shown. The points of a search are chosen from it. */
+import { maxOf } from '../../../base/collections.js';
+import { objectOf } from '../../../base/json.js';
+import { isReplicated } from '../../../nats/jetstream/descriptions.js';
+import { isDurable, listConsumers } from '../../../testbed/client.js';
+import { STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
+import { expiryMsOf } from './expiry.js';
+import { siblingsOf, type FaultTarget } from './injection.js';
+import type { KnownStream } from './sites.js';
+
+/** A service with all its instances. */
+export interface KnownService {
+  readonly name: string;
+  readonly steps: readonly TimedStep[];
+  /** Whether an instance never connected through its proxies. */
+  readonly isUnconnected: boolean;
+  readonly hasSiblings: boolean;
+  /** How long the server keeps each of its consumers without a reader. */
+  readonly expiriesMs: readonly number[];
+}
+
+export interface Baseline {
+  readonly services: readonly KnownService[];
+  readonly streams: readonly (KnownStream & {
+    readonly isReplicated: boolean;
+    readonly hasConsumer: boolean;
+    readonly hasReplicatedConsumer: boolean;
+  })[];
+  readonly sentByTest: number;
+  readonly sentSingly: number;
+  /** The longest time from the delivery of a message, or the end of the one before, to its end. */
+  readonly slowestHandlerMs: number;
+  readonly elapsedMs: number;
+  readonly isOpaque: boolean;
+  /** Whether there were more steps than lockstep keeps. */
+  readonly isCut: boolean;
+}
+
+/** @internal */
+export async function observeBaseline({
+  parts: { client, traffic, faults },
+  services: instances,
+}: Pick<FaultTarget, 'parts' | 'services'>): Promise<Baseline> {
+  const elapsedMs = Date.now() - faults.zeroMs;
+  const consumers = await client.requestWithRetries(listConsumers);
+  const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
+    const own = instances.filter(({ group }) => group === name);
+    const names = own.map((instance) => instance.name);
+    const observers = own.map(({ proxies }) => proxies.observer);
+    return {
+      name,
+      steps: traffic.steps.filter(({ service }) => names.includes(service)),
+      isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
+      hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
+      expiriesMs: consumers
+        .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))
+        .map(expiryMsOf),
+    };
+  });
+  const names = await client.requestWithRetries((admin) => admin.streamNames());
+  const streams = names.map(async (name) => {
+    const info = await client.requestWithRetries((admin) => admin.streamInfo(name));
+    const { subjects = [] } = objectOf(info['config']) as { subjects?: string[] };
+    const own = consumers.filter(({ stream }) => stream === name);
+    return {
+      name,
+      subjects,
+      durables: own.filter(isDurable).map((consumer) => consumer.name),
+      isReplicated: isReplicated(info),
+      hasConsumer: own.length > 0,
+      hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
+    };
+  });
+  const { sentByTest, sentSingly, isOpaque, steps } = traffic;
+  const handlersMs = steps.map(({ handling, atMs }) =>
+    handling === undefined ? 0 : (handling.workMs ?? atMs - handling.receivedMs),
+  );
+  return {
+    ...{ services, sentByTest, sentSingly, elapsedMs, isOpaque },
+    streams: await Promise.all(streams),
+    slowestHandlerMs: maxOf([0, ...handlersMs]),
+    isCut: steps.length >= STEPS_MAX,
+  };
+}

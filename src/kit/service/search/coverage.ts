@@ -1,0 +1,190 @@
+/** What the trials of a search have proved, what they had to prove, and what they left untested. */
+import { decideOn, type Decision } from '../../../base/decision.js';
+import { counted, duration, grouped, listed } from '../../../base/text.js';
+import { STEPS_MAX } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
+import { longestExpiryMs } from './expiry.js';
+import { FAULTS, SERVICE_FAULTS } from './faults.js';
+import type { Miss } from './injection.js';
+import type { PlanOptions, SearchPlan } from './plan.js';
+import type { Goal } from './points.js';
+import type { OmittedFault, Trial } from './report.js';
+import type { TrialRun } from './trial.js';
+
+export interface CoverageOptions extends PlanOptions {
+  readonly ignore: readonly string[];
+}
+
+/** A trial whose fault did not make its situation, and no other trial did it in its place. */
+export interface Gap {
+  readonly trial: Trial;
+  readonly miss: Miss;
+}
+
+interface Result extends Pick<TrialRun, 'trial' | 'proof'> {
+  /** Null: the trial without a fault. */
+  readonly goal: Goal | null;
+  /** Whether the test threw an error, which ends the search. */
+  readonly isFailure: boolean;
+}
+
+/** @internal */
+export class Coverage {
+  /** Both are null if the test failed without a fault. */
+  readonly #baseline: Baseline | null;
+  readonly #plan: SearchPlan | null;
+  readonly #options: CoverageOptions;
+  readonly #results: Result[] = [];
+
+  constructor(baseline: Baseline | null, plan: SearchPlan | null, options: CoverageOptions) {
+    this.#baseline = baseline;
+    this.#plan = plan;
+    this.#options = options;
+  }
+
+  add({ trial, proof, failure }: TrialRun, goal: Goal | null): void {
+    this.#results.push({ trial, proof, goal, isFailure: failure !== null });
+  }
+
+  /** Without those that tested nothing, unless nothing took their place. */
+  get trials(): Trial[] {
+    const gaps = this.gaps.map(({ trial }) => trial);
+    return this.#results
+      .filter(
+        ({ trial, isFailure }) => trial.outcome === 'passed' || isFailure || gaps.includes(trial),
+      )
+      .map(({ trial }) => trial);
+  }
+
+  get omitted(): readonly OmittedFault[] {
+    return this.#plan?.omitted ?? [];
+  }
+
+  get gaps(): Gap[] {
+    return this.#unproved
+      .filter((result) => !isExcused(result))
+      .map(({ trial, proof }) => ({ trial, miss: proof!.miss! }));
+  }
+
+  /** The services that the test started, but that no fault could meet. */
+  get unmet(): KnownService[] {
+    return this.#services.filter(
+      ({ isUnconnected, steps }) =>
+        isUnconnected || (steps.length === 0 && !this.#baseline!.isOpaque),
+    );
+  }
+
+  get decision(): Decision {
+    const goals = new Set(this.#plan?.trials.map(({ goal }) => goal));
+    const excused = this.#unproved.filter(isExcused).length;
+    const services = this.#services.length;
+    return decideOn([
+      {
+        unit: 'fault points',
+        required: this.#plan === null ? null : Math.max(1, goals.size - excused),
+        examined: this.#proved.size,
+        violations: this.#results.filter(({ trial }) => trial.outcome === 'failed').length,
+      },
+      {
+        unit: 'services',
+        required: services,
+        examined: services - this.unmet.length,
+        violations: 0,
+      },
+    ]);
+  }
+
+  get notTested(): string[] {
+    if (this.#baseline === null) return [];
+    const { isCut, isOpaque } = this.#baseline;
+    const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
+    const all = [
+      'a handler that fails, as when its database is away',
+      ...this.#servicesWithoutFault(),
+      ...this.#faultsLeftOut(),
+      ...this.#singleReplicas(),
+      ...this.#expiries(),
+      ...this.#unproved.flatMap((result) => (isExcused(result) ? result.goal!.excuse! : [])),
+      ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
+      ...this.#withoutLaterWork(),
+      ...(early ? ['the full ack wait'] : []),
+      ...(isOpaque ? ['faults at frames and work after a fault, which TLS hides'] : []),
+      ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
+    ];
+    return [...new Set(all)];
+  }
+
+  get #services(): KnownService[] {
+    return (this.#baseline?.services ?? []).filter(
+      ({ name }) => !this.#options.ignore.includes(name),
+    );
+  }
+
+  /** A goal whose second trial timed out is not proved by its first. */
+  get #proved(): Set<Goal> {
+    const failed = this.#results.find(({ isFailure }) => isFailure)?.goal;
+    const passed = this.#results.filter(
+      ({ trial, goal }) => trial.outcome === 'passed' && goal !== failed,
+    );
+    return new Set(passed.flatMap(({ goal }) => goal ?? []));
+  }
+
+  /** The last trial of each goal that has no proof. */
+  get #unproved(): Result[] {
+    const proved = this.#proved;
+    const missed = this.#results.filter(
+      ({ goal, proof, isFailure }) =>
+        goal && !proved.has(goal) && proof!.miss !== null && !isFailure,
+    );
+    return [...new Map(missed.map((result) => [result.goal, result])).values()];
+  }
+
+  #servicesWithoutFault(): string[] {
+    const points = this.#results.flatMap(({ trial: { point, outcome } }) =>
+      outcome === 'passed' && point !== null ? point : [],
+    );
+    return this.#baseline!.services.filter(
+      ({ name }) => !points.some(({ service }) => service === name),
+    ).map(({ name }) => `a fault of ${name} itself`);
+  }
+
+  #faultsLeftOut(): string[] {
+    const { faults } = this.#options;
+    const left = SERVICE_FAULTS.filter((fault) => !faults.includes(fault));
+    if (left.length === 0) return [];
+    return [left.length > faults.length ? `any fault but ${listed(faults)}` : listed(left)];
+  }
+
+  #singleReplicas(): string[] {
+    if (!this.#options.faults.some((fault) => FAULTS[fault].hits === 'leader')) return [];
+    const single = this.#baseline!.streams.flatMap((stream) => {
+      if (!stream.isReplicated) return stream.name;
+      return stream.hasConsumer && !stream.hasReplicatedConsumer
+        ? `the consumers of ${stream.name}`
+        : [];
+    });
+    return single.length === 0 ? [] : [`step-downs of ${listed(single)} (one replica)`];
+  }
+
+  #expiries(): string[] {
+    const { faults, arm } = this.#options;
+    if (!faults.includes('partition')) return [];
+    return this.#services.flatMap(({ name, expiriesMs }) =>
+      expiriesMs
+        .filter((ms) => ms !== Infinity && ms > longestExpiryMs(arm))
+        .map((ms) => `the expiry of a consumer of ${name} after ${duration(ms)}`),
+    );
+  }
+
+  #withoutLaterWork(): string[] {
+    if (this.#baseline!.isOpaque) return [];
+    const idle = this.#results.filter(
+      ({ trial }) => trial.outcome === 'passed' && trial.reached && trial.recoveryMs === null,
+    );
+    return idle.length === 0 ? [] : [`new work after ${counted(idle.length, 'fault')}`];
+  }
+}
+
+function isExcused({ goal, proof }: Result): boolean {
+  return goal?.excuse !== undefined && proof?.miss === 'handlerDone';
+}

@@ -1,0 +1,132 @@
+/** Cuts a service off from all servers, for longer than its client or its consumer will wait. */
+import { maxOf } from '../../../../base/collections.js';
+import { plain } from '../../../../base/one-line.js';
+import { counted, duration, listed } from '../../../../base/text.js';
+import { parsePositiveDuration } from '../../../../base/units.js';
+import { passes } from '../../../../io/waits.js';
+import { listConsumers } from '../../../../testbed/client.js';
+import type { Service } from '../../service.js';
+import { expiryMsOf, longestExpiryMs } from '../expiry.js';
+import {
+  asHarness,
+  missed,
+  proved,
+  siblingsOf,
+  type Injection,
+  type Observed,
+  type Proof,
+} from '../injection.js';
+
+const SHORTEST = '15s';
+const LONGEST_MS = 45_000;
+/** By default the JavaScript client gives up a server after 10 attempts, and the others after 60. */
+const ATTEMPTS = 12;
+/** A client that has not tried to connect for this long has given up, or backs off. */
+const SILENT_MS = 8_000;
+/** The server looks at a consumer once in each period of its threshold, and then asks the cluster. */
+const EXPIRY_SLACK_MS = 10_000;
+const LOOK_EVERY_MS = 200;
+
+interface Partition extends Observed {
+  readonly lengthMs: number;
+  readonly broken: number;
+  /** The most attempts to connect that one server has refused. */
+  readonly attempts: number;
+  /** The consumers that were to expire, and those that have not; null: the service was at work. */
+  readonly expiry: { readonly due: readonly string[]; readonly left: readonly string[] } | null;
+}
+
+/** @internal */
+export async function cutOff(on: Injection): Promise<Partition> {
+  const { service, point } = on;
+  const fromMs = Date.now();
+  const { connections } = service.proxies.observer;
+  const before = service.proxies.refusals;
+  const attempts = (): number =>
+    maxOf(Array.from(service.proxies.refusals, ([name, count]) => count - before.get(name)!));
+  const expiry = await asHarness(
+    point.at === 'idle' ? outlastConsumers(on) : outlastClient(on, attempts),
+  );
+  const broken = connections.filter(({ isEnded }) => isEnded).length;
+  const endedMs = Date.now();
+  return { endedMs, lengthMs: endedMs - fromMs, broken, attempts: attempts(), expiry };
+}
+
+export function outlasted({ lengthMs, broken, attempts, expiry }: Partition): Proof {
+  const length = duration(lengthMs, 0);
+  if (broken === 0) return missed('noEffect', 'it had no connection');
+  if (expiry === null) {
+    const tries = counted(attempts, 'attempt');
+    const longer = `an outage of more than ${length}, or of more than ${tries} to reconnect`;
+    return proved(`cut off for ${length} and ${tries} to connect`, [longer]);
+  }
+  if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
+  return expiry.left.length === 0
+    ? proved(`its consumer expired within ${length}`)
+    : missed('noEffect', `${plain(listed(expiry.left))} had not expired after ${length}`);
+}
+
+/** Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused. */
+async function outlastClient(
+  { service, options, parts: { signal } }: Injection,
+  attempts: () => number,
+): Promise<null> {
+  const thirdMs = parsePositiveDuration('partitionFor', options.partitionFor ?? SHORTEST) / 3;
+  const untilMs = Date.now() + (options.partitionFor === undefined ? LONGEST_MS : 0);
+  const heal = await service.partition();
+  await passes(thirdMs, signal);
+  const accept = service.proxies.reject();
+  await passes(2 * thirdMs, signal);
+  let last = { attempts: attempts(), atMs: Date.now() };
+  const isTrying = (): boolean => last.attempts < ATTEMPTS && Date.now() - last.atMs < SILENT_MS;
+  while (isTrying() && Date.now() < untilMs && (await passes(LOOK_EVERY_MS, signal))) {
+    if (attempts() > last.attempts) last = { attempts: attempts(), atMs: Date.now() };
+  }
+  await heal();
+  accept();
+  return null;
+}
+
+/** A message is stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */
+async function outlastConsumers(on: Injection): Promise<Partition['expiry']> {
+  const { service, services, gate, parts } = on;
+  const due = await expiringConsumers(on);
+  const ends = await Promise.all([service, ...siblingsOf(service, services)].map(refuse));
+  const untilMs = Date.now() + 2 * maxOf([0, ...due.values()]) + EXPIRY_SLACK_MS;
+  let left = [...due.keys()];
+  while (left.length > 0 && Date.now() < untilMs && (await passes(LOOK_EVERY_MS, parts.signal))) {
+    const names = await consumerNames(on);
+    left = left.filter((name) => names.includes(name));
+  }
+  if (gate.letOneThrough()) await passes(LOOK_EVERY_MS, parts.signal);
+  for (const end of ends) await end();
+  return { due: [...due.keys()], left };
+}
+
+async function refuse(service: Service): Promise<() => Promise<void>> {
+  const heal = await service.partition();
+  const accept = service.proxies.reject();
+  return () => heal().then(accept);
+}
+
+/** Their thresholds, by `STREAM.name`. */
+async function expiringConsumers({
+  service,
+  options,
+  parts,
+}: Injection): Promise<Map<string, number>> {
+  const all = await parts.client.requestWithRetries(listConsumers);
+  const own = all.filter(({ stream, name }) => service.proxies.observer.reads(stream, name));
+  const thresholds = own.map((each) => [`${each.stream}.${each.name}`, expiryMsOf(each)] as const);
+  return new Map(thresholds.filter(([, ms]) => ms <= longestExpiryMs(options)));
+}
+
+/** A request for a consumer's info could fail just as it expires. */
+function consumerNames({ parts }: Injection): Promise<string[]> {
+  return parts.client.requestWithRetries(async (admin) => {
+    const names = (await admin.streamNames()).map(async (stream) =>
+      (await admin.consumerNames(stream)).map((name) => `${stream}.${name}`),
+    );
+    return (await Promise.all(names)).flat();
+  });
+}

@@ -1,0 +1,69 @@
+/** Ends a service's process, and shows that it was at work and is gone. */
+import { setImmediate as nextIteration } from 'node:timers/promises';
+import { LockstepError } from '../../../../base/errors.js';
+import { duration } from '../../../../base/text.js';
+import { poll } from '../../../../io/waits.js';
+import type { Unfinished } from '../../proxy/in-hand.js';
+import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
+
+/** A kill that comes later than this after its frame misses even a slow write. */
+const LATE_MS = 15;
+const FOR_THE_SOCKETS = { withinMs: 5_000, everyMs: 10 };
+
+/** @internal */
+export interface Ending extends Observed {
+  readonly lagMs: number;
+  /** Whether the message of the trigger was unfinished; null: nothing finishes such a message. */
+  readonly wasAtWork: boolean | null;
+  readonly label: string;
+}
+
+/**
+ * The signal is sent before the first `await`. Errors: those of a service that does not stop or
+ * start; undecided, if a process survived.
+ *
+ * @internal
+ */
+export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): Promise<Ending> {
+  const { service, step, lagMs } = on;
+  const { connections, process } = service.proxies.observer;
+  const message = step && process.inHand.find(step);
+  const isFinishing = step !== null && process.inHand.expectsFinish(step);
+  const [endedMs, wasInHand] = await Promise.all([service.interrupt(signal), staysInHand(message)]);
+  if (!(await poll(FOR_THE_SOCKETS, () => connections.every(({ isEnded }) => isEnded)))) {
+    const cause =
+      'No signal reaches a process in a container or on another host; start it directly';
+    const text = `the connection of ${service.name} outlived ${signal}, so it was not ended. ${cause}`;
+    throw new LockstepError('undecided', text);
+  }
+  return { endedMs, lagMs, label: step?.label ?? '', wasAtWork: isFinishing ? wasInHand : null };
+}
+
+/** An ack that was sent before the signal may still wait in its socket, which is read in between. */
+async function staysInHand(message: Unfinished | null): Promise<boolean> {
+  await nextIteration();
+  await nextIteration();
+  return message?.isFinished === false;
+}
+
+export function endedWithItsConnections(): Proof {
+  return proved('the frame was lost, and the process ended');
+}
+
+/** @internal */
+export function endedInTime({ lagMs }: Ending): Proof {
+  return lagMs <= LATE_MS
+    ? proved(`the process ended within ${duration(Math.ceil(lagMs))}`)
+    : missed('late', `the machine was busy, so the kill may have come ${duration(lagMs)} late`);
+}
+
+/** @internal */
+export function endedAtWork({ wasAtWork, label }: Ending, { service }: Injection): Proof {
+  if (wasAtWork === null) {
+    const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
+    return proved('the process ended', [unseen]);
+  }
+  return wasAtWork
+    ? proved(`it was at work on ${label}`, ['the other moments of a handler'])
+    : missed('handlerDone', `the handler was done with ${label}`);
+}

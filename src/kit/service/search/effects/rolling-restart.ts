@@ -1,0 +1,109 @@
+/** Restarts one server after the other. While its server is away, a service has to move and to work. */
+import { LockstepError } from '../../../../base/errors.js';
+import { listed } from '../../../../base/text.js';
+import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
+import { listConsumers } from '../../../../testbed/client.js';
+import { MET, until } from '../../../../testbed/until.js';
+import type { Service } from '../../service.js';
+import { awaitWork } from '../await-work.js';
+import {
+  asHarness,
+  missed,
+  proved,
+  siblingsOf,
+  type Injection,
+  type Observed,
+  type Proof,
+} from '../injection.js';
+
+const MOVE_WITHIN = '45s';
+/** A client that knows other servers tries them long before this many attempts on one. */
+const ATTEMPTS_MAX = 5;
+
+interface RollingRestart extends Observed {
+  /** The services that lost their server, those that took another, and those that worked there. */
+  readonly left: ReadonlySet<string>;
+  readonly moved: ReadonlySet<string>;
+  readonly worked: ReadonlySet<string>;
+  /** The streams and consumers that were away with a server. */
+  readonly single: ReadonlySet<string>;
+}
+
+/**
+ * Errors: checkFailed or timeout, if a service stays without a server; harness.
+ *
+ * @internal
+ */
+export async function restartInTurn(on: Injection): Promise<RollingRestart> {
+  const { services, servers, parts, recovery } = on;
+  const [left, moved, worked, single] = [
+    new Set<string>(),
+    new Set<string>(),
+    new Set<string>(),
+    new Set<string>(),
+  ];
+  for (const server of parts.servers) {
+    const hit = services.filter(({ proxies }) => proxies.connected.includes(server));
+    const movers =
+      parts.servers.length === 1 ? [] : hit.filter(({ knowsAllServers }) => knowsAllServers);
+    const away = movers.length === 0 ? [] : await asHarness(onlyOn(server, on));
+    for (const { group } of hit) left.add(group);
+    for (const name of away) single.add(name);
+    await asHarness(servers.stopForRestart(server));
+    const sinceMs = Date.now();
+    await Promise.all(movers.map((service) => untilMoved(service, server, on)));
+    for (const service of movers) {
+      moved.add(service.group);
+      if (away.length > 0 || parts.traffic.isOpaque || worked.has(service.group)) continue;
+      const team = [service, ...siblingsOf(service, services)];
+      const isMet = (): boolean =>
+        recovery.hasWorked(
+          team.map(({ name }) => name),
+          sinceMs,
+        );
+      const what = `${service.name} to work while ${server} is away`;
+      if (await awaitWork({ what, services: team, isMet }, on)) worked.add(service.group);
+    }
+    await asHarness(servers.start(server).then(() => servers.untilHealthy()));
+  }
+  return { endedMs: Date.now(), left, moved, worked, single };
+}
+
+export function workedElsewhere({ left, moved, worked, single }: RollingRestart): Proof {
+  if (left.size === 0) return missed('noEffect', 'no service was connected');
+  const stayed = [...left].filter((name) => !moved.has(name));
+  const idle = [...moved].filter((name) => !worked.has(name));
+  const why = single.size === 0 ? '' : ` (one replica: ${listed([...single])})`;
+  const notTested = [
+    ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
+    ...(idle.length === 0 ? [] : [`work of ${listed(idle)} while a server is away${why}`]),
+  ];
+  if (worked.size > 0) return proved('it worked while its server was away', notTested);
+  return proved(moved.size > 0 ? 'it moved to another server' : 'it lost its server', notTested);
+}
+
+/** Errors: checkFailed, timeout. */
+function untilMoved(service: Service, server: string, { parts }: Injection): Promise<void> {
+  const { name, proxies } = service;
+  const before = proxies.refusals.get(server)!;
+  return until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
+    if (service.server() !== null || !service.isUp || parts.signal.aborted) return MET;
+    const attempts = proxies.refusals.get(server)! - before;
+    const seen = `${server} is away, and ${name} has tried it ${attempts} times, but no other server`;
+    if (attempts < ATTEMPTS_MAX) return { seen };
+    throw new LockstepError('checkFailed', `${seen}: give its client all URLs of NATS_URL`);
+  });
+}
+
+/** The streams and consumers that no other server has. */
+async function onlyOn(server: string, { parts: { client } }: Injection): Promise<string[]> {
+  const streams = await client.requestWithRetries(async (admin) => {
+    const names = await admin.streamNames();
+    return Promise.all(names.map(async (name) => ({ name, info: await admin.streamInfo(name) })));
+  });
+  const consumers = await client.requestWithRetries(listConsumers);
+  const titled = consumers.map(({ stream, info }) => ({ name: `a consumer of ${stream}`, info }));
+  return [...streams, ...titled]
+    .filter(({ info }) => !isReplicated(info) && placementOf(info).leader === server)
+    .map(({ name }) => name);
+}

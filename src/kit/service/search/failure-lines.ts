@@ -1,0 +1,75 @@
+/** The text of a search that a trial has ended. */
+import { stripVTControlCharacters } from 'node:util';
+import { getOrInsert } from '../../../base/collections.js';
+import { toErrorData } from '../../../base/errors.js';
+import { counted, printable } from '../../../base/text.js';
+import { IntervalSet } from '../../../core/stream/intervals.js';
+import type { Step } from '../proxy/traffic.js';
+import { sequencesText } from '../records.js';
+import type { Circumstances } from './circumstances.js';
+import { pointText } from './point-text.js';
+import type { SearchFailure, Trial } from './report.js';
+import type { TrialRun } from './trial.js';
+
+const ERROR_LINES_MAX = 12;
+
+/** @internal */
+export function failureLines(run: TrialRun, failure: SearchFailure): string[] {
+  const { error, timeline, nats } = run.failure!;
+  const { pin, repeats, failedAgain } = failure;
+  const message = nats.parts.traffic.redactor.redact(
+    stripVTControlCharacters(toErrorData(error).message),
+  );
+  const chance = 'that point is a race, so the pinned test can pass with the bug in place';
+  return [
+    headOf(run.trial, failure),
+    ...message.split('\n', ERROR_LINES_MAX).map((line) => `  | ${line}`),
+    ...timeline.summary(),
+    ...(nats.armed === null ? [] : circumstanceLines(nats.armed.circumstances)),
+    ...(pin === null ? [] : [`pin it: ${pin}`]),
+    ...(failedAgain < repeats ? [chance] : []),
+  ].map(printable);
+}
+
+function headOf(
+  { outcome, reached }: Trial,
+  { point, repeats, failedAgain }: SearchFailure,
+): string {
+  const verb = outcome === 'failed' ? 'failed' : 'did not pass';
+  if (point === null) return `${verb} without any fault`;
+  const place = `${reached ? 'at' : 'before it reached'} ${pointText(point)}`;
+  const again =
+    repeats === 0 ? '' : `, and again in ${failedAgain} of ${counted(repeats, 'repeat')}`;
+  return `${verb} ${place}${again}`;
+}
+
+function circumstanceLines({
+  acknowledged,
+  inHand,
+  earlyDeliveries,
+  remark,
+}: Circumstances): string[] {
+  const before = [
+    ...(acknowledged.length === 0 ? [] : [`acknowledged ${messagesText(acknowledged)}`]),
+    ...(inHand.length === 0 ? [] : [`not finished ${messagesText(inHand)}`]),
+  ];
+  const early = `lockstep had ${messagesText(earlyDeliveries)} redelivered early`;
+  return [
+    ...(before.length === 0 ? [] : [`at the fault it had ${before.join(', and had ')}`]),
+    ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),
+    ...(remark === null ? [] : [remark]),
+  ];
+}
+
+/** `seq 1 to 3 of ORDERS and 2 requests`. */
+function messagesText(steps: readonly Step[]): string {
+  const streams = new Map<string, IntervalSet>();
+  for (const { stream, seq } of steps) {
+    if (stream !== undefined) getOrInsert(streams, stream, () => new IntervalSet()).add(seq!, seq!);
+  }
+  const requests = steps.filter(({ stream }) => stream === undefined).length;
+  return [
+    ...Array.from(streams, ([name, seqs]) => `${sequencesText(seqs)} of ${name}`),
+    ...(requests === 0 ? [] : [counted(requests, 'request')]),
+  ].join(' and ');
+}

@@ -1,0 +1,216 @@
+/**
+ * The faults of the search. A row says where a fault is injected, what it does, and which
+ * observation proves that it made its situation. The manual's table is made from these rows.
+ */
+import type { Step } from '../proxy/traffic.js';
+import * as connection from './effects/connection.js';
+import { cutOff, outlasted } from './effects/partition.js';
+import * as ending from './effects/process.js';
+import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
+import * as servers from './effects/servers.js';
+import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
+import type { Injection, Observed, Proof } from './injection.js';
+import * as points from './points.js';
+
+interface Facts {
+  /** The frame at which it acts, and whether that passes; null: the point names its trigger. */
+  readonly frame: Frame | null;
+  /** `leader`: the point's stream is its target. After the last three, a service has to work again. */
+  readonly hits: 'process' | 'publish' | 'leader' | 'network' | 'server';
+  readonly points: points.PointFinder;
+  readonly happens: string;
+  /** The observation of its proof, in words. */
+  readonly shows: string;
+  readonly finds: string;
+}
+
+interface Frame {
+  readonly at: FaultTrigger;
+  readonly passes: boolean;
+  /** Default: every frame of the trigger. */
+  readonly counts?: (step: Step) => boolean;
+}
+
+interface Row<Seen extends Observed> extends Facts {
+  /** Resolves when the fault is over. At a frame, it acts before its first `await`. */
+  readonly effect: (on: Injection) => Promise<Seen>;
+  /** Called at the end of the trial. */
+  readonly proof: (seen: Seen, on: Injection) => Proof;
+}
+
+/** @internal */
+export interface SearchFault extends Facts {
+  readonly inject: (on: Injection) => Promise<Observed & { readonly proof: () => Proof }>;
+}
+
+function row<Seen extends Observed>({ effect, proof, ...facts }: Row<Seen>): SearchFault {
+  const inject: SearchFault['inject'] = async (on) => {
+    const seen = await effect(on);
+    return { endedMs: seen.endedMs, proof: () => proof(seen, on) };
+  };
+  return { ...facts, inject };
+}
+
+const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
+
+function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault {
+  return row({
+    frame: { at, passes: false },
+    hits: 'process',
+    points: points.atFrames(at, { tries: 1 }),
+    effect: kill,
+    proof: ending.endedWithItsConnections,
+    happens: `The service is killed, and its ${frame} is lost.`,
+    shows: 'Its connections closed.',
+    finds,
+  });
+}
+
+/** It races with the service, so it is tried at several frames. */
+function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string): SearchFault {
+  return row({
+    frame: { at, passes: true },
+    hits: 'process',
+    points: points.atFrames(at, { tries }),
+    effect: kill,
+    proof: ending.endedInTime,
+    happens: `The service is killed, and its ${frame} arrives.`,
+    shows: 'The kill came within 15 ms, and its connections closed.',
+    finds,
+  });
+}
+
+const awaitsResponse = ({ hasReply }: Step): boolean => hasReply === true;
+
+/** @internal */
+export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
+  killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
+  killAfterAck: killAfter('ack', 'ack', 3, 'It acknowledges before it writes.'),
+  killBeforeTerm: killBefore('term', 'term', 'A dead letter is written twice.'),
+  killAfterTerm: killAfter(
+    'term',
+    'term',
+    2,
+    'It gives a message up before it writes the dead letter.',
+  ),
+  killBeforePublish: killBefore('publish', 'message', 'It marks a message as sent too early.'),
+  killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
+  killBeforeReply: killBefore('reply', 'reply', 'A repeated request takes effect twice.'),
+  killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),
+  losePublish: row({
+    frame: { at: 'publish', passes: false },
+    hits: 'publish',
+    points: points.atFrames('publish', { tries: 1, toStream: () => true }),
+    effect: connection.breakConnections,
+    proof: connection.brokeWithTheFrame,
+    happens: 'The connection breaks before a message reaches its stream.',
+    shows: 'The connection was reset at that frame.',
+    finds: 'It ignores the time-out, and acknowledges or replies.',
+  }),
+  losePublishAck: row({
+    frame: { at: 'publishAck', passes: false },
+    hits: 'publish',
+    points: points.atFrames('publishAck', { tries: 1 }),
+    effect: connection.breakConnections,
+    proof: connection.brokeWithTheFrame,
+    happens: 'A stream stores a message, and the connection breaks before the response arrives.',
+    shows: 'The connection was reset at that frame.',
+    finds: 'It retries without a message id.',
+  }),
+  refusePublish: row({
+    frame: { at: 'publish', passes: false, counts: awaitsResponse },
+    hits: 'publish',
+    points: points.atFrames('publish', { tries: 1, toStream: awaitsResponse }),
+    effect: connection.refusePublishes,
+    proof: connection.refusedOnOpenConnection,
+    happens: 'For 1 s its publishes on a subject get "no responders", as during an election.',
+    shows: 'The refusal was sent on an open connection.',
+    finds: 'It acknowledges without waiting for the response.',
+  }),
+  sigterm: row({
+    frame: null,
+    hits: 'process',
+    points: points.inHandlers(points.EARLY_AND_HALFWAY),
+    effect: (on) => ending.endProcess('SIGTERM', on),
+    proof: ending.endedAtWork,
+    happens: 'The service gets SIGTERM while it handles a message.',
+    shows: 'It had finished all earlier messages, but not this one.',
+    finds: 'It drops work, hangs or crashes in its shutdown.',
+  }),
+  randomKill: row({
+    frame: null,
+    hits: 'process',
+    points: points.inHandlers(points.THROUGHOUT),
+    effect: kill,
+    proof: ending.endedAtWork,
+    happens: 'The service is killed in each quarter of a handler, and just before its end.',
+    shows: 'It had finished all earlier messages, but not this one.',
+    finds: 'Two writes are not in one transaction.',
+  }),
+  streamStepDown: row({
+    frame: null,
+    hits: 'leader',
+    points: points.onStreams('stream'),
+    effect: servers.stepDownStream,
+    proof: servers.anotherLeads,
+    happens: "A stream's leader steps down.",
+    shows: 'Another server led.',
+    finds: 'It keeps talking to the old leader.',
+  }),
+  consumerStepDown: row({
+    frame: null,
+    hits: 'leader',
+    points: points.onStreams('consumer'),
+    effect: servers.stepDownConsumers,
+    proof: servers.anotherLeads,
+    happens: "The leaders of a stream's consumers step down.",
+    shows: 'Other servers led.',
+    finds: 'It stops consuming.',
+  }),
+  partition: row({
+    frame: null,
+    hits: 'network',
+    points: points.atWorkAndIdle,
+    effect: cutOff,
+    proof: outlasted,
+    happens:
+      'Nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
+      'A service whose consumer expires within 30 s is also cut off while it is idle.',
+    shows: 'Its client tried 12 times, or no longer. The consumer was gone.',
+    finds: 'Its client gives up, or its consumer expires.',
+  }),
+  serverRestart: row({
+    frame: null,
+    hits: 'server',
+    points: points.duringWork('each'),
+    effect: servers.restartServer,
+    proof: servers.servedTheService,
+    happens: 'A server crashes and starts again.',
+    shows: 'It led the consumer of the service, or else had its connection.',
+    finds: 'A watch stays dead.',
+  }),
+  rollingRestart: row({
+    frame: null,
+    hits: 'server',
+    points: points.duringWork('any'),
+    effect: restartInTurn,
+    proof: workedElsewhere,
+    happens:
+      'Each server in turn enters lame-duck mode and starts again, ' +
+      '[also as another version](#a-rolling-upgrade).',
+    shows: 'The service moved, and finished a message while its server stayed away.',
+    finds: 'It does not move to another server.',
+  }),
+};
+
+/** In the order of a search. */
+export const SERVICE_FAULTS = Object.keys(FAULTS) as ServiceFault[];
+
+export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
+  return FAULTS[fault].frame?.at ?? at;
+}
+
+/** An outage tests whether a service goes on working, which only later work can show. */
+export function isOutage(fault: ServiceFault): boolean {
+  return !['process', 'publish'].includes(FAULTS[fault].hits);
+}

@@ -1,0 +1,80 @@
+/** What an effect gets when its point is reached, and what it has to show afterwards. */
+import { LockstepError, toErrorData } from '../../../base/errors.js';
+import type { Step } from '../proxy/traffic.js';
+import type { ServerFaults } from '../server-faults.js';
+import type { Service } from '../service.js';
+import type { Stream } from '../stream.js';
+import type { TestParts } from '../test-parts.js';
+import type { ArmOptions, FaultPoint } from './fault-point.js';
+import type { Gate } from './gate.js';
+import type { Recovery } from './recovery.js';
+
+/** @internal */
+export interface FaultTarget {
+  readonly parts: TestParts;
+  readonly servers: ServerFaults;
+  readonly services: readonly Service[];
+  readonly stream: (name: string) => Stream;
+  /** How many calls of `publish` and `request` are not over. */
+  readonly sending: () => number;
+}
+
+/** @internal */
+export interface Injection extends FaultTarget {
+  readonly point: FaultPoint;
+  readonly options: ArmOptions;
+  /** The instance that reached the point. */
+  readonly service: Service;
+  /** The step at which it did; null: it was a message of the test, or an idle moment. */
+  readonly step: Step | null;
+  /** How long that step may have waited for lockstep's process. */
+  readonly lagMs: number;
+  readonly gate: Gate;
+  readonly recovery: Recovery;
+}
+
+/** What every effect observes. */
+export interface Observed {
+  /** When the cause was gone, so that the service could recover. */
+  readonly endedMs: number;
+}
+
+/** Why a trial tested nothing. It decides how the point is tried next. */
+export type Miss = 'unreached' | 'late' | 'handlerDone' | 'noLaterWork' | 'noEffect';
+
+/** Whether a fault made the situation for which it exists, according to what was observed. */
+export interface Proof {
+  /** Null: it did. */
+  readonly miss: Miss | null;
+  /** The observation. */
+  readonly text: string;
+  /** The nearby situations that it did not make. */
+  readonly notTested: readonly string[];
+}
+
+export function proved(text: string, notTested: readonly string[] = []): Proof {
+  return { miss: null, text, notTested };
+}
+
+export function missed(miss: Miss, text: string): Proof {
+  return { miss, text, notTested: [] };
+}
+
+/** For the steps of an effect whose failure says nothing about the service. Errors: harness. */
+export async function asHarness<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    throw new LockstepError('harness', `it could not be injected: ${toErrorData(error).message}`);
+  }
+}
+
+/**
+ * The other instances that could take the messages of this one.
+ *
+ * @internal
+ */
+export function siblingsOf(service: Service, all: readonly Service[]): Service[] {
+  const { observer } = service.proxies;
+  return all.filter((each) => each !== service && each.proxies.observer.sharesWorkWith(observer));
+}

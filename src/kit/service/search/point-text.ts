@@ -1,0 +1,23 @@
+/** A fault point as words, and as a line of code. */
+import type { ArmOptions, FaultPoint } from './fault-point.js';
+import { triggerOf } from './faults.js';
+
+/** `killBeforeAck (worker, JOBS, ack 3)`. */
+export function pointText(point: FaultPoint): string {
+  const { fault, service, stream, consumer, subject, nth = 1, delay } = point;
+  const moment = `${triggerOf(point)} ${nth}${delay === undefined ? '' : ` + ${delay}`}`;
+  return `${fault} (${[service, stream, consumer, subject, moment].filter(Boolean).join(', ')})`;
+}
+
+/** The line of code that injects the same fault in an ordinary test. */
+export function pinLine(point: FaultPoint, options: ArmOptions): string {
+  const literals = [point, options].flatMap((object) => {
+    const fields = Object.entries(object).map(([key, value]) => `${key}: ${literal(value)}`);
+    return fields.length === 0 ? [] : `{ ${fields.join(', ')} }`;
+  });
+  return `nats.arm(${literals.join(', ')});`;
+}
+
+function literal(value: unknown): string {
+  return typeof value === 'string' ? `'${value.replace(/['\\]/g, '\\$&')}'` : String(value);
+}

@@ -1,0 +1,239 @@
+/** The ways in which a fault finds its points in the trial without a fault. */
+import { maxOf, minOf } from '../../../base/collections.js';
+import type { Prng } from '../../../base/prng.js';
+import { matches } from '../../../verify/selection.js';
+import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
+import { longestExpiryMs } from './expiry.js';
+import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
+import { sitesIn, type Site } from './sites.js';
+
+/** Points that test the same situation, so that the proof of one is enough. */
+export interface Goal {
+  readonly points: readonly Omit<FaultPoint, 'fault'>[];
+  /** What stays untested if none has its proof, because it cannot be expected to; default: it must. */
+  readonly excuse?: string;
+}
+
+/** Why a fault has no point. */
+export interface Absence {
+  readonly cause: 'notApplicable' | 'hidden';
+  readonly reason: string;
+}
+
+interface Setting {
+  readonly baseline: Baseline;
+  readonly options: ArmOptions;
+  readonly prng: Prng;
+}
+
+export type PointFinder = (setting: Setting) => readonly Goal[] | Absence;
+
+/** The delays of the points in a handler that takes this long. Each list is one goal. */
+type Spread = (handlerMs: number, prng: Prng) => number[][];
+
+/** A fault comes after some work, but early enough for more work to follow. */
+const NTH_MAX = 3;
+/** A signal rarely arrives within a handler that is quicker than this. */
+const QUICK_MS = 5;
+/** For a handler whose end cannot be seen. */
+const GUESS_MAX_MS = 250;
+
+const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
+  ack: 'no service acknowledged a message',
+  term: 'no service terminated a message',
+  publish: 'no service published a message',
+  publishAck: 'no service published to a stream and awaited the response',
+  reply: 'no service replied to a request',
+};
+
+export const EARLY_AND_HALFWAY: Spread = (handlerMs) => [[1, handlerMs / 2]];
+
+export const THROUGHOUT: Spread = (handlerMs, prng) => [
+  ...[2, 0, 3, 1].map((quarter) => [
+    ((quarter + prng.between('delay', 25, 75) / 100) * handlerMs) / 4,
+  ]),
+  // The last write is often the only thing between the one before it and the ack.
+  ...(handlerMs > 8 * QUICK_MS ? [[handlerMs - QUICK_MS]] : []),
+];
+
+export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
+  return trigger === 'receive' || trigger === 'idle' ? INPUTS.includes(kind) : trigger === kind;
+}
+
+/** @param toStream  counts only the publishes that a stream stores, and of them only these */
+export function atFrames(
+  trigger: FaultTrigger,
+  { tries, toStream }: { readonly tries: number; readonly toStream?: (step: Step) => boolean },
+): PointFinder {
+  return ({ baseline }) => {
+    // A core message may be lost by design.
+    const counts = (step: Step): boolean =>
+      isTriggeredBy(trigger, step) &&
+      (toStream === undefined || (toStream(step) && isStored(step, baseline)));
+    const goals = baseline.services.flatMap(({ name: service, steps }) =>
+      sitesIn(steps.filter(counts), baseline.streams).map((site) => ({
+        points: Array.from({ length: tries }, (_, round) => {
+          return { service, ...site.where, nth: nthIn(site, round) };
+        }),
+      })),
+    );
+    if (goals.length > 0) return goals;
+    if (baseline.isOpaque) return { cause: 'hidden', reason: 'TLS hides the frames' };
+    return absent(NO_FRAMES[toStream === undefined ? trigger : 'publishAck']!);
+  };
+}
+
+/** Points in the handler of each kind of message. */
+export function inHandlers(spread: Spread): PointFinder {
+  return ({ baseline, prng }) => {
+    const goals = baseline.services.flatMap((service) => {
+      const inputs = service.steps.filter((step) => isTriggeredBy('receive', step));
+      const sites = sitesIn(inputs, baseline.streams);
+      const delays = (ms: number): number[][] => spread(ms, prng);
+      if (sites.length > 0) return sites.flatMap((site) => handlerGoals(site, service, delays));
+      return workPoint(service, baseline).flatMap((point) => guessedGoals(point, service, delays));
+    });
+    return goals.length > 0 ? goals : noWork(baseline);
+  };
+}
+
+/** One point in the work of each service, or of any. */
+export function duringWork(of: 'each' | 'any'): PointFinder {
+  return ({ baseline }) => {
+    const all = of === 'any' ? anyWorkPoint(baseline) : eachWorkPoint(baseline);
+    return all.length > 0 ? all.map((point) => ({ points: [point] })) : noWork(baseline);
+  };
+}
+
+/** A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. */
+export const atWorkAndIdle: PointFinder = (setting) => {
+  const atWork = duringWork('each')(setting);
+  if ('cause' in atWork) return atWork;
+  const idle = setting.baseline.services
+    .filter(({ expiriesMs }) => minOf(expiriesMs) <= longestExpiryMs(setting.options))
+    .flatMap((service) => workPoint(service, setting.baseline))
+    .filter(({ at }) => at === undefined)
+    .map((point) => ({ points: [{ ...point, at: 'idle' as const }] }));
+  return [...idle, ...atWork];
+};
+
+export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
+  return ({ baseline }) => {
+    const [point] = anyWorkPoint(baseline);
+    if (point === undefined) return noWork(baseline);
+    const goals = baseline.streams
+      .filter((each) => (replicated === 'stream' ? each.isReplicated : each.hasReplicatedConsumer))
+      .map(({ name: stream }) => ({ points: [{ stream, ...point }] }));
+    return goals.length > 0 ? goals : absent(`no ${replicated} has several replicas`);
+  };
+}
+
+type Point = Goal['points'][number];
+
+/**
+ * A handler that takes one message at a time begins when the one before has ended. One that takes
+ * several begins at the delivery. Where the times leave that open, both get their points.
+ */
+function handlerGoals(
+  site: Site<TimedStep>,
+  service: KnownService,
+  delays: (handlerMs: number) => number[][],
+): Goal[] {
+  const where = { service: service.name, ...site.where };
+  const labels = new Set(site.steps.map(({ label }) => label));
+  const ends = service.steps.filter(({ handling }) => handling !== undefined);
+  const own = ends.filter(
+    (end) => labels.has(end.label) && end.consumer === site.steps[0]!.consumer,
+  );
+  if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
+  const workMs = medianOf(own.map(({ handling }) => handling!.workMs ?? 0));
+  const heldMs = medianOf(own.map(({ handling, atMs }) => atMs - handling!.receivedMs));
+  const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
+  const mayOverlap = heldMs > QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
+  const goalsAt = (point: Point, handlerMs: number): Goal[] =>
+    delays(handlerMs).map((all) => ({
+      points: all.map((ms, round) => ({ ...point, nth: nthIn(site, round), delay: delayText(ms) })),
+    }));
+  const overlapping = mayOverlap ? goalsAt(where, heldMs) : [];
+  if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
+  const source = where.subject ?? where.stream ?? '';
+  const excuse = `a signal in the handler of ${source}, which takes less than ${QUICK_MS} ms`;
+  const quick = { points: [{ ...where, at: 'work' as const, nth: nthIn(site, 0) }], excuse };
+  return mayOverlap ? overlapping : [quick];
+}
+
+/** The end of the handler cannot be seen, so the pace of the service has to do. */
+function guessedGoals(
+  point: Point,
+  { steps }: KnownService,
+  delays: (handlerMs: number) => number[][],
+): Goal[] {
+  const paceMs = ((steps.at(-1)?.atMs ?? 0) - (steps[0]?.atMs ?? 0)) / Math.max(1, steps.length);
+  const all = new Set(
+    delays(Math.min(GUESS_MAX_MS, 2 * paceMs))
+      .flat()
+      .map(delayText),
+  );
+  return [{ points: Array.from(all, (delay) => ({ ...point, delay })) }];
+}
+
+function eachWorkPoint(baseline: Baseline): Point[] {
+  return baseline.services.flatMap((service) => workPoint(service, baseline));
+}
+
+function anyWorkPoint(baseline: Baseline): Point[] {
+  return eachWorkPoint(baseline)
+    .slice(0, 1)
+    .map(({ service: _, ...point }) => point);
+}
+
+/** A point at the frames that show best that the service is at work. The list is empty if it did none. */
+function workPoint(
+  { name: service, steps, isUnconnected }: KnownService,
+  baseline: Baseline,
+): Point[] {
+  const count = (at: FaultTrigger): number =>
+    steps.filter((step) => isTriggeredBy(at, step)).length;
+  const candidates = [
+    [{ service }, count('receive')],
+    [{ service, at: 'publish' }, count('publish')],
+    [{ service, at: 'test' }, baseline.isOpaque && !isUnconnected ? baseline.sentByTest : 0],
+  ] as const;
+  return candidates
+    .filter(([, all]) => all > 0)
+    .slice(0, 1)
+    .map(([point, all]) => ({ ...point, nth: placeIn(all, 0) }));
+}
+
+function nthIn({ places }: Site<Step>, round: number): number {
+  return places[placeIn(places.length, round) - 1]!;
+}
+
+function placeIn(count: number, round: number): number {
+  return Math.max(1, Math.min(count - 1, Math.min(NTH_MAX, Math.ceil(count / 3)) + round));
+}
+
+function isStored({ subject }: Step, { streams }: Baseline): boolean {
+  return streams.some(({ subjects }) => subjects.some((pattern) => matches(pattern, subject)));
+}
+
+function noWork({ isOpaque }: Baseline): Absence {
+  return absent(
+    isOpaque
+      ? 'the test sent nothing with publish() or request() after it started a service'
+      : 'no service received or sent a message',
+  );
+}
+
+function absent(reason: string): Absence {
+  return { cause: 'notApplicable', reason };
+}
+
+function delayText(ms: number): string {
+  return `${Math.max(1, Math.round(ms))}ms`;
+}
+
+function medianOf(values: readonly number[]): number {
+  return values.toSorted((one, other) => one - other)[Math.floor((values.length - 1) / 2)]!;
+}

@@ -1,0 +1,157 @@
+/**
+ * Watches whether services work again after a fault. Work is a message that arrived after the fault
+ * and was finished, so neither a prefetch nor a heartbeat counts. Where nothing is ever finished,
+ * as in a watch, the arrival has to do. For a service that only publishes, its publishes do.
+ */
+import { getOrInsert, maxOf, minOf } from '../../../base/collections.js';
+import { INPUTS, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
+import { withoutIds } from './sites.js';
+
+const FINISHES: readonly StepKind[] = ['ack', 'term', 'reply'];
+/** For one source. A fault that outlasts these keeps the later half. */
+const SIGNS_MAX = 100_000;
+/** Subjects with ids that look like words could fill any table. Outputs may take half of it. */
+const SOURCES_MAX = 1_000;
+
+/** A piece of work that began and ended at these times. */
+interface Sign {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** What one instance took from one source, or published on one kind of subject. */
+interface Source {
+  readonly service: string;
+  readonly name: string;
+  /** Tells the consumers of a stream apart, as far as their names last. */
+  readonly key: string;
+  readonly isOutput: boolean;
+  count: number;
+  readonly arrivals: Sign[];
+  readonly finished: Sign[];
+}
+
+export interface Watched {
+  /** The instances whose work is one: the result is the same for all of them; null: it is not watched. */
+  readonly teamOf: (service: string) => string | null;
+  /** Whether the work of this instance counts for its team. */
+  readonly counts: (service: string) => boolean;
+  readonly isDurable: (step: Step) => boolean;
+}
+
+export class Recovery {
+  readonly #watched: Watched;
+  readonly #sources = new Map<string, Source>();
+  /** The keys of the sources of which any instance has finished a message. */
+  readonly #finishing = new Set<string>();
+  #hasBegun = false;
+  #endedMs = Infinity;
+
+  constructor(watched: Watched) {
+    this.#watched = watched;
+  }
+
+  /** The fault has begun. */
+  begin(): void {
+    this.#hasBegun = true;
+  }
+
+  end(endedMs: number): void {
+    this.#endedMs = endedMs;
+  }
+
+  add(step: TimedStep): void {
+    const { kind, atMs, handling, isLost } = step;
+    const isFinish = FINISHES.includes(kind);
+    if (isLost || !(isFinish || kind === 'publish' || INPUTS.includes(kind))) return;
+    const source = this.#sourceOf(step);
+    if (source === null) return;
+    if (isFinish) this.#finishing.add(source.key);
+    else source.count++;
+    if (!this.#hasBegun) return;
+    if (!isFinish) this.#keep(source.arrivals, { fromMs: atMs, toMs: atMs });
+    else if (handling) this.#keep(source.finished, { fromMs: handling.receivedMs, toMs: atMs });
+  }
+
+  /** The streams and subjects that gave work before the end of the fault, but none later. */
+  get idleSources(): string[] {
+    const idle = this.#firstLaterWork().filter(({ toMs }) => toMs === Infinity);
+    return [...new Set(idle.map(({ name }) => name))];
+  }
+
+  /** When the slowest source that gave work after the fault did so; null: none did. */
+  get workedMs(): number | null {
+    const times = this.#firstLaterWork().flatMap(({ toMs }) => (toMs === Infinity ? [] : toMs));
+    return times.length === 0 ? null : maxOf(times);
+  }
+
+  get recoveryMs(): number | null {
+    const { workedMs } = this;
+    return workedMs === null ? null : workedMs - this.#endedMs;
+  }
+
+  /** Whether one of these instances has done work that began at this time or later. */
+  hasWorked(services: readonly string[], sinceMs: number): boolean {
+    return this.#telling().some(
+      (source) =>
+        services.includes(source.service) &&
+        this.#signsOf(source).some(({ fromMs }) => fromMs >= sinceMs),
+    );
+  }
+
+  #firstLaterWork(): { readonly name: string; readonly toMs: number }[] {
+    const { teamOf, counts } = this.#watched;
+    const shared = new Map<string, Source[]>();
+    for (const source of this.#telling()) {
+      const team = teamOf(source.service);
+      if (team !== null) getOrInsert(shared, `${team} ${source.key}`, () => []).push(source);
+    }
+    return [...shared.values()].map((sources) => {
+      const later = sources
+        .filter(({ service }) => counts(service))
+        .flatMap((source) => this.#signsOf(source))
+        .filter(({ fromMs }) => fromMs >= this.#endedMs);
+      return { name: sources[0]!.name, toMs: minOf(later.map(({ toMs }) => toMs)) };
+    });
+  }
+
+  /** The sources that show whether their service works. A single publish may be a greeting. */
+  #telling(): Source[] {
+    const all = [...this.#sources.values()];
+    const readers = new Set(all.flatMap(({ isOutput, service }) => (isOutput ? [] : service)));
+    const isReader = (service: string): boolean =>
+      [...readers].some((each) => this.#isSameTeam(each, service));
+    return all.filter(
+      ({ isOutput, service, count }) => !isOutput || (count > 1 && !isReader(service)),
+    );
+  }
+
+  #isSameTeam(one: string, other: string): boolean {
+    const { teamOf } = this.#watched;
+    return one === other || (teamOf(one) !== null && teamOf(one) === teamOf(other));
+  }
+
+  #signsOf({ key, finished, arrivals }: Source): Sign[] {
+    return this.#finishing.has(key) ? finished : arrivals;
+  }
+
+  #keep(signs: Sign[], sign: Sign): void {
+    // The first sign after the end is the one that counts.
+    if ((signs.at(-1)?.fromMs ?? -Infinity) >= this.#endedMs) return;
+    if (signs.push(sign) > SIGNS_MAX) signs.splice(0, SIGNS_MAX / 2);
+  }
+
+  #sourceOf(step: TimedStep): Source | null {
+    const { service, kind, stream, consumer, subscription, subject } = step;
+    const isOutput = kind === 'publish';
+    const name = stream ?? withoutIds(subscription ?? subject);
+    const key = [isOutput, name, this.#watched.isDurable(step) ? consumer : ''].join(' ');
+    const id = `${service} ${key}`;
+    const limit = isOutput ? SOURCES_MAX / 2 : SOURCES_MAX;
+    if (!this.#sources.has(id) && this.#sources.size >= limit) return null;
+    return getOrInsert(this.#sources, id, () => {
+      const empty = { count: 0, arrivals: [], finished: [] };
+      return { service, name, key, isOutput, ...empty };
+    });
+  }
+}

@@ -1,0 +1,62 @@
+/** The text of a search in which the test threw no error: a pass, or why it is none. */
+import { getOrInsert } from '../../../base/collections.js';
+import { counted, duration, printable, table } from '../../../base/text.js';
+import type { Coverage } from './coverage.js';
+import type { Miss } from './injection.js';
+import { pointText } from './point-text.js';
+import type { OmittedFault, Trial } from './report.js';
+
+const ADVICE: Readonly<Partial<Record<Miss, string>>> = {
+  noLaterWork:
+    "send it more work after nats.settled() and settle again, or pass { laterWork: 'optional' }",
+  unreached: 'let each trial do the same: start from nothing, and use the same subjects',
+  late: 'run fewer tests at a time',
+};
+
+/** @internal */
+export function resultLines(coverage: Coverage, server: string, elapsedMs: number): string[] {
+  const passed = coverage.trials.filter(({ reached, outcome }) => reached && outcome === 'passed');
+  const head = `passed at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
+  return [
+    ...(coverage.decision.outcome === 'passed' ? [] : undecidedLines(coverage)),
+    ...(passed.length === 0 ? [] : [head, ...table(passed.map(rowOf))]),
+    ...omissionLines(coverage.omitted),
+    `on ${server}`,
+    `not tested: ${coverage.notTested.join('; ')}`,
+  ].map(printable);
+}
+
+function rowOf({ point, observed, recoveryMs, isHelped, exits }: Trial): string[] {
+  const facts = [
+    observed!,
+    recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`,
+    ...(isHelped ? ['after an early redelivery'] : []),
+    ...(exits === 0 ? [] : [`exited ${counted(exits, 'time')}`]),
+  ];
+  return ['', printable(pointText(point!)), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
+}
+
+function undecidedLines({ gaps, unmet }: Coverage): string[] {
+  const services = unmet.map(({ name, isUnconnected }) => {
+    const why = isUnconnected ? 'never connected to its NATS_URL' : 'received and sent nothing';
+    const fix = isUnconnected ? 'Let it read that variable' : 'Give it work';
+    return `cannot decide: ${name} met no fault, because it ${why}. ${fix}, or pass { ignore: ['${name}'] }`;
+  });
+  if (gaps.length === 0)
+    return services.length > 0 ? services : ['cannot decide: no fault applies to this test'];
+  return [
+    ...services,
+    `cannot decide: ${counted(gaps.length, 'fault')} tested nothing`,
+    ...gaps.map(({ trial }) => `  ${pointText(trial.point!)}: ${trial.observed!}`),
+    ...new Set(gaps.flatMap(({ miss }) => ADVICE[miss] ?? [])),
+  ];
+}
+
+function omissionLines(omitted: readonly OmittedFault[]): string[] {
+  const byReason = new Map<string, string[]>();
+  for (const { fault, cause, reason } of omitted) {
+    const head = `${cause === 'hidden' ? 'not tested' : 'not applicable'}, because ${reason}`;
+    getOrInsert(byReason, head, () => []).push(fault);
+  }
+  return Array.from(byReason, ([head, faults]) => `${head}: ${faults.join(', ')}`);
+}

@@ -1,0 +1,129 @@
+/** One run of a searched test, with at most one fault, and what it has shown. */
+import { LockstepError } from '../../../base/errors.js';
+import { listed } from '../../../base/text.js';
+import { parsePositiveDuration } from '../../../base/units.js';
+import { refuseIfEnded, settlesWithin, unlessAborted } from '../../../io/waits.js';
+import type { NatsFixture } from '../nats-fixture.js';
+import type { SharedServers } from '../shared-servers.js';
+import { captureTimeline, type Timeline } from '../timeline.js';
+import type { Expected } from './armed-fault.js';
+import { observeBaseline, type Baseline } from './baseline.js';
+import type { ArmOptions, FaultPoint } from './fault-point.js';
+import { isOutage } from './faults.js';
+import { missed, type Proof } from './injection.js';
+import type { Trial } from './report.js';
+
+/** The argument of a searched test. */
+export interface TrialContext {
+  /** A new one for each trial, without streams and services. */
+  readonly nats: NatsFixture;
+}
+
+/** A test without faults. It runs once for each trial, and fails by throwing. */
+export type SearchedTest = (context: TrialContext) => Promise<unknown>;
+
+/** @internal */
+export interface TrialSetup {
+  readonly test: SearchedTest;
+  readonly timeout: string;
+  readonly arm: ArmOptions;
+  readonly needsLaterWork: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** @internal */
+export interface TrialFailure {
+  readonly error: unknown;
+  readonly nats: NatsFixture;
+  readonly timeline: Timeline;
+}
+
+/** @internal */
+export interface TrialRun {
+  readonly trial: Trial;
+  readonly failure: TrialFailure | null;
+  /** Null: there was no fault. */
+  readonly proof: Proof | null;
+  /** Null: there was a fault, or the test failed. */
+  readonly baseline: Baseline | null;
+}
+
+/** Errors that prove nothing about the service. */
+const UNDECIDED = ['timeout', 'undecided', 'harness'];
+
+/**
+ * Errors: harness; interrupted.
+ *
+ * @internal
+ */
+export async function runTrial(
+  servers: SharedServers,
+  setup: TrialSetup,
+  fault: { readonly point: FaultPoint; readonly expected: Expected } | null,
+): Promise<TrialRun> {
+  refuseIfEnded(setup.signal);
+  const fromMs = Date.now();
+  await using nats = await servers.openFixture();
+  const armed = fault && nats.armForSearch(fault.point, setup.arm, fault.expected);
+  let failure: TrialFailure | null = null;
+  let baseline: Baseline | null = null;
+  try {
+    await runTest(nats, setup);
+    if (fault === null) baseline = await observeBaseline(nats);
+  } catch (thrown) {
+    refuseIfEnded(setup.signal);
+    // If the injection went wrong or a server crashed, the test's own error is only a consequence.
+    const error = armed?.error ?? crashIn(nats) ?? thrown;
+    failure = { error, nats, timeline: captureTimeline(nats) };
+  }
+  const proof = fault && proofOf(fault.point, nats, setup);
+  const withoutFailure = (proof?.miss ?? null) === null ? 'passed' : 'undecided';
+  const trial = {
+    point: fault?.point ?? null,
+    outcome: failure === null ? withoutFailure : outcomeOf(failure.error),
+    reached: nats.parts.isUnderFault(),
+    observed: proof?.text ?? null,
+    recoveryMs: armed?.recovery.recoveryMs ?? null,
+    idleSources: armed?.recovery.idleSources ?? [],
+    earlyRedeliveries: armed?.circumstances.earlyDeliveries.length ?? 0,
+    isHelped: armed?.isHelped ?? false,
+    isLate: proof?.miss === 'late',
+    exits: nats.services.reduce((sum, { exits }) => sum + exits, 0),
+    elapsedMs: Date.now() - fromMs,
+  } as const;
+  return { trial, failure, proof, baseline };
+}
+
+async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup): Promise<void> {
+  const running = unlessAborted(Promise.resolve(test({ nats })), signal);
+  if (!(await settlesWithin(parsePositiveDuration('trialTimeout', timeout), running))) {
+    const waits = nats.parts.waits.unfinished();
+    throw new LockstepError(
+      'timeout',
+      [`the trial took more than ${timeout}`, ...waits].join('; '),
+    );
+  }
+  await running;
+  const [problem] = nats.problems;
+  if (problem !== undefined) throw problem;
+}
+
+/** With TLS no work can be seen, and only the test's own checks show it. */
+function proofOf({ fault }: FaultPoint, { armed, parts }: NatsFixture, setup: TrialSetup): Proof {
+  const { proof, recovery } = armed!;
+  const needsWork = setup.needsLaterWork && isOutage(fault) && !parts.traffic.isOpaque;
+  if (proof.miss !== null || !needsWork) return proof;
+  const { idleSources, workedMs } = recovery;
+  if (workedMs !== null && idleSources.length === 0) return proof;
+  const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
+  return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);
+}
+
+function crashIn({ crashed: [text] }: NatsFixture): LockstepError | null {
+  return text === undefined ? null : new LockstepError('harness', text);
+}
+
+function outcomeOf(error: unknown): Trial['outcome'] {
+  const isUndecided = error instanceof LockstepError && UNDECIDED.includes(error.code);
+  return isUndecided ? 'undecided' : 'failed';
+}
