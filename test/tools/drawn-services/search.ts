@@ -5,7 +5,7 @@ import type { DrawnService } from './description.js';
 import { effectsOf, messagesOf, natsOptionsOf, send, start } from './set-up.js';
 import { answerOf, type Answer } from './verdict.js';
 
-export function testOf(service: DrawnService): SearchedTest {
+function testOf(service: DrawnService): SearchedTest {
   const messages = messagesOf(service);
   const hasPoison = service.kinds.some(({ role }) => role === 'poison');
   return async ({ nats }) => {

@@ -35,7 +35,7 @@ export function natsOptionsOf({ domain }: Shape): NatsOptions {
 }
 
 /** The streams to which the service publishes. It creates its KV bucket itself. */
-export function publishedStreams({ kinds }: Shape): string[] {
+function publishedStreams({ kinds }: Shape): string[] {
   return [...new Set(kinds.filter(({ effect }) => effect === 'publish').map(outputOf))];
 }
 
