@@ -11,15 +11,25 @@
  *
  * Shared code is in test/support, data in test/fixtures, and programs are in test/tools.
  *
+ * Unit tests load `src` itself. The others get its build in `dist`, which Node loads directly: vitest
+ * turns each use of an import into a call, and that slows the simulator down.
+ *
  * Test files share one process and its modules, so a test must restore any variable, working folder
  * or clock that it changes.
  */
+import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 /** Builds first, so that tests start current commands and workers. */
 const BUILD = 'test/support/build.ts';
 /** Prints why suites of real servers are skipped, if they are. */
 const SKIP_NOTE = 'test/support/nats/skip-note.ts';
+
+const TO_BUILD = {
+  find: /^(\.\.\/)+src\//,
+  replacement: fileURLToPath(new URL('dist/src/', import.meta.url)),
+};
+const BUILT = /\/dist\/src\//;
 
 /** Far more than any test needs, even on a slow machine. They only end a test that hangs. */
 const SHORT_LIMIT_MS = 120_000;
@@ -61,8 +71,10 @@ function project(
   options: TestProjectInlineConfiguration['test'],
 ): TestProjectInlineConfiguration {
   return {
+    resolve: { alias: name === 'unit' ? [] : [TO_BUILD] },
     test: {
       name,
+      server: { deps: { external: [BUILT] } },
       sequence: { groupOrder },
       isolate: false,
       testTimeout: LONG_LIMIT_MS,

@@ -36,6 +36,8 @@ export class MutatedBuild {
     for (const path of ['test', 'scenarios', 'vitest.config.ts', 'README.md']) {
       this.#copy(ROOT, path);
     }
+    // vitest.config.ts sends the imports of integration tests to dist.
+    symlinkSync(this.root, join(this.root, 'dist'));
     // They would build the sources first: what they are to test is built, and edited.
     writeFileSync(join(this.root, 'test', 'support', 'build.ts'), 'export function setup() {}\n');
   }
