@@ -30,7 +30,7 @@ const PS_COLUMNS = ['pid', 'ppid', 'pgid', 'stat', 'lstart', 'command'];
 const PS_ROW = /^ *(\d+) +(\d+) +(\d+) +([^Z\s]\S*) +(\w+ +\w+ +\d+ [\d:]+ \d+) (.*)$/gm;
 const PS_LIMITS = { timeout: 10_000, maxBuffer: 256 * 1_048_576 };
 
-export const readProc: ProcessTable = ({ variable, log, since }) => {
+const readProc: ProcessTable = ({ variable, log, since }) => {
   const earliest = since === undefined ? 0 : Number(statOf(since)?.start ?? 0);
   const isMarked = (pid: number): boolean =>
     textIn(`/proc/${pid}/environ`).includes(`${variable}=`) ||
