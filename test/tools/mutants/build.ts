@@ -3,7 +3,17 @@
  * temporary folder. It has the layout of dist/ (src/, workers/), the packages by a link, and for
  * named tests the tests themselves: their imports of ../../src then mean the mutated build.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -46,9 +56,17 @@ export class MutatedBuild {
     rmSync(this.root, { recursive: true, force: true });
   }
 
+  /** `cpSync` takes half as long again, and there are hundreds of copies. */
   #copy(from: string, path: string): void {
-    const filter = (file: string): boolean => !/\.(?:map|d\.ts)$/.test(file);
-    cpSync(join(from, path), join(this.root, path), { recursive: true, filter });
+    const [source, target] = [join(from, path), join(this.root, path)];
+    if (!statSync(source).isDirectory()) {
+      copyFileSync(source, target);
+      return;
+    }
+    mkdirSync(target);
+    for (const name of readdirSync(source)) {
+      if (!/\.(?:map|d\.ts)$/.test(name)) this.#copy(from, join(path, name));
+    }
   }
 }
 

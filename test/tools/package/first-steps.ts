@@ -20,7 +20,7 @@ import { BINARY, cacheFolder, DEFAULT_VERSION } from '../../../src/nats/servers/
 import { runProgram } from '../../support/program.js';
 import { manifest } from './manifest.js';
 import { pasteReadme } from './readme.js';
-import { UserProject } from './user-project.js';
+import { shortenSearch, UserProject } from './user-project.js';
 
 interface Step {
   readonly run?: string;
@@ -50,8 +50,9 @@ function main(): number {
   const project = pasteReadme(user, clone);
   rmSync(clone, { recursive: true });
   const workspace = makeWorkspace(user, join(home, 'workspace'), join(project, ARCHIVE));
-  shortenSearch(project);
-  shortenSearch(join(workspace, PACKAGE));
+  // The README has run the whole search.
+  for (const dir of [project, join(workspace, PACKAGE)])
+    shortenSearch(join(dir, 'lockstep-service.test.ts'));
   for (const repository of [project, workspace]) runWorkflow(user, repository);
   console.log('the README works, and so does the workflow with npm and in a pnpm workspace');
   return 0;
@@ -119,15 +120,6 @@ function runWorkflow(user: UserProject, repository: string): void {
     if (run !== undefined)
       user.paste(run.replace(/--seeds \d+/, '--seeds 2'), join(checkout, folder));
   }
-}
-
-/** The README has run the whole search. One fault shows that it also works in a checkout. */
-function shortenSearch(dir: string): void {
-  const file = join(dir, 'lockstep-service.test.ts');
-  writeFileSync(
-    file,
-    readFileSync(file, 'utf8').replace(/^\}\);/m, "}, { only: ['killBeforeAck'] });"),
-  );
 }
 
 await runProgram('first-steps', main);

@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path';
 import { LockstepError } from '../../../src/base/errors.js';
 import { runProgram } from '../../support/program.js';
 import { withVersion } from './manifest.js';
-import { UserProject } from './user-project.js';
+import { shortenSearch, UserProject } from './user-project.js';
 
 /** Each returns the argument for `npm install`. */
 const SOURCES = new Map<string, (project: UserProject) => string>([
@@ -23,6 +23,12 @@ const FOR_SERVICES = [
   ...['nats', '@nats-io/transport-node', '@nats-io/jetstream', 'libsql'].map(withVersion),
   `@types/node@${Number.parseInt(process.versions.node)}`,
 ];
+
+/**
+ * Together these load each entry point and start threads and a service. That is all that depends on
+ * where lockstep came from. Every example runs beside the given test packages.
+ */
+const ENTRY_POINTS = ['mid-skip', 'drawn-scenarios', 'refused-skips', 'projector'];
 
 function main([from = '', ...given]: readonly string[]): number {
   const source = from.endsWith('.tgz') ? () => resolve(from) : SOURCES.get(from);
@@ -43,8 +49,9 @@ function main([from = '', ...given]: readonly string[]): number {
   // npm links a folder. The types of that folder's fast-check clash with the user's.
   const typed = examples.filter((name) => from !== 'folder' || !name.includes('drawn'));
   project.checkTypes(['--skipLibCheck', '--types', 'node', '--module', 'nodenext', ...typed]);
-  // The search takes minutes. It depends on the version of vitest, not on where lockstep came from.
-  const run = examples.filter((name) => given.length > 0 || !name.includes('checkout'));
+  // The project `examples` runs the whole search.
+  shortenSearch(join(project.dir, 'examples', 'checkout.test.ts'));
+  const run = given.length > 0 ? examples : ENTRY_POINTS;
   project.run(['npx', 'vitest', 'run', ...run]);
   console.log(`lockstep ${version} from ${from} beside ${peers.join(' and ')}: examples pass`);
   return 0;

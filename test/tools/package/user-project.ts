@@ -1,6 +1,6 @@
 /** A user's project in a temporary folder, and the commands that run in it. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -13,6 +13,12 @@ export interface Outcome {
 }
 
 const COMMAND_LIMIT_MS = 300_000;
+
+/** Limits the search of a test file to one fault. That shows that it works where it is installed. */
+export function shortenSearch(file: string): void {
+  const text = readFileSync(file, 'utf8');
+  writeFileSync(file, text.replace(/^\}\);/m, "}, { only: ['killBeforeAck'] });"));
+}
 
 export class UserProject {
   /** Holds the project, and beside it the tarball or clone to install. */
