@@ -102,12 +102,20 @@ export const SERVERS_CODES: readonly ExitCode[] = [
 ];
 
 export const COMPARE_CODES: readonly ExitCode[] = [
-  { code: EXIT.held, name: 'no worse', meaning: 'no symptom shows only on the new version' },
-  { code: EXIT.violated, name: 'worse', meaning: 'one does, or the upgrade or the rollback fails' },
+  {
+    code: EXIT.held,
+    name: 'no worse',
+    meaning: 'no symptom is more frequent or larger on the new version',
+  },
+  {
+    code: EXIT.violated,
+    name: 'worse',
+    meaning: 'one is, or the upgrade or the rollback fails, beyond chance',
+  },
   {
     code: EXIT.inconclusive,
     name: 'inconclusive',
-    meaning: 'a scenario neither passed nor failed',
+    meaning: 'a difference may be chance, or a run decided nothing',
   },
   USAGE,
   HARNESS,

@@ -12,6 +12,8 @@ export interface JunitSuite {
   readonly cases: readonly JunitCase[];
   readonly seconds: number;
   readonly properties?: readonly { readonly '@name': string; readonly '@value': number }[];
+  /** Lines that concern the whole suite. */
+  readonly output?: readonly string[];
 }
 
 /** The failure or error of a case. Text of users is escaped. */
@@ -31,7 +33,8 @@ export function junitCase(name: string, problem: JunitProblem | null = null): Ju
   return { ...named, [kind]: { '@message': printable(message), '@type': type, ...text } };
 }
 
-export function renderJunit({ name, cases, seconds, properties = [] }: JunitSuite): string {
+export function renderJunit(suite: JunitSuite): string {
+  const { name, cases, seconds, properties = [], output = [] } = suite;
   const count = (kind: JunitProblem['kind']): number => cases.filter((each) => kind in each).length;
   const testsuite = {
     '@name': printable(name),
@@ -41,6 +44,7 @@ export function renderJunit({ name, cases, seconds, properties = [] }: JunitSuit
     '@time': seconds,
     ...(properties.length === 0 ? {} : { properties: { property: properties } }),
     testcase: cases,
+    ...(output.length === 0 ? {} : { 'system-out': output.map(printable).join('\n') }),
   };
   const xml = create({ version: '1.0', encoding: 'UTF-8' }, { testsuites: { testsuite } });
   return `${xml.end({ prettyPrint: true })}\n`;

@@ -3,47 +3,35 @@
  * replica under its sequence, unless a limit can have removed it. An unanswered message may be
  * stored, but then on all replicas and only once.
  */
-import { getOrInsert, maxOf, minOf } from '../base/collections.js';
+import { getOrInsert, maxOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { counted, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
 import type { Published } from './ledger.js';
-import {
-  removable,
-  removesMessages,
-  writesMarkers,
-  type Entry,
-  type LimitPeriod,
-} from './limits.js';
+import { writesMarkers } from './limits.js';
+import { Losses, type Copy, type History, type Placed } from './losses.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
 const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
 export type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 
 const RANGES_SHOWN = 3;
+const EARLIER = 'during the run, its leader';
+/** More than the subject and the headers of a delete marker take. */
+const MARKER_BYTES = 512;
 
-/** The messages that one server holds. */
-export interface Copy {
-  readonly server: string;
-  /** By sequence, in rising order. Null: such a message was never published to this stream. */
-  readonly held: ReadonlyMap<number, Published | null>;
-  /** Messages are required up to this sequence. It is finite for a replica that fell behind. */
-  readonly upTo: number;
-}
-
-export interface Expectation {
+export interface Expectation extends History {
   readonly published: readonly Published[];
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
-  readonly periods: readonly LimitPeriod[];
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
-  /** The furthest state that a server reported before any message was seen to go. */
-  readonly seen: { readonly last: number; readonly messages: number };
 }
 
 export interface Difference {
   readonly symptom: DataSymptom;
+  /** How many messages it concerns. */
+  readonly amount: number;
   readonly text: string;
 }
 
@@ -55,76 +43,87 @@ export interface Checked {
   readonly matched: number;
   /** Missing messages that a limit can have removed, summed over the copies. */
   readonly removed: number;
+  /** Those of them that only the limits of a mirror's origin explain. */
+  readonly overtaken: number;
   /** The sequences of unanswered messages that were stored. */
   readonly found: ReadonlyMap<Published, number>;
   /** Whether the server adds delete markers, which take sequences. */
   readonly hasMarkers: boolean;
   /** Whether more sequences are unaccounted for than messages went unanswered. */
   readonly hasForeignSequences: boolean;
-  /** Sequences that the stream's own limits can have removed. */
-  readonly mayBeGone: (seq: number) => boolean;
+  /** The earliest time at which the stream's own limits can have removed a sequence. */
+  readonly removedMs: (seq: number) => number;
 }
 
 type Report = (symptom: DataSymptom, server: string, seq: number, example?: string) => void;
 
 export function checkCopies(expectation: Expectation, copies: readonly Copy[]): Checked {
-  const { published, subjectOf, periods, origin, seen } = expectation;
+  const { periods, origin } = expectation;
   const differences = new Differences();
   const found = placeMessages(expectation, copies, differences.add);
-  const placed = published
-    .flatMap((message) => {
-      const seq = message.seq ?? found.get(message);
-      return seq === undefined ? [] : [{ ...message, seq, message }];
-    })
-    .sort((one, other) => one.seq - other.seq);
-  const entries = placed.flatMap((entry) => {
-    const subject = subjectOf(entry.message);
-    return subject === null ? [] : [{ ...entry, subject }];
-  });
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
-  const unplaced = hasMarkers ? Infinity : published.length - placed.length;
-  const holes = holesIn(placed, unplaced + 1);
-  const hasForeignSequences = holes.length > unplaced;
-  const unknown = holes.slice(Number(hasForeignSequences));
-  const largest = maxOf([0, ...published.map(({ size }) => size)]);
-  const { asOldest, fromSubject } = removable(periods, entries, unknown, largest);
-  // A sequence that was acknowledged twice has lost one of its messages, whatever the limits are.
-  const reused = new Set(placed.flatMap(({ seq }, at) => (placed[at + 1]?.seq === seq ? seq : [])));
-  const counts = { required: 0, matched: 0, removed: 0 };
-  for (const { server, held, upTo } of copies) {
-    const heldSubjects = new Set<string>();
-    const first = minOf(held.keys());
-    // A limit removes the oldest message first, so it explains no hole after a message that stayed.
-    const isRemoved = ({ seq, subject }: Entry): boolean =>
-      (asOldest.has(seq) && seq < first) ||
-      (fromSubject.has(seq) && !heldSubjects.has(subject)) ||
-      origin?.mayBeGone(seq) === true;
-    for (const entry of entries.filter(({ seq }) => seq <= upTo)) {
-      const { seq, message } = entry;
-      counts.required++;
-      if (held.get(seq) === message) {
-        counts.matched++;
-        heldSubjects.add(entry.subject);
-      } else if (!held.has(seq) && !reused.has(seq) && isRemoved(entry)) counts.removed++;
-      else differences.add(message.seq === null ? 'diverged' : 'lost', server, seq);
+  const { entries, hasForeignSequences } = entriesOf(expectation, found, hasMarkers);
+  reportStrays(expectation, copies, differences.add);
+  const losses = new Losses(entries, expectation, copies);
+  const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
+  for (const copy of copies) {
+    const { fates, shortfall } = losses.of(copy);
+    for (const [at, fate] of fates.entries()) {
+      if (fate !== null) counts[fate]++;
+      if (fate !== 'lost') continue;
+      const { seq, message } = entries[at]!;
+      differences.add(message!.seq === null ? 'diverged' : 'lost', copy.server, seq);
     }
-    // The origin's limits do not excuse the loss of what the mirror had already stored.
-    if (origin === null || periods.some(removesMessages) || seen.last > upTo) continue;
-    const kept = [...held.keys()].filter((seq) => seq <= seen.last).length;
-    if (kept < seen.messages) differences.addShortfall(server, seen, kept);
+    if (shortfall === null) continue;
+    const { count: amount, ...range } = shortfall;
+    const text = `${copy.server} lost ${counted(amount, 'message')} of ${groupedRange(range)}`;
+    differences.addUnnamed({ symptom: 'lost', amount, text });
   }
-  const { required, matched, removed } = counts;
+  const { matched, overtaken, lost } = counts;
+  const removed = counts.removed + overtaken;
+  const examined = matched + removed;
   const violations = differences.count;
   return {
-    evidence: { unit: 'messages', required, examined: matched + removed, violations },
+    evidence: { unit: 'messages', required: examined + lost, examined, violations },
     differences: differences.list(),
     matched,
     removed,
+    overtaken,
     found,
     hasMarkers,
     hasForeignSequences,
-    mayBeGone: (seq) => asOldest.has(seq) || fromSubject.has(seq),
+    removedMs: losses.removedMs,
   };
+}
+
+/** The messages that the stream selects, and the sequences that may have held an unknown one. */
+function entriesOf(
+  { published, subjectOf }: Expectation,
+  found: Checked['found'],
+  hasMarkers: boolean,
+): { entries: Placed[]; hasForeignSequences: boolean } {
+  const placed = published
+    .flatMap((message) => {
+      const seq = message.seq ?? found.get(message);
+      return seq === undefined ? [] : [{ seq, message }];
+    })
+    .sort((one, other) => one.seq - other.seq);
+  const unplaced = published.filter((message) => message.seq === null && !found.has(message));
+  const unknown = hasMarkers ? Infinity : unplaced.length;
+  const holes = holesIn(placed, unknown + 1);
+  const bytesOf = (message: Published): number =>
+    message.size + Buffer.byteLength(subjectOf(message) ?? '');
+  const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...unplaced.map(bytesOf)]);
+  const entries = [
+    ...holes.map((hole): Placed => ({ ...hole, subject: null, bytes, message: null })),
+    ...placed.flatMap(({ seq, message }): Placed[] => {
+      const subject = subjectOf(message);
+      const { sentMs } = message;
+      return subject === null ? [] : [{ seq, subject, bytes: bytesOf(message), sentMs, message }];
+    }),
+  ];
+  entries.sort((one, other) => one.seq - other.seq);
+  return { entries, hasForeignSequences: holes.length > unknown };
 }
 
 /** Reports messages that are not where they belong. Returns the sequences of unanswered ones. */
@@ -149,14 +148,28 @@ function placeMessages(
   return found;
 }
 
-/** The highest sequences without a known message. At most `count` of them can have had one. */
-function holesIn(placed: readonly { readonly seq: number }[], count: number): number[] {
-  const holes: number[] = [];
-  for (let at = placed.length - 1; at > 0; at--) {
-    for (let seq = placed[at]!.seq - 1; seq > placed[at - 1]!.seq && holes.length < count; seq--)
-      holes.push(seq);
+/** Reports the wrong messages that the leader held, and that a limit has removed since. */
+function reportStrays({ watched }: Expectation, copies: readonly Copy[], report: Report): void {
+  for (const [seq, message] of watched.strays) {
+    if (copies.some(({ held }) => held.has(seq))) continue;
+    if (message === null) report('changed', EARLIER, seq);
+    else if (message.seq !== null && message.seq !== seq)
+      report('duplicated', EARLIER, seq, `message ${grouped(message.seq)} as ${grouped(seq)}`);
   }
-  return holes.reverse();
+}
+
+/** The highest sequences without a known message, at most `count`, each with its earliest time. */
+function holesIn(
+  placed: readonly { readonly seq: number; readonly message: Published }[],
+  count: number,
+): Pick<Placed, 'seq' | 'sentMs'>[] {
+  const holes = [];
+  for (let at = placed.length - 1; at > 0; at--) {
+    const before = placed[at - 1]!;
+    for (let seq = placed[at]!.seq - 1; seq > before.seq && holes.length < count; seq--)
+      holes.push({ seq, sentMs: before.message.sentMs });
+  }
+  return holes;
 }
 
 const TEXTS: Readonly<Record<DataSymptom, (count: number) => string>> = {
@@ -173,7 +186,7 @@ class Differences {
     string,
     { symptom: DataSymptom; server: string; seqs: number[]; example: string | undefined }
   >();
-  readonly #shortfalls: Difference[] = [];
+  readonly #unnamed: Difference[] = [];
   count = 0;
 
   readonly add: Report = (symptom, server, seq, example) => {
@@ -182,11 +195,10 @@ class Differences {
     getOrInsert(this.#found, `${symptom} ${server}`, first).seqs.push(seq);
   };
 
-  addShortfall(server: string, seen: Expectation['seen'], kept: number): void {
+  /** For messages whose sequences are not known. */
+  addUnnamed(difference: Difference): void {
     this.count++;
-    const before = `${counted(seen.messages, 'message')} up to ${grouped(seen.last)}`;
-    const text = `${server} holds ${grouped(kept)} of the ${before} that the mirror once had`;
-    this.#shortfalls.push({ symptom: 'lost', text });
+    this.#unnamed.push(difference);
   }
 
   list(): Difference[] {
@@ -195,9 +207,10 @@ class Differences {
       const shown = ranges.slice(0, RANGES_SHOWN).join(', ');
       const which = example === undefined ? shown : `the first is ${example}`;
       const more = example === undefined && ranges.length > RANGES_SHOWN ? ', …' : '';
-      return { symptom, text: `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}` };
+      const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}`;
+      return { symptom, amount: seqs.length, text };
     });
     const rank = ({ symptom }: Difference): number => DATA_SYMPTOMS.indexOf(symptom);
-    return [...listed, ...this.#shortfalls].sort((one, other) => rank(one) - rank(other));
+    return [...listed, ...this.#unnamed].sort((one, other) => rank(one) - rank(other));
   }
 }

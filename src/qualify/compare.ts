@@ -1,33 +1,24 @@
 /** Runs the same scenarios on two versions of nats-server, and through the upgrade between them. */
-import pLimit from 'p-limit';
-import { toErrorData } from '../base/errors.js';
 import { slotsOf } from '../base/member.js';
 import type { ServerSetup } from '../testbed/testbed.js';
-import { findingsOf, type Finding } from './findings.js';
+import { emptyCell, type Cell, type CellRun, type CellRunner } from './cells.js';
+import { subjectOf } from './findings.js';
 import { planExplicit, type StreamsPlan } from './plan.js';
-import { gapOf, runStreams, type StreamsRun } from './run.js';
+import type { StreamsRun } from './run.js';
 import type { StreamFault } from './schema.js';
+import { assess, hasFailed, type Assessment, type Outcome, type Pair } from './significance.js';
+import type { Rules } from './significance.js';
 
-export type RowResult =
-  'worse' | 'better' | 'fails on both' | 'holds on both' | 'fails' | 'holds' | 'undecided';
-
-/** The runs of one scenario on one setup. */
-export interface Cell {
-  readonly setup: ServerSetup;
-  held: number;
-  failed: number;
-  readonly findings: Finding[];
-  /** Why runs neither passed nor failed, one line for each. */
-  readonly gaps: string[];
-  /** The HTML report of its first failed run; null: there is none. */
-  report: string | null;
-}
+export type RowResult = Assessment['result'] | 'fails' | 'holds';
 
 export interface Row {
   readonly name: string;
-  /** The old version and the new one, or else the one way from either to the other. */
-  readonly cells: readonly [Cell, Cell] | readonly [Cell];
-  /** For a row with one cell: to the new version, or back to the old one. */
+  /**
+   * The old version and the new one. In a row with a `way`: the old version, restarted in place of
+   * each upgrade, and that way. The first of these runs only if the second has failed.
+   */
+  readonly cells: readonly [Cell, Cell];
+  /** To the new version, or back to the old one. */
   readonly way?: 'upgrade' | 'rollback';
   readonly planOf: (seed: number) => StreamsPlan;
 }
@@ -37,17 +28,13 @@ export interface ComparedScenario extends Pick<Row, 'name' | 'planOf'> {
   readonly isUpgraded: boolean;
 }
 
-export interface CompareOptions {
-  /** How often each scenario runs on each setup. */
-  readonly runs: number;
-  readonly clusters: number;
+export interface CompareOptions extends Pick<Rules, 'maxRuns'> {
+  /** Each scenario first runs with these on each setup. */
+  readonly seeds: readonly number[];
+  readonly runner: Pick<CellRunner, 'add'>;
   readonly signal: AbortSignal;
   /** Called with the first failed run of each cell. Returns the name of its report. */
   readonly onFailure: (row: Row, run: StreamsRun, setup: ServerSetup) => string | null;
-}
-
-export function emptyCell(setup: ServerSetup): Cell {
-  return { setup, held: 0, failed: 0, findings: [], gaps: [], report: null };
 }
 
 /** A scenario with the fault `upgrade` has a row for each direction. */
@@ -58,8 +45,13 @@ export function rowsOf(
   const cell = (binary: string, upgradeTo?: string): Cell =>
     emptyCell({ binary, upgradeTo, sealed });
   const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
-    { name: `${name}: upgrade`, way: 'upgrade', planOf, cells: [cell(old, next)] },
-    { name: `${name}: rollback`, way: 'rollback', planOf, cells: [cell(next, old)] },
+    { name: `${name}: upgrade`, way: 'upgrade', planOf, cells: [cell(old, old), cell(old, next)] },
+    {
+      name: `${name}: rollback`,
+      way: 'rollback',
+      planOf,
+      cells: [cell(old, old), cell(next, old)],
+    },
   ];
   return scenarios.flatMap(({ name, planOf, isUpgraded }) => {
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade'))
@@ -73,54 +65,66 @@ export function rowsOf(
 
 /** Fills the cells. Errors: usage, if both versions refuse a scenario. */
 export async function compare(rows: readonly Row[], options: CompareOptions): Promise<void> {
-  const { runs, clusters, onFailure } = options;
+  const { runner, maxRuns, onFailure } = options;
   const refused = new AbortController();
-  const refusing = new Set<Cell>();
   const signal = AbortSignal.any([options.signal, refused.signal]);
-  const runOnce = async (row: Row, cell: Cell, seed: number): Promise<void> => {
-    if (signal.aborted) return;
-    const run = await runStreams(row.planOf(seed), { setup: cell.setup, signal }).catch(
-      (error: unknown) => {
-        refusing.add(cell);
-        cell.gaps.push(toErrorData(error).message);
-        if (row.cells.length === 2 && row.cells.every((each) => refusing.has(each)))
-          refused.abort(error);
-        return null;
-      },
-    );
-    if (run === null || signal.aborted) return;
-    const findings = findingsOf(run.summary);
-    for (const finding of findings) cell.findings.push(finding);
-    if (run.summary.verdict === 'held') cell.held++;
-    else if (findings.length === 0) cell.gaps.push(gapOf(run.summary) ?? run.summary.verdict);
-    else if (++cell.failed === 1) cell.report = onFailure(row, run, cell.setup);
+  const fill = async (row: Row): Promise<void> => {
+    const { planOf, way, cells } = row;
+    const [old, next] = cells;
+    const add = (cell: Cell, seeds: readonly number[]): Promise<void> => {
+      // No command runs an upgrade to the same version again, so such a run is not kept.
+      const keep = (run: StreamsRun): string | null =>
+        way !== undefined && cell === old ? null : onFailure(row, run, cell.setup);
+      return runner.add(cell, { planOf, seeds, onFailure: keep }, signal);
+    };
+    let { seeds } = options;
+    if (way !== undefined) {
+      await add(next, seeds);
+      if (!next.runs.map(outcomeOf).some(hasFailed)) return;
+      await add(old, seeds);
+      seeds = assessRow(row, { rows: rows.length, maxRuns }).more;
+    }
+    while (seeds.length > 0 && !signal.aborted) {
+      await Promise.all([add(old, seeds), add(next, seeds)]);
+      if (old.refusal !== null && next.refusal !== null) refused.abort(next.refusal);
+      seeds = assessRow(row, { rows: rows.length, maxRuns }).more;
+    }
   };
-  const limit = pLimit(clusters);
-  const seeds = Array.from({ length: runs }, (_, at) => at + 1);
-  await Promise.all(
-    seeds.flatMap((seed) =>
-      rows.flatMap((row) => row.cells.map((cell) => limit(runOnce, row, cell, seed))),
-    ),
-  );
+  await Promise.all(rows.map(fill));
   refused.signal.throwIfAborted();
 }
 
-/** A symptom that a stream shows only on the new version is worse, whatever fails on both. */
-export function resultOf({ cells }: Pick<Row, 'cells'>, runs: number): RowResult {
-  if (cells.some(({ held, failed }) => failed === 0 && held < runs)) return 'undecided';
-  const [old, next] = cells;
-  if (next === undefined) return old.failed > 0 ? 'fails' : 'holds';
-  const isKnown = ({ stream, symptom }: Finding): boolean =>
-    old.findings.some((finding) => finding.stream === stream && finding.symptom === symptom);
-  if (!next.findings.every(isKnown)) return 'worse';
-  if (next.failed > 0) return 'fails on both';
-  return old.failed > 0 ? 'better' : 'holds on both';
+export function assessRow(
+  { cells: [old, next], way }: Pick<Row, 'cells' | 'way'>,
+  rules: Rules,
+): Omit<Assessment, 'result'> & { readonly result: RowResult } {
+  const outcomes = next.runs.map(outcomeOf);
+  if (way !== undefined && !outcomes.some(hasFailed)) {
+    const holds = outcomes.length > 0 && !outcomes.some(({ hasGap }) => hasGap);
+    return { result: holds ? 'holds' : 'undecided', suspect: null, more: [] };
+  }
+  const pairs = old.runs.flatMap((run, at): Pair[] =>
+    outcomes[at] === undefined ? [] : [[outcomeOf(run), outcomes[at]]],
+  );
+  const assessment = assess(pairs, rules);
+  return way !== undefined && assessment.result === 'worse'
+    ? { ...assessment, result: 'fails' }
+    : assessment;
+}
+
+export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {
+  const amounts = new Map<string, number>();
+  for (const finding of findings) {
+    const key = `${finding.symptom} on ${subjectOf(finding)}`;
+    amounts.set(key, (amounts.get(key) ?? 0) + finding.amount);
+  }
+  return { seed, amounts, hasGap: gap !== null };
 }
 
 /** The same streams, with one server after the other upgraded in place of the faults. */
-function withRollingUpgrade({ scenario, servers }: StreamsPlan): StreamsPlan {
-  const faults = slotsOf(servers).map((slot, at): StreamFault => {
+function withRollingUpgrade(plan: StreamsPlan): StreamsPlan {
+  const faults = slotsOf(plan.servers).map((slot, at): StreamFault => {
     return { id: slot, upgrade: slot, ...(at === 0 ? { at: '2s' } : { after: `r${at}` }) };
   });
-  return planExplicit({ ...scenario, faults }, true);
+  return { ...planExplicit({ ...plan.scenario, faults }, true), streams: plan.streams };
 }

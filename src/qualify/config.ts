@@ -29,14 +29,38 @@ const UNCHECKED: Readonly<Record<string, string>> = {
 const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'max_msg_size'];
 /** After a change of these, earlier messages could not be recognised. */
 const FIXED = ['name', 'subjects', 'subject_transform', 'mirror'];
+const SAVE = 'save the output of nats stream info NAME --json';
+/** Deeper than any key of a configuration. */
+const DEPTH_MAX = 16;
+/** The largest 64-bit integer reads as 2^63, which servers refuse. This is the number before it. */
+const INT64_MAX = 2 ** 63 - 1_024;
+
+/** What an `info` file says of the user's stream, beyond the configuration that is tested. */
+export interface Described {
+  readonly consumers: number;
+  readonly retention: string;
+}
 
 /** Errors: usage. */
-export function configOf(
+export function readStream(
   where: string,
   { info, config }: StreamText,
   readFile: ReadFile,
-): StreamConfig {
-  const read = info === undefined ? {} : fromInfo(`${where}.info`, info, readFile);
+): { config: StreamConfig; described: Described } {
+  const file = info === undefined ? {} : readInfo(`${where}.info`, info, readFile);
+  const read = objectOf(file['config']);
+  const consumers = numberOf(objectOf(file['state'])['consumer_count']);
+  const described = { consumers, retention: textOf(read['retention']) || 'limits' };
+  return { config: configOf(where, read, config), described };
+}
+
+/** A configuration as it is sent. */
+export function forServer(config: StreamConfig): StreamConfig {
+  const limits = Object.keys(config).filter((key) => config[key] === 2 ** 63);
+  return { ...config, ...Object.fromEntries(limits.map((key) => [key, INT64_MAX])) };
+}
+
+function configOf(where: string, read: Json, config: Json | undefined): StreamConfig {
   const merged = withoutKeys({ ...read, ...config }, (_, value) => value === null);
   const { name, mirror } = merged;
   if (typeof name !== 'string' || !isStreamName(name))
@@ -85,6 +109,15 @@ export function filled(pattern: string, token: string): string {
   return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, token);
 }
 
+export function isInMemory(config: Json): boolean {
+  return config['storage'] === 'memory';
+}
+
+/** Whether the server acknowledges a message before it writes it. */
+export function writesLate(config: Json): boolean {
+  return config['persist_mode'] === 'async';
+}
+
 export function replicasOf(config: Json): number {
   return Math.max(1, numberOf(config['num_replicas']));
 }
@@ -100,12 +133,13 @@ export function factsOfConfig(config: StreamConfig): StreamFacts {
   return streamFacts({ config, state, created: new Date(0).toISOString() });
 }
 
-/** Whether both configurations remove and refuse the same messages. */
-export function hasSameLimits(one: Json, other: Json): boolean {
+/** Whether both configurations have the same description, and remove and refuse the same messages. */
+export function hasSameSettings(one: Json, other: Json): boolean {
   const limitsOf = (config: Json): string =>
     [
       ...LIMITS.map((key) => Math.max(0, numberOf(config[key]))),
       config['discard'] === 'new',
+      textOf(config['description']),
     ].join();
   return limitsOf(one) === limitsOf(other);
 }
@@ -139,15 +173,26 @@ export function ignoredKey(sent: Json, answer: Json): string | undefined {
 }
 
 /** Reads the output of `nats stream info --json`, or a configuration alone. */
-function fromInfo(where: string, path: string, readFile: ReadFile): Json {
+function readInfo(where: string, path: string, readFile: ReadFile): Json {
   const parsed = parseNamed({ path: shownPath(path), text: readText(where, path, readFile) });
   const config = objectOf(objectOf(parsed)['config'] ?? parsed);
   const isConsumer = 'ack_policy' in config || 'durable_name' in config;
   if (isConsumer || typeof config['name'] !== 'string') {
     const what = isConsumer ? 'a consumer, not a stream' : 'no stream';
-    const advice = 'save the output of nats stream info NAME --json';
-    throw ruleError(where, `${shownPath(path)} describes ${what}; ${advice}`);
+    throw ruleError(where, `${shownPath(path)} describes ${what}; ${SAVE}`);
   }
+  if (isDeeperThan(DEPTH_MAX, config))
+    throw ruleError(where, `${shownPath(path)} is nested more than ${DEPTH_MAX} deep; ${SAVE}`);
+  return { config: withoutCluster(config), state: objectOf(parsed)['state'] };
+}
+
+function isDeeperThan(depth: number, value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return depth === 0 || Object.values(value).some((inner) => isDeeperThan(depth - 1, inner));
+}
+
+/** Leaves out what belongs to the user's cluster. */
+function withoutCluster(config: Json): Json {
   const { mirror, metadata } = config;
   return {
     ...withoutKeys(config, (key) => key === 'placement'),

@@ -89,13 +89,15 @@ export class TestedConsumer {
       for (const [at, seq] of owed.entries()) {
         if (seq > stored) stored = (await admin.messageFrom(this.stream, seq))?.seq ?? Infinity;
         if (seq !== stored) continue;
-        const lacks = `${counted(owed.length - at, 'message')}, from ${grouped(seq)}`;
+        const amount = owed.length - at;
+        const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;
         if (performance.now() - (this.#idleSinceMs ?? Infinity) > FINAL_AFTER_MS)
           return {
             symptom: 'skipped',
+            amount,
             text: `${title} has no work left, and never delivered ${lacks}`,
           };
-        return { symptom: 'undelivered', text: `${title} has not delivered ${lacks}` };
+        return { symptom: 'undelivered', amount, text: `${title} has not delivered ${lacks}` };
       }
       return null;
     } catch (error) {

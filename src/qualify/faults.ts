@@ -38,6 +38,10 @@ export interface FaultOutcome {
   readonly on?: string;
   /** The streams of which that server held a copy, by its role. */
   roles: Record<string, 'leader' | 'follower'>;
+  /** For `consumerStepDown`: its consumer, unless it acts on all. */
+  readonly consumer?: string;
+  /** The streams that it met: those with a copy where it struck, or those that it changed. */
+  met: readonly string[];
   reason: string | null;
   /** An update whose streams had these values already. */
   changedNothing?: boolean;
@@ -60,6 +64,10 @@ interface Progress extends Followed {
   readonly outcome: FaultOutcome;
   /** The streams that have taken its update. */
   readonly updated: Set<string>;
+  /** Those that had other values before. */
+  readonly changed: Set<string>;
+  /** By stream: the servers with a copy just before the latest attempt. */
+  holders: ReadonlyMap<string, readonly string[]>;
   /** By server: its roles just before the latest attempt. */
   roles: ReadonlyMap<string, FaultOutcome['roles']>;
 }
@@ -144,6 +152,7 @@ export class FaultSchedule {
       if (!isUrgent) await monitor.refresh();
       isUrgent = false;
       progress.roles = this.#currentRoles();
+      progress.holders = this.#currentHolders();
     };
     try {
       if (await this.#injector.injectWhenPossible(fault, { withinMs: TARGET_WAIT_MS, look }))
@@ -184,6 +193,43 @@ export class FaultSchedule {
     return roles;
   }
 
+  /** A server that has just started may not list its copies yet. */
+  #currentHolders(): Progress['holders'] {
+    const { bed, monitor, streams } = this.#options;
+    const all = bed.servers.servers.map(({ name }) => name);
+    return new Map(
+      [...streams].map(([name, { config }]) => [
+        name,
+        replicasOf(config) === all.length ? all : monitor.holdersOf(name),
+      ]),
+    );
+  }
+
+  #metBy(
+    { fault, holders, changed }: Progress,
+    { slot, links }: Omit<FaultEvent, 'atMs'>,
+  ): string[] {
+    const { bed, streams } = this.#options;
+    const { action } = fault;
+    const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
+    if (action.kind === 'update') return [...changed];
+    if (action.kind === 'stepDown') return fault.streams.filter(isReplicated);
+    if (action.kind === 'consumerStepDown') {
+      const isMeant = ({ name }: { name: string }): boolean => name === (action.consumer ?? name);
+      return fault.streams.filter(
+        (name) => isReplicated(name) && streams.get(name)!.consumers.some(isMeant),
+      );
+    }
+    const names = [...streams.keys()];
+    if (action.kind === 'killAll' || action.kind === 'metaStepDown') return names;
+    const slots = links === undefined ? [slot!] : [...links.outvoted, ...links.hindered];
+    // Some shapes cut links and leave every server with a majority.
+    if (slots.length === 0) return names.filter(isReplicated);
+    return names.filter((name) =>
+      slots.some((each) => holders.get(name)!.includes(bed.serverOf(each))),
+    );
+  }
+
   #record(event: ClusterEvent): void {
     const { bed, monitor, onError } = this.#options;
     if (event.kind === 'fault') this.#recordFault(event);
@@ -192,6 +238,7 @@ export class FaultSchedule {
     const server = bed.serverOf(event.slot);
     monitor.erased(server, 'memory');
     const { kind } = this.#progress.get(event.by!)!.outcome;
+    if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
     if (factsOf(kind).losesDisk === true) monitor.erased(server, 'file');
   }
 
@@ -208,17 +255,21 @@ export class FaultSchedule {
       return;
     }
     Object.assign(progress, { status: state, decidedMs: atMs });
-    if (state === 'installed') progress.atMs = atMs;
+    if (state === 'installed') {
+      progress.atMs = atMs;
+      outcome.met = this.#metBy(progress, event);
+    }
     if (links !== undefined) outcome.links = links.text;
     const roles = progress.roles.get(server ?? '') ?? {};
     Object.assign(outcome, { status: state, atMs: Math.round(atMs), server, roles, reason });
   }
 
   /** Updates the streams that have not taken the changes yet. True: all have now. */
-  async #update({ fault, outcome, updated }: Progress, changes: Json): Promise<boolean> {
+  async #update({ fault, outcome, updated, changed }: Progress, changes: Json): Promise<boolean> {
     const { plan, streams, onError } = this.#options;
     const own = fault.streams.map((name) => streams.get(name)!);
-    outcome.changedNothing ??= own.every((stream) => stream.has(changes));
+    for (const stream of own) if (!stream.has(changes)) changed.add(stream.name);
+    outcome.changedNothing = changed.size === 0;
     const refused = (error: unknown): string => {
       const { message } = toErrorData(error);
       const { where } = fault;
@@ -237,15 +288,18 @@ export class FaultSchedule {
   }
 }
 
-function subjectOf({ action, streams }: StreamFaultPlan): Pick<FaultOutcome, 'on'> {
-  if (action.kind === 'consumerStepDown') return { on: action.consumer ?? 'consumers' };
+function subjectOf({ action, streams }: StreamFaultPlan): Pick<FaultOutcome, 'on' | 'consumer'> {
+  if (action.kind === 'consumerStepDown') {
+    const { consumer } = action;
+    return consumer === null ? { on: 'consumers' } : { on: consumer, consumer };
+  }
   if (action.kind !== 'update') return {};
   return { on: streams.length > 2 ? counted(streams.length, 'stream') : listed(streams) };
 }
 
 function progressOf(fault: StreamFaultPlan): Progress {
   const { id, action } = fault;
-  const unknown = { atMs: null, server: null, roles: {}, reason: null };
+  const unknown = { atMs: null, server: null, roles: {}, met: [], reason: null };
   return {
     fault,
     outcome: { id, kind: action.kind, status: 'uncovered', ...unknown, ...subjectOf(fault) },
@@ -254,6 +308,8 @@ function progressOf(fault: StreamFaultPlan): Progress {
     overMs: null,
     decidedMs: null,
     updated: new Set(),
+    changed: new Set(),
+    holders: new Map(),
     roles: new Map(),
   };
 }

@@ -1,29 +1,31 @@
 /** What a run shows against the servers, in a form that can be recognised in another run. */
-import type { Symptom } from './judge.js';
+import type { SymptomResult } from './judge.js';
 import type { StreamsSummary } from './run.js';
 
-export interface Finding {
-  readonly verdict: 'violated' | 'stalled';
-  readonly symptom: Symptom;
+export interface Finding extends SymptomResult {
   /** The kind of stream, such as `mirror, 1 replica, max_msg_size`, or `server`. */
   readonly traits: string;
   /** Null: it concerns a server. */
   readonly stream: string | null;
-  readonly text: string;
 }
 
+/** Every symptom of every stream. The gravest one of a stream comes first. */
 export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
+  const crash = { verdict: 'violated', symptom: 'crashed', traits: 'server', amount: 1 } as const;
   const crashes = reasons
     .filter(({ verdict }) => verdict === 'violated')
-    .map(({ text }): Finding => {
-      return { verdict: 'violated', symptom: 'crashed', traits: 'server', stream: null, text };
-    });
-  const ofStreams = streams.flatMap(({ name, verdict, symptom, traits, reasons: [text = ''] }) =>
-    symptom !== null && (verdict === 'violated' || verdict === 'stalled')
-      ? [{ verdict, symptom, traits, stream: name, text }]
-      : [],
+    .map(({ text }): Finding => ({ ...crash, stream: null, consumer: null, text }));
+  const ofStreams = streams.flatMap(({ name, traits, symptom: gravest, symptoms }) =>
+    symptoms
+      .map((each): Finding => ({ ...each, traits, stream: name }))
+      .sort((one, other) => Number(other.symptom === gravest) - Number(one.symptom === gravest)),
   );
   return [...crashes, ...ofStreams];
+}
+
+/** What a finding concerns: `ORDERS`, `books of ORDERS` or `a server`. */
+export function subjectOf({ stream, consumer }: Pick<Finding, 'stream' | 'consumer'>): string {
+  return consumer === null ? (stream ?? 'a server') : `${consumer} of ${stream!}`;
 }
 
 /** Findings with the same label form a group. */

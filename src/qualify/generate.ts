@@ -6,7 +6,7 @@
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
-import { replicasOf, type StreamConfig } from './config.js';
+import { isInMemory, originOf, replicasOf, writesLate, type StreamConfig } from './config.js';
 import type { ExplicitScenario } from './plan.js';
 import type { StreamFault } from './schema.js';
 
@@ -44,8 +44,6 @@ interface Cluster {
   readonly names: readonly string[];
   /** Streams that have several replicas from start to end. */
   readonly replicated: readonly string[];
-  /** Those of them that have consumers. */
-  readonly consumed?: readonly string[];
   /** Streams whose number of replicas may change. */
   readonly scalable: readonly string[];
 }
@@ -91,7 +89,7 @@ export function generateScenario(seed: number): ExplicitScenario {
   const names = drafts.map(({ name }) => name);
   const scalable = servers === 1 ? [] : someOf(prng, names);
   const replicated = replicatedIn(drafts).filter((name) => !scalable.includes(name));
-  const faults = faultsOf({ prng, servers, names, replicated, scalable }, true);
+  const faults = faultsOf({ prng, servers, names, replicated, scalable });
   // A stream in memory survives only as long as most of its replicas do.
   const crashes = faults.filter((fault) => 'restartAfter' in fault);
   const survives = (name: string): boolean =>
@@ -107,7 +105,10 @@ export function generateScenario(seed: number): ExplicitScenario {
   return { version: 1, name, seed, servers, duration: '10s', streams, faults };
 }
 
-/** Faults for a user's streams. They leave the configurations as they are. */
+/**
+ * Faults for a user's streams. Any three seeds in a row have every kind that applies. Each run has
+ * an update that changes no behaviour, and streams that are scaled return to their size.
+ */
 export function generateFaults(
   seed: number,
   servers: number,
@@ -117,10 +118,64 @@ export function generateFaults(
   const prng = createPrng(seed).fork('faults of streams');
   const names = configs.map(({ name }) => name);
   const replicated = replicatedIn(configs);
+  const cluster = { prng, servers, names, replicated, scalable: [] };
   const consumed = streams.flatMap(({ config: { name }, consumers = [] }) =>
     consumers.length > 0 && replicated.includes(name) ? name : [],
   );
-  return faultsOf({ prng, servers, names, replicated, consumed, scalable: [] }, false);
+  const at = (): StreamFault => ({ at: `${prng.between('at', BEGINS_MS.min, BEGINS_MS.max)}ms` });
+  // Servers place streams at random, so only a role is sure to meet one.
+  const aimed = (): StreamFault => ({ ...at(), stream: prng.pick('stream', names) });
+  const crash = (kind: StreamFault): StreamFault => ({
+    ...kind,
+    ...aimed(),
+    restartAfter: lasting(cluster),
+  });
+  // A stream in memory survives one crash at a time, if it has several replicas.
+  const isVolatile = configs.some((config) => isInMemory(config) || writesLate(config));
+  const hands: readonly (() => (StreamFault | false)[])[] = [
+    () => [
+      crash({ stop: 'leader', lameDuck: true }),
+      { reload: 'leader', ...aimed() },
+      servers > 1 && { metaStepDown: true, ...at() },
+      ...scalings(configs, cluster, at()),
+    ],
+    () => [
+      crash({ kill: 'leader' }),
+      servers > 1 && { partition: 'isolate:leader', ...aimed(), for: lasting(cluster) },
+      consumed.length > 0 && { consumerStepDown: true, stream: consumed, ...at() },
+    ],
+    () => [
+      crash({ stop: 'leader' }),
+      !isVolatile && { killAll: true, ...at(), restartAfter: lasting(cluster) },
+      { freeze: 'leader', ...aimed(), for: lasting(cluster) },
+      replicated.length > 0 && { stepDown: 'leader', stream: replicated, ...at() },
+    ],
+  ];
+  const update = { description: `updated by lockstep with seed ${seed}` };
+  return [
+    { update, at: `${BEGINS_MS.min}ms` },
+    ...hands[seed % hands.length]!(),
+    !isVolatile && { ...prng.pick('further', [...CRASHES, freeze])(cluster), ...at() },
+  ].filter((fault) => fault !== false);
+}
+
+/** One stream gets another number of replicas for a while. Mirrors have a recipe of their own. */
+function scalings(
+  configs: readonly StreamConfig[],
+  { prng, servers }: Cluster,
+  trigger: StreamFault,
+): StreamFault[] {
+  const scalable = configs.filter(
+    (config) => originOf(config) === null && !isInMemory(config) && !writesLate(config),
+  );
+  if (servers === 1 || scalable.length === 0) return [];
+  const config = prng.pick('scaled', scalable);
+  const [stream, replicas] = [config.name, replicasOf(config)];
+  const delay = `${prng.between('scaled for', LASTS_MS.min, LASTS_MS.max)}ms`;
+  return [
+    { id: 'scale', update: { num_replicas: replicas === 1 ? 3 : 1 }, stream, ...trigger },
+    { update: { num_replicas: replicas }, stream, after: 'scale', delay },
+  ];
 }
 
 function generateConfig(prng: Prng, at: number, servers: number): StreamConfig {
@@ -141,17 +196,15 @@ function limitsOf(prng: Prng): Json {
   return prng.chance('unlimited', 1, 4) ? {} : prng.pick('limit', LIMITS)(prng);
 }
 
-function faultsOf(cluster: Cluster, changesLimits: boolean): StreamFault[] {
-  const { prng, servers, replicated, consumed = [], scalable } = cluster;
+function faultsOf(cluster: Cluster): StreamFault[] {
+  const { prng, servers, replicated, scalable } = cluster;
   const generators = [
     ...CRASHES,
     freeze,
     ...(servers === 1 ? [] : [partition, (): StreamFault => ({ metaStepDown: true })]),
     ...(replicated.length === 0 ? [] : [stepDown]),
-    ...(consumed.length === 0
-      ? []
-      : [(): StreamFault => ({ consumerStepDown: true, stream: someOf(prng, consumed) })]),
-    ...(changesLimits ? [changeLimits, changeLimits] : []),
+    changeLimits,
+    changeLimits,
     ...(scalable.length === 0 ? [] : [scale, scale, scale]),
   ];
   const times = Array.from({ length: prng.between('faults', FAULTS.min, FAULTS.max) }, () =>

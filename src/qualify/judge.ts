@@ -1,24 +1,42 @@
 /** The end of a run: lets each stream recover, reads all its replicas and gives its verdict. */
+import { getOrInsert, sumOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
+import { numberOf } from '../base/json.js';
 import { toleratedOf } from '../base/membership.js';
 import { counted } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
-import { messagesOf, subjectOf } from '../nats/jetstream/batches.js';
+import { messagesOf } from '../nats/jetstream/batches.js';
 import { batchesOf, openConsumerReader } from '../nats/jetstream/stream-reader.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
-import { headerOf } from '../verify/record-compare.js';
-import { checkCopies, type Checked, type Copy, type DataSymptom } from './check.js';
+import { checkCopies, type Checked, type DataSymptom } from './check.js';
+import { isInMemory, writesLate } from './config.js';
 import type { ConsumerResult } from './consumer.js';
 import type { Published } from './ledger.js';
+import type { Copy } from './losses.js';
 import { Recovery, type Obstacle, type ProgressSymptom, type RecoveryOptions } from './recovery.js';
 import type { TestedStream } from './stream.js';
 
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
 const CONFIRM_AFTER_MS = 5_000;
 
+/** A short `max_age` may empty a stream before it is read. It then gets new messages. */
+const READINGS_MAX = 3;
+
 export type Symptom = DataSymptom | ProgressSymptom | 'crashed';
+
+/** One symptom of a stream, or of one of its consumers. */
+export interface SymptomResult {
+  readonly symptom: Symptom;
+  readonly verdict: 'violated' | 'stalled';
+  /** Null: it concerns the stream itself. */
+  readonly consumer: string | null;
+  /** Messages, summed over the copies. For `behind` and `outdated`: replicas. Otherwise 1. */
+  readonly amount: number;
+  /** The first of its reasons. */
+  readonly text: string;
+}
 
 export interface StreamResult {
   readonly name: string;
@@ -26,8 +44,9 @@ export interface StreamResult {
   readonly origin: string | null;
   readonly traits: string;
   readonly verdict: Verdict;
-  /** Null: nothing speaks against the servers. */
+  /** The gravest of `symptoms`; null: nothing speaks against the servers. */
   readonly symptom: Symptom | null;
+  readonly symptoms: readonly SymptomResult[];
   readonly reasons: readonly string[];
   /** Counts of the published messages that the stream selects. */
   readonly acknowledged: number;
@@ -37,6 +56,8 @@ export interface StreamResult {
   /** Counts of messages, summed over these copies. */
   readonly matched: number;
   readonly removedByLimits: number;
+  /** Those of them that a mirror may never have got, because its origin removed them first. */
+  readonly removedByOrigin: number;
   readonly consumers: readonly ConsumerResult[];
 }
 
@@ -44,11 +65,9 @@ export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
 }
 
-interface Reason {
-  readonly verdict: Verdict;
-  readonly symptom: Symptom | null;
-  readonly text: string;
-}
+type Reason =
+  | SymptomResult
+  | { readonly verdict: 'inconclusive'; readonly symptom: null; readonly text: string };
 
 /** Checks copies that were read, with the limits as they apply at the time of the call. */
 type Check = () => Checked;
@@ -65,27 +84,46 @@ export async function judgeStreams(
   streams: readonly TestedStream[],
   options: JudgeOptions,
 ): Promise<StreamResult[]> {
-  const judges = streams.map((stream) => new StreamJudge(stream, options));
-  const families = judges
-    .filter(({ stream }) => stream.origin === null)
+  const families = streams
+    .filter(({ origin }) => origin === null)
     .map(async (origin) => {
-      const mirrors = judges.filter(({ stream }) => stream.origin === origin.stream);
-      // The last messages have to arrive after no limit refuses them.
-      await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
-      const { result, check } = await origin.judge(null);
-      const judged = mirrors.map(async (mirror) =>
-        result.verdict === 'held' ? (await mirror.judge(check)).result : mirror.unjudged(),
-      );
-      return [result, ...(await Promise.all(judged))];
+      const mirrors = streams.filter((stream) => stream.origin === origin);
+      for (let reading = 1; ; reading++) {
+        const results = await judgeFamily(origin, mirrors, options);
+        const isEmpty = results.some(({ servers, matched }) => servers.length > 0 && matched === 0);
+        const hasFinding = results.some(({ symptom }) => symptom !== null);
+        const isShortLived = [origin, ...mirrors].some(
+          ({ config }) => numberOf(config['max_age']) > 0,
+        );
+        if (hasFinding || !isEmpty || !isShortLived || reading === READINGS_MAX) return results;
+      }
     });
   return (await Promise.all(families)).flat();
+}
+
+async function judgeFamily(
+  stream: TestedStream,
+  mirrorStreams: readonly TestedStream[],
+  options: JudgeOptions,
+): Promise<StreamResult[]> {
+  const origin = new StreamJudge(stream, options);
+  const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
+  // The last messages have to arrive after no limit refuses them.
+  await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
+  const { result, check } = await origin.judge(null);
+  const judged = mirrors.map(async (mirror) =>
+    result.verdict === 'held' ? (await mirror.judge(check)).result : mirror.unjudged(),
+  );
+  return [result, ...(await Promise.all(judged))];
 }
 
 class StreamJudge {
   readonly stream: TestedStream;
   readonly #options: JudgeOptions;
   readonly #recovery: Recovery;
-  #obstacle: Obstacle | null = null;
+  readonly #obstacles: Obstacle[] = [];
+  /** False: an obstacle makes the further steps of its recovery pointless. */
+  #isOpen = true;
 
   constructor(stream: TestedStream, options: JudgeOptions) {
     this.stream = stream;
@@ -94,14 +132,14 @@ class StreamJudge {
   }
 
   async lift(): Promise<void> {
-    this.#obstacle = await this.#recovery.lift();
+    this.#isOpen = this.#passed(await this.#recovery.lift());
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async judge(origin: Check | null): Promise<{ result: StreamResult; check: Check }> {
     const { signal } = this.#options;
-    if (origin === null) this.#obstacle ??= await this.#recovery.mark();
-    this.#obstacle ??= await this.#recovery.catchUp();
+    if (origin === null) await this.#publish();
+    if (this.#isOpen) this.#passed(await this.#recovery.catchUp());
     let reading = await this.#read(origin);
     if (reading.checked.differences.length + reading.failures.length > 0) {
       await passes(CONFIRM_AFTER_MS, signal);
@@ -109,7 +147,9 @@ class StreamJudge {
     }
     refuseIfEnded(signal);
     const { check, checked, copies } = reading;
-    if (copies[0] !== undefined) this.#obstacle ??= await this.#recovery.deliver(copies[0].held);
+    const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
+    if (this.#isOpen && fullest !== undefined)
+      this.#obstacles.push(...(await this.#recovery.deliver(fullest.held)));
     const reasons = this.#unlessErased(this.#reasonsOf(reading));
     const evidence = [
       { ...checked.evidence, violations: 0 },
@@ -125,17 +165,34 @@ class StreamJudge {
     return this.#result('inconclusive', [undecided(text)], null);
   }
 
+  async #publish(): Promise<void> {
+    this.#isOpen &&= this.#passed(await this.#recovery.open());
+    if (!this.#isOpen) return;
+    this.#passed(await this.#recovery.load());
+    this.#isOpen = this.#passed(await this.#recovery.mark());
+  }
+
+  /** Records the obstacle of a step. True: there was none. */
+  #passed(obstacle: Obstacle | null): boolean {
+    if (obstacle !== null) this.#obstacles.push(obstacle);
+    return obstacle === null;
+  }
+
   #reasonsOf({ checked, failures }: Reading): Reason[] {
     const { monitor } = this.#options;
-    const reasons: Reason[] = checked.differences.map((each) => ({ verdict: 'violated', ...each }));
-    const obstacle = this.#obstacle;
-    if (obstacle !== null && !monitor.answersEverywhere)
-      reasons.push(undecided(`${obstacle.text}, and a server does not answer at all`));
-    else if (obstacle !== null)
-      reasons.push({
-        verdict: ['vanished', 'skipped'].includes(obstacle.symptom) ? 'violated' : 'stalled',
-        ...obstacle,
-      });
+    const reasons = [
+      ...checked.differences.map((each): Reason => ({
+        ...each,
+        verdict: 'violated',
+        consumer: null,
+      })),
+      ...this.#obstacles.map(({ symptom, text, amount = 1, consumer = null }): Reason => {
+        if (!monitor.answersEverywhere)
+          return undecided(`${text}, and a server does not answer at all`);
+        const verdict = ['vanished', 'skipped'].includes(symptom) ? 'violated' : 'stalled';
+        return { symptom, verdict, consumer, amount, text };
+      }),
+    ];
     const doubts = reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : [];
     return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
   }
@@ -147,25 +204,31 @@ class StreamJudge {
     const idle = this.stream.consumers.find(({ result }) => result.delivered === 0);
     if (idle !== undefined) return [`its limits left no message for its consumer ${idle.name}`];
     if (origin !== null) return [];
-    if (!publisher.hasLoadStored)
+    if (publisher.loadStoredMs === null)
       return [`it acknowledged no message of the load: ${publisher.lastError}`];
+    const never = publisher.neverAccepted.map(
+      ([size, reason]) => `it acknowledged no message of ${counted(size, 'byte')}: ${reason}`,
+    );
+    if (never.length > 0) return never;
     return hasForeignSequences ? ['it has used sequences that no published message explains'] : [];
   }
 
   /** Nothing is promised of a stream after a majority of its copies was erased. */
   #unlessErased(reasons: Reason[]): Reason[] {
     const { config, fewestReplicas } = this.stream;
-    const storage = config['storage'] === 'memory' ? 'memory' : 'file';
+    const storage = isInMemory(config) ? 'memory' : writesLate(config) ? 'buffer' : 'file';
     const erased = this.#options.monitor.erasedAtOnce(this.stream.name, storage);
     if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;
-    const why = `${counted(erased, 'server')} with a copy lost all ${storage} storage at once`;
+    const what =
+      storage === 'buffer' ? 'writes that persist_mode: async delays' : `${storage} storage`;
+    const why = `${counted(erased, 'server')} with a copy lost all ${what} at once`;
     const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive`;
     return [text, ...reasons.map((reason) => reason.text)].map(undecided);
   }
 
   async #read(origin: Check | null): Promise<Reading> {
     const { monitor } = this.#options;
-    const { name, ledger, subjectOf } = this.stream;
+    const { name, ledger, subjectOf, watch: watched } = this.stream;
     const copies: Copy[] = [];
     const failures: string[] = [];
     for (const server of this.#recovery.servers ?? monitor.copiesOf(name).keys()) {
@@ -181,7 +244,7 @@ class StreamJudge {
         published: ledger.messages,
         subjectOf,
         periods,
-        seen: monitor.fullest(name),
+        watched,
       };
       return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
     };
@@ -191,7 +254,7 @@ class StreamJudge {
   /** Errors: timeout, originRefused. */
   async #copyOn(server: string): Promise<Copy> {
     const { access, monitor } = this.#options;
-    const { name: stream, ledger } = this.stream;
+    const { name: stream, identify } = this.stream;
     const last = monitor.copiesOf(stream).get(server)?.last;
     if (last === undefined) throw new Error('it does not report its copy');
     const held = new Map<number, Published | null>();
@@ -200,11 +263,8 @@ class StreamJudge {
       ? []
       : batchesOf(await openConsumerReader(access, request))) {
       for (const stored of messagesOf(batch)) {
-        // The server itself writes a marker for a subject whose last message expired.
-        if (headerOf(stored.headers, 'Nats-Marker-Reason') !== null) continue;
-        const message = ledger.identify(stored.payload);
-        const isSame = message !== null && this.stream.subjectOf(message) === subjectOf(stored);
-        held.set(stored.seq, isSame ? message : null);
+        const message = identify(stored);
+        if (message !== undefined) held.set(stored.seq, message);
       }
     }
     return { server, held, upTo: this.#requiredUpTo(last) };
@@ -234,15 +294,29 @@ class StreamJudge {
       traits,
       verdict,
       symptom: reasons.find((reason) => reason.verdict === verdict)?.symptom ?? null,
+      symptoms: symptomsOf(reasons),
       reasons: reasons.map(({ text }) => text),
       acknowledged,
       unacknowledged: selected.length - acknowledged,
       servers: reading?.copies.map(({ server }) => server) ?? [],
       matched: reading?.checked.matched ?? 0,
       removedByLimits: reading?.checked.removed ?? 0,
+      removedByOrigin: reading?.checked.overtaken ?? 0,
       consumers: this.stream.consumers.map(({ result }) => result),
     };
   }
+}
+
+/** Adds up the reasons that several copies give for the same symptom. */
+function symptomsOf(reasons: readonly Reason[]): SymptomResult[] {
+  const groups = new Map<string, SymptomResult[]>();
+  for (const reason of reasons) {
+    if (reason.symptom !== null)
+      getOrInsert(groups, `${reason.symptom} ${reason.consumer ?? ''}`, () => []).push(reason);
+  }
+  return [...groups.values()].map((group) => {
+    return { ...group[0]!, amount: sumOf(group, ({ amount }) => amount) };
+  });
 }
 
 function undecided(text: string): Reason {

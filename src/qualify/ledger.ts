@@ -16,6 +16,8 @@ export interface Published {
 
 export class Ledger {
   readonly messages: Published[] = [];
+  /** The sequences that acknowledgements have named. */
+  readonly acknowledged = new Set<number>();
   readonly #stream: number;
 
   /** @param stream  a number that no other ledger of the run has */
@@ -27,6 +29,11 @@ export class Ledger {
     const message = { id: this.messages.length, subject, size, sentMs, seq: null };
     this.messages.push(message);
     return message;
+  }
+
+  acknowledge(message: Published, seq: number): void {
+    message.seq = seq;
+    this.acknowledged.add(seq);
   }
 
   /** No two messages of a run have the same payload: `2.17 2.17 2.17…`. */

@@ -1,36 +1,40 @@
 /**
- * Which messages a stream's limits can have removed. It applies the rules of `verify` to each
- * configuration that the stream had during the run.
+ * When a stream's limits can have removed each message at the earliest. The times come from the
+ * ledger and from the configurations that the stream had during the run, never from a server.
  */
-import { maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
-import type { StoredMessage } from '../core/stream/types.js';
-import { discardsOld, expiryOf, roomFor, storedBytes } from '../verify/retention.js';
+import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
 
-const NS_PER_MS = 1_000_000n;
-const NO_HEADERS = new Uint8Array();
+/** The servers share lockstep's clock, which may be adjusted during a run. */
+const CLOCK_SLACK_MS = 250;
+/** Bytes that a store adds to a message without headers. Upstream: fileStoreMsgSize, memStoreMsgSize. */
+const RECORD_BYTES = { file: 30, memory: 16 };
 
-/** A configuration, and the time until which it may have been in force. */
+/** A configuration, and when it may have been in force, in milliseconds since 1970. */
 export interface LimitPeriod {
   readonly facts: StreamFacts;
-  /** Milliseconds since 1970. */
+  readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** A message under its sequence, with the subject that it has in this stream. */
+/** A sequence that holds a message, or may have held one. */
 export interface Entry {
   readonly seq: number;
-  readonly subject: string;
-  readonly size: number;
+  /** Its subject in this stream. Null: the message is unknown, so it counts on every subject. */
+  readonly subject: string | null;
+  /** Bytes of subject and payload. */
+  readonly bytes: number;
   readonly sentMs: number;
 }
 
-export interface Removable {
-  /** Sequences that can have been removed as the oldest of the stream. */
-  readonly asOldest: ReadonlySet<number>;
-  /** Sequences that can have been removed as the oldest of their subject. */
-  readonly fromSubject: ReadonlySet<number>;
+/** Milliseconds since 1970; infinite: no limit can have removed the message in this way. */
+export interface Removal {
+  /** As the oldest message of the stream. */
+  asOldestMs: number;
+  /** As the oldest message of its subject. */
+  fromSubjectMs: number;
 }
 
 export function removesMessages({ facts }: LimitPeriod): boolean {
@@ -41,49 +45,90 @@ export function writesMarkers({ facts }: LimitPeriod): boolean {
   return numberOf(facts.config['subject_delete_marker_ttl']) > 0;
 }
 
-/**
- * @param entries  in rising order of sequence
- * @param unknown  sequences of unanswered messages that no copy holds any more, in rising order.
- * Each counts as the largest message, on every subject.
- */
-export function removable(
-  periods: readonly LimitPeriod[],
+/** Returns one removal for each entry. @param entries  in rising order of sequence */
+export function removalsOf(periods: readonly LimitPeriod[], entries: readonly Entry[]): Removal[] {
+  const removals = entries.map(() => ({ asOldestMs: Infinity, fromSubjectMs: Infinity }));
+  // A message that was sent earlier than the one before it has waited, so it tells nothing.
+  const arrivalsMs = entries.map(({ sentMs }) => sentMs);
+  for (let at = arrivalsMs.length - 2; at >= 0; at--)
+    arrivalsMs[at] = Math.min(arrivalsMs[at]!, arrivalsMs[at + 1]!);
+  const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
+  for (const [nth, { facts, fromMs, untilMs }] of periods.entries()) {
+    const note = (way: keyof Removal, at: number, atMs: number): void => {
+      if (atMs <= untilMs)
+        removals[at]![way] = Math.min(removals[at]![way], Math.max(atMs, fromMs));
+    };
+    if (facts.maxAgeMs > 0) {
+      for (const [at, { sentMs }] of entries.entries())
+        note('asOldestMs', at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
+    }
+    for (const [at, by] of pushedFromStream(entries, facts, perSubject))
+      note('asOldestMs', at, arrivalsMs[by]!);
+    // Such a stream refuses the new message. Only an update can find a subject above the limit.
+    if (nth === 0 && facts.config['discard_new_per_subject'] === true) continue;
+    for (const [at, by] of pushedFromSubject(entries, keptPerSubject(facts)))
+      note('fromSubjectMs', at, arrivalsMs[by]!);
+  }
+  return removals;
+}
+
+/** The positions of a message and of the first one that can push it out. */
+type Push = readonly [at: number, by: number];
+
+function keptPerSubject({ maxPerSubject }: StreamFacts): number {
+  return maxPerSubject > 0 ? maxPerSubject : Infinity;
+}
+
+/** @param perSubject  further messages of a subject replace others, so they take no more room */
+function* pushedFromStream(
   entries: readonly Entry[],
-  unknown: readonly number[],
-  unknownSize: number,
-): Removable {
-  const asOldest = new Set<number>();
-  const fromSubject = new Set<number>();
-  const room = new Uint8Array(maxOf([unknownSize, ...entries.map(({ size }) => size)]));
-  const messageOf = ({ seq, subject, size, sentMs }: Entry): StoredMessage => ({
-    seq,
-    timestamp: BigInt(sentMs) * NS_PER_MS,
-    subject: Buffer.from(subject),
-    headers: NO_HEADERS,
-    payload: room.subarray(0, size),
-  });
-  for (const { facts, untilMs } of periods.filter(removesMessages)) {
-    const until = BigInt(untilMs) * NS_PER_MS;
-    const later = { messages: 0, bytes: 0, unknown: 0 };
-    const laterOnSubject = new Map<string, number>();
-    for (const entry of entries.toReversed()) {
-      const message = messageOf(entry);
-      if (entry.sentMs > untilMs) continue;
-      const bytes = storedBytes(message, facts);
-      while ((unknown.at(-1 - later.unknown) ?? 0) > entry.seq) {
-        later.unknown++;
-        later.messages++;
-        later.bytes += bytes - entry.size + unknownSize;
-      }
-      const isExpired = expiryOf(message, facts, until, true) !== null;
-      if (isExpired || roomFor(bytes, facts, later) === 0) asOldest.add(entry.seq);
-      const onSubject = laterOnSubject.get(entry.subject) ?? 0;
-      if (facts.maxPerSubject > 0 && onSubject + later.unknown >= facts.maxPerSubject)
-        fromSubject.add(entry.seq);
-      laterOnSubject.set(entry.subject, onSubject + 1);
-      later.messages++;
-      later.bytes += bytes;
+  facts: StreamFacts,
+  perSubject: number,
+): Generator<Push> {
+  if (!discardsOld(facts)) return;
+  const record = RECORD_BYTES[facts.config['storage'] === 'memory' ? 'memory' : 'file'];
+  const subjects = new Map<string | null, { messages: number; bytes: number; largest: number }>();
+  const total = { messages: 0, bytes: 0 };
+  const count = ({ subject, bytes }: Entry, step: 1 | -1): void => {
+    const own = getOrInsert(subjects, subject, () => ({ messages: 0, bytes: 0, largest: 0 }));
+    const kept = subject === null ? Infinity : perSubject;
+    const addToTotal = (sign: 1 | -1): void => {
+      const messages = Math.min(own.messages, kept);
+      total.messages += sign * messages;
+      total.bytes += sign * Math.min(own.bytes, messages * own.largest);
+    };
+    addToTotal(-1);
+    own.messages += step;
+    own.bytes += step * (bytes + record);
+    own.largest = Math.max(own.largest, bytes + record);
+    addToTotal(1);
+  };
+  const isOver = (): boolean =>
+    (facts.maxMessages > 0 && total.messages > facts.maxMessages) ||
+    (facts.maxBytes > 0 && total.bytes > facts.maxBytes);
+  let oldest = 0;
+  for (const [by, entry] of entries.entries()) {
+    count(entry, 1);
+    for (; isOver(); oldest++) {
+      count(entries[oldest]!, -1);
+      yield [oldest, by];
     }
   }
-  return { asOldest, fromSubject };
+}
+
+function* pushedFromSubject(entries: readonly Entry[], kept: number): Generator<Push> {
+  if (kept === Infinity) return;
+  /** By subject: how many messages it has got, and those that remain, each with its number. */
+  const subjects = new Map<string, { got: number; remaining: { at: number; nth: number }[] }>();
+  const occupied = new Set<string>();
+  for (const [by, { subject }] of entries.entries()) {
+    for (const name of subject === null ? occupied : [subject]) {
+      const own = getOrInsert(subjects, name, () => ({ got: 0, remaining: [] }));
+      own.got++;
+      if (subject !== null) own.remaining.push({ at: by, nth: own.got });
+      if (own.got - own.remaining[0]!.nth >= kept) yield [own.remaining.shift()!.at, by];
+      if (own.remaining.length === 0) occupied.delete(name);
+      else occupied.add(name);
+    }
+  }
 }

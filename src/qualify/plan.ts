@@ -19,13 +19,13 @@ import { matches } from '../verify/selection.js';
 import {
   checkChanges,
   checkConsumerLimits,
-  configOf,
   filled,
   originOf,
+  readStream,
   replicasOf,
   selectionOf,
 } from './config.js';
-import type { StreamConfig } from './config.js';
+import type { Described, StreamConfig } from './config.js';
 import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
 import { streamsScenarioSchema } from './schema.js';
@@ -33,6 +33,8 @@ import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
 
 const STREAMS_MAX = 200;
 const CONSUMERS_MAX = 10;
+const BLOCKS_MAX = 10;
+const UNDESCRIBED: Described = { consumers: 0, retention: 'limits' };
 const RATE = { default: 20, max: 1_000 };
 /** The server's default `max_payload` is the upper limit. */
 const SIZE = { default: 128, max: 1_048_576 };
@@ -59,12 +61,15 @@ export interface StreamPlan {
   /** Null: it is a mirror. */
   readonly workload: Workload | null;
   readonly consumers: readonly string[];
+  readonly described: Described;
 }
 
 export interface StreamFaultPlan extends FaultPlan {
   readonly where: string;
   /** The names of the streams that it acts on. */
   readonly streams: readonly string[];
+  /** False: they are all streams, by default. */
+  readonly namesStreams: boolean;
 }
 
 /** A scenario that needs no other file, and lists all its streams and faults. */
@@ -79,8 +84,11 @@ export interface StreamsPlan {
   readonly scenario: ExplicitScenario;
   /** The place of a path in the user's file. */
   readonly placeOf: Where;
+  /** Whether lockstep chose the streams and faults, so that not each stream has to meet one. */
+  readonly isGenerated: boolean;
   readonly seed: number;
   readonly servers: number;
+  readonly fillBlocks: number;
   /** Origins come before their mirrors. */
   readonly streams: readonly StreamPlan[];
   readonly faults: readonly StreamFaultPlan[];
@@ -100,34 +108,38 @@ export function planStreams({ raw, where }: ScenarioSource, options: PlanOptions
   return placed(where, () => {
     const result = streamsScenarioSchema.safeParse(raw);
     if (!result.success) throw issueError(result.error.issues, raw, streamsScenarioSchema);
-    return { ...planOf(result.data, options), placeOf: where };
+    return { ...planOf(result.data, options), placeOf: where, isGenerated: false };
   });
 }
 
 /** Plans a scenario that lockstep itself generated or shrank. */
 export function planExplicit(scenario: ExplicitScenario, canUpgrade: boolean): StreamsPlan {
   const source = { raw: scenario, where: () => scenario.name };
-  return planStreams(source, { readFile: () => '', canUpgrade });
+  return { ...planStreams(source, { readFile: () => '', canUpgrade }), isGenerated: true };
 }
 
 function planOf(
   scenario: StreamsScenario,
   { readFile, canUpgrade }: PlanOptions,
-): Omit<StreamsPlan, 'placeOf'> {
+): Omit<StreamsPlan, 'placeOf' | 'isGenerated'> {
   const { servers: size = 3, duration = DURATION_DEFAULT, timeLimit, expect } = scenario;
   const servers = CLUSTER_SIZES.find((each) => String(each) === String(size));
   if (servers === undefined) throw usageError('servers', size, '1, 3 or 5');
   const seed = parseCount('seed', scenario.seed ?? 1, { min: 0 });
   if (scenario.streams.length > STREAMS_MAX)
     throw ruleError('streams', `a scenario has at most ${STREAMS_MAX} streams`);
+  const read = scenario.streams.map((stream, at) => readStream(`streams[${at}]`, stream, readFile));
   const listed = scenario.streams.map((stream, at) => ({
-    config: configOf(`streams[${at}]`, stream, readFile),
+    config: read[at]!.config,
     ...(stream.publish && { publish: stream.publish }),
     ...(stream.consumers && { consumers: stream.consumers }),
   }));
   const configs = listed.map(({ config }) => config);
   const texts = [...listed, ...missingOrigins(configs, servers).map((config) => ({ config }))];
-  const streams = texts.map((stream, at) => planStream(`streams[${at}]`, stream, texts, servers));
+  const streams = texts.map((stream, at) => ({
+    ...planStream(`streams[${at}]`, stream, texts, servers),
+    described: read[at]?.described ?? UNDESCRIBED,
+  }));
   const { faults: given = [] } = scenario;
   const faults = given === 'generated' ? generateFaults(seed, servers, listed) : given;
   const limitOf = (where: string, text: string | undefined, defaultMs: number): number =>
@@ -136,6 +148,7 @@ function planOf(
     scenario: { ...scenario, seed, streams: texts, faults },
     seed,
     servers,
+    fillBlocks: parseCount('fillBlocks', scenario.fillBlocks ?? 0, { min: 0, max: BLOCKS_MAX }),
     streams: streams.toSorted((one, other) => Number(!one.workload) - Number(!other.workload)),
     faults: planFaults(faults, texts, { seed, replicas: servers, canUpgrade }),
     durationMs: parsePositiveDuration('duration', duration),
@@ -161,7 +174,7 @@ function planStream(
   stream: ExplicitScenario['streams'][number],
   all: ExplicitScenario['streams'],
   servers: number,
-): StreamPlan {
+): Omit<StreamPlan, 'described'> {
   const { config, publish, consumers = [] } = stream;
   checkConsumers(`${where}.consumers`, consumers);
   checkConsumerLimits(`${where}.config`, config, consumers.length);
@@ -263,7 +276,7 @@ function planFaults(
         `a stream of the scenario${nearest(stray, names)}`,
       );
     for (const plan of planFault(where, fault, slotsOf(run.replicas), run))
-      planned.push({ ...plan, where, streams: own });
+      planned.push({ ...plan, where, streams: own, namesStreams: fault.stream !== undefined });
     if (planned.length > FAULTS_MAX)
       throw ruleError(where, `a scenario has at most ${FAULTS_MAX} faults, repetitions counted`);
     const { action } = planned.at(-1)!;

@@ -4,6 +4,7 @@ import type { Prng } from '../base/prng.js';
 import { passes } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { publishOnce } from '../nats/jetstream/publish.js';
+import { isTransient } from '../nats/jetstream/requests.js';
 import { filled } from './config.js';
 import { SIZE_MIN, type Ledger, type Published } from './ledger.js';
 import type { Workload } from './plan.js';
@@ -14,6 +15,8 @@ const TICK_MIN_MS = 20;
 const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
+/** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
+const SAMPLE_MAX = 20;
 
 export class Publisher {
   readonly #admin: JetStreamAdmin;
@@ -22,8 +25,13 @@ export class Publisher {
   readonly #prng: Prng;
   /** The latest message on each subject that `mark` got acknowledged. */
   markers: readonly Published[] = [];
-  /** Whether a message other than a marker was acknowledged. */
-  hasLoadStored = false;
+  /** When the latest acknowledged message of `run` was sent; null: there is none. */
+  loadStoredMs: number | null = null;
+  /** The sizes of which a message was acknowledged. */
+  readonly #accepted = new Set<number>();
+  /** The sizes whose latest failure was a refusal that no retry changes, with its text. */
+  readonly #refusals = new Map<number, string>();
+  #published = 0;
   lastError = 'no response';
 
   constructor(admin: JetStreamAdmin, ledger: Ledger, workload: Workload, prng: Prng) {
@@ -31,6 +39,11 @@ export class Publisher {
     this.#ledger = ledger;
     this.#workload = workload;
     this.#prng = prng;
+  }
+
+  /** The sizes of the load that the servers have refused from the start, with their reason. */
+  get neverAccepted(): [size: number, reason: string][] {
+    return [...this.#refusals].filter(([size]) => !this.#accepted.has(size));
   }
 
   /**
@@ -43,11 +56,11 @@ export class Publisher {
     const { rate, sizes } = this.#workload;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
     const pending = new Set<Promise<void>>();
-    for (let nth = 0; await passes((1_000 * perTick) / rate, signal);) {
+    while (await passes((1_000 * perTick) / rate, signal)) {
       for (let left = perTick; left > 0 && pending.size < PENDING_MAX; left--) {
-        const [subject, size] = [this.#nextSubject(nth++), this.#prng.pick('size', sizes)];
-        const sent: Promise<void> = this.#publish(subject, size).then(({ seq }) => {
-          this.hasLoadStored ||= seq !== null;
+        const [subject, size] = [this.nextSubject(), this.#prng.pick('size', sizes)];
+        const sent: Promise<void> = this.publish(subject, size).then(({ seq, sentMs }) => {
+          if (seq !== null) this.loadStoredMs = sentMs;
           pending.delete(sent);
           onStarted();
         });
@@ -58,13 +71,36 @@ export class Publisher {
   }
 
   /**
+   * Publishes a sample of the load at once, with each of its sizes and subjects. Returns a message
+   * that was not acknowledged; null: all were, apart from those of `neverAccepted`.
+   *
+   * @param sizeMax  the stream has no room for a larger message
+   */
+  async sample(sizeMax: number): Promise<Published | null> {
+    const { rate, wildcards } = this.#workload;
+    const sizes = [...new Set(this.#workload.sizes)].filter((size) => size <= sizeMax);
+    const subjects = [...new Set(this.#workload.subjects)];
+    if (wildcards.length > 0) subjects.push(this.nextSubject(true));
+    const length = Math.max(sizes.length, subjects.length, Math.min(rate, SAMPLE_MAX));
+    const sent = await Promise.all(
+      Array.from({ length }, (_, at) =>
+        this.publish(subjects[at % subjects.length]!, sizes[at % sizes.length] ?? SIZE_MIN),
+      ),
+    );
+    const never = new Map(this.neverAccepted);
+    return sent.find(({ seq, size }) => seq === null && !never.has(size)) ?? null;
+  }
+
+  /**
    * Publishes one small message on each subject, so that every mirror gets one. False: the stream
    * did not acknowledge them all.
+   *
+   * @param count  only on the first subjects
    */
-  async mark(): Promise<boolean> {
+  async mark(count = Infinity): Promise<boolean> {
     const markers: Published[] = [];
-    for (const subject of new Set(this.#workload.subjects)) {
-      const message = await this.#publish(subject, SIZE_MIN);
+    for (const subject of [...new Set(this.#workload.subjects)].slice(0, count)) {
+      const message = await this.publish(subject, SIZE_MIN);
       if (message.seq === null) return false;
       markers.push(message);
     }
@@ -73,20 +109,25 @@ export class Publisher {
   }
 
   /** A limit for each subject never removes the only message of one, so its loss shows. */
-  #nextSubject(nth: number): string {
+  nextSubject(wantsUnique = false): string {
     const { subjects, wildcards } = this.#workload;
+    const nth = this.#published++;
     const subject = this.#prng.pick('subject', subjects);
-    if (wildcards.length === 0 || nth % UNIQUE_EVERY !== 0) return subject;
+    if (wildcards.length === 0 || !(wantsUnique || nth % UNIQUE_EVERY === 0)) return subject;
     return filled(this.#prng.pick('wildcard', wildcards), `once${nth}`);
   }
 
-  async #publish(subject: string, size: number): Promise<Published> {
+  async publish(subject: string, size: number): Promise<Published> {
     const message = this.#ledger.add(subject, size, Date.now());
     const text = { subject, payload: this.#ledger.payloadOf(message) };
     try {
-      message.seq = (await publishOnce(this.#admin.connection, text, ANSWER_WITHIN_MS)).seq;
+      const { seq } = await publishOnce(this.#admin.connection, text, ANSWER_WITHIN_MS);
+      this.#ledger.acknowledge(message, seq);
+      this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
+      if (isTransient(error) || !this.#workload.sizes.includes(size)) this.#refusals.delete(size);
+      else this.#refusals.set(size, this.lastError);
     }
     return message;
   }

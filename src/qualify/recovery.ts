@@ -1,9 +1,10 @@
 /**
- * Waits after the faults until a stream takes messages again and all its replicas have the last
+ * Waits after the faults until a stream takes its load again and all its replicas have the last
  * one. Each step forward starts the limit on progress again.
  */
 import { minOf, sumOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
+import { numberOf } from '../base/json.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
@@ -12,7 +13,7 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
-import type { Copy } from './check.js';
+import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 
 export type ProgressSymptom =
@@ -20,6 +21,10 @@ export type ProgressSymptom =
 
 export interface Obstacle {
   readonly symptom: ProgressSymptom;
+  /** How many messages or replicas it concerns. Default: one. */
+  readonly amount?: number;
+  /** The consumer that it concerns. Default: the stream itself. */
+  readonly consumer?: string;
   readonly text: string;
 }
 
@@ -29,6 +34,9 @@ export interface RecoveryOptions {
   readonly stallAtMostMs: number;
   readonly signal: AbortSignal;
 }
+
+/** More than a store adds to the payload of a message, with its subject. */
+const RECORD_BYTES_MAX = 1_024;
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -49,12 +57,29 @@ export class Recovery {
     });
   }
 
+  /** Waits until the stream takes any message. */
+  open(): Promise<Obstacle | null> {
+    return this.#until(() => this.#mark(1));
+  }
+
+  /** Waits until it takes its load. A part that it takes is no progress, since more would follow. */
+  load(): Promise<Obstacle | null> {
+    const { publisher, config } = this.#stream;
+    const room = numberOf(config['max_bytes']);
+    const attempt = async (): Promise<Obstacle | null> => {
+      const refused = await publisher.sample(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
+      if (refused === null) return null;
+      const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
+      return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
+    };
+    return this.#until(attempt, () => 0);
+  }
+
+  /** Publishes the last messages, which `catchUp` waits for. */
   mark(): Promise<Obstacle | null> {
-    const { publisher } = this.#stream;
-    return this.#until(async () =>
-      (await publisher.mark())
-        ? null
-        : this.#unavailable(`it takes no messages (${publisher.lastError})`),
+    return this.#until(
+      () => this.#mark(),
+      () => 0,
     );
   }
 
@@ -65,13 +90,19 @@ export class Recovery {
   }
 
   /** @param held  the messages of one copy */
-  async deliver(held: Copy['held']): Promise<Obstacle | null> {
-    for (const consumer of this.#stream.consumers) {
+  async deliver(held: Copy['held']): Promise<Obstacle[]> {
+    const obstacles = this.#stream.consumers.map(async (consumer) => {
       const attempt = (): Promise<Obstacle | null> => consumer.obstacle(this.#options.admin, held);
       const obstacle = await this.#until(attempt, () => consumer.result.delivered);
-      if (obstacle !== null) return obstacle;
-    }
-    return null;
+      return obstacle === null ? [] : [{ ...obstacle, consumer: consumer.name }];
+    });
+    return (await Promise.all(obstacles)).flat();
+  }
+
+  async #mark(subjects?: number): Promise<Obstacle | null> {
+    const { publisher } = this.#stream;
+    if (await publisher.mark(subjects)) return null;
+    return await this.#unavailable(`it takes no messages (${publisher.lastError})`);
   }
 
   async #lag(): Promise<Obstacle | null> {
@@ -100,7 +131,8 @@ export class Recovery {
       if (stale.length > 0)
         return {
           symptom: 'outdated',
-          text: `its copy on ${listed(stale)} has other limits than were set`,
+          amount: stale.length,
+          text: `its copy on ${listed(stale)} has other settings than were set`,
         };
       this.servers = servers;
       return null;
@@ -113,7 +145,7 @@ export class Recovery {
     const least = minOf(behind.map((server) => copies.get(server)?.last ?? 0));
     const stay = behind.length === 1 ? 'stays' : 'stay';
     const text = `${listed(behind)} ${stay} at ${grouped(least)} of ${grouped(end)}`;
-    return { symptom: 'behind', text };
+    return { symptom: 'behind', amount: behind.length, text };
   }
 
   async #unavailable(text: string): Promise<Obstacle> {

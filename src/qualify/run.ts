@@ -3,6 +3,7 @@
  * gives each stream its own verdict.
  */
 import { setMaxListeners } from 'node:events';
+import { minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
 import type { ServerSummary } from '../base/server-summary.js';
@@ -16,13 +17,17 @@ import { decide, examined } from '../run/decide.js';
 import type { TimedEvent } from '../run/events.js';
 import type { Reason, Verdict } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
-import { Testbed, type ServerSetup } from '../testbed/testbed.js';
+import { ACCOUNT, Testbed, type ServerSetup } from '../testbed/testbed.js';
+import { fullBlocksOf } from '../testbed/truncation.js';
 import { originOf } from './config.js';
+import { missesOf } from './coverage.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
+import { fillBlocks } from './fill.js';
 import { judgeStreams, type StreamResult } from './judge.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
+import { untestedOf, untestedTexts, type Untested } from './untested.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
 /** Messages are published for this long after the last fault has ended. */
@@ -42,6 +47,9 @@ export interface StreamsSummary extends ServerSummary {
   readonly endedOn: Readonly<Record<string, string>>;
   readonly faults: readonly FaultOutcome[];
   readonly streams: readonly StreamResult[];
+  /** By stream: the full storage blocks before the faults, in the files of the copy with the fewest. */
+  readonly blocks: Readonly<Record<string, number>>;
+  readonly notTested: readonly string[];
   /** By server: the error of `/healthz` at the end. It explains, and decides nothing. */
   readonly unhealthy: Readonly<Record<string, string>>;
   readonly elapsedMs: number;
@@ -50,6 +58,7 @@ export interface StreamsSummary extends ServerSummary {
 export interface StreamsRun {
   readonly plan: StreamsPlan;
   readonly summary: StreamsSummary;
+  readonly untested: Untested;
   /** The logs and configurations of the servers, by name. Empty if the run passed. */
   readonly serverFiles: ReadonlyMap<string, string>;
   /** In order, in milliseconds since the servers were ready. */
@@ -62,6 +71,8 @@ export interface RunOptions {
   readonly setup: ServerSetup;
   readonly signal: AbortSignal;
   readonly onPhase?: (phase: RunPhase) => void;
+  /** Called when the servers are ready, before they get the streams. */
+  readonly onServers?: (bed: Testbed) => void;
 }
 
 /** Errors: usage, if the servers refuse a configuration. */
@@ -75,7 +86,8 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
   };
   const runner = new Runner(plan, options);
   await runner.run();
-  const { reasons, faults, streams, endedOn, unhealthy, serverFiles } = runner;
+  const { reasons, faults, streams, blocks, endedOn, unhealthy, serverFiles } = runner;
+  const untested = untestedOf(plan, runner, runner.idle);
   const evidence = [examined('streams', streams.length, plan.streams.length)];
   const verdict = decide([...reasons, ...streams], evidence);
   const summary: StreamsSummary = {
@@ -90,6 +102,8 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     endedOn,
     faults,
     streams,
+    blocks,
+    notTested: untestedTexts(untested),
     unhealthy,
     elapsedMs: Math.round(performance.now() - startedMs),
   };
@@ -97,6 +111,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
   return {
     plan,
     summary,
+    untested,
     events,
     endMs: runner.events.nowMs,
     serverFiles: verdict === 'held' ? new Map() : serverFiles,
@@ -123,6 +138,9 @@ class Runner {
   readonly unhealthy: Record<string, string> = {};
   readonly serverFiles = new Map<string, string>();
   readonly events = new StreamsEvents();
+  blocks: StreamsSummary['blocks'] = {};
+  /** The streams that acknowledged nothing from the first fault on. */
+  idle: readonly string[] = [];
   faults: readonly FaultOutcome[] = [];
   streams: readonly StreamResult[] = [];
   readonly #plan: StreamsPlan;
@@ -172,6 +190,7 @@ class Runner {
     const signal = this.#signal;
     const { servers } = bed.servers;
     this.events.begin();
+    this.#options.onServers?.(bed);
     for (const { name, untilDied } of servers) {
       this.events.add({ kind: 'process', slot: name, what: 'server', state: 'ready' });
       void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));
@@ -191,6 +210,20 @@ class Runner {
       consumers.length === 0 ? null : await JetStreamAdmin.open(bed.settings, signal);
     for (const consumer of consumers) void consumer.run(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
+    await monitor.refresh();
+    const blocksOf = (name: string): number => {
+      const holders = monitor.holdersOf(name).map((holder) => bed.servers.server(holder));
+      const counts = holders.map((server) => fullBlocksOf(server, ACCOUNT, name));
+      return counts.length === 0 ? 0 : minOf(counts);
+    };
+    const payloadMax = clients.admin.connection.info?.max_payload ?? 0;
+    await fillBlocks([...streams.values()], {
+      blocks: plan.fillBlocks,
+      payloadMax,
+      blocksOf,
+      signal,
+    });
+    this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocksOf(name)]));
     this.#options.onPhase?.('publishing');
     const onError = (error: LockstepError): void => this.#end.abort(error);
     const schedule = new FaultSchedule({
@@ -205,7 +238,7 @@ class Runner {
     this.faults = schedule.outcomes;
     await this.#publishThrough(schedule, [...streams.values()]);
     refuseIfEnded(signal);
-    this.#noteMissedFaults();
+    this.reasons.push(...missesOf(plan, this.faults));
     this.#options.onPhase?.('checking');
     const judging = { ...clients, monitor, stallAtMostMs: plan.stallAtMostMs, signal };
     this.streams = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
@@ -261,8 +294,10 @@ class Runner {
       ({ publisher }) =>
         new Promise<void>((resolve) => publishing.push(publisher.run(stop.signal, resolve))),
     );
+    let faultsFromMs: number;
     try {
       await unlessAborted(Promise.all(started), signal);
+      faultsFromMs = Date.now();
       this.events.add({ kind: 'firstDelivery' });
       const faults = schedule.run(signal).then(() => passes(TAIL_MS, signal));
       await Promise.all([faults, passes(this.#plan.durationMs, signal)]);
@@ -270,18 +305,10 @@ class Runner {
       stop.abort();
     }
     await unlessAborted(Promise.all(publishing), signal);
-  }
-
-  #noteMissedFaults(): void {
-    if (this.faults.length > 0 && this.faults.every(({ changedNothing }) => changedNothing))
-      this.reasons.push({ verdict: 'uncovered', text: 'no update changed a configuration' });
-    for (const { id, kind, status, reason } of this.faults) {
-      if (status === 'installed') continue;
-      const isUnknown = status === 'indeterminate';
-      const text = `${kind} (${id}) ${isUnknown ? 'may not have happened' : 'did not happen'}`;
-      const verdict = isUnknown ? 'inconclusive' : 'uncovered';
-      this.reasons.push({ verdict, text: `${text}: ${reason ?? 'its time did not come'}` });
-    }
+    const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
+    this.idle = origins
+      .filter(({ publisher }) => firstMs < Infinity && (publisher.loadStoredMs ?? 0) < firstMs)
+      .map(({ name }) => name);
   }
 
   #noteCrashes({ crashes }: Testbed): void {

@@ -44,6 +44,11 @@ export const streamsScenarioSchema = z.strictObject({
     .union([z.array(streamFaultSchema), z.literal('generated')])
     .optional()
     .describe('a list of faults, or `generated` for random ones from the seed'),
+  fillBlocks: count
+    .optional()
+    .describe(
+      'fill this many storage blocks of each stream before the faults, up to 10; default 0, in `nats compare` 3',
+    ),
   duration: duration
     .optional()
     .describe('publish for at least this long, and until 2 s after the faults; default 5s'),

@@ -5,17 +5,21 @@ import { LockstepError, toErrorData } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import type { Prng } from '../base/prng.js';
+import type { StoredMessage } from '../core/stream/types.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { subjectOf } from '../nats/jetstream/batches.js';
 import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
+import { headerOf } from '../verify/record-compare.js';
 import type { Selection } from '../verify/selection.js';
 import {
   factsOfConfig,
+  forServer,
   FULL,
-  hasSameLimits,
+  hasSameSettings,
   ignoredKey,
   refusingLimits,
   replicasOf,
@@ -24,9 +28,10 @@ import {
 import type { StreamConfig } from './config.js';
 import { TestedConsumer } from './consumer.js';
 import { Ledger, type Published } from './ledger.js';
-import type { LimitPeriod } from './limits.js';
+import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
+import { StreamWatch } from './watch.js';
 
 /** Errors with which a server rejects the content of an update, in whatever state it is. */
 const REJECTED: readonly (number | null)[] = [
@@ -37,6 +42,8 @@ const REJECTED: readonly (number | null)[] = [
 
 interface Revision {
   readonly config: StreamConfig;
+  /** When it was first sent. */
+  readonly fromMs: number;
   /** The servers have confirmed a later one. */
   isReplaced: boolean;
   /** When the last server was seen to apply a later one; null: one may still apply this one. */
@@ -58,11 +65,14 @@ export class TestedStream {
   readonly ledger: Ledger;
   readonly publisher: Publisher;
   readonly consumers: readonly TestedConsumer[];
+  readonly watch: StreamWatch;
   readonly #admin: JetStreamAdmin;
   readonly #selection: Selection;
   /** Every configuration that was sent. */
   readonly #history: Revision[];
   #config: StreamConfig;
+  /** The same as the servers report it, with their defaults. */
+  #reported: Json = {};
   #updating: Promise<unknown> = Promise.resolve();
 
   constructor({ plan, position, origin, admin, prng }: StreamOptions) {
@@ -72,9 +82,11 @@ export class TestedStream {
     this.ledger = origin?.ledger ?? new Ledger(position);
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, workload!, prng);
     this.consumers = consumers.map((name) => new TestedConsumer(this.name, name, this.ledger));
+    const ledger = origin === null ? this.ledger : null;
+    this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.#admin = admin;
     this.#selection = selectionOf(config);
-    this.#history = [{ config, isReplaced: false, untilMs: null }];
+    this.#history = [{ config, fromMs: 0, isReplaced: false, untilMs: null }];
     this.#config = config;
   }
 
@@ -107,22 +119,30 @@ export class TestedStream {
 
   /** Whether an update with these changes would leave the configuration as it is. */
   has(changes: Json): boolean {
-    const before = { num_replicas: 1, ...this.#config };
+    const before = { ...this.#config, ...this.#reported };
     return isDeepStrictEqual({ ...before, ...changes }, before);
   }
 
-  /** Whether a copy applies the limits of the latest update. */
+  /** Whether a copy applies the settings of the latest update. */
   isCurrent(copy: { readonly config: Json }): boolean {
     return this.#history.some(
-      ({ config, isReplaced }) => !isReplaced && hasSameLimits(config, copy.config),
+      ({ config, isReplaced }) => !isReplaced && hasSameSettings(config, copy.config),
     );
+  }
+
+  /** Call it after each poll. */
+  observe(monitor: ClusterMonitor): void {
+    this.watch.observe(monitor);
+    const periods = [this, this.origin].flatMap((stream) => stream?.periods(0) ?? []);
+    if (periods.some(removesMessages)) void this.watch.ask(monitor);
+    this.#endOldLimits(monitor);
   }
 
   /**
    * A server that is away during an update applies the old limits until it hears of the new ones.
    * So the old limits end only when every server answers, and every copy has the new ones.
    */
-  observe(monitor: ClusterMonitor): void {
+  #endOldLimits(monitor: ClusterMonitor): void {
     const ending = this.#history.filter(
       ({ isReplaced, untilMs }) => isReplaced && untilMs === null,
     );
@@ -132,8 +152,9 @@ export class TestedStream {
   }
 
   periods(nowMs: number): LimitPeriod[] {
-    return this.#history.map(({ config, untilMs }) => ({
+    return this.#history.map(({ config, fromMs, untilMs }) => ({
       facts: factsOfConfig(config),
+      fromMs,
       untilMs: untilMs ?? nowMs,
     }));
   }
@@ -144,16 +165,26 @@ export class TestedStream {
     return this.#selection.selects(subject) ? this.#selection.rewritten(subject) : null;
   };
 
+  /** Null: such a message was never published to this stream. Undefined: the server wrote it. */
+  readonly identify = (stored: StoredMessage): Published | null | undefined => {
+    const message = this.ledger.identify(stored.payload);
+    if (message !== null) return this.subjectOf(message) === subjectOf(stored) ? message : null;
+    // The server writes a marker for a subject whose last message expired.
+    const isMarker = headerOf(stored.headers, 'Nats-Marker-Reason') !== null;
+    return isMarker && (this.origin ?? this).periods(0).some(writesMarkers) ? undefined : null;
+  };
+
   /** Errors: usage, with the server's reason; timeout; interrupted. */
   async create(signal: AbortSignal): Promise<void> {
     try {
-      await placed(() => this.#admin.createStream(this.#config), signal);
+      await placed(() => this.#admin.createStream(forServer(this.#config)), signal);
       for (const consumer of this.consumers) await consumer.create(this.#admin);
     } catch (error) {
       throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
     }
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
-    this.#checkKnown(this.#config, objectOf(config));
+    this.#reported = objectOf(config);
+    this.#checkKnown(this.#config, this.#reported);
   }
 
   /**
@@ -177,15 +208,17 @@ export class TestedStream {
   async #update(changes: Json): Promise<string | null> {
     const config = { ...this.#config, ...changes, name: this.name };
     const isRetry = isDeepStrictEqual(this.#history.at(-1)!.config, config);
-    if (!isRetry) this.#history.push({ config, isReplaced: false, untilMs: null });
+    if (!isRetry)
+      this.#history.push({ config, fromMs: Date.now(), isReplaced: false, untilMs: null });
     let answer: Json;
     try {
-      answer = await this.#admin.updateStream(config);
+      answer = await this.#admin.updateStream(forServer(config));
     } catch (error) {
       if (REJECTED.includes(apiErrorOf(error))) throw this.#refusal(error);
       return toErrorData(error).message;
     }
-    this.#checkKnown(changes, objectOf(answer['config']));
+    this.#reported = objectOf(answer['config']);
+    this.#checkKnown(changes, this.#reported);
     this.#config = config;
     for (const earlier of this.#history.slice(0, -1)) earlier.isReplaced = true;
     return null;

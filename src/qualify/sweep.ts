@@ -12,6 +12,7 @@ import { findingsOf, labelOf, type Finding } from './findings.js';
 import { planExplicit, type ExplicitScenario, type StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';
 import { shrink, type Shrunk } from './shrink.js';
+import { untestedByAll, type Untested } from './untested.js';
 
 /** A shrunk scenario has two streams at most, so more of them fit on a machine. */
 const SMALL_RUNS_PER_CLUSTER = 2;
@@ -57,6 +58,7 @@ export class StreamsSweep {
   readonly results: SeedResult[] = [];
   readonly groups = new Map<string, Group>();
   readonly #options: SweepOptions;
+  untested: Untested = new Map();
   /** Whether a run had the fault `upgrade`. */
   hasUpgraded = false;
   phase: 'searching' | 'shrinking' = 'searching';
@@ -104,7 +106,11 @@ export class StreamsSweep {
 
   #record(run: StreamsRun): void {
     const { seed, verdict, streams, faults } = run.summary;
-    const findings = findingsOf(run.summary);
+    // One fault of a stream has several symptoms, so only the gravest one forms a group.
+    const findings = findingsOf(run.summary).filter(
+      ({ stream }, at, all) => stream === null || all[at - 1]?.stream !== stream,
+    );
+    this.untested = untestedByAll([this.untested, run.untested]);
     this.hasUpgraded ||= run.summary.upgradeTo !== null;
     this.results.push({
       seed,

@@ -11,8 +11,8 @@ export const POLL_MS = 500;
 
 type Progress = Pick<StreamState, 'last' | 'messages'>;
 
-/** A restart erases a copy in memory. A wipe also erases the files. */
-export type Storage = 'memory' | 'file';
+/** A restart erases a copy in memory, a kill also what was not written yet, and a wipe the files. */
+export type Storage = 'memory' | 'buffer' | 'file';
 
 export class ClusterMonitor {
   /** Null: all accounts. */
@@ -21,16 +21,17 @@ export class ClusterMonitor {
   /** By server. One that is down or does not answer has no entry. */
   readonly #views = new Map<string, ReadonlyMap<string, ConfiguredStream>>();
   readonly #furthest = new Map<string, Progress>();
-  readonly #fullest = new Map<string, StreamState>();
   /** By server: the streams that it had when it last answered. */
   readonly #held = new Map<string, readonly string[]>();
   /** Servers that lost their copies and have not been healthy since, with those streams. */
   readonly #erased: Record<Storage, Map<string, readonly string[]>> = {
     memory: new Map(),
+    buffer: new Map(),
     file: new Map(),
   };
   readonly #erasedAtOnce: Record<Storage, Map<string, number>> = {
     memory: new Map(),
+    buffer: new Map(),
     file: new Map(),
   };
   /** The total time by which this thread was late. The routes between the servers wait for it. */
@@ -104,20 +105,9 @@ export class ClusterMonitor {
     return getOrInsert(this.#furthest, stream, () => ({ last: 0, messages: 0 }));
   }
 
-  /** The furthest state before any message was seen to go. */
-  fullest(stream: string): Progress {
-    return this.#fullest.get(stream) ?? { last: 0, messages: 0 };
-  }
-
-  #advance(stream: string, state: StreamState): void {
-    const before = this.furthest(stream);
-    if (state.last <= before.last) return;
-    this.#furthest.set(stream, state);
-    const fullest = this.#fullest.get(stream) ?? state;
-    const hasKeptAll =
-      fullest.messages === 0 ||
-      (state.first <= fullest.first && state.messages >= fullest.messages);
-    if (hasKeptAll) this.#fullest.set(stream, state);
+  /** The servers that had a copy when they last answered. */
+  holdersOf(stream: string): string[] {
+    return [...this.#held].flatMap(([server, streams]) => (streams.includes(stream) ? server : []));
   }
 
   async #poll(server: NatsServer): Promise<void> {
@@ -130,7 +120,8 @@ export class ClusterMonitor {
     }
     this.#views.set(name, view);
     this.#held.set(name, [...view.keys()]);
-    for (const [stream, { state }] of view) this.#advance(stream, state);
+    for (const [stream, { state }] of view)
+      if (state.last > this.furthest(stream).last) this.#furthest.set(stream, state);
     if (!this.#erased.memory.has(name) || (await complaintOf(server)) !== null) return;
     if (isRunning()) for (const erased of Object.values(this.#erased)) erased.delete(name);
   }

@@ -16,7 +16,7 @@ export async function blocksOf(
   part: 'head' | 'tail',
 ): Promise<() => string[]> {
   const root = join(server.storeDir, 'jetstream');
-  const folders = streams.map((name) => join(root, account, 'streams', name, 'msgs'));
+  const folders = streams.map((name) => folderOf(server, account, name));
   for (const name of part === 'tail' ? streams : []) {
     const seen = await streamOn(server, account, name);
     const group = seen === 'missing' ? null : (seen?.group ?? null);
@@ -25,8 +25,17 @@ export async function blocksOf(
   return () => folders.flatMap((folder) => blocksIn(folder).at(part === 'head' ? 0 : -1) ?? []);
 }
 
+/** The blocks of a server's copy before the one that it writes to. */
+export function fullBlocksOf(server: NatsServer, account: string, stream: string): number {
+  return Math.max(0, blocksIn(folderOf(server, account, stream)).length - 1);
+}
+
 export function halve(file: string): void {
   truncateSync(file, Math.floor(sizeOf(file) / 2));
+}
+
+function folderOf({ storeDir }: NatsServer, account: string, stream: string): string {
+  return join(storeDir, 'jetstream', account, 'streams', stream, 'msgs');
 }
 
 /** The blocks that hold anything, oldest first. */

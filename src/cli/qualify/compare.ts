@@ -1,9 +1,9 @@
 /** `lockstep nats compare`: runs the recipes on two versions of nats-server. */
-import { sumOf } from '../../base/collections.js';
 import { jsonLine } from '../../base/text.js';
 import { parseCount } from '../../base/units.js';
 import { listing } from '../../io/input-file.js';
 import { versionOf, binaryOf } from '../../nats/servers/binary.js';
+import { CellRunner } from '../../qualify/cells.js';
 import { compare, rowsOf, type ComparedScenario } from '../../qualify/compare.js';
 import { comparisonJunit, comparisonOf, renderComparison } from '../../qualify/report/compare.js';
 import { comparisonPage } from '../../qualify/report/pages.js';
@@ -19,8 +19,15 @@ import { serverSetupOf } from './servers.js';
 
 export interface CompareFlags extends SummaryFlags, ClusterFlags {
   readonly runs: string;
+  readonly maxRuns?: string;
+  readonly seed: string;
   readonly config?: string;
 }
+
+const RUNS_MAX = 1_000;
+const MAX_RUNS_DEFAULT = 20;
+/** For the keys that a user's scenario leaves out. */
+const DEFAULTS = { faults: 'generated', fillBlocks: 3 };
 
 const CODES = { 'no worse': EXIT.held, worse: EXIT.violated, inconclusive: EXIT.inconclusive };
 
@@ -29,8 +36,11 @@ export async function natsCompare(
   words: readonly string[],
   flags: CompareFlags,
 ): Promise<number> {
-  const runs = parseCount('--runs', flags.runs, { min: 1, max: 1_000 });
-  const clusters = clustersOf(flags);
+  const runs = parseCount('--runs', flags.runs, { min: 1, max: RUNS_MAX });
+  const { maxRuns: most = Math.max(runs, MAX_RUNS_DEFAULT) } = flags;
+  const maxRuns = parseCount('--max-runs', most, { min: runs, max: RUNS_MAX });
+  const seed = parseCount('--seed', flags.seed, { min: 0, max: 1e15 });
+  const runner = new CellRunner(clustersOf(flags));
   const binaries = {
     natsServer: await binaryOf('old', old),
     upgradeTo: await binaryOf('new', next),
@@ -45,14 +55,11 @@ export async function natsCompare(
   using files = await EvidenceFiles.open(flags, 'compare', reads);
   using signals = new Signals();
   const rows = rowsOf(scenarios, { ...setup, upgradeTo: binaries.upgradeTo });
-  const cells = rows.flatMap((row) => row.cells);
-  using progress = new Progress(flags, () => {
-    const ended = sumOf(cells, ({ held, failed, gaps }) => held + failed + gaps.length);
-    return [`${ended} of ${cells.length * runs} runs`];
-  });
+  using progress = new Progress(flags, () => [`${runner.ended} of ${runner.planned} runs`]);
   await compare(rows, {
-    runs,
-    clusters,
+    seeds: Array.from({ length: runs }, (_, at) => seed + at),
+    maxRuns,
+    runner,
     signal: signals.asked,
     onFailure(row, run, own) {
       const side = own.binary === setup.binary ? 'old' : 'new';
@@ -60,7 +67,13 @@ export async function natsCompare(
     },
   });
   progress[Symbol.dispose]();
-  const about = { config: setup.sealed?.changes ?? null, runs, elapsedMs: progress.elapsedMs };
+  const about = {
+    config: setup.sealed?.changes ?? null,
+    runs,
+    maxRuns,
+    seed,
+    elapsedMs: progress.elapsedMs,
+  };
   const comparison = comparisonOf(rows, { ...versions, ...about });
   const report = files.finish(
     comparison,
@@ -77,7 +90,11 @@ function scenariosOf(words: readonly string[], reads: string[]): ComparedScenari
   const recipes = recipeNames();
   const scenarios = [...new Set(words.length === 0 ? recipes : words)].map((name) => ({
     name,
-    planOf: seededScenario(name, { readFile: listing(reads), canUpgrade: true }),
+    planOf: seededScenario(
+      name,
+      { readFile: listing(reads), canUpgrade: true },
+      recipes.includes(name) ? {} : DEFAULTS,
+    ),
     isUpgraded: !recipes.includes(name),
   }));
   const truncates = ({ planOf }: ComparedScenario): boolean =>

@@ -1,19 +1,36 @@
 /** A comparison of two versions as data, for a terminal and as a JUnit report. */
+import { maxOf } from '../../base/collections.js';
 import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
-import { counted, duration, printed, section, table } from '../../base/text.js';
+import { counted, duration, grouped, printed, section, table } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
-import { resultOf, type Cell, type Row, type RowResult } from '../compare.js';
+import { untestedLines } from '../../report/untested.js';
+import type { Cell } from '../cells.js';
+import { assessRow, outcomeOf, type Row, type RowResult } from '../compare.js';
+import { untestedByAll, untestedTexts } from '../untested.js';
 
-export interface CellSummary extends Pick<Cell, 'held' | 'failed' | 'gaps' | 'report'> {
+export interface CellSummary extends Pick<Cell, 'report'> {
+  readonly held: number;
+  readonly failed: number;
+  /** Why runs neither passed nor failed, one line for each. */
+  readonly gaps: readonly string[];
   readonly symptoms: readonly string[];
   /** The first finding; null: there was none. */
   readonly example: string | null;
+  /** Each run, with the amount of each symptom, such as `lost on ORDERS`. */
+  readonly outcomes: readonly {
+    readonly seed: number;
+    readonly amounts: Readonly<Record<string, number>>;
+  }[];
 }
 
 export interface RowSummary extends Pick<Row, 'way'> {
   readonly name: string;
   readonly result: RowResult;
+  /** What speaks against the new version, or why the row is undecided. */
+  readonly reasons: readonly string[];
   readonly cells: readonly CellSummary[];
+  /** For a `way` that failed: the runs in which the old version restarts in place of each upgrade. */
+  readonly restarts?: CellSummary;
 }
 
 export interface Comparison {
@@ -22,8 +39,13 @@ export interface Comparison {
   readonly old: string;
   readonly new: string;
   readonly config: ConfigChanges | null;
+  /** Each row ran with this many seeds, from `seed` on. Some ran more often, up to `maxRuns`. */
   readonly runs: number;
+  readonly maxRuns: number;
+  readonly seed: number;
   readonly rows: readonly RowSummary[];
+  /** On the new version. */
+  readonly notTested: readonly string[];
   readonly elapsedMs: number;
 }
 
@@ -31,18 +53,47 @@ const AGAINST: readonly RowResult[] = ['worse', 'fails'];
 
 export function comparisonOf(
   rows: readonly Row[],
-  about: Pick<Comparison, 'old' | 'new' | 'config' | 'runs' | 'elapsedMs'>,
+  about: Pick<Comparison, 'old' | 'new' | 'config' | 'runs' | 'maxRuns' | 'seed' | 'elapsedMs'>,
 ): Comparison {
-  const summaries = rows.map((row) => ({
-    name: row.name,
-    ...(row.way !== undefined && { way: row.way }),
-    result: resultOf(row, about.runs),
-    cells: row.cells.map(cellSummary),
-  }));
+  const summaries = rows.map((row): RowSummary => {
+    const { name, way } = row;
+    const { result, suspect } = assessRow(row, { rows: rows.length, maxRuns: about.maxRuns });
+    const [old, next] = [cellSummary(row.cells[0]), cellSummary(row.cells[1])];
+    const gaps = row.cells.flatMap(({ runs }) =>
+      runs.flatMap(({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`)),
+    );
+    const against = way === undefined ? `on ${about.old}` : `with restarts of ${about.old}`;
+    const differences =
+      suspect === null
+        ? []
+        : [`${suspect} ${rateText(next, suspect)}; ${against} ${rateText(old, suspect)}`];
+    const reasons = [...differences, ...new Set(gaps)];
+    if (way === undefined) return { name, result, reasons, cells: [old, next] };
+    return {
+      name,
+      way,
+      result,
+      reasons,
+      cells: [next],
+      ...(old.outcomes.length > 0 && { restarts: old }),
+    };
+  });
   const has = (results: readonly RowResult[]): boolean =>
     summaries.some(({ result }) => results.includes(result));
   const result = has(AGAINST) ? 'worse' : has(['undecided']) ? 'inconclusive' : 'no worse';
-  return { schema: 1, result, ...about, rows: summaries };
+  const untested = rows.flatMap(({ cells }) => cells[1].runs.map((run) => run.untested));
+  const notTested = untestedTexts(untestedByAll(untested));
+  return { schema: 1, result, ...about, rows: summaries, notTested };
+}
+
+/** `in 2 of 5 runs (amount up to 60, seed 3)`. */
+function rateText({ outcomes }: CellSummary, symptom: string): string {
+  const failed = outcomes.filter(({ amounts }) => symptom in amounts);
+  const rate = `in ${failed.length} of ${counted(outcomes.length, 'run')}`;
+  if (failed.length === 0) return rate;
+  const seeds = [...new Set(failed.map(({ seed }) => seed))];
+  const most = grouped(maxOf(failed.map(({ amounts }) => amounts[symptom]!)));
+  return `${rate} (amount up to ${most}, ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')})`;
 }
 
 /** @param report  the path of the page that leads to the failed runs; null: there is none */
@@ -59,14 +110,16 @@ export function renderComparison(
     row.name,
     ...columnsOf(row).map((cell) => (cell === null ? '' : cellText(cell))),
   ]);
-  const gaps = gapLines(rows);
   return printed([
     head,
     ...section('config', changeLines(comparison.config)).map((line) => `  ${line}`),
     '',
     ...table([['result', 'scenario', `failed on ${old}`, `failed on ${next}`], ...cells]),
-    ...(gaps.length === 0 ? [] : ['', ...gaps]),
-    ...(report === null ? [] : ['', `report: ${report}`]),
+    '',
+    ...reasonLines(rows),
+    seedsText(comparison),
+    ...(report === null ? [] : [`report: ${report}`]),
+    ...(result === 'no worse' ? untestedLines(comparison.notTested) : []),
   ]);
 }
 
@@ -76,38 +129,54 @@ export function columnsOf({ way, cells }: RowSummary): (CellSummary | null)[] {
   return way === 'upgrade' ? [null, ...cells] : [...cells, null];
 }
 
-export function gapLines(rows: readonly RowSummary[]): string[] {
-  return rows.flatMap(({ name, cells }) =>
-    [...new Set(cells.flatMap((cell) => cell.gaps))].map((gap) => `undecided: ${name}: ${gap}`),
+export function reasonLines(rows: readonly RowSummary[]): string[] {
+  return rows.flatMap(({ name, result, reasons }) =>
+    reasons.map((reason) => `${result}: ${name}: ${reason}`),
   );
 }
 
-export function comparisonJunit({ old, new: next, rows, elapsedMs }: Comparison): string {
-  const cases = rows.map(({ name, result, cells }) => {
+export function seedsText({ seed, runs }: Comparison): string {
+  return `seeds: ${runs === 1 ? seed : `${seed} to ${seed + runs - 1}`}`;
+}
+
+export function comparisonJunit(comparison: Comparison): string {
+  const { old, new: next, rows, notTested, elapsedMs } = comparison;
+  const cases = rows.map(({ name, result, reasons, cells }) => {
     const kind = result === 'undecided' ? 'error' : 'failure';
-    const lines = cells.flatMap(({ example, gaps }) => (example === null ? gaps : [example]));
+    const lines = [...reasons, ...cells.flatMap(({ example }) => example ?? [])];
     const message = cells.map(cellText).join(' against ');
     const problem: JunitProblem = { kind, type: result, message, lines };
     return junitCase(name, result === 'undecided' || AGAINST.includes(result) ? problem : null);
   });
   const name = `lockstep nats compare: ${old} and ${next}`;
-  return renderJunit({ name, cases, seconds: elapsedMs / 1_000 });
+  const output = [seedsText(comparison), ...untestedLines(notTested)];
+  return renderJunit({ name, cases, seconds: elapsedMs / 1_000, output });
 }
 
-export function cellSummary({ held, failed, gaps, findings, report }: Cell): CellSummary {
+export function cellSummary({ runs, report }: Cell): CellSummary {
+  const findings = runs.flatMap((run) => run.findings);
   const [first] = findings;
+  const sound = runs.filter((run) => run.findings.length === 0);
   return {
-    held,
-    failed,
-    gaps,
+    held: sound.filter(({ gap }) => gap === null).length,
+    failed: runs.length - sound.length,
+    gaps: sound.flatMap(({ gap }) => gap ?? []),
     report,
     symptoms: [...new Set(findings.map(({ symptom }) => symptom))].sort(),
     example: first === undefined ? null : `${first.stream ?? 'server'}: ${first.text}`,
+    outcomes: runs
+      .map(outcomeOf)
+      .map(({ seed, amounts }) => ({ seed, amounts: Object.fromEntries(amounts) })),
   };
 }
 
 /** `2 of 3 (lost)`. Runs that decided nothing are counted apart. */
-export function cellText({ held, failed, gaps, symptoms }: Omit<CellSummary, 'report'>): string {
+export function cellText({
+  held,
+  failed,
+  gaps,
+  symptoms,
+}: Omit<CellSummary, 'report' | 'outcomes'>): string {
   const open = gaps.length === 0 ? [] : [`${counted(gaps.length, 'run')} undecided`];
   const notes = [...symptoms, ...open];
   return `${failed} of ${held + failed}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;

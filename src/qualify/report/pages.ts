@@ -4,11 +4,12 @@ import { serverText } from '../../base/server-summary.js';
 import { counted, duration, grouped } from '../../base/text.js';
 import { version } from '../../io/version.js';
 import type { IndexCell, IndexData } from '../../report/html/index-types.js';
+import { untestedLines } from '../../report/untested.js';
 import type { TimedEvent } from '../../run/events.js';
 import type { Reason } from '../../run/types.js';
 import { labelOf } from '../findings.js';
 import type { StreamsRun } from '../run.js';
-import { cellText, columnsOf, gapLines, type Comparison } from './compare.js';
+import { cellText, columnsOf, reasonLines, seedsText, type Comparison } from './compare.js';
 import { seenText, shrunkText, type StreamsSweepSummary } from './sweep.js';
 
 const TONES = { 'no worse': 'held', worse: 'violated', inconclusive: 'inconclusive' } as const;
@@ -46,8 +47,13 @@ export function comparisonPage(comparison: Comparison): IndexData {
     verdict: result,
     index: {
       tone: TONES[result],
-      about: [`${counted(runs, 'run')} of each scenario`, duration(elapsedMs, 0), ownVersion()],
-      notes: [...gapLines(rows), ...configNote(config)],
+      about: [
+        `at least ${counted(runs, 'run')} of each scenario`,
+        seedsText(comparison),
+        duration(elapsedMs, 0),
+        ownVersion(),
+      ],
+      notes: [...reasonLines(rows), ...configNote(config), ...untestedLines(comparison.notTested)],
       head: ['result', 'scenario', `failed on ${old}`, `failed on ${next}`],
       rows: rows.map((row) => [{ text: row.result }, { text: row.name }, ...cellsOf(row)]),
     },
@@ -71,7 +77,7 @@ export function sweepPage(summary: StreamsSweepSummary): IndexData {
         duration(elapsedMs, 0),
         ownVersion(),
       ],
-      notes: [...gaps, ...configNote(config)],
+      notes: [...gaps, ...configNote(config), ...untestedLines(summary.notTested)],
       head: ['finding', 'example', 'seen', 'shrunk'],
       rows: findings.map((group) => [
         linked(labelOf(group), group.report),

@@ -6,6 +6,7 @@ import { counted, duration, grouped, joinLines, printable, section } from '../..
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { junitKindOf } from '../../report/run-junit.js';
 import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
+import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
 import type { FaultOutcome } from '../faults.js';
 import type { StreamResult } from '../judge.js';
@@ -54,7 +55,13 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('report', options.report === null ? [] : [options.report]),
   ];
   const replay = `replay: ${printable(options.replay)}`;
-  return joinLines([head, ...lines.map((line) => `  ${printable(line)}`), replay]);
+  const last = verdict === 'held' ? untestedLines(summary.notTested) : [];
+  return joinLines([
+    head,
+    ...lines.map((line) => `  ${printable(line)}`),
+    replay,
+    ...last.map(printable),
+  ]);
 }
 
 export function streamsRunJunit(summary: StreamsSummary, replay: string): string {
@@ -68,7 +75,12 @@ export function streamsRunJunit(summary: StreamsSummary, replay: string): string
     ...reasons.map(({ verdict, text }) => junitCase('the run', problemOf(verdict, [text]))),
   ];
   const suite = `lockstep run: ${name}, ${serverText(summary)}`;
-  return renderJunit({ name: suite, cases, seconds: elapsedMs / 1_000 });
+  return renderJunit({
+    name: suite,
+    cases,
+    seconds: elapsedMs / 1_000,
+    output: untestedLines(summary.notTested),
+  });
 }
 
 function orOk(health: readonly string[], streams: readonly StreamResult[]): readonly string[] {

@@ -5,10 +5,12 @@ import { counted, duration, grouped, joinLines, printable, section } from '../..
 import { junitCase, renderJunit } from '../../io/junit-suite.js';
 import { junitKindOf } from '../../report/run-junit.js';
 import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
+import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
 import { labelOf, type Finding } from '../findings.js';
 import type { StreamsSummary } from '../run.js';
 import type { Group, SeedResult, StreamsSweep } from '../sweep.js';
+import { untestedTexts } from '../untested.js';
 import type { RunTextOptions } from './run.js';
 
 const GAPS_SHOWN = 3;
@@ -34,6 +36,7 @@ export interface StreamsSweepSummary extends ServerSummary {
   readonly heldStreams: number;
   readonly faults: number;
   readonly findings: readonly GroupSummary[];
+  readonly notTested: readonly string[];
   readonly elapsedMs: number;
 }
 
@@ -64,6 +67,7 @@ export function summaryOf(
     heldStreams: sweep.total('heldStreams'),
     faults: sweep.total('faults'),
     findings: findings.sort((one, other) => labelOf(one).localeCompare(labelOf(other))),
+    notTested: untestedTexts(sweep.untested),
   };
 }
 
@@ -95,7 +99,8 @@ export function renderStreamsSweep(
     labelOf(group),
     ...indented(groupLines(group, seeds.length)),
   ]);
-  return joinLines([head, ...indented(overview), ...groups]);
+  const last = verdict === 'held' ? untestedLines(summary.notTested) : [];
+  return joinLines([head, ...indented(overview), ...groups, ...last.map(printable)]);
 }
 
 export function streamsSweepJunit(summary: StreamsSweepSummary): string {
@@ -117,7 +122,12 @@ export function streamsSweepJunit(summary: StreamsSweepSummary): string {
   const cut = { kind: 'error', type: 'inconclusive', message: 'ended by a signal' } as const;
   const cases = [...failures, ...others, ...(isCutShort ? [junitCase('the sweep', cut)] : [])];
   const name = `lockstep sweep: ${serverText(summary)}`;
-  return renderJunit({ name, cases, seconds: elapsedMs / 1_000 });
+  return renderJunit({
+    name,
+    cases,
+    seconds: elapsedMs / 1_000,
+    output: untestedLines(summary.notTested),
+  });
 }
 
 export function seenText({ stream, seeds, streams }: GroupSummary, clusters: number): string {

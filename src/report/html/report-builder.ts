@@ -16,7 +16,7 @@ import { isFinding, Marks } from './marks.js';
 import { OperationBars } from './operations.js';
 import { SkipBatches } from './skip-batches.js';
 import { focusOn, locateStall, Pauses } from './stall.js';
-import { healthLines, streamsTable } from './streams.js';
+import { healthLines, streamsTable, untestedIn } from './streams.js';
 import { Trace } from './trace.js';
 import type {
   FaultBand,
@@ -105,6 +105,7 @@ export class ReportBuilder {
           ? [
               ...listOf(this.#end['reasons']).map((reason) => textOf(reason['text'])),
               ...healthLines(summary),
+              ...untestedIn(summary),
             ]
           : textOf(failed['text']).split('\n'),
       replay: textOf((failed ?? summary)['replay']),

@@ -1,6 +1,7 @@
 /** The results of a run with `streams` as a table. */
 import { listOf, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { grouped } from '../../base/text.js';
+import { untestedLines } from '../untested.js';
 import type { TextTable } from './bench-types.js';
 
 const HEAD = ['stream', 'result', 'kind', 'acknowledged', 'read back', 'from', 'consumers'];
@@ -20,6 +21,11 @@ export function healthLines({ unhealthy }: Json): string[] {
   return Object.entries(objectOf(unhealthy)).map(
     ([server, error]) => `/healthz of ${server}: ${textOf(error)}`,
   );
+}
+
+/** What a run with `streams` did not test. */
+export function untestedIn({ notTested }: Json): string[] {
+  return untestedLines(Array.isArray(notTested) ? notTested.map(textOf) : []);
 }
 
 function rowOf(stream: Json): string[] {

@@ -11,7 +11,7 @@ import { seededScenario } from '../../../src/cli/qualify/scenario.js';
 import { Signals } from '../../../src/cli/signals.js';
 import { readInput } from '../../../src/io/input-file.js';
 import { binaryOf, versionOf } from '../../../src/nats/servers/binary.js';
-import { compare, emptyCell, type Row } from '../../../src/qualify/compare.js';
+import { CellRunner, emptyCell } from '../../../src/qualify/cells.js';
 import { cellSummary, cellText } from '../../../src/qualify/report/compare.js';
 import { readResults, RESULTS_FILE } from './results.js';
 
@@ -26,19 +26,21 @@ async function measure(servers: readonly string[], flags: Flags): Promise<void> 
   const rows = (flags.only?.split(',') ?? recipeNames()).flatMap((name) => {
     const planOf = seededScenario(name, { readFile: readInput, canUpgrade: true });
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade')) return [];
-    return binaries.map((binary): Row => ({ name, planOf, cells: [emptyCell({ binary })] }));
+    return binaries.map((binary) => ({ name, planOf, runs: emptyCell({ binary }) }));
   });
   using signals = new Signals();
-  await compare(rows, {
-    runs: parseCount('--runs', flags.runs, { min: 1 }),
-    clusters: parseCount('--clusters', flags.clusters, { min: 1 }),
-    signal: signals.asked,
-    onFailure: () => null,
-  });
+  const runner = new CellRunner(parseCount('--clusters', flags.clusters, { min: 1 }));
+  const length = parseCount('--runs', flags.runs, { min: 1 });
+  const seeds = Array.from({ length }, (_, at) => at + 1);
+  await Promise.all(
+    rows.map(({ planOf, runs }) =>
+      runner.add(runs, { planOf, seeds, onFailure: () => null }, signals.asked),
+    ),
+  );
   const results = existsSync(RESULTS_FILE) ? readResults() : {};
-  for (const { name, cells } of rows) {
-    const version = await versionOf(cells[0].setup.binary);
-    const { report: _report, ...cell } = cellSummary(cells[0]);
+  for (const { name, runs } of rows) {
+    const version = await versionOf(runs.setup.binary);
+    const { report: _report, outcomes: _outcomes, ...cell } = cellSummary(runs);
     (results[name] ??= {})[version] = cell;
     process.stdout.write(`${name} on ${version}: ${cellText(cell)}\n`);
   }

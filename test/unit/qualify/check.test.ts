@@ -6,6 +6,7 @@ import { checkCopies, type Checked, type Expectation } from '../../../src/qualif
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Ledger, type Published } from '../../../src/qualify/ledger.js';
 import type { LimitPeriod } from '../../../src/qualify/limits.js';
+import type { Watched } from '../../../src/qualify/sightings.js';
 
 type Held = readonly (readonly [seq: number, message: Published | null])[];
 
@@ -20,7 +21,7 @@ function publish(count: number, subjectOf: (seq: number) => string = () => 'a'):
 }
 
 function period(config: Json, untilMs = END_MS): LimitPeriod {
-  return { facts: factsOfConfig({ name: 'S', ...config }), untilMs };
+  return { facts: factsOfConfig({ name: 'S', ...config }), fromMs: 0, untilMs };
 }
 
 function holding(published: readonly Published[], seqs: readonly number[]): Held {
@@ -30,9 +31,32 @@ function holding(published: readonly Published[], seqs: readonly number[]): Held
 function check(published: Published[], copies: Held[], more: Partial<Expectation> = {}): Checked {
   const plain = { subjectOf: ({ subject }: Published) => subject, periods: [period({})] };
   return checkCopies(
-    { published, ...plain, origin: null, seen: { last: 0, messages: 0 }, ...more },
+    { published, ...plain, origin: null, watched: seen(), ...more },
     copies.map((held, at) => ({ server: `n${at + 1}`, held: new Map(held), upTo: Infinity })),
   );
+}
+
+/** The reports of n1. Without a count, it holds its whole range. */
+function seen(
+  ...states: [second: number, first: number, last: number, messages?: number][]
+): Watched {
+  const own = states.map(([second, first, last, messages = last - first + 1]) => {
+    return { atMs: second * SECOND, first, last, messages };
+  });
+  return {
+    sightings: new Map([['n1', own]]),
+    held: new Set(),
+    holes: new Map(),
+    strays: new Map(),
+  };
+}
+
+function span(first: number, last: number): number[] {
+  return Array.from({ length: last - first + 1 }, (_, at) => first + at);
+}
+
+function textsOf({ differences }: Checked): string[] {
+  return differences.map(({ text }) => text);
 }
 
 function symptomsOf({ differences }: Checked): string[] {
@@ -80,8 +104,8 @@ describe('a stream without limits', () => {
   it('a replica that fell behind has not lost what it never got', () => {
     const copy = { server: 'n1', held: new Map(holding(published, [1, 2])), upTo: 2 };
     const expectation = { published, subjectOf: () => 'a', periods: [], origin: null };
-    const seen = { last: 4, messages: 4 };
-    expect(symptomsOf(checkCopies({ ...expectation, seen }, [copy]))).toEqual([]);
+    const watched = seen([4, 1, 4]);
+    expect(symptomsOf(checkCopies({ ...expectation, watched }, [copy]))).toEqual([]);
   });
 });
 
@@ -154,7 +178,7 @@ describe('limits', () => {
         const rest = stream.slice(at);
         const used = {
           max_msgs: rest.length,
-          max_bytes: rest.reduce((sum, { size }) => sum + size + 35, 0),
+          max_bytes: rest.reduce((sum, { size }) => sum + size + 31, 0),
           max_msgs_per_subject: rest.filter(({ subject }) => subject === message.subject).length,
         };
         return used[key] <= limit;
@@ -188,14 +212,110 @@ describe('a mirror', () => {
     const checked = check(open, [holding(open, [1, 3, 4, 5, 6])], { origin: stored });
     expect(symptomsOf(checked)).toEqual(['diverged']);
   });
+});
 
-  it('may miss what its origin removed, unless it was seen to hold it', () => {
-    const held = holding(published, [5, 6]);
-    const limited = check(published, [held], { periods: [period({ max_msgs: 2 })] });
-    expect(symptomsOf(check(published, [held], { origin: limited }))).toEqual([]);
-    const seen = { last: 6, messages: 6 };
-    expect(symptomsOf(check(published, [held], { origin: limited, seen }))).toEqual(['lost']);
+describe('a mirror of an origin that keeps five messages', () => {
+  const published = publish(20);
+  const origin = check(published, [holding(published, span(16, 20))], {
+    periods: [period({ max_msgs: 5 })],
   });
+  const YEAR = period({ max_age: 31_536e12 });
+
+  it.each<[string, Watched, number[], string[]]>([
+    [
+      'may lack what was gone when it came back',
+      seen([2.5, 1, 3], [19.5, 1, 20, 8]),
+      [1, 2, 3, ...span(16, 20)],
+      [],
+    ],
+    [
+      'may not skip what was still there',
+      seen([2.5, 1, 3], [5.5, 1, 6, 5]),
+      [...span(1, 3), ...span(5, 20)],
+      ['n1 lacks 1 acknowledged message: 4'],
+    ],
+    [
+      'may not lose what it held',
+      seen([18, 1, 12], [19.5, 13, 20]),
+      span(13, 20),
+      ['n1 lacks 12 acknowledged messages: 1 to 12'],
+    ],
+    [
+      'nor what its leader listed',
+      { ...seen([19, 1, 12, 7]), held: new Set([10]) },
+      [1, 7, 8, 9, ...span(11, 20)],
+      ['n1 lacks 1 acknowledged message: 10'],
+    ],
+    [
+      'nor one of those that it held around a gap',
+      seen([19, 1, 12, 7]),
+      [1, 7, 8, 9, ...span(11, 20)],
+      ['n1 lost 1 message of 1 to 12'],
+    ],
+  ])('%s', (_, watched, seqs, texts) => {
+    for (const periods of [[period({})], [YEAR]])
+      expect(
+        textsOf(check(published, [holding(published, seqs)], { origin, watched, periods })),
+      ).toEqual(texts);
+  });
+});
+
+it("an origin's limit does not explain what another replica of the mirror holds", () => {
+  const published = publish(6);
+  const origin = check(published, [holding(published, [6])], {
+    periods: [period({ max_msgs: 1 })],
+  });
+  const copies = [holding(published, [1, 6]), holding(published, [6])];
+  expect(textsOf(check(published, copies, { origin }))).toEqual([
+    'n2 lacks 1 acknowledged message: 1',
+  ]);
+});
+
+describe('a limit that acts later hides nothing', () => {
+  const published = publish(30);
+  const end = [holding(published, span(21, 30))];
+  const periods = [period({ max_msgs: 10 })];
+
+  it.each<[string, Watched, string[]]>([
+    ['a sound stream', seen([7.5, 1, 8], [12.5, 4, 13], [13.5, 5, 14]), []],
+    [
+      'a purge',
+      seen([7.5, 1, 8], [8.5, 9, 9], [9.5, 9, 10]),
+      ['n1 lacks 8 acknowledged messages: 1 to 8'],
+    ],
+    ['a hole', seen([8.5, 1, 9, 8], [9.5, 1, 10, 9]), ['n1 lost 1 message of 1 to 9']],
+    [
+      'a hole that the leader listed',
+      { ...seen(), holes: new Map([['n1', new Map([[4, 9 * SECOND]])]]) },
+      ['n1 lacks 1 acknowledged message: 4'],
+    ],
+    ['a store that is rebuilt', seen([7.5, 9, 8], [8, 9, 8], [8.5, 1, 9]), []],
+    ['a single report', seen([7.5, 1, 8, 2], [8.5, 1, 9]), []],
+  ])('%s', (_, watched, texts) => {
+    expect(textsOf(check(published, end, { periods, watched }))).toEqual(texts);
+  });
+
+  it('a limit explains nothing before it was set', () => {
+    const late = [period({}), { ...period({ max_msgs: 10 }), fromMs: 25 * SECOND }];
+    const watched = seen([19.5, 11, 20], [20.5, 11, 21]);
+    expect(symptomsOf(check(published, end, { periods, watched }))).toEqual([]);
+    expect(symptomsOf(check(published, end, { periods: late, watched }))).toEqual(['lost']);
+  });
+
+  it.each([
+    [null, 'changed'],
+    [published[1]!, 'duplicated'],
+  ])('a wrong message that is gone again: %#', (message, symptom) => {
+    const watched = { ...seen(), strays: new Map([[6, message]]) };
+    expect(symptomsOf(check(published, end, { periods, watched }))).toEqual([symptom]);
+  });
+});
+
+it('max_msgs does not count the messages that a limit for each subject has removed', () => {
+  const published = publish(20, (seq) => (seq === 1 ? 'once' : 'a'));
+  const periods = [period({ max_msgs: 5, max_msgs_per_subject: 1 })];
+  expect(symptomsOf(check(published, [holding(published, [1, 20])], { periods }))).toEqual([]);
+  expect(symptomsOf(check(published, [holding(published, [20])], { periods }))).toEqual(['lost']);
 });
 
 it('the ledger recognises only its own payloads, bit by bit', () => {

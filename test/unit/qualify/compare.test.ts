@@ -1,61 +1,211 @@
-/** The result of a row when two versions are compared. */
-import { expect, it } from 'vitest';
-import { resultOf, rowsOf, type Cell, type Row } from '../../../src/qualify/compare.js';
+/** Comparisons of simulated versions: their results, their error rate and their cost. */
+import { describe, expect, it } from 'vitest';
+import { sumOf } from '../../../src/base/collections.js';
+import { createPrng, type Prng } from '../../../src/base/prng.js';
+import type { Cell, CellRun } from '../../../src/qualify/cells.js';
+import { compare, rowsOf, type CompareOptions } from '../../../src/qualify/compare.js';
+import type { Finding } from '../../../src/qualify/findings.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
-import { comparisonOf } from '../../../src/qualify/report/compare.js';
+import { comparisonJunit, comparisonOf } from '../../../src/qualify/report/compare.js';
+import { renderComparison, type Comparison } from '../../../src/qualify/report/compare.js';
+import { comparisonPage } from '../../../src/qualify/report/pages.js';
 
-const RUNS = 2;
+/** The amounts of one run by symptom, or the reason why it decided nothing. */
+type Version = (prng: Prng, seed: number) => Partial<Record<Finding['symptom'], number>> | string;
 
-/** @param streams  those that failed, in one run */
-function cell(held: number, ...streams: string[]): Cell {
-  const finding = { verdict: 'violated', symptom: 'lost', traits: '', text: '' } as const;
-  const findings = streams.map((stream) => ({ ...finding, stream }));
-  return {
-    setup: { binary: '' },
-    held,
-    failed: Math.min(1, streams.length),
-    findings,
-    gaps: [],
-    report: null,
-  };
+interface Setup {
+  readonly old: Version;
+  readonly next: Version;
+  /** A run through the upgrade or the rollback. With it, each scenario has three rows. */
+  readonly mixed?: Version;
+  readonly scenarios?: number;
+  /** The scenarios after the first one never fail. */
+  readonly areOthersHealthy?: true;
 }
 
-it.each<[Row['cells'], string, string]>([
-  [[cell(2), cell(2)], 'holds on both', 'no worse'],
-  [[cell(1, 'A'), cell(2)], 'better', 'no worse'],
-  [[cell(1, 'A'), cell(1, 'A')], 'fails on both', 'no worse'],
-  [[cell(2), cell(1, 'A')], 'worse', 'worse'],
-  [[cell(1, 'A'), cell(1, 'A', 'B')], 'worse', 'worse'],
-  [[cell(2), cell(1)], 'undecided', 'inconclusive'],
-  [[cell(0), cell(1, 'A')], 'undecided', 'inconclusive'],
-  [[cell(2)], 'holds', 'no worse'],
-  [[cell(1, 'A')], 'fails', 'worse'],
-  [[cell(0)], 'undecided', 'inconclusive'],
-])('case %#', (cells, ofRow, overall) => {
-  expect(resultOf({ cells }, RUNS)).toBe(ofRow);
-  const about = { old: '1', new: '2', config: null, runs: RUNS, elapsedMs: 0 };
-  expect(comparisonOf([{ name: 'a', cells } as Row], about).result).toBe(overall);
+const PLAN = planExplicit(
+  { version: 1, name: 'a', streams: [{ config: { name: 'A' } }], faults: [] },
+  false,
+);
+const RULES = { runs: 3, maxRuns: 20, seed: 1 };
+
+const healthy: Version = () => ({});
+const loses =
+  (percent: number, amount = 1): Version =>
+  (prng) =>
+    prng.chance('loses', percent, 100) ? { lost: amount } : {};
+
+function runOf(outcome: ReturnType<Version>, seed: number): CellRun {
+  const untested = new Map([['A', ['consumers']]]);
+  if (typeof outcome === 'string') return { seed, findings: [], gap: outcome, untested };
+  const findings = Object.entries(outcome).map(([symptom, amount]) => {
+    return { symptom, amount, stream: 'A', consumer: null, text: symptom } as Finding;
+  });
+  return { seed, findings, gap: null, untested };
+}
+
+async function simulate(setup: Setup, trial = 1): Promise<Comparison> {
+  const { old, next, mixed, scenarios: length = 1, areOthersHealthy } = setup;
+  const prng = createPrng(trial);
+  const scenarios = Array.from({ length }, (_, at) => {
+    return { name: `s${at}`, planOf: () => PLAN, isUpgraded: mixed !== undefined };
+  });
+  const rows = rowsOf(scenarios, { binary: 'old', upgradeTo: 'new' });
+  const versionOf = (cell: Cell): Version => {
+    const { binary, upgradeTo = binary } = cell.setup;
+    if (areOthersHealthy && !rows[0]!.cells.includes(cell)) return healthy;
+    return upgradeTo === binary ? (binary === 'old' ? old : next) : mixed!;
+  };
+  const add: CompareOptions['runner']['add'] = (cell, { seeds }) => {
+    cell.runs.push(...seeds.map((seed) => runOf(versionOf(cell)(prng, seed), seed)));
+    return Promise.resolve();
+  };
+  const { signal } = new AbortController();
+  await compare(rows, {
+    ...RULES,
+    seeds: [1, 2, 3],
+    runner: { add },
+    signal,
+    onFailure: () => null,
+  });
+  return comparisonOf(rows, { ...RULES, old: 'old', new: 'new', config: null, elapsedMs: 0 });
+}
+
+/** The share of each result. */
+async function sharesOf(
+  setup: Setup,
+  trials: number,
+): Promise<Record<Comparison['result'], number>> {
+  const shares = { 'no worse': 0, worse: 0, inconclusive: 0 };
+  for (let trial = 1; trial <= trials; trial++)
+    shares[(await simulate(setup, trial)).result] += 1 / trials;
+  return shares;
+}
+
+function runsOf({ rows }: Comparison): number[] {
+  return rows.map(({ cells, restarts }) =>
+    sumOf([...cells, ...(restarts ? [restarts] : [])], ({ outcomes }) => outcomes.length),
+  );
+}
+
+describe('versions that fail alike are called worse at most once in 20', () => {
+  const noisy: Version = (prng) => ({
+    ...(prng.chance('lost', 1, 2) && { lost: prng.pick('amount', [1, 2, 30, 500]) }),
+    ...(prng.chance('changed', 1, 3) && { changed: prng.between('amount', 1, 9) }),
+    ...(prng.chance('stuck', 2, 3) && { stuck: 1 }),
+    ...(prng.chance('behind', 1, 10) && { behind: 1 }),
+  });
+  const versions: [string, Version][] = [
+    ...[10, 33, 50, 90].map((rate): [string, Version] => [`a loss in ${rate} %`, loses(rate)]),
+    ['four symptoms with random amounts', noisy],
+  ];
+
+  it.each(versions)('with %s', async (_, version) => {
+    const alike = { old: version, next: version };
+    expect((await sharesOf(alike, 600)).worse).toBeLessThanOrEqual(0.05);
+    expect((await sharesOf({ ...alike, mixed: version }, 200)).worse).toBeLessThanOrEqual(0.05);
+    expect((await sharesOf({ ...alike, scenarios: 10 }, 100)).worse).toBeLessThanOrEqual(0.05);
+  });
+
+  it('and a bug in a third of the runs of both mostly passes', async () => {
+    const shares = await sharesOf({ old: loses(33), next: loses(33) }, 300);
+    expect(shares['no worse']).toBeGreaterThan(0.7);
+  });
 });
 
-it('a new symptom of a stream that failed before is worse', () => {
-  const lost = cell(1, 'A');
-  const vanished: Cell = { ...lost, findings: [{ ...lost.findings[0]!, symptom: 'vanished' }] };
-  expect(resultOf({ cells: [lost, vanished] }, RUNS)).toBe('worse');
+describe('a regression', () => {
+  it.each<[string, Version, Version, number]>([
+    ['from a third of the runs to all', loses(33), loses(100), 0.97],
+    ['from one message to everything', loses(100), loses(100, 60), 0.999],
+    ['from one in a third to everything in all', loses(33), loses(100, 60), 0.999],
+    ['from no run to two thirds', healthy, loses(67), 0.9],
+  ])('%s is found', async (_, old, next, least) => {
+    for (const scenarios of [1, 10]) {
+      const shares = await sharesOf({ old, next, scenarios, areOthersHealthy: true }, 200);
+      expect(shares.worse).toBeGreaterThan(least);
+    }
+  });
+
+  it.each([
+    [1, 5],
+    [3, 7],
+    [10, 9],
+  ])('that is certain takes, among %i rows, %i runs of its own row', async (scenarios, runs) => {
+    const setup = { old: healthy, next: loses(100), scenarios, areOthersHealthy: true } as const;
+    const comparison = await simulate(setup);
+    expect(comparison.result).toBe('worse');
+    expect(runsOf(comparison)).toEqual([2 * runs, ...Array<number>(scenarios - 1).fill(6)]);
+  });
+
+  it('that needs the faults of one seed is repeated with that seed', async () => {
+    const { rows } = await simulate({
+      old: healthy,
+      next: (_, seed) => (seed === 2 ? { lost: 4 } : {}),
+    });
+    const reasons = ['lost on A in 5 of 7 runs (amount up to 4, seed 2); on old in 0 of 7 runs'];
+    expect(rows).toMatchObject([{ result: 'worse', reasons }]);
+  });
+
+  it('of rare large losses does not pass because small ones were fixed', async () => {
+    const next: Version = (_, seed) => (seed === 1 ? { lost: 500 } : {});
+    expect((await simulate({ old: loses(100), next })).result).toBe('worse');
+  });
 });
 
-it("a user's streams also go through the upgrade and the rollback", () => {
-  const streams = [{ config: { name: 'A' } }];
-  const planOf = () => planExplicit({ version: 1, name: 'a', streams, faults: [] }, false);
-  const rows = rowsOf([{ name: 'a', planOf, isUpgraded: true }], { binary: '1', upgradeTo: '2' });
-  const ways = rows.map(({ cells }) => cells.map(({ setup }) => [setup.binary, setup.upgradeTo]));
-  expect(ways).toEqual([
-    [
-      ['1', undefined],
-      ['2', undefined],
-    ],
-    [['1', '2']],
-    [['2', '1']],
-  ]);
-  const targets = rows[1]!.planOf(1).faults.map(({ action, target }) => [action.kind, target]);
-  expect(targets).toEqual(['r1', 'r2', 'r3'].map((slot) => ['upgrade', { kind: 'slot', slot }]));
+it.each<[string, Version, Version, string]>([
+  ['no failure', healthy, healthy, 'holds on both'],
+  ['a fixed bug', loses(100), healthy, 'better'],
+  ['one failure of the old version', onlyOnce({ lost: 1 }), healthy, 'no worse'],
+  ['one failure of the new version', healthy, onlyOnce({ lost: 1 }), 'undecided'],
+  ['the same bug', loses(100), loses(100), 'fails on both'],
+  ['a second symptom', loses(100), () => ({ lost: 1, changed: 1 }), 'worse'],
+  [
+    'one of two symptoms fixed',
+    () => ({ lost: 1, changed: 1 }),
+    () => ({ changed: 1 }),
+    'fails on both',
+  ],
+  ['one symptom for another', loses(100), () => ({ changed: 1 }), 'worse'],
+  ['an undecided run of the new version', healthy, onlyOnce('late'), 'undecided'],
+  ['the same beside a known bug', loses(100), onlyOnce('late', { lost: 1 }), 'undecided'],
+  ['only undecided runs of the old version', () => 'late', healthy, 'undecided'],
+])('%s', async (_, old, next, result) => {
+  expect((await simulate({ old, next })).rows).toMatchObject([{ result }]);
+});
+
+function onlyOnce(first: ReturnType<Version>, later: ReturnType<Version> = {}): Version {
+  let runs = 0;
+  return () => (runs++ === 0 ? first : later);
+}
+
+describe('the upgrade and the rollback', () => {
+  it.each<[string, Version, Version, string, number]>([
+    ['hold without further runs', healthy, healthy, 'holds', 3],
+    ['fail if restarts of the old version do not', healthy, loses(100), 'fails', 14],
+    ['are not to blame for what restarts also show', loses(100), loses(100), 'fails on both', 10],
+    ['do not hold without a decision', healthy, () => 'late', 'undecided', 3],
+  ])('%s', async (_, old, mixed, result, runs) => {
+    const comparison = await simulate({ old, next: old, mixed });
+    expect(comparison.rows.slice(1)).toMatchObject([{ result }, { result }]);
+    expect(runsOf(comparison).slice(1)).toEqual([runs, runs]);
+  });
+
+  it('take one server after the other', () => {
+    const scenario = { name: 'a', planOf: () => PLAN, isUpgraded: true };
+    const [, upgrade] = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
+    const targets = upgrade!.planOf(1).faults.map(({ action, target }) => [action.kind, target]);
+    expect(targets).toEqual(['r1', 'r2', 'r3'].map((slot) => ['upgrade', { kind: 'slot', slot }]));
+  });
+});
+
+it('a pass names its seeds, and ends with what was not tested', async () => {
+  const comparison = await simulate({ old: healthy, next: healthy });
+  const line = 'not tested: consumers of A';
+  expect(runsOf(comparison)).toEqual([6]);
+  expect(comparison.notTested).toEqual(['consumers of A']);
+  expect(renderComparison(comparison, null, false)).toMatch(
+    new RegExp(`seeds: 1 to 3\n${line}\n$`),
+  );
+  expect(comparisonJunit(comparison)).toContain(line);
+  expect(comparisonPage(comparison).index.notes).toEqual([line]);
 });

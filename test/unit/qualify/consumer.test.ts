@@ -34,7 +34,7 @@ describe('a consumer of a scenario with streams', () => {
       );
       const text = expect.stringMatching(`, from ${owed + 1}$`);
       expect(await consumer.obstacle(admin, held)).toEqual(
-        owed === -1 ? null : { symptom: 'undelivered', text },
+        owed === -1 ? null : { symptom: 'undelivered', amount: expect.any(Number), text },
       );
     });
     await fc.assert(property, { seed: 1, numRuns: 300 });

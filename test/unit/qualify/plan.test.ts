@@ -5,7 +5,7 @@ import { recipeNames } from '../../../src/cli/packaged.js';
 import { seededScenario } from '../../../src/cli/qualify/scenario.js';
 import { readInput } from '../../../src/io/input-file.js';
 import { parseSource } from '../../../src/io/source.js';
-import { ignoredKey } from '../../../src/qualify/config.js';
+import { forServer, ignoredKey } from '../../../src/qualify/config.js';
 import { generateScenario } from '../../../src/qualify/generate.js';
 import { planExplicit, planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
 import { lockstepHere } from '../../support/cli.js';
@@ -55,13 +55,19 @@ describe('a scenario with streams', () => {
     );
   });
 
-  it('generated faults include step-downs of its consumers', () => {
-    const streams = [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }];
-    const faults = Array.from(
-      { length: 20 },
-      (_, seed) => planOf({ streams, seed, faults: 'generated' }).faults,
+  it('an info file that is nested without end is refused', () => {
+    const raw = { version: 1, name: 'a', streams: [{ info: 'deep.json' }] };
+    const deep = `${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`;
+    const readFile = (): string => `{ "config": { "name": "S", "metadata": ${deep} } }`;
+    expect(() => planStreams({ raw, where: () => 'a' }, { ...OPTIONS, readFile })).toThrow(
+      'deep.json is nested more than 16 deep',
     );
-    expect(faults.flat().map(({ action }) => action.kind)).toContain('consumerStepDown');
+  });
+
+  it('the largest 64-bit limit is sent as a 64-bit integer', () => {
+    const sent = forServer({ name: 'S', max_msgs: JSON.parse('9223372036854775807') });
+    const below = 2n ** 63n - BigInt(JSON.stringify(sent['max_msgs']));
+    expect(below > 0n && below < 1_024n).toBe(true);
   });
 
   it('takes the output of nats stream info, and adds an origin that it does not list', () => {
@@ -167,11 +173,18 @@ describe('generated scenarios', () => {
     expect(again).toMatchObject({ faults, streams });
   });
 
-  it("leave the configuration of a user's streams alone", () => {
-    for (let seed = 1; seed <= 30; seed++) {
-      const kinds = planOf({ faults: 'generated', seed }).faults.map(({ action }) => action.kind);
-      expect(kinds.length).toBeGreaterThanOrEqual(2);
-      expect(kinds).not.toContain('update');
+  it("give a user's streams every kind of fault in any three seeds, and keep their limits", () => {
+    const streams = [...ONE, { config: { name: 'R', num_replicas: 3 }, consumers: ['books'] }];
+    const kindsOf = (seed: number): string[] =>
+      planOf({ streams, faults: 'generated', seed }).faults.map(({ action }) => {
+        if (action.kind === 'update') return Object.keys(action.changes).join();
+        return action.kind === 'stop' && action.isLameDuck === true ? 'lameDuck' : action.kind;
+      });
+    for (let seed = 0; seed < 6; seed++) {
+      expect([...new Set([seed, seed + 1, seed + 2].flatMap(kindsOf))].sort().join(' ')).toBe(
+        'consumerStepDown description freeze kill killAll lameDuck metaStepDown num_replicas ' +
+          'partition reload stepDown stop',
+      );
     }
   });
 });

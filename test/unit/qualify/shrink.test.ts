@@ -30,10 +30,10 @@ function runOf(scenario: ExplicitScenario, fails: (kinds: string[]) => boolean):
     kind: action.kind,
     roles: { M: 'leader' },
   }));
-  const lost = { name: 'M', verdict: 'violated', symptom: 'lost', traits: '', reasons: [] };
+  const lost = { name: 'M', verdict: 'violated', symptom: 'lost', symptoms: [{ symptom: 'lost' }] };
   const streams = fails(faults.map(({ kind }) => kind)) ? [lost] : [];
   const summary = { reasons: [], faults, streams } as unknown as StreamsSummary;
-  return { plan, summary, events: [], endMs: 0, serverFiles: new Map() };
+  return { plan, summary, untested: new Map(), events: [], endMs: 0, serverFiles: new Map() };
 }
 
 function shrunk(fails: (kinds: string[]) => boolean, runsLeft = Infinity): Promise<Shrunk> {

@@ -13,14 +13,14 @@ function serverWith(name: string, states: States): NatsServer {
   return { name, isUp: true, isInTransition: false, monitor } as unknown as NatsServer;
 }
 
-it('remembers what a stream held before a purge, however far it grows afterwards', async () => {
+it('remembers how far a stream came, and who held it', async () => {
   const states: States = { M: { first_seq: 1, last_seq: 70, messages: 70 } };
   const monitor = new ClusterMonitor([serverWith('n1', states)]);
   await monitor.refresh();
-  states['M'] = { first_seq: 71, last_seq: 200, messages: 130 };
+  states['M'] = { first_seq: 1, last_seq: 20, messages: 20 };
   await monitor.refresh();
-  expect(monitor.fullest('M')).toMatchObject({ last: 70, messages: 70 });
-  expect(monitor.furthest('M').last).toBe(200);
+  monitor.gone('n1');
+  expect([monitor.furthest('M').last, monitor.holdersOf('M')]).toEqual([70, ['n1']]);
 });
 
 it('counts an erased server only for the streams that it held', async () => {

@@ -1,11 +1,11 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { pullUntil } from '../../../../src/nats/jetstream/pull.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
 import { planStreams } from '../../../../src/qualify/plan.js';
 import { runStreams, type StreamsRun } from '../../../../src/qualify/run.js';
-import { Testbed } from '../../../../src/testbed/testbed.js';
+import type { Testbed } from '../../../../src/testbed/testbed.js';
 import { onServers } from '../../../support/nats/runs.js';
 
 type Harm = (admin: JetStreamAdmin, signal: AbortSignal) => Promise<void>;
@@ -13,17 +13,17 @@ type Harm = (admin: JetStreamAdmin, signal: AbortSignal) => Promise<void>;
 async function run(fields: object, harm?: Harm): Promise<StreamsRun> {
   const raw = { version: 1, name: 'a', duration: '2s', ...fields };
   const plan = planStreams({ raw, where: () => 'a' }, { readFile: () => '', canUpgrade: false });
-  const start = vi.spyOn(Testbed, 'start');
+  let bed: Testbed;
   const over = new AbortController();
   let harming: Promise<void> | undefined;
   const begin = async (): Promise<void> => {
-    const bed = (await start.mock.results[0]!.value) as Testbed;
     await using admin = await JetStreamAdmin.open(bed.settings);
     await harm?.(admin, over.signal);
   };
   const result = await runStreams(plan, {
     setup: { binary: findServer(process.env)! },
     signal: new AbortController().signal,
+    onServers: (started) => void (bed = started),
     onPhase: (phase) => void (phase === 'publishing' && (harming = begin())),
   });
   over.abort();
@@ -32,15 +32,18 @@ async function run(fields: object, harm?: Harm): Promise<StreamsRun> {
 }
 
 onServers('consumers of a scenario', () => {
-  afterEach(() => vi.restoreAllMocks());
-
-  it('a consumer steps down, another server leads it, and it delivers everything', async () => {
+  it('a consumer steps down and delivers everything, and another one stays uncovered', async () => {
     const { summary, events } = await run({
       streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books', 'mail'] }],
       faults: [{ consumerStepDown: 'books', at: '500ms' }],
     });
     const [{ acknowledged, consumers }] = summary.streams as [(typeof summary.streams)[0]];
-    expect(summary).toMatchObject({ verdict: 'held', faults: [{ status: 'installed' }] });
+    expect(summary).toMatchObject({
+      verdict: 'uncovered',
+      reasons: [{ text: expect.stringContaining('mail of S met no fault') }],
+      streams: [{ verdict: 'held' }],
+      faults: [{ status: 'installed' }],
+    });
     expect(consumers.map(({ delivered }) => delivered)).toEqual([acknowledged, acknowledged]);
     const leadersOf = (name: string): Set<string> =>
       new Set(

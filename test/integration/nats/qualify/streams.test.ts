@@ -54,16 +54,25 @@ onServers('streams on servers', () => {
   it.skipIf(lacksVersions).concurrent(
     '2.14.0 has the bug of 8152, and 2.14.1 does not',
     async () => {
-      const words = ['nats', 'compare', WITH_8152!, FIXED!, 'nats/refused-skip', '--runs', '1'];
-      const { code, json, stdout, dir } = await command(words);
-      const report = 'replay-nats-refused-skip-old-1.html';
+      const words = ['nats', 'compare', WITH_8152!, FIXED!, 'nats/refused-skip'];
+      const { code, json, stdout, dir } = await command([
+        ...words,
+        '--runs',
+        '5',
+        '--clusters',
+        '10',
+      ]);
+      const report = (json as Comparison).rows[0]!.cells[0]!.report!;
       const textOf = (name: string): string => readFileSync(join(dir, name), 'utf8');
-      expect(textOf('report.html')).toContain(`{"text":"1 of 1 (stuck)","link":"${report}"}`);
+      expect(textOf('report.html')).toContain(`(stuck)","link":"${report}"}`);
       expect(textOf(report)).toContain('"servers":["nats-server 2.14.0"]');
       expect(textOf(report)).toContain('--nats-server 2.14.0');
       const cells = [
-        { failed: 1, symptoms: ['stuck'], report },
-        { held: 1, report: null },
+        {
+          symptoms: ['stuck'],
+          report: expect.stringMatching(/^replay-nats-refused-skip-old-\d\.html$/),
+        },
+        { held: 5, report: null },
       ];
       expect((json as Comparison).rows).toMatchObject([{ result: 'better', cells }]);
       expect(code).toBe(0);
@@ -150,24 +159,32 @@ onServers('streams on servers', () => {
   });
 
   it.concurrent(
-    'a bucket that loses its blocks fails, although its keys are rewritten',
+    'a stream that takes only small messages after a restart is unavailable',
     async () => {
-      const limits = { max_msgs_per_subject: 1, consumer_limits: { max_ack_pending: 1_000 } };
-      const streams = [{ config: { name: 'KV', subjects: ['kv.>'], ...limits } }];
-      const scenario = scenarioOf({
-        streams,
-        faults: [{ stop: 'r1', at: '2s', restartAfter: '1ms' }],
-      });
-      const forgetful = wrapped(
-        'find "$(dirname "$2")" -name "*.blk" -delete; exec "$server" "$@"',
+      const smaller = wrapped(
+        `mkdir "$2.started" 2>/dev/null || echo 'max_payload: 2KB' >> "$2"; exec "$server" "$@"`,
       );
-      const [sound, broken] = await Promise.all([
-        run(scenario),
-        run(scenario, '--nats-server', forgetful),
-      ]);
-      expect([sound.code, broken.code]).toEqual([0, 1]);
+      const scenario = scenarioOf({
+        streams: [{ config: { name: 'S' }, publish: { size: [16, '4KiB'], rate: 100 } }],
+        faults: [{ stop: 'r1', at: '1s', restartAfter: '1ms' }],
+        expect: { stallAtMost: '5s' },
+      });
+      const { json } = await run(scenario, '--nats-server', smaller);
+      const reasons = [expect.stringContaining('a message of 4,096 bytes')];
+      expect(json).toMatchObject({
+        verdict: 'stalled',
+        streams: [{ symptom: 'unavailable', reasons }],
+      });
     },
   );
+
+  it.concurrent('a fault meets only the streams that have a copy on its server', async () => {
+    const faults = ['r1', 'r2', 'r3'].map((reload) => ({ reload, stream: 'S', at: '1ms' }));
+    const { code, json } = await run(scenarioOf({ servers: 3, faults }));
+    const summary = json as StreamsSummary;
+    expect(summary.faults.flatMap(({ met }) => met)).toEqual(['S']);
+    expect([code, summary.reasons.length]).toEqual([4, 2]);
+  });
 
   it.concurrent('a crash during an orderly stop is a finding', async () => {
     const trap = `trap 'kill -9 $child; echo "panic: planted"; exit 2' TERM`;
@@ -190,11 +207,17 @@ onServers('streams on servers', () => {
   });
 
   it.concurrent(
-    'a run writes events, and the report that lockstep report makes of them',
+    'a run fills blocks, names what it did not test, and writes the report of its events',
     async () => {
-      const { code, dir } = await run(scenarioOf({ faults: [{ stop: 'r1', at: '1ms' }] }));
+      const faults = [{ stop: 'r1', at: '1ms' }];
+      const { code, dir, json, stdout } = await run(scenarioOf({ fillBlocks: 2, faults }));
+      const { blocks, notTested } = json as StreamsSummary;
+      const line = `not tested: ${notTested.join('; ')}`;
+      expect([blocks, stdout.trimEnd().split('\n').at(-1)]).toEqual([{ S: 2 }, line]);
+      expect(readFileSync(join(dir, 'junit.xml'), 'utf8')).toContain(line);
       const page = readFileSync(join(dir, 'report.html'), 'utf8');
       expect([code, page]).toEqual([0, expect.stringContaining('"kind":"stop","slot":"n1"')]);
+      expect(page).toContain(line);
       expect((await lockstep(['report', dir, '--out', '-'])).stdout).toBe(page);
     },
   );
@@ -221,8 +244,8 @@ onServers('streams on servers', () => {
       ];
       const { json } = await run(scenarioOf({ streams }), '--config', fileOf(lines.join('\n')));
       const [stream] = (json as StreamsSummary).streams;
-      expect(stream).toMatchObject({ verdict: 'held' });
-      expect(stream!.unacknowledged).toBeGreaterThan(0);
+      const reasons = [expect.stringContaining('no message of 8,000 bytes')];
+      expect(stream).toMatchObject({ verdict: 'inconclusive', reasons });
       const refused = await run(scenarioOf({}), '--quiet', '--config', fileOf('max_paylod: 100'));
       expect([refused.code, refused.stderr]).toEqual([64, expect.stringContaining('max_paylod')]);
     },

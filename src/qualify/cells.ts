@@ -1,0 +1,75 @@
+/** Runs scenarios again and again on given servers, and collects the results of each setup. */
+import pLimit, { type LimitFunction } from 'p-limit';
+import { toErrorData } from '../base/errors.js';
+import type { ServerSetup } from '../testbed/testbed.js';
+import { findingsOf, type Finding } from './findings.js';
+import type { StreamsPlan } from './plan.js';
+import { gapOf, runStreams, type StreamsRun } from './run.js';
+import type { Untested } from './untested.js';
+
+export interface CellRun {
+  readonly seed: number;
+  readonly findings: readonly Finding[];
+  /** Why it proves less than it should, apart from its findings; null: it does not. */
+  readonly gap: string | null;
+  readonly untested: Untested;
+}
+
+/** The runs of one scenario on one setup. */
+export interface Cell {
+  readonly setup: ServerSetup;
+  /** In the order of their seeds. */
+  readonly runs: CellRun[];
+  /** The HTML report of its first failed run; null: there is none. */
+  report: string | null;
+  /** The error with which its servers refused the scenario; null: they did not. */
+  refusal: unknown;
+}
+
+export interface Batch {
+  readonly planOf: (seed: number) => StreamsPlan;
+  readonly seeds: readonly number[];
+  /** Called with a failed run while the cell has no report. Returns the name of one. */
+  readonly onFailure: (run: StreamsRun) => string | null;
+}
+
+export function emptyCell(setup: ServerSetup): Cell {
+  return { setup, runs: [], report: null, refusal: null };
+}
+
+export class CellRunner {
+  /** Counts of runs. */
+  planned = 0;
+  ended = 0;
+  readonly #limit: LimitFunction;
+
+  /** @param clusters  how many run at a time */
+  constructor(clusters: number) {
+    this.#limit = pLimit(clusters);
+  }
+
+  /** Adds a run for each seed, or none at all after the signal. */
+  async add(cell: Cell, batch: Batch, signal: AbortSignal): Promise<void> {
+    this.planned += batch.seeds.length;
+    const runs = await Promise.all(
+      batch.seeds.map((seed) =>
+        this.#limit(() => (signal.aborted ? null : this.#run(cell, batch, seed, signal))),
+      ),
+    );
+    if (!signal.aborted) cell.runs.push(...runs.filter((run) => run !== null));
+  }
+
+  async #run(cell: Cell, batch: Batch, seed: number, signal: AbortSignal): Promise<CellRun> {
+    const run = await runStreams(batch.planOf(seed), { setup: cell.setup, signal }).catch(
+      (error: unknown) => void (cell.refusal = error),
+    );
+    this.ended++;
+    if (run === undefined)
+      return { seed, findings: [], gap: toErrorData(cell.refusal).message, untested: new Map() };
+    const { summary, untested } = run;
+    const findings = findingsOf(summary);
+    if (findings.length > 0) cell.report ??= batch.onFailure(run);
+    const isOpen = summary.verdict !== 'held' && findings.length === 0;
+    return { seed, findings, gap: gapOf(summary) ?? (isOpen ? summary.verdict : null), untested };
+  }
+}

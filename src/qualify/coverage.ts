@@ -1,0 +1,56 @@
+/** Whether the faults of a run happened, and met the streams and consumers that its user named. */
+import { listed } from '../base/text.js';
+import type { Reason } from '../run/types.js';
+import { originOf } from './config.js';
+import type { FaultOutcome } from './faults.js';
+import type { StreamsPlan } from './plan.js';
+
+/** Why the faults do not allow a pass. */
+export function missesOf(plan: StreamsPlan, faults: readonly FaultOutcome[]): Reason[] {
+  const failed = faults.filter(({ status }) => status !== 'installed').map(failureOf);
+  if (faults.length === 0 || failed.length > 0) return failed;
+  if (faults.every(({ changedNothing }) => changedNothing))
+    return [uncovered('no update changed a configuration')];
+  const missed = faults.flatMap((fault) => missedBy(plan, fault));
+  return (missed.length > 0 || plan.isGenerated ? missed : untouched(plan, faults)).map(uncovered);
+}
+
+function failureOf({ id, kind, status, reason }: FaultOutcome): Reason {
+  const isUnknown = status === 'indeterminate';
+  const text = `${kind} (${id}) ${isUnknown ? 'may not have happened' : 'did not happen'}`;
+  const verdict = isUnknown ? 'inconclusive' : 'uncovered';
+  return { verdict, text: `${text}: ${reason ?? 'its time did not come'}` };
+}
+
+function missedBy({ faults }: StreamsPlan, fault: FaultOutcome): string[] {
+  const { id, kind, server, links, met } = fault;
+  const { streams, namesStreams } = faults.find((each) => each.id === id)!;
+  const missed = namesStreams ? streams.filter((name) => !met.includes(name)) : [];
+  const names = listed(missed);
+  if (missed.length === 0 || kind === 'update' || kind === 'consumerStepDown') return [];
+  if (kind === 'stepDown') return [`${kind} (${id}) missed ${names}: one replica cannot step down`];
+  const advice = 'name the server by its role, such as leader';
+  return [`${kind} (${id}) missed ${names}: no copy was on ${server ?? links!}; ${advice}`];
+}
+
+/** A fault of a mirror or of its origin tests the two together. */
+function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): string[] {
+  const met = new Set(faults.flatMap((fault) => fault.met));
+  return streams.flatMap(({ config, consumers }) => {
+    const { name } = config;
+    const partners = streams
+      .map((other) => other.config)
+      .filter((other) => originOf(other) === name || other.name === originOf(config));
+    if (![config, ...partners].some((each) => met.has(each.name)))
+      return [`${name} met no fault; add one with stream: ${name}`];
+    const meets = (consumer: string, fault: FaultOutcome): boolean =>
+      fault.met.includes(name) && (fault.consumer ?? consumer) === consumer;
+    return consumers
+      .filter((consumer) => !faults.some((fault) => meets(consumer, fault)))
+      .map((consumer) => `the consumer ${consumer} of ${name} met no fault; add one for it`);
+  });
+}
+
+function uncovered(text: string): Reason {
+  return { verdict: 'uncovered', text };
+}

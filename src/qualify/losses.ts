@@ -1,0 +1,152 @@
+/**
+ * Decides by sequence which of the messages that a copy lacks are lost. The stream's own limits
+ * explain a message only from the time at which they can have removed it. The limits of a mirror's
+ * origin explain it only if they can have removed it before the mirror came to it.
+ */
+import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
+import type { Published } from './ledger.js';
+import { removalsOf, type Entry, type LimitPeriod, type Removal } from './limits.js';
+import { goneAt, passedAt, seenHeld, windowOf } from './sightings.js';
+import type { Sighting, Watched, Window } from './sightings.js';
+
+/** The messages that one server holds. */
+export interface Copy {
+  readonly server: string;
+  /** By sequence, in rising order. Null: such a message was never published to this stream. */
+  readonly held: ReadonlyMap<number, Published | null>;
+  /** Messages are required up to this sequence. It is finite for a replica that fell behind. */
+  readonly upTo: number;
+}
+
+export interface Placed extends Entry {
+  /** Null: the sequence may have held an unanswered message, or a marker of the server. */
+  readonly message: Published | null;
+}
+
+export interface History {
+  readonly periods: readonly LimitPeriod[];
+  readonly watched: Watched;
+  /** For a mirror: the earliest time at which its origin can have removed a sequence. */
+  readonly origin: { readonly removedMs: (seq: number) => number } | null;
+}
+
+/** `removed`: by the stream's own limits. `overtaken`: by those of its origin. */
+export type Fate = 'matched' | 'removed' | 'overtaken' | 'lost';
+
+export interface Fates {
+  /** One for each entry; null: it is not required of this copy. */
+  readonly fates: readonly (Fate | null)[];
+  /** Further lost messages, of which the server's reports show only the number and the range. */
+  readonly shortfall: (Pick<Sighting, 'first' | 'last'> & { readonly count: number }) | null;
+}
+
+export class Losses {
+  readonly #entries: readonly Placed[];
+  readonly #seqs: readonly number[];
+  readonly #watched: Watched;
+  readonly #removals: readonly Removal[];
+  /** For each entry: whether the mirror may never have got it. */
+  readonly #isOvertaken: readonly boolean[];
+
+  /** @param entries  in rising order of sequence */
+  constructor(entries: readonly Placed[], history: History, copies: readonly Copy[]) {
+    const seqs = entries.map(({ seq }) => seq);
+    this.#entries = entries;
+    this.#seqs = seqs;
+    this.#watched = history.watched;
+    this.#removals = removalsOf(history.periods, entries);
+    this.#isOvertaken = overtaken(seqs, history, copies);
+  }
+
+  readonly removedMs = (seq: number): number => {
+    const { from, to } = windowOf(this.#seqs, { first: seq, last: seq });
+    if (from === to) return Infinity;
+    const { asOldestMs, fromSubjectMs } = this.#removals[from]!;
+    return Math.min(asOldestMs, fromSubjectMs);
+  };
+
+  of({ server, held, upTo }: Copy): Fates {
+    const own = this.#watched.sightings.get(server) ?? [];
+    const holes = this.#watched.holes.get(server);
+    const gonesMs = goneAt(this.#seqs, own);
+    const [first = Infinity] = held.keys();
+    const heldSubjects = new Set<string | null>();
+    const fates = this.#entries.map(({ seq, subject, message }, at): Fate | null => {
+      if (message === null || seq > upTo) return null;
+      if (held.get(seq) === message) {
+        heldSubjects.add(subject);
+        return 'matched';
+      }
+      // A sequence that was acknowledged twice has lost one of its messages, whatever the limits are.
+      if (held.has(seq) || this.#seqs[at - 1] === seq || this.#seqs[at + 1] === seq) return 'lost';
+      const { asOldestMs, fromSubjectMs } = this.#removals[at]!;
+      // A limit removes the oldest message first, so it explains no hole after a message that stayed.
+      const goneMs = Math.min(gonesMs[at]!, holes?.get(seq) ?? Infinity);
+      if (seq < first && isBy(asOldestMs, goneMs)) return 'removed';
+      if (!heldSubjects.has(subject) && isBy(fromSubjectMs, goneMs)) return 'removed';
+      return this.#isOvertaken[at] === true ? 'overtaken' : 'lost';
+    });
+    return { fates, shortfall: this.#shortfall(own, fates) };
+  }
+
+  #shortfall(own: readonly Sighting[], fates: Fates['fates']): Fates['shortfall'] {
+    const sizeOf = counterOf(fates);
+    const lost = sizeOf(['lost'], { from: 0, to: fates.length });
+    const holes = own.map((seen) => {
+      const window = windowOf(this.#seqs, seen);
+      // A hole that was filled again is no loss.
+      const gone = sizeOf(['lost', 'removed'], window);
+      return gone === 0 ? 0 : Math.min(gone, this.#required(window, seen.atMs) - seen.messages);
+    });
+    const counts = own.map((seen, at) => {
+      // A mirror once had more messages than remain, so its origin does not explain them all.
+      const window = windowOf(this.#seqs, seen);
+      const dropped = seen.messages - sizeOf(['matched', 'removed', null], window);
+      const unexplained = Math.min(dropped, sizeOf(['lost', 'overtaken'], window));
+      return Math.max(unexplained, Math.min(holes[at]!, holes[at + 1] ?? 0)) - lost;
+    });
+    const count = maxOf([0, ...counts]);
+    if (count === 0) return null;
+    const { first, last } = own[counts.indexOf(count)]!;
+    return { first, last, count };
+  }
+
+  /** How many messages a copy that begins and ends with this window must hold at that time. */
+  #required({ from, to }: Window, atMs: number): number {
+    let count = 0;
+    for (let at = from; at < to; at++) {
+      const isDue = this.#removals[at]!.fromSubjectMs > atMs && this.#isOvertaken[at] !== true;
+      if (isDue && this.#entries[at]!.message !== null) count++;
+    }
+    return count;
+  }
+}
+
+function overtaken(
+  seqs: readonly number[],
+  { watched: { sightings, held }, origin }: History,
+  copies: readonly Copy[],
+): boolean[] {
+  if (origin === null) return [];
+  const [passedMs, wasHeld] = [passedAt(seqs, sightings), seenHeld(seqs, sightings)];
+  return seqs.map((seq, at) => {
+    const hasArrived = wasHeld[at]! || held.has(seq) || copies.some((copy) => copy.held.has(seq));
+    return !hasArrived && isBy(origin.removedMs(seq), passedMs[at]!);
+  });
+}
+
+/** Whether something happened at all, and not after the deadline. */
+function isBy(atMs: number, deadlineMs: number): boolean {
+  return atMs < Infinity && atMs <= deadlineMs;
+}
+
+/** Counts the entries of a window that have one of the given fates. */
+function counterOf(fates: Fates['fates']): (kinds: Fates['fates'], window: Window) => number {
+  const positions = new Map<Fate | null, number[]>();
+  for (const [at, fate] of fates.entries()) getOrInsert(positions, fate, () => []).push(at);
+  return (kinds, { from, to }) =>
+    sumOf(kinds, (kind) => {
+      const own = windowOf(positions.get(kind) ?? [], { first: from, last: to - 1 });
+      return own.to - own.from;
+    });
+}

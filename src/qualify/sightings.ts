@@ -1,0 +1,92 @@
+/**
+ * What the copies of a stream reported during a run. A limit may remove by the end what a fault has
+ * lost before, so these reports are compared with the times at which the limits can act.
+ */
+import type { StreamState } from '../core/stream/types.js';
+import type { Published } from './ledger.js';
+
+export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages'> {
+  /** Milliseconds since 1970, not before the server answered. */
+  readonly atMs: number;
+}
+
+/** By server, in order of time. */
+export type Sightings = ReadonlyMap<string, readonly Sighting[]>;
+
+export interface Watched {
+  readonly sightings: Sightings;
+  /** Sequences that a leader reported to hold, between others that it did not. */
+  readonly held: ReadonlySet<number>;
+  /** By server and sequence: when it was reported as deleted for the second time, and for good. */
+  readonly holes: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  /** Messages under sequences that had no acknowledgement yet. Null: it was never published. */
+  readonly strays: ReadonlyMap<number, Published | null>;
+}
+
+/** Positions in a list, without `to`. */
+export interface Window {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The positions of the sequences from `first` to `last`. @param seqs  in rising order */
+export function windowOf(
+  seqs: readonly number[],
+  { first, last }: Pick<Sighting, 'first' | 'last'>,
+): Window {
+  const from = countBelow(seqs, first);
+  return { from, to: Math.max(from, countBelow(seqs, last + 1)) };
+}
+
+/** For each sequence: when a copy was first seen at or beyond it. Infinite: never. */
+export function passedAt(seqs: readonly number[], sightings: Sightings): number[] {
+  const times = seqs.map(() => Infinity);
+  let from = 0;
+  for (const { last, atMs } of [...sightings.values()].flat().sort((a, b) => a.atMs - b.atMs)) {
+    const to = Math.max(from, countBelow(seqs, last + 1));
+    times.fill(atMs, from, to);
+    from = to;
+  }
+  return times;
+}
+
+/**
+ * For each sequence: whether a copy was seen to hold it. That is so if the copy had as many
+ * messages as its range can hold.
+ *
+ * @param seqs  all that can have held a message
+ */
+export function seenHeld(seqs: readonly number[], sightings: Sightings): boolean[] {
+  const isHeld = seqs.map(() => false);
+  for (const seen of [...sightings.values()].flat()) {
+    const { from, to } = windowOf(seqs, seen);
+    if (seen.messages >= to - from) isHeld.fill(true, from, to);
+  }
+  return isHeld;
+}
+
+/**
+ * For each sequence: when one copy was seen to begin after it, for the second time and for good. A
+ * single report may come from a store that is being rebuilt. Infinite: never.
+ */
+export function goneAt(seqs: readonly number[], own: readonly Sighting[]): number[] {
+  const times = seqs.map(() => Infinity);
+  let begin = Infinity;
+  for (let at = own.length - 1; at >= 0; at--) {
+    const { first, last, messages } = own[at]!;
+    begin = Math.min(begin, messages === 0 ? last + 1 : first);
+    const next = own[at + 1];
+    if (next !== undefined) times.fill(next.atMs, 0, countBelow(seqs, begin));
+  }
+  return times;
+}
+
+function countBelow(seqs: readonly number[], bound: number): number {
+  let [low, high] = [0, seqs.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (seqs[middle]! < bound) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

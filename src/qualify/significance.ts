@@ -1,0 +1,130 @@
+/**
+ * Decides whether two versions differ, from pairs of runs with the same seed.
+ *
+ * If the versions fail alike, either run of a pair is as likely to be the worse one, so each pair
+ * is the toss of a fair coin. The evidence is the capital of a gambler who starts with 1 and bets
+ * on the same side each time. With a fair coin it ever reaches N with a probability of at most 1/N,
+ * however often one looks (Ville's inequality; Shafer, "Testing by betting", 2021).
+ */
+import { maxOf, sumOf } from '../base/collections.js';
+
+/** A comparison of versions that fail alike says `worse` at most once in this many. */
+const ODDS = 20;
+/** An amount is larger from this many times the other one. */
+const LARGER = 1.5;
+/** The gambler splits the capital, and bets this share of each part. */
+const BETS = [
+  { part: 0.5, share: 1 },
+  { part: 0.25, share: 0.8 },
+  { part: 0.25, share: 0.4 },
+];
+/** A row with a failure gets this many pairs. They are the fewest that can be significant. */
+const PAIRS_AFTER_FAILURE = 5;
+/** From this many pairs on, a row passes if the new version was no more often worse than better. */
+const PAIRS_TO_LEVEL = 10;
+const PAIRS_AT_ONCE = 2;
+
+export interface Outcome {
+  readonly seed: number;
+  /** By symptom of a stream or consumer, such as `lost on ORDERS`. Empty: the run did not fail. */
+  readonly amounts: ReadonlyMap<string, number>;
+  /** Whether it left a stream or a fault undecided. */
+  readonly hasGap: boolean;
+}
+
+export type Pair = readonly [old: Outcome, next: Outcome];
+
+export interface Rules {
+  /** The rows of the comparison, which share its chance of an error. */
+  readonly rows: number;
+  readonly maxRuns: number;
+}
+
+export interface Assessment {
+  readonly result:
+    'worse' | 'better' | 'fails on both' | 'holds on both' | 'no worse' | 'undecided';
+  /** The symptom that speaks most against the new version; null: none does. */
+  readonly suspect: string | null;
+  /** The seeds of the pairs to run next. Empty: the result is final. */
+  readonly more: readonly number[];
+}
+
+export function assess(pairs: readonly Pair[], { rows, maxRuns }: Rules): Assessment {
+  const { evidence, suspect } = betOn(pairs);
+  if (evidence >= ODDS * rows) return { result: 'worse', suspect, more: [] };
+  const final = (result: Assessment['result']): Assessment => ({ result, suspect, more: [] });
+  if (suspect === null && lacksEvidence(pairs)) return final('undecided');
+  const failed = pairs.filter((pair) => pair.some(hasFailed));
+  if (failed.length === 0) return final('holds on both');
+  const worse = pairs.filter((pair) => [...signsOf(pair).values()].some(({ sign }) => sign > 0));
+  const needed = worse.length === 0 ? Math.min(maxRuns, PAIRS_AFTER_FAILURE) : PAIRS_TO_LEVEL;
+  if (suspect === null && pairs.length >= needed) {
+    if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
+    const isBetter = betOn(pairs.map(([old, next]) => [next, old])).evidence >= ODDS;
+    return final(isBetter ? 'better' : 'no worse');
+  }
+  // A seed chooses the faults, so those that showed the difference are repeated.
+  const seeds = [...new Set((worse.length > 0 ? worse : failed).map(([{ seed }]) => seed))];
+  const wanted =
+    pairs.length < PAIRS_AFTER_FAILURE ? PAIRS_AFTER_FAILURE : pairs.length + PAIRS_AT_ONCE;
+  const length = Math.min(wanted, maxRuns) - pairs.length;
+  const more = Array.from({ length }, (_, at) => seeds[(pairs.length + at) % seeds.length]!);
+  return { result: 'undecided', suspect, more };
+}
+
+export function hasFailed({ amounts }: Outcome): boolean {
+  return amounts.size > 0;
+}
+
+/** An undecided run may hide a symptom of the new version, or leave nothing to compare it with. */
+function lacksEvidence(pairs: readonly Pair[]): boolean {
+  const isOpen = (runs: readonly Outcome[]): boolean =>
+    runs.length === 0 || (!runs.some(hasFailed) && runs.some(({ hasGap }) => hasGap));
+  return (
+    pairs.some(([old, next]) => next.hasGap && !old.hasGap) ||
+    isOpen(pairs.map(([old]) => old)) ||
+    isOpen(pairs.map(([, next]) => next))
+  );
+}
+
+/**
+ * Each pair gets one bet, on the measure in which the new version has most often been worse so far.
+ * That choice does not depend on which run of the pair is which, so many symptoms add no error.
+ */
+function betOn(pairs: readonly Pair[]): { evidence: number; suspect: string | null } {
+  /** By measure: how much more often the new version was worse than better. */
+  const leads = new Map<string, { symptom: string; lead: number }>();
+  const leadOf = (measure: string): number => leads.get(measure)?.lead ?? 0;
+  let capital = BETS;
+  let evidence = 1;
+  for (const pair of pairs) {
+    const signs = [...signsOf(pair)];
+    const highest = maxOf([0, ...signs.map(([measure]) => leadOf(measure))]);
+    const chosen = signs.filter(([measure]) => leadOf(measure) === highest);
+    const toss = sumOf(chosen, ([, { sign }]) => sign / chosen.length);
+    capital = capital.map(({ part, share }) => ({ part: part * (1 + share * toss), share }));
+    evidence = Math.max(
+      evidence,
+      sumOf(capital, ({ part }) => part),
+    );
+    for (const [measure, { symptom, sign }] of signs)
+      leads.set(measure, { symptom, lead: leadOf(measure) + sign });
+  }
+  const [first] = [...leads.values()].sort((one, other) => other.lead - one.lead);
+  return { evidence, suspect: first !== undefined && first.lead > 0 ? first.symptom : null };
+}
+
+/**
+ * The measures in which the two runs differ; 1: the new version is worse. A symptom has a measure
+ * for each power of ten, so that many small losses do not make up for a few large ones.
+ */
+function signsOf([old, next]: Pair): Map<string, { symptom: string; sign: number }> {
+  const signs = new Map<string, { symptom: string; sign: number }>();
+  for (const symptom of new Set([...old.amounts.keys(), ...next.amounts.keys()])) {
+    const [before, after] = [old.amounts.get(symptom) ?? 0, next.amounts.get(symptom) ?? 0];
+    const sign = Number(after >= LARGER * before) - Number(before >= LARGER * after);
+    for (let least = 1; sign !== 0 && least <= Math.max(before, after); least *= 10)
+      signs.set(`${least} ${symptom}`, { symptom, sign });
+  }
+  return signs;
+}

@@ -1,0 +1,127 @@
+/** What runs with `streams` did not test, for the last line of a pass. */
+import { getOrInsert } from '../base/collections.js';
+import { counted, grouped, listed } from '../base/text.js';
+import { isInMemory, replicasOf } from './config.js';
+import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
+import type { StreamsSummary } from './run.js';
+
+const NAMES_SHOWN = 3;
+
+const FAULTS: readonly string[] = [
+  'kill',
+  'stop',
+  'lame duck',
+  'killAll',
+  'wipe',
+  'freeze',
+  'partition',
+  'stepDown',
+  'metaStepDown',
+  'update',
+  'scaling',
+  'upgrade',
+];
+const SINGLE_REPLICA = 'step-downs';
+const OVERTAKEN = 'missing messages';
+const NEVER = 'deletes, purges and message ids';
+/** These topics get a text of their own, with this remark. */
+const REMARKS = new Map([
+  [SINGLE_REPLICA, ' (one replica)'],
+  [OVERTAKEN, ' (the origin can have removed them first)'],
+  [NEVER, ''],
+]);
+
+/** By stream: the topics that were not tested. */
+export type Untested = ReadonlyMap<string, readonly string[]>;
+
+/** @param idle  the streams that acknowledged nothing from the first fault on */
+export function untestedOf(
+  plan: StreamsPlan,
+  summary: Pick<StreamsSummary, 'faults' | 'streams' | 'blocks'>,
+  idle: readonly string[],
+): Untested {
+  const planned = new Map(plan.faults.map((fault) => [fault.id, fault]));
+  const entries = plan.streams.map((stream): [string, string[]] => {
+    const { config, consumers } = stream;
+    const { name } = config;
+    const faults = summary.faults.filter(({ met }) => met.includes(name));
+    const met = new Set(faults.flatMap(({ id }) => topicsOf(planned.get(id)!)));
+    const result = summary.streams.find((each) => each.name === name);
+    const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
+    const topics = [
+      ...FAULTS.filter((fault) => !met.has(fault) && !(isAlone && fault === 'stepDown')),
+      isAlone && SINGLE_REPLICA,
+      !isAlone && consumers.length > 0 && !met.has('consumerStepDown') && 'consumerStepDown',
+      idle.includes(name) && 'writes during the faults',
+      (result?.servers.length ?? 0) === 0 && 'the content',
+      (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
+      !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
+      ...featuresOf(stream),
+    ];
+    return [name, topics.filter((topic) => topic !== false)];
+  });
+  return new Map(entries);
+}
+
+/** What none of the runs tested. Streams of the same name count as one. */
+export function untestedByAll(runs: Iterable<Untested>): Untested {
+  const common = new Map<string, readonly string[]>();
+  for (const run of runs) {
+    for (const [stream, topics] of run)
+      common.set(stream, common.get(stream)?.filter((each) => topics.includes(each)) ?? topics);
+  }
+  return common;
+}
+
+/** Topics that concern the same streams share a text: `kill and freeze of ORDERS`. */
+export function untestedTexts(untested: Untested): string[] {
+  const streamsOf = new Map<string, string[]>();
+  for (const [stream, topics] of untested) {
+    for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
+  }
+  const groups = new Map<string, { topics: string[]; streams: string[] }>();
+  for (const [topic, streams] of streamsOf) {
+    const isFault = FAULTS.includes(topic) || topic === 'consumerStepDown';
+    const kind = REMARKS.has(topic) ? topic : String(isFault);
+    getOrInsert(groups, `${kind} ${streams.join()}`, () => ({ topics: [], streams })).topics.push(
+      topic,
+    );
+  }
+  return [...groups.values()].map(
+    ({ topics, streams }) =>
+      `${listed(topics)} of ${namesText(streams, untested.size)}${REMARKS.get(topics[0]!) ?? ''}`,
+  );
+}
+
+function topicsOf({ action }: StreamFaultPlan): string[] {
+  if (action.kind === 'killAll') return ['killAll', 'kill'];
+  if (action.kind === 'upgrade') return ['upgrade', 'lame duck'];
+  if (action.kind === 'stop' && action.isLameDuck === true) return ['lame duck'];
+  if (action.kind === 'update' && 'num_replicas' in action.changes) return ['update', 'scaling'];
+  return [action.kind];
+}
+
+/** What clients do with such a stream, and lockstep does not. */
+function featuresOf({ config, consumers, described }: StreamPlan): (string | false)[] {
+  const { name } = config;
+  return [
+    described.consumers > 0
+      ? counted(described.consumers, 'real consumer')
+      : consumers.length === 0 && 'consumers',
+    described.retention !== 'limits' && `${described.retention} retention`,
+    name.startsWith('KV_') && 'reads and compare-and-set',
+    name.startsWith('OBJ_') && 'reads and writes of objects',
+    config['allow_msg_ttl'] === true && 'message TTLs',
+    config['allow_atomic'] === true && 'atomic batches',
+    config['allow_msg_schedules'] === true && 'schedules',
+    config['republish'] !== undefined && 'republished messages',
+    NEVER,
+  ];
+}
+
+function namesText(streams: readonly string[], all: number): string {
+  if (streams.length === all && all > 1) return 'any stream';
+  if (streams.length <= NAMES_SHOWN) return listed(streams);
+  const shown = streams.slice(0, NAMES_SHOWN - 1);
+  return listed([...shown, `${grouped(streams.length - shown.length)} more`]);
+}

@@ -1,0 +1,114 @@
+/**
+ * Watches a stream whose limits remove messages, because they also remove the traces of a loss. The
+ * monitor gives the range of every copy. The leader is asked which sequences within it are gone,
+ * and for the messages that no acknowledgement names.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { getOrInsert } from '../base/collections.js';
+import { objectOf } from '../base/json.js';
+import type { StoredMessage } from '../core/stream/types.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { placementOf } from '../nats/jetstream/descriptions.js';
+import { seenOf } from '../nats/servers/monitor.js';
+import type { ClusterMonitor } from '../testbed/monitor.js';
+import type { Ledger, Published } from './ledger.js';
+import type { Sighting, Watched } from './sightings.js';
+
+/** A wider range of sequences is not asked for in detail. */
+const RANGE_MAX = 50_000;
+/** The most messages that one look requests. */
+const REQUESTS_MAX = 100;
+
+export interface WatchOptions {
+  readonly name: string;
+  readonly admin: JetStreamAdmin;
+  /** Null: it is a mirror, so nobody publishes to it. */
+  readonly ledger: Ledger | null;
+  /** Null: it was never published to this stream. Undefined: the server wrote it. */
+  readonly identify: (stored: StoredMessage) => Published | null | undefined;
+}
+
+export class StreamWatch implements Watched {
+  readonly sightings = new Map<string, Sighting[]>();
+  readonly held = new Set<number>();
+  readonly holes = new Map<string, Map<number, number>>();
+  readonly strays = new Map<number, Published | null>();
+  readonly #options: WatchOptions;
+  #isAsking = false;
+  /** Sequences up to this one have been compared with the acknowledgements. */
+  #comparedUpTo = 0;
+
+  constructor(options: WatchOptions) {
+    this.#options = options;
+  }
+
+  /** Call it after each poll of the monitor. */
+  observe(monitor: ClusterMonitor): void {
+    const atMs = Date.now();
+    for (const [server, { first, last, messages }] of monitor.copiesOf(this.#options.name)) {
+      const own = getOrInsert(this.sightings, server, () => []);
+      const now = { first, last, messages, atMs };
+      // Keeps a state twice, because a single report proves no loss.
+      if (!isDeepStrictEqual({ ...own.at(-2), atMs }, now)) own.push(now);
+    }
+  }
+
+  /** Asks the leader, unless a request is under way. During a fault it may get no answer. */
+  async ask(monitor: ClusterMonitor): Promise<void> {
+    const { name, admin } = this.#options;
+    const leader = monitor.leaderOf(name);
+    const copy = monitor.copiesOf(name).get(leader ?? '');
+    if (this.#isAsking || copy === undefined) return;
+    this.#isAsking = true;
+    const { first, last, deleted } = copy;
+    const looks = [
+      deleted > 0 &&
+        last - first < RANGE_MAX &&
+        admin.fitsDeleted(2 * deleted, last) &&
+        this.#lookAtHoles(leader!),
+      this.#lookAtStrays(first, last),
+    ];
+    await Promise.allSettled(looks.filter((look) => look !== false));
+    this.#isAsking = false;
+  }
+
+  /** @param assumed  a server alone does not name itself */
+  async #lookAtHoles(assumed: string): Promise<void> {
+    const { name, admin } = this.#options;
+    const info = await admin.streamInfo(name, true);
+    const atMs = Date.now();
+    const { first, last, messages } = seenOf(info).state;
+    const { deleted: listed } = objectOf(info['state']);
+    const deleted = new Set<unknown>(Array.isArray(listed) ? listed : []);
+    const { leader, followers } = placementOf(info);
+    const server = leader ?? (followers.length === 0 ? assumed : null);
+    const range = Array.from({ length: messages && last - first + 1 }, (_, at) => first + at);
+    const isConsistent = range.filter((seq) => !deleted.has(seq)).length === messages;
+    if (server === null || !isConsistent) return;
+    const holes = getOrInsert(this.holes, server, () => new Map());
+    for (const seq of range) {
+      if (deleted.has(seq)) {
+        // The first report proves no loss.
+        holes.set(seq, holes.has(seq) ? Math.min(holes.get(seq)!, atMs) : Infinity);
+      } else {
+        holes.delete(seq);
+        this.held.add(seq);
+      }
+    }
+  }
+
+  async #lookAtStrays(first: number, last: number): Promise<void> {
+    const { name, admin, ledger, identify } = this.#options;
+    if (ledger === null) return;
+    let seq = Math.max(first, this.#comparedUpTo + 1);
+    for (let left = REQUESTS_MAX; seq <= last && left > 0; seq++) {
+      if (!ledger.acknowledged.has(seq)) {
+        left--;
+        const stored = await admin.messageAt(name, seq);
+        const message = stored === null ? undefined : identify(stored);
+        if (message !== undefined) this.strays.set(seq, message);
+      }
+      this.#comparedUpTo = seq;
+    }
+  }
+}

@@ -1,0 +1,115 @@
+/** Whether the faults of a run allow a pass, and what a pass says that it did not test. */
+import { describe, expect, it } from 'vitest';
+import { missesOf } from '../../../src/qualify/coverage.js';
+import type { FaultOutcome } from '../../../src/qualify/faults.js';
+import type { StreamResult } from '../../../src/qualify/judge.js';
+import { planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
+import { untestedByAll, untestedOf, untestedTexts } from '../../../src/qualify/untested.js';
+import type { Untested } from '../../../src/qualify/untested.js';
+
+const A = { config: { name: 'A', num_replicas: 3 } };
+const B = { config: { name: 'B' } };
+const M = { config: { name: 'M', mirror: { name: 'B' } } };
+const INFO = { config: { name: 'KV_jobs', retention: 'workqueue' }, state: { consumer_count: 2 } };
+
+/** A fault, and the streams that it met. */
+type Met = readonly [fault: object, ...met: string[]];
+
+function runOf(streams: object[], faults: readonly Met[]): [StreamsPlan, FaultOutcome[]] {
+  const listed = faults.map(([fault]) => ({ ...fault, at: '1s' }));
+  const plan = planStreams(
+    { raw: { version: 1, name: 'a', streams, faults: listed }, where: () => 'a' },
+    { readFile: () => JSON.stringify(INFO), canUpgrade: false },
+  );
+  const outcomes = plan.faults.map(({ id, action }, at): FaultOutcome => {
+    const [, ...met] = faults[at]!;
+    const consumer = action.kind === 'consumerStepDown' && { consumer: action.consumer! };
+    const rest = { atMs: 1, server: 'n3', roles: {}, reason: null };
+    return { id, kind: action.kind, status: 'installed', met, ...consumer, ...rest };
+  });
+  return [plan, outcomes];
+}
+
+it.each<[string, object[], Met[], string[]]>([
+  ['a scenario without faults', [A, B], [], []],
+  ['a fault that met every stream', [A, B], [[{ kill: 'r3' }, 'A', 'B']], []],
+  [
+    'a fault that missed its stream, although another one met it',
+    [A, B],
+    [
+      [{ kill: 'r3', stream: 'B' }, 'A'],
+      [{ killAll: true }, 'A', 'B'],
+    ],
+    ['kill (faults[0]) missed B: no copy was on n3; name the server by its role, such as leader'],
+  ],
+  [
+    'a step-down that names a stream of one replica',
+    [A, B],
+    [[{ stepDown: 'leader', stream: ['A', 'B'] }, 'A']],
+    ['stepDown (faults[0]) missed B: one replica cannot step down'],
+  ],
+  [
+    'a stream that met no fault',
+    [A, B],
+    [[{ kill: 'r3' }, 'A']],
+    ['B met no fault; add one with stream: B'],
+  ],
+  ['an origin whose mirror met one', [B, M], [[{ kill: 'r3' }, 'M']], []],
+  ['a server without a copy beside one with', [B], [[{ kill: 'r3' }], [{ kill: 'r1' }, 'B']], []],
+  [
+    'a consumer that met no fault',
+    [{ ...A, consumers: ['books', 'mail'] }],
+    [[{ consumerStepDown: 'books' }, 'A']],
+    ['the consumer mail of A met no fault; add one for it'],
+  ],
+])('%s', (_, streams, faults, texts) => {
+  const reasons = texts.map((text) => ({ verdict: 'uncovered', text }));
+  expect(missesOf(...runOf(streams, faults))).toEqual(reasons);
+});
+
+it('not every stream that lockstep generated has to meet a fault', () => {
+  const [plan, faults] = runOf([A, B], [[{ kill: 'r3' }, 'A']]);
+  expect(missesOf({ ...plan, isGenerated: true }, faults)).toEqual([]);
+});
+
+describe('not tested', () => {
+  function untested(streams: object[], met: readonly Met[]): Untested {
+    const [plan, faults] = runOf(streams, met);
+    const results = plan.streams.map(({ config: { name } }) => {
+      return { name, servers: ['n1'], removedByOrigin: 0 } as unknown as StreamResult;
+    });
+    return untestedOf(plan, { faults, streams: results, blocks: { A: 3 } }, []);
+  }
+
+  it('are the faults that a stream did not meet, and what it did not do', () => {
+    const faults: Met[] = [
+      [{ killAll: true }, 'A', 'B'],
+      [{ freeze: 'r3' }, 'A'],
+    ];
+    expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
+      'stop, lame duck, wipe, partition, metaStepDown, update, scaling and upgrade of any stream',
+      'stepDown and consumerStepDown of A',
+      'deletes, purges and message ids of any stream',
+      'freeze of B',
+      'step-downs of B (one replica)',
+      'several storage blocks and consumers of B',
+    ]);
+  });
+
+  it('is what an info file shows of the real stream', () => {
+    const streams = [{ info: 'kv.json', config: { retention: 'limits' } }];
+    expect(untested(streams, []).get('KV_jobs')).toEqual(
+      expect.arrayContaining([
+        '2 real consumers',
+        'workqueue retention',
+        'reads and compare-and-set',
+      ]),
+    );
+  });
+
+  it('by several runs is what none of them tested', () => {
+    const runs = [{ kill: 'r1' }, { freeze: 'r1' }].map((fault) => untested([A], [[fault, 'A']]));
+    const topics = untestedByAll(runs).get('A')!;
+    expect(['kill', 'freeze', 'stop'].filter((each) => topics.includes(each))).toEqual(['stop']);
+  });
+});
