@@ -114,8 +114,9 @@ function entriesOf(
   const bytesOf = (message: Published): number =>
     message.size + Buffer.byteLength(subjectOf(message) ?? '');
   const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...unplaced.map(bytesOf)]);
+  const candidates = new Set(unplaced.flatMap((message) => subjectOf(message) ?? []));
   const entries = [
-    ...holes.map((hole): Placed => ({ ...hole, subject: null, bytes, message: null })),
+    ...holes.map((hole): Placed => ({ ...hole, subject: null, candidates, bytes, message: null })),
     ...placed.flatMap(({ seq, message }): Placed[] => {
       const subject = subjectOf(message);
       const { sentMs } = message;

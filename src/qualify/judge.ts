@@ -72,6 +72,13 @@ type Reason =
 /** Checks copies that were read, with the limits as they apply at the time of the call. */
 type Check = () => Checked;
 
+interface Judgement {
+  readonly result: StreamResult;
+  readonly check: Check;
+  /** Whether it recovered and was read without a difference, so that its mirrors can be checked. */
+  readonly isSound: boolean;
+}
+
 interface Reading {
   readonly check: Check;
   readonly checked: Checked;
@@ -110,9 +117,9 @@ async function judgeFamily(
   const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
   // The last messages have to arrive after no limit refuses them.
   await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
-  const { result, check } = await origin.judge(null);
+  const { result, check, isSound } = await origin.judge(null);
   const judged = mirrors.map(async (mirror) =>
-    result.verdict === 'held' ? (await mirror.judge(check)).result : mirror.unjudged(),
+    isSound ? (await mirror.judge(check)).result : mirror.unjudged(),
   );
   return [result, ...(await Promise.all(judged))];
 }
@@ -136,7 +143,7 @@ class StreamJudge {
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
-  async judge(origin: Check | null): Promise<{ result: StreamResult; check: Check }> {
+  async judge(origin: Check | null): Promise<Judgement> {
     const { signal } = this.#options;
     if (origin === null) await this.#publish();
     if (this.#isOpen) this.#passed(await this.#recovery.catchUp());
@@ -157,7 +164,9 @@ class StreamJudge {
       examined('stored messages', checked.matched, 1),
       ...this.stream.consumers.map(({ result }) => examined('deliveries', result.delivered, 1)),
     ];
-    return { result: this.#result(decide(reasons, evidence), reasons, reading), check };
+    const result = this.#result(decide(reasons, evidence), reasons, reading);
+    const problems = [...this.#obstacles, ...checked.differences, ...reading.failures];
+    return { result, check, isSound: problems.length === 0 };
   }
 
   unjudged(): StreamResult {

@@ -22,8 +22,10 @@ export interface LimitPeriod {
 /** A sequence that holds a message, or may have held one. */
 export interface Entry {
   readonly seq: number;
-  /** Its subject in this stream. Null: the message is unknown, so it counts on every subject. */
+  /** Its subject in this stream. Null: the message is unknown. */
   readonly subject: string | null;
+  /** For an unknown message: the subjects that it may have had. It counts on each of them. */
+  readonly candidates?: ReadonlySet<string>;
   /** Bytes of subject and payload. */
   readonly bytes: number;
   readonly sentMs: number;
@@ -120,15 +122,14 @@ function* pushedFromSubject(entries: readonly Entry[], kept: number): Generator<
   if (kept === Infinity) return;
   /** By subject: how many messages it has got, and those that remain, each with its number. */
   const subjects = new Map<string, { got: number; remaining: { at: number; nth: number }[] }>();
-  const occupied = new Set<string>();
-  for (const [by, { subject }] of entries.entries()) {
-    for (const name of subject === null ? occupied : [subject]) {
+  for (const [by, { subject, candidates = [] }] of entries.entries()) {
+    for (const name of subject === null ? candidates : [subject]) {
       const own = getOrInsert(subjects, name, () => ({ got: 0, remaining: [] }));
       own.got++;
       if (subject !== null) own.remaining.push({ at: by, nth: own.got });
-      if (own.got - own.remaining[0]!.nth >= kept) yield [own.remaining.shift()!.at, by];
-      if (own.remaining.length === 0) occupied.delete(name);
-      else occupied.add(name);
+      const [oldest] = own.remaining;
+      if (oldest !== undefined && own.got - oldest.nth >= kept)
+        yield [own.remaining.shift()!.at, by];
     }
   }
 }

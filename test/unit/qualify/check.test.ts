@@ -149,6 +149,14 @@ describe('limits', () => {
     expect(symptomsOf(check(open, [holding(open, [9, 10])], { periods }))).toEqual([]);
   });
 
+  it('but only on their own subjects', () => {
+    const open = publish(3, (seq) => (seq === 1 ? 'once' : 'a')).map((each) =>
+      each.seq === 2 ? { ...each, seq: null } : each,
+    );
+    const periods = [period({ max_msgs_per_subject: 1 })];
+    expect(symptomsOf(check(open, [holding(open, [3])], { periods }))).toEqual(['lost']);
+  });
+
   it('notices sequences that were used for other messages', () => {
     const periods = [period({ max_msgs: 2 })];
     const moved = published.map((each) => ({ ...each, seq: each.seq! + (each.seq! > 5 ? 30 : 0) }));
