@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { ERRORS } from '../../../src/base/errors.js';
 import { PHASES } from '../../../src/base/coverage-cells.js';
+import { FAULTS } from '../../../src/kit/service/search/faults.js';
 import { assumptionRows } from './assumptions.js';
 import { calibrationTable } from './calibration-table.js';
 import { eventTables } from './event-tables.js';
@@ -46,6 +47,14 @@ const TABLES: readonly Table[] = [
     name: 'assumptions',
     columns: ['about', 'assumed', 'source'],
     rows: assumptionRows().map((cells) => row(...cells)),
+  },
+  {
+    page: 'docs/service.md',
+    name: 'search faults',
+    columns: ['fault', 'what happens', 'its proof', 'a bug that it finds'],
+    rows: Object.entries(FAULTS).map(([name, { happens, shows, finds }]) =>
+      row(`\`${name}\``, happens, shows, finds),
+    ),
   },
   ...faultTables(row),
   ...referenceTables(row),

@@ -155,7 +155,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: servers.anotherLeads,
     happens: "A stream's leader steps down.",
     shows: 'Another server led.',
-    finds: 'It keeps talking to the old leader.',
+    finds: 'It drops what it publishes during the election.',
   }),
   consumerStepDown: row({
     frame: null,
@@ -177,7 +177,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
       'Nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
       'A service whose consumer expires within 30 s is also cut off while it is idle.',
     shows: 'Its client tried 12 times, or no longer. The consumer was gone.',
-    finds: 'Its client gives up, or its consumer expires.',
+    finds: 'Its client gives up, it stops reading, or its consumer expires.',
   }),
   serverRestart: row({
     frame: null,

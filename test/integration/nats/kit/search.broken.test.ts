@@ -1,43 +1,22 @@
 /** The search and the fixture as plain functions. Each test has its own servers, and mostly waits. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { afterAll, describe, expect, it } from 'vitest';
 import {
-  SearchError,
   searchFaults,
   withNats,
-  type RunnerOptions,
   type SearchedTest,
-  type SearchOptions,
-  type SearchReport,
   type SettleOptions,
 } from '../../../../src/index.js';
 import { brokenSystems, outcomeOfReport } from '../../../support/broken-systems.js';
 import { onServers } from '../../../support/nats/runs.js';
+import { Searches } from '../../../support/nats/searches.js';
 import { doneBy, JOBS, jobs, startWorker } from '../../../support/nats/services.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'lockstep-search-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-function onOneServer(): RunnerOptions & { outDir: string } {
-  return { natsOptions: { servers: 1 }, outDir: mkdtempSync(join(folder, 'out-')) };
-}
-
-async function search(
-  test: SearchedTest,
-  options: SearchOptions & RunnerOptions,
-): Promise<SearchReport> {
-  try {
-    const report = await searchFaults(test, { ...onOneServer(), repeats: 0, ...options });
-    expect(report.verdict).toBe('ok');
-    return report;
-  } catch (error) {
-    if (error instanceof SearchError) return error.report;
-    throw error;
-  }
-}
+const searches = new Searches();
+const { folder, onOneServer, search } = searches;
+afterAll(() => searches[Symbol.dispose]());
 
 /** @param underFault  for the trials after the first */
 function eachJobIsDone(
@@ -74,10 +53,10 @@ function noRequestIsDropped(MODE: string): SearchedTest {
   };
 }
 
-function eachJobHasOneResult(env: Record<string, string>, config: object = {}): SearchedTest {
+function eachJobHasOneResult(env: Record<string, string>): SearchedTest {
   return async ({ nats }) => {
     const stream = await nats.stream(JOBS);
-    const results = await nats.stream({ name: 'RESULTS', subjects: ['results'], ...config });
+    const results = await nats.stream({ name: 'RESULTS', subjects: ['results'] });
     await startWorker(nats, env);
     await stream.publish(jobs(2));
     await nats.settled();
@@ -175,19 +154,6 @@ onServers('the search', () => {
           await expect(pinned).rejects.toMatchObject({ name: 'AssertionError' });
           return outcomeOfReport(report);
         },
-        'a failed publish is ignored': async () =>
-          outcomeOfReport(
-            await search(eachJobHasOneResult({ MODE: 'publishes once' }), {
-              only: ['losePublish'],
-            }),
-          ),
-        'the ack wait outlasts the duplicate window': async () => {
-          const env = { MODE: 'publishes once', CONSUMER: '{ "ack_wait": 4000000000 }' };
-          const test = eachJobHasOneResult(env, { duplicate_window: 2e9 });
-          const report = await search(test, { only: ['killBeforeAck'] });
-          expect(report.lines.join()).toContain('outlasts the duplicate window of RESULTS');
-          return outcomeOfReport(report);
-        },
         'a redelivery is skipped, because a later job has overtaken it': async () => {
           const test: SearchedTest = async ({ nats }) => {
             const stream = await nats.stream(JOBS);
@@ -200,10 +166,6 @@ onServers('the search', () => {
           expect(report.failure?.pin).toContain('hold: 2');
           return outcomeOfReport(report);
         },
-        'the recovery takes longer than the limit': async () =>
-          outcomeOfReport(
-            await search(eachJobIsDone(), { only: ['killBeforeAck'], recoverWithin: '1ms' }),
-          ),
       },
       nothingHappened: {
         'the test starts no service': async () =>
@@ -329,6 +291,7 @@ onServers('the search', () => {
     { only: ['sigtem'] },
     { only: 'sigterm' },
     { only: [] },
+    { ignore: 'postgres' },
     { repeats: -1 },
     { redelivery: 'soon' },
     { faults: [] },

@@ -1,0 +1,178 @@
+/** Each fault of the search finds the bug that the manual names for it, and lockstep's help hides none. */
+import { readFileSync } from 'node:fs';
+import { connect } from 'nats';
+import { afterAll, describe, expect, it } from 'vitest';
+import type {
+  NatsFixture,
+  SearchedTest,
+  SearchOptions,
+  SearchReport,
+  ServiceFault,
+} from '../../../../src/index.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { Searches } from '../../../support/nats/searches.js';
+import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
+
+const searches = new Searches();
+afterAll(() => searches[Symbol.dispose]());
+
+interface Case extends SearchOptions {
+  readonly mistake: string;
+  /** A part of the search's text. */
+  readonly says: string;
+  readonly servers?: number;
+  readonly instances?: number;
+  readonly sends?: 'requests';
+  readonly checks?: 'results';
+  readonly consumer?: object;
+  readonly results?: object;
+}
+
+const IDS = ['a', 'b', 'c', 'd'];
+const LOST = 'to deeply equal';
+const STALLED = 'for everything to settle';
+const EPHEMERAL = { durable_name: undefined, name: 'watch' };
+
+const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
+  killBeforeAck: [{ mistake: 'counts again', says: 'which lockstep asked for early' }],
+  killAfterAck: [{ mistake: 'confirms first', says: LOST }],
+  killBeforeTerm: [{ mistake: 'terminates last', says: LOST }],
+  killAfterTerm: [{ mistake: 'terminates first', says: LOST }],
+  killBeforePublish: [{ mistake: 'marks first', checks: 'results', says: LOST }],
+  killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
+  killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
+  killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
+  losePublish: [{ mistake: 'ignores errors', checks: 'results', says: LOST }],
+  losePublishAck: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
+  refusePublish: [{ mistake: 'does not wait', checks: 'results', says: 'no stream responds' }],
+  sigterm: [{ mistake: 'drops on stop', says: 'work 2' }],
+  randomKill: [{ mistake: 'claims first', says: 'work 2' }],
+  streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
+  consumerStepDown: [{ mistake: 'pulls once', servers: 3, says: STALLED }],
+  partition: [
+    { mistake: 'gives up', says: 'not connected' },
+    { mistake: 'lets it expire', consumer: { inactive_threshold: 3e9 }, says: 'idle 2' },
+    { mistake: 'goes deaf', instances: 2, partitionFor: '300ms', says: 'has not worked again' },
+  ],
+  serverRestart: [
+    {
+      mistake: 'keeps a dead watch',
+      consumer: { ...EPHEMERAL, mem_storage: true, inactive_threshold: 600e9 },
+      says: 'which is gone',
+    },
+  ],
+  rollingRestart: [{ mistake: 'knows one server', servers: 3, says: 'but no other server' }],
+};
+
+/** @param stallsWithin  how long a trial with a fault waits for a service that is known to stall */
+function testOf(given: Omit<Case, 'says'>, stallsWithin = '60s'): SearchedTest {
+  const { mistake, instances = 1, sends, checks, consumer = {}, results: config } = given;
+  let trials = 0;
+  return async ({ nats }) => {
+    const isFirst = trials++ === 0;
+    const jobs = await nats.stream(JOBS);
+    const results = await nats.stream({ name: 'RESULTS', subjects: ['results'], ...config });
+    const env = {
+      MISTAKE: mistake,
+      BOOKS: `${nats.dir}/books`,
+      CONSUMER: JSON.stringify(consumer, (_, value: unknown) => value ?? null),
+      // The second trial steps down the leader of JOBS, and the third that of RESULTS.
+      PARTS: trials < 3 ? '1' : '1000000',
+    };
+    for (let each = 0; each < instances; each++)
+      await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+    if (sends === 'requests') for (const id of IDS) await nats.request('ask', id);
+    else await jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
+    await nats.settled({
+      within: isFirst ? '60s' : stallsWithin,
+      quiet: '1s',
+      unacknowledged: 'allowed',
+    });
+    const effects =
+      checks === 'results'
+        ? (await results.messages()).map(({ text }) => text)
+        : readFileSync(env.BOOKS, 'utf8').trim().split('\n');
+    expect(effects.sort()).toEqual(IDS);
+  };
+}
+
+function search(
+  fault: ServiceFault,
+  given: Omit<Case, 'says'>,
+  stallsWithin?: string,
+): Promise<SearchReport> {
+  const { partitionFor, recoverWithin, servers = 1 } = given;
+  const options = {
+    ...(partitionFor && { partitionFor }),
+    ...(recoverWithin && { recoverWithin }),
+  };
+  return searches.search(testOf(given, stallsWithin), {
+    only: [fault],
+    natsOptions: { servers },
+    ...options,
+  });
+}
+
+/** A service whose connection is not in its process, as with `docker run`. */
+async function startRemote(nats: NatsFixture): Promise<AsyncDisposable> {
+  let servers: string[] = [];
+  const env = (urls: readonly string[]): Record<string, string> => ((servers = [...urls]), {});
+  await nats.service('echo ready; exec sleep 600', { ready: 'ready', env });
+  const client = await connect({ servers });
+  client.subscribe('ask', { callback: (_, request) => void request.respond() });
+  await client.flush();
+  return { [Symbol.asyncDispose]: () => client.close() };
+}
+
+onServers('the faults of the search', () => {
+  describe.concurrent('side by side', () => {
+    const cases = Object.entries(FINDS).flatMap(([fault, all]) =>
+      all.map((each) => [fault as ServiceFault, each.mistake, each] as const),
+    );
+
+    it.each(cases.toReversed())('%s finds a service that %s', async (fault, _, given) => {
+      const stalls = ['consumerStepDown', 'partition', 'serverRestart'].includes(fault);
+      const { failure, lines, trials } = await search(fault, given, stalls ? '3s' : undefined);
+      expect(lines.join('\n')).toContain(given.says);
+      expect([failure?.point?.fault, trials.at(-1)?.reached]).toEqual([fault, true]);
+    });
+
+    it.each<Case>([
+      {
+        mistake: 'takes one at a time',
+        consumer: { max_ack_pending: 1, ack_wait: 600e9 },
+        recoverWithin: '3s',
+        says: 'only after lockstep had cut the ack wait short',
+      },
+      { mistake: 'starts slowly', recoverWithin: '2500ms', says: 'the limit is 2500ms' },
+      {
+        mistake: 'publishes unconfirmed',
+        checks: 'results',
+        consumer: { ack_wait: 4e9 },
+        results: { duplicate_window: 2e9 },
+        says: 'outlasts the duplicate window of RESULTS',
+      },
+    ])('neither help nor a heartbeat hides a service that $mistake', async (given) => {
+      const { verdict, lines } = await search('killBeforeAck', given);
+      expect(lines.join('\n')).toContain(given.says);
+      expect(verdict).toBe('violated');
+    });
+
+    it('a process keeps its messages when its connection breaks', async () => {
+      const { verdict, notTested } = await search('losePublishAck', { mistake: 'holds a lease' });
+      expect(verdict).toBe('ok');
+      expect(notTested).toContain('any fault but losePublishAck');
+    });
+
+    it('a kill that leaves the connection open is no pass', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await using _remote = await startRemote(nats);
+        await nats.request('ask', '', { timeout: '10s' });
+        await nats.settled();
+      };
+      const { verdict, lines } = await searches.search(test, { only: ['killAfterReply'] });
+      expect(lines.join('\n')).toContain('outlived SIGKILL');
+      expect(verdict).toBe('unknown');
+    });
+  });
+});

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { InHand } from '../../../../../src/kit/service/proxy/in-hand.js';
+import { deliveryOf } from '../../../../support/nats/steps.js';
+
+function prefetched(count: number): { inHand: InHand; begun: number[] } {
+  const begun: number[] = [];
+  const inHand = new InHand(({ seq }) => begun.push(seq!));
+  for (let seq = 1; seq <= count; seq++) inHand.receive(deliveryOf(seq), seq);
+  return { inHand, begun };
+}
+
+it('work on a message begins when all earlier ones are finished', () => {
+  const { inHand, begun } = prefetched(3);
+  inHand.finish(deliveryOf(2), 10);
+  expect(begun).toEqual([1]);
+  inHand.finish(deliveryOf(1), 20);
+  expect(begun).toEqual([1, 3]);
+  expect(inHand.handling(deliveryOf(3), 50)).toEqual({ receivedMs: 3, workMs: 30 });
+});
+
+it('an ack can cover all lower sequences', () => {
+  const { inHand, begun } = prefetched(3);
+  const second = inHand.find(deliveryOf(2));
+  inHand.finish(deliveryOf(2), 10, true);
+  expect([begun, second?.isFinished, inHand.steps.length]).toEqual([[1, 3], true, 1]);
+});
+
+it('a subscriber that never replies is not busy', () => {
+  const inHand = new InHand(() => undefined);
+  const request = (label: string) =>
+    ({ service: 'shop', kind: 'request', subject: 'a', subscription: 'a', label }) as const;
+  inHand.receive(request('one'), 0);
+  inHand.receive(request('two'), 0);
+  expect(inHand.isBusy).toBe(false);
+  inHand.finish(request('one'), 1);
+  expect(inHand.isBusy).toBe(true);
+});

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import type { ClientProcess } from '../../../../../src/kit/service/proxy/client-process.js';
+import { mayBeAtWork } from '../../../../../src/kit/service/search/early-redelivery.js';
+
+it.each([
+  ['its connection is open', { isOpen: true, silentMs: 99_000 }, 10, true],
+  ['it has ended', { isEnded: true }, 10, false],
+  ['it has just reported progress', { silentMs: 200 }, 10, true],
+  ['it has been silent for much longer than a handler takes', { silentMs: 3_000 }, 10, false],
+  ['a handler can take that long', { silentMs: 9_000 }, 4_000, true],
+  ['it may be waiting to publish again', { silentMs: 20_000, hasUnanswered: true }, 10, true],
+  ['nothing is known of its handlers', { silentMs: 20_000 }, null, true],
+])('whether a process may be at work on a message: %s', (_, facts, slowestHandlerMs, isAtWork) => {
+  const process = { isEnded: false, silentMs: 0, hasUnanswered: false, ...facts } as ClientProcess;
+  const holder = { connection: { isOpen: 'isOpen' in facts }, process };
+  expect(mayBeAtWork(holder, slowestHandlerMs)).toBe(isAtWork);
+});

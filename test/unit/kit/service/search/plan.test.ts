@@ -1,0 +1,167 @@
+import { describe, expect, it } from 'vitest';
+import { createPrng } from '../../../../../src/base/prng.js';
+import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
+import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
+import type {
+  FaultPoint,
+  ServiceFault,
+} from '../../../../../src/kit/service/search/fault-point.js';
+import { missed, proved, type Proof } from '../../../../../src/kit/service/search/injection.js';
+import { planSearch, type PlanOptions } from '../../../../../src/kit/service/search/plan.js';
+import type { Trial } from '../../../../../src/kit/service/search/report.js';
+import { resultLines } from '../../../../../src/kit/service/search/result-lines.js';
+import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
+
+const STREAM = { name: 'IN', subjects: ['in.>'], durables: ['books'], hasConsumer: true };
+
+function baselineOf(messages: readonly Handled[], ...others: Partial<KnownService>[]): Baseline {
+  const shop = {
+    name: 'shop',
+    steps: stepsOf(messages),
+    isUnconnected: false,
+    hasSiblings: false,
+    expiriesMs: [Infinity],
+  };
+  return {
+    services: (others.length === 0 ? [{}] : others).map((fields) => ({ ...shop, ...fields })),
+    streams: [{ ...STREAM, isReplicated: false, hasReplicatedConsumer: false }],
+    sentByTest: messages.length,
+    sentSingly: 0,
+    slowestHandlerMs: 0,
+    elapsedMs: 0,
+    isOpaque: false,
+    isCut: false,
+  };
+}
+
+const optionsOf = (...faults: ServiceFault[]): PlanOptions => ({
+  faults,
+  seed: 1,
+  arm: {},
+  needsLaterWork: true,
+});
+const pointsOf = (baseline: Baseline, ...faults: ServiceFault[]): FaultPoint[] =>
+  planSearch(baseline, optionsOf(...faults)).trials.map(({ point }) => point);
+
+/** Ten messages of two kinds, which arrive 2 ms apart. */
+function work(
+  handlersMs: readonly [number, number],
+  order: 'serial' | 'overlapping',
+  kindOf = (at: number) => Math.floor(at / 5),
+) {
+  let freeMs = 0;
+  return Array.from({ length: 10 }, (_, at) => {
+    const receivedMs = 2 * at;
+    const beganMs = order === 'serial' ? Math.max(freeMs, receivedMs) : receivedMs;
+    freeMs = beganMs + handlersMs[kindOf(at)]!;
+    return {
+      subject: ['in.created', 'in.paid'][kindOf(at)]!,
+      receivedMs,
+      beganMs,
+      ackedMs: freeMs,
+    };
+  });
+}
+
+it('random kills fall into both halves of the handler of each kind, for drawn services', () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const prng = createPrng(seed);
+    const times = [prng.between('first', 20, 300), prng.between('second', 20, 300)] as const;
+    const order = prng.pick('order', ['serial', 'overlapping'] as const);
+    const messages = work(times, order, prng.chance('blocks', 1, 2) ? undefined : (at) => at % 2);
+    const hits = pointsOf(baselineOf(messages), 'randomKill').flatMap(
+      ({ subject, at, nth, delay }) => {
+        const target = messages.filter((each) => each.subject === subject)[nth! - 1]!;
+        const earlier = messages.slice(0, messages.indexOf(target)).map(({ ackedMs }) => ackedMs);
+        const killMs =
+          Math.max(target.receivedMs, ...(at === 'work' ? earlier : [])) + parseInt(delay!);
+        const part = (killMs - target.beganMs) / (target.ackedMs - target.beganMs);
+        return part < 0 || part >= 1 ? [] : `${subject!} ${part < 0.5 ? 'first' : 'second'}`;
+      },
+    );
+    expect(new Set(hits).size, `seed ${seed}`).toBe(4);
+  }
+});
+
+it('a partition also meets an idle service, if its consumer expires soon', () => {
+  const triggers = (expiryMs: number): unknown[] =>
+    pointsOf(baselineOf(work([20, 20], 'serial'), { expiriesMs: [expiryMs] }), 'partition').map(
+      ({ at }) => at,
+    );
+  expect([triggers(5_000), triggers(300_000)]).toEqual([['idle', undefined], [undefined]]);
+});
+
+it('an instance with siblings works alone after each outage, and after one restart', () => {
+  const baseline = baselineOf(work([20, 20], 'serial'), { hasSiblings: true });
+  const points = pointsOf(baseline, 'killBeforeAck', 'partition', 'serverRestart');
+  expect(points.map(({ alone }) => alone)).toEqual([true, undefined, true, true]);
+});
+
+describe('the result', () => {
+  function resultOf(
+    baseline: Baseline,
+    options: PlanOptions,
+    proofOf: (point: FaultPoint) => Proof,
+    ignore: string[] = [],
+  ) {
+    const plan = planSearch(baseline, options);
+    const coverage = new Coverage(baseline, plan, { ...options, ignore });
+    for (const { point, goal } of plan.trials) {
+      const proof = proofOf(point);
+      const outcome = proof.miss === null ? 'passed' : 'undecided';
+      const trial = {
+        point,
+        outcome,
+        reached: true,
+        observed: proof.text,
+        recoveryMs: 1,
+        exits: 0,
+      } as Trial;
+      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+    }
+    const lines = resultLines(coverage, 'a server', 0);
+    return { outcome: coverage.decision.outcome, first: lines[0], last: lines.at(-1) };
+  }
+  const slow = work([20, 20], 'serial');
+  const done = (): Proof => missed('handlerDone', 'it was done');
+
+  it('needs one proof for each kind of message', () => {
+    const options = optionsOf('killAfterAck');
+    const lateAt = (isLate: (point: FaultPoint) => boolean): string =>
+      resultOf(baselineOf(slow), options, (point) =>
+        isLate(point) ? missed('late', '') : proved(''),
+      ).outcome;
+    expect(lateAt(({ nth }) => nth === 2)).toBe('passed');
+    expect(lateAt(({ subject }) => subject === 'in.paid')).toBe('undecided');
+  });
+
+  it('excuses a missed handler only if it is too quick, and names it', () => {
+    expect(resultOf(baselineOf(slow), optionsOf('sigterm'), done).outcome).toBe('undecided');
+    const proofOf = ({ fault }: FaultPoint): Proof => (fault === 'sigterm' ? done() : proved(''));
+    expect(
+      resultOf(baselineOf(work([1, 1], 'serial')), optionsOf('killBeforeAck', 'sigterm'), proofOf),
+    ).toMatchObject({
+      outcome: 'passed',
+      last: expect.stringContaining('a signal in the handler of in.paid'),
+    });
+  });
+
+  it.each([{ isUnconnected: true }, {}])('is no pass if a service met no fault: %j', (fields) => {
+    const baseline = baselineOf(slow, {}, { name: 'mail', steps: [], ...fields });
+    const given = [
+      baseline,
+      optionsOf('killBeforeAck', 'streamStepDown'),
+      () => proved(''),
+    ] as const;
+    expect(resultOf(...given)).toMatchObject({
+      outcome: 'undecided',
+      first: expect.stringContaining('mail met no fault'),
+    });
+    expect(resultOf(...given, ['mail'])).toMatchObject({
+      outcome: 'passed',
+      last: expect.stringMatching(
+        /^not tested: a handler that fails.*of mail.*step-downs of IN \(one replica\)/,
+      ),
+    });
+  });
+});

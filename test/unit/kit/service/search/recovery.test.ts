@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
+import { Recovery, type Watched } from '../../../../../src/kit/service/search/recovery.js';
+import { stepsOf } from '../../../../support/nats/steps.js';
+
+const ENDED_MS = 1_000;
+const handled = (receivedMs: number, ackedMs: number, service = 'shop'): TimedStep[] =>
+  stepsOf([{ subject: 'in.a', receivedMs, ackedMs }], service);
+const published = (subject: string, ...times: number[]): TimedStep[] =>
+  times.map((atMs) => ({
+    service: 'shop',
+    kind: 'publish',
+    subject,
+    label: '',
+    atMs,
+    isLost: false,
+  }));
+
+function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> = {}): Recovery {
+  const recovery = new Recovery({
+    teamOf: () => 'shop',
+    counts: () => true,
+    isDurable: () => true,
+    ...rules,
+  });
+  for (const step of before) recovery.add(step);
+  recovery.begin();
+  recovery.end(ENDED_MS);
+  for (const step of after) recovery.add(step);
+  return recovery;
+}
+
+it.each([
+  ['a finished message', handled(1_100, 1_300), 300],
+  ['not a prefetch', handled(1_100, 1_300).slice(0, 1), null],
+  ['not a message from before the fault', handled(900, 1_300), null],
+  ['not a heartbeat', [...published('up', 1_010, 1_020), ...handled(1_100, 9_000)], 8_000],
+  [
+    'not a lost ack',
+    handled(1_100, 1_300).map((step) => ({ ...step, isLost: step.kind === 'ack' })),
+    null,
+  ],
+])('work is %s', (_, after, recoveryMs) => {
+  const recovery = watch(handled(0, 10), after);
+  expect([recovery.recoveryMs, recovery.idleSources]).toEqual([
+    recoveryMs,
+    recoveryMs === null ? ['IN'] : [],
+  ]);
+});
+
+it('a second instance stands for the first only if it counts', () => {
+  const steps = [handled(0, 10), handled(1_100, 1_200, 'shop-2')] as const;
+  expect(watch(...steps).recoveryMs).toBe(200);
+  expect(watch(...steps, { counts: (name) => name === 'shop' }).idleSources).toEqual(['IN']);
+});
+
+it('a service that only publishes has to publish each kind again, but not its greeting', () => {
+  const before = [
+    ...published('hello', 0),
+    ...published('up', 1, 2),
+    ...published('orders.7', 3, 4),
+  ];
+  expect(watch(before, published('up', 1_010)).idleSources).toEqual(['orders.*']);
+});
+
+it('sees work after any number of steps', () => {
+  const early = Array<TimedStep>(110_000).fill(handled(0, 10)[0]!);
+  expect(watch(handled(0, 10), [...early, ...handled(1_100, 1_200)]).recoveryMs).toBe(200);
+});
