@@ -192,7 +192,9 @@ export class Testbed implements FaultedServers, AsyncDisposable {
         const complaint = await complaintOf(server);
         return complaint === null ? MET : { seen: complaint };
       };
-      await until(`${server.name} to be healthy`, { within: '60s' }, look, HEALTH_EVERY_MS);
+      await until(`${server.name} to be healthy`, { within: '60s' }, look, {
+        everyMs: HEALTH_EVERY_MS,
+      });
     }
   }
 

@@ -23,16 +23,25 @@ export type Look<T> = { readonly value: T } | { readonly seen: string };
 
 export const MET: Look<void> = { value: undefined };
 
+interface Pace {
+  readonly everyMs?: number;
+  /** A total that grows while the time of the wait does not run. */
+  readonly pausedMs?: (() => number) | undefined;
+}
+
 /** Errors: timeout, usage. @param what  as in `waited 30s for ORDERS to have a leader` */
 export async function until<T>(
   what: string,
   options: Within,
   look: () => Look<T> | Promise<Look<T>>,
-  everyMs = LOOK_EVERY_MS,
+  { everyMs = LOOK_EVERY_MS, pausedMs = () => 0 }: Pace = {},
 ): Promise<T> {
   checkKeys(what, options, ['within']);
   const withinMs = parsePositiveDuration('within', options.within ?? WITHIN_DEFAULT);
-  const found = await poll({ withinMs, everyMs }, look, (seen) => 'value' in seen);
+  const endMs = performance.now() - pausedMs() + withinMs;
+  const isOver = (seen: Look<T>): boolean =>
+    'value' in seen || performance.now() - pausedMs() > endMs;
+  const found = await poll({ withinMs: Infinity, everyMs }, look, isOver);
   if ('value' in found) return found.value;
   const text = `waited ${formatDuration(withinMs)} for ${what}; last seen: ${found.seen}`;
   throw new LockstepError('timeout', text);

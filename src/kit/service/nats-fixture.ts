@@ -113,6 +113,7 @@ export class NatsFixture implements AsyncDisposable {
       },
       // NATS clients give up a publish after 5 s by default.
       requestTimeout: () => (this.#armed?.needsPatience === true ? '10s' : '1s'),
+      faultMs: () => this.#armed?.lengthMs ?? 0,
       isUnderFault: () => this.#armed?.isReached === true,
     };
     this.parts.waits.tell();

@@ -32,7 +32,7 @@ export interface Reply {
 
 /** @internal */
 export async function sendRequest(
-  { client, traffic, beforeSend, requestTimeout, waits }: TestParts,
+  { client, traffic, beforeSend, requestTimeout, faultMs, waits }: TestParts,
   { subject, body }: { readonly subject: string; readonly body: unknown },
   options: RequestOptions,
 ): Promise<Reply> {
@@ -59,8 +59,9 @@ export async function sendRequest(
       }
     });
   await waits.guard(beforeSend('single'));
+  const pausedMs = options.within === undefined ? faultMs : undefined;
   const reply = await waits.guard(
-    until(`a reply on ${subject}`, { within }, () => look().catch(seenInError)),
+    until(`a reply on ${subject}`, { within }, () => look().catch(seenInError), { pausedMs }),
   );
   if (reply !== null) return reply;
   throw new LockstepError('timeout', `the request on ${subject} got no reply within ${timeout}`);

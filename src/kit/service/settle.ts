@@ -7,7 +7,7 @@ import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { isDurable, listConsumers, type ListedConsumer } from '../../testbed/client.js';
 import { MET, seenInError, until, type Look } from '../../testbed/until.js';
-import { auditConsumer } from './acknowledgements.js';
+import { lookAtAbandoned } from './abandoned.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
@@ -16,7 +16,7 @@ import type { TestParts } from './test-parts.js';
 
 /** The options of `nats.settled()`. */
 export interface SettleOptions extends DrainOptions {
-  /** How long to wait before failing. Default 60s. */
+  /** How long to wait before failing. Default: 60s, not counting the time of an armed fault. */
   readonly within?: string;
   /**
    * How long the services must have sent and received nothing. Choose more than the longest pause
@@ -77,7 +77,8 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     const found = await lookAtConsumers(test, options).catch(seenInError);
     return beats.lastWork() === activity && test.busyWith() === null ? found : active;
   };
-  await until('everything to settle', { within }, look, LOOK_EVERY_MS);
+  const pausedMs = options.within === undefined ? test.parts.faultMs : undefined;
+  await until('everything to settle', { within }, look, { everyMs: LOOK_EVERY_MS, pausedMs });
 }
 
 async function unreadyService(services: readonly Service[]): Promise<string | null> {
@@ -111,43 +112,12 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
     if ('seen' in look)
       return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
   }
-  const abandoned =
-    options.unacknowledged === 'allowed' ? [] : await findAbandoned([...required], test.parts);
-  for (const listed of abandoned.filter(({ name }) => !ignore.includes(name))) {
-    const { outcome, text } = await auditConsumer(listed, test.parts);
-    if (outcome === 'passed') continue;
-    const title = `consumer ${plain(listed.name)} of ${listed.stream}`;
-    return { seen: `nobody reads ${title}: ${text}. If that is intended, name it in \`ignore\`` };
-  }
+  const abandoned = await lookAtAbandoned([...required], test.parts, options);
+  if ('seen' in abandoned) return abandoned;
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;
   const { outcome } = decideOn([{ unit: 'signs of work', required: 1, examined, violations: 0 }]);
   return outcome === 'passed' ? MET : { seen: 'no service was seen to receive or send a message' };
-}
-
-/**
- * Consumers that may have left work behind: durable ones that were deleted, and the last one on
- * which a service acknowledged messages of a stream that has no active consumer.
- */
-async function findAbandoned(
-  active: readonly ListedConsumer[],
-  { client, traffic }: TestParts,
-): Promise<ListedConsumer[]> {
-  if (traffic.isOpaque) return [];
-  const streams = await client.ask((admin) => admin.streamNames());
-  return streams.flatMap((stream) => {
-    const names = active.filter((each) => each.stream === stream).map(({ name }) => name);
-    const used = traffic
-      .stream(stream)
-      .consumers.flatMap(({ creation, acked, delivered }) =>
-        creation === null || delivered.count === 0 ? [] : { stream, acked, ...creation },
-      );
-    const last =
-      names.length === 0
-        ? used.findLast(({ isOfService, acked }) => isOfService && acked.count > 0)
-        : undefined;
-    return used.filter((each) => each === last || (isDurable(each) && !names.includes(each.name)));
-  });
 }
 
 function hasReader({ info }: ListedConsumer): boolean {

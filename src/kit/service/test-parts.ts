@@ -22,6 +22,8 @@ export interface TestParts {
   readonly beforeSend: (position: Position) => Promise<void>;
   /** How long an attempt of `request` waits, unless the test says so. */
   readonly requestTimeout: () => string;
+  /** For how long an armed fault has been in progress. The default time limits leave that out. */
+  readonly faultMs: () => number;
   /** Whether an armed fault has been injected. */
   readonly isUnderFault: () => boolean;
 }

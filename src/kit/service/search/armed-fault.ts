@@ -48,6 +48,7 @@ export class ArmedFault {
   readonly #lag: LagMeter | null;
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
+  #span = { fromMs: 0, toMs: 0 };
   #count = 0;
   /** When the services last came closer to the point. */
   #movedMs = 0;
@@ -91,6 +92,11 @@ export class ArmedFault {
   /** Resolves when no injection is in progress. */
   get injection(): Promise<void> {
     return this.#injection;
+  }
+
+  /** How long the fault has been in progress. */
+  get lengthMs(): number {
+    return Math.min(Date.now(), this.#span.toMs) - this.#span.fromMs;
   }
 
   /** Why the test has not settled; null: no reason. */
@@ -227,6 +233,7 @@ export class ArmedFault {
     const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
     const on = { ...this.#target, ...given, service, step, lagMs };
     this.#state = 'injecting';
+    this.#span = { fromMs: Date.now(), toMs: Infinity };
     this.#hit = on;
     this.#gate.close();
     recovery.begin();
@@ -234,7 +241,9 @@ export class ArmedFault {
       const delayMs = parsePositiveDuration('delay', delay);
       if (this.#fault.frame === null && !(await passes(delayMs, on.parts.signal))) return;
       this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
-      const { endedMs, proof } = await this.#fault.inject(on);
+      const { endedMs, proof } = await this.#fault
+        .inject(on)
+        .finally(() => (this.#span.toMs = Date.now()));
       this.#proof = proof;
       const fromMs = Date.now();
       const workAlone = alone ? await leaveAlone(on) : null;

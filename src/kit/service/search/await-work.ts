@@ -35,7 +35,7 @@ export function awaitWork({ what, services, isMet }: Demand, on: Injection): Pro
     busyMs = Date.now();
     return on.gate.letOneThrough() ? { seen: 'no work waits' } : { value: isMet() };
   };
-  return until(what, { within: WORK_WITHIN }, look, LOOK_EVERY_MS);
+  return until(what, { within: WORK_WITHIN }, look, { everyMs: LOOK_EVERY_MS });
 }
 
 /** Null: no work waits for them. */

@@ -2,12 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'nats';
 import { afterAll, describe, expect, it } from 'vitest';
-import type {
-  NatsFixture,
-  SearchedTest,
-  SearchOptions,
-  SearchReport,
-  ServiceFault,
+import {
+  withNats,
+  type NatsFixture,
+  type SearchedTest,
+  type SearchOptions,
+  type SearchReport,
+  type ServiceFault,
 } from '../../../../src/index.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
@@ -20,6 +21,8 @@ interface Case extends SearchOptions {
   readonly mistake: string;
   /** A part of the search's text. */
   readonly says: string;
+  /** What `settled()` sees once the service has stalled, so that no trial waits out its limit. */
+  readonly stall?: string;
   readonly servers?: number;
   readonly instances?: number;
   readonly sends?: 'requests';
@@ -30,7 +33,6 @@ interface Case extends SearchOptions {
 
 const IDS = ['a', 'b', 'c', 'd'];
 const LOST = 'to deeply equal';
-const STALLED = 'for everything to settle';
 const EPHEMERAL = { durable_name: undefined, name: 'watch' };
 
 const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
@@ -48,24 +50,51 @@ const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
   sigterm: [{ mistake: 'drops on stop', says: 'work 2' }],
   randomKill: [{ mistake: 'claims first', says: 'work 2' }],
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
-  consumerStepDown: [{ mistake: 'pulls once', servers: 3, says: STALLED }],
+  consumerStepDown: [
+    { mistake: 'pulls once', servers: 3, stall: 'not delivered', says: 'receive 2' },
+  ],
   partition: [
-    { mistake: 'gives up', says: 'not connected' },
-    { mistake: 'lets it expire', consumer: { inactive_threshold: 3e9 }, says: 'idle 2' },
-    { mistake: 'goes deaf', instances: 2, partitionFor: '300ms', says: 'has not worked again' },
+    { mistake: 'gives up', stall: 'not connected', says: 'receive 2' },
+    {
+      mistake: 'lets it expire',
+      consumer: { inactive_threshold: 3e9 },
+      stall: 'which is gone',
+      says: 'idle 2',
+    },
+    {
+      mistake: 'goes deaf',
+      instances: 2,
+      partitionFor: '300ms',
+      stall: 'has not worked again',
+      says: 'alone: true',
+    },
   ],
   serverRestart: [
     {
       mistake: 'keeps a dead watch',
       consumer: { ...EPHEMERAL, mem_storage: true, inactive_threshold: 600e9 },
-      says: 'which is gone',
+      stall: 'which is gone',
+      says: 'receive 2',
     },
   ],
   rollingRestart: [{ mistake: 'knows one server', servers: 3, says: 'but no other server' }],
 };
 
-/** @param stallsWithin  how long a trial with a fault waits for a service that is known to stall */
-function testOf(given: Omit<Case, 'says'>, stallsWithin = '60s'): SearchedTest {
+/** Fails when the stall has been seen in five waits in a row. */
+async function settle(nats: NatsFixture, stall: string | undefined): Promise<void> {
+  const options = { quiet: '1s', unacknowledged: 'allowed' } as const;
+  if (stall === undefined) return nats.settled(options);
+  for (let seen = 0; ;) {
+    try {
+      return await nats.settled({ ...options, within: '1500ms' });
+    } catch (error) {
+      seen = String(error).includes(stall) ? seen + 1 : 0;
+      if (seen === 5 || !String(error).includes('to settle')) throw error;
+    }
+  }
+}
+
+function testOf(given: Omit<Case, 'says'>): SearchedTest {
   const { mistake, instances = 1, sends, checks, consumer = {}, results: config } = given;
   let trials = 0;
   return async ({ nats }) => {
@@ -83,11 +112,7 @@ function testOf(given: Omit<Case, 'says'>, stallsWithin = '60s'): SearchedTest {
       await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
     if (sends === 'requests') for (const id of IDS) await nats.request('ask', id);
     else await jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
-    await nats.settled({
-      within: isFirst ? '60s' : stallsWithin,
-      quiet: '1s',
-      unacknowledged: 'allowed',
-    });
+    await settle(nats, isFirst ? undefined : given.stall);
     const effects =
       checks === 'results'
         ? (await results.messages()).map(({ text }) => text)
@@ -96,17 +121,13 @@ function testOf(given: Omit<Case, 'says'>, stallsWithin = '60s'): SearchedTest {
   };
 }
 
-function search(
-  fault: ServiceFault,
-  given: Omit<Case, 'says'>,
-  stallsWithin?: string,
-): Promise<SearchReport> {
+function search(fault: ServiceFault, given: Omit<Case, 'says'>): Promise<SearchReport> {
   const { partitionFor, recoverWithin, servers = 1 } = given;
   const options = {
     ...(partitionFor && { partitionFor }),
     ...(recoverWithin && { recoverWithin }),
   };
-  return searches.search(testOf(given, stallsWithin), {
+  return searches.search(testOf(given), {
     only: [fault],
     natsOptions: { servers },
     ...options,
@@ -131,8 +152,7 @@ onServers('the faults of the search', () => {
     );
 
     it.each(cases.toReversed())('%s finds a service that %s', async (fault, _, given) => {
-      const stalls = ['consumerStepDown', 'partition', 'serverRestart'].includes(fault);
-      const { failure, lines, trials } = await search(fault, given, stalls ? '3s' : undefined);
+      const { failure, lines, trials } = await search(fault, given);
       expect(lines.join('\n')).toContain(given.says);
       expect([failure?.point?.fault, trials.at(-1)?.reached]).toEqual([fault, true]);
     });
@@ -148,8 +168,8 @@ onServers('the faults of the search', () => {
       {
         mistake: 'publishes unconfirmed',
         checks: 'results',
-        consumer: { ack_wait: 4e9 },
-        results: { duplicate_window: 2e9 },
+        consumer: { ack_wait: 12e9 },
+        results: { duplicate_window: 10e9 },
         says: 'outlasts the duplicate window of RESULTS',
       },
     ])('neither help nor a heartbeat hides a service that $mistake', async (given) => {
@@ -163,6 +183,22 @@ onServers('the faults of the search', () => {
       expect(verdict).toBe('ok');
       expect(notTested).toContain('any fault but losePublishAck');
     });
+
+    it.for([{}, { unacknowledged: 'allowed' } as const])(
+      'messages that wait for the successor of an unused consumer are not settled: %j',
+      (options, { expect }) =>
+        withNats(async ({ nats }) => {
+          const jobs = await nats.stream(JOBS);
+          const env = { BOOKS: `${nats.dir}/books`, CONSUMER: '{ "durable_name": null }' };
+          const worker = await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+          await nats.request('ask', 'a');
+          await worker.kill();
+          await jobs.publish({ subject: 'jobs.a' });
+          const lastSeen = (): Promise<string> =>
+            nats.settled({ ...options, within: '1s' }).then(() => 'settled', String);
+          await expect.poll(lastSeen).toContain('stored, but never delivered');
+        }, searches.onOneServer()),
+    );
 
     it('a kill that leaves the connection open is no pass', async () => {
       const test: SearchedTest = async ({ nats }) => {

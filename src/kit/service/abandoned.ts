@@ -1,0 +1,84 @@
+/** Finds the work that consumers have left behind, because they were deleted or have expired. */
+import { objectOf } from '../../base/json.js';
+import { plain } from '../../base/one-line.js';
+import { isDurable, type ListedConsumer } from '../../testbed/client.js';
+import { MET, type Look } from '../../testbed/until.js';
+import { auditConsumer, filtersOf } from './acknowledgements.js';
+import type { DrainOptions } from './consumer.js';
+import type { TestParts } from './test-parts.js';
+
+interface Abandoned extends ListedConsumer {
+  /** The first sequence that it has not come to; Infinity: not known. */
+  readonly next: number;
+}
+
+/** @param active  the consumers that are durable or have a reader */
+export async function lookAtAbandoned(
+  active: readonly ListedConsumer[],
+  parts: TestParts,
+  { ignore = [], unacknowledged }: DrainOptions & { readonly ignore?: readonly string[] },
+): Promise<Look<void>> {
+  const leftBy = unacknowledged === 'allowed' ? undelivered : unfinished;
+  for (const listed of await findAbandoned(active, parts)) {
+    const left = ignore.includes(listed.name) ? null : await leftBy(listed, parts);
+    if (left === null) continue;
+    const title = `consumer ${plain(listed.name)} of ${listed.stream}`;
+    return { seen: `nobody reads ${title}: ${left}. If that is intended, name it in \`ignore\`` };
+  }
+  return MET;
+}
+
+async function unfinished(listed: Abandoned, parts: TestParts): Promise<string | null> {
+  const { outcome, text } = await auditConsumer(listed, parts);
+  return outcome === 'passed' ? null : text;
+}
+
+/** A service that may give messages up still has to replace a consumer that has expired. */
+async function undelivered(listed: Abandoned, { client }: TestParts): Promise<string | null> {
+  const { stream, info, next } = listed;
+  if (isDurable(listed) || next === Infinity) return null;
+  for (const filter of filtersOf(info)) {
+    const message = await client.ask((admin) => admin.messageFrom(stream, next, filter));
+    if (message !== null) return `seq ${message.seq}: stored, but never delivered`;
+  }
+  return null;
+}
+
+/**
+ * Durable ones that were used and deleted, and a service's last one on a stream that has no active
+ * consumer, unless the service only looked at the stream.
+ */
+async function findAbandoned(
+  active: readonly ListedConsumer[],
+  { client, traffic }: TestParts,
+): Promise<Abandoned[]> {
+  if (traffic.isOpaque) return [];
+  const streams = await client.ask((admin) => admin.streamNames());
+  return streams.flatMap((stream) => {
+    const names = active.filter((each) => each.stream === stream).map(({ name }) => name);
+    const known = traffic
+      .stream(stream)
+      .consumers.flatMap(({ creation, acked, refused, delivered }) => {
+        if (creation === null) return [];
+        const isUsed = delivered.count > 0;
+        const wantsAcks = objectOf(creation.info['config'])['ack_policy'] !== 'none';
+        const isForWork = isUsed
+          ? acked.count + refused.count > 0
+          : wantsAcks && !isDurable({ stream, ...creation });
+        return {
+          stream,
+          ...creation,
+          isUsed,
+          isForWork,
+          next: isUsed ? delivered.last + 1 : creation.start,
+        };
+      });
+    const last =
+      names.length === 0
+        ? known.findLast(({ isOfService, isForWork }) => isOfService && isForWork)
+        : undefined;
+    return known.filter(
+      (each) => each === last || (each.isUsed && isDurable(each) && !names.includes(each.name)),
+    );
+  });
+}
