@@ -1,5 +1,6 @@
 /** Runs scenarios again and again on given servers, and collects the results of each setup. */
 import pLimit, { type LimitFunction } from 'p-limit';
+import { pushAll } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import type { ServerSetup } from '../testbed/testbed.js';
 import { findingsOf, type Finding } from './findings.js';
@@ -56,7 +57,11 @@ export class CellRunner {
         this.#limit(() => (signal.aborted ? null : this.#run(cell, batch, seed, signal))),
       ),
     );
-    if (!signal.aborted) cell.runs.push(...runs.filter((run) => run !== null));
+    if (!signal.aborted)
+      pushAll(
+        cell.runs,
+        runs.filter((run) => run !== null),
+      );
   }
 
   async #run(cell: Cell, batch: Batch, seed: number, signal: AbortSignal): Promise<CellRun> {

@@ -1,5 +1,5 @@
 /** The end of a run: lets each stream recover, reads all its replicas and gives its verdict. */
-import { getOrInsert, sumOf } from '../base/collections.js';
+import { getOrInsert, pushAll, sumOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { numberOf } from '../base/json.js';
 import { toleratedOf } from '../base/membership.js';
@@ -156,7 +156,7 @@ class StreamJudge {
     const { check, checked, copies } = reading;
     const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
     if (this.#isOpen && fullest !== undefined)
-      this.#obstacles.push(...(await this.#recovery.deliver(fullest.held)));
+      pushAll(this.#obstacles, await this.#recovery.deliver(fullest.held));
     const reasons = this.#unlessErased(this.#reasonsOf(reading));
     const evidence = [
       { ...checked.evidence, violations: 0 },

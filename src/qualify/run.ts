@@ -3,7 +3,7 @@
  * gives each stream its own verdict.
  */
 import { setMaxListeners } from 'node:events';
-import { minOf } from '../base/collections.js';
+import { minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
 import type { ServerSummary } from '../base/server-summary.js';
@@ -238,7 +238,7 @@ class Runner {
     this.faults = schedule.outcomes;
     await this.#publishThrough(schedule, [...streams.values()]);
     refuseIfEnded(signal);
-    this.reasons.push(...missesOf(plan, this.faults));
+    pushAll(this.reasons, missesOf(plan, this.faults));
     this.#options.onPhase?.('checking');
     const judging = { ...clients, monitor, stallAtMostMs: plan.stallAtMostMs, signal };
     this.streams = await unlessAborted(judgeStreams([...streams.values()], judging), signal);

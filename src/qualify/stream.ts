@@ -126,7 +126,7 @@ export class TestedStream {
   /** Whether a copy applies the settings of the latest update. */
   isCurrent(copy: { readonly config: Json }): boolean {
     return this.#history.some(
-      ({ config, isReplaced }) => !isReplaced && hasSameSettings(config, copy.config),
+      ({ config, isReplaced }) => !isReplaced && hasSameSettings(forServer(config), copy.config),
     );
   }
 

@@ -96,7 +96,7 @@ export function untestedTexts(untested: Untested): string[] {
 function topicsOf({ action }: StreamFaultPlan): string[] {
   if (action.kind === 'killAll') return ['killAll', 'kill'];
   if (action.kind === 'upgrade') return ['upgrade', 'lame duck'];
-  if (action.kind === 'stop' && action.isLameDuck === true) return ['lame duck'];
+  if (action.kind === 'stop' && action.isLameDuck) return ['lame duck'];
   if (action.kind === 'update' && 'num_replicas' in action.changes) return ['update', 'scaling'];
   return [action.kind];
 }

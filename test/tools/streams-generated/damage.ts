@@ -3,7 +3,7 @@
  * itself: no limit explains a damage if the stream's twin still holds such a message a while later.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JetStreamManager, NatsConnection, StreamState } from 'nats';
+import { DiscardPolicy, type JetStreamManager, type NatsConnection, type StreamState } from 'nats';
 
 export const DAMAGES = [
   'purge',
@@ -89,7 +89,7 @@ async function apply(
       return null;
     case 'lower limit': {
       const { max_msgs, discard } = (await streams.info(name)).config;
-      const lower = { max_msgs: Math.max(1, at), discard: 'old' as typeof discard };
+      const lower = { max_msgs: Math.max(1, at), discard: DiscardPolicy.Old };
       await streams.update(name, lower).finally(() => streams.update(name, { max_msgs, discard }));
       return null;
     }

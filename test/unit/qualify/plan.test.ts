@@ -178,7 +178,7 @@ describe('generated scenarios', () => {
     const kindsOf = (seed: number): string[] =>
       planOf({ streams, faults: 'generated', seed }).faults.map(({ action }) => {
         if (action.kind === 'update') return Object.keys(action.changes).join();
-        return action.kind === 'stop' && action.isLameDuck === true ? 'lameDuck' : action.kind;
+        return action.kind === 'stop' && action.isLameDuck ? 'lameDuck' : action.kind;
       });
     for (let seed = 0; seed < 6; seed++) {
       expect([...new Set([seed, seed + 1, seed + 2].flatMap(kindsOf))].sort().join(' ')).toBe(
