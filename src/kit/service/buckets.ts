@@ -1,6 +1,9 @@
 /** Reads the content of a service's KV buckets and object stores from their streams. */
 import { createHash } from 'node:crypto';
+import { getOrInsert } from '../../base/collections.js';
 import { LockstepError } from '../../base/errors.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import type { StreamMessage } from './messages.js';
 
 /**
@@ -30,26 +33,59 @@ interface ObjectInfo {
   readonly size?: number;
   readonly digest?: string;
   readonly deleted?: boolean;
+  /** A link without a name leads to a whole store. */
+  readonly options?: { readonly link?: { readonly bucket: string; readonly name?: string } };
+}
+
+interface Store {
+  /** The existing objects, by name. */
+  readonly infos: ReadonlyMap<string, ObjectInfo>;
+  /** The chunks, by the `nuid` of their object. */
+  readonly parts: ReadonlyMap<string, StreamMessage[]>;
 }
 
 /**
- * The contents of all existing objects.
+ * The contents of all existing objects. A link has the content of its target, and is left out if it
+ * leads to no object.
  *
  * Errors: mismatch, if the chunks of an object do not match its description.
+ *
+ * @param read  returns the messages of a store
  */
-export function objectsOf(
-  store: string,
-  held: readonly StreamMessage[],
-): Record<string, Uint8Array> {
+export async function objectsOf(
+  name: string,
+  read: (store: string) => Promise<readonly StreamMessage[]>,
+): Promise<Record<string, Uint8Array>> {
+  const own = storeOf(name, await read(name));
+  const stores = new Map([[name, own]]);
+  const contents = new Map<string, Uint8Array>();
+  for (const info of own.infos.values()) {
+    const { bucket = name, name: target = '' } = info.options?.link ?? { name: info.name };
+    const store = stores.get(bucket) ?? storeOf(bucket, await read(bucket).catch(noneIfMissing));
+    stores.set(bucket, store);
+    const found = store.infos.get(target);
+    // Clients refuse to create a link to a link.
+    if (found === undefined || found.options?.link !== undefined) continue;
+    contents.set(info.name, wholeOf(found, store.parts.get(found.nuid)));
+  }
+  return Object.fromEntries(contents);
+}
+
+function storeOf(name: string, held: readonly StreamMessage[]): Store {
   const infos = new Map<string, ObjectInfo>();
   const parts = new Map<string, StreamMessage[]>();
   for (const message of held) {
-    const [kind, id = ''] = message.subject.slice(`$O.${store}.`.length).split('.');
+    const [kind, id = ''] = message.subject.slice(`$O.${name}.`.length).split('.');
     if (kind === 'M') infos.set(id, message.json() as ObjectInfo);
-    else parts.set(id, [...(parts.get(id) ?? []), message]);
+    else getOrInsert(parts, id, () => []).push(message);
   }
   const live = [...infos.values()].filter(({ deleted }) => deleted !== true);
-  return Object.fromEntries(live.map((info) => [info.name, wholeOf(info, parts.get(info.nuid))]));
+  return { infos: new Map(live.map((info) => [info.name, info])), parts };
+}
+
+function noneIfMissing(error: unknown): StreamMessage[] {
+  if (apiErrorOf(error) === API_ERROR.streamNotFound) return [];
+  throw error;
 }
 
 function wholeOf(

@@ -181,8 +181,8 @@ export class NatsFixture implements AsyncDisposable {
 
   /** The contents of a service's object store, by name. */
   async objects(name: string): Promise<Record<string, Uint8Array>> {
-    const stream = await this.stream(`OBJ_${name}`);
-    return objectsOf(name, await readHeld(stream.name, this.parts.client));
+    await this.stream(`OBJ_${name}`);
+    return objectsOf(name, (store) => readHeld(`OBJ_${store}`, this.parts.client));
   }
 
   /**

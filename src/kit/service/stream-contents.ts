@@ -56,7 +56,7 @@ export async function readContents(
   };
 }
 
-/** The removed messages that neither a limit of the stream nor its retention explains. */
+/** The removed messages that no limit, no retention and no request of the test explains. */
 export async function findDestroyed(
   name: string,
   { messages, removed }: StreamContents,
@@ -68,7 +68,9 @@ export async function findDestroyed(
   const facts = streamFacts(await client.requestWithRetries((admin) => admin.streamInfo(name)));
   // An interest stream also drops what nobody wants. `settled()` checks what its consumers got.
   if (facts.retention === 'interest') return new IntervalSet();
-  const rest = beyondLimits(facts, messages, removed, Date.now());
+  const rest = beyondLimits(facts, messages, removed, Date.now()).without(
+    traffic.ownRemovals.of(name),
+  );
   if (facts.retention !== 'workqueue') return rest;
   const unfinished = traffic
     .stream(name)

@@ -2,6 +2,7 @@
 import { getOrInsert } from '../../../base/collections.js';
 import { Redactor } from '../../../base/redactor.js';
 import { timestamp } from '../clock.js';
+import { OwnRemovals } from '../own-removals.js';
 import { StreamRecord } from '../records.js';
 import type { AckKind, MessageFrame } from './protocol.js';
 
@@ -62,6 +63,7 @@ const ENTRIES_MAX = 65_536;
 export class Traffic {
   /** The first steps of the services, in order. */
   readonly steps: TimedStep[] = [];
+  readonly ownRemovals = new OwnRemovals((name) => this.stream(name));
   /** By reply subject. */
   readonly requests = new Map<string, OpenRequest>();
   /** By service. A log is sampled before each step, so that its lines and the steps keep order. */

@@ -259,6 +259,25 @@ describe('nats: on one server', () => {
     expect(await stream.messages({ removed: 'allowed' })).toHaveLength(5);
   });
 
+  test('messages() accepts what the test itself has removed, and no more', async ({ nats }) => {
+    const stream = await nats.stream(JOBS);
+    await stream.publish([...jobs(5), { subject: 'jobs.b' }]);
+    const { streams } = await (await openClient(nats)).jetstreamManager();
+    await streams.purge('JOBS', { seq: 2 });
+    await streams.purge('JOBS', { filter: 'jobs.a', keep: 3 });
+    await streams.deleteMessage('JOBS', 3);
+    expect(await stream.messages()).toHaveLength(6);
+    await nats.service(purging('JOBS'), { ready: 'purged' });
+    await expect(stream.messages()).rejects.toThrow('JOBS no longer holds seq 4 to 6,');
+  });
+
+  test('messages() of a bucket accepts purged keys', async ({ nats }) => {
+    const bucket = await (await openClient(nats)).jetstream().views.kv('B', { history: 5 });
+    for (const value of ['1', '2']) await bucket.put('tea', value);
+    await bucket.purge('tea');
+    expect(await (await nats.stream('KV_B')).messages()).toHaveLength(3);
+  });
+
   test('a work queue explains only the removal of messages that were worked on', async ({
     nats,
   }) => {
@@ -310,13 +329,17 @@ describe('nats: the buckets of a service', () => {
       await prices.put('milk', '1');
       await prices.delete('milk');
       const files = await views.os('files');
-      await files.putBlob({ name: 'large' }, large);
-      await files.putBlob({ name: 'gone' }, large);
+      await files.link('latest', await files.putBlob({ name: 'large' }, large));
+      await files.link('dangling', await files.putBlob({ name: 'gone' }, large));
+      const other = await views.os('other');
+      await files.link('abroad', await other.putBlob({ name: 'large' }, Uint8Array.of(7)));
+      await files.linkStore('store', other);
       await files.delete('gone');
     });
     expect(await nats.bucket('prices')).toEqual({ tea: '4' });
     const files = await nats.objects('files');
-    expect(Object.keys(files)).toEqual(['large']);
+    expect(Object.keys(files)).toEqual(['large', 'latest', 'abroad']);
+    expect([files['latest']!.length, ...files['abroad']!]).toEqual([large.length, 7]);
     expect(Buffer.compare(files['large']!, large)).toBe(0);
   });
 });
