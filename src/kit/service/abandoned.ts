@@ -1,10 +1,12 @@
 /** Finds the work that consumers have left behind, because they were deleted or have expired. */
 import { objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
+import { IntervalSet } from '../../core/stream/intervals.js';
 import { isDurable, type ListedConsumer } from '../../testbed/client.js';
 import { MET, type Look } from '../../testbed/until.js';
 import { auditConsumer, filtersOf } from './acknowledgements.js';
 import type { DrainOptions } from './consumer.js';
+import { sequencesText } from './records.js';
 import type { TestParts } from './test-parts.js';
 
 interface Abandoned extends ListedConsumer {
@@ -18,7 +20,7 @@ export async function lookAtAbandoned(
   parts: TestParts,
   { ignore = [], unacknowledged }: DrainOptions & { readonly ignore?: readonly string[] },
 ): Promise<Look<void>> {
-  const leftBy = unacknowledged === 'allowed' ? undelivered : unfinished;
+  const leftBy = unacknowledged === 'allowed' ? untouched : unfinished;
   for (const listed of await findAbandoned(active, parts)) {
     const left = ignore.includes(listed.name) ? null : await leftBy(listed, parts);
     if (left === null) continue;
@@ -33,10 +35,19 @@ async function unfinished(listed: Abandoned, parts: TestParts): Promise<string |
   return outcome === 'passed' ? null : text;
 }
 
-/** A service that may give messages up still has to replace a consumer that has expired. */
-async function undelivered(listed: Abandoned, { client }: TestParts): Promise<string | null> {
-  const { stream, info, next } = listed;
+/** A service that may give messages up still has to come to each of them. */
+async function untouched(
+  listed: Abandoned,
+  { client, traffic }: TestParts,
+): Promise<string | null> {
+  const { stream, name, info, next } = listed;
   if (isDurable(listed) || next === Infinity) return null;
+  const { delivered, acked, refused } = traffic.stream(stream).consumer(name);
+  const isCumulative = objectOf(info['config'])['ack_policy'] === 'all';
+  const open = delivered
+    .without(isCumulative ? IntervalSet.span(1, acked.last) : acked)
+    .without(refused);
+  if (open.count > 0) return `${sequencesText(open)}: delivered, but not answered`;
   for (const filter of filtersOf(info)) {
     const message = await client.ask((admin) => admin.messageFrom(stream, next, filter));
     if (message !== null) return `seq ${message.seq}: stored, but never delivered`;

@@ -11,7 +11,8 @@ export interface Unfinished {
   readonly receivedMs: number;
   /** When it became the oldest of its source; null: not yet. */
   beganMs: number | null;
-  isFinished: boolean;
+  /** Null: not yet. */
+  finishedMs: number | null;
 }
 
 export class InHand {
@@ -49,7 +50,7 @@ export class InHand {
     if (step.kind === 'delivery') this.#finishing.add(source);
     // A second delivery waits behind the others.
     own.delete(step.label);
-    setBounded(own, step.label, { step, receivedMs: nowMs, beganMs: null, isFinished: false });
+    setBounded(own, step.label, { step, receivedMs: nowMs, beganMs: null, finishedMs: null });
     this.#begin(own, nowMs);
   }
 
@@ -71,7 +72,7 @@ export class InHand {
       ? [...own.values()].filter((each) => each.step.seq! <= step.seq!)
       : [own.get(step.label) ?? []].flat();
     for (const message of covered) {
-      message.isFinished = true;
+      message.finishedMs = nowMs;
       own.delete(message.step.label);
     }
     this.#begin(own, nowMs);

@@ -4,6 +4,7 @@ import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
 import { matches } from '../../../verify/selection.js';
+import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import type { Position } from '../test-parts.js';
@@ -227,19 +228,20 @@ export class ArmedFault {
 
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
   async #inject(service: Service, step: Step | null): Promise<void> {
-    const { fault, delay = '1ms', alone = false } = this.#point;
+    const { fault, alone = false } = this.#point;
     const { recovery } = this;
     const lagMs = this.#lag?.lagMs ?? 0;
-    const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
-    const on = { ...this.#target, ...given, service, step, lagMs };
     this.#state = 'injecting';
     this.#span = { fromMs: Date.now(), toMs: Infinity };
-    this.#hit = on;
+    this.#hit = { service, step };
     this.#gate.close();
     recovery.begin();
     try {
-      const delayMs = parsePositiveDuration('delay', delay);
-      if (this.#fault.frame === null && !(await passes(delayMs, on.parts.signal))) return;
+      const triggeredMs = Date.now();
+      const message = this.#fault.frame === null ? await this.#delay(service, step) : null;
+      if (this.#target.parts.signal.aborted) return;
+      const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
+      const on = { ...this.#target, ...given, service, step, message, triggeredMs, lagMs };
       this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
       const { endedMs, proof } = await this.#fault
         .inject(on)
@@ -258,6 +260,17 @@ export class ArmedFault {
       this.#state = 'over';
       this.#gate.open();
     }
+  }
+
+  /** Waits for the point's delay. Returns the message of the step, if the service has to finish it. */
+  async #delay({ proxies }: Service, step: Step | null): Promise<Unfinished | null> {
+    const delayMs = parsePositiveDuration('delay', this.#point.delay ?? '1ms');
+    const waiting = passes(delayMs, this.#target.parts.signal);
+    // A delivery is in hand once its frame has passed.
+    await Promise.resolve();
+    const message = step && proxies.observer.process.inHand.find(step);
+    await waiting;
+    return message;
   }
 
   #end(endedMs: number): void {

@@ -104,7 +104,11 @@ export class Coverage {
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
       ...this.#expiries(),
-      ...this.#unproved.flatMap((result) => (isExcused(result) ? result.goal!.excuse! : [])),
+      ...this.#unproved.flatMap((result) =>
+        isExcused(result)
+          ? `a signal in the handler of ${result.goal!.handler!.of}, which is too quick`
+          : [],
+      ),
       ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
       ...this.#withoutLaterWork(),
       ...(early ? ['the full ack wait'] : []),
@@ -185,6 +189,8 @@ export class Coverage {
   }
 }
 
-function isExcused({ goal, proof }: Result): boolean {
-  return goal?.excuse !== undefined && proof?.miss === 'handlerDone';
+/** Whether the handler was done before even the earliest signal. */
+function isExcused({ goal, proof, trial: { point } }: Result): boolean {
+  const isEarliest = (point?.delay ?? '1ms') === '1ms';
+  return goal?.handler !== undefined && proof?.miss === 'handlerDone' && isEarliest;
 }

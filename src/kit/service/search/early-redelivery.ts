@@ -9,15 +9,12 @@ import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { matches } from '../../../verify/selection.js';
-import type { Holder } from '../records.js';
+import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
 
 const LOOK_EVERY_MS = 150;
 /** How many sequences above the ack floor one round covers. */
 const SEQUENCES_MAX = 10_000;
-/** The default ack wait. A process that is silent for this long would lose a message anyway. */
-const SILENT_MS = 30_000;
-const SLACK_MS = 2_000;
 
 export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */
@@ -71,19 +68,6 @@ export async function redeliverEarly(
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
-}
-
-/**
- * A process keeps its messages when its connection breaks. But a delivery or an ack may have been
- * lost unseen, so one that has been silent for much longer than any handler takes has let go.
- */
-export function mayBeAtWork(holder: Holder | null, slowestHandlerMs: number | null): boolean {
-  if (holder === null || holder.process.isEnded) return false;
-  if (holder.connection.isOpen) return true;
-  const { silentMs, hasUnanswered } = holder.process;
-  const handlerMs = 2 * (slowestHandlerMs ?? 0) + SLACK_MS;
-  const mayWait = hasUnanswered || slowestHandlerMs === null;
-  return silentMs < (mayWait ? Math.max(SILENT_MS, handlerMs) : handlerMs);
 }
 
 /** A stream would drop the repeated publish of an early redelivery, but not that of a real one. */

@@ -1,5 +1,6 @@
 /** What an effect gets when its point is reached, and what it has to show afterwards. */
 import { LockstepError, toErrorData } from '../../../base/errors.js';
+import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step } from '../proxy/traffic.js';
 import type { ServerFaults } from '../server-faults.js';
 import type { Service } from '../service.js';
@@ -27,6 +28,9 @@ export interface Injection extends FaultTarget {
   readonly service: Service;
   /** The step at which it did; null: it was a message of the test, or an idle moment. */
   readonly step: Step | null;
+  /** The message of that step, if the service has to finish it. */
+  readonly message: Unfinished | null;
+  readonly triggeredMs: number;
   /** How long that step may have waited for lockstep's process. */
   readonly lagMs: number;
   readonly gate: Gate;
@@ -50,6 +54,8 @@ export interface Proof {
   readonly text: string;
   /** The nearby situations that it did not make. */
   readonly notTested: readonly string[];
+  /** How long the handler took, if it was done too soon. */
+  readonly handlerMs?: number;
 }
 
 export function proved(text: string, notTested: readonly string[] = []): Proof {

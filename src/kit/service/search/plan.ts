@@ -4,7 +4,7 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import type { Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutage } from './faults.js';
-import type { Miss } from './injection.js';
+import type { Proof } from './injection.js';
 import type { Goal } from './points.js';
 import type { OmittedFault } from './report.js';
 import { withoutIds } from './sites.js';
@@ -55,16 +55,25 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
 }
 
 /** The point of the next attempt; null: there is no other way. */
-export function anotherWay(point: FaultPoint, miss: Miss, baseline: Baseline): FaultPoint | null {
+export function anotherWay(
+  point: FaultPoint,
+  { miss, handlerMs = Infinity }: Proof,
+  baseline: Baseline,
+): FaultPoint | null {
   const { nth = 1, delay = '1ms', subject, at } = point;
   const first = withHold({ ...point, nth: 1 }, baseline);
   switch (miss) {
+    case null:
+      return null;
     case 'late':
     case 'noEffect':
       return point;
     case 'handlerDone': {
       const ms = parsePositiveDuration('delay', delay);
-      return { ...point, delay: `${Math.max(1, Math.floor(0.85 * ms) - 1)}ms` };
+      return {
+        ...point,
+        delay: `${Math.max(1, Math.floor(0.85 * Math.min(ms, handlerMs)) - 1)}ms`,
+      };
     }
     case 'noLaterWork':
       return nth > 1 || first.hold !== 2 ? { ...first, hold: 2 } : null;

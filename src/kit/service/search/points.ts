@@ -11,8 +11,8 @@ import { sitesIn, type Site } from './sites.js';
 /** Points that test the same situation, so that the proof of one is enough. */
 export interface Goal {
   readonly points: readonly Omit<FaultPoint, 'fault'>[];
-  /** What stays untested if none has its proof, because it cannot be expected to; default: it must. */
-  readonly excuse?: string;
+  /** Of points in a handler: what it handles, and whether it was too quick for a signal at first sight. */
+  readonly handler?: { readonly of: string; readonly isQuick: boolean };
 }
 
 /** Why a fault has no point. */
@@ -151,16 +151,16 @@ function handlerGoals(
   const heldMs = medianOf(own.map(({ handling, atMs }) => atMs - handling!.receivedMs));
   const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
   const mayOverlap = heldMs > QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
+  const of = where.subject ?? where.stream ?? '';
   const goalsAt = (point: Point, handlerMs: number): Goal[] =>
     delays(handlerMs).map((all) => ({
       points: all.map((ms, round) => ({ ...point, nth: nthIn(site, round), delay: delayText(ms) })),
+      handler: { of, isQuick: false },
     }));
   const overlapping = mayOverlap ? goalsAt(where, heldMs) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
-  const source = where.subject ?? where.stream ?? '';
-  const excuse = `a signal in the handler of ${source}, which takes less than ${QUICK_MS} ms`;
-  const quick = { points: [{ ...where, at: 'work' as const, nth: nthIn(site, 0) }], excuse };
-  return mayOverlap ? overlapping : [quick];
+  const point = { ...where, at: 'work', nth: nthIn(site, 0) } as const;
+  return mayOverlap ? overlapping : [{ points: [point], handler: { of, isQuick: true } }];
 }
 
 /** The end of the handler cannot be seen, so the pace of the service has to do. */

@@ -159,12 +159,12 @@ export class Search {
         point,
         expected: { ...baseline, lingerMs },
       });
-      const miss = run.failure === null ? run.proof!.miss : null;
-      const limit = run.trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX;
-      const isExcused = miss === 'handlerDone' && goal.excuse !== undefined;
-      const next = miss === null || isExcused ? null : anotherWay(point, miss, baseline);
+      const { failure, proof, trial } = run;
+      const limit = trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX;
+      const isHopeless = proof!.miss === 'handlerDone' && goal.handler?.isQuick === true;
+      const next = failure !== null || isHopeless ? null : anotherWay(point, proof!, baseline);
       if (next === null || attempts >= limit) return run;
-      if (miss === 'unreached') lingerMs = 2 * baseline.elapsedMs;
+      if (proof!.miss === 'unreached') lingerMs = 2 * baseline.elapsedMs;
       point = next;
     }
   }

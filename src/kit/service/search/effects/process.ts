@@ -16,6 +16,8 @@ export interface Ending extends Observed {
   /** Whether the message of the trigger was unfinished; null: nothing finishes such a message. */
   readonly wasAtWork: boolean | null;
   readonly label: string;
+  /** From the trigger to the end of that message. */
+  readonly handlerMs: number;
 }
 
 /**
@@ -25,9 +27,8 @@ export interface Ending extends Observed {
  * @internal
  */
 export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): Promise<Ending> {
-  const { service, step, lagMs } = on;
+  const { service, step, lagMs, message } = on;
   const { connections, process } = service.proxies.observer;
-  const message = step && process.inHand.find(step);
   const isFinishing = step !== null && process.inHand.expectsFinish(step);
   const [endedMs, wasInHand] = await Promise.all([service.interrupt(signal), staysInHand(message)]);
   if (!(await poll(FOR_THE_SOCKETS, () => connections.every(({ isEnded }) => isEnded)))) {
@@ -36,14 +37,21 @@ export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): 
     const text = `the connection of ${service.name} outlived ${signal}, so it was not ended. ${cause}`;
     throw new LockstepError('undecided', text);
   }
-  return { endedMs, lagMs, label: step?.label ?? '', wasAtWork: isFinishing ? wasInHand : null };
+  const handlerMs = Math.max(0, (message?.finishedMs ?? 0) - on.triggeredMs);
+  return {
+    endedMs,
+    lagMs,
+    handlerMs,
+    label: step?.label ?? '',
+    wasAtWork: isFinishing ? wasInHand : null,
+  };
 }
 
 /** An ack that was sent before the signal may still wait in its socket, which is read in between. */
 async function staysInHand(message: Unfinished | null): Promise<boolean> {
   await nextIteration();
   await nextIteration();
-  return message?.isFinished === false;
+  return message?.finishedMs === null;
 }
 
 export function endedWithItsConnections(): Proof {
@@ -58,12 +66,15 @@ export function endedInTime({ lagMs }: Ending): Proof {
 }
 
 /** @internal */
-export function endedAtWork({ wasAtWork, label }: Ending, { service }: Injection): Proof {
+export function endedAtWork(
+  { wasAtWork, label, handlerMs }: Ending,
+  { service }: Injection,
+): Proof {
   if (wasAtWork === null) {
     const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
     return proved('the process ended', [unseen]);
   }
   return wasAtWork
     ? proved(`it was at work on ${label}`, ['the other moments of a handler'])
-    : missed('handlerDone', `the handler was done with ${label}`);
+    : { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
 }

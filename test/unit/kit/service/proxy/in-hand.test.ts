@@ -22,7 +22,7 @@ it('an ack can cover all lower sequences', () => {
   const { inHand, begun } = prefetched(3);
   const second = inHand.find(deliveryOf(2));
   inHand.finish(deliveryOf(2), 10, true);
-  expect([begun, second?.isFinished, inHand.steps.length]).toEqual([[1, 3], true, 1]);
+  expect([begun, second?.finishedMs, inHand.steps.length]).toEqual([[1, 3], 10, 1]);
 });
 
 it('a subscriber that never replies is not busy', () => {

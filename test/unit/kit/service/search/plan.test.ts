@@ -136,7 +136,7 @@ describe('the result', () => {
   });
 
   it('excuses a missed handler only if it is too quick, and names it', () => {
-    expect(resultOf(baselineOf(slow), optionsOf('sigterm'), done).outcome).toBe('undecided');
+    expect(resultOf(baselineOf(slow), optionsOf('randomKill'), done).outcome).toBe('undecided');
     const proofOf = ({ fault }: FaultPoint): Proof => (fault === 'sigterm' ? done() : proved(''));
     expect(
       resultOf(baselineOf(work([1, 1], 'serial')), optionsOf('killBeforeAck', 'sigterm'), proofOf),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ClientProcess } from '../../../../../src/kit/service/proxy/client-process.js';
-import { mayBeAtWork } from '../../../../../src/kit/service/search/early-redelivery.js';
+import { mayBeAtWork } from '../../../../../src/kit/service/search/holder.js';
 
 it.each([
   ['its connection is open', { isOpen: true, silentMs: 99_000 }, 10, true],
