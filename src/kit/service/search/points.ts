@@ -36,6 +36,7 @@ type Spread = (handlerMs: number, prng: Prng) => number[][];
 const NTH_MAX = 3;
 /** A signal rarely arrives within a handler that is quicker than this. */
 const QUICK_MS = 5;
+const PARTS_MAX = 4;
 /** For a handler whose end cannot be seen. */
 const GUESS_MAX_MS = 250;
 
@@ -49,13 +50,15 @@ const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
 
 export const EARLY_AND_HALFWAY: Spread = (handlerMs) => [[1, handlerMs / 2]];
 
-export const THROUGHOUT: Spread = (handlerMs, prng) => [
-  ...[2, 0, 3, 1].map((quarter) => [
-    ((quarter + prng.between('delay', 25, 75) / 100) * handlerMs) / 4,
-  ]),
+export const THROUGHOUT: Spread = (handlerMs, prng) => {
+  const parts = Math.min(PARTS_MAX, Math.ceil(handlerMs / QUICK_MS) || 1);
+  const delays = Array.from({ length: parts }, (_, part) => {
+    return ((part + prng.between('delay', 25, 75) / 100) * handlerMs) / parts;
+  });
   // The last write is often the only thing between the one before it and the ack.
-  ...(handlerMs > 8 * QUICK_MS ? [[handlerMs - QUICK_MS]] : []),
-];
+  const last = handlerMs > 2 * PARTS_MAX * QUICK_MS ? [handlerMs - QUICK_MS] : [];
+  return [...delays, ...last].map((ms) => [ms]);
+};
 
 export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
   return trigger === 'receive' || trigger === 'idle' ? INPUTS.includes(kind) : trigger === kind;
