@@ -83,11 +83,13 @@ const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
 /** Fails when the stall has been seen in five waits in a row. */
 async function settle(nats: NatsFixture, stall: string | undefined): Promise<void> {
   const options = { quiet: '1s', unacknowledged: 'allowed' } as const;
-  if (stall === undefined) return nats.settled(options);
+  const within = stall === undefined ? '60s' : '1500ms';
   for (let seen = 0; ;) {
     try {
-      return await nats.settled({ ...options, within: '1500ms' });
+      await nats.settled({ ...options, within });
+      return;
     } catch (error) {
+      if (stall === undefined) throw error;
       seen = String(error).includes(stall) ? seen + 1 : 0;
       if (seen === 5 || !String(error).includes('to settle')) throw error;
     }
