@@ -61,6 +61,15 @@ export function refusal(where: string, found: unknown, expected: string): Lockst
   });
 }
 
+/** Errors: usage, with the place of the first item that is no text or does not match. */
+export function checkTexts(where: string, list: unknown, item: string, pattern = /./): void {
+  if (!Array.isArray(list)) throw refusal(where, list, `a list; write each item as ${item}`);
+  for (const [at, each] of list.entries()) {
+    if (typeof each !== 'string' || !pattern.test(each))
+      throw refusal(`${where}[${at}]`, each, item);
+  }
+}
+
 /** Lists and mappings may be endless, or contain themselves, so they are named, not shown. */
 function shapeOf(found: unknown): string {
   if (found === undefined || found === null) return 'nothing';

@@ -1,6 +1,6 @@
 /** lockstep's own connection to a test bed. It leaves a server that is down, frozen or partitioned. */
 import { LockstepError } from '../base/errors.js';
-import { objectOf, type Json } from '../base/json.js';
+import { objectOf, textOf, type Json } from '../base/json.js';
 import type { Settings } from '../nats/connect/settings.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { withRetries } from '../nats/jetstream/retry.js';
@@ -74,6 +74,11 @@ export interface ListedConsumer {
 
 export function isDurable({ info }: ListedConsumer): boolean {
   return objectOf(info['config'])['durable_name'] !== undefined;
+}
+
+export function filtersOf({ config }: Json): readonly string[] {
+  const { filter_subject: one, filter_subjects: several } = objectOf(config);
+  return Array.isArray(several) ? several.map(textOf) : [textOf(one) || '>'];
 }
 
 /** Every consumer in the account. It asks each one, because a list omits those without a leader. */

@@ -2,9 +2,9 @@
 import { objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
-import { isDurable, type ListedConsumer } from '../../testbed/client.js';
+import { filtersOf, isDurable, type ListedConsumer } from '../../testbed/client.js';
 import { MET, type Look } from '../../testbed/until.js';
-import { auditConsumer, filtersOf } from './acknowledgements.js';
+import { auditConsumer } from './acknowledgements.js';
 import type { DrainOptions } from './consumer.js';
 import { sequencesText } from './records.js';
 import type { TestParts } from './test-parts.js';

@@ -5,7 +5,7 @@
 import { decideOn, explain, type Decision } from '../../base/decision.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
-import type { ListedConsumer } from '../../testbed/client.js';
+import { filtersOf, type ListedConsumer } from '../../testbed/client.js';
 import { matches } from '../../verify/selection.js';
 import { feedsCopy } from './copies.js';
 import type { StreamMessage } from './messages.js';
@@ -111,11 +111,6 @@ export async function countAcked(consumer: ListedConsumer, parts: TestParts): Pr
   const hasGivenUp =
     info['num_ack_pending'] === 0 && record.delivered.without(acked).intersects(1, lastSeq);
   return acked.countWithin(1, hasGivenUp ? lastSeq : floorSeq);
-}
-
-export function filtersOf({ config }: Json): readonly string[] {
-  const { filter_subject: one, filter_subjects: several } = objectOf(config);
-  return Array.isArray(several) ? several.map(textOf) : [textOf(one) || '>'];
 }
 
 function ackedIn({ delivered, acked, refused }: ConsumerRecord, { config }: Json): IntervalSet {

@@ -5,9 +5,9 @@ import { counted, grouped } from '../../base/text.js';
 import { parseCount } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import { leaderIn } from '../../nats/jetstream/descriptions.js';
-import type { ListedConsumer } from '../../testbed/client.js';
+import { filtersOf, type ListedConsumer } from '../../testbed/client.js';
 import { MET, seenInError, until, type Look, type Within } from '../../testbed/until.js';
-import { auditConsumer, countAcked, filtersOf } from './acknowledgements.js';
+import { auditConsumer, countAcked } from './acknowledgements.js';
 import type { TestParts } from './test-parts.js';
 
 /** The progress of a consumer. */

@@ -33,7 +33,7 @@ import { ArmedFault, type Expected } from './search/armed-fault.js';
 import type { ArmOptions, FaultPoint } from './search/fault-point.js';
 import type { ServerFaultText } from './server-fault-text.js';
 import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
-import { checkService, type ServiceOptions } from './service-options.js';
+import { checkService, roleOf, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
 import { settle, type SettleOptions, type Settling } from './settle.js';
 import type {
@@ -84,6 +84,8 @@ export class NatsFixture implements AsyncDisposable {
   readonly #streams = new Map<string, Stream>();
   /** The names that services have taken. */
   readonly #names = new Set<string>();
+  /** By role, the name of its first instance. */
+  readonly #groups = new Map<string, string>();
   readonly #serverLogs: readonly Log[];
   readonly #over = new AbortController();
   /** Holds the logs of the services, and `dir`; null: not created yet. */
@@ -196,10 +198,11 @@ export class NatsFixture implements AsyncDisposable {
   ): Promise<Service> {
     checkService(options);
     const { parts } = this;
-    const group = options.name ?? nameOf(program);
-    let name = group;
-    for (let nth = 2; this.#names.has(name); nth++) name = `${group}-${nth}`;
+    const stem = options.name ?? nameOf(program);
+    let name = stem;
+    for (let nth = 2; this.#names.has(name); nth++) name = `${stem}-${nth}`;
     this.#names.add(name);
+    const group = getOrInsert(this.#groups, roleOf(program, options), () => name);
     const logFile = this.#pathOf(`${name}.log`);
     const proxies = await ClientProxies.open(this.#place, new ClientObserver(parts.traffic, name));
     const service = new Service(program, options, { name, group, proxies, logFile, parts });

@@ -52,7 +52,8 @@ export class StreamRecord {
   addConsumer(name: string, info: Json, isOfService: boolean): void {
     const consumer = this.consumer(name);
     const start = consumer.creation?.start ?? this.#startOf(info);
-    consumer.creation = { name, info, isOfService, start };
+    const sinceMs = consumer.creation?.sinceMs ?? Date.now();
+    consumer.creation = { name, info, isOfService, start, sinceMs };
   }
 
   add(message: StreamMessage, source: Source): void {
@@ -91,6 +92,8 @@ interface Creation {
   readonly isOfService: boolean;
   /** The first consumer of this name had to deliver everything from here; Infinity: not known. */
   readonly start: number;
+  /** From this time on it was there. */
+  readonly sinceMs: number;
 }
 
 /** Who has received a message. */

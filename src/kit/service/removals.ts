@@ -1,7 +1,8 @@
 /** Finds the messages that a stream has removed although its configuration does not explain that. */
-import { numberOf } from '../../base/json.js';
+import { numberOf, objectOf, textOf } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import { CLOCK_SLACK_NS, discardsOld, ttlMs } from '../../verify/retention.js';
+import { Selection } from '../../verify/selection.js';
 import type { StreamFacts } from '../../verify/stream-facts.js';
 import { removesKey } from './buckets.js';
 import type { StreamMessage } from './messages.js';
@@ -42,32 +43,43 @@ export function beyondLimits(
     onSubject: new Map(),
     cleared: new Set(),
   };
-  // A publisher's subject is not the one that a transform stores.
-  const isRenamed = facts.config['subject_transform'] !== undefined;
+  const subjectsOf = possibleSubjects(facts);
   const unexplained: number[] = [];
   let next = facts.state.last_seq + 1;
   for (const message of messages.toReversed()) {
     const { seq, headers } = message;
-    const subject = isRenamed ? '' : message.subject;
+    const subjects = subjectsOf(message.subject);
     later.unknown += Math.max(0, next - seq - 1);
     next = seq;
     if (removed.has(seq)) {
       later.removedBytes += bytesAtMost(message);
       const isExplained =
         isPushedOut(seq, facts, later) ||
-        isReplaced(subject, facts, later) ||
+        subjects.some((subject) => isReplaced(subject, facts, later)) ||
         hasExpired(message, facts, nowMs) ||
         isHousekeeping(message, facts);
       if (!isExplained) unexplained.push(seq);
     }
     const rollup = headers['nats-rollup']?.toLowerCase();
-    later.onSubject.set(subject, (later.onSubject.get(subject) ?? 0) + 1);
     later.rollsUpAll ||= rollup === 'all';
-    if (rollup === 'sub' || (isBucket(facts) && removesKey(message))) later.cleared.add(subject);
+    for (const subject of subjects) {
+      later.onSubject.set(subject, (later.onSubject.get(subject) ?? 0) + 1);
+      if (rollup === 'sub' || (isBucket(facts) && removesKey(message))) later.cleared.add(subject);
+    }
   }
   const seqs = new IntervalSet();
   for (const seq of unexplained.reverse()) seqs.add(seq, seq);
   return seqs;
+}
+
+/** A message is known by its publisher's subject, or by the one that a transform has stored. */
+function possibleSubjects({ config }: StreamFacts): (subject: string) => string[] {
+  if (config['subject_transform'] === undefined) return (subject) => [subject];
+  const { src, dest } = objectOf(config['subject_transform']);
+  const stored = { src: textOf(src) || '>', dest: textOf(dest) };
+  const transform = new Selection({ filters: [], transforms: [], stored });
+  if (!transform.isUnderstood) return () => [''];
+  return (subject) => [...new Set([subject, transform.rewritten(subject)!])];
 }
 
 /** `max_msgs` and `max_bytes` remove the oldest message. */

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { Within } from '../../testbed/until.js';
+import type { Command, ServiceFunction } from './program.js';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -10,7 +11,8 @@ type Variables = Readonly<Record<string, string | undefined>>;
 export interface ServiceOptions extends Within {
   /**
    * Used in errors and for the log's file name. Default: the name of the file that the command
-   * runs.
+   * runs. Services with the same name, or without one but started in the same way, are instances of
+   * one service.
    */
   readonly name?: string;
   /**
@@ -61,4 +63,12 @@ export function checkService(options: ServiceOptions): void {
   const isReady =
     ready instanceof RegExp || ['undefined', 'string', 'function'].includes(typeof ready);
   if (!isReady) throw refusal('service: ready', ready, 'a text of the log, or a function');
+}
+
+/** Equal for the instances of one service. One program may play several roles. */
+export function roleOf(
+  program: Command | ServiceFunction,
+  { name, env, cwd }: ServiceOptions,
+): string {
+  return name ?? JSON.stringify([program, typeof env === 'function' ? String(env) : env, cwd]);
 }

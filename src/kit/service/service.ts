@@ -55,7 +55,7 @@ export interface StopResult {
 /** @internal */
 export interface ServicePlace {
   readonly name: string;
-  /** The name without the number that tells instances apart. */
+  /** The name of the first instance of this service. */
   readonly group: string;
   readonly proxies: ClientProxies;
   readonly logFile: string;
@@ -464,9 +464,9 @@ export class Service implements AsyncDisposable {
     if (current.ended !== null) return { seen: `it ${current.ended}, ${this.#tail}` };
     const server = this.server();
     if (!(await this.#isReady())) {
-      return {
-        seen: `${server === null ? 'not connected to a server' : `connected to ${server}`}, ${this.#tail}`,
-      };
+      const hint = this.#options.ready === undefined ? ' (if it needs none, pass `ready`)' : '';
+      const state = server === null ? `not connected to a server${hint}` : `connected to ${server}`;
+      return { seen: `${state}, ${this.#tail}` };
     }
     if (!this.#wasReady) {
       current.survey();

@@ -4,7 +4,7 @@ import { checkWord } from '../../base/errors.js';
 import { numberOf, objectOf } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
 import { parsePositiveDuration } from '../../base/units.js';
-import { checkKeys, refusal } from '../../io/usage-errors.js';
+import { checkKeys, checkTexts } from '../../io/usage-errors.js';
 import { isDurable, listConsumers, type ListedConsumer } from '../../testbed/client.js';
 import { MET, seenInError, until, type Look } from '../../testbed/until.js';
 import { lookAtAbandoned } from './abandoned.js';
@@ -42,16 +42,15 @@ export interface Settling {
 }
 
 const LOOK_EVERY_MS = 50;
+const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 
 /** @internal */
 export async function settle(test: Settling, options: SettleOptions): Promise<void> {
   checkKeys('settled', options, ['within', 'quiet', 'ignore', 'heartbeats', 'unacknowledged']);
   const { within = '60s', quiet = '300ms', ignore = [], heartbeats = [], unacknowledged } = options;
   checkWord('settled: unacknowledged', unacknowledged, 'allowed');
-  if (!Array.isArray(ignore)) throw refusal('settled: ignore', ignore, 'a list of consumer names');
-  if (!Array.isArray(heartbeats) || heartbeats.some((subject) => typeof subject !== 'string')) {
-    throw refusal('settled: heartbeats', heartbeats, 'a list of subjects');
-  }
+  checkTexts('settled: ignore', ignore, 'the name of a consumer');
+  checkTexts('settled: heartbeats', heartbeats, "a subject such as 'status.>'", PATTERN);
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
   const { client, traffic } = test.parts;
   const beats = new Heartbeats(traffic, heartbeats);

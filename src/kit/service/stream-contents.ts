@@ -3,7 +3,8 @@ import { listOf, numberOf, objectOf, type Json } from '../../base/json.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { SeqRange } from '../../core/stream/types.js';
 import { describe } from '../../nats/jetstream/descriptions.js';
-import { listConsumers, type TestbedClient } from '../../testbed/client.js';
+import { filtersOf, isDurable, listConsumers, type TestbedClient } from '../../testbed/client.js';
+import { matches } from '../../verify/selection.js';
 import { streamFacts } from '../../verify/stream-facts.js';
 import { StreamMessage } from './messages.js';
 import { sequencesText } from './records.js';
@@ -66,11 +67,11 @@ export async function findDestroyed(
   const { client, traffic } = parts;
   // A message that arrived during the reading may have pushed out another.
   const facts = streamFacts(await client.requestWithRetries((admin) => admin.streamInfo(name)));
-  // An interest stream also drops what nobody wants. `settled()` checks what its consumers got.
-  if (facts.retention === 'interest') return new IntervalSet();
   const rest = beyondLimits(facts, messages, removed, Date.now()).without(
     traffic.ownRemovals.of(name),
   );
+  if (facts.retention === 'interest')
+    return rest.intersect(await stillWanted(name, messages, parts));
   if (facts.retention !== 'workqueue') return rest;
   const unfinished = traffic
     .stream(name)
@@ -78,6 +79,26 @@ export async function findDestroyed(
   return unfinished.count > 0 && (await hasUnseenReader(name, parts))
     ? new IntervalSet()
     : unfinished;
+}
+
+/** An interest stream drops the others. These have not reached a consumer that was there for them. */
+async function stillWanted(
+  name: string,
+  messages: readonly StreamMessage[],
+  { client, traffic }: TestParts,
+): Promise<IntervalSet> {
+  const wanted = new IntervalSet();
+  for (const listed of await client.requestWithRetries(listConsumers)) {
+    if (listed.stream !== name || traffic.isOpaque) continue;
+    const { creation, delivered } = traffic.stream(name).consumer(listed.name);
+    if (creation === null || !isDurable(listed)) continue;
+    const filters = filtersOf(listed.info);
+    for (const { seq, subject, atMs } of messages) {
+      const isDue = atMs > creation.sinceMs && seq >= creation.start && !delivered.has(seq);
+      if (isDue && filters.some((filter) => matches(filter, subject))) wanted.add(seq, seq);
+    }
+  }
+  return wanted;
 }
 
 /** Whether a copy of the stream, or a client that no proxy can read, may have taken messages. */

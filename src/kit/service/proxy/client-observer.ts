@@ -14,21 +14,20 @@ import { createsConsumer, endsBatch, isPoll, pulledConsumer, storedSubject } fro
 import { setBounded, type OpenRequest, type Step, type Traffic } from './traffic.js';
 
 const STATUS = /^NATS\/1\.0 \d/;
-const WITH_ID = /^Nats-Msg-Id:/im;
+const ID = /^Nats-Msg-Id:.*/im;
 const INBOX = '_INBOX.';
 
+type Feed = Pick<Delivery, 'stream' | 'consumer'>;
 type OwnStep = Omit<Step, 'service'>;
 
 export class ClientObserver implements ConnectionObserver {
   readonly #traffic: Traffic;
   readonly #service: string | null;
   readonly #connections = new Set<Connection>();
-  /** Requests that the client has received, by their reply subjects. */
-  readonly #received = new Map<string, OwnStep>();
   /** The subjects of the messages that consumers have delivered to it, by their ack subjects. */
   readonly #subjects = new Map<string, string>();
-  /** The last delivery to each subscription, by its subject, which outlasts a reconnect. */
-  readonly #lastDeliveries = new Map<string, Delivery>();
+  /** The consumer that feeds each subscription, by its subject, which outlasts a reconnect. */
+  readonly #feeds = new Map<string, Feed>();
   /** The reply subjects of its polls and acks. With a custom inbox prefix nothing else marks them. */
   readonly #inboxes = new Map<string, true>();
   readonly #shares = new Map<string, true>();
@@ -63,14 +62,14 @@ export class ClientObserver implements ConnectionObserver {
     return [...this.#connections];
   }
 
-  /** The last delivery of each consumer to which the client is still subscribed. */
-  get consuming(): Delivery[] {
+  /** The consumers to which the client is still subscribed. */
+  get consuming(): Feed[] {
     return [...this.#connections]
       .flatMap(({ subscriptions }) => [...subscriptions.values()])
-      .flatMap((subject) => this.#lastDeliveries.get(subject) ?? []);
+      .flatMap((subject) => this.#feeds.get(subject) ?? []);
   }
 
-  /** How many publishes `refuse` has answered. */
+  /** How many publishes `refuse` has met. */
   get refused(): number {
     return this.#refusal.count;
   }
@@ -85,7 +84,7 @@ export class ClientObserver implements ConnectionObserver {
     return [...this.#shares.keys()].some((share) => other.#shares.has(share));
   }
 
-  /** For this time its publishes on the subject reach nobody, and are answered with "no responders". */
+  /** For this time its publishes on the subject reach nobody. Those that ask for a response are answered with "no responders". */
   refuse(subject: string, forMs: number): void {
     this.#refusal = { subject, untilMs: Date.now() + forMs, count: 0 };
   }
@@ -134,7 +133,7 @@ export class ClientObserver implements ConnectionObserver {
     const subscription = connection.subscriptions.get(frame.sid) ?? subject;
     const delivery = parseAckSubject(reply);
     if (delivery !== null) {
-      setBounded(this.#lastDeliveries, subscription, delivery);
+      setBounded(this.#feeds, subscription, delivery);
       setBounded(this.#subjects, reply!, subject);
       return this.#onDelivery(frame, delivery, connection);
     }
@@ -147,7 +146,7 @@ export class ClientObserver implements ConnectionObserver {
     const kind = reply === null ? 'message' : 'request';
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
-    setBounded(this.#received, reply, step);
+    setBounded(this.#traffic.received, reply, step);
     return this.#receive(step, connection);
   }
 
@@ -166,11 +165,13 @@ export class ClientObserver implements ConnectionObserver {
     if (delivery !== null) return this.#onAck(frame, delivery, connection);
     const answered = this.#traffic.requests.get(subject);
     if (answered !== undefined) answered.mayBeStored = false;
-    const request = this.#received.get(subject);
+    const request = this.#traffic.received.get(subject);
     if (request !== undefined) return this.#finish({ ...request, kind: 'reply' }, connection);
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
       for (const each of [this.#shares, this.#consumers]) setBounded(each, pulled, true);
+      const [stream = '', consumer = ''] = pulled.split('.');
+      if (reply !== null) setBounded(this.#feeds, reply, { stream, consumer });
     }
     if (isPoll(subject) || subject.startsWith(INBOX)) return connection.isOpen;
     const stored = storedSubject(subject);
@@ -184,27 +185,29 @@ export class ClientObserver implements ConnectionObserver {
     const { subject, reply, headers } = frame;
     const label = labelOf(frame);
     this.#awaitResponse(frame, label, true, connection);
-    if (this.#service !== null && WITH_ID.test(headers)) {
+    if (this.#service !== null && ID.test(headers)) {
       setBounded(this.#traffic.subjectsWithIds, subject, true);
     }
     const isRefused = (): boolean =>
-      reply !== null && subject === this.#refusal.subject && Date.now() < this.#refusal.untilMs;
-    const step = { kind: 'publish', subject, label, hasReply: reply !== null } as const;
+      subject === this.#refusal.subject && Date.now() < this.#refusal.untilMs && connection.isOpen;
     // The refusal may begin with this very frame.
-    if (this.#pass(step, connection.isOpen && !isRefused())) return true;
-    if (isRefused() && connection.respondWithNoResponders(reply!)) {
-      this.#refusal.count++;
-      this.#pass({ kind: 'refusal', subject, label }, true);
-    }
+    if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
+      return true;
+    if (!isRefused() || (reply !== null && !connection.respondWithNoResponders(reply)))
+      return false;
+    this.#refusal.count++;
+    if (reply !== null) this.#pass({ kind: 'refusal', subject, label }, true);
     return false;
   }
 
   #awaitResponse(frame: MessageFrame, label: string, mayBeStored: boolean, on: Connection): void {
     if (frame.reply === null || !on.isOpen) return;
-    const sentMs = Date.now();
-    const open = { sender: this, frame, label, sentMs, mayBeStored };
+    const id = ID.exec(frame.headers)?.[0];
+    const mayRepeat = mayBeStored && id === undefined;
+    const identity = id === undefined ? label : `${frame.subject} ${id}`;
+    const key = this.#process.onRequest(label, identity, mayRepeat ? frame.reply : null);
+    const open = { sender: this, frame, label, key, sentMs: Date.now(), mayBeStored };
     setBounded(this.#traffic.requests, frame.reply, open);
-    this.#process.onRequest(label, sentMs);
   }
 
   #onDelivery(frame: MessageFrame, delivery: Delivery, connection: Connection): boolean {
@@ -242,7 +245,7 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   #onResponse(response: MessageFrame, request: OpenRequest, connection: Connection): boolean {
-    const { frame, label, sentMs, mayBeStored } = request;
+    const { frame, label, key, sentMs, mayBeStored } = request;
     if (this.#service === null) this.#traffic.ownRemovals.add(frame, response.payload);
     this.#traffic.requests.delete(response.subject);
     const parse = (): unknown => JSON.parse(response.payload.toString());
@@ -254,12 +257,12 @@ export class ClientObserver implements ConnectionObserver {
       const source = duplicate === true || val !== undefined ? 'retry' : 'publisher';
       if (!endsBatch(frame))
         this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
-      const { subject, headers } = frame;
+      const { subject } = frame;
       passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection.isOpen);
-      if (!passes && !WITH_ID.test(headers)) this.#process.onLostConfirmation(label, sentMs);
+      if (!passes) this.#process.onLostConfirmation(request);
     }
     // After "no responders" a client usually tries again.
-    if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#process.onResponse(label);
+    if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#process.onResponse(key);
     return passes;
   }
 
@@ -267,6 +270,8 @@ export class ClientObserver implements ConnectionObserver {
     const { stream_name: stream, name } = info;
     if (typeof stream !== 'string' || typeof name !== 'string') return;
     this.#traffic.stream(stream).addConsumer(name, info, this.#service !== null);
+    const to = objectOf(info['config'])['deliver_subject'];
+    if (typeof to === 'string') setBounded(this.#feeds, to, { stream, consumer: name });
     if (this.#service !== null) setBounded(this.#consumers, `${stream}.${name}`, true);
   }
 
@@ -280,7 +285,7 @@ export class ClientObserver implements ConnectionObserver {
   /** The process is done with the message, even if this frame is lost. */
   #finish(step: OwnStep, { isOpen }: Connection, withEarlier = false): boolean {
     const { inHand } = this.#process;
-    const handling = inHand.handling(this.#named(step), timestamp()) ?? undefined;
+    const handling = inHand.handling(this.#named(step), timestamp(), withEarlier) ?? undefined;
     const passes = this.#pass({ ...step, ...defined({ handling }) }, isOpen);
     inHand.finish(this.#named(step), timestamp(), withEarlier);
     return passes;

@@ -1,17 +1,19 @@
 /** What one process of a client still owes: the messages in its hand, and retries of its own. */
 import { InHand } from './in-hand.js';
-import { setBounded, type Step } from './traffic.js';
+import { setBounded, type OpenRequest, type Step } from './traffic.js';
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
 const RETRY_WITHIN_MS = 7_000;
-/** The retry of a stored message without an id makes a duplicate, so it is awaited for longer. */
+/** The retry of a stored message may make a duplicate, so it is awaited for longer. */
 const DUPLICATE_WITHIN_MS = 32_000;
 
 export class ClientProcess {
   readonly inHand: InHand;
   isEnded = false;
-  /** Until when it may retry each message that has no response yet, by its label. */
-  readonly #unanswered = new Map<string, number>();
+  /** The messages that have no response yet, and until when it may retry them. */
+  readonly #unanswered = new Map<string, { readonly label: string; readonly untilMs: number }>();
+  /** The messages that had a response. If it sends one of these again, that is no retry. */
+  readonly #answered = new Map<string, true>();
   #hasConnected = false;
   /** When it connected again, unless it has published or acknowledged since. */
   #reconnectedMs = -Infinity;
@@ -26,7 +28,7 @@ export class ClientProcess {
   /** A message that it may still send again, because no response came; null: none. */
   get awaited(): string | null {
     const nowMs = Date.now();
-    return [...this.#unanswered].find(([, untilMs]) => untilMs > nowMs)?.[0] ?? null;
+    return [...this.#unanswered.values()].find(({ untilMs }) => untilMs > nowMs)?.label ?? null;
   }
 
   /** Whether a message got no response and was not sent again, however long ago. */
@@ -58,16 +60,25 @@ export class ClientProcess {
     this.#reconnectedMs = -Infinity;
   }
 
-  onRequest(label: string, sentMs: number): void {
-    setBounded(this.#unanswered, label, sentMs + RETRY_WITHIN_MS);
+  /**
+   * Returns the key of the request, which its retries share.
+   *
+   * @param identity  what is the same in a retry
+   * @param reply  tells it from a repeat that is no retry; null: every repeat is one
+   */
+  onRequest(label: string, identity: string, reply: string | null): string {
+    const key = reply !== null && this.#answered.has(identity) ? reply : identity;
+    setBounded(this.#unanswered, key, { label, untilMs: Date.now() + RETRY_WITHIN_MS });
+    return key;
   }
 
-  onResponse(label: string): void {
-    this.#unanswered.delete(label);
+  onResponse(key: string): void {
+    this.#unanswered.delete(key);
+    setBounded(this.#answered, key, true);
   }
 
-  /** A stream has stored the message without an id, and the process will not hear of it. */
-  onLostConfirmation(label: string, sentMs: number): void {
-    setBounded(this.#unanswered, label, sentMs + DUPLICATE_WITHIN_MS);
+  /** A stream has stored the message, and the process will not hear of it. */
+  onLostConfirmation({ key, label, sentMs }: OpenRequest): void {
+    setBounded(this.#unanswered, key, { label, untilMs: sentMs + DUPLICATE_WITHIN_MS });
   }
 }

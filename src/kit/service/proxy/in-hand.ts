@@ -54,11 +54,17 @@ export class InHand {
     this.#begin(own, nowMs);
   }
 
-  /** How the message has been handled so far; null: it is not in hand. */
-  handling(step: Step, nowMs: number): Handling | null {
+  /**
+   * How the message has been handled so far; null: it is not in hand.
+   *
+   * @param withEarlier  the work on it began with the oldest message, as in a batch with one ack
+   */
+  handling(step: Step, nowMs: number, withEarlier = false): Handling | null {
     const message = this.find(step);
     if (message === null) return null;
-    const { receivedMs, beganMs } = message;
+    const [oldest] = this.#sources.get(sourceKey(step))!.values();
+    const { receivedMs } = message;
+    const { beganMs } = withEarlier ? oldest! : message;
     return { receivedMs, workMs: beganMs === null ? null : nowMs - beganMs };
   }
 

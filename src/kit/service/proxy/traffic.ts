@@ -35,8 +35,6 @@ export interface Step {
   readonly attempt?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */
   readonly isEarly?: boolean;
-  /** Of a publish: it asks for a response. */
-  readonly hasReply?: boolean;
   /** Of a step that finishes a message. */
   readonly handling?: Handling;
 }
@@ -52,6 +50,8 @@ export interface OpenRequest {
   readonly sender: object;
   readonly frame: MessageFrame;
   readonly label: string;
+  /** The same for its retries. */
+  readonly key: string;
   readonly sentMs: number;
   /** False if the response does not come from a stream, whatever it looks like. */
   mayBeStored: boolean;
@@ -66,6 +66,8 @@ export class Traffic {
   readonly ownRemovals = new OwnRemovals((name) => this.stream(name));
   /** By reply subject. */
   readonly requests = new Map<string, OpenRequest>();
+  /** The requests that clients have received, by reply subject. Another client may answer them. */
+  readonly received = new Map<string, Omit<Step, 'service'>>();
   /** By service. A log is sampled before each step, so that its lines and the steps keep order. */
   readonly logs = new Map<string, { sample(): void }>();
   /** Whether some connection could not be read, so that the records are incomplete. */

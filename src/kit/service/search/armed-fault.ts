@@ -1,5 +1,6 @@
 /** A fault that waits for its point, is injected once, and then watches the service recover. */
 import { LockstepError, toErrorData } from '../../../base/errors.js';
+import type { Json } from '../../../base/json.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes, poll } from '../../../io/waits.js';
@@ -20,6 +21,7 @@ import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
 import { isTriggeredBy } from './points.js';
 import { Recovery } from './recovery.js';
+import { identityOf } from './sites.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
@@ -50,6 +52,8 @@ export class ArmedFault {
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
   #span = { fromMs: 0, toMs: 0 };
+  #endedMs = Infinity;
+  #isHelping = false;
   #count = 0;
   /** When the services last came closer to the point. */
   #movedMs = 0;
@@ -74,9 +78,12 @@ export class ArmedFault {
     this.recovery = new Recovery({
       teamOf: (name) => (this.#isWatched(name) ? this.#teamOf(name) : null),
       counts: (name) => !this.#isLeftOut(name),
-      isDurable: ({ stream, consumer }) =>
-        consumer !== undefined &&
-        traffic.stream(stream!).consumer(consumer).config['durable_name'] !== undefined,
+      consumerOf: (step) => identityOf(step.consumer ?? '', this.#configOf(step)),
+      isSubscribed: ({ service, consumer }) =>
+        consumer === undefined ||
+        this.#service(service).proxies.observer.consuming.some(
+          (each) => each.consumer === consumer,
+        ),
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     traffic.intercept = (step) => !isTriggeredBy(this.#trigger, step) || this.#onTrigger(step);
@@ -203,7 +210,6 @@ export class ArmedFault {
     const { frame, hits } = this.#fault;
     const isCounted =
       this.#isWatched(step.service) &&
-      frame?.counts?.(step) !== false &&
       (stream === undefined || hits === 'leader' || stream === step.stream) &&
       (consumer === undefined || consumer === step.consumer) &&
       (subject === undefined || matches(subject, step.subject));
@@ -242,6 +248,7 @@ export class ArmedFault {
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
       const on = { ...this.#target, ...given, service, step, message, triggeredMs, lagMs };
+      if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help();
       this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
       const { endedMs, proof } = await this.#fault
         .inject(on)
@@ -274,18 +281,32 @@ export class ArmedFault {
   }
 
   #end(endedMs: number): void {
-    const { recovery } = this;
-    const { redelivery } = this.#options;
-    recovery.end(endedMs);
+    this.recovery.end(endedMs);
+    this.#endedMs = endedMs;
     this.#gate.open();
-    if (redelivery === 'ackWait') return;
+    this.#help();
+  }
+
+  /** Begins to redeliver early, unless it has begun. */
+  #help(): void {
+    const { redelivery } = this.#options;
+    if (redelivery === 'ackWait' || this.#isHelping) return;
+    this.#isHelping = true;
     void redeliverEarly(this.#target, {
       slowestHandlerMs: this.#expected?.slowestHandlerMs ?? null,
-      isOnItsOwn: (stream) =>
-        Date.now() <= endedMs + this.#limitMs &&
-        (recovery.workedMs === null || recovery.idleSources.includes(stream)),
+      isOnItsOwn: (stream, isCumulative) => {
+        if (this.#limitMs === 0) return this.#endedMs === Infinity && !isCumulative;
+        const { workedMs, idleSources } = this.recovery;
+        const isDue = workedMs === null || idleSources.includes(stream);
+        return isDue && Date.now() <= this.#endedMs + this.#limitMs;
+      },
       onWait: redelivery === 'early' ? null : (reason) => void (this.circumstances.remark = reason),
     });
+  }
+
+  #configOf({ stream, consumer }: Step): Json {
+    if (stream === undefined || consumer === undefined) return {};
+    return this.#target.parts.traffic.stream(stream).consumer(consumer).config;
   }
 
   #service(name: string): Service {

@@ -20,7 +20,7 @@ export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */
   readonly slowestHandlerMs: number | null;
   /** Whether a consumer of this stream has to do without help for now. */
-  readonly isOnItsOwn: (stream: string) => boolean;
+  readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
   /** Told why a consumer keeps its ack wait; null: no consumer does. */
   readonly onWait: ((reason: string) => void) | null;
 }
@@ -45,7 +45,9 @@ export async function redeliverEarly(
       const [key, position] = [`${stream}.${name}`, `${deliveries} ${pending}`];
       const isStill = positions.get(key) === position;
       positions.set(key, position);
-      if (!isStill || pending === 0 || isOnItsOwn(stream)) continue;
+      // The ack of a later message would cover the pending ones, so they have to come first.
+      const isCumulative = objectOf(info['config'])['ack_policy'] === 'all';
+      if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
       const reason =
         onWait && (await whyWait(consumer, [...traffic.subjectsWithIds.keys()], admin));
       if (reason !== null) {
@@ -62,7 +64,7 @@ export async function redeliverEarly(
       }
     }
   };
-  while (!traffic.isOpaque && (await passes(LOOK_EVERY_MS, signal))) {
+  for (let ms = 0; !traffic.isOpaque && (await passes(ms, signal)); ms = LOOK_EVERY_MS) {
     // A service that awaits a response is still at work, and a second delivery could hide its mistake.
     if (services.some(({ proxies }) => proxies.observer.process.awaited !== null)) continue;
     // A round fails during an election. At worst the message then comes after the ack wait.

@@ -2,7 +2,6 @@
  * The faults of the search. A row says where a fault is injected, what it does, and which
  * observation proves that it made its situation. The manual's table is made from these rows.
  */
-import type { Step } from '../proxy/traffic.js';
 import * as connection from './effects/connection.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
@@ -27,8 +26,6 @@ interface Facts {
 interface Frame {
   readonly at: FaultTrigger;
   readonly passes: boolean;
-  /** Default: every frame of the trigger. */
-  readonly counts?: (step: Step) => boolean;
 }
 
 interface Row<Seen extends Observed> extends Facts {
@@ -59,7 +56,7 @@ function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault
     hits: 'process',
     points: points.atFrames(at, { tries: 1 }),
     effect: kill,
-    proof: ending.endedWithItsConnections,
+    proof: ending.endedWithoutTheFrame,
     happens: `The service is killed, and its ${frame} is lost.`,
     shows: 'Its connections closed.',
     finds,
@@ -80,8 +77,6 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   });
 }
 
-const awaitsResponse = ({ hasReply }: Step): boolean => hasReply === true;
-
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
@@ -100,7 +95,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: points.atFrames('publish', { tries: 1, toStream: () => true }),
+    points: points.atFrames('publish', { tries: 1, toStream: true }),
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
     happens: 'The connection breaks before a message reaches its stream.',
@@ -118,22 +113,22 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     finds: 'It retries without a message id.',
   }),
   refusePublish: row({
-    frame: { at: 'publish', passes: false, counts: awaitsResponse },
+    frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: points.atFrames('publish', { tries: 1, toStream: awaitsResponse }),
+    points: points.atFrames('publish', { tries: 1, toStream: true }),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
-    happens: 'For 1 s its publishes on a subject get "no responders", as during an election.',
-    shows: 'The refusal was sent on an open connection.',
+    happens: 'For 1 s no stream takes its publishes on a subject, as during an election.',
+    shows: 'The connection stayed open, and a request got "no responders".',
     finds: 'It acknowledges without waiting for the response.',
   }),
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: points.inHandlers(points.EARLY_AND_HALFWAY),
+    points: points.alsoWhenIdle(points.inHandlers(points.EARLY_AND_HALFWAY)),
     effect: (on) => ending.endProcess('SIGTERM', on),
     proof: ending.endedAtWork,
-    happens: 'The service gets SIGTERM while it handles a message.',
+    happens: 'The service gets SIGTERM while it handles a message, and while it is idle.',
     shows: 'It had finished all earlier messages, but not this one.',
     finds: 'It drops work, hangs or crashes in its shutdown.',
   }),
@@ -170,7 +165,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: points.atWorkAndIdle,
+    points: points.alsoWhenIdle(points.duringWork('each'), points.letsConsumerExpire),
     effect: cutOff,
     proof: outlasted,
     happens:

@@ -61,6 +61,7 @@ export function anotherWay(
   baseline: Baseline,
 ): FaultPoint | null {
   const { nth = 1, delay = '1ms', subject, at } = point;
+  const { consumer, ...anyConsumer } = point;
   const first = withHold({ ...point, nth: 1 }, baseline);
   switch (miss) {
     case null:
@@ -82,6 +83,7 @@ export function anotherWay(
       // The name of that kind of subject may be an id after all, which differs in each trial.
       if (subject !== undefined && withoutIds(subject) !== subject)
         return { ...point, subject: withoutIds(subject) };
+      if (consumer !== undefined) return anyConsumer;
       return at === 'work' ? { ...point, at: 'receive' } : point;
   }
 }
@@ -93,8 +95,8 @@ export function anotherWay(
 function withHold(point: FaultPoint, { sentByTest, sentSingly }: Baseline): FaultPoint {
   const { fault, at, nth = 1 } = point;
   if (at === 'test' || sentByTest < 2) return point;
-  if (isOutage(fault))
-    return { ...point, hold: Math.min(nth + (at === 'idle' ? 1 : 2), sentByTest) };
+  if (at === 'idle') return { ...point, hold: Math.min(nth + 1, sentByTest) };
+  if (isOutage(fault)) return { ...point, hold: Math.min(nth + 2, sentByTest) };
   return sentSingly < 2 ? point : { ...point, hold: sentByTest };
 }
 

@@ -64,16 +64,15 @@ export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
   return trigger === 'receive' || trigger === 'idle' ? INPUTS.includes(kind) : trigger === kind;
 }
 
-/** @param toStream  counts only the publishes that a stream stores, and of them only these */
+/** @param toStream  counts only the publishes that a stream stores */
 export function atFrames(
   trigger: FaultTrigger,
-  { tries, toStream }: { readonly tries: number; readonly toStream?: (step: Step) => boolean },
+  { tries, toStream = false }: { readonly tries: number; readonly toStream?: boolean },
 ): PointFinder {
   return ({ baseline }) => {
     // A core message may be lost by design.
     const counts = (step: Step): boolean =>
-      isTriggeredBy(trigger, step) &&
-      (toStream === undefined || (toStream(step) && isStored(step, baseline)));
+      isTriggeredBy(trigger, step) && (!toStream || isStored(step, baseline));
     const goals = baseline.services.flatMap(({ name: service, steps }) =>
       sitesIn(steps.filter(counts), baseline.streams).map((site) => ({
         points: Array.from({ length: tries }, (_, round) => {
@@ -83,7 +82,7 @@ export function atFrames(
     );
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return { cause: 'hidden', reason: 'TLS hides the frames' };
-    return absent(NO_FRAMES[toStream === undefined ? trigger : 'publishAck']!);
+    return absent(toStream ? 'no service published to a stream' : NO_FRAMES[trigger]!);
   };
 }
 
@@ -109,17 +108,27 @@ export function duringWork(of: 'each' | 'any'): PointFinder {
   };
 }
 
+/** Adds a point at which a service has finished all that it has received. */
+export function alsoWhenIdle(
+  find: PointFinder,
+  applies: (service: KnownService, options: ArmOptions) => boolean = () => true,
+): PointFinder {
+  return (setting) => {
+    const atWork = find(setting);
+    if ('cause' in atWork) return atWork;
+    const idle = setting.baseline.services
+      .filter((service) => applies(service, setting.options))
+      .flatMap((service) => workPoint(service, setting.baseline))
+      .filter(({ at }) => at === undefined)
+      .map((point) => ({ points: [{ ...point, at: 'idle' as const }] }));
+    return [...atWork, ...idle];
+  };
+}
+
 /** A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. */
-export const atWorkAndIdle: PointFinder = (setting) => {
-  const atWork = duringWork('each')(setting);
-  if ('cause' in atWork) return atWork;
-  const idle = setting.baseline.services
-    .filter(({ expiriesMs }) => minOf(expiriesMs) <= longestExpiryMs(setting.options))
-    .flatMap((service) => workPoint(service, setting.baseline))
-    .filter(({ at }) => at === undefined)
-    .map((point) => ({ points: [{ ...point, at: 'idle' as const }] }));
-  return [...idle, ...atWork];
-};
+export function letsConsumerExpire({ expiriesMs }: KnownService, options: ArmOptions): boolean {
+  return minOf(expiriesMs) <= longestExpiryMs(options);
+}
 
 export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
   return ({ baseline }) => {
@@ -155,14 +164,23 @@ function handlerGoals(
   const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
   const mayOverlap = heldMs > QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
   const of = where.subject ?? where.stream ?? '';
+  // With one ack for a batch, work begins once for each batch.
+  const nthAt = ({ at }: Point, round: number): number =>
+    at === 'work' && own.length < site.steps.length
+      ? placeIn(own.length, round)
+      : nthIn(site, round);
   const goalsAt = (point: Point, handlerMs: number): Goal[] =>
     delays(handlerMs).map((all) => ({
-      points: all.map((ms, round) => ({ ...point, nth: nthIn(site, round), delay: delayText(ms) })),
+      points: all.map((ms, round) => ({
+        ...point,
+        nth: nthAt(point, round),
+        delay: delayText(ms),
+      })),
       handler: { of, isQuick: false },
     }));
   const overlapping = mayOverlap ? goalsAt(where, heldMs) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
-  const point = { ...where, at: 'work', nth: nthIn(site, 0) } as const;
+  const point = { ...where, at: 'work', nth: nthAt({ at: 'work' }, 0) } as const;
   return mayOverlap ? overlapping : [{ points: [point], handler: { of, isQuick: true } }];
 }
 

@@ -1,7 +1,7 @@
 /**
  * Watches whether services work again after a fault. Work is a message that arrived after the fault
  * and was finished, so neither a prefetch nor a heartbeat counts. Where nothing is ever finished,
- * as in a watch, the arrival has to do. For a service that only publishes, its publishes do.
+ * as in a watch, the arrival and a publish have to do. For a service that only publishes, its publishes do.
  */
 import { getOrInsert, maxOf, minOf } from '../../../base/collections.js';
 import { INPUTS, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
@@ -23,10 +23,12 @@ interface Sign {
 interface Source {
   readonly service: string;
   readonly name: string;
-  /** Tells the consumers of a stream apart, as far as their names last. */
   readonly key: string;
   readonly isOutput: boolean;
   count: number;
+  last: Step;
+  /** False if the instance had left it when the fault began, as after one look at a bucket. */
+  isLive: boolean;
   readonly arrivals: Sign[];
   readonly finished: Sign[];
 }
@@ -36,7 +38,9 @@ export interface Watched {
   readonly teamOf: (service: string) => string | null;
   /** Whether the work of this instance counts for its team. */
   readonly counts: (service: string) => boolean;
-  readonly isDurable: (step: Step) => boolean;
+  /** Tells the consumers of a stream apart, also across their replacement. */
+  readonly consumerOf: (step: Step) => string;
+  readonly isSubscribed: (step: Step) => boolean;
 }
 
 export class Recovery {
@@ -54,6 +58,8 @@ export class Recovery {
   /** The fault has begun. */
   begin(): void {
     this.#hasBegun = true;
+    for (const source of this.#sources.values())
+      source.isLive = this.#watched.isSubscribed(source.last);
   }
 
   end(endedMs: number): void {
@@ -62,21 +68,28 @@ export class Recovery {
 
   add(step: TimedStep): void {
     const { kind, atMs, handling, isLost } = step;
-    const isFinish = FINISHES.includes(kind);
+    const isFinish = FINISHES.includes(kind) && handling !== undefined;
     if (isLost || !(isFinish || kind === 'publish' || INPUTS.includes(kind))) return;
     const source = this.#sourceOf(step);
     if (source === null) return;
+    source.last = step;
     if (isFinish) this.#finishing.add(source.key);
     else source.count++;
     if (!this.#hasBegun) return;
     if (!isFinish) this.#keep(source.arrivals, { fromMs: atMs, toMs: atMs });
-    else if (handling) this.#keep(source.finished, { fromMs: handling.receivedMs, toMs: atMs });
+    else this.#keep(source.finished, { fromMs: handling.receivedMs, toMs: atMs });
   }
 
   /** The streams and subjects that gave work before the end of the fault, but none later. */
   get idleSources(): string[] {
     const idle = this.#firstLaterWork().filter(({ toMs }) => toMs === Infinity);
     return [...new Set(idle.map(({ name }) => name))];
+  }
+
+  /** The sources whose messages nothing finishes, so that only their arrival shows. */
+  get unfinishedSources(): string[] {
+    const inputs = this.#telling().filter(({ isOutput, isLive }) => !isOutput && isLive);
+    return inputs.filter(({ key }) => !this.#finishing.has(key)).map(({ name }) => name);
   }
 
   /** When the slowest source that gave work after the fault did so; null: none did. */
@@ -106,13 +119,25 @@ export class Recovery {
       const team = teamOf(source.service);
       if (team !== null) getOrInsert(shared, `${team} ${source.key}`, () => []).push(source);
     }
-    return [...shared.values()].map((sources) => {
-      const later = sources
-        .filter(({ service }) => counts(service))
-        .flatMap((source) => this.#signsOf(source))
-        .filter(({ fromMs }) => fromMs >= this.#endedMs);
-      return { name: sources[0]!.name, toMs: minOf(later.map(({ toMs }) => toMs)) };
+    return [...shared.values()].flatMap((sources) => {
+      const { name, key } = sources[0]!;
+      const own = sources.filter(({ service }) => counts(service));
+      const toMs = minOf(own.map((source) => this.#workedMsOf(source)));
+      const isDue = this.#finishing.has(key) || sources.some(({ isLive }) => isLive);
+      return isDue || toMs < Infinity ? { name, toMs } : [];
     });
+  }
+
+  /** Infinity: it gave no work after the fault. */
+  #workedMsOf(source: Source): number {
+    const firstMs = (each: Source): number =>
+      this.#signsOf(each).find(({ fromMs }) => fromMs >= this.#endedMs)?.toMs ?? Infinity;
+    if (source.isOutput || this.#finishing.has(source.key)) return firstMs(source);
+    const outputs = [...this.#sources.values()].filter(
+      ({ isOutput, service }) => isOutput && service === source.service,
+    );
+    const outputMs = minOf(outputs.map(firstMs));
+    return Math.max(firstMs(source), outputMs === Infinity ? 0 : outputMs);
   }
 
   /** The sources that show whether their service works. A single publish may be a greeting. */
@@ -142,15 +167,15 @@ export class Recovery {
   }
 
   #sourceOf(step: TimedStep): Source | null {
-    const { service, kind, stream, consumer, subscription, subject } = step;
+    const { service, kind, stream, subscription, subject } = step;
     const isOutput = kind === 'publish';
     const name = stream ?? withoutIds(subscription ?? subject);
-    const key = [isOutput, name, this.#watched.isDurable(step) ? consumer : ''].join(' ');
+    const key = [isOutput, name, this.#watched.consumerOf(step)].join(' ');
     const id = `${service} ${key}`;
     const limit = isOutput ? SOURCES_MAX / 2 : SOURCES_MAX;
     if (!this.#sources.has(id) && this.#sources.size >= limit) return null;
     return getOrInsert(this.#sources, id, () => {
-      const empty = { count: 0, arrivals: [], finished: [] };
+      const empty = { count: 0, last: step, isLive: this.#hasBegun, arrivals: [], finished: [] };
       return { service, name, key, isOutput, ...empty };
     });
   }

@@ -16,9 +16,10 @@ const ADVICE: Readonly<Partial<Record<Miss, string>>> = {
 /** @internal */
 export function resultLines(coverage: Coverage, server: string, elapsedMs: number): string[] {
   const passed = coverage.trials.filter(({ reached, outcome }) => reached && outcome === 'passed');
-  const head = `passed at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
+  const isPass = coverage.decision.outcome === 'passed';
+  const head = `${isPass ? 'passed' : 'the test did not fail'} at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
   return [
-    ...(coverage.decision.outcome === 'passed' ? [] : undecidedLines(coverage)),
+    ...(isPass ? [] : undecidedLines(coverage)),
     ...(passed.length === 0 ? [] : [head, ...table(passed.map(rowOf))]),
     ...omissionLines(coverage.omitted),
     `on ${server}`,
@@ -26,11 +27,18 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
   ].map(printable);
 }
 
-function rowOf({ point, observed, recoveryMs, isHelped, exits }: Trial): string[] {
+function rowOf({
+  point,
+  observed,
+  recoveryMs,
+  isHelped,
+  earlyRedeliveries,
+  exits,
+}: Trial): string[] {
   const facts = [
     observed!,
     recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`,
-    ...(isHelped ? ['after an early redelivery'] : []),
+    ...(earlyRedeliveries === 0 ? [] : [`${isHelped ? 'after' : 'before'} an early redelivery`]),
     ...(exits === 0 ? [] : [`exited ${counted(exits, 'time')}`]),
   ];
   return ['', printable(pointText(point!)), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
@@ -40,7 +48,7 @@ function undecidedLines({ gaps, unmet }: Coverage): string[] {
   const services = unmet.map(({ name, isUnconnected }) => {
     const why = isUnconnected ? 'never connected to its NATS_URL' : 'received and sent nothing';
     const fix = isUnconnected ? 'Let it read that variable' : 'Give it work';
-    return `cannot decide: ${name} met no fault, because it ${why}. ${fix}, or pass { ignore: ['${name}'] }`;
+    return `cannot decide: ${name} met no fault, because it ${why}. ${fix}, or give the search the option { ignore: ['${name}'] }`;
   });
   if (gaps.length === 0)
     return services.length > 0 ? services : ['cannot decide: no fault applies to this test'];

@@ -4,7 +4,7 @@ import { explain } from '../../../base/decision.js';
 import { checkWord, ruleError } from '../../../base/errors.js';
 import { serverText } from '../../../base/server-summary.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
-import { checkKeys, refusal } from '../../../io/usage-errors.js';
+import { checkKeys, checkTexts, nearest, refusal } from '../../../io/usage-errors.js';
 import { SharedServers, type NatsOptions } from '../shared-servers.js';
 import { checkArmOptions, checkFaults } from './arguments.js';
 import type { Baseline } from './baseline.js';
@@ -99,8 +99,7 @@ export class Search {
     } = options;
     checkFaults('search: only', only);
     checkFaults('search: except', except);
-    if (!Array.isArray(ignore) || ignore.some((name) => typeof name !== 'string'))
-      throw refusal('search: ignore', ignore, "a list of services, such as ['postgres']");
+    checkTexts('search: ignore', ignore, 'the name of a service');
     checkArmOptions('search', arm);
     parsePositiveDuration('search: trialTimeout', timeout);
     checkWord('search: laterWork', laterWork, 'optional');
@@ -126,6 +125,7 @@ export class Search {
     await using servers = await SharedServers.start(this.#natsOptions);
     let last = await runTrial(servers, this.#setup, null);
     const { baseline } = last;
+    if (baseline !== null) checkIgnored(this.#ignore, baseline);
     const plan = baseline && planSearch(baseline, this.#planOptions);
     const coverage = new Coverage(baseline, plan, { ...this.#planOptions, ignore: this.#ignore });
     coverage.add(last, null);
@@ -184,4 +184,12 @@ export class Search {
     }
     return { point, pin: point && pinLine(point, this.#setup.arm), repeats, failedAgain };
   }
+}
+
+/** Errors: usage. */
+function checkIgnored(ignore: readonly string[], { services }: Baseline): void {
+  const names = services.map(({ name }) => name);
+  const stray = ignore.find((name) => !names.includes(name));
+  if (stray !== undefined)
+    throw refusal('search: ignore', stray, `a service of this test${nearest(stray, names)}`);
 }

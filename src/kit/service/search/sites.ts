@@ -3,6 +3,8 @@
  * site says nothing about the others, so each site gets its own points.
  */
 import { getOrInsert } from '../../../base/collections.js';
+import type { Json } from '../../../base/json.js';
+import { filtersOf } from '../../../testbed/client.js';
 import { matches } from '../../../verify/selection.js';
 import type { Step } from '../proxy/traffic.js';
 import type { FaultPoint } from './fault-point.js';
@@ -20,16 +22,18 @@ export interface Site<S extends Step> {
 export interface KnownStream {
   readonly name: string;
   readonly subjects: readonly string[];
-  /** Other consumers get a new name in each trial. */
+  /** Other consumers get a new name in each trial, unless a person has chosen it. */
   readonly durables: readonly string[];
 }
 
 /** A token that names a kind of message, or a wildcard. */
-const WORD = /^([a-z$_-]{2,}|v\d|[*>])$/i;
+const WORD = /^(\D{2,}|v\d|[*>])$/i;
 /** A NUID has 22 characters, and now and then no digit. A name has no three capitals in a row. */
 const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
 /** A name with a version or a number, such as `OrderPaidV2` or `s3-upload`. */
 const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
+/** A name that a person has chosen. Clients and servers make up names with capitals. */
+const CHOSEN = /^[a-z][a-z_-]+\d{0,2}$/;
 /** More words than this in one place of a subject may be names of things, such as customers. */
 const WORDS_MAX = 12;
 
@@ -63,6 +67,12 @@ export function withoutIds(subject: string): string {
   return words.every((word) => word === '*' || word === '>') ? subject : words.join('.');
 }
 
+/** What a consumer has in common with the one that replaces it. */
+export function identityOf(name: string, config: Json): string {
+  if (config['durable_name'] !== undefined || CHOSEN.test(name)) return name;
+  return filtersOf({ config }).map(withoutIds).join(' ');
+}
+
 function isWord(token: string): boolean {
   return WORD.test(token) && !NUID.test(token);
 }
@@ -75,7 +85,7 @@ function sourceOf(
     const isDurable = streams.some(
       (each) => each.name === stream && each.durables.includes(consumer),
     );
-    return isDurable ? { stream, consumer } : { stream };
+    return isDurable || CHOSEN.test(consumer) ? { stream, consumer } : { stream };
   }
   if (subscription !== undefined) return { subject: withoutIds(subscription) };
   const stored = streams.flatMap(({ subjects }) => subjects).find((each) => matches(each, subject));
@@ -110,13 +120,15 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
   const stems = groupBy(tokens, stemOf);
   const isNumbered = (token: string): boolean =>
     NUMBERED.test(token) && stems.get(stemOf(token))!.length <= 2;
-  const ids = tokens.filter((token) => !isWord(token) && !isNumbered(token));
-  const idLengths = new Set(ids.map(({ length }) => length));
   const repeats = (token: string): boolean => byToken.get(token)!.length > 1;
+  const mayBeName = (token: string): boolean =>
+    isWord(token) || isNumbered(token) || (repeats(token) && /^\D$/.test(token));
+  const idLengths = new Set(
+    tokens.filter((token) => !mayBeName(token)).map(({ length }) => length),
+  );
   // A random id may have no digit by chance.
   const names = tokens.filter(
-    (token) =>
-      (isWord(token) || isNumbered(token)) && (repeats(token) || !idLengths.has(token.length)),
+    (token) => mayBeName(token) && (repeats(token) || !idLengths.has(token.length)),
   );
   const likely = names.length <= WORDS_MAX ? names : names.filter(repeats);
   return new Set(likely.length <= WORDS_MAX ? likely : []);

@@ -112,9 +112,12 @@ async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup)
 function proofOf({ fault }: FaultPoint, { armed, parts }: NatsFixture, setup: TrialSetup): Proof {
   const { proof, recovery } = armed!;
   const needsWork = setup.needsLaterWork && isOutage(fault) && !parts.traffic.isOpaque;
-  if (proof.miss !== null || !needsWork) return proof;
-  const { idleSources, workedMs } = recovery;
-  if (workedMs !== null && idleSources.length === 0) return proof;
+  const { idleSources, unfinishedSources, workedMs } = recovery;
+  if (proof.miss !== null) return proof;
+  if (!needsWork || (workedMs !== null && idleSources.length === 0)) {
+    const unseen = unfinishedSources.map((name) => `when a message of ${name} is done (no ack)`);
+    return { ...proof, notTested: [...proof.notTested, ...unseen] };
+  }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);
 }

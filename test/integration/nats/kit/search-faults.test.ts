@@ -36,7 +36,10 @@ const LOST = 'to deeply equal';
 const EPHEMERAL = { durable_name: undefined, name: 'watch' };
 
 const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
-  killBeforeAck: [{ mistake: 'counts again', says: 'which lockstep asked for early' }],
+  killBeforeAck: [
+    { mistake: 'counts again', says: 'which lockstep asked for early' },
+    { mistake: 'counts again', consumer: { ack_policy: 'all' }, says: LOST },
+  ],
   killAfterAck: [{ mistake: 'confirms first', says: LOST }],
   killBeforeTerm: [{ mistake: 'terminates last', says: LOST }],
   killAfterTerm: [{ mistake: 'terminates first', says: LOST }],
@@ -46,8 +49,14 @@ const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
   losePublish: [{ mistake: 'ignores errors', checks: 'results', says: LOST }],
   losePublishAck: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
-  refusePublish: [{ mistake: 'does not wait', checks: 'results', says: 'no stream responds' }],
-  sigterm: [{ mistake: 'drops on stop', says: 'work 2' }],
+  refusePublish: [
+    { mistake: 'does not wait', checks: 'results', says: 'no stream responds' },
+    { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
+  ],
+  sigterm: [
+    { mistake: 'drops on stop', says: 'work 2' },
+    { mistake: 'hangs when idle', says: 'idle 2' },
+  ],
   randomKill: [{ mistake: 'claims first', says: 'work 2' }],
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
   consumerStepDown: [

@@ -58,6 +58,7 @@ it.each<[object, string, number[]]>([
   [{ max_msgs_per_subject: 1 }, '-a -b a', [2]],
   [{ max_msgs_per_subject: 1 }, '-b ? a', []],
   [{ max_msgs_per_subject: 1, subject_transform: { src: '*', dest: 'c' } }, '-a c', []],
+  [{ max_msgs_per_subject: 1, subject_transform: { src: '>', dest: 'v.>' } }, '-a -b a', [2]],
   [ROLLUP, '-a -b a:sub -a', [2, 4]],
   [ROLLUP, '-a -b c:all', []],
   [{ name: 'KV_shop' }, '-a -b -a:del', [2]],

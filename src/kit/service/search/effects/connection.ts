@@ -49,6 +49,6 @@ export async function refusePublishes({ service, step, parts }: Injection): Prom
 
 export function refusedOnOpenConnection({ refused }: Refusal): Proof {
   return refused > 0
-    ? proved(`${counted(refused, 'attempt')} got "no responders"`)
+    ? proved(`${counted(refused, 'attempt')} refused, with the connection open`)
     : missed('noEffect', 'the client had no subscription for the response');
 }

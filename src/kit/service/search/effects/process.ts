@@ -4,6 +4,7 @@ import { LockstepError } from '../../../../base/errors.js';
 import { duration } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import type { Unfinished } from '../../proxy/in-hand.js';
+import type { TimedStep } from '../../proxy/traffic.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
 /** A kill that comes later than this after its frame misses even a slow write. */
@@ -54,22 +55,35 @@ async function staysInHand(message: Unfinished | null): Promise<boolean> {
   return message?.finishedMs === null;
 }
 
-export function endedWithItsConnections(): Proof {
-  return proved('the frame was lost, and the process ended');
+/**
+ * A lost ack matters only if its message comes again. A later ack may cover it.
+ *
+ * @internal
+ */
+export function endedWithoutTheFrame(_: Ending, { step, triggeredMs, parts }: Injection): Proof {
+  const { kind, label, stream } = step!;
+  const ended = 'the frame was lost, and the process ended';
+  if (kind !== 'ack' && kind !== 'term') return proved(ended);
+  const isAgain = (each: TimedStep): boolean =>
+    each.kind === 'delivery' && each.label === label && each.atMs > triggeredMs + 1 && !each.isLost;
+  return parts.traffic.steps.some(isAgain)
+    ? proved(`the ${kind} was lost, and the message came again`)
+    : proved(ended, [`a redelivery from ${stream!} after a lost ${kind}`]);
 }
 
 /** @internal */
 export function endedInTime({ lagMs }: Ending): Proof {
   return lagMs <= LATE_MS
-    ? proved(`the process ended within ${duration(Math.ceil(lagMs))}`)
+    ? proved(`the kill came within ${duration(Math.ceil(lagMs))}`)
     : missed('late', `the machine was busy, so the kill may have come ${duration(lagMs)} late`);
 }
 
 /** @internal */
 export function endedAtWork(
   { wasAtWork, label, handlerMs }: Ending,
-  { service }: Injection,
+  { service, point }: Injection,
 ): Proof {
+  if (point.at === 'idle') return proved('it had nothing in hand');
   if (wasAtWork === null) {
     const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
     return proved('the process ended', [unseen]);

@@ -23,6 +23,8 @@ interface Restart extends Observed {
   /** The consumer of the service that it led; null: none. */
   readonly led: string | null;
   readonly wasConnected: boolean;
+  /** Whether it reads further consumers, which other servers may lead. */
+  readonly hasOthers: boolean;
 }
 
 /** @internal */
@@ -56,8 +58,9 @@ export function restartServer(on: Injection): Promise<Restart> {
   return asHarness(crashAndStart(on));
 }
 
-export function servedTheService({ server, led, wasConnected }: Restart): Proof {
-  if (led !== null) return proved(`${server} crashed while it led ${plain(led)}`);
+export function servedTheService({ server, led, wasConnected, hasOthers }: Restart): Proof {
+  const notTested = hasOthers ? ["a crash of the leaders of a service's other consumers"] : [];
+  if (led !== null) return proved(`${server} crashed while it led ${plain(led)}`, notTested);
   return wasConnected
     ? proved(`${server} crashed while it was connected`)
     : missed('noEffect', `it did not use ${server}`);
@@ -72,8 +75,17 @@ async function stepDown(all: readonly (Stream | Consumer)[], on: Injection): Pro
   return { leaders: await Promise.all(leaders), endedMs: Date.now() };
 }
 
-async function crashAndStart({ service, servers, parts, stream }: Injection): Promise<Restart> {
-  const [read] = service.proxies.observer.consuming;
+async function crashAndStart({
+  service,
+  step,
+  servers,
+  parts,
+  stream,
+}: Injection): Promise<Restart> {
+  const { consuming } = service.proxies.observer;
+  const read = consuming.find(({ consumer }) => consumer === step?.consumer) ?? consuming[0];
+  const hasOthers =
+    parts.servers.length > 1 && consuming.some(({ consumer }) => consumer !== read!.consumer);
   const server =
     read === undefined
       ? (service.server() ?? parts.servers[0]!)
@@ -82,5 +94,5 @@ async function crashAndStart({ service, servers, parts, stream }: Injection): Pr
   await servers.kill(server, {});
   await servers.start(server);
   await servers.untilHealthy();
-  return { endedMs: Date.now(), server, led: read?.consumer ?? null, wasConnected };
+  return { endedMs: Date.now(), server, led: read?.consumer ?? null, wasConnected, hasOthers };
 }

@@ -70,6 +70,27 @@ describe('a client connection', () => {
   });
 });
 
+it('a reply counts for the service that sends it, whoever has received the request', () => {
+  const traffic = new Traffic();
+  open(traffic).back.write(frame('MSG ask 1 _INBOX.1', ''));
+  new Connection(new ClientObserver(traffic, 'back'), USER, () => 0).there.write(
+    frame('PUB _INBOX.1', 'ok'),
+  );
+  expect(traffic.steps.at(-1)).toMatchObject({ service: 'back', kind: 'reply', subject: 'ask' });
+});
+
+it('a client reads a watch before its first delivery', () => {
+  const observer = new ClientObserver(new Traffic(), 'worker');
+  const connection = new Connection(observer, USER, () => 0);
+  observer.onOpen(connection);
+  const info = { stream_name: 'KV_b', name: 'W', config: { deliver_subject: '_INBOX.w' } };
+  connection.there.write(
+    `SUB _INBOX.w 2\r\n${frame('PUB $JS.API.CONSUMER.CREATE.KV_b _INBOX.1', '')}`,
+  );
+  connection.back.write(frame('MSG _INBOX.1 1', JSON.stringify(info)));
+  expect(observer.consuming).toEqual([{ stream: 'KV_b', consumer: 'W' }]);
+});
+
 describe('a retry is expected', () => {
   function connect(observer: ClientObserver): Connection {
     const connection = new Connection(observer, USER, () => 0);
@@ -88,6 +109,19 @@ describe('a retry is expected', () => {
     observer.onRestart();
     connect(observer);
     expect(observer.process.mayRetryUnseen).toBe(false);
+  });
+
+  it.each([
+    ['a retry ends the wait', ['', 'one'], null],
+    ['a message with the same body as one before does not', ['one', 'one'], expect.any(String)],
+  ])('after a lost message: %s', (_, [before = '', body = ''], awaited) => {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const { there, back } = connect(observer);
+    for (const [at, text] of [before, body, body].entries()) {
+      there.write(frame(`PUB a _INBOX.${at}`, text));
+      if (at !== 1) back.write(frame(`MSG _INBOX.${at} 1`, PUBLISH_ACK));
+    }
+    expect(observer.process.awaited).toEqual(awaited);
   });
 
   it('for long if it would store a duplicate', () => {

@@ -21,6 +21,7 @@ it('work on a message begins when all earlier ones are finished', () => {
 it('an ack can cover all lower sequences', () => {
   const { inHand, begun } = prefetched(3);
   const second = inHand.find(deliveryOf(2));
+  expect(inHand.handling(deliveryOf(2), 10, true)).toEqual({ receivedMs: 2, workMs: 9 });
   inHand.finish(deliveryOf(2), 10, true);
   expect([begun, second?.finishedMs, inHand.steps.length]).toEqual([[1, 3], 10, 1]);
 });

@@ -88,7 +88,7 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
     pointsOf(baselineOf(work([20, 20], 'serial'), { expiriesMs: [expiryMs] }), 'partition').map(
       ({ at }) => at,
     );
-  expect([triggers(5_000), triggers(300_000)]).toEqual([['idle', undefined], [undefined]]);
+  expect([triggers(5_000), triggers(300_000)]).toEqual([[undefined, 'idle'], [undefined]]);
 });
 
 it('an instance with siblings works alone after each outage, and after one restart', () => {
@@ -116,6 +116,7 @@ describe('the result', () => {
         observed: proof.text,
         recoveryMs: 1,
         exits: 0,
+        earlyRedeliveries: 0,
       } as Trial;
       coverage.add({ trial, proof, failure: null, baseline: null }, goal);
     }
@@ -137,7 +138,7 @@ describe('the result', () => {
 
   it('excuses a missed handler only if it is too quick, and names it', () => {
     expect(resultOf(baselineOf(slow), optionsOf('randomKill'), done).outcome).toBe('undecided');
-    const proofOf = ({ fault }: FaultPoint): Proof => (fault === 'sigterm' ? done() : proved(''));
+    const proofOf = ({ at }: FaultPoint): Proof => (at === 'work' ? done() : proved(''));
     expect(
       resultOf(baselineOf(work([1, 1], 'serial')), optionsOf('killBeforeAck', 'sigterm'), proofOf),
     ).toMatchObject({

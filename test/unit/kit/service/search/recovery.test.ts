@@ -20,7 +20,8 @@ function watch(before: TimedStep[], after: TimedStep[], rules: Partial<Watched> 
   const recovery = new Recovery({
     teamOf: () => 'shop',
     counts: () => true,
-    isDurable: () => true,
+    consumerOf: ({ consumer = '' }) => consumer,
+    isSubscribed: () => true,
     ...rules,
   });
   for (const step of before) recovery.add(step);
@@ -61,6 +62,20 @@ it('a service that only publishes has to publish each kind again, but not its gr
     ...published('orders.7', 3, 4),
   ];
   expect(watch(before, published('up', 1_010)).idleSources).toEqual(['orders.*']);
+});
+
+it('each watch has to give work again, unless the service had left it', () => {
+  const watched = (consumer: string, atMs: number): TimedStep[] =>
+    handled(atMs, atMs)
+      .slice(0, 1)
+      .map((step) => ({ ...step, consumer }));
+  const steps = [[...watched('early', 0), ...watched('late', 0)], watched('late', 1_100)] as const;
+  const isSubscribed: Watched['isSubscribed'] = ({ consumer }) => consumer === 'late';
+  expect(watch([...steps[0]], steps[1]).idleSources).toEqual(['IN']);
+  expect(watch([...steps[0]], steps[1], { isSubscribed }).idleSources).toEqual([]);
+  expect(
+    watch([...steps[0]], [...steps[1], ...published('out', 7_000)], { isSubscribed }).recoveryMs,
+  ).toBe(6_000);
 });
 
 it('sees work after any number of steps', () => {

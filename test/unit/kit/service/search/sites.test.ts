@@ -20,6 +20,9 @@ it.each([
   ['in.Paid in.PaymentAuthorizationFailed', ['IN in.Paid 1', 'IN in.PaymentAuthorizationFailed 1']],
   ['in.17 in.refund in.18', ['IN in.* 2', 'IN in.refund 1']],
   ['in.paidV2 in.s3-upload', ['IN in.paidV2 1', 'IN in.s3-upload 1']],
+  ['in.c in.c in.d in.d', ['IN in.c 2', 'IN in.d 2']],
+  ['in.a in.b in.c', ['IN 3']],
+  ['in.order:paid in.gelöscht', ['IN in.order:paid 1', 'IN in.gelöscht 1']],
   ['in.user1 in.user2 in.user3', ['IN 3']],
   ['in.XKQbLmZpRtWcVnHsJdFgYu in.QWErTyUiOpAsDfGhJkLzXc', ['IN 2']],
 ])('tells kinds of subjects from ids: %s', (subjects, sites) => {
@@ -37,10 +40,11 @@ it('counts the frames of other kinds that a pattern with ids matches too', () =>
   ]);
 });
 
-it('names a consumer only if it is durable and shares its stream', () => {
+it('names a consumer only if its name lasts and it shares its stream', () => {
   const of = (...consumers: string[]): string[] =>
     sitesOf(...consumers.map((consumer) => ({ subject: 'in.a', stream: 'IN', consumer })));
   expect(of('books', 'books')).toEqual(['IN 2']);
+  expect(of('audit', 'ledger')).toEqual(['IN audit 1', 'IN ledger 1']);
   expect(of('books', 'mail', 'xYzw')).toEqual(['IN books 1', 'IN mail 1', 'IN 1']);
 });
 
