@@ -66,10 +66,15 @@ export function removalsOf(periods: readonly LimitPeriod[], entries: readonly En
     }
     for (const [at, by] of pushedFromStream(entries, facts, perSubject))
       note('asOldestMs', at, arrivalsMs[by]!);
-    // Such a stream refuses the new message. Only an update can find a subject above the limit.
-    if (nth === 0 && facts.config['discard_new_per_subject'] === true) continue;
-    for (const [at, by] of pushedFromSubject(entries, keptPerSubject(facts)))
-      note('fromSubjectMs', at, arrivalsMs[by]!);
+    // Such a stream refuses the new message. It only removes what came under a higher limit.
+    const kept = keptPerSubject(facts);
+    const higher = periods.slice(0, nth).filter((earlier) => keptPerSubject(earlier.facts) > kept);
+    const pushesUntilMs =
+      facts.config['discard_new_per_subject'] === true
+        ? maxOf([-1, ...higher.map((earlier) => earlier.untilMs)])
+        : Infinity;
+    for (const [at, by] of pushedFromSubject(entries, kept))
+      if (arrivalsMs[by]! <= pushesUntilMs) note('fromSubjectMs', at, arrivalsMs[by]!);
   }
   return removals;
 }
@@ -77,8 +82,8 @@ export function removalsOf(periods: readonly LimitPeriod[], entries: readonly En
 /** The positions of a message and of the first one that can push it out. */
 type Push = readonly [at: number, by: number];
 
-function keptPerSubject({ maxPerSubject }: StreamFacts): number {
-  return maxPerSubject > 0 ? maxPerSubject : Infinity;
+function keptPerSubject({ config }: StreamFacts): number {
+  return Math.max(0, numberOf(config['max_msgs_per_subject'])) || Infinity;
 }
 
 /** @param perSubject  further messages of a subject replace others, so they take no more room */

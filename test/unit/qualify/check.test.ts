@@ -24,6 +24,11 @@ function period(config: Json, untilMs = END_MS): LimitPeriod {
   return { facts: factsOfConfig({ name: 'S', ...config }), fromMs: 0, untilMs };
 }
 
+function refusing(perSubject: number, untilMs?: number): LimitPeriod {
+  const config = { discard: 'new', discard_new_per_subject: true };
+  return period({ ...config, max_msgs_per_subject: perSubject }, untilMs);
+}
+
 function holding(published: readonly Published[], seqs: readonly number[]): Held {
   return seqs.map((seq) => [seq, published[seq - 1]!]);
 }
@@ -139,6 +144,9 @@ describe('limits', () => {
       [9, 10],
       ['lost'],
     ],
+    ['a subject that refuses messages removes none', [refusing(1), refusing(1)], [9, 10], ['lost']],
+    ['unless its limit is lowered', [refusing(5), refusing(1)], [9, 10], []],
+    ['and none for a later message', [refusing(5, 5 * SECOND), refusing(1)], [9, 10], ['lost']],
   ])('%s', (_, periods, seqs, symptoms) => {
     expect(symptomsOf(check(published, [holding(published, seqs)], { periods }))).toEqual(symptoms);
   });
