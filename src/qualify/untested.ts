@@ -1,7 +1,7 @@
 /** What runs with `streams` did not test, for the last line of a pass. */
 import { getOrInsert } from '../base/collections.js';
 import { counted, grouped, listed } from '../base/text.js';
-import { isInMemory, replicasOf } from './config.js';
+import { isInMemory, replicasOf, type StreamConfig } from './config.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
 
@@ -20,6 +20,8 @@ const FAULTS: readonly string[] = [
   'update',
   'scaling',
   'upgrade',
+  'reload',
+  'truncate',
 ];
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
@@ -45,13 +47,15 @@ export function untestedOf(
     const { config, consumers } = stream;
     const { name } = config;
     const faults = summary.faults.filter(({ met }) => met.includes(name));
-    const met = new Set(faults.flatMap(({ id }) => topicsOf(planned.get(id)!)));
+    const met = new Set(faults.flatMap(({ id }) => topicsOf(planned.get(id)!, config)));
+    const isMoved = (name: string): boolean =>
+      faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault) && !(isAlone && fault === 'stepDown')),
       isAlone && SINGLE_REPLICA,
-      !isAlone && consumers.length > 0 && !met.has('consumerStepDown') && 'consumerStepDown',
+      !isAlone && !consumers.every(isMoved) && 'consumerStepDown',
       idle.includes(name) && 'writes during the faults',
       (result?.servers.length ?? 0) === 0 && 'the content',
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
@@ -93,11 +97,15 @@ export function untestedTexts(untested: Untested): string[] {
   );
 }
 
-function topicsOf({ action }: StreamFaultPlan): string[] {
+function topicsOf({ action }: StreamFaultPlan, config: StreamConfig): string[] {
   if (action.kind === 'killAll') return ['killAll', 'kill'];
   if (action.kind === 'upgrade') return ['upgrade', 'lame duck'];
   if (action.kind === 'stop' && action.isLameDuck) return ['lame duck'];
-  if (action.kind === 'update' && 'num_replicas' in action.changes) return ['update', 'scaling'];
+  if (
+    action.kind === 'update' &&
+    replicasOf({ ...config, ...action.changes }) !== replicasOf(config)
+  )
+    return ['update', 'scaling'];
   return [action.kind];
 }
 

@@ -87,13 +87,24 @@ describe('not tested', () => {
       [{ freeze: 'r3' }, 'A'],
     ];
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
-      'stop, lame duck, wipe, partition, metaStepDown, update, scaling and upgrade of any stream',
+      'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
       'stepDown and consumerStepDown of A',
       'deletes, purges and message ids of any stream',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
     ]);
+  });
+
+  it('is scaling, if an update left the replicas as they were', () => {
+    const topics = untested([A, B], [[{ update: { num_replicas: 3, max_msgs: 5 } }, 'A', 'B']]);
+    expect(['A', 'B'].filter((name) => topics.get(name)!.includes('scaling'))).toEqual(['A']);
+  });
+
+  it('is a step-down that only one of two consumers met', () => {
+    const streams = [{ ...A, consumers: ['books', 'mail'] }];
+    const topics = untested(streams, [[{ consumerStepDown: 'books' }, 'A']]);
+    expect(topics.get('A')).toContain('consumerStepDown');
   });
 
   it('is what an info file shows of the real stream', () => {
