@@ -2,6 +2,7 @@
  * A stream's configuration in the server's own keys. The server checks the values. lockstep only
  * refuses the features under which it could not tell what the stream has to hold.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { ruleError } from '../base/errors.js';
 import { isObject, listOf, numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import { parseNamed } from '../io/json.js';
@@ -27,6 +28,8 @@ const UNCHECKED: Readonly<Record<string, string>> = {
   allow_msg_counter: "a counter takes none of lockstep's messages",
 };
 const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'max_msg_size'];
+/** A copy need not report these as they were sent: its group and its origin decide them. */
+const DERIVED = ['num_replicas', 'mirror_direct'];
 /** After a change of these, earlier messages could not be recognised. */
 const FIXED = ['name', 'subjects', 'subject_transform', 'mirror'];
 const SAVE = 'save the output of nats stream info NAME --json';
@@ -144,16 +147,32 @@ export function hasSameSettings(one: Json, other: Json): boolean {
   return limitsOf(one) === limitsOf(other);
 }
 
+/** The values that a server took as they were sent. It has to keep them. */
+export function takenSettings(sent: Json, answer: Json): Json {
+  return withoutKeys(
+    sent,
+    (key, value) => DERIVED.includes(key) || !keeps(answer, { [key]: value }),
+  );
+}
+
+/** Whether a configuration that a server reports has these values. Servers add keys of their own. */
+export function keeps(reported: Json, settings: Json): boolean {
+  return Object.entries(settings).every(([key, value]) => {
+    if (isObject(value)) return keeps(objectOf(reported[key]), value);
+    return isSet(value) ? isDeepStrictEqual(reported[key], value) : !isSet(reported[key]);
+  });
+}
+
 /** The limits at which a stream refuses a new message, each with the update that lifts it. */
 export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
-  const isSet = (key: string): boolean => numberOf(config[key]) > 0;
+  const has = (key: string): boolean => numberOf(config[key]) > 0;
   const limits = new Map<string, Json>();
-  if (isSet('max_msg_size')) limits.set('max_msg_size', { max_msg_size: -1 });
+  if (has('max_msg_size')) limits.set('max_msg_size', { max_msg_size: -1 });
   const perSubject = config['discard_new_per_subject'] === true && {
     discard_new_per_subject: false,
     max_msgs_per_subject: -1,
   };
-  if (config['discard'] === 'new' && (isSet('max_msgs') || isSet('max_bytes') || perSubject))
+  if (config['discard'] === 'new' && (has('max_msgs') || has('max_bytes') || perSubject))
     limits.set(FULL, { max_msgs: -1, max_bytes: -1, ...perSubject });
   return limits;
 }
@@ -164,12 +183,14 @@ export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
  */
 export function ignoredKey(sent: Json, answer: Json): string | undefined {
   const known = Object.keys(answer);
-  // Servers leave out a key that has its default value.
-  const isSet = (value: unknown): boolean =>
-    typeof value === 'object' && value !== null
-      ? Object.values(value).some(isSet)
-      : Boolean(value) && value !== 'none' && value !== 'default';
   return Object.keys(sent).find((key) => isSet(sent[key]) && !known.includes(key));
+}
+
+/** Servers leave out a key that has its default value. */
+function isSet(value: unknown): boolean {
+  return typeof value === 'object' && value !== null
+    ? Object.values(value).some(isSet)
+    : Boolean(value) && value !== 'none' && value !== 'default';
 }
 
 /** Reads the output of `nats stream info --json`, or a configuration alone. */

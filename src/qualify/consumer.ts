@@ -30,9 +30,12 @@ export class TestedConsumer {
   readonly stream: string;
   readonly name: string;
   batch = BATCH;
+  /** When the newest message that it has delivered was sent. */
+  newestSentMs = 0;
   readonly #ledger: Ledger;
   readonly #delivered = new Set<Published>();
   #deliveries = 0;
+  #foreign = 0;
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
 
@@ -45,6 +48,14 @@ export class TestedConsumer {
   get result(): ConsumerResult {
     const delivered = this.#delivered.size;
     return { name: this.name, delivered, redelivered: this.#deliveries - delivered };
+  }
+
+  /** Its deliveries of messages that were never published; null: there was none. */
+  get foreign(): Obstacle | null {
+    const amount = this.#foreign;
+    if (amount === 0) return null;
+    const what = `${counted(amount, 'message')} that nobody published`;
+    return { symptom: 'changed', amount, text: `its consumer ${this.name} delivered ${what}` };
   }
 
   /** Errors: timeout, originRefused. */
@@ -62,7 +73,12 @@ export class TestedConsumer {
 
   take(payload: Uint8Array): void {
     const message = this.#ledger.identify(payload);
-    if (message === null) return;
+    if (message === null) {
+      // A delete marker of the server has no payload.
+      if (payload.length > 0) this.#foreign++;
+      return;
+    }
+    this.newestSentMs = Math.max(this.newestSentMs, message.sentMs);
     this.#delivered.add(message);
     this.#deliveries++;
   }

@@ -48,6 +48,8 @@ export interface StreamResult {
   readonly symptom: Symptom | null;
   readonly symptoms: readonly SymptomResult[];
   readonly reasons: readonly string[];
+  /** Those of the reasons that leave a part of it undecided, also beside a symptom. */
+  readonly doubts: readonly string[];
   /** Counts of the published messages that the stream selects. */
   readonly acknowledged: number;
   readonly unacknowledged: number;
@@ -74,7 +76,6 @@ type Check = () => Checked;
 
 interface Judgement {
   readonly result: StreamResult;
-  readonly check: Check;
   /** Whether it recovered and was read without a difference, so that its mirrors can be checked. */
   readonly isSound: boolean;
 }
@@ -117,11 +118,13 @@ async function judgeFamily(
   const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
   // The last messages have to arrive after no limit refuses them.
   await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
-  const { result, check, isSound } = await origin.judge(null);
-  const judged = mirrors.map(async (mirror) =>
-    isSound ? (await mirror.judge(check)).result : mirror.unjudged(),
-  );
-  return [result, ...(await Promise.all(judged))];
+  const reading = await origin.examine(null);
+  const { result, isSound } = await origin.judge(reading);
+  if (!isSound) return [result, ...mirrors.map((mirror) => mirror.unjudged())];
+  // A consumer may get new messages, which a mirror that is being read would lack.
+  const readings = await Promise.all(mirrors.map((mirror) => mirror.examine(reading.check)));
+  const judged = await Promise.all(mirrors.map((mirror, at) => mirror.judge(readings[at]!)));
+  return [result, ...judged.map((each) => each.result)];
 }
 
 class StreamJudge {
@@ -143,7 +146,7 @@ class StreamJudge {
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
-  async judge(origin: Check | null): Promise<Judgement> {
+  async examine(origin: Check | null): Promise<Reading> {
     const { signal } = this.#options;
     if (origin === null) await this.#publish();
     if (this.#isOpen) this.#passed(await this.#recovery.catchUp());
@@ -153,7 +156,12 @@ class StreamJudge {
       reading = await this.#read(origin);
     }
     refuseIfEnded(signal);
-    const { check, checked, copies } = reading;
+    return reading;
+  }
+
+  /** Waits for its consumers, and gives the verdict. */
+  async judge(reading: Reading): Promise<Judgement> {
+    const { checked, copies } = reading;
     const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
     if (this.#isOpen && fullest !== undefined)
       pushAll(this.#obstacles, await this.#recovery.deliver(fullest.held));
@@ -166,7 +174,7 @@ class StreamJudge {
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     const problems = [...this.#obstacles, ...checked.differences, ...reading.failures];
-    return { result, check, isSound: problems.length === 0 };
+    return { result, isSound: problems.length === 0 };
   }
 
   unjudged(): StreamResult {
@@ -198,11 +206,14 @@ class StreamJudge {
       ...this.#obstacles.map(({ symptom, text, amount = 1, consumer = null }): Reason => {
         if (!monitor.answersEverywhere)
           return undecided(`${text}, and a server does not answer at all`);
-        const verdict = ['vanished', 'skipped'].includes(symptom) ? 'violated' : 'stalled';
+        const verdict = ['vanished', 'skipped', 'changed'].includes(symptom)
+          ? 'violated'
+          : 'stalled';
         return { symptom, verdict, consumer, amount, text };
       }),
     ];
-    const doubts = reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : [];
+    const doubts =
+      reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : this.#refusedSizes();
     return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
   }
 
@@ -210,16 +221,20 @@ class StreamJudge {
   #doubtsOf({ matched, hasForeignSequences }: Checked): string[] {
     const { publisher, origin } = this.stream;
     if (matched === 0) return ['its limits left no message to compare'];
-    const idle = this.stream.consumers.find(({ result }) => result.delivered === 0);
-    if (idle !== undefined) return [`its limits left no message for its consumer ${idle.name}`];
     if (origin !== null) return [];
     if (publisher.loadStoredMs === null)
       return [`it acknowledged no message of the load: ${publisher.lastError}`];
-    const never = publisher.neverAccepted.map(
-      ([size, reason]) => `it acknowledged no message of ${counted(size, 'byte')}: ${reason}`,
-    );
+    const never = this.#refusedSizes();
     if (never.length > 0) return never;
     return hasForeignSequences ? ['it has used sequences that no published message explains'] : [];
+  }
+
+  #refusedSizes(): string[] {
+    const { publisher, origin } = this.stream;
+    if (origin !== null || !this.#isOpen) return [];
+    return publisher.neverAccepted.map(
+      ([size, reason]) => `it acknowledged no message of ${counted(size, 'byte')}: ${reason}`,
+    );
   }
 
   /** Nothing is promised of a stream after a majority of its copies was erased. */
@@ -305,6 +320,7 @@ class StreamJudge {
       symptom: reasons.find((reason) => reason.verdict === verdict)?.symptom ?? null,
       symptoms: symptomsOf(reasons),
       reasons: reasons.map(({ text }) => text),
+      doubts: reasons.filter(({ symptom }) => symptom === null).map(({ text }) => text),
       acknowledged,
       unacknowledged: selected.length - acknowledged,
       servers: reading?.copies.map(({ server }) => server) ?? [],

@@ -4,7 +4,7 @@
  */
 import { minOf, sumOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
-import { numberOf } from '../base/json.js';
+import { numberOf, type Json } from '../base/json.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
@@ -13,6 +13,7 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
+import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 
@@ -20,7 +21,7 @@ export type ProgressSymptom =
   'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated' | 'undelivered' | 'skipped';
 
 export interface Obstacle {
-  readonly symptom: ProgressSymptom;
+  readonly symptom: ProgressSymptom | 'changed';
   /** How many messages or replicas it concerns. Default: one. */
   readonly amount?: number;
   /** The consumer that it concerns. Default: the stream itself. */
@@ -37,10 +38,14 @@ export interface RecoveryOptions {
 
 /** More than a store adds to the payload of a message, with its subject. */
 const RECORD_BYTES_MAX = 1_024;
+/** In a row. A stream that refuses a share of its load takes a single sample sooner or later. */
+const SAMPLES_AFTER_REFUSAL = 10;
 
 export class Recovery {
   readonly #stream: TestedStream;
   readonly #options: RecoveryOptions;
+  /** The faults were over by then. Milliseconds since 1970. */
+  readonly #sinceMs = Date.now();
   /** The servers that hold the replicas; null: they have not all caught up. */
   servers: readonly string[] | null = null;
 
@@ -50,9 +55,19 @@ export class Recovery {
   }
 
   /** Like the other steps, it returns what stood in its way; null: nothing did. */
-  lift(): Promise<Obstacle | null> {
-    return this.#until(async () => {
-      const failure = await this.#stream.liftRefusingLimits();
+  async lift(): Promise<Obstacle | null> {
+    const { name, lifts } = this.#stream;
+    if (lifts === null) return null;
+    // The update sends the whole configuration, and so would repair one that a fault has damaged.
+    const damage = await this.#until(() =>
+      this.#options.admin.streamInfo(name).then(
+        (info) => this.#miscounted(this.#serversOf(info)) ?? this.#outdated(this.#serversOf(info)),
+        (error: unknown) => this.#unavailable(toErrorData(error).message),
+      ),
+    );
+    if (damage !== null) return damage;
+    return await this.#until(async () => {
+      const failure = await this.#stream.update(lifts);
       return failure === null ? null : this.#unavailable(`it takes no update (${failure})`);
     });
   }
@@ -66,9 +81,13 @@ export class Recovery {
   load(): Promise<Obstacle | null> {
     const { publisher, config } = this.#stream;
     const room = numberOf(config['max_bytes']);
+    const sizeMax = room > 0 ? room - RECORD_BYTES_MAX : Infinity;
+    let samples = 1;
     const attempt = async (): Promise<Obstacle | null> => {
-      const refused = await publisher.sample(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
+      let refused: Published | null = null;
+      for (let left = samples; left > 0; left--) refused ??= await publisher.sample(sizeMax);
       if (refused === null) return null;
+      samples = SAMPLES_AFTER_REFUSAL;
       const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
       return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
     };
@@ -92,9 +111,18 @@ export class Recovery {
   /** @param held  the messages of one copy */
   async deliver(held: Copy['held']): Promise<Obstacle[]> {
     const obstacles = this.#stream.consumers.map(async (consumer) => {
-      const attempt = (): Promise<Obstacle | null> => consumer.obstacle(this.#options.admin, held);
+      const attempt = async (): Promise<Obstacle | null> => {
+        const obstacle = await consumer.obstacle(this.#options.admin, held);
+        if (obstacle !== null || consumer.newestSentMs >= this.#sinceMs) return obstacle;
+        // A limit has removed all that it owed, so it gets new messages.
+        await this.#stream.publisher.mark();
+        const text = `its consumer ${consumer.name} has delivered nothing since the faults`;
+        return { symptom: 'undelivered', text };
+      };
       const obstacle = await this.#until(attempt, () => consumer.result.delivered);
-      return obstacle === null ? [] : [{ ...obstacle, consumer: consumer.name }];
+      return [consumer.foreign, obstacle].flatMap((each) =>
+        each === null ? [] : { ...each, consumer: consumer.name },
+      );
     });
     return (await Promise.all(obstacles)).flat();
   }
@@ -107,18 +135,13 @@ export class Recovery {
 
   async #lag(): Promise<Obstacle | null> {
     const { admin, monitor } = this.#options;
-    const { name, origin, publisher, subjectOf, replicas } = this.#stream;
+    const { name, origin, publisher, subjectOf } = this.#stream;
     const marker = publisher.markers.findLast((message) => subjectOf(message) !== null)!;
     const info = await admin.streamInfo(name);
-    const { leader, followers } = placementOf(info);
     const copies = monitor.copiesOf(name);
-    const servers = [leader ?? monitor.leaderOf(name), ...followers.map(({ server }) => server)]
-      .filter((server) => server !== null)
-      .sort();
-    if (!replicas.includes(servers.length)) {
-      const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
-      return { symptom: 'behind', text };
-    }
+    const servers = this.#serversOf(info);
+    const miscounted = this.#miscounted(servers);
+    if (miscounted !== null) return miscounted;
     const { state, reported } = streamFacts(info);
     // A mirror that shifts its sequences stores the marker too early. The comparison shows that.
     const newest =
@@ -127,15 +150,9 @@ export class Recovery {
     const end = hasMarker ? state.last_seq : marker.seq!;
     const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
     if (behind.length === 0) {
-      const stale = servers.filter((server) => !this.#stream.isCurrent(copies.get(server)!));
-      if (stale.length > 0)
-        return {
-          symptom: 'outdated',
-          amount: stale.length,
-          text: `its copy on ${listed(stale)} has other settings than were set`,
-        };
-      this.servers = servers;
-      return null;
+      const outdated = this.#outdated(servers);
+      if (outdated === null) this.servers = servers;
+      return outdated;
     }
     if (origin !== null && state.last_seq < end) {
       const reports = `lag ${reported?.lag ?? 'unknown'} and ${reported?.error ?? 'no error'}`;
@@ -146,6 +163,36 @@ export class Recovery {
     const stay = behind.length === 1 ? 'stays' : 'stay';
     const text = `${listed(behind)} ${stay} at ${grouped(least)} of ${grouped(end)}`;
     return { symptom: 'behind', amount: behind.length, text };
+  }
+
+  #serversOf(info: Json): string[] {
+    const { leader, followers } = placementOf(info);
+    const first = leader ?? this.#options.monitor.leaderOf(this.#stream.name);
+    return [first, ...followers.map(({ server }) => server)]
+      .filter((server) => server !== null)
+      .sort();
+  }
+
+  #miscounted(servers: readonly string[]): Obstacle | null {
+    const { replicas } = this.#stream;
+    if (replicas.includes(servers.length)) return null;
+    const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
+    return { symptom: 'behind', text };
+  }
+
+  #outdated(servers: readonly string[]): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    const absent = servers.filter((server) => !copies.has(server));
+    if (absent.length > 0)
+      return {
+        symptom: 'behind',
+        amount: absent.length,
+        text: `it has no copy on ${listed(absent)}`,
+      };
+    const stale = servers.filter((server) => !this.#stream.isCurrent(copies.get(server)!));
+    if (stale.length === 0) return null;
+    const text = `its copy on ${listed(stale)} has other settings than were set`;
+    return { symptom: 'outdated', amount: stale.length, text };
   }
 
   async #unavailable(text: string): Promise<Obstacle> {

@@ -125,10 +125,11 @@ export function gapOf({ reasons, streams }: StreamsSummary): string | null {
   const hasHeld = (name: string | null): boolean =>
     streams.every((stream) => stream.name !== name || stream.verdict === 'held');
   const stream = streams.find(
-    ({ verdict, origin }) => verdict === 'inconclusive' && hasHeld(origin),
+    ({ verdict, doubts, origin }) =>
+      (verdict === 'inconclusive' || doubts.length > 0) && hasHeld(origin),
   );
   return (
-    reason?.text ?? (stream === undefined ? null : `${stream.name}: ${stream.reasons.join('; ')}`)
+    reason?.text ?? (stream === undefined ? null : `${stream.name}: ${stream.doubts.join('; ')}`)
   );
 }
 
@@ -306,7 +307,7 @@ class Runner {
     }
     await unlessAborted(Promise.all(publishing), signal);
     const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
-    this.idle = origins
+    this.idle = streams
       .filter(({ publisher }) => firstMs < Infinity && (publisher.loadStoredMs ?? 0) < firstMs)
       .map(({ name }) => name);
   }

@@ -21,9 +21,11 @@ import {
   FULL,
   hasSameSettings,
   ignoredKey,
+  keeps,
   refusingLimits,
   replicasOf,
   selectionOf,
+  takenSettings,
 } from './config.js';
 import type { StreamConfig } from './config.js';
 import { TestedConsumer } from './consumer.js';
@@ -44,6 +46,8 @@ interface Revision {
   readonly config: StreamConfig;
   /** When it was first sent. */
   readonly fromMs: number;
+  /** The values that the servers have confirmed. Unset: no response came. */
+  taken?: Json;
   /** The servers have confirmed a later one. */
   isReplaced: boolean;
   /** When the last server was seen to apply a later one; null: one may still apply this one. */
@@ -126,7 +130,8 @@ export class TestedStream {
   /** Whether a copy applies the settings of the latest update. */
   isCurrent(copy: { readonly config: Json }): boolean {
     return this.#history.some(
-      ({ config, isReplaced }) => !isReplaced && hasSameSettings(forServer(config), copy.config),
+      ({ config, taken = {}, isReplaced }) =>
+        !isReplaced && hasSameSettings(forServer(config), copy.config) && keeps(copy.config, taken),
     );
   }
 
@@ -183,8 +188,7 @@ export class TestedStream {
       throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
     }
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
-    this.#reported = objectOf(config);
-    this.#checkKnown(this.#config, this.#reported);
+    this.#confirm(this.#config, objectOf(config));
   }
 
   /**
@@ -197,12 +201,12 @@ export class TestedStream {
     return updated;
   }
 
-  /** Lifts the limits at which the stream refuses messages. Returns the result of `update`. */
-  async liftRefusingLimits(): Promise<string | null> {
+  /** The changes that lift the limits at which it refuses messages; null: it has no such limit. */
+  get lifts(): Json | null {
     const open = this.#history.filter(({ isReplaced }) => !isReplaced);
     const lifts = open.flatMap(({ config }) => [...refusingLimits(config).values()]);
     if (lifts.length === 0) return null;
-    return await this.update(Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift))));
+    return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }
 
   async #update(changes: Json): Promise<string | null> {
@@ -217,14 +221,17 @@ export class TestedStream {
       if (REJECTED.includes(apiErrorOf(error))) throw this.#refusal(error);
       return toErrorData(error).message;
     }
-    this.#reported = objectOf(answer['config']);
-    this.#checkKnown(changes, this.#reported);
+    this.#confirm(changes, objectOf(answer['config']));
     this.#config = config;
     for (const earlier of this.#history.slice(0, -1)) earlier.isReplaced = true;
     return null;
   }
 
-  #checkKnown(sent: Json, answer: Json): void {
+  /** Notes the servers' answer to the latest configuration. Errors: usage, if they ignored a key. */
+  #confirm(sent: Json, answer: Json): void {
+    const latest = this.#history.at(-1)!;
+    latest.taken = takenSettings(forServer(latest.config), answer);
+    this.#reported = answer;
     const key = ignoredKey(sent, answer);
     if (key === undefined) return;
     const text = `nats-server ${this.#version} does not know the key "${plain(key)}"`;
