@@ -6,7 +6,7 @@
  * on the same side each time. With a fair coin it ever reaches N with a probability of at most 1/N,
  * however often one looks (Ville's inequality; Shafer, "Testing by betting", 2021).
  */
-import { maxOf, sumOf } from '../base/collections.js';
+import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
 
 /** A comparison of versions that fail alike says `worse` at most once in this many. */
 const ODDS = 20;
@@ -58,18 +58,22 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns }: Rules): Assess
   if (failed.length === 0) return final('holds on both');
   const worse = pairs.filter((pair) => [...signsOf(pair).values()].some(({ sign }) => sign > 0));
   const needed = worse.length === 0 ? Math.min(maxRuns, PAIRS_AFTER_FAILURE) : PAIRS_TO_LEVEL;
-  if (suspect === null && pairs.length >= needed) {
+  // Other seeds have other faults, so a bug that was fixed there does not make up for these.
+  const open = alwaysWorse(pairs, pairs.length < maxRuns ? 1 : 2);
+  const isLevel = suspect === null && pairs.length >= needed;
+  if (isLevel && open.length === 0) {
     if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
     const isBetter = betOn(pairs.map(([old, next]) => [next, old])).evidence >= ODDS;
     return final(isBetter ? 'better' : 'no worse');
   }
   // A seed chooses the faults, so those that showed the difference are repeated.
-  const seeds = [...new Set((worse.length > 0 ? worse : failed).map(([{ seed }]) => seed))];
+  const telling = (worse.length > 0 ? worse : failed).map(([{ seed }]) => seed);
+  const seeds = isLevel ? open.map(({ seed }) => seed) : [...new Set(telling)];
   const wanted =
     pairs.length < PAIRS_AFTER_FAILURE ? PAIRS_AFTER_FAILURE : pairs.length + PAIRS_AT_ONCE;
   const length = Math.min(wanted, maxRuns) - pairs.length;
   const more = Array.from({ length }, (_, at) => seeds[(pairs.length + at) % seeds.length]!);
-  return { result: 'undecided', suspect, more };
+  return { result: 'undecided', suspect: suspect ?? open[0]?.symptom ?? null, more };
 }
 
 export function hasFailed({ amounts }: Outcome): boolean {
@@ -78,13 +82,21 @@ export function hasFailed({ amounts }: Outcome): boolean {
 
 /** An undecided run may hide a symptom of the new version, or leave nothing to compare it with. */
 function lacksEvidence(pairs: readonly Pair[]): boolean {
-  const isOpen = (runs: readonly Outcome[]): boolean =>
-    runs.length === 0 || (!runs.some(hasFailed) && runs.some(({ hasGap }) => hasGap));
-  return (
-    pairs.some(([old, next]) => next.hasGap && !old.hasGap) ||
-    isOpen(pairs.map(([old]) => old)) ||
-    isOpen(pairs.map(([, next]) => next))
-  );
+  if (pairs.length === 0 || pairs.some(([, next]) => next.hasGap)) return true;
+  return pairs.some(([old]) => old.hasGap) && !pairs.some(([old]) => hasFailed(old));
+}
+
+/** The seeds with at least so many pairs, in all of which the new version was worse in a symptom. */
+function alwaysWorse(pairs: readonly Pair[], least: number): { seed: number; symptom: string }[] {
+  const bySeed = new Map<number, string[][]>();
+  for (const pair of pairs) {
+    const worse = [...signsOf(pair).values()].filter(({ sign }) => sign > 0);
+    getOrInsert(bySeed, pair[0].seed, () => []).push(worse.map(({ symptom }) => symptom));
+  }
+  return [...bySeed].flatMap(([seed, own]) => {
+    const symptom = own[0]!.find((each) => own.every((symptoms) => symptoms.includes(each)));
+    return symptom === undefined || own.length < least ? [] : { seed, symptom };
+  });
 }
 
 /**

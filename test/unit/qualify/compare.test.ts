@@ -9,6 +9,8 @@ import { planExplicit } from '../../../src/qualify/plan.js';
 import { comparisonJunit, comparisonOf } from '../../../src/qualify/report/compare.js';
 import { renderComparison, type Comparison } from '../../../src/qualify/report/compare.js';
 import { comparisonPage } from '../../../src/qualify/report/pages.js';
+import { gapOf, type StreamsSummary } from '../../../src/qualify/run.js';
+import { assess, type Outcome, type Pair } from '../../../src/qualify/significance.js';
 
 /** The amounts of one run by symptom, or the reason why it decided nothing. */
 type Version = (prng: Prng, seed: number) => Partial<Record<Finding['symptom'], number>> | string;
@@ -171,6 +173,36 @@ it.each<[string, Version, Version, string]>([
   ['only undecided runs of the old version', () => 'late', healthy, 'undecided'],
 ])('%s', async (_, old, next, result) => {
   expect((await simulate({ old, next })).rows).toMatchObject([{ result }]);
+});
+
+describe('a bug of the old version does not hide', () => {
+  const rules = { rows: 1, maxRuns: 20 };
+  const outcome = (seed: number, isLost: boolean, hasGap = false): Outcome => {
+    return { seed, amounts: new Map(isLost ? [['lost on A', 1]] : []), hasGap };
+  };
+
+  it('what both versions left undecided', () => {
+    const pairs = Array<Pair>(5).fill([outcome(1, true, true), outcome(1, true, true)]);
+    expect(assess(pairs, rules)).toMatchObject({ result: 'undecided', more: [] });
+  });
+
+  it('a size that the same stream never took', () => {
+    const stream = { name: 'A', origin: null, verdict: 'violated', doubts: ['refused'] };
+    const summary = { reasons: [], streams: [stream] } as unknown as StreamsSummary;
+    expect(gapOf(summary)).toBe('A: refused');
+  });
+
+  it('a regression that needs another seed', () => {
+    const pairOf = (seed: number): Pair => [outcome(seed, seed < 7), outcome(seed, seed === 9)];
+    const pairs = Array.from({ length: 10 }, (_, seed) => pairOf(seed));
+    expect(assess(pairs, rules)).toEqual({
+      result: 'undecided',
+      suspect: 'lost on A',
+      more: [9, 9],
+    });
+    const healed: Pair = [outcome(9, false), outcome(9, false)];
+    expect(assess([...pairs, healed], rules).result).toBe('fails on both');
+  });
 });
 
 function onlyOnce(first: ReturnType<Version>, later: ReturnType<Version> = {}): Version {
