@@ -37,6 +37,8 @@ export interface Removal {
   asOldestMs: number;
   /** As the oldest message of its subject. */
   fromSubjectMs: number;
+  /** While older messages stay. */
+  inAnyOrderMs: number;
 }
 
 export function removesMessages({ facts }: LimitPeriod): boolean {
@@ -49,20 +51,27 @@ export function writesMarkers({ facts }: LimitPeriod): boolean {
 
 /** Returns one removal for each entry. @param entries  in rising order of sequence */
 export function removalsOf(periods: readonly LimitPeriod[], entries: readonly Entry[]): Removal[] {
-  const removals = entries.map(() => ({ asOldestMs: Infinity, fromSubjectMs: Infinity }));
+  const removals = entries.map(() => ({
+    asOldestMs: Infinity,
+    fromSubjectMs: Infinity,
+    inAnyOrderMs: Infinity,
+  }));
   // A message that was sent earlier than the one before it has waited, so it tells nothing.
   const arrivalsMs = entries.map(({ sentMs }) => sentMs);
   for (let at = arrivalsMs.length - 2; at >= 0; at--)
     arrivalsMs[at] = Math.min(arrivalsMs[at]!, arrivalsMs[at + 1]!);
   const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
-  for (const [nth, { facts, fromMs, untilMs }] of periods.entries()) {
+  for (const [nth, period] of periods.entries()) {
+    const { facts, fromMs, untilMs } = period;
     const note = (way: keyof Removal, at: number, atMs: number): void => {
       if (atMs <= untilMs)
         removals[at]![way] = Math.min(removals[at]![way], Math.max(atMs, fromMs));
     };
     if (facts.maxAgeMs > 0) {
+      // With markers the leader proposes each removal, and one that a fault drops comes later.
+      const way = writesMarkers(period) ? 'inAnyOrderMs' : 'asOldestMs';
       for (const [at, { sentMs }] of entries.entries())
-        note('asOldestMs', at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
+        note(way, at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
     }
     for (const [at, by] of pushedFromStream(entries, facts, perSubject))
       note('asOldestMs', at, arrivalsMs[by]!);

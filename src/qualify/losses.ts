@@ -61,8 +61,8 @@ export class Losses {
   readonly removedMs = (seq: number): number => {
     const { from, to } = windowOf(this.#seqs, { first: seq, last: seq });
     if (from === to) return Infinity;
-    const { asOldestMs, fromSubjectMs } = this.#removals[from]!;
-    return Math.min(asOldestMs, fromSubjectMs);
+    const { asOldestMs, fromSubjectMs, inAnyOrderMs } = this.#removals[from]!;
+    return Math.min(asOldestMs, fromSubjectMs, inAnyOrderMs);
   };
 
   of({ server, held, upTo }: Copy): Fates {
@@ -79,9 +79,10 @@ export class Losses {
       }
       // A sequence that was acknowledged twice has lost one of its messages, whatever the limits are.
       if (held.has(seq) || this.#seqs[at - 1] === seq || this.#seqs[at + 1] === seq) return 'lost';
-      const { asOldestMs, fromSubjectMs } = this.#removals[at]!;
-      // A limit removes the oldest message first, so it explains no hole after a message that stayed.
+      const { asOldestMs, fromSubjectMs, inAnyOrderMs } = this.#removals[at]!;
       const goneMs = Math.min(gonesMs[at]!, holes?.get(seq) ?? Infinity);
+      if (isBy(inAnyOrderMs, goneMs)) return 'removed';
+      // Other limits remove the oldest message first, so they explain no hole after one that stayed.
       if (seq < first && isBy(asOldestMs, goneMs)) return 'removed';
       if (!heldSubjects.has(subject) && isBy(fromSubjectMs, goneMs)) return 'removed';
       return this.#isOvertaken[at] === true ? 'overtaken' : 'lost';
@@ -115,7 +116,8 @@ export class Losses {
   #required({ from, to }: Window, atMs: number): number {
     let count = 0;
     for (let at = from; at < to; at++) {
-      const isDue = this.#removals[at]!.fromSubjectMs > atMs && this.#isOvertaken[at] !== true;
+      const { fromSubjectMs, inAnyOrderMs } = this.#removals[at]!;
+      const isDue = Math.min(fromSubjectMs, inAnyOrderMs) > atMs && this.#isOvertaken[at] !== true;
       if (isDue && this.#entries[at]!.message !== null) count++;
     }
     return count;

@@ -116,6 +116,7 @@ describe('a stream without limits', () => {
 
 describe('limits', () => {
   const published = publish(10, (seq) => (seq % 2 === 0 ? 'a' : 'b'));
+  const marking = period({ max_age: 5e9, subject_delete_marker_ttl: 1e9 }, 9 * SECOND);
 
   it.each<[string, LimitPeriod[], number[], string[]]>([
     ['max_msgs removes the oldest', [period({ max_msgs: 3 })], [8, 9, 10], []],
@@ -130,6 +131,8 @@ describe('limits', () => {
     ['max_msg_size removes nothing', [period({ max_msg_size: 20 })], [10], ['lost']],
     ['max_age removes old messages', [period({ max_age: 5e9 }, 9 * SECOND)], [6, 7, 8, 9, 10], []],
     ['but no young one', [period({ max_age: 5e9 }, 9 * SECOND)], [9, 10], ['lost']],
+    ['with markers it does so in any order', [marking], [1, 6, 7, 8, 9, 10], []],
+    ['but not before its time', [marking], [1, 6, 7, 9, 10], ['lost']],
     ['a subject keeps its newest', [period({ max_msgs_per_subject: 1 })], [9, 10], []],
     ['each subject does', [period({ max_msgs_per_subject: 1 })], [10], ['lost']],
     [
