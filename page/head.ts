@@ -12,7 +12,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   violated: 'A safety property was violated.',
   stalled: 'An election, a delivery or a catch-up took longer than its limit.',
   inconclusive: 'The run neither passed nor failed.',
-  uncovered: 'A required fault was not triggered.',
+  uncovered: 'A required fault was not triggered, or missed its target.',
   harness: 'lockstep itself failed, which says nothing about the cluster.',
   unfinished: 'The events end before the run did, so it has no verdict.',
 };

@@ -3,7 +3,13 @@ import { listed } from '../base/text.js';
 import type { Reason } from '../run/types.js';
 import { originOf } from './config.js';
 import type { FaultOutcome } from './faults.js';
+import type { StreamResult } from './judge.js';
 import type { StreamsPlan } from './plan.js';
+
+interface Miss {
+  readonly streams: readonly string[];
+  readonly text: string;
+}
 
 /** Why the faults do not allow a pass. */
 export function missesOf(plan: StreamsPlan, faults: readonly FaultOutcome[]): Reason[] {
@@ -11,8 +17,33 @@ export function missesOf(plan: StreamsPlan, faults: readonly FaultOutcome[]): Re
   if (faults.length === 0 || failed.length > 0) return failed;
   if (faults.every(({ changedNothing }) => changedNothing))
     return [uncovered('no update changed a configuration')];
+  return missedStreams(plan, faults).map(({ text }) => uncovered(text));
+}
+
+/** A stream that the faults have missed has not passed, however healthy it is. */
+export function withCoverage(
+  results: readonly StreamResult[],
+  plan: StreamsPlan,
+  faults: readonly FaultOutcome[],
+): StreamResult[] {
+  const misses = faults.every(({ status }) => status === 'installed')
+    ? missedStreams(plan, faults)
+    : [];
+  return results.map((result) => {
+    const reasons = misses
+      .filter(({ streams }) => streams.includes(result.name))
+      .map(({ text }) => text);
+    return result.verdict === 'held' && reasons.length > 0
+      ? { ...result, verdict: 'uncovered', reasons }
+      : result;
+  });
+}
+
+function missedStreams(plan: StreamsPlan, faults: readonly FaultOutcome[]): Miss[] {
   const missed = faults.flatMap((fault) => missedBy(plan, fault));
-  return (missed.length > 0 || plan.isGenerated ? missed : untouched(plan, faults)).map(uncovered);
+  return missed.length > 0 || plan.isGenerated || faults.length === 0
+    ? missed
+    : untouched(plan, faults);
 }
 
 function failureOf({ id, kind, status, reason }: FaultOutcome): Reason {
@@ -22,19 +53,21 @@ function failureOf({ id, kind, status, reason }: FaultOutcome): Reason {
   return { verdict, text: `${text}: ${reason ?? 'its time did not come'}` };
 }
 
-function missedBy({ faults }: StreamsPlan, fault: FaultOutcome): string[] {
+function missedBy({ faults }: StreamsPlan, fault: FaultOutcome): Miss[] {
   const { id, kind, server, links, met } = fault;
   const { streams, namesStreams } = faults.find((each) => each.id === id)!;
   const missed = namesStreams ? streams.filter((name) => !met.includes(name)) : [];
   const names = listed(missed);
   if (missed.length === 0 || kind === 'update' || kind === 'consumerStepDown') return [];
-  if (kind === 'stepDown') return [`${kind} (${id}) missed ${names}: one replica cannot step down`];
-  const advice = 'name the server by its role, such as leader';
-  return [`${kind} (${id}) missed ${names}: no copy was on ${server ?? links!}; ${advice}`];
+  const why =
+    kind === 'stepDown'
+      ? 'one replica cannot step down'
+      : `no copy was on ${server ?? links!}; name the server by its role, such as leader`;
+  return [{ streams: missed, text: `${kind} (${id}) missed ${names}: ${why}` }];
 }
 
 /** A fault of a mirror or of its origin tests the two together. */
-function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): string[] {
+function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): Miss[] {
   const met = new Set(faults.flatMap((fault) => fault.met));
   return streams.flatMap(({ config, consumers }) => {
     const { name } = config;
@@ -42,12 +75,15 @@ function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): s
       .map((other) => other.config)
       .filter((other) => originOf(other) === name || other.name === originOf(config));
     if (![config, ...partners].some((each) => met.has(each.name)))
-      return [`${name} met no fault; add one with stream: ${name}`];
+      return { streams: [name], text: `${name} met no fault; add one with stream: ${name}` };
     const meets = (consumer: string, fault: FaultOutcome): boolean =>
       fault.met.includes(name) && (fault.consumer ?? consumer) === consumer;
     return consumers
       .filter((consumer) => !faults.some((fault) => meets(consumer, fault)))
-      .map((consumer) => `the consumer ${consumer} of ${name} met no fault; add one for it`);
+      .map((consumer) => ({
+        streams: [name],
+        text: `the consumer ${consumer} of ${name} met no fault; add one for it`,
+      }));
   });
 }
 

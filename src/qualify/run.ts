@@ -20,7 +20,7 @@ import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { ACCOUNT, Testbed, type ServerSetup } from '../testbed/testbed.js';
 import { fullBlocksOf } from '../testbed/truncation.js';
 import { originOf } from './config.js';
-import { missesOf } from './coverage.js';
+import { missesOf, withCoverage } from './coverage.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { fillBlocks } from './fill.js';
@@ -242,7 +242,8 @@ class Runner {
     pushAll(this.reasons, missesOf(plan, this.faults));
     this.#options.onPhase?.('checking');
     const judging = { ...clients, monitor, stallAtMostMs: plan.stallAtMostMs, signal };
-    this.streams = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
+    const results = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
+    this.streams = withCoverage(results, plan, this.faults);
     for (const server of servers) {
       const page = await server.monitor<{ readonly version: string }>('varz').catch(() => null);
       if (page !== null) this.endedOn[server.name] = page.version;

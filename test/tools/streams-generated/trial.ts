@@ -47,9 +47,9 @@ export async function runCluster(binary: string, seed: number, size: number): Pr
   });
 }
 
-/** Whether lockstep failed a damaged stream, or passed a healthy one. Other trials are right. */
+/** Whether lockstep failed a damaged stream, or found nothing in a healthy one, which the fault may have missed. Other trials are right. */
 export function isRight({ truth, result }: Trial): boolean {
-  if (truth === 'healthy') return result?.verdict === 'held';
+  if (truth === 'healthy') return result?.verdict === 'held' || result?.verdict === 'uncovered';
   return truth !== 'damaged' || result?.verdict === 'violated';
 }
 

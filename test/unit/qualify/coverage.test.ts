@@ -1,6 +1,6 @@
 /** Whether the faults of a run allow a pass, and what a pass says that it did not test. */
 import { describe, expect, it } from 'vitest';
-import { missesOf } from '../../../src/qualify/coverage.js';
+import { missesOf, withCoverage } from '../../../src/qualify/coverage.js';
 import type { FaultOutcome } from '../../../src/qualify/faults.js';
 import type { StreamResult } from '../../../src/qualify/judge.js';
 import { planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
@@ -65,6 +65,15 @@ it.each<[string, object[], Met[], string[]]>([
 ])('%s', (_, streams, faults, texts) => {
   const reasons = texts.map((text) => ({ verdict: 'uncovered', text }));
   expect(missesOf(...runOf(streams, faults))).toEqual(reasons);
+});
+
+it('a stream that the faults have missed is uncovered, unless it failed', () => {
+  const run = runOf([A, B, { config: { name: 'C' } }], [[{ kill: 'r3' }, 'A']]);
+  const results = Object.entries({ A: 'held', B: 'held', C: 'violated' }).map(
+    ([name, verdict]) => ({ name, verdict }) as StreamResult,
+  );
+  const verdicts = withCoverage(results, ...run).map(({ verdict }) => verdict);
+  expect(verdicts).toEqual(['held', 'uncovered', 'violated']);
 });
 
 it('not every stream that lockstep generated has to meet a fault', () => {

@@ -41,7 +41,7 @@ onServers('consumers of a scenario', () => {
     expect(summary).toMatchObject({
       verdict: 'uncovered',
       reasons: [{ text: expect.stringContaining('mail of S met no fault') }],
-      streams: [{ verdict: 'held' }],
+      streams: [{ verdict: 'uncovered', symptoms: [] }],
       faults: [{ status: 'installed' }],
     });
     expect(consumers.map(({ delivered }) => delivered)).toEqual([acknowledged, acknowledged]);
