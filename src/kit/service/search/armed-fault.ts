@@ -12,6 +12,7 @@ import type { Position } from '../test-parts.js';
 import { leaveAlone } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
+import { identityOf } from './consumers.js';
 import { redeliverEarly } from './early-redelivery.js';
 import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf, type SearchFault } from './faults.js';
@@ -21,7 +22,6 @@ import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
 import { isTriggeredBy } from './points.js';
 import { Recovery } from './recovery.js';
-import { identityOf } from './sites.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;

@@ -1,9 +1,10 @@
 /** Requires work of a service, as far as the test has any for it. */
 import { numberOf } from '../../../base/json.js';
 import { plain } from '../../../base/one-line.js';
-import { listConsumers } from '../../../testbed/client.js';
+import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { seenInError, until, type Look } from '../../../testbed/until.js';
 import type { Service } from '../service.js';
+import { withoutReplaced } from './consumers.js';
 import type { Injection } from './injection.js';
 
 /** With its defaults, the Java client needs up to 90 s to pull again. */
@@ -43,12 +44,16 @@ async function lookForWork(
   services: readonly Service[],
   { parts, gate, sending }: Injection,
 ): Promise<Look<never> | null> {
-  for (const { stream, name, info } of await parts.client.ask(listConsumers)) {
+  const all = await parts.client.ask(listConsumers);
+  for (const { stream, name, info } of services.flatMap((service) => presentOf(service, all))) {
     const left = numberOf(info['num_pending']) + numberOf(info['num_ack_pending']);
-    const isRead = services.some(({ proxies }) => proxies.observer.reads(stream, name));
-    if (left === 0 || !isRead) continue;
+    if (left === 0) continue;
     const pulls = `${numberOf(info['num_waiting'])} pull requests`;
     return { seen: `consumer ${plain(name)} of ${stream} has ${left} messages left, and ${pulls}` };
   }
   return sending() > gate.waiting ? { seen: 'the test is sending' } : null;
+}
+
+function presentOf({ proxies }: Service, all: readonly ListedConsumer[]): ListedConsumer[] {
+  return withoutReplaced(all.filter(({ stream, name }) => proxies.observer.reads(stream, name)));
 }

@@ -3,8 +3,6 @@
  * site says nothing about the others, so each site gets its own points.
  */
 import { getOrInsert } from '../../../base/collections.js';
-import type { Json } from '../../../base/json.js';
-import { filtersOf } from '../../../testbed/client.js';
 import { matches } from '../../../verify/selection.js';
 import type { Step } from '../proxy/traffic.js';
 import type { FaultPoint } from './fault-point.js';
@@ -32,8 +30,6 @@ const WORD = /^(\D{2,}|v\d|[*>])$/i;
 const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
 /** A name with a version or a number, such as `OrderPaidV2` or `s3-upload`. */
 const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
-/** A name that a person has chosen. Clients and servers make up names with capitals. */
-const CHOSEN = /^[a-z][a-z_-]+\d{0,2}$/;
 /** More words than this in one place of a subject may be names of things, such as customers. */
 const WORDS_MAX = 12;
 
@@ -67,10 +63,9 @@ export function withoutIds(subject: string): string {
   return words.every((word) => word === '*' || word === '>') ? subject : words.join('.');
 }
 
-/** What a consumer has in common with the one that replaces it. */
-export function identityOf(name: string, config: Json): string {
-  if (config['durable_name'] !== undefined || CHOSEN.test(name)) return name;
-  return filtersOf({ config }).map(withoutIds).join(' ');
+/** Whether a person has chosen the name of a consumer. Clients and servers make up names with capitals. */
+export function isChosen(name: string): boolean {
+  return /^[a-z][a-z_-]+\d{0,2}$/.test(name);
 }
 
 function isWord(token: string): boolean {
@@ -85,7 +80,7 @@ function sourceOf(
     const isDurable = streams.some(
       (each) => each.name === stream && each.durables.includes(consumer),
     );
-    return isDurable || CHOSEN.test(consumer) ? { stream, consumer } : { stream };
+    return isDurable || isChosen(consumer) ? { stream, consumer } : { stream };
   }
   if (subscription !== undefined) return { subject: withoutIds(subscription) };
   const stored = streams.flatMap(({ subjects }) => subjects).find((each) => matches(each, subject));

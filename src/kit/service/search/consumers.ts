@@ -1,0 +1,19 @@
+/** Follows a service's consumers across restarts, after which an ephemeral one has a new name. */
+import { objectOf, textOf, type Json } from '../../../base/json.js';
+import { filtersOf, type ListedConsumer } from '../../../testbed/client.js';
+import { isChosen, withoutIds } from './sites.js';
+
+/** What a consumer has in common with the one that replaces it. */
+export function identityOf(name: string, config: Json): string {
+  if (config['durable_name'] !== undefined || isChosen(name)) return name;
+  return filtersOf({ config }).map(withoutIds).join(' ');
+}
+
+/** The server keeps a consumer for a while after its successor was created. */
+export function withoutReplaced(consumers: readonly ListedConsumer[]): ListedConsumer[] {
+  const createdMs = ({ info }: ListedConsumer): number => Date.parse(textOf(info['created']));
+  const oldestFirst = consumers.toSorted((one, other) => createdMs(one) - createdMs(other));
+  const keyOf = ({ stream, name, info }: ListedConsumer): string =>
+    `${stream} ${identityOf(name, objectOf(info['config']))}`;
+  return [...new Map(oldestFirst.map((each) => [keyOf(each), each])).values()];
+}

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { withoutReplaced } from '../../../../../src/kit/service/search/consumers.js';
+
+it('an ephemeral consumer is replaced by a later one with its filter', () => {
+  const consumers = [
+    ['Kx7', 3, {}],
+    ['Qb2', 1, {}],
+    ['Zz9', 1, { filter_subject: 'in.paid' }],
+    ['books', 0, { durable_name: 'books' }],
+  ] as const;
+  const listed = consumers.map(([name, second, config]) => {
+    return {
+      stream: 'IN',
+      name,
+      info: { config, created: `2026-01-01T00:00:0${second}.123456789Z` },
+    };
+  });
+  expect(
+    withoutReplaced(listed)
+      .map(({ name }) => name)
+      .sort(),
+  ).toEqual(['Kx7', 'Zz9', 'books']);
+});
