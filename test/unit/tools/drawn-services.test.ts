@@ -74,7 +74,7 @@ describe('the answer of a search', () => {
     ['a failure under a fault', 'found', 'violated', { point }, new Error('differs')],
     ['a failure without a fault', 'faultless', 'violated', { point: null }, new Error('differs')],
     ['a timeout after a fault', 'found', 'unknown', { point }, timeout],
-    ['an idle source', 'found', 'unknown', { point, idleSources: ['IN'] }, undecided],
+    ['an idle source', 'undecided', 'unknown', { point, idleSources: ['IN'] }, undecided],
     ['a timeout without a fault', 'undecided', 'unknown', { point: null }, timeout],
     ['a timeout before the fault', 'undecided', 'unknown', { point, reached: false }, timeout],
     ['a lack of evidence', 'undecided', 'unknown', { point }, undecided],
