@@ -113,8 +113,8 @@ export class NatsFixture implements AsyncDisposable {
         if (position === 'single') traffic.sentSingly++;
         await this.#armed?.beforeSend(position);
       },
-      // NATS clients give up a publish after 5 s by default.
-      requestTimeout: () => (this.#armed?.needsPatience === true ? '10s' : '1s'),
+      // NATS clients give up a publish after 5 s by default, and some services after 30 s.
+      requestTimeout: () => (this.#armed?.needsPatience === true ? '32s' : '1s'),
       faultMs: () => this.#armed?.lengthMs ?? 0,
       isUnderFault: () => this.#armed?.isReached === true,
     };

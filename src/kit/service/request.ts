@@ -12,7 +12,7 @@ import type { TestParts } from './test-parts.js';
 export interface RequestOptions extends Within {
   /** The NATS headers of the request. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** How long each attempt waits for the reply. Default 1s, and 10s under `losePublish`. */
+  /** How long each attempt waits for the reply. Default 1s, and 32s while a fault withholds a publish. */
   readonly timeout?: string;
   /**
    * False: an attempt that times out is an error. A request that had no responders is still sent

@@ -10,7 +10,14 @@ import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
 import type { Connection, ConnectionObserver } from './connection.js';
 import { parseAck, parseAckSubject, type Delivery, type MessageFrame } from './protocol.js';
-import { createsConsumer, endsBatch, isPoll, pulledConsumer, storedSubject } from './subjects.js';
+import {
+  createsConsumer,
+  endsBatch,
+  isPoll,
+  pulledConsumer,
+  readsMessage,
+  storedSubject,
+} from './subjects.js';
 import { setBounded, type OpenRequest, type Step, type Traffic } from './traffic.js';
 
 const STATUS = /^NATS\/1\.0 \d/;
@@ -30,6 +37,10 @@ export class ClientObserver implements ConnectionObserver {
   readonly #feeds = new Map<string, Feed>();
   /** The reply subjects of its polls and acks. With a custom inbox prefix nothing else marks them. */
   readonly #inboxes = new Map<string, true>();
+  /** The reads of single messages that it has made. To repeat one is to poll. */
+  readonly #reads = new Map<string, true>();
+  /** The first tokens of the subjects that a stream has confirmed to it. */
+  readonly #storedPrefixes = new Map<string, true>();
   readonly #shares = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
   #process: ClientProcess;
@@ -177,8 +188,16 @@ export class ClientObserver implements ConnectionObserver {
     const stored = storedSubject(subject);
     if (stored !== null) return this.#onPublish({ ...frame, subject: stored }, connection);
     this.#awaitResponse(frame, subject, false, connection);
-    if (this.#service !== null) this.#traffic.noteActivity(`${this.#service} sent ${subject}`);
+    if (this.#service !== null && !this.#repeatsRead(frame))
+      this.#traffic.noteActivity(`${this.#service} sent ${subject}`);
     return connection.isOpen;
+  }
+
+  #repeatsRead(frame: MessageFrame): boolean {
+    if (!readsMessage(frame.subject)) return false;
+    const isRepeat = this.#reads.has(labelOf(frame));
+    setBounded(this.#reads, labelOf(frame), true);
+    return isRepeat;
   }
 
   #onPublish(frame: MessageFrame, connection: Connection): boolean {
@@ -251,8 +270,10 @@ export class ClientObserver implements ConnectionObserver {
     const parse = (): unknown => JSON.parse(response.payload.toString());
     if (createsConsumer(frame.subject)) this.#onConsumerCreated(objectOf(attempt(parse)));
     const { stream, seq, duplicate, val } = objectOf(mayBeStored ? attempt(parse) : null);
+    const [prefix = ''] = frame.subject.split('.', 1);
     let passes = connection.isOpen;
     if (typeof stream === 'string' && isSeq(seq) && seq > 0) {
+      setBounded(this.#storedPrefixes, prefix, true);
       // A counter stream stores the new total, `val`, in place of the published body.
       const source = duplicate === true || val !== undefined ? 'retry' : 'publisher';
       if (!endsBatch(frame))
@@ -261,8 +282,10 @@ export class ClientObserver implements ConnectionObserver {
       passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection.isOpen);
       if (!passes) this.#process.onLostConfirmation(request);
     }
-    // After "no responders" a client usually tries again.
-    if (passes && !response.headers.startsWith('NATS/1.0 503')) this.#process.onResponse(key);
+    // After "no responders" a client usually tries again, unless it asks for an optional service.
+    const isOptional = mayBeStored && !ID.test(frame.headers) && !this.#storedPrefixes.has(prefix);
+    const mayRetry = response.headers.startsWith('NATS/1.0 503') && !isOptional;
+    if (passes && !mayRetry) this.#process.onResponse(key);
     return passes;
   }
 

@@ -32,6 +32,10 @@ export class InHand {
     return [...this.#finishing].some((source) => (this.#sources.get(source)?.size ?? 0) > 0);
   }
 
+  get isEmpty(): boolean {
+    return [...this.#sources.values()].every(({ size }) => size === 0);
+  }
+
   get steps(): Step[] {
     return [...this.#sources.values()].flatMap((own) => [...own.values()].map(({ step }) => step));
   }

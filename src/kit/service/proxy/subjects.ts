@@ -11,6 +11,7 @@ const API = new RegExp(
 /** With a domain or a prefix, clients write to a bucket through the API. */
 const BUCKET = /\.(\$(KV|O)\..*)$/;
 const POLL = /\.(MSG\.NEXT|INFO)\./;
+const READ = /\.(DIRECT|MSG)\.GET\./;
 const PULL = /\.CONSUMER\.MSG\.NEXT\.([^.]+\.[^.]+)$/;
 const CREATE = /\.CONSUMER\.(DURABLE\.)?CREATE\./;
 
@@ -23,6 +24,10 @@ export function storedSubject(subject: string): string | null {
 /** Whether it is a request that an idle client sends, too. */
 export function isPoll(subject: string): boolean {
   return POLL.test(subject) && storedSubject(subject) === null;
+}
+
+export function readsMessage(subject: string): boolean {
+  return READ.test(subject);
 }
 
 /** `ORDERS.books` for a pull request; null: it is none. */

@@ -189,10 +189,17 @@ export class ArmedFault {
   /** It also ends when the point is reached. */
   async #untilIdle(services: readonly Service[], forMs: number): Promise<void> {
     const fromMs = Date.now();
-    const withinMs = FOR_THE_POINT_MS + 2 * (this.#expected?.slowestHandlerMs ?? 0);
-    const isIdle = (): boolean =>
-      Date.now() - Math.max(fromMs, this.#movedMs) > forMs &&
-      services.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
+    const handlerMs = 2 * (this.#expected?.slowestHandlerMs ?? 0);
+    const withinMs = FOR_THE_POINT_MS + handlerMs;
+    const isIdle = (): boolean => {
+      const quietMs = Date.now() - Math.max(fromMs, this.#movedMs);
+      const hands = services.map(({ proxies }) => proxies.observer.process.inHand);
+      // Until its first reply, a responder looks like a subscriber that never replies.
+      return (
+        quietMs > forMs &&
+        hands.every(({ isBusy, isEmpty }) => isEmpty || (!isBusy && quietMs > handlerMs))
+      );
+    };
     const isOver = (): boolean => this.isReached || this.#target.parts.signal.aborted;
     await poll({ withinMs, everyMs: LOOK_EVERY_MS }, () => isOver() || isIdle());
   }

@@ -115,7 +115,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   refusePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: points.atFrames('publish', { tries: 1, toStream: true }),
+    // A handler often writes twice to one key.
+    points: points.atFrames('publish', { tries: 2, toStream: true }),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens: 'For 1 s no stream takes its publishes on a subject, as during an election.',
@@ -150,7 +151,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: servers.anotherLeads,
     happens: "A stream's leader steps down.",
     shows: 'Another server led.',
-    finds: 'It drops what it publishes during the election.',
+    finds: 'A steady publisher drops messages during the election.',
   }),
   consumerStepDown: row({
     frame: null,

@@ -54,6 +54,11 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   return { trials: rounds.map(({ point, goal }) => ({ point, goal })), omitted };
 }
 
+/** Whether as much work as possible follows the fault. */
+export function holdsAllWork({ nth = 1, hold }: FaultPoint): boolean {
+  return nth === 1 && hold === 2;
+}
+
 /** The point of the next attempt; null: there is no other way. */
 export function anotherWay(
   point: FaultPoint,
@@ -77,14 +82,15 @@ export function anotherWay(
       };
     }
     case 'noLaterWork':
-      return nth > 1 || first.hold !== 2 ? { ...first, hold: 2 } : null;
+      return holdsAllWork(point) ? null : { ...first, hold: 2 };
     case 'unreached':
       if (nth > 1) return first;
       // The name of that kind of subject may be an id after all, which differs in each trial.
       if (subject !== undefined && withoutIds(subject) !== subject)
         return { ...point, subject: withoutIds(subject) };
       if (consumer !== undefined) return anyConsumer;
-      return at === 'work' ? { ...point, at: 'receive' } : point;
+      if (at === 'work') return { ...point, at: 'receive' };
+      return subject === undefined ? point : { ...point, subject: subject.replace(/\..*/, '.>') };
   }
 }
 

@@ -160,27 +160,28 @@ function handlerGoals(
   );
   if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
   const workMs = medianOf(own.map(({ handling }) => handling!.workMs ?? 0));
-  const heldMs = medianOf(own.map(({ handling, atMs }) => atMs - handling!.receivedMs));
+  const heldMs = medianOf(own.map(heldMsOf));
   const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
   const mayOverlap = heldMs > QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
   const of = where.subject ?? where.stream ?? '';
   // With one ack for a batch, work begins once for each batch.
-  const nthAt = ({ at }: Point, round: number): number =>
-    at === 'work' && own.length < site.steps.length
-      ? placeIn(own.length, round)
-      : nthIn(site, round);
+  const workNth = (round: number): number =>
+    own.length < site.steps.length ? placeIn(own.length, round) : nthIn(site, round);
   const goalsAt = (point: Point, handlerMs: number): Goal[] =>
     delays(handlerMs).map((all) => ({
       points: all.map((ms, round) => ({
         ...point,
-        nth: nthAt(point, round),
+        nth: point.nth ?? workNth(round),
         delay: delayText(ms),
       })),
       handler: { of, isQuick: false },
     }));
-  const overlapping = mayOverlap ? goalsAt(where, heldMs) : [];
+  // The message that was held for the shortest time has waited least in a queue.
+  const quickest = own.reduce((one, other) => (heldMsOf(other) < heldMsOf(one) ? other : one));
+  const nth = site.places[site.steps.findIndex(({ label }) => label === quickest.label)]!;
+  const overlapping = mayOverlap ? goalsAt({ ...where, nth }, heldMsOf(quickest)) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
-  const point = { ...where, at: 'work', nth: nthAt({ at: 'work' }, 0) } as const;
+  const point = { ...where, at: 'work', nth: workNth(0) } as const;
   return mayOverlap ? overlapping : [{ points: [point], handler: { of, isQuick: true } }];
 }
 
@@ -249,6 +250,10 @@ function noWork({ isOpaque }: Baseline): Absence {
 
 function absent(reason: string): Absence {
   return { cause: 'notApplicable', reason };
+}
+
+function heldMsOf({ handling, atMs }: TimedStep): number {
+  return atMs - handling!.receivedMs;
 }
 
 function delayText(ms: number): string {

@@ -88,7 +88,7 @@ export class Recovery {
 
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
   get unfinishedSources(): string[] {
-    const inputs = this.#telling().filter(({ isOutput, isLive }) => !isOutput && isLive);
+    const inputs = this.#telling().filter(({ isOutput }) => !isOutput);
     return inputs.filter(({ key }) => !this.#finishing.has(key)).map(({ name }) => name);
   }
 

@@ -63,9 +63,9 @@ export function withoutIds(subject: string): string {
   return words.every((word) => word === '*' || word === '>') ? subject : words.join('.');
 }
 
-/** Whether a person has chosen the name of a consumer. Clients and servers make up names with capitals. */
+/** Whether a person has chosen the name of a consumer. Clients and servers make up names of random letters. */
 export function isChosen(name: string): boolean {
-  return /^[a-z][a-z_-]+\d{0,2}$/.test(name);
+  return /^([A-Z][A-Z_-]+|[A-Za-z][a-z_-]+([A-Z][a-z_-]{2,})*)\d{0,2}$/.test(name);
 }
 
 function isWord(token: string): boolean {
@@ -119,7 +119,7 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
   const mayBeName = (token: string): boolean =>
     isWord(token) || isNumbered(token) || (repeats(token) && /^\D$/.test(token));
   const idLengths = new Set(
-    tokens.filter((token) => !mayBeName(token)).map(({ length }) => length),
+    tokens.filter((token) => !mayBeName(token) && /\D/.test(token)).map(({ length }) => length),
   );
   // A random id may have no digit by chance.
   const names = tokens.filter(

@@ -11,6 +11,7 @@ import { observeBaseline, type Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { isOutage } from './faults.js';
 import { missed, type Proof } from './injection.js';
+import { holdsAllWork } from './plan.js';
 import type { Trial } from './report.js';
 
 /** The argument of a searched test. */
@@ -109,13 +110,21 @@ async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup)
 }
 
 /** With TLS no work can be seen, and only the test's own checks show it. */
-function proofOf({ fault }: FaultPoint, { armed, parts }: NatsFixture, setup: TrialSetup): Proof {
+function proofOf(point: FaultPoint, { armed, parts }: NatsFixture, setup: TrialSetup): Proof {
   const { proof, recovery } = armed!;
-  const needsWork = setup.needsLaterWork && isOutage(fault) && !parts.traffic.isOpaque;
+  const needsWork = setup.needsLaterWork && isOutage(point.fault) && !parts.traffic.isOpaque;
   const { idleSources, unfinishedSources, workedMs } = recovery;
   if (proof.miss !== null) return proof;
-  if (!needsWork || (workedMs !== null && idleSources.length === 0)) {
-    const unseen = unfinishedSources.map((name) => `when a message of ${name} is done (no ack)`);
+  // Nothing may ever change in a watch, as in one on settings.
+  const idle = idleSources.filter(
+    (name) => !(holdsAllWork(point) && unfinishedSources.includes(name)),
+  );
+  if (!needsWork || (workedMs !== null && idle.length === 0)) {
+    const unseen = unfinishedSources.map((name) =>
+      needsWork && idleSources.includes(name)
+        ? `new messages of ${name} after an outage`
+        : `when a message of ${name} is done (no ack)`,
+    );
     return { ...proof, notTested: [...proof.notTested, ...unseen] };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;

@@ -86,7 +86,10 @@ const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
       says: 'receive 2',
     },
   ],
-  rollingRestart: [{ mistake: 'knows one server', servers: 3, says: 'but no other server' }],
+  rollingRestart: [
+    { mistake: 'knows one server', servers: 3, says: 'but no other server' },
+    { mistake: 'has a second client for one server', servers: 3, says: 'but no other server' },
+  ],
 };
 
 /** Fails when the stall has been seen in five waits in a row. */

@@ -30,7 +30,7 @@ const LOOK_EVERY_MS = 200;
 interface Partition extends Observed {
   readonly lengthMs: number;
   readonly broken: number;
-  /** The most attempts to connect that one server has refused. */
+  /** The most attempts to connect that one server has refused, for each of its connections. */
   readonly attempts: number;
   /** The consumers that were to expire, and those that have not; null: the service was at work. */
   readonly expiry: { readonly due: readonly string[]; readonly left: readonly string[] } | null;
@@ -42,8 +42,13 @@ export async function cutOff(on: Injection): Promise<Partition> {
   const fromMs = Date.now();
   const { connections } = service.proxies.observer;
   const before = service.proxies.refusals;
-  const attempts = (): number =>
-    maxOf(Array.from(service.proxies.refusals, ([name, count]) => count - before.get(name)!));
+  const attempts = (): number => {
+    const refused = Array.from(
+      service.proxies.refusals,
+      ([name, count]) => count - before.get(name)!,
+    );
+    return Math.floor(maxOf(refused) / Math.max(1, connections.length));
+  };
   const expiry = await asHarness(
     point.at === 'idle' ? outlastConsumers(on) : outlastClient(on, attempts),
   );

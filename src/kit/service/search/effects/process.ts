@@ -5,6 +5,7 @@ import { duration } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import type { Unfinished } from '../../proxy/in-hand.js';
 import type { TimedStep } from '../../proxy/traffic.js';
+import { identityOf } from '../consumers.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
 /** A kill that comes later than this after its frame misses even a slow write. */
@@ -14,6 +15,7 @@ const FOR_THE_SOCKETS = { withinMs: 5_000, everyMs: 10 };
 /** @internal */
 export interface Ending extends Observed {
   readonly lagMs: number;
+  readonly wasBusy: boolean;
   /** Whether the message of the trigger was unfinished; null: nothing finishes such a message. */
   readonly wasAtWork: boolean | null;
   readonly label: string;
@@ -30,6 +32,7 @@ export interface Ending extends Observed {
 export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): Promise<Ending> {
   const { service, step, lagMs, message } = on;
   const { connections, process } = service.proxies.observer;
+  const wasBusy = process.inHand.isBusy;
   const isFinishing = step !== null && process.inHand.expectsFinish(step);
   const [endedMs, wasInHand] = await Promise.all([service.interrupt(signal), staysInHand(message)]);
   if (!(await poll(FOR_THE_SOCKETS, () => connections.every(({ isEnded }) => isEnded)))) {
@@ -42,6 +45,7 @@ export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): 
   return {
     endedMs,
     lagMs,
+    wasBusy,
     handlerMs,
     label: step?.label ?? '',
     wasAtWork: isFinishing ? wasInHand : null,
@@ -61,11 +65,17 @@ async function staysInHand(message: Unfinished | null): Promise<boolean> {
  * @internal
  */
 export function endedWithoutTheFrame(_: Ending, { step, triggeredMs, parts }: Injection): Proof {
-  const { kind, label, stream } = step!;
+  const { kind, label, stream, consumer } = step!;
   const ended = 'the frame was lost, and the process ended';
   if (kind !== 'ack' && kind !== 'term') return proved(ended);
+  const record = parts.traffic.stream(stream!);
+  const identity = (name = ''): string => identityOf(name, record.consumer(name).config);
   const isAgain = (each: TimedStep): boolean =>
-    each.kind === 'delivery' && each.label === label && each.atMs > triggeredMs + 1 && !each.isLost;
+    each.kind === 'delivery' &&
+    each.label === label &&
+    identity(each.consumer) === identity(consumer) &&
+    each.atMs > triggeredMs + 1 &&
+    !each.isLost;
   return parts.traffic.steps.some(isAgain)
     ? proved(`the ${kind} was lost, and the message came again`)
     : proved(ended, [`a redelivery from ${stream!} after a lost ${kind}`]);
@@ -80,10 +90,13 @@ export function endedInTime({ lagMs }: Ending): Proof {
 
 /** @internal */
 export function endedAtWork(
-  { wasAtWork, label, handlerMs }: Ending,
+  { wasAtWork, wasBusy, label, handlerMs }: Ending,
   { service, point }: Injection,
 ): Proof {
-  if (point.at === 'idle') return proved('it had nothing in hand');
+  if (point.at === 'idle') {
+    const busy = `a signal to an idle ${service.group}, which always had a message in hand`;
+    return wasBusy ? proved('the process ended', [busy]) : proved('it had nothing in hand');
+  }
   if (wasAtWork === null) {
     const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
     return proved('the process ended', [unseen]);

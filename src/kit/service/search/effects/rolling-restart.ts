@@ -17,6 +17,8 @@ import {
 } from '../injection.js';
 
 const MOVE_WITHIN = '45s';
+/** By default, clients wait 2 s between two attempts. */
+const RECONNECT_MS = 5_000;
 /** A client that knows other servers tries them long before this many attempts on one. */
 const ATTEMPTS_MAX = 5;
 
@@ -49,9 +51,10 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     const away = movers.length === 0 ? [] : await asHarness(onlyOn(server, on));
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
+    const counts = movers.map(({ proxies }) => proxies.observer.connections.length);
     await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
-    await Promise.all(movers.map((service) => untilMoved(service, server, on)));
+    await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
     for (const service of movers) {
       moved.add(service.group);
       if (away.length > 0 || parts.traffic.isOpaque || worked.has(service.group)) continue;
@@ -82,16 +85,25 @@ export function workedElsewhere({ left, moved, worked, single }: RollingRestart)
   return proved(moved.size > 0 ? 'it moved to another server' : 'it lost its server', notTested);
 }
 
-/** Errors: checkFailed, timeout. */
-function untilMoved(service: Service, server: string, { parts }: Injection): Promise<void> {
+/** Waits until it has as many connections as before. Errors: checkFailed, timeout. */
+function untilMoved(
+  service: Service,
+  count: number,
+  server: string,
+  { parts }: Injection,
+): Promise<void> {
   const { name, proxies } = service;
   const before = proxies.refusals.get(server)!;
+  const fromMs = Date.now();
   return until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
-    if (service.server() !== null || !service.isUp || parts.signal.aborted) return MET;
     const attempts = proxies.refusals.get(server)! - before;
-    const seen = `${server} is away, and ${name} has tried it ${attempts} times, but no other server`;
-    if (attempts < ATTEMPTS_MAX) return { seen };
-    throw new LockstepError('checkFailed', `${seen}: give its client all URLs of NATS_URL`);
+    const open = proxies.connected.includes(server) ? 0 : proxies.observer.connections.length;
+    // It may have closed one of its connections on purpose.
+    const isContent = open > 0 && attempts === 0 && Date.now() - fromMs > RECONNECT_MS;
+    if (open >= count || isContent || !service.isUp || parts.signal.aborted) return MET;
+    const seen = `${server} is away, and a connection of ${name} has tried it ${attempts} times, but no other server`;
+    if (attempts < ATTEMPTS_MAX * count) return { seen };
+    throw new LockstepError('checkFailed', `${seen}: give each client all URLs of NATS_URL`);
   });
 }
 

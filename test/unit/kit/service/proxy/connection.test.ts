@@ -79,6 +79,17 @@ it('a reply counts for the service that sends it, whoever has received the reque
   expect(traffic.steps.at(-1)).toMatchObject({ service: 'back', kind: 'reply', subject: 'ask' });
 });
 
+it('a repeated read is no activity', () => {
+  const traffic = new Traffic();
+  const { there } = open(traffic);
+  const read = (): unknown => {
+    there.write(frame('PUB $JS.API.DIRECT.GET.KV_b.$KV.b.paused _INBOX.1', ''));
+    return traffic.lastActivity;
+  };
+  const [before, first, second] = [traffic.lastActivity, read(), read()];
+  expect([first === before, second === first]).toEqual([false, true]);
+});
+
 it('a client reads a watch before its first delivery', () => {
   const observer = new ClientObserver(new Traffic(), 'worker');
   const connection = new Connection(observer, USER, () => 0);
@@ -121,6 +132,19 @@ describe('a retry is expected', () => {
       there.write(frame(`PUB a _INBOX.${at}`, text));
       if (at !== 1) back.write(frame(`MSG _INBOX.${at} 1`, PUBLISH_ACK));
     }
+    expect(observer.process.awaited).toEqual(awaited);
+  });
+
+  it.each([
+    ['orders.2', expect.any(String)],
+    ['flags.get', null],
+  ])('after "no responders" only if a stream takes such subjects: %s', (subject, awaited) => {
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const { there, back } = connect(observer);
+    there.write(frame('PUB orders.1 _INBOX.1', '') + frame(`PUB ${subject} _INBOX.2`, ''));
+    back.write(
+      `${frame('MSG _INBOX.1 1', PUBLISH_ACK)}HMSG _INBOX.2 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n`,
+    );
     expect(observer.process.awaited).toEqual(awaited);
   });
 

@@ -23,6 +23,7 @@ it.each([
   ['in.c in.c in.d in.d', ['IN in.c 2', 'IN in.d 2']],
   ['in.a in.b in.c', ['IN 3']],
   ['in.order:paid in.gelöscht', ['IN in.order:paid 1', 'IN in.gelöscht 1']],
+  ['in.100001 in.refund in.100002', ['IN in.* 2', 'IN in.refund 1']],
   ['in.user1 in.user2 in.user3', ['IN 3']],
   ['in.XKQbLmZpRtWcVnHsJdFgYu in.QWErTyUiOpAsDfGhJkLzXc', ['IN 2']],
 ])('tells kinds of subjects from ids: %s', (subjects, sites) => {
@@ -44,8 +45,8 @@ it('names a consumer only if its name lasts and it shares its stream', () => {
   const of = (...consumers: string[]): string[] =>
     sitesOf(...consumers.map((consumer) => ({ subject: 'in.a', stream: 'IN', consumer })));
   expect(of('books', 'books')).toEqual(['IN 2']);
-  expect(of('audit', 'ledger')).toEqual(['IN audit 1', 'IN ledger 1']);
-  expect(of('books', 'mail', 'xYzw')).toEqual(['IN books 1', 'IN mail 1', 'IN 1']);
+  expect(of('AUDIT', 'DailyLedger')).toEqual(['IN AUDIT 1', 'IN DailyLedger 1']);
+  expect(of('books', 'mail', 'xYZw')).toEqual(['IN books 1', 'IN mail 1', 'IN 1']);
 });
 
 it('keeps every subscription apart, but not by its ids', () => {
