@@ -75,9 +75,9 @@ export class Recorder implements RecordedHistory {
   #lastMs = 0;
   #textSize = 0;
 
-  /** @param elapsedMs  the time that the recorder's clock shows at its start */
-  constructor(options: RecorderOptions, elapsedMs = 0) {
-    this.#startMs = performance.now() - elapsedMs;
+  /** @param startMs  the value of `performance.now()` at which the recorder's clock shows 0 */
+  constructor(options: RecorderOptions, startMs = performance.now()) {
+    this.#startMs = startMs;
     checkKeys('recordHistory', options, ['didNotHappen', 'operationsMax', 'inProgress']);
     checkWord('recordHistory: inProgress', options.inProgress, 'allowed');
     this.#allowsInProgress = options.inProgress === 'allowed';

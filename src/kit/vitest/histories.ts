@@ -36,7 +36,7 @@ export class Histories implements Disposable {
   static record(options: RecorderOptions): RecordedHistory {
     const [test, ...others] = Histories.#open;
     if (test === undefined || others.length > 0) return new Recorder(options);
-    const history = new Recorder(options, Date.now() - test.#zeroMs);
+    const history = new Recorder(options, onSteadyClock(test.#zeroMs));
     test.#recorded.push({ history, wrong: [] });
     return history;
   }
@@ -75,6 +75,11 @@ export class Histories implements Disposable {
   [Symbol.dispose](): void {
     Histories.#open.delete(this);
   }
+}
+
+/** A pause between the readings of the two clocks makes the result late, so the earliest one counts. */
+function onSteadyClock(ms: number): number {
+  return Math.min(...Array.from({ length: 3 }, () => ms - Date.now() + performance.now()));
 }
 
 function eventOf(operation: Operation, isWrong: boolean, excludesWrong: boolean): TimedEvent {
