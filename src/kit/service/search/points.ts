@@ -233,7 +233,9 @@ function nthIn({ places }: Site<Step>, round: number): number {
 }
 
 function placeIn(count: number, round: number): number {
-  return Math.max(1, Math.min(count - 1, Math.min(NTH_MAX, Math.ceil(count / 3)) + round));
+  // The last one leaves no later work, so it is taken only if there is no other.
+  const last = Math.max(count - 1, Math.min(count, round + 1));
+  return Math.min(last, Math.min(NTH_MAX, Math.ceil(count / 3)) + round);
 }
 
 function isStored({ subject }: Step, { streams }: Baseline): boolean {

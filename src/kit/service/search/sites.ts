@@ -32,6 +32,8 @@ const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
 const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
 /** More words than this in one place of a subject may be names of things, such as customers. */
 const WORDS_MAX = 12;
+/** Tests often use single letters as ids. */
+const LETTERS_MAX = 3;
 
 /** The sites of these steps, under names that are the same in the next trial. */
 export function sitesIn<S extends Step>(
@@ -117,7 +119,9 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
     NUMBERED.test(token) && stems.get(stemOf(token))!.length <= 2;
   const repeats = (token: string): boolean => byToken.get(token)!.length > 1;
   const mayBeName = (token: string): boolean =>
-    isWord(token) || isNumbered(token) || (repeats(token) && /^\D$/.test(token));
+    isWord(token) ||
+    isNumbered(token) ||
+    (repeats(token) && /^\D$/.test(token) && tokens.length <= LETTERS_MAX);
   const idLengths = new Set(
     tokens.filter((token) => !mayBeName(token) && /\D/.test(token)).map(({ length }) => length),
   );

@@ -22,6 +22,7 @@ it.each([
   ['in.paidV2 in.s3-upload', ['IN in.paidV2 1', 'IN in.s3-upload 1']],
   ['in.c in.c in.d in.d', ['IN in.c 2', 'IN in.d 2']],
   ['in.a in.b in.c', ['IN 3']],
+  ['in.a in.a in.b in.b in.c in.c in.d in.d', ['IN 8']],
   ['in.order:paid in.gelöscht', ['IN in.order:paid 1', 'IN in.gelöscht 1']],
   ['in.100001 in.refund in.100002', ['IN in.* 2', 'IN in.refund 1']],
   ['in.user1 in.user2 in.user3', ['IN 3']],
