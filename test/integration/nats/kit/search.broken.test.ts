@@ -262,6 +262,10 @@ onServers('the search', () => {
       expect(readdirSync(outDir).filter(leaks)).toEqual([]);
     });
 
+    it('refuses to ignore a service that the test does not start', async () => {
+      await expect(search(eachJobIsDone(), { ignore: ['wroker'] })).rejects.toThrow('worker');
+    });
+
     it('a wait that nobody awaits fails the test', async () => {
       const forgetful = withNats(async ({ nats }) => {
         void (await nats.stream(JOBS)).consumer('nobody').drained();
@@ -292,6 +296,7 @@ onServers('the search', () => {
     { only: 'sigterm' },
     { only: [] },
     { ignore: 'postgres' },
+    { ignore: [1] },
     { repeats: -1 },
     { redelivery: 'soon' },
     { faults: [] },

@@ -139,8 +139,10 @@ describe('nats: a service', () => {
     expect((await Promise.all(twins)).map(({ name }) => name)).toEqual(['twin', 'twin-2']);
     const late = nats.service('echo soon; sleep 60', { ready: 'now', within: '300ms' });
     await expect(late).rejects.toThrow(
-      'waited 300ms for echo-2 to be ready; last seen: not connected to a server (if it needs none, pass `ready`), its log ends with: soon',
+      'waited 300ms for echo-2 to be ready; last seen: not connected to a server, its log ends with: soon',
     );
+    await expect(nats.service('sleep 60', { within: '50ms' })).rejects.toThrow('pass `ready`');
+    await expect(nats.settled({ heartbeats: ['a.>.b'] })).rejects.toThrow('heartbeats[0]');
   });
 
   test.fails('a matcher that nobody awaits fails the test', async ({ nats }) => {
