@@ -53,7 +53,7 @@ function circumstanceLines({
     ...(acknowledged.length === 0 ? [] : [`acknowledged ${messagesText(acknowledged)}`]),
     ...(inHand.length === 0 ? [] : [`not finished ${messagesText(inHand)}`]),
   ];
-  const early = `lockstep had ${messagesText(earlyDeliveries)} redelivered early`;
+  const early = `${messagesText(earlyDeliveries)} came early, because lockstep asked for that`;
   return [
     ...(before.length === 0 ? [] : [`at the fault it had ${before.join(', and had ')}`]),
     ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),

@@ -60,7 +60,7 @@ onServers('a service test through an upgrade', () => {
         },
         { natsOptions: { ...natsOptions, servers: 3 }, only: ['rollingRestart'] },
       );
-      expect(lines.at(-1)).toMatch(/^on nats-server 2\.14\.1, upgraded to 2\.\d+\.\d+$/);
+      expect(lines.at(-2)).toMatch(/^on nats-server 2\.14\.1, upgraded to 2\.\d+\.\d+$/);
     });
   });
 
