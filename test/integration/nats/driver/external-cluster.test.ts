@@ -5,6 +5,7 @@ import { NatsCluster } from '../../../../src/nats/servers/cluster.js';
 import { openConnection } from '../../../../src/nats/connect/connection.js';
 import { natsDriverOn } from '../../../../src/drivers/nats/driver.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
+import { untilPlaceable } from '../../../../src/nats/jetstream/placement.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { planScenario } from '../../../../src/scenario/parse.js';
@@ -22,6 +23,7 @@ onServers('a cluster that is there already', () => {
     await using cluster = await NatsCluster.start({ servers: 3, binary });
     const connection = { servers: cluster.urls, noContext: true };
     const settings = resolveSettings(connection, {});
+    await untilPlaceable(settings, 3);
     const client = await openConnection(settings);
     const name = client.info?.cluster ?? '';
     const notes: string[] = [];
