@@ -2,6 +2,7 @@
  * The connection of one client to the servers. Each server has a listener, which admits the client
  * to the account of its test. The client's connections can be counted, cut and reset here.
  */
+import { sumOf } from '../../../base/collections.js';
 import { disposeAll } from '../../../io/closing.js';
 import { RouteProxy, type Way } from '../../../nats/servers/route-proxy.js';
 import type { Testbed } from '../../../testbed/testbed.js';
@@ -59,6 +60,11 @@ export class ClientProxies implements AsyncDisposable {
   /** The servers to which the client is connected. */
   get connected(): string[] {
     return [...this.#proxies].flatMap(([name, { connected }]) => (connected > 0 ? name : []));
+  }
+
+  /** How many of its connections reach a server. A lame duck takes no new one, but its proxy does. */
+  get connections(): number {
+    return sumOf([...this.#proxies.values()], ({ connected }) => connected);
   }
 
   /** For each server, how many attempts to connect to it have been refused. */

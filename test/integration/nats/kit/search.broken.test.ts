@@ -280,10 +280,13 @@ onServers('the search', () => {
     const test: SearchedTest = async ({ nats }) => {
       trials++;
       const stream = await nats.stream(JOBS);
-      const worker = await startWorker(nats);
+      await startWorker(nats);
       const busy = setInterval(() => Atomics.wait(blocked, 0, 0, 20), 1);
       await stream.publish(jobs(1));
-      await worker.logged('done 1').finally(() => clearInterval(busy));
+      await stream
+        .consumer('worker')
+        .acked(1)
+        .finally(() => clearInterval(busy));
       await nats.settled({ quiet: '10ms', ignore: ['worker'] });
     };
     const report = await search(test, { only: ['killAfterAck'] });

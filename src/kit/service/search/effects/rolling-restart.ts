@@ -51,7 +51,7 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     const away = movers.length === 0 ? [] : await asHarness(onlyOn(server, on));
     for (const { group } of hit) left.add(group);
     for (const name of away) single.add(name);
-    const counts = movers.map(({ proxies }) => proxies.observer.connections.length);
+    const counts = movers.map(({ proxies }) => proxies.connections);
     await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
     await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
@@ -97,7 +97,7 @@ function untilMoved(
   const fromMs = Date.now();
   return until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
     const attempts = proxies.refusals.get(server)! - before;
-    const open = proxies.connected.includes(server) ? 0 : proxies.observer.connections.length;
+    const open = proxies.connected.includes(server) ? 0 : proxies.connections;
     // It may have closed one of its connections on purpose.
     const isContent = open > 0 && attempts === 0 && Date.now() - fromMs > RECONNECT_MS;
     if (open >= count || isContent || !service.isUp || parts.signal.aborted) return MET;
