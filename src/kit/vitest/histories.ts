@@ -1,4 +1,5 @@
 /** The histories that tests record, so that the report of a failed test shows their operations. */
+import { minOf } from '../../base/collections.js';
 import type { TimedEvent } from '../../run/events.js';
 import { isAnswered, type Operation } from '../history/operation.js';
 import { Recorder, type RecordedHistory, type RecorderOptions } from '../history/recorder.js';
@@ -79,7 +80,7 @@ export class Histories implements Disposable {
 
 /** A pause between the readings of the two clocks makes the result late, so the earliest one counts. */
 function onSteadyClock(ms: number): number {
-  return Math.min(...Array.from({ length: 3 }, () => ms - Date.now() + performance.now()));
+  return minOf(Array.from({ length: 3 }, () => ms - Date.now() + performance.now()));
 }
 
 function eventOf(operation: Operation, isWrong: boolean, excludesWrong: boolean): TimedEvent {
