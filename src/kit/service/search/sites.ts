@@ -67,6 +67,8 @@ export function withoutIds(subject: string): string {
 
 /** Whether a person has chosen the name of a consumer. Clients and servers make up names of random letters. */
 export function isChosen(name: string): boolean {
+  // A server's name has eight characters, and now and then looks like words.
+  if (name.length === 8 && /[a-z]/.test(name) && /[A-Z]/.test(name)) return false;
   return /^([A-Z][A-Z_-]+|[A-Za-z][a-z_-]+([A-Z][a-z_-]{2,})*)\d{0,2}$/.test(name);
 }
 

@@ -3,9 +3,9 @@ import { withoutReplaced } from '../../../../../src/kit/service/search/consumers
 
 it('an ephemeral consumer is replaced by a later one with its filter', () => {
   const consumers = [
-    ['Kx7', 3, {}],
-    ['Qb2', 1, {}],
-    ['Zz9', 1, { filter_subject: 'in.paid' }],
+    ['Kx7fQ2mB', 3, {}],
+    ['QbertXyz', 1, {}],
+    ['Zz9wE4rT', 1, { filter_subject: 'in.paid' }],
     ['books', 0, { durable_name: 'books' }],
   ] as const;
   const listed = consumers.map(([name, second, config]) => {
@@ -19,5 +19,5 @@ it('an ephemeral consumer is replaced by a later one with its filter', () => {
     withoutReplaced(listed)
       .map(({ name }) => name)
       .sort(),
-  ).toEqual(['Kx7', 'Zz9', 'books']);
+  ).toEqual(['Kx7fQ2mB', 'Zz9wE4rT', 'books']);
 });
