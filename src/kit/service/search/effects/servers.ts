@@ -1,6 +1,6 @@
 /** Takes a leader or a server away from a service. */
-import { listed } from '../../../../base/text.js';
 import { plain } from '../../../../base/one-line.js';
+import { listed } from '../../../../base/text.js';
 import { isReplicated } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
 import type { Consumer } from '../../consumer.js';
