@@ -19,7 +19,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
 
 export function head(view: View): HTMLElement {
   const { report } = view;
-  const { verdict, reasons, replay } = report;
+  const { verdict, reasons } = report;
   const kind = verdict ?? 'unfinished';
   const badge = el('span', { class: `verdict ${kind}` }, verdict ?? 'not finished');
   const parts: HTMLElement[] = [
@@ -28,15 +28,35 @@ export function head(view: View): HTMLElement {
     el('p', { class: 'about' }, aboutOf(report)),
     ...headline(view),
   ];
-  if (verdict === 'failed') parts.push(el('pre', { tabindex: 0 }, reasons.join('\n')));
+  if (verdict === 'failed') parts.push(el('pre', { tabindex: 0 }, errorOf(report).lead));
   else if (reasons.length > 0) {
     parts.push(el('ul', { class: 'reasons' }, ...reasons.map((text) => el('li', {}, text))));
   }
-  const [, ...changes] = report.servers;
+  if (report.story === null) parts.push(...circumstances(report));
+  return el('header', {}, ...parts);
+}
+
+/** The end of the head, which follows the timeline if that has a story for the first screen. */
+export function afterStory(report: ReportData): HTMLElement | string {
+  if (report.story === null) return '';
+  const { rest } = errorOf(report);
+  const lines = rest === '' ? '' : el('pre', { tabindex: 0 }, rest);
+  return el('div', { class: 'after-story' }, lines, ...circumstances(report));
+}
+
+/** Above a story stand only the error's first line and the indented ones that follow it. */
+function errorOf({ reasons, story }: ReportData): { lead: string; rest: string } {
+  const next = reasons.findIndex((line, at) => at > 0 && !line.startsWith(' '));
+  const end = story === null || next < 0 ? reasons.length : next;
+  return { lead: reasons.slice(0, end).join('\n'), rest: reasons.slice(end).join('\n') };
+}
+
+function circumstances({ servers: [, ...changes], replay }: ReportData): HTMLElement[] {
+  const parts: HTMLElement[] = [];
   if (changes.length > 0) parts.push(el('p', { class: 'about' }, changes.join('; ')));
   if (replay !== '')
     parts.push(el('p', { class: 'replay' }, 'Run it again: ', el('code', {}, replay)));
-  return el('header', {}, ...parts);
+  return parts;
 }
 
 function comparedText({ compared }: ReportData): string {

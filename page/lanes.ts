@@ -1,6 +1,6 @@
 /**
- * The lanes: one for each replica, server and service with its roles and faults, others for links,
- * the origin, streams, skips and the calls of clients.
+ * The lanes: one for each replica, server and service with its roles, faults and story, others for
+ * links, the origin, streams, skips and the calls of clients.
  */
 import { isFinding } from '../src/report/html/marks.js';
 import type { FaultBand, Lane, Mark, ReportData, Span } from '../src/report/html/types.js';
@@ -8,13 +8,14 @@ import { axis, LEFT, RIGHT } from './axis.js';
 import { drawCalls, heightOfCalls, stackCalls } from './calls.js';
 import { el, svg } from './dom.js';
 import { drawSkips } from './skip-lane.js';
+import { drawStory, heightOfStory } from './story.js';
 import type { Scale, View } from './view.js';
 import { LETTER, roleName, time, wrapped } from './words.js';
 
 const ROW = 42;
 const BAR = 16;
 const TOP = 22;
-const NAME = { letters: 10, lines: 3, lineHeight: 11 };
+const NAME = { letters: 10, lines: 3, lineHeight: 12 };
 const SKIPS = 'skips';
 const SKIPS_ROW = 26;
 const CALLS = 'calls';
@@ -33,7 +34,9 @@ export function lanes(view: View): HTMLElement {
   const draw = (): void => {
     const width = Math.max(320, box.clientWidth);
     const x = scaleOf(view, width);
-    const skipsTop = rows.length * ROW + TOP;
+    const tops = [TOP];
+    for (const { name } of rows) tops.push(tops.at(-1)! + ROW + heightOfStory(view, name));
+    const skipsTop = tops.at(-1)!;
     const callsTop = skipsTop + (report.skips.length > 0 ? SKIPS_ROW : 0);
     const height = callsTop + heightOfCalls(callRows);
     const label = 'Roles, faults and findings over time';
@@ -43,7 +46,7 @@ export function lanes(view: View): HTMLElement {
     const at = x(view.atMs);
     picture.append(svg('line', { class: 'cursor', x1: at, x2: at, y1: 0, y2: height }));
     picture.append(...drawFindings(view, x, height));
-    rows.forEach((row, at) => picture.append(drawRow(view, row, at * ROW + TOP, x, width)));
+    rows.forEach((row, at) => picture.append(drawRow(view, row, tops[at]!, x, width)));
     if (callRows.length > 0) {
       const calls = namedGroup(CALLS, callsTop);
       calls.append(...drawCalls(view, callRows, x, callsTop));
@@ -117,7 +120,7 @@ function labelsOf(span: Span): string[] {
 
 function drawRow(view: View, row: Row, top: number, x: Scale, width: number): SVGElement {
   const group = namedGroup(row.name, top);
-  const line = top + ROW - 6;
+  const line = top + ROW + heightOfStory(view, row.name) - 6;
   group.append(svg('line', { class: 'rule', x1: 0, x2: width, y1: line, y2: line }));
   for (const span of row.lane?.spans ?? []) {
     const { fromMs, toMs, term, count } = span;
@@ -142,6 +145,7 @@ function drawRow(view: View, row: Row, top: number, x: Scale, width: number): SV
     const end = next === undefined ? width : x(next.fromMs);
     group.append(drawFault(fault, top + BAR + 2, x, end));
   });
+  group.append(...drawStory(view, row.name, x, top + ROW - 6, width));
   return group;
 }
 

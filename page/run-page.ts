@@ -3,7 +3,7 @@ import type { ReportData } from '../src/report/html/types.js';
 import { charts } from './charts.js';
 import { slider, state } from './cursor.js';
 import { el, table } from './dom.js';
-import { head } from './head.js';
+import { afterStory, head } from './head.js';
 import { lanes } from './lanes.js';
 import { legend } from './legend.js';
 import { faultList, markList } from './lists.js';
@@ -21,6 +21,7 @@ export function drawRun(main: HTMLElement, report: ReportData): void {
   main.append(
     head(view),
     ...top,
+    afterStory(report),
     streamList(report),
     details,
     trace(view),

@@ -103,6 +103,37 @@ export const SERVICE_TEST: readonly Event[] = [
   at(1_000, 'failure', { text: 'toBehaveAsSet: failed\n  not 1', replay: 'npx vitest run a' }),
 ];
 
+/** A frame of the message in question. */
+export function suspect(ms: number, frame: string, fields: Event = {}): Event {
+  const about = { message: 'seq 3 of ORDERS', attempt: 1, isLost: false, isSuspect: true };
+  return at(ms, 'frame', { slot: 'lockstep-service', frame, ...about, ...fields });
+}
+
+export function logLine(ms: number, text: string): Event {
+  return at(ms, 'log', { slot: 'lockstep-service', text });
+}
+
+/** A service books an order, its ack is lost, and it books the order again. */
+export const BOOKED_TWICE: readonly Event[] = [
+  at(0, 'run', { name: 'each order is booked once', driver: 'nats', seed: 1 }),
+  at(0, 'process', { slot: 'n1', what: 'server', state: 'ready' }),
+  at(900, 'process', { slot: 'lockstep-service', what: 'service', state: 'ready' }),
+  suspect(960, 'delivery'),
+  logLine(961, 'booked b'),
+  logLine(962, 'booked <b>c</b>'),
+  suspect(962, 'ack', { isLost: true }),
+  at(963, 'fault', { id: '1', fault: 'kill', slot: 'lockstep-service', state: 'installed' }),
+  logLine(1_900, 'ready'),
+  suspect(2_600, 'delivery', { attempt: 2 }),
+  logLine(2_601, `booked c${' again'.repeat(40)}`),
+  suspect(2_602, 'ack', { attempt: 2 }),
+  logLine(2_603, 'booked d'),
+  at(2_700, 'failure', {
+    text: `failed at killBeforeAck\n  | expected c once${'\nand a long remark'.repeat(30)}`,
+    replay: 'npx vitest run a',
+  }),
+];
+
 function progress(ms: number, slot: string, last: number): Event {
   return at(ms, 'progress', { slot, last, messages: last });
 }

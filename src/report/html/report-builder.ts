@@ -17,6 +17,7 @@ import { OperationBars } from './operations.js';
 import { SkipBatches } from './skip-batches.js';
 import { focusOn, locateStall, Pauses } from './stall.js';
 import { healthLines, streamsTable, untestedIn } from './streams.js';
+import { Story } from './story.js';
 import { Trace } from './trace.js';
 import type {
   FaultBand,
@@ -47,6 +48,7 @@ export class ReportBuilder {
   readonly #skipBatches = new SkipBatches();
   readonly #pauses = new Pauses();
   readonly #trace = new Trace();
+  readonly #story = new Story();
   #run: Json = {};
   #plan: Json = {};
   #end: Json = {};
@@ -121,6 +123,7 @@ export class ReportBuilder {
       marks,
       operations: this.#calls.all(originMs),
       trace: this.#trace.rows().map(shifted),
+      story: this.#story.build(textOf(failed?.['text']).split('\n'), originMs),
       skips: skips.map(shifted),
       skipList: this.#skipBatches.build(originMs),
       gaps,
@@ -169,6 +172,7 @@ export class ReportBuilder {
   #addEvent(kind: string, atMs: number, event: Json): boolean {
     const slot = textOf(event['slot']);
     this.#trace.add(atMs, event);
+    this.#story.add(atMs, event);
     switch (kind) {
       case 'frame':
       case 'log':

@@ -168,6 +168,22 @@ export interface TraceRow {
   readonly omitted: number;
 }
 
+/** A moment in the story of a message. The label of a `log` step is a line of the service. */
+export interface StoryStep {
+  readonly atMs: number;
+  readonly slot: string;
+  readonly kind: 'frame' | 'lost' | 'log' | 'fault';
+  readonly label: string;
+}
+
+/** What happened to the message that the failure of a service test is about. */
+export interface StoryData {
+  readonly message: string;
+  readonly steps: readonly StoryStep[];
+  /** How many later steps are left out. */
+  readonly omitted: number;
+}
+
 export interface ReportData {
   readonly name: string;
   readonly driver: string;
@@ -190,6 +206,7 @@ export interface ReportData {
   readonly marks: readonly Mark[];
   readonly operations: readonly Operations[];
   readonly trace: readonly TraceRow[];
+  readonly story: StoryData | null;
   /** Null unless the verdict is `stalled`. */
   readonly stall: Stall | null;
   readonly focus: Focus | null;

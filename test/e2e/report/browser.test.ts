@@ -11,6 +11,7 @@ import type { BenchResult } from '../../../src/bench/types.js';
 import { renderPage } from '../../../src/report/html/document.js';
 import { findChromium, launchChromium } from '../../support/browser.js';
 import {
+  BOOKED_TWICE,
   FROZEN,
   LOST,
   MID_SKIP,
@@ -107,6 +108,48 @@ describe.skipIf(findChromium() === null)('page: in a browser', () => {
     expect(last.y + last.height).toBeLessThan(size.height);
     await page.waitForFunction('document.documentElement.scrollWidth <= innerWidth');
     expect(await page.locator('.on-skip').textContent()).toBe('2 batches accepted, 1 refused');
+    expect(await brokenRules()).toEqual([]);
+  });
+
+  it.each([
+    { width: 1_280, height: 720, colorScheme: 'light' },
+    { width: 500, height: 720, colorScheme: 'dark' },
+  ] as const)("a message's story is on the first screen at $width px", async (screen) => {
+    const { width, height, colorScheme } = screen;
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    writeFileSync(file, renderPage(reportOf(BOOKED_TWICE)));
+    await page.reload();
+    const lane = page.locator('[data-lane="lockstep-service"]');
+    await page.waitForFunction('document.querySelector(".lanes svg").clientWidth > 320');
+    expect(await lane.locator('.what').allTextContents()).toEqual([
+      'delivered',
+      'logged “booked <b>c</b>”',
+      'ack lost',
+      'killed',
+      'delivered again',
+      expect.stringMatching(/^logged “booked c again.*…”$/),
+      'acknowledged',
+    ]);
+    const boxes = await page.evaluate<Record<'left' | 'right' | 'top' | 'bottom', number>[]>(
+      `[...document.querySelectorAll('[data-lane="lockstep-service"] text')]
+        .map((text) => text.getBoundingClientRect().toJSON())`,
+    );
+    const picture = (await page.locator('.lanes svg').boundingBox())!;
+    for (const box of boxes) {
+      const { left, right, top, bottom } = box;
+      const touched = boxes.filter(
+        (other) =>
+          other.left < right && left < other.right && other.top < bottom && top < other.bottom,
+      );
+      expect(touched).toEqual([box]);
+      expect(right).toBeLessThanOrEqual(picture.x + picture.width);
+      expect(bottom).toBeLessThan(height);
+    }
+    const table = (await page.locator('.trace table').boundingBox())!;
+    expect(table.x + table.width).toBeLessThanOrEqual(width);
+    expect(await page.locator('header pre').textContent()).toMatch(/expected c once$/);
+    expect(await page.locator('.after-story').textContent()).toMatch(/^and a long.*vitest run a$/s);
     expect(await brokenRules()).toEqual([]);
   });
 
