@@ -3,16 +3,22 @@
  * overwrites no file.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { printed, table } from '../../base/text.js';
-import { makeDirectory } from '../../io/directory.js';
+import { makeDirectory, textIn } from '../../io/directory.js';
 import { cannotWrite } from '../../io/output-file.js';
 import { packagePath } from '../../io/package.js';
 import { commandLine } from '../../io/program.js';
 import { findServer } from '../../nats/servers/binary.js';
 import { warn } from '../warn.js';
 import { findPackageManager, type PackageManager } from './package-manager.js';
-import { findDependency, findProject, whyNotInstallable, type Project } from './project.js';
+import {
+  findDependency,
+  findProject,
+  findVitestConfig,
+  whyNotInstallable,
+  type Project,
+} from './project.js';
 import { workflowFor, workflowPath } from './workflow.js';
 
 interface StartFile {
@@ -20,6 +26,8 @@ interface StartFile {
   readonly what: string;
   readonly text: string;
 }
+
+const VITEST_CONFIG = 'vitest.config.mjs';
 
 /** Later versions need Node 22. */
 const PACKAGES = [
@@ -50,6 +58,9 @@ function startFiles(project: Project, manager: PackageManager): StartFile[] {
     },
     copy('lockstep-service.mjs', 'a small service, to replace with yours'),
     copy('lockstep-service.test.ts', 'its test under faults, on real servers'),
+    ...(findVitestConfig(project) === null
+      ? [copy(VITEST_CONFIG, 'runs that test again when the service changes')]
+      : []),
     { path: '.lockstep/.gitignore', what: 'keeps reports out of git', text: '*\n!/.gitignore\n' },
   ];
 }
@@ -79,5 +90,17 @@ function nextSteps(project: Project, { add, exec }: PackageManager): string[][] 
     ...(missing.length === 0 ? [] : [['add packages:', `${add} ${missing.join(' ')}`]]),
     ...(findServer(process.env) === null ? [['get a server:', `${lockstep} nats install`]] : []),
     ['test it:', `${exec} vitest run lockstep.test.ts lockstep-service.test.ts`],
+    ...watchStep(project),
+  ];
+}
+
+/** The option of the sample configuration in one line, for a project whose own lacks it. */
+function watchStep(project: Project): string[][] {
+  const config = findVitestConfig(project);
+  if (config === null || textIn(config).includes('watchTriggerPatterns')) return [];
+  const [option] = /watchTriggerPatterns.*\]/s.exec(template(VITEST_CONFIG))!;
+  return [
+    ['watch it:', `add this to \`test\` in ${relative(project.dir, config)}`],
+    ['', option.replace(/,?\n */g, '')],
   ];
 }

@@ -24,6 +24,11 @@ export const LOCK_FILES = [
   ['package-lock.json', 'npm'],
 ] as const;
 
+/** In the order in which vitest looks for them. */
+const VITEST_CONFIGS = ['vitest', 'vite'].flatMap((tool) =>
+  ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((ending) => `${tool}.config.${ending}`),
+);
+
 export function findProject(dir: string): Project {
   const above = foldersUpFrom(dir);
   const repository = above.find((folder) => existsSync(join(folder, '.git')));
@@ -35,6 +40,14 @@ export function findProject(dir: string): Project {
 
 function foldersUpFrom(dir: string): string[] {
   return dirname(dir) === dir ? [dir] : [dir, ...foldersUpFrom(dirname(dir))];
+}
+
+/** The file that configures vitest for the package. A new one beside the tests would hide it. */
+export function findVitestConfig({ dir }: Project): string | null {
+  const paths = foldersUpFrom(dir).flatMap((folder) =>
+    VITEST_CONFIGS.map((name) => join(folder, name)),
+  );
+  return paths.find((path) => existsSync(path)) ?? null;
 }
 
 function isWorkspace(folder: string): boolean {

@@ -178,6 +178,19 @@ describe('cli: init', () => {
     expect(await init()).toMatch(warning);
   });
 
+  it.each(['vitest.config.js', 'vite.config.ts'])(
+    'hides no %s above the package, and prints the line for watch mode',
+    async (config) => {
+      rmSync(join(dir, 'vitest.config.js'));
+      writeFileSync(join(dir, config), 'export default {};');
+      dependOn('*', 'shop');
+      const printed = await init('shop');
+      expect(printed).toContain(`add this to \`test\` in ../${config}\n`);
+      expect(printed).toMatch(/^ +watchTriggerPatterns: \[\{ pattern: .*\.test\.ts' \}\]$/m);
+      expect(existsSync(join(dir, 'shop/vitest.config.mjs'))).toBe(false);
+    },
+  );
+
   it('overwrites nothing', async () => {
     writeFileSync(join(dir, 'lockstep.yaml'), 'mine');
     symlinkSync('nowhere', join(dir, 'lockstep.test.ts'));
