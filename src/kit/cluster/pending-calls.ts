@@ -58,8 +58,9 @@ function callFrames(what: string): string {
   return frames.filter((frame) => !frame.includes(OWN)).join('\n');
 }
 
+/** A frame is indented by four spaces. A line of a message, such as `  at 5 ms: …`, is not. */
 export function framesOf({ stack = '' }: { readonly stack?: string }): string {
-  const from = stack.search(/^ +at /m);
+  const from = stack.search(/^ {4}at /m);
   return from < 0 ? '' : stack.slice(from);
 }
 

@@ -7,6 +7,7 @@ import { inOneLine } from '../../base/one-line.js';
 import { timestamp } from './clock.js';
 
 const SHOWN_MAX = 400;
+const SHOWN_LINES_MAX = 10;
 /** Lines of a crash that hide its message: stack frames, and the version that Node adds. */
 const FRAME = /^\s+at |^Node\.js v\d/;
 
@@ -141,11 +142,16 @@ function isIn(pattern: string | RegExp, text: string, isCut: boolean): boolean {
   return own.test(text);
 }
 
-/** The end of a log in one line, for errors. */
+/** The end of a log, for errors. Of several lines each begins with a bar, not with the service's text. */
 export function logTail(log: string): string {
-  const lines = log.split('\n').map((line) => line.trimEnd());
-  const text = lines.filter((line) => line !== '' && !FRAME.test(line)).join(' | ');
-  if (text === '') return 'it logged nothing';
-  const end = text.length > SHOWN_MAX ? `…${text.slice(-SHOWN_MAX)}` : text;
-  return `its log ends with: ${inOneLine(end)}`;
+  const lines = log
+    .split('\n')
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== '' && !FRAME.test(line))
+    .slice(-SHOWN_LINES_MAX)
+    .map((line) => (line.length > SHOWN_MAX ? `…${line.slice(-SHOWN_MAX)}` : line))
+    .map((line) => inOneLine(line.replaceAll('\t', '  ')));
+  if (lines.length === 0) return 'it logged nothing';
+  if (lines.length === 1) return `its log ends with: ${lines[0]!}`;
+  return ['its log ends with:', ...lines].join('\n  | ');
 }

@@ -17,10 +17,9 @@ export function nextErrorOf(task: Task): () => TestError | undefined {
 /** Adds lines to an error, except those on a topic that its message already covers. */
 export function addLines(error: TestError, lines: readonly string[]): void {
   const { message } = error;
-  const said = message.split('\n');
   const isSaid = (line: string): boolean => {
     const [topic = line] = /^(on \w+, seed \d+|\w+: )/.exec(line) ?? [];
-    return said.some((other) => other.startsWith(topic));
+    return `\n${message}`.includes(`\n${topic}`);
   };
   error.message = [message, ...lines.filter((line) => !isSaid(line))].join('\n');
   // Some reporters show the message, others the stack. The stack of a timeout starts with another

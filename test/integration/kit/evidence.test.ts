@@ -145,6 +145,13 @@ describe('vitest: evidence', () => {
     }
   });
 
+  it('a remark of several lines is not added to an error that has it', () => {
+    const message = 'shop ended with code 1; its log ends with:\n  | ready\n  | no database';
+    const error = { message };
+    addLines(error, [message]);
+    expect(error).toEqual({ message });
+  });
+
   it('lines go with the first error that is new, for every reporter', () => {
     const errors = [{ message: 'of an earlier try' }];
     const task = { result: { errors } } as unknown as TestContext['task'];

@@ -1,6 +1,7 @@
 /** The result of a search. */
 import type { Evidence } from '../../../base/decision.js';
 import type { ServerSummary } from '../../../base/server-summary.js';
+import { framesOf } from '../../cluster/pending-calls.js';
 import type { FaultPoint, ServiceFault } from './fault-point.js';
 
 /** One run of the test's function. */
@@ -70,14 +71,37 @@ export interface SearchReport {
 export class SearchError extends Error {
   override readonly name = 'SearchError';
   readonly #report: SearchReport;
+  readonly #quotesCause: boolean;
 
   /** @internal */
   constructor(report: SearchReport, cause: unknown) {
     super(report.lines.join('\n'), cause === undefined ? {} : { cause });
     this.#report = report;
+    this.#quotesCause = isQuotedIn(this.message, cause);
+    // A test runner shows the line of the test only for the outermost error.
+    const frames = cause instanceof Error ? framesOf(cause) : '';
+    if (frames !== '') this.stack = `${this.name}: ${this.message}\n${frames}`;
   }
 
   get report(): SearchReport {
     return this.#report;
   }
+
+  /**
+   * What vitest prints. It would fill in a missing `cause`, so `false` stands for one that only
+   * repeats the message.
+   *
+   * @hidden
+   */
+  toJSON(): object {
+    const { name, message, stack, cause } = this;
+    return { name, message, stack, cause: this.#quotesCause ? false : cause };
+  }
+}
+
+/** Whether the text says all that the error does. A comparison has a diff to add. */
+function isQuotedIn(text: string, error: unknown): boolean {
+  if (!(error instanceof Error) || error.cause !== undefined) return false;
+  if ('actual' in error && error.actual !== undefined) return false;
+  return error.message.split('\n').every((line) => text.includes(line));
 }

@@ -225,7 +225,7 @@ describe('nats: on one server', () => {
       writeFileSync(join(nats.dir, 'end'), '');
       await expect(waiting).rejects.toMatchObject({
         code: 'workerExited',
-        message: 'worker ended with code 1; its log ends with: ready | no database',
+        message: 'worker ended with code 1; its log ends with:\n  | ready\n  | no database',
       });
     });
   }
@@ -236,7 +236,7 @@ describe('nats: on one server', () => {
     writeFileSync(join(nats.dir, 'end'), '');
     await worker.logged(/(no database[^]*){3}/);
     await expect(nats.request('greet', '', { within: '10ms' })).rejects.toThrow(
-      /worker ended by itself and was restarted \d+ times. It last ended with code 1; .*no database$/,
+      /worker ended by itself and was restarted \d+ times. It last ended with code 1; .*no database$/s,
     );
   });
 

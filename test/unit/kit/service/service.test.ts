@@ -121,16 +121,23 @@ describe('service: loss', () => {
 describe('service: the end of its log', () => {
   it.each([
     ['', 'it logged nothing'],
-    ['a\n\nb  \n', 'its log ends with: a | b'],
+    ['a\n\nb  \n', 'its log ends with:\n  | a\n  | b'],
+    ['only\n', 'its log ends with: only'],
+    ['::error::a\n\tb\rc', 'its log ends with:\n  | ::error::a\n  |   b\\u{d}c'],
     [
       'x.js:1\nthrow it;\n^\n\nError: no shelf\n    at x.js:1:7\n    at run\n\nNode.js v20.20.2\n',
-      'its log ends with: x.js:1 | throw it; | ^ | Error: no shelf',
+      'its log ends with:\n  | x.js:1\n  | throw it;\n  | ^\n  | Error: no shelf',
     ],
   ])('%j', (log, text) => {
     expect(logTail(log)).toBe(text);
   });
 
-  it('a long one is cut at its beginning', () => {
+  it('of many lines the last ten are kept', () => {
+    const lines = Array.from({ length: 50 }, (_, at) => `line ${at}`);
+    expect(logTail(lines.join('\n')).split('\n  | ').slice(1)).toEqual(lines.slice(-10));
+  });
+
+  it('a long line is cut at its beginning', () => {
     const text = logTail(`${'a'.repeat(1_000)} no shelf`);
     expect(text).toMatch(/^its log ends with: …a+ no shelf$/);
     expect(text.length).toBeLessThan(450);
