@@ -32,6 +32,7 @@ const VARIABLES = {
   CHECK_DETERMINISM: { flag: '--check-determinism', read: switchIn },
   NATS_SERVER: { flag: null, read: (_name, text) => text },
   REQUIRE_NATS: { flag: null, read: switchIn },
+  DEBUG: { flag: null, read: switchIn },
   DOWNLOAD_URL: { flag: '--download-url', read: (_name, text) => text },
 } satisfies Readonly<Record<string, Variable<unknown>>>;
 
@@ -67,6 +68,11 @@ export function variable<N extends Name>(
   const text = environment[PREFIX + name];
   if (text === undefined || text === '') return undefined;
   return VARIABLES[name].read(PREFIX + name, text) as ReturnType<(typeof VARIABLES)[N]['read']>;
+}
+
+/** Whether service tests show the logs of their services, and wait without a limit. Errors: usage. */
+export function isDebugging(): boolean {
+  return variable(process.env, 'DEBUG') ?? false;
 }
 
 /** The variable for a flag such as `--seed`, without its prefix. */

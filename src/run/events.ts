@@ -98,7 +98,7 @@ export type RunEventBody =
       readonly isWrong: boolean;
       readonly excludesWrong: boolean;
     }
-  /** A frame of the NATS protocol passed the proxy of a service, or was lost there. */
+  /** A frame of NATS, an HTTP message or an exchange with a dependency passed a proxy of a service, or was lost there. */
   | {
       readonly kind: 'frame';
       readonly slot: string;
@@ -108,6 +108,9 @@ export type RunEventBody =
       readonly isLost: boolean;
       readonly isSuspect: boolean;
       readonly isEarly?: boolean;
+      /** Of an exchange: the dependency, and its place among the exchanges of the message. */
+      readonly dependency?: string;
+      readonly exchange?: number;
     }
   /** A service wrote a line. */
   | { readonly kind: 'log'; readonly slot: string; readonly text: string }

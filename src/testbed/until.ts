@@ -23,7 +23,7 @@ export type Look<T> = { readonly value: T } | { readonly seen: string };
 
 export const MET: Look<void> = { value: undefined };
 
-interface Pace {
+export interface Pace {
   readonly everyMs?: number;
   /** A total that grows while the time of the wait does not run. */
   readonly pausedMs?: (() => number) | undefined;

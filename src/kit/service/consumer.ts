@@ -6,7 +6,7 @@ import { parseCount } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import { leaderIn } from '../../nats/jetstream/descriptions.js';
 import { filtersOf, type ListedConsumer } from '../../testbed/client.js';
-import { MET, seenInError, until, type Look, type Within } from '../../testbed/until.js';
+import { MET, seenInError, type Look, type Within } from '../../testbed/until.js';
 import { auditConsumer, countAcked } from './acknowledgements.js';
 import type { TestParts } from './test-parts.js';
 
@@ -109,7 +109,8 @@ export class Consumer {
   /** @internal */
   async lookDrained(listed: ListedConsumer, { unacknowledged }: DrainOptions): Promise<Look<void>> {
     const state = await this.#stateOf(listed);
-    if (state.waiting > 0 || state.pending > 0) return { seen: textOf(state) };
+    if (state.waiting > 0 || state.pending > 0)
+      return { seen: textOf(state) + readersText(listed.info) };
     // A new leader of the consumer may not have all messages yet. The stream's leader has.
     const next = await this.#undelivered(listed.info);
     if (next !== null) return { seen: `${textOf(state)}, though seq ${next} was not delivered` };
@@ -177,8 +178,18 @@ export class Consumer {
   }
 
   #until<T>(what: string, options: Within, look: () => Promise<Look<T>>): Promise<T> {
-    return until(`${this.#title} ${what}`, options, () => look().catch(seenInError));
+    return this.#parts.patience.until(`${this.#title} ${what}`, options, () =>
+      look().catch(seenInError),
+    );
   }
+}
+
+/** Tells a client that is slow to ask again from a server that does not deliver. */
+function readersText(info: Json): string {
+  if (objectOf(info['config'])['deliver_subject'] !== undefined)
+    return info['push_bound'] === true ? '' : ', and no client is subscribed';
+  const pulls = numberOf(info['num_waiting']);
+  return `, and ${pulls === 0 ? 'no pull request' : counted(pulls, 'pull request')} waiting`;
 }
 
 function textOf({ waiting, pending, acked, leader }: ConsumerState): string {

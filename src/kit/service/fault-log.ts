@@ -36,7 +36,7 @@ interface Stored {
 
 const NO_FLOORS: Floors = new Map();
 /** Faults that last until they are healed, at the latest when the test ends. */
-const LASTING: ReadonlySet<string> = new Set(['freeze', 'cut', 'delay', 'loss']);
+const LASTING: ReadonlySet<string> = new Set(['freeze', 'cut', 'delay', 'loss', 'outage']);
 
 export class FaultLog {
   /** When the test began, in milliseconds since 1970. */

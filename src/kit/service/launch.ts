@@ -17,6 +17,8 @@ export interface RunPlace {
   readonly cwd: string | undefined;
   /** The path of the log. */
   readonly log: string;
+  /** Applied to each word of a command. */
+  readonly rewrite: (text: string) => string;
 }
 
 /** With this trap the shell outlives SIGTERM until its command ends, and passes on the exit code. */
@@ -24,13 +26,18 @@ const WAIT_ON_SIGTERM = `trap 'exit $?' TERM; `;
 
 /** Errors: usage. */
 export function run(program: Command | ServiceFunction, place: RunPlace): Running {
-  const { urls, env, cwd, log } = place;
+  const { urls, env, cwd, log, rewrite } = place;
   if (isCommand(program)) {
     const [file, ...args] =
       typeof program === 'string' ? ['/bin/sh', '-c', WAIT_ON_SIGTERM + program] : program;
     if (file === undefined || program === '') throw refusal('service', program, 'a command');
     const folder = cwd === undefined ? {} : { cwd };
-    return new OwnedProcess(file, args, log, { env, withChildren: true, ...folder });
+    return new OwnedProcess(
+      file,
+      args.map((word) => rewrite(String(word))),
+      log,
+      { env, withChildren: true, ...folder },
+    );
   }
   const module = moduleOf(program);
   if (cwd !== undefined) throw ruleError('service: cwd', 'a thread has none: use a command');

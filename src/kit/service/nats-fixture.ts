@@ -8,7 +8,7 @@ import { getOrInsert } from '../../base/collections.js';
 import { LockstepError, ruleError } from '../../base/errors.js';
 import type { Redactor } from '../../base/redactor.js';
 import type { ServerSummary } from '../../base/server-summary.js';
-import { disposeAll } from '../../io/closing.js';
+import { closingOnError, disposeAll } from '../../io/closing.js';
 import { refusal } from '../../io/usage-errors.js';
 import type { Settings } from '../../nats/connect/settings.js';
 import { isStreamName } from '../../nats/connect/subjects.js';
@@ -18,10 +18,14 @@ import { TestbedClient } from '../../testbed/client.js';
 import type { Testbed } from '../../testbed/testbed.js';
 import { Waits } from '../cluster/pending-calls.js';
 import { keysOf, objectsOf } from './buckets.js';
+import { timestamp } from './clock.js';
 import type { Consumer } from './consumer.js';
 import { FaultLog } from './fault-log.js';
 import { HealTimers, type Lasting } from './healings.js';
 import { nameOf } from './launch.js';
+import type { FrontDoor } from './outside/front-door.js';
+import { Outside, type DependencyOptions } from './outside/outside.js';
+import { Patience } from './patience.js';
 import type { Command, ServiceFunction } from './program.js';
 import type { User } from './proxy/admission.js';
 import { ClientObserver } from './proxy/client-observer.js';
@@ -31,6 +35,7 @@ import { sendRequest, type Reply, type RequestOptions } from './request.js';
 import { checkArmOptions, checkPoint } from './search/arguments.js';
 import { ArmedFault, type Expected } from './search/armed-fault.js';
 import type { ArmOptions, FaultPoint } from './search/fault-point.js';
+import { Pacer } from './search/pacer.js';
 import type { ServerFaultText } from './server-fault-text.js';
 import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
 import { checkService, roleOf, type ServiceOptions } from './service-options.js';
@@ -58,6 +63,8 @@ export interface Place {
   readonly settings: Settings;
   /** Knows the credentials of the servers. */
   readonly redactor: Redactor;
+  /** Tells apart the trials of a search that run at the same time. */
+  readonly index: number;
   /** No test that begins later may use these servers. */
   readonly retire: () => void;
   /** Called when the test is over. */
@@ -77,6 +84,8 @@ export class NatsFixture implements AsyncDisposable {
   readonly parts: TestParts;
   /** @internal */
   readonly services: Service[] = [];
+  /** @internal */
+  readonly outside: Outside;
   readonly #place: Place;
   /** For clients in the test's own process. */
   readonly #proxies: ClientProxies;
@@ -91,6 +100,7 @@ export class NatsFixture implements AsyncDisposable {
   /** Holds the logs of the services, and `dir`; null: not created yet. */
   #folder: string | null = null;
   #armed: ArmedFault | null = null;
+  #pacer: Pacer | null = null;
   /** Calls of `request` that are not over. */
   #requesting = 0;
 
@@ -106,19 +116,24 @@ export class NatsFixture implements AsyncDisposable {
       faults: new FaultLog(),
       healings: new HealTimers(),
       waits: new Waits(),
+      patience: new Patience(this.#over.signal),
       signal: this.#over.signal,
       beforeSend: async (position) => {
         if (this.services.length === 0) return;
+        await this.#pacer?.nextTurn();
         traffic.sentByTest++;
         if (position === 'single') traffic.sentSingly++;
         await this.#armed?.beforeSend(position);
       },
       // NATS clients give up a publish after 5 s by default, and some services after 30 s.
       requestTimeout: () => (this.#armed?.needsPatience === true ? '32s' : '1s'),
+      // With its defaults, the Java client needs up to 90 s to pull again.
+      defaultWithin: () => (this.#armed?.isOutage === true ? '2m' : '60s'),
       faultMs: () => this.#armed?.lengthMs ?? 0,
       isUnderFault: () => this.#armed?.isReached === true,
     };
     this.parts.waits.tell();
+    this.outside = new Outside(this.parts);
     this.#servers = new ServerFaults(place, this.account, this.parts);
     this.#serverLogs = cluster.servers.map(({ name, logFile: path }) => {
       return { name, path, from: statSync(path).size };
@@ -152,6 +167,34 @@ export class NatsFixture implements AsyncDisposable {
     const dir = this.#pathOf('data');
     mkdirSync(dir, { recursive: true });
     return dir;
+  }
+
+  /**
+   * From 0 to below the `concurrency` of a search. Trials that run at the same time have different
+   * ones, so each can use a database of its own. Outside a search it is 0.
+   */
+  get index(): number {
+    return this.#place.index;
+  }
+
+  /**
+   * Puts a database or any other TCP server behind lockstep, so that a search can make it fail. Returns
+   * the address for the `env` or the command of a service.
+   *
+   * Errors: usage, also if nothing listens there.
+   *
+   * @param address  a URL, or `host:port`
+   */
+  dependency(address: string | URL, options: DependencyOptions = {}): Promise<string> {
+    return this.parts.waits.add('dependency', this.outside.addDependency(address, options));
+  }
+
+  /**
+   * Finds a free port for the HTTP server of a service. Requests through the result are repeated
+   * during a fault, and a search injects faults at them and at their responses.
+   */
+  http(): Promise<FrontDoor> {
+    return this.parts.waits.add('http', this.outside.addFrontDoor());
   }
 
   /**
@@ -205,11 +248,14 @@ export class NatsFixture implements AsyncDisposable {
     const group = getOrInsert(this.#groups, roleOf(program, options), () => name);
     const logFile = this.#pathOf(`${name}.log`);
     const proxies = await ClientProxies.open(this.#place, new ClientObserver(parts.traffic, name));
-    const service = new Service(program, options, { name, group, proxies, logFile, parts });
+    const wiring = await closingOnError(proxies, () => this.outside.wire(name, proxies.observer));
+    const service = new Service(program, options, { name, group, proxies, wiring, logFile, parts });
     this.services.push(service);
     // The test ended in the meantime, so nothing else closes it.
     if (parts.signal.aborted) await service[Symbol.asyncDispose]();
     await service.start();
+    parts.traffic.readyMs.set(name, timestamp());
+    await this.#armed?.onReady(service);
     return service;
   }
 
@@ -258,11 +304,23 @@ export class NatsFixture implements AsyncDisposable {
     const target = {
       parts: this.parts,
       services: this.services,
+      dependencies: this.outside.dependencies,
       servers: this.#servers,
       stream: (name: string) => this.#stream(name),
       sending: () => this.#sending,
     };
-    return (this.#armed = new ArmedFault(point, options, target, expected));
+    const armed = new ArmedFault(point, options, target, expected);
+    if (armed.needsPacing) this.pace();
+    return (this.#armed = armed);
+  }
+
+  /**
+   * Until a fault is injected, the services get the test's messages one at a time.
+   *
+   * @internal
+   */
+  pace(): void {
+    this.#pacer = new Pacer(this);
   }
 
   /**
@@ -400,7 +458,7 @@ export class NatsFixture implements AsyncDisposable {
       isClean = true;
     } finally {
       if (!isClean) this.#place.retire();
-      await disposeAll([this.#proxies, client]);
+      await disposeAll([this.outside, this.#proxies, client]);
       await this.#place.release();
       if (this.#folder !== null) rmSync(this.#folder, { recursive: true, force: true });
     }
@@ -427,9 +485,8 @@ export class NatsFixture implements AsyncDisposable {
   }
 
   get #sending(): number {
-    return (
-      this.#requesting + [...this.#streams.values()].filter((each) => each.isPublishing).length
-    );
+    const publishing = [...this.#streams.values()].filter((each) => each.isPublishing);
+    return this.#requesting + this.outside.fetching + publishing.length;
   }
 }
 

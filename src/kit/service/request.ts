@@ -4,8 +4,9 @@ import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys } from '../../io/usage-errors.js';
 import { headersOf } from '../../nats/jetstream/publish.js';
 import { failureOf, hasNoResponders } from '../../nats/jetstream/requests.js';
-import { seenInError, until, type Look, type Within } from '../../testbed/until.js';
+import { seenInError, type Look, type Within } from '../../testbed/until.js';
 import { byName, bytesOf, checkSubject } from './messages.js';
+import { unlessDebugging } from './patience.js';
 import type { TestParts } from './test-parts.js';
 
 /** The options of a request to a service. */
@@ -32,15 +33,16 @@ export interface Reply {
 
 /** @internal */
 export async function sendRequest(
-  { client, traffic, beforeSend, requestTimeout, faultMs, waits }: TestParts,
+  parts: TestParts,
   { subject, body }: { readonly subject: string; readonly body: unknown },
   options: RequestOptions,
 ): Promise<Reply> {
+  const { client, traffic, beforeSend, requestTimeout, faultMs, waits, patience } = parts;
   checkKeys('request', options, ['within', 'headers', 'timeout', 'retry']);
   checkSubject('request: subject', subject);
-  const { within = '60s', headers, timeout = requestTimeout(), retry = true } = options;
+  const { headers, timeout = requestTimeout(), retry = true } = options;
   const attempt = {
-    timeout: parsePositiveDuration('request: timeout', timeout),
+    timeout: parsePositiveDuration('request: timeout', unlessDebugging(timeout)),
     ...(headers && { headers: headersOf(Object.entries(headers)) }),
   };
   const payload = bytesOf(body);
@@ -59,9 +61,12 @@ export async function sendRequest(
       }
     });
   await waits.guard(beforeSend('single'));
+  const { within = parts.defaultWithin() } = options;
   const pausedMs = options.within === undefined ? faultMs : undefined;
   const reply = await waits.guard(
-    until(`a reply on ${subject}`, { within }, () => look().catch(seenInError), { pausedMs }),
+    patience.until(`a reply on ${subject}`, { within }, () => look().catch(seenInError), {
+      pausedMs,
+    }),
   );
   if (reply !== null) return reply;
   throw new LockstepError('timeout', `the request on ${subject} got no reply within ${timeout}`);

@@ -5,7 +5,7 @@ import { checkKeys, refusal } from '../../io/usage-errors.js';
 import type { Within } from '../../testbed/until.js';
 import type { Command, ServiceFunction } from './program.js';
 
-type Variables = Readonly<Record<string, string | undefined>>;
+type Variables = Readonly<Record<string, string | number | undefined>>;
 
 /** The options of `nats.service()`. */
 export interface ServiceOptions extends Within {
@@ -24,7 +24,7 @@ export interface ServiceOptions extends Within {
   readonly cwd?: string;
   /**
    * When the service is ready: its log contains this text, or the function returns true. Default:
-   * once it is connected to a server.
+   * once it is connected to a server, and listens on its port from `nats.http()`.
    */
   readonly ready?: string | RegExp | (() => boolean | Promise<boolean>);
   /**
@@ -54,15 +54,19 @@ export function checkService(options: ServiceOptions): void {
   if (typeof supervised !== 'boolean')
     throw refusal('service: supervised', supervised, 'true or false');
   if (stopWithin !== undefined) parsePositiveDuration('service: stopWithin', stopWithin);
-  if (name !== undefined && !NAME.test(name)) {
-    throw refusal('service: name', name, 'a name of letters, digits, spaces, dots and dashes');
-  }
+  checkName('service: name', name);
   if (cwd !== undefined && !existsSync(cwd)) {
     throw refusal('service: cwd', cwd, 'an existing folder');
   }
   const isReady =
     ready instanceof RegExp || ['undefined', 'string', 'function'].includes(typeof ready);
   if (!isReady) throw refusal('service: ready', ready, 'a text of the log, or a function');
+}
+
+/** Errors: usage. */
+export function checkName(where: string, name: string | undefined): void {
+  if (name !== undefined && !NAME.test(name))
+    throw refusal(where, name, 'a name of letters, digits, spaces, dots and dashes');
 }
 
 /** Equal for the instances of one service. One program may play several roles. */

@@ -11,9 +11,13 @@ import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { poll } from '../../io/waits.js';
 import { Holds } from '../../nats/servers/holds.js';
 import type { Way } from '../../nats/servers/route-proxy.js';
-import { MET, until, type Look, type Within } from '../../testbed/until.js';
+import { MET, type Look, type Within } from '../../testbed/until.js';
+import { isDebugging } from '../environment.js';
 import type { Lasting } from './healings.js';
 import { run, type Running } from './launch.js';
+import { LogEcho } from './log-echo.js';
+import type { Wiring } from './outside/outside.js';
+import { unlessDebugging } from './patience.js';
 import type { Command, ServiceFunction } from './program.js';
 import type { ClientProxies } from './proxy/client-proxies.js';
 import { loseAtRandom } from './proxy/packet-loss.js';
@@ -58,6 +62,7 @@ export interface ServicePlace {
   /** The name of the first instance of this service. */
   readonly group: string;
   readonly proxies: ClientProxies;
+  readonly wiring: Wiring;
   readonly logFile: string;
   readonly parts: TestParts;
 }
@@ -91,6 +96,8 @@ export class Service implements AsyncDisposable {
   readonly #program: Command | ServiceFunction;
   readonly #options: ServiceOptions;
   readonly #parts: TestParts;
+  readonly #wiring: Wiring;
+  readonly #echo: LogEcho | null;
   readonly #freezes = new Holds(() => {
     this.#current?.thaw();
     this.#parts.healings.endFreezes(this);
@@ -121,6 +128,10 @@ export class Service implements AsyncDisposable {
     this.#program = program;
     this.#options = options;
     this.#parts = place.parts;
+    this.#wiring = place.wiring;
+    this.#echo = isDebugging()
+      ? new LogEcho(this.name, place.logFile, place.parts.traffic.redactor)
+      : null;
     this.#parts.traffic.logs.set(this.name, this.output);
     this.#parts.waits.dependOn({ check: () => this.#checkAlive(), remark: () => this.#restarts });
   }
@@ -143,7 +154,9 @@ export class Service implements AsyncDisposable {
   ready(options: Within = {}): Promise<void> {
     const { within } = this.#options;
     const given = within === undefined ? options : { within, ...options };
-    const wait = until(`${this.name} to be ready`, given, () => this.#lookReady());
+    const wait = this.#parts.patience.until(`${this.name} to be ready`, given, () =>
+      this.#lookReady(),
+    );
     return this.#parts.waits.add('ready', wait);
   }
 
@@ -154,7 +167,7 @@ export class Service implements AsyncDisposable {
     }
     const what = typeof text === 'string' ? `"${plain(text)}"` : String(text);
     const searches = new Map<number, () => boolean>();
-    const wait = until(`${this.name} to log ${what}`, options, () => {
+    const wait = this.#parts.patience.until(`${this.name} to log ${what}`, options, () => {
       const from = this.#startOffset;
       if (getOrInsert(searches, from, () => this.output.search(text, from))()) return MET;
       this.#checkUp();
@@ -254,7 +267,7 @@ export class Service implements AsyncDisposable {
   async disconnect(): Promise<void> {
     if (this.server() === null) {
       await this.#untilProxied('disconnect');
-      await until(`${this.name} to have a connection`, {}, () => {
+      await this.#parts.patience.until(`${this.name} to have a connection`, {}, () => {
         this.#checkUp();
         return this.server() === null ? { seen: this.#tail } : MET;
       });
@@ -338,9 +351,10 @@ export class Service implements AsyncDisposable {
       if ('seen' in look) return look;
     }
     const { hasConnected, process: running } = this.proxies.observer;
-    const { awaited, mayRetryUnseen } = running;
+    const { awaited, mayRetryUnseen, mayRetryDependency } = running;
     if (hasConnected && this.server() === null) return { seen: `not connected, ${this.#tail}` };
     if (mayRetryUnseen) return { seen: 'it has just reconnected, and may retry what was lost' };
+    if (mayRetryDependency) return { seen: 'a dependency has just failed it, and it may retry' };
     return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
   }
 
@@ -349,17 +363,25 @@ export class Service implements AsyncDisposable {
     clearTimeout(this.#restart);
     await this.#current?.end('SIGKILL');
     this.output[Symbol.dispose]();
+    this.#echo?.[Symbol.dispose]();
     await this.proxies[Symbol.asyncDispose]();
   }
 
   #launch(): void {
     const { cwd, ready = () => this.server() !== null } = this.#options;
     const { urls, observer } = this.proxies;
+    const { rewrite } = this.#wiring;
     clearTimeout(this.#restart);
     observer.onRestart();
     this.#isReady =
       typeof ready === 'function' ? ready : this.output.search(ready, this.output.size);
-    const running = run(this.#program, { cwd, urls, log: this.logFile, env: this.#env(urls) });
+    const running = run(this.#program, {
+      cwd,
+      urls,
+      log: this.logFile,
+      env: this.#env(urls),
+      rewrite,
+    });
     this.#current = running;
     this.#state = 'up';
     this.#isReported = false;
@@ -406,7 +428,10 @@ export class Service implements AsyncDisposable {
     const { within: limit = this.#options.stopWithin, unclean } = options;
     const within = limit ?? STOP_WITHIN;
     this.#recordFault('stop');
-    const shutdown = await running.end('SIGTERM', parsePositiveDuration('within', within));
+    const shutdown = await running.end(
+      'SIGTERM',
+      parsePositiveDuration('within', unlessDebugging(within)),
+    );
     const isKilled = shutdown === 'killed';
     if (isKilled) this.#recordFault('kill', ` (still running ${within} after SIGTERM)`);
     const isWrong = isKilled ? limit !== undefined : shutdown === 'failed';
@@ -468,6 +493,8 @@ export class Service implements AsyncDisposable {
       const state = server === null ? `not connected to a server${hint}` : `connected to ${server}`;
       return { seen: `${state}, ${this.#tail}` };
     }
+    const port = this.#options.ready === undefined ? await this.#wiring.closedPort() : null;
+    if (port !== null) return { seen: `it does not listen on port ${port}, ${this.#tail}` };
     if (!this.#wasReady) {
       current.survey();
       this.#recordState('ready');
@@ -512,7 +539,12 @@ export class Service implements AsyncDisposable {
     const outer = Object.entries(process.env).filter(
       ([name]) => !/^(VITEST|NODE_TEST_)/.test(name),
     );
-    const own = typeof env === 'function' ? env(urls) : env;
+    const own = Object.fromEntries(
+      Object.entries(typeof env === 'function' ? env(urls) : env).map(([name, value]) => [
+        name,
+        value === undefined ? value : this.#wiring.rewrite(String(value)),
+      ]),
+    );
     const given = Object.values(own).join(' ');
     const ports = urls.filter((url) => new RegExp(`\\b${new URL(url).port}\\b`).test(given));
     this.#knowsAllServers = ports.length !== 1;

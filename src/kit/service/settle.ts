@@ -6,7 +6,7 @@ import { plain } from '../../base/one-line.js';
 import { parsePositiveDuration } from '../../base/units.js';
 import { checkKeys, checkTexts } from '../../io/usage-errors.js';
 import { isDurable, listConsumers, type ListedConsumer } from '../../testbed/client.js';
-import { MET, seenInError, until, type Look } from '../../testbed/until.js';
+import { MET, seenInError, type Look } from '../../testbed/until.js';
 import { lookAtAbandoned } from './abandoned.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { feedsCopy, lookAtCopies } from './copies.js';
@@ -16,7 +16,7 @@ import type { TestParts } from './test-parts.js';
 
 /** The options of `nats.settled()`. */
 export interface SettleOptions extends DrainOptions {
-  /** How long to wait before failing. Default: 60s, not counting the time of an armed fault. */
+  /** How long to wait before failing. Default: 60s, or 2m after an armed outage, not counting the time of the fault. */
   readonly within?: string;
   /**
    * How long the services must have sent and received nothing. Choose more than the longest pause
@@ -47,7 +47,7 @@ const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 /** @internal */
 export async function settle(test: Settling, options: SettleOptions): Promise<void> {
   checkKeys('settled', options, ['within', 'quiet', 'ignore', 'heartbeats', 'unacknowledged']);
-  const { within = '60s', quiet = '300ms', ignore = [], heartbeats = [], unacknowledged } = options;
+  const { quiet = '300ms', ignore = [], heartbeats = [], unacknowledged } = options;
   checkWord('settled: unacknowledged', unacknowledged, 'allowed');
   checkTexts('settled: ignore', ignore, 'the name of a consumer');
   checkTexts('settled: heartbeats', heartbeats, "a subject such as 'status.>'", PATTERN);
@@ -76,8 +76,10 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     const found = await lookAtConsumers(test, options).catch(seenInError);
     return beats.lastWork() === activity && test.busyWith() === null ? found : active;
   };
-  const pausedMs = options.within === undefined ? test.parts.faultMs : undefined;
-  await until('everything to settle', { within }, look, { everyMs: LOOK_EVERY_MS, pausedMs });
+  const { within } = options;
+  const { patience, faultMs, defaultWithin } = test.parts;
+  const pace = { everyMs: LOOK_EVERY_MS, pausedMs: within === undefined ? faultMs : undefined };
+  await patience.until('everything to settle', { within: within ?? defaultWithin() }, look, pace);
 }
 
 async function unreadyService(services: readonly Service[]): Promise<string | null> {

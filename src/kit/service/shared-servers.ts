@@ -60,6 +60,7 @@ const ANSWER_WITHIN_MS = 1_000;
 export class SharedServers implements AsyncDisposable {
   readonly #setup: TestbedOptions;
   readonly #login: Login;
+  readonly #index: number;
   /** Null: the user's configuration determines who may connect. */
   readonly #accounts: Accounts | null;
   /** Null: the next test starts new servers. */
@@ -69,7 +70,8 @@ export class SharedServers implements AsyncDisposable {
   readonly #spent = new WeakSet<Testbed>();
   #summary: ServerSummary | null = null;
 
-  private constructor(setup: Omit<TestbedOptions, 'accounts'>, login: Login) {
+  private constructor(setup: Omit<TestbedOptions, 'accounts'>, login: Login, index = 0) {
+    this.#index = index;
     this.#accounts = setup.sealed === undefined ? new Accounts() : null;
     this.#setup = { ...setup, accounts: this.#accounts?.all ?? [] };
     this.#login = login;
@@ -99,6 +101,13 @@ export class SharedServers implements AsyncDisposable {
     if (sealed !== undefined)
       console.warn(printable(`lockstep: ${changeLines(sealed.changes).join('; ')}`));
     return shared;
+  }
+
+  /** Further servers of the same kind, for trials that run at the same time. They start with their first test. */
+  another(index: number): SharedServers {
+    const other = new SharedServers(this.#setup, this.#login, index);
+    other.#summary = this.#summary;
+    return other;
   }
 
   /** Its `upgradeTo` is set once a test has ended that upgraded a server. */
@@ -133,6 +142,7 @@ export class SharedServers implements AsyncDisposable {
       user,
       settings: this.#settingsOf(bed, account),
       redactor,
+      index: this.#index,
       retire,
       release,
     };

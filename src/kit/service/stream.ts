@@ -11,7 +11,7 @@ import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { leaderIn } from '../../nats/jetstream/descriptions.js';
 import { publishOnce } from '../../nats/jetstream/publish.js';
 import { hasNoResponders, isTransient } from '../../nats/jetstream/requests.js';
-import { seenInError, until, type Look, type Within } from '../../testbed/until.js';
+import { seenInError, type Look, type Within } from '../../testbed/until.js';
 import { matches } from '../../verify/selection.js';
 import type { FaultMark, Suspect } from '../received/fault-marks.js';
 import { Consumer } from './consumer.js';
@@ -95,13 +95,13 @@ export class Stream {
 
   /** Waits for a leader and returns the name of its server. Errors: timeout. */
   leader(options: Within = {}): Promise<string> {
-    const { client, servers, waits } = this.#parts;
+    const { client, servers, waits, patience } = this.#parts;
     const look = async (): Promise<Look<string>> => {
       const leader = leaderIn(await client.ask((admin) => admin.streamInfo(this.name)), servers);
       return leader === null ? { seen: 'no leader' } : { value: leader };
     };
     return waits.guard(
-      until(`${this.name} to have a leader`, options, () => look().catch(seenInError)),
+      patience.until(`${this.name} to have a leader`, options, () => look().catch(seenInError)),
     );
   }
 

@@ -3,6 +3,7 @@ import type { TestbedClient } from '../../testbed/client.js';
 import type { Waits } from '../cluster/pending-calls.js';
 import type { FaultLog } from './fault-log.js';
 import type { HealTimers } from './healings.js';
+import type { Patience } from './patience.js';
 import type { Traffic } from './proxy/traffic.js';
 
 /** Where a message of the test stands in its call: before others, after them, or alone. */
@@ -16,12 +17,15 @@ export interface TestParts {
   readonly faults: FaultLog;
   readonly healings: HealTimers;
   readonly waits: Waits;
+  readonly patience: Patience;
   /** Aborted when the test is over. */
   readonly signal: AbortSignal;
   /** Awaited before the test sends a message, so that an armed fault can hold it back. */
   readonly beforeSend: (position: Position) => Promise<void>;
   /** How long an attempt of `request` waits, unless the test says so. */
   readonly requestTimeout: () => string;
+  /** The default time limit of a wait for the work of services. */
+  readonly defaultWithin: () => string;
   /** For how long an armed fault has been in progress. The default time limits leave that out. */
   readonly faultMs: () => number;
   /** Whether an armed fault has been injected. */

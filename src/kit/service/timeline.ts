@@ -10,6 +10,7 @@ import { leadersIn } from '../../testbed/leader-log.js';
 import { timestamp } from './clock.js';
 import type { FaultLog, StreamSuspect } from './fault-log.js';
 import type { Log, NatsFixture } from './nats-fixture.js';
+import type { Exchange } from './outside/exchanges.js';
 import type { Step, TimedStep } from './proxy/traffic.js';
 import { KEPT_BYTES, readEnd } from './service-log.js';
 
@@ -20,6 +21,7 @@ export interface LogFile {
 
 export interface Observations {
   readonly steps?: readonly TimedStep[];
+  readonly exchanges?: readonly Exchange[];
   /** The step at which an armed fault was injected. */
   readonly trigger?: Step | null;
   /** Log lines and changes of leaders. */
@@ -42,6 +44,8 @@ interface TestRun {
   readonly replay: string;
 }
 
+type FrameEvent = Extract<TimedEvent['body'], { kind: 'frame' }>;
+
 const SUMMARY_MAX = 8;
 
 /** Call it before the fixture closes, which removes the logs. */
@@ -61,6 +65,7 @@ export function captureTimeline(nats: NatsFixture): Timeline {
     .flatMap(({ name, text }) => leadersIn(name, text, nats.account));
   return new Timeline(faults, {
     steps: [...traffic.steps],
+    exchanges: [...traffic.exchanges.all],
     server: nats.server,
     redact: traffic.redactor.redact,
     trigger: nats.armed?.step ?? null,
@@ -90,6 +95,7 @@ export class Timeline {
   readonly #faults: FaultLog;
   readonly #suspects: readonly StreamSuspect[];
   readonly #steps: readonly TimedStep[];
+  readonly #exchanges: readonly Exchange[];
   readonly #trigger: Step | null;
   readonly #events: readonly TimedEvent[];
   readonly #endMs: number;
@@ -102,6 +108,7 @@ export class Timeline {
     this.#faults = faults;
     this.#suspects = faults.suspects;
     this.#steps = steps;
+    this.#exchanges = observed.exchanges ?? [];
     this.#trigger = trigger;
     this.#events = [...faults.events(), ...context];
     this.#endMs = timestamp() - faults.zeroMs;
@@ -110,7 +117,13 @@ export class Timeline {
   /** What happened to the message in question, with the faults in between. Empty if there is none. */
   summary(): string[] {
     const [label] = this.#labels();
-    if (label === undefined) return [];
+    const lost = this.#exchanges.filter((each) => each.lost !== null);
+    if (label === undefined && lost.length === 0) return [];
+    const exchanges = lost
+      .flatMap((each) => this.#framesOf(each, false))
+      .map(({ atMs, body }) => {
+        return { atMs, text: `${body.slot} ${actionText(body.frame, body)}` };
+      });
     const steps = this.#steps
       .filter((step) => step.label === label)
       .map((step) => {
@@ -123,15 +136,17 @@ export class Timeline {
         ? { atMs, text: `${body.fault} of ${body.slot ?? ''}` }
         : [],
     );
-    const rows = inOrder([...steps, ...faults]).slice(0, SUMMARY_MAX);
+    const rows = inOrder([...steps, ...exchanges, ...faults]).slice(0, SUMMARY_MAX);
     const lines = rows.map(
       ({ atMs, text }) => `  at ${duration(atMs, atMs < 1_000 ? 0 : 3)}: ${text}`,
     );
     // Unless a check has named the message, another one may have come to harm.
     const isNamed = this.#suspects.length > 0 || label !== this.#trigger?.label;
-    return [`${isNamed ? 'what happened to' : 'the fault struck at'} ${label}:`, ...lines].map(
-      printable,
-    );
+    const head =
+      label === undefined
+        ? 'the fault struck outside a known message'
+        : `${isNamed ? 'what happened to' : 'the fault struck at'} ${label}`;
+    return [`${head}:`, ...lines].map(printable);
   }
 
   /**
@@ -156,6 +171,9 @@ export class Timeline {
       const early = step.isEarly === true && { isEarly: true };
       return { atMs: step.atMs - faults.zeroMs, body: { kind: 'frame', slot, ...about, ...early } };
     });
+    const exchanges = this.#exchanges.flatMap((each) =>
+      this.#framesOf(each, each.lost !== null || suspects.has(each.label ?? '')),
+    );
     return [
       {
         atMs: 0,
@@ -168,9 +186,34 @@ export class Timeline {
           ...(server && { server }),
         },
       },
-      ...inOrder([this.#events, frames, calls?.events() ?? [], answers, states].flat()),
+      ...inOrder([this.#events, frames, exchanges, calls?.events() ?? [], answers, states].flat()),
       { atMs: this.#endMs, body: { kind: 'failure', text, replay } },
     ];
+  }
+
+  /** Its request, and its response if that was lost. */
+  #framesOf(exchange: Exchange, isSuspect: boolean): { atMs: number; body: FrameEvent }[] {
+    const { service: slot, dependency, label, nth, lost } = exchange;
+    const about = {
+      slot,
+      message: label ?? '',
+      attempt: null,
+      isSuspect,
+      dependency,
+      exchange: nth,
+    };
+    const frame = (
+      name: string,
+      atMs: number,
+      isLost: boolean,
+    ): { atMs: number; body: FrameEvent } => ({
+      atMs: atMs - this.#faults.zeroMs,
+      body: { kind: 'frame', frame: name, isLost, ...about },
+    });
+    const request = frame('exchange', exchange.atMs, lost?.part === 'request');
+    return lost?.part === 'response'
+      ? [request, frame('exchangeResponse', lost.atMs, true)]
+      : [request];
   }
 
   /** The labels of the messages that checks have named, and then of the one that met the fault. */

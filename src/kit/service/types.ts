@@ -3,6 +3,8 @@ export type { Consumer, ConsumerState, DrainOptions } from './consumer.js';
 export type { Lasting } from './healings.js';
 export type { StreamMessage } from './messages.js';
 export type { NatsFixture } from './nats-fixture.js';
+export type { FetchOptions, FrontDoor } from './outside/front-door.js';
+export type { DependencyOptions } from './outside/outside.js';
 export type { StreamConfig } from './stream-config.js';
 export type { Command, ServiceContext, ServiceFunction } from './program.js';
 export type { Reply, RequestOptions } from './request.js';

@@ -24,6 +24,8 @@ export interface Asked {
   readonly requireNats: boolean;
   /** Whether each seed is run twice to check that both runs are identical. */
   readonly checkDeterminism: boolean;
+  /** Whether tests have no time limit. */
+  readonly isDebugging: boolean;
 }
 
 /** Errors: usage, in one line without a stack, because a test runner prints both. */
@@ -49,5 +51,6 @@ function parse(environment: Environment): Asked {
     timeLimitMs: variable(environment, 'TIME_LIMIT'),
     requireNats: variable(environment, 'REQUIRE_NATS') ?? isServerNamed,
     checkDeterminism: variable(environment, 'CHECK_DETERMINISM') ?? false,
+    isDebugging: variable(environment, 'DEBUG') ?? false,
   };
 }

@@ -1,4 +1,5 @@
 /** The histories that tests record, so that the report of a failed test shows their operations. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { minOf } from '../../base/collections.js';
 import type { TimedEvent } from '../../run/events.js';
 import { isAnswered, type Operation } from '../history/operation.js';
@@ -21,6 +22,7 @@ export interface WrongAnswer {
 /** The histories of one test. Times are milliseconds since its beginning. */
 export class Histories implements Disposable {
   static readonly #open = new Set<Histories>();
+  static readonly #ofTrial = new AsyncLocalStorage<Histories>();
   readonly #zeroMs: number;
   readonly #recorded: Recorded[] = [];
 
@@ -35,7 +37,8 @@ export class Histories implements Disposable {
    * the same time cannot be told apart here, so none of them gets the history.
    */
   static record(options: RecorderOptions): RecordedHistory {
-    const [test, ...others] = Histories.#open;
+    const ofTrial = Histories.#ofTrial.getStore();
+    const [test, ...others] = ofTrial === undefined ? Histories.#open : [ofTrial];
     if (test === undefined || others.length > 0) return new Recorder(options);
     const history = new Recorder(options, onSteadyClock(test.#zeroMs));
     test.#recorded.push({ history, wrong: [] });
@@ -47,6 +50,11 @@ export class Histories implements Disposable {
     for (const test of Histories.#open) {
       test.#recorded.find((each) => each.history === history)?.wrong.push(report);
     }
+  }
+
+  /** The histories that the trial records are these, whatever runs beside it. */
+  during<T>(trial: () => T): T {
+    return Histories.#ofTrial.run(this, trial);
   }
 
   events(): TimedEvent[] {

@@ -197,7 +197,9 @@ function giveTime({ timeLimit }: ClusterOptions = {}): void {
   const configured = worker?.config?.testTimeout ?? 1;
   // The configuration has no time limit.
   if (configured === 0) return;
-  vi.setConfig({ testTimeout: Math.max(configured, CLUSTER_TIMEOUT_MS + runMs) });
+  vi.setConfig({
+    testTimeout: asked.isDebugging ? 0 : Math.max(configured, CLUSTER_TIMEOUT_MS + runMs),
+  });
 }
 
 /**

@@ -16,7 +16,7 @@ import { SharedServers, type NatsOptions } from '../service/shared-servers.js';
 import { captureTimeline, type Timeline } from '../service/timeline.js';
 import type { Followed } from './evidence.js';
 import { Histories } from './histories.js';
-import { watch } from './unawaited.js';
+import { watch, watchIn } from './unawaited.js';
 
 type Task = TestContext['task'];
 
@@ -79,13 +79,12 @@ export async function runSearch(
   followed: Followed,
 ): Promise<void> {
   const histories = new WeakMap<NatsFixture, Histories>();
+  const errorsBefore = task.result?.errors?.length ?? 0;
   const trial: SearchedTest = async ({ nats }) => {
     const own = new Histories(nats.parts.faults.zeroMs);
     histories.set(nats, own);
     nats.parts.signal.addEventListener('abort', () => own[Symbol.dispose]());
-    watch(task, nats.parts.waits);
-    const errorsBefore = task.result?.errors?.length ?? 0;
-    await test({ nats });
+    await own.during(() => watchIn(nats.parts.waits, () => test({ nats })));
     // `expect.soft` records its error and throws nothing.
     const [soft] = task.result?.errors?.splice(errorsBefore) ?? [];
     if (soft === undefined) return;

@@ -226,7 +226,7 @@ class Passage {
  * Sends a reset if the socket still can. A half-closed socket refuses that, and its handle would
  * stay open forever, so the process could not end.
  */
-function abort(socket: Socket): void {
+export function abort(socket: Socket): void {
   if (socket.readyState === 'open') socket.resetAndDestroy();
   else socket.destroy();
 }

@@ -20,6 +20,7 @@ const ACTIONS = new Map([
   ['publishAck', 'was told that it is stored'],
   ['refusal', 'was told that no stream responds'],
   ['reply', 'replied to it'],
+  ['error', 'replied with an error, or not at all'],
 ]);
 const LOSSES = new Map([
   ['delivery', 'missed it, because the delivery was lost'],
@@ -28,11 +29,20 @@ const LOSSES = new Map([
   ['publishAck', 'was not told that it is stored, because the response was lost'],
 ]);
 
+interface Circumstances {
+  readonly attempt: number | null;
+  readonly isLost: boolean;
+  readonly isEarly?: boolean;
+  readonly dependency?: string;
+  readonly exchange?: number | null;
+}
+
 /** What a service did with a message, to follow the name of the service. */
-export function actionText(
-  frame: string,
-  { attempt, isLost, isEarly }: { attempt: number | null; isLost: boolean; isEarly: boolean },
-): string {
+export function actionText(frame: string, given: Circumstances): string {
+  const { attempt, isLost, isEarly = false, dependency = '' } = given;
+  const exchange = `exchange ${given.exchange ?? 1} with ${dependency}`;
+  if (frame === 'exchange') return `began ${exchange}${isLost ? ', but its request was lost' : ''}`;
+  if (frame === 'exchangeResponse') return `missed the response, though ${dependency} had sent it`;
   const action = ACTIONS.get(frame) ?? frame;
   if (isLost) return LOSSES.get(frame) ?? `${action}, but the ${frame} was lost`;
   const isAgain = frame === 'delivery' && attempt !== null && attempt > 1;
@@ -92,6 +102,8 @@ function rowOf(event: Json): Pick<TraceRow, 'kind' | 'text'> | null {
           attempt: numberOrNull(event, 'attempt'),
           isLost: event['isLost'] === true,
           isEarly: event['isEarly'] === true,
+          dependency: field('dependency'),
+          exchange: numberOrNull(event, 'exchange'),
         }),
       };
     case 'log':

@@ -158,7 +158,23 @@ export class ClientObserver implements ConnectionObserver {
     const step = { kind, subject, subscription, label: labelOf(frame) } as const;
     if (reply === null) return this.#pass(step, connection.isOpen);
     setBounded(this.#traffic.received, reply, step);
-    return this.#receive(step, connection);
+    return this.receive(step, connection);
+  }
+
+  /** A message that the client has to finish. Returns whether it passes. */
+  receive(step: OwnStep, { isOpen }: Pick<Connection, 'isOpen'>): boolean {
+    const passes = this.#pass(step, isOpen);
+    if (passes) this.#process.inHand.receive(this.#named(step), timestamp());
+    return passes;
+  }
+
+  /** The process is done with the message, even if this frame is lost. */
+  finish(step: OwnStep, { isOpen }: Pick<Connection, 'isOpen'>, withEarlier = false): boolean {
+    const { inHand } = this.#process;
+    const handling = inHand.handling(this.#named(step), timestamp(), withEarlier) ?? undefined;
+    const passes = this.#pass({ ...step, ...defined({ handling }) }, isOpen);
+    inHand.finish(this.#named(step), timestamp(), withEarlier);
+    return passes;
   }
 
   #newProcess(): ClientProcess {
@@ -177,7 +193,7 @@ export class ClientObserver implements ConnectionObserver {
     const answered = this.#traffic.requests.get(subject);
     if (answered !== undefined) answered.mayBeStored = false;
     const request = this.#traffic.received.get(subject);
-    if (request !== undefined) return this.#finish({ ...request, kind: 'reply' }, connection);
+    if (request !== undefined) return this.finish({ ...request, kind: 'reply' }, connection);
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
       for (const each of [this.#shares, this.#consumers]) setBounded(each, pulled, true);
@@ -244,7 +260,7 @@ export class ClientObserver implements ConnectionObserver {
     const passes =
       own.config['ack_policy'] === 'none'
         ? this.#pass(step, connection.isOpen)
-        : this.#receive(step, connection);
+        : this.receive(step, connection);
     if (passes) own.addDelivery(seq, { connection, process: this.#process });
     return passes;
   }
@@ -257,7 +273,7 @@ export class ClientObserver implements ConnectionObserver {
     const record = this.#traffic.stream(stream).consumer(consumer);
     const subject = this.#subjects.get(frame.subject) ?? frame.subject;
     const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
-    const passes = this.#finish(stepOf(kind, subject, delivery), connection, withEarlier);
+    const passes = this.finish(stepOf(kind, subject, delivery), connection, withEarlier);
     if (passes) record.addAck(seq, kind);
     else record.addLostAck(seq);
     return passes;
@@ -296,22 +312,6 @@ export class ClientObserver implements ConnectionObserver {
     const to = objectOf(info['config'])['deliver_subject'];
     if (typeof to === 'string') setBounded(this.#feeds, to, { stream, consumer: name });
     if (this.#service !== null) setBounded(this.#consumers, `${stream}.${name}`, true);
-  }
-
-  /** A message that the client has to finish. */
-  #receive(step: OwnStep, { isOpen }: Connection): boolean {
-    const passes = this.#pass(step, isOpen);
-    if (passes) this.#process.inHand.receive(this.#named(step), timestamp());
-    return passes;
-  }
-
-  /** The process is done with the message, even if this frame is lost. */
-  #finish(step: OwnStep, { isOpen }: Connection, withEarlier = false): boolean {
-    const { inHand } = this.#process;
-    const handling = inHand.handling(this.#named(step), timestamp(), withEarlier) ?? undefined;
-    const passes = this.#pass({ ...step, ...defined({ handling }) }, isOpen);
-    inHand.finish(this.#named(step), timestamp(), withEarlier);
-    return passes;
   }
 
   #pass(step: OwnStep, isOpen: boolean): boolean {

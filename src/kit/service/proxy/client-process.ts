@@ -1,11 +1,13 @@
 /** What one process of a client still owes: the messages in its hand, and retries of its own. */
-import { InHand } from './in-hand.js';
+import { InHand, type Unfinished } from './in-hand.js';
 import { setBounded, type OpenRequest, type Step } from './traffic.js';
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
 const RETRY_WITHIN_MS = 7_000;
 /** The retry of a stored message may make a duplicate, so it is awaited for longer. */
 const DUPLICATE_WITHIN_MS = 32_000;
+/** After a dependency has failed, a handler may pause for this long before it tries again. */
+const BACK_OFF_MS = 5_000;
 
 export class ClientProcess {
   readonly inHand: InHand;
@@ -18,6 +20,10 @@ export class ClientProcess {
   /** When it connected again, unless it has published or acknowledged since. */
   #reconnectedMs = -Infinity;
   #signOfWorkMs = Date.now();
+  #hasLostDependency = false;
+  /** When a dependency failed it outside a handler, unless one has responded there since. */
+  #failedIdleMs = -Infinity;
+  #exchanges: { message: Unfinished | null; count: number } = { message: null, count: 0 };
 
   constructor(onWork: (step: Step) => void) {
     this.inHand = new InHand((step) => {
@@ -41,6 +47,16 @@ export class ClientProcess {
     return Date.now() - this.#reconnectedMs < RETRY_WITHIN_MS;
   }
 
+  /** Whether it may still repeat work outside its handlers, such as a poll, that a dependency has failed. */
+  get mayRetryDependency(): boolean {
+    return Date.now() - this.#failedIdleMs < RETRY_WITHIN_MS;
+  }
+
+  /** Whether a handler may have ended with an error, and left its message unfinished. */
+  get hasLostDependency(): boolean {
+    return this.#hasLostDependency;
+  }
+
   /** The time since it connected, finished a message or reported progress. */
   get silentMs(): number {
     return Date.now() - this.#signOfWorkMs;
@@ -53,7 +69,24 @@ export class ClientProcess {
   }
 
   onProgress(): void {
-    this.#signOfWorkMs = Date.now();
+    this.#signOfWorkMs = Math.max(this.#signOfWorkMs, Date.now());
+  }
+
+  /** Returns the message to which a new exchange probably belongs, and its place there. */
+  onExchange(): { label: string | null; nth: number } {
+    const message = this.inHand.current;
+    if (message !== this.#exchanges.message) this.#exchanges = { message, count: 0 };
+    return { label: message?.step.label ?? null, nth: ++this.#exchanges.count };
+  }
+
+  onDependencyResponse(): void {
+    if (!this.inHand.isBusy) this.#failedIdleMs = -Infinity;
+  }
+
+  onDependencyFailure(): void {
+    this.#hasLostDependency = true;
+    this.#signOfWorkMs = Date.now() + BACK_OFF_MS;
+    if (!this.inHand.isBusy) this.#failedIdleMs = Date.now();
   }
 
   onOutput(): void {

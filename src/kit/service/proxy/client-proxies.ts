@@ -98,8 +98,13 @@ export class ClientProxies implements AsyncDisposable {
     if (this.#holds.size > 0) this.reject()();
   }
 
-  /** Resets existing and new connections. Returns a function that ends this. */
-  reject(): () => void {
+  /**
+   * Resets existing and new connections. Returns a function that ends this.
+   *
+   * @param server  only those to this one
+   */
+  reject(server?: string): () => void {
+    if (server !== undefined) return this.#proxies.get(server)!.reject();
     return this.#each((proxy) => proxy.reject());
   }
 

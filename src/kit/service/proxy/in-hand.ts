@@ -4,7 +4,7 @@
  * are finished, the handler is at work on the next one.
  */
 import { getOrInsert } from '../../../base/collections.js';
-import { setBounded, type Handling, type Step } from './traffic.js';
+import { HTTP, setBounded, type Handling, type Step } from './traffic.js';
 
 export interface Unfinished {
   readonly step: Step;
@@ -40,6 +40,15 @@ export class InHand {
     return [...this.#sources.values()].flatMap((own) => [...own.values()].map(({ step }) => step));
   }
 
+  /** The message on which the process began to work last, of those that it has to finish; null: none. */
+  get current(): Unfinished | null {
+    const oldest = [...this.#finishing].flatMap((source) => {
+      const [first] = this.#sources.get(source)?.values() ?? [];
+      return first ?? [];
+    });
+    return oldest.sort((one, other) => other.beganMs! - one.beganMs!)[0] ?? null;
+  }
+
   expectsFinish(step: Step): boolean {
     return this.#finishing.has(sourceKey(step));
   }
@@ -51,7 +60,7 @@ export class InHand {
   receive(step: Step, nowMs: number): void {
     const source = sourceKey(step);
     const own = getOrInsert(this.#sources, source, () => new Map());
-    if (step.kind === 'delivery') this.#finishing.add(source);
+    if (step.kind === 'delivery' || step.subscription === HTTP) this.#finishing.add(source);
     // A second delivery waits behind the others.
     own.delete(step.label);
     setBounded(own, step.label, { step, receivedMs: nowMs, beganMs: null, finishedMs: null });

@@ -2,6 +2,7 @@
 import { getOrInsert } from '../../../base/collections.js';
 import { Redactor } from '../../../base/redactor.js';
 import { timestamp } from '../clock.js';
+import { Exchanges } from '../outside/exchanges.js';
 import { OwnRemovals } from '../own-removals.js';
 import { StreamRecord } from '../records.js';
 import type { AckKind, MessageFrame } from './protocol.js';
@@ -9,8 +10,20 @@ import type { AckKind, MessageFrame } from './protocol.js';
 /** What a service receives: from a consumer, with a reply subject, or without one. */
 export const INPUTS: readonly StepKind[] = ['delivery', 'request', 'message'];
 
+/** The subscription of all HTTP requests. `POST /orders/17` has the subject `http.POST.orders.17`. */
+export const HTTP = 'http.>';
+
+/** `error`: an HTTP request ended with a server error, or without a response. */
 export type StepKind =
-  'delivery' | 'request' | 'message' | 'publish' | 'publishAck' | 'refusal' | 'reply' | AckKind;
+  | 'delivery'
+  | 'request'
+  | 'message'
+  | 'publish'
+  | 'publishAck'
+  | 'refusal'
+  | 'reply'
+  | 'error'
+  | AckKind;
 
 /** How a process came to finish a message. */
 export interface Handling {
@@ -63,6 +76,9 @@ const ENTRIES_MAX = 65_536;
 export class Traffic {
   /** The first steps of the services, in order. */
   readonly steps: TimedStep[] = [];
+  readonly exchanges = new Exchanges();
+  /** When each instance of a service was first ready. */
+  readonly readyMs = new Map<string, number>();
   readonly ownRemovals = new OwnRemovals((name) => this.stream(name));
   /** By reply subject. */
   readonly requests = new Map<string, OpenRequest>();

@@ -6,23 +6,44 @@ import { checkKeys, nearest, refusal } from '../../../io/usage-errors.js';
 import { ARM_OPTIONS, TRIGGERS, type ArmOptions, type FaultPoint } from './fault-point.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 
-const NAMES = ['service', 'stream', 'consumer', 'subject'] as const;
+const NAMES = ['service', 'stream', 'consumer', 'subject', 'dependency'] as const;
 
 /** Errors: usage. */
 export function checkPoint(point: FaultPoint): void {
   if (!isObject(point)) throw refusal('arm', point, "a point, such as { fault: 'killBeforeAck' }");
-  checkKeys('arm', point, ['fault', 'at', ...NAMES, 'nth', 'delay', 'hold', 'alone']);
-  const { fault, at, nth = 1, delay, hold = 1, alone = false } = point;
+  checkKeys('arm', point, [
+    'fault',
+    'at',
+    ...NAMES,
+    'nth',
+    'delay',
+    'hold',
+    'alone',
+    'exchange',
+    'server',
+  ]);
+  const { fault, at, nth = 1, delay, hold = 1, alone = false, exchange = 1, server } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
   parseCount('arm: nth', nth, { min: 1 });
   parseCount('arm: hold', hold, { min: 1 });
+  parseCount('arm: exchange', exchange, { min: 1 });
+  if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
   if (typeof alone !== 'boolean') throw refusal('arm: alone', alone, 'true or false');
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }
-  const { frame, hits } = FAULTS[fault];
+  const { frame, hits, withholds } = FAULTS[fault];
+  if (withholds === undefined && (point.dependency ?? point.exchange) !== undefined)
+    throw ruleError(
+      'arm',
+      `${fault} is no fault of a dependency: leave out dependency and exchange`,
+    );
+  if (withholds !== undefined && delay !== undefined)
+    throw ruleError('arm', `${fault} comes at an exchange: leave out delay`);
+  if (server !== undefined && fault !== 'serverRestart')
+    throw ruleError('arm', 'only serverRestart chooses a server: leave out server');
   if (frame !== null && (at ?? delay) !== undefined) {
     throw ruleError('arm', `${fault} has its own moment: leave out at and delay`);
   }
@@ -35,7 +56,7 @@ export function checkPoint(point: FaultPoint): void {
 export function checkArmOptions(where: string, options: ArmOptions): void {
   checkKeys(where, options, ARM_OPTIONS);
   checkChoice(`${where}: redelivery`, options.redelivery ?? 'early', ['early', 'ackWait']);
-  for (const key of ['partitionFor', 'recoverWithin'] as const) {
+  for (const key of ['partitionFor', 'outageFor', 'recoverWithin'] as const) {
     if (options[key] !== undefined) parsePositiveDuration(`${where}: ${key}`, options[key]);
   }
 }

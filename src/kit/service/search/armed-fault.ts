@@ -1,10 +1,9 @@
-/** A fault that waits for its point, is injected once, and then watches the service recover. */
+/** A fault that is injected once at its point, and then watches the service recover. */
 import { LockstepError, toErrorData } from '../../../base/errors.js';
 import type { Json } from '../../../base/json.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
-import { passes, poll } from '../../../io/waits.js';
-import { matches } from '../../../verify/selection.js';
+import { passes } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
@@ -14,24 +13,23 @@ import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { identityOf } from './consumers.js';
 import { redeliverEarly } from './early-redelivery.js';
-import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
-import { FAULTS, triggerOf, type SearchFault } from './faults.js';
+import type { Shape } from './exchange-shapes.js';
+import type { ArmOptions, FaultPoint } from './fault-point.js';
+import { FAULTS, isOutage, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
-import { missed, siblingsOf, type FaultTarget, type Injection, type Proof } from './injection.js';
+import { missed, siblingsOf, type FaultTarget, type Hit, type Proof } from './injection.js';
 import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
-import { isTriggeredBy } from './points.js';
 import { Recovery } from './recovery.js';
+import { Trigger } from './trigger.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
-/** After this time the server knows of the last ack. It is below `IDLE_MS`. */
-const RESTING_MS = 100;
-const FOR_THE_POINT_MS = 10_000;
-const LOOK_EVERY_MS = 10;
 
 /** What a search knows of the test, and `nats.arm()` does not. */
-export interface Expected extends Pick<Baseline, 'sentByTest' | 'slowestHandlerMs'> {
+export interface Expected extends Pick<Baseline, 'services' | 'sentByTest' | 'slowestHandlerMs'> {
+  /** Of the point's exchange; null: its place alone finds it. */
+  readonly shape: Shape | null;
   /** For how long the test does not settle without the point, as one that a timer reaches. */
   readonly lingerMs: number;
 }
@@ -42,7 +40,7 @@ export class ArmedFault {
   readonly circumstances = new Circumstances();
   readonly #point: FaultPoint;
   readonly #fault: SearchFault;
-  readonly #trigger: FaultTrigger;
+  readonly #trigger: Trigger;
   readonly #options: ArmOptions;
   readonly #target: FaultTarget;
   readonly #expected: Expected | null;
@@ -54,10 +52,7 @@ export class ArmedFault {
   #span = { fromMs: 0, toMs: 0 };
   #endedMs = Infinity;
   #isHelping = false;
-  #count = 0;
-  /** When the services last came closer to the point. */
-  #movedMs = 0;
-  #hit: Pick<Injection, 'service' | 'step'> | null = null;
+  #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
 
@@ -70,13 +65,18 @@ export class ArmedFault {
     const { traffic, signal } = target.parts;
     this.#point = point;
     this.#fault = FAULTS[point.fault];
-    this.#trigger = triggerOf(point);
+    this.#trigger = new Trigger(point, {
+      target,
+      slowestHandlerMs: expected?.slowestHandlerMs ?? 0,
+      shape: expected?.shape ?? null,
+      onHit: (hit) => void (this.#injection = this.#inject(hit)),
+    });
     this.#options = options;
     this.#target = target;
     this.#expected = expected;
     this.#lag = this.#fault.frame?.passes === true ? new LagMeter() : null;
     this.recovery = new Recovery({
-      teamOf: (name) => (this.#isWatched(name) ? this.#teamOf(name) : null),
+      teamOf: (name) => (this.#trigger.isWatched(this.#service(name)) ? this.#teamOf(name) : null),
       counts: (name) => !this.#isLeftOut(name),
       consumerOf: (step) => identityOf(step.consumer ?? '', this.#configOf(step)),
       isSubscribed: ({ service, consumer }) =>
@@ -86,15 +86,21 @@ export class ArmedFault {
         ),
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
-    traffic.intercept = (step) => !isTriggeredBy(this.#trigger, step) || this.#onTrigger(step);
-    traffic.onWork = (step) => {
-      if (this.#trigger === 'work') this.#onTrigger(step);
-    };
     traffic.onStep = (step) => this.#onStep(step);
   }
 
   get isReached(): boolean {
     return this.#state !== 'armed';
+  }
+
+  /** Whether it has been injected, and a service may need long to work again. */
+  get isOutage(): boolean {
+    return this.isReached && isOutage(this.#point.fault);
+  }
+
+  /** Whether its point can be told only if the test's messages come one at a time. */
+  get needsPacing(): boolean {
+    return this.#trigger.needsExchange && !isOutage(this.#point.fault);
   }
 
   /** Resolves when no injection is in progress. */
@@ -127,14 +133,19 @@ export class ArmedFault {
 
   /** Whether the test's requests must outwait the service, because a retry would repair the damage. */
   get needsPatience(): boolean {
-    return this.#fault.hits === 'publish' && this.#trigger === 'publish';
+    return this.#fault.hits === 'publish' && this.#trigger.kind === 'publish';
   }
 
   /** Whether the fault made its situation. */
   get proof(): Proof {
     if (this.isReached) return this.#proof?.() ?? missed('noEffect', 'the fault did not end');
     const hint = this.#target.parts.traffic.isOpaque ? ', and TLS hides the frames' : '';
-    return missed('unreached', `its trigger was seen ${counted(this.#count, 'time')}${hint}`);
+    const { triggers, exchanges } = this.#trigger.progress;
+    const text =
+      exchanges === null
+        ? `its trigger was seen ${counted(triggers, 'time')}${hint}`
+        : `${counted(exchanges, 'exchange')} followed its trigger, but not that one`;
+    return missed('unreached', text);
   }
 
   /** Why a test that ends at this moment has not passed under this fault; null: no reason. */
@@ -167,18 +178,24 @@ export class ArmedFault {
 
   /** Keeps some of the test's messages until the fault is over, so that work follows the fault. */
   async beforeSend(position: Position): Promise<void> {
-    const watched = this.#target.services.filter(({ name }) => this.#isWatched(name));
+    const watched = this.#target.services.filter((each) => this.#trigger.isWatched(each));
     if (watched.length === 0) return;
     const number = this.#target.parts.traffic.sentByTest;
     const { hold } = this.#point;
     const isHeld = position === 'last' || number >= (hold ?? Infinity);
-    if (this.#trigger === 'test') {
-      if (this.#isDue()) this.#injection = this.#inject(watched[0]!, null);
-    } else if (isHeld) await this.#untilIdle(watched, IDLE_MS);
+    if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
+    else if (isHeld) await this.#trigger.untilIdle(watched, IDLE_MS);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
       await this.#gate.pass(position !== 'last' && number !== this.#expected?.sentByTest);
     }
+  }
+
+  /** Keeps `nats.service()` from returning during a fault at this moment, so that all work follows it. */
+  async onReady(service: Service): Promise<void> {
+    const wasReached = this.isReached;
+    await this.#trigger.onMoment('ready', service);
+    if (!wasReached && this.#trigger.kind === 'ready') await this.#gate.pass(false);
   }
 
   get #limitMs(): number {
@@ -186,75 +203,31 @@ export class ArmedFault {
     return recoverWithin === undefined ? 0 : parsePositiveDuration('recoverWithin', recoverWithin);
   }
 
-  /** It also ends when the point is reached. */
-  async #untilIdle(services: readonly Service[], forMs: number): Promise<void> {
-    const fromMs = Date.now();
-    const handlerMs = 2 * (this.#expected?.slowestHandlerMs ?? 0);
-    const withinMs = FOR_THE_POINT_MS + handlerMs;
-    const isIdle = (): boolean => {
-      const quietMs = Date.now() - Math.max(fromMs, this.#movedMs);
-      const hands = services.map(({ proxies }) => proxies.observer.process.inHand);
-      // Until its first reply, a responder looks like a subscriber that never replies.
-      return (
-        quietMs > forMs &&
-        hands.every(({ isBusy, isEmpty }) => isEmpty || (!isBusy && quietMs > handlerMs))
-      );
-    };
-    const isOver = (): boolean => this.isReached || this.#target.parts.signal.aborted;
-    await poll({ withinMs, everyMs: LOOK_EVERY_MS }, () => isOver() || isIdle());
-  }
-
   #onStep(step: TimedStep): void {
     this.recovery.add(step);
     this.circumstances.add(step);
     // A heartbeat would never let the services look idle.
-    if (step.kind !== 'publish' && step.kind !== 'publishAck') this.#movedMs = Date.now();
-  }
-
-  /** Returns whether the frame passes. */
-  #onTrigger(step: Step): boolean {
-    const { stream, consumer, subject } = this.#point;
-    const { frame, hits } = this.#fault;
-    const isCounted =
-      this.#isWatched(step.service) &&
-      (stream === undefined || hits === 'leader' || stream === step.stream) &&
-      (consumer === undefined || consumer === step.consumer) &&
-      (subject === undefined || matches(subject, step.subject));
-    if (!isCounted) return true;
-    this.#movedMs = Date.now();
-    if (!this.#isDue()) return true;
-    const service = this.#service(step.service);
-    const isIdle = this.#trigger === 'idle';
-    this.#injection = isIdle ? this.#injectWhenIdle(service) : this.#inject(service, step);
-    return frame?.passes ?? true;
-  }
-
-  #isDue(): boolean {
-    if (this.isReached || this.#target.parts.signal.aborted) return false;
-    return ++this.#count === (this.#point.nth ?? 1);
-  }
-
-  async #injectWhenIdle(service: Service): Promise<void> {
-    await this.#untilIdle([service, ...siblingsOf(service, this.#target.services)], RESTING_MS);
-    await this.#inject(service, null);
+    if (step.kind !== 'publish' && step.kind !== 'publishAck') this.#trigger.noteWork();
   }
 
   /** A fault on a frame takes effect before the first `await`, so before the frame is forwarded. */
-  async #inject(service: Service, step: Step | null): Promise<void> {
+  async #inject(hit: Hit): Promise<void> {
+    const { service, step, exchange } = hit;
     const { fault, alone = false } = this.#point;
     const { recovery } = this;
     const lagMs = this.#lag?.lagMs ?? 0;
     this.#state = 'injecting';
     this.#span = { fromMs: Date.now(), toMs: Infinity };
-    this.#hit = { service, step };
+    this.#hit = hit;
     this.#gate.close();
     recovery.begin();
     try {
       const triggeredMs = Date.now();
-      const message = this.#fault.frame === null ? await this.#delay(service, step) : null;
+      const message =
+        this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
-      const on = { ...this.#target, ...given, service, step, message, triggeredMs, lagMs };
+      const on = { ...this.#target, ...given, ...hit, message, triggeredMs, lagMs };
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help();
       this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
       const { endedMs, proof } = await this.#fault
@@ -318,11 +291,6 @@ export class ArmedFault {
 
   #service(name: string): Service {
     return this.#target.services.find((each) => each.name === name)!;
-  }
-
-  #isWatched(name: string): boolean {
-    const wanted = this.#point.service;
-    return wanted === undefined || wanted === name || wanted === this.#service(name).group;
   }
 
   /** The first of the instances that share their work. */

@@ -2,19 +2,17 @@
 import { numberOf } from '../../../base/json.js';
 import { plain } from '../../../base/one-line.js';
 import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
-import { seenInError, until, type Look } from '../../../testbed/until.js';
+import { seenInError, type Look } from '../../../testbed/until.js';
 import type { Service } from '../service.js';
 import { withoutReplaced } from './consumers.js';
 import type { Injection } from './injection.js';
 
-/** With its defaults, the Java client needs up to 90 s to pull again. */
-const WORK_WITHIN = '100s';
 /** A message that has given no work after this time was not for these services. */
 const NO_WORK_MS = 1_000;
 const LOOK_EVERY_MS = 100;
 
 interface Demand {
-  /** As in `waited 100s for shop to work while n1 is away`. */
+  /** As in `waited 2m for shop to work while n1 is away`. */
   readonly what: string;
   readonly services: readonly Service[];
   readonly isMet: () => boolean;
@@ -36,7 +34,9 @@ export function awaitWork({ what, services, isMet }: Demand, on: Injection): Pro
     busyMs = Date.now();
     return on.gate.letOneThrough() ? { seen: 'no work waits' } : { value: isMet() };
   };
-  return until(what, { within: WORK_WITHIN }, look, { everyMs: LOOK_EVERY_MS });
+  return on.parts.patience.until(what, { within: on.parts.defaultWithin() }, look, {
+    everyMs: LOOK_EVERY_MS,
+  });
 }
 
 /** Null: no work waits for them. */

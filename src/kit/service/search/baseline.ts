@@ -3,15 +3,20 @@ import { maxOf } from '../../../base/collections.js';
 import { objectOf } from '../../../base/json.js';
 import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { isDurable, listConsumers } from '../../../testbed/client.js';
+import type { NatsFixture } from '../nats-fixture.js';
+import type { Exchange } from '../outside/exchanges.js';
 import { STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { expiryMsOf } from './expiry.js';
-import { siblingsOf, type FaultTarget } from './injection.js';
+import { siblingsOf } from './injection.js';
 import type { KnownStream } from './sites.js';
 
 /** A service with all its instances. */
 export interface KnownService {
   readonly name: string;
   readonly steps: readonly TimedStep[];
+  /** With its dependencies, since it was ready. */
+  readonly exchanges: readonly Exchange[];
+  readonly instances: number;
   /** Whether an instance never connected through its proxies. */
   readonly isUnconnected: boolean;
   readonly hasSiblings: boolean;
@@ -21,6 +26,11 @@ export interface KnownService {
 
 export interface Baseline {
   readonly services: readonly KnownService[];
+  /** The same in a trial whose messages came one at a time; null: there was none. */
+  readonly paced: Pick<Baseline, 'services'> | null;
+  readonly servers: number;
+  /** Their names. */
+  readonly dependencies: readonly string[];
   readonly streams: readonly (KnownStream & {
     readonly isReplicated: boolean;
     readonly hasConsumer: boolean;
@@ -38,9 +48,10 @@ export interface Baseline {
 
 /** @internal */
 export async function observeBaseline({
-  parts: { client, traffic, faults },
+  parts: { client, traffic, faults, servers },
   services: instances,
-}: Pick<FaultTarget, 'parts' | 'services'>): Promise<Baseline> {
+  outside,
+}: NatsFixture): Promise<Baseline> {
   const elapsedMs = Date.now() - faults.zeroMs;
   const consumers = await client.requestWithRetries(listConsumers);
   const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
@@ -50,6 +61,11 @@ export async function observeBaseline({
     return {
       name,
       steps: traffic.steps.filter(({ service }) => names.includes(service)),
+      exchanges: traffic.exchanges.all.filter(
+        ({ service, atMs }) =>
+          names.includes(service) && atMs >= (traffic.readyMs.get(service) ?? Infinity),
+      ),
+      instances: own.length,
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
       expiriesMs: consumers
@@ -77,6 +93,9 @@ export async function observeBaseline({
   );
   return {
     ...{ services, sentByTest, sentSingly, elapsedMs, isOpaque },
+    paced: null,
+    servers: servers.length,
+    dependencies: outside.dependencies.map(({ name }) => name),
     streams: await Promise.all(streams),
     slowestHandlerMs: maxOf([0, ...handlersMs]),
     isCut: steps.length >= STEPS_MAX,

@@ -3,6 +3,7 @@ import { decideOn, type Decision } from '../../../base/decision.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import type { Miss } from './injection.js';
@@ -74,10 +75,21 @@ export class Coverage {
     );
   }
 
+  /** The dependencies that the test named, but with which no service exchanged anything once it was ready. */
+  get unused(): string[] {
+    const { faults, ignore } = this.#options;
+    if (!faults.some((fault) => FAULTS[fault].withholds !== undefined)) return [];
+    const { dependencies = [], services = [] } = this.#baseline ?? {};
+    const used = new Set(
+      services.flatMap(({ exchanges }) => exchanges.map(({ dependency }) => dependency)),
+    );
+    return dependencies.filter((name) => !used.has(name) && !ignore.includes(name));
+  }
+
   get decision(): Decision {
     const goals = new Set(this.#plan?.trials.map(({ goal }) => goal));
     const excused = this.#unproved.filter(isExcused).length;
-    const services = this.#services.length;
+    const services = this.#services.length + this.unused.length;
     return decideOn([
       {
         unit: 'fault points',
@@ -88,7 +100,7 @@ export class Coverage {
       {
         unit: 'services',
         required: services,
-        examined: services - this.unmet.length,
+        examined: this.#services.length - this.unmet.length,
         violations: 0,
       },
     ]);
@@ -99,16 +111,12 @@ export class Coverage {
     const { isCut, isOpaque } = this.#baseline;
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
-      'a handler that fails, as when its database is away',
+      ...this.#failingHandlers(),
       ...this.#servicesWithoutFault(),
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
       ...this.#expiries(),
-      ...this.#unproved.flatMap((result) =>
-        isExcused(result)
-          ? `a signal in the handler of ${result.goal!.handler!.of}, which is too quick`
-          : [],
-      ),
+      ...this.#unproved.filter(isExcused).map(excuseOf),
       ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
       ...this.#withoutLaterWork(),
       ...(early ? ['the full ack wait'] : []),
@@ -141,6 +149,27 @@ export class Coverage {
         goal && !proved.has(goal) && proof!.miss !== null && !isFailure,
     );
     return [...new Map(missed.map((result) => [result.goal, result])).values()];
+  }
+
+  #failingHandlers(): string[] {
+    const { dependencies } = this.#baseline!;
+    const points = this.#results.flatMap(({ trial }) =>
+      trial.outcome === 'passed' ? (trial.point ?? []) : [],
+    );
+    const met = dependencies.filter((name) => points.some(({ dependency }) => dependency === name));
+    const others = dependencies.filter((name) => !met.includes(name));
+    if (dependencies.length === 0)
+      return ['a handler that fails, as when its database is away (see nats.dependency)'];
+    return [
+      ...(others.length === 0 ? [] : [`a handler that fails because of ${listed(others)}`]),
+      ...(met.length === 0
+        ? []
+        : [
+            `slow responses and error responses of ${listed(met)}`,
+            'an exchange that came only once',
+          ]),
+      ...exchangesLeftOut(this.#baseline!),
+    ];
   }
 
   #servicesWithoutFault(): string[] {
@@ -189,8 +218,15 @@ export class Coverage {
   }
 }
 
-/** Whether the handler was done before even the earliest signal. */
+/** Whether the handler was done before even the earliest signal, or an exchange did not come again. */
 function isExcused({ goal, proof, trial: { point } }: Result): boolean {
+  if (goal?.mayNotRecur === true) return proof?.miss === 'unreached';
   const isEarliest = (point?.delay ?? '1ms') === '1ms';
   return goal?.handler !== undefined && proof?.miss === 'handlerDone' && isEarliest;
+}
+
+function excuseOf({ goal, trial: { point } }: Result): string {
+  return goal!.handler === undefined
+    ? `an exchange of ${point!.service!} with ${point!.dependency!} that did not come again`
+    : `a signal in the handler of ${goal!.handler.of}, which is too quick`;
 }

@@ -13,10 +13,14 @@ export type ServiceFault =
   | 'losePublish'
   | 'losePublishAck'
   | 'refusePublish'
+  | 'loseDependencyRequest'
+  | 'loseDependencyResponse'
+  | 'killBeforeDependencyResponse'
   | 'sigterm'
   | 'randomKill'
   | 'streamStepDown'
   | 'consumerStepDown'
+  | 'dependencyOutage'
   | 'partition'
   | 'serverRestart'
   | 'rollingRestart';
@@ -30,13 +34,14 @@ export const TRIGGERS = [
   'publishAck',
   'reply',
   'idle',
+  'ready',
   'test',
 ] as const;
 
 /**
  * What a service does at a point. `work`: it has finished all that it received before a message, so
  * it works on that one. `idle`: it has finished all that it has received, after that many messages.
- * `test`: the test itself is about to send a message.
+ * `ready`: it has started, and `nats.service()` is about to return. `test`: the test itself is about to send a message.
  */
 export type FaultTrigger = (typeof TRIGGERS)[number];
 
@@ -55,6 +60,15 @@ export interface FaultPoint {
   readonly subject?: string;
   /** The occurrence of the trigger, from 1. Default 1. */
   readonly nth?: number;
+  /** Of a fault of a dependency: its name. Default: any. */
+  readonly dependency?: string;
+  /** Of a fault of a dependency: the service's exchange with it after the trigger, from 1. Default 1. */
+  readonly exchange?: number;
+  /**
+   * Of `serverRestart`: a server to which the service is connected, or one that leads its consumer or a
+   * stream while it is connected to another. Default: the leader of its consumer, or else its own.
+   */
+  readonly server?: 'own' | 'other';
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
   /**
@@ -79,6 +93,8 @@ export interface ArmOptions {
   readonly redelivery?: 'early' | 'ackWait';
   /** The length of a partition. Default: 15s to 45s, until the client has tried 12 times to connect. */
   readonly partitionFor?: string;
+  /** How long `dependencyOutage` lasts. Default 5s. */
+  readonly outageFor?: string;
   /**
    * Fails unless the service is seen to finish new work within this time after the fault. Until it
    * has, nothing is redelivered early.
@@ -86,4 +102,4 @@ export interface ArmOptions {
   readonly recoverWithin?: string;
 }
 
-export const ARM_OPTIONS = ['redelivery', 'partitionFor', 'recoverWithin'] as const;
+export const ARM_OPTIONS = ['redelivery', 'partitionFor', 'outageFor', 'recoverWithin'] as const;

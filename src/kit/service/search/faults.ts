@@ -2,11 +2,15 @@
  * The faults of the search. A row says where a fault is injected, what it does, and which
  * observation proves that it made its situation. The manual's table is made from these rows.
  */
+import type { ExchangePart } from '../outside/exchanges.js';
 import * as connection from './effects/connection.js';
+import * as dependency from './effects/dependency.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
-import * as servers from './effects/servers.js';
+import { restartServer, servedTheService } from './effects/server-restart.js';
+import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
+import { atExchanges, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import * as points from './points.js';
@@ -14,8 +18,11 @@ import * as points from './points.js';
 interface Facts {
   /** The frame at which it acts, and whether that passes; null: the point names its trigger. */
   readonly frame: Frame | null;
-  /** `leader`: the point's stream is its target. After the last three, a service has to work again. */
-  readonly hits: 'process' | 'publish' | 'leader' | 'network' | 'server';
+  /** The part of an exchange with a dependency at which it acts, after the point's trigger. */
+  readonly withholds?: ExchangePart;
+  /** `leader`: the point's stream is its target. After the last four, a service has to work again. */
+  readonly hits:
+    'process' | 'publish' | 'exchange' | 'leader' | 'dependency' | 'network' | 'server';
   readonly points: points.PointFinder;
   readonly happens: string;
   /** The observation of its proof, in words. */
@@ -123,6 +130,40 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     shows: 'The connection stayed open, and a request got "no responders".',
     finds: 'It acknowledges without waiting for the response.',
   }),
+  loseDependencyRequest: row({
+    frame: null,
+    withholds: 'request',
+    hits: 'exchange',
+    points: atExchanges,
+    effect: dependency.breakExchange,
+    proof: dependency.withheld,
+    happens:
+      'The connection to a [dependency](#a-database-and-an-http-port) breaks before a request arrives.',
+    shows: 'The request was withheld.',
+    finds: 'It acknowledges after an error.',
+  }),
+  loseDependencyResponse: row({
+    frame: null,
+    withholds: 'response',
+    hits: 'exchange',
+    points: atExchanges,
+    effect: dependency.breakExchange,
+    proof: dependency.withheld,
+    happens: 'A dependency does its work, and the connection breaks before the response arrives.',
+    shows: 'The dependency had responded.',
+    finds: 'It repeats a write whose outcome is unknown.',
+  }),
+  killBeforeDependencyResponse: row({
+    frame: null,
+    withholds: 'response',
+    hits: 'process',
+    points: atExchanges,
+    effect: kill,
+    proof: dependency.withheld,
+    happens: 'A dependency does its work, and the service is killed before it hears of that.',
+    shows: 'The dependency had responded, and the connections of the service closed.',
+    finds: 'Two statements are not in one transaction.',
+  }),
   sigterm: row({
     frame: null,
     hits: 'process',
@@ -147,8 +188,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'leader',
     points: points.onStreams('stream'),
-    effect: servers.stepDownStream,
-    proof: servers.anotherLeads,
+    effect: stepDownStream,
+    proof: anotherLeads,
     happens: "A stream's leader steps down.",
     shows: 'Another server led.',
     finds: 'A steady publisher drops messages during the election.',
@@ -157,11 +198,22 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'leader',
     points: points.onStreams('consumer'),
-    effect: servers.stepDownConsumers,
-    proof: servers.anotherLeads,
+    effect: stepDownConsumers,
+    proof: anotherLeads,
     happens: "The leaders of a stream's consumers step down.",
     shows: 'Other servers led.',
     finds: 'It stops consuming.',
+  }),
+  dependencyOutage: row({
+    frame: null,
+    withholds: 'request',
+    hits: 'dependency',
+    points: forOutages,
+    effect: dependency.takeAway,
+    proof: dependency.wasAway,
+    happens: 'A dependency is away for 5 s, from within a handler and while the service is idle.',
+    shows: 'Connections broke or were refused.',
+    finds: 'It uses up its deliveries, or never connects again.',
   }),
   partition: row({
     frame: null,
@@ -179,12 +231,14 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   serverRestart: row({
     frame: null,
     hits: 'server',
-    points: points.duringWork('each'),
-    effect: servers.restartServer,
-    proof: servers.servedTheService,
-    happens: 'A server crashes and starts again.',
-    shows: 'It led the consumer of the service, or else had its connection.',
-    finds: 'A watch stays dead.',
+    points: points.onServers,
+    effect: restartServer,
+    proof: servedTheService,
+    happens:
+      'A server crashes and starts again. An idle service loses its own server, ' +
+      'and in another trial the leader of its consumer while it is connected elsewhere.',
+    shows: 'It led a consumer or a stream, or had a connection of the service.',
+    finds: 'A watch stays dead, or a pull request without an expiry is never repeated.',
   }),
   rollingRestart: row({
     frame: null,
@@ -209,5 +263,5 @@ export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
 
 /** An outage tests whether a service goes on working, which only later work can show. */
 export function isOutage(fault: ServiceFault): boolean {
-  return !['process', 'publish'].includes(FAULTS[fault].hits);
+  return !['process', 'publish', 'exchange'].includes(FAULTS[fault].hits);
 }

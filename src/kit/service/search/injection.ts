@@ -1,5 +1,7 @@
 /** What an effect gets when its point is reached, and what it has to show afterwards. */
 import { LockstepError, toErrorData } from '../../../base/errors.js';
+import type { Dependency } from '../outside/dependency.js';
+import type { Exchange } from '../outside/exchanges.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step } from '../proxy/traffic.js';
 import type { ServerFaults } from '../server-faults.js';
@@ -15,19 +17,26 @@ export interface FaultTarget {
   readonly parts: TestParts;
   readonly servers: ServerFaults;
   readonly services: readonly Service[];
+  readonly dependencies: readonly Dependency[];
   readonly stream: (name: string) => Stream;
-  /** How many calls of `publish` and `request` are not over. */
+  /** How many calls of `publish`, `request` and `fetch` are not over. */
   readonly sending: () => number;
 }
 
 /** @internal */
-export interface Injection extends FaultTarget {
-  readonly point: FaultPoint;
-  readonly options: ArmOptions;
+export interface Hit {
   /** The instance that reached the point. */
   readonly service: Service;
   /** The step at which it did; null: it was a message of the test, or an idle moment. */
   readonly step: Step | null;
+  /** The exchange that the fault withholds; null: none. */
+  readonly exchange: Exchange | null;
+}
+
+/** @internal */
+export interface Injection extends FaultTarget, Hit {
+  readonly point: FaultPoint;
+  readonly options: ArmOptions;
   /** The message of that step, if the service has to finish it. */
   readonly message: Unfinished | null;
   readonly triggeredMs: number;

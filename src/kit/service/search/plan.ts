@@ -1,4 +1,5 @@
 /** The trials of a search: their order, and how a point is tried again if it tested nothing. */
+import { defined, sumOf } from '../../../base/collections.js';
 import { createPrng } from '../../../base/prng.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import type { Baseline } from './baseline.js';
@@ -28,7 +29,7 @@ export interface PlanOptions {
 }
 
 /** These take seconds, so they come after all tries of the others. */
-const SLOW = ['network', 'server'];
+const SLOW = ['dependency', 'network', 'server'];
 
 /** Every quick point is tried once before any is tried again. */
 export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan {
@@ -43,7 +44,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
       for (const [round, where] of goal.points.entries()) {
         const point = withHold({ fault, ...where }, baseline);
         rounds.push({
-          round: SLOW.includes(FAULTS[fault].hits) ? Number.MAX_SAFE_INTEGER : round,
+          round: isSlow(fault) ? Number.MAX_SAFE_INTEGER : round,
           point: needsAlone(point) ? { ...point, alone: true } : point,
           goal,
         });
@@ -54,9 +55,13 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   return { trials: rounds.map(({ point, goal }) => ({ point, goal })), omitted };
 }
 
+export function isSlow(fault: ServiceFault): boolean {
+  return SLOW.includes(FAULTS[fault].hits);
+}
+
 /** Whether as much work as possible follows the fault. */
-export function holdsAllWork({ nth = 1, hold }: FaultPoint): boolean {
-  return nth === 1 && hold === 2;
+export function holdsAllWork({ at, nth = 1, hold }: FaultPoint): boolean {
+  return at === 'ready' || (nth === 1 && hold === 2);
 }
 
 /** The point of the next attempt; null: there is no other way. */
@@ -82,9 +87,12 @@ export function anotherWay(
       };
     }
     case 'noLaterWork':
-      return holdsAllWork(point) ? null : { ...first, hold: 2 };
+      if (at === 'ready') return null;
+      return holdsAllWork(point) || baseline.sentByTest < 2
+        ? beforeAnyWork(point, baseline)
+        : { ...first, hold: 2 };
     case 'unreached':
-      if (nth > 1) return first;
+      if (nth > 1 && at !== 'ready') return first;
       // The name of that kind of subject may be an id after all, which differs in each trial.
       if (subject !== undefined && withoutIds(subject) !== subject)
         return { ...point, subject: withoutIds(subject) };
@@ -94,13 +102,29 @@ export function anotherWay(
   }
 }
 
+/** Work that lockstep cannot hold back, such as the test's own HTTP requests, all follows this point. */
+function beforeAnyWork(point: FaultPoint, { services }: Baseline): FaultPoint {
+  const { fault, service, stream, dependency, server, alone } = point;
+  const nth = sumOf(
+    services.filter(({ name }) => name === (service ?? name)),
+    ({ instances }) => instances,
+  );
+  const target = FAULTS[fault].hits === 'leader' ? stream : undefined;
+  return {
+    fault,
+    ...defined({ service, stream: target, dependency, server, alone }),
+    at: 'ready',
+    nth,
+  };
+}
+
 /**
  * A crash needs work in flight, and one later message that can overtake the redeliveries. After an
  * outage each source needs later work, so most messages wait.
  */
 function withHold(point: FaultPoint, { sentByTest, sentSingly }: Baseline): FaultPoint {
   const { fault, at, nth = 1 } = point;
-  if (at === 'test' || sentByTest < 2) return point;
+  if (at === 'test' || at === 'ready' || sentByTest < 2) return point;
   if (at === 'idle') return { ...point, hold: Math.min(nth + 1, sentByTest) };
   if (isOutage(fault)) return { ...point, hold: Math.min(nth + 2, sentByTest) };
   return sentSingly < 2 ? point : { ...point, hold: sentByTest };

@@ -4,9 +4,24 @@ import { triggerOf } from './faults.js';
 
 /** `killBeforeAck (worker, JOBS, ack 3)`. */
 export function pointText(point: FaultPoint): string {
-  const { fault, service, stream, consumer, subject, nth = 1, delay } = point;
+  const {
+    fault,
+    service,
+    stream,
+    consumer,
+    subject,
+    nth = 1,
+    delay,
+    dependency,
+    exchange,
+    server,
+  } = point;
   const moment = `${triggerOf(point)} ${nth}${delay === undefined ? '' : ` + ${delay}`}`;
-  return `${fault} (${[service, stream, consumer, subject, moment].filter(Boolean).join(', ')})`;
+  const other = [dependency, exchange === undefined ? '' : `exchange ${exchange}`]
+    .filter(Boolean)
+    .join(' ');
+  const parts = [service, stream, consumer, subject, moment, other, server && `${server} server`];
+  return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }
 
 /** The line of code that injects the same fault in an ordinary test. */

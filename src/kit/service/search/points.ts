@@ -4,6 +4,7 @@ import type { Prng } from '../../../base/prng.js';
 import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import type { Shape } from './exchange-shapes.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
 import { sitesIn, type Site } from './sites.js';
@@ -13,6 +14,10 @@ export interface Goal {
   readonly points: readonly Omit<FaultPoint, 'fault'>[];
   /** Of points in a handler: what it handles, and whether it was too quick for a signal at first sight. */
   readonly handler?: { readonly of: string; readonly isQuick: boolean };
+  /** Of a point at an exchange: what recognises it. */
+  readonly shape?: Shape;
+  /** Whether that exchange belongs to no message, so that another trial may not have it. */
+  readonly mayNotRecur?: boolean;
 }
 
 /** Why a fault has no point. */
@@ -128,6 +133,34 @@ export function alsoWhenIdle(
 /** A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. */
 export function letsConsumerExpire({ expiriesMs }: KnownService, options: ArmOptions): boolean {
   return minOf(expiriesMs) <= longestExpiryMs(options);
+}
+
+/** During the work of each service, and on each kind of server while it is idle. */
+export const onServers: PointFinder = (setting) => {
+  const { baseline } = setting;
+  const atWork = duringWork('each')(setting);
+  if ('cause' in atWork) return atWork;
+  const hasOther = baseline.servers > 1 && baseline.streams.length > 0;
+  const idle = baseline.services
+    .flatMap((service) => idlePoint(service, baseline))
+    .flatMap((point) =>
+      (hasOther ? (['own', 'other'] as const) : (['own'] as const)).map((server) => ({
+        points: [{ ...point, server }],
+      })),
+    );
+  return [...atWork, ...idle];
+};
+
+/**
+ * After some work, if the test's later messages can be held back, and else before any. The list is
+ * empty if it did no work.
+ */
+export function idlePoint(service: KnownService, baseline: Baseline): Point[] {
+  return workPoint(service, baseline).map((point) =>
+    point.at === undefined && baseline.sentByTest > 1
+      ? { ...point, at: 'idle' }
+      : { service: service.name, at: 'ready', nth: service.instances },
+  );
 }
 
 export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
@@ -250,7 +283,7 @@ function noWork({ isOpaque }: Baseline): Absence {
   );
 }
 
-function absent(reason: string): Absence {
+export function absent(reason: string): Absence {
   return { cause: 'notApplicable', reason };
 }
 

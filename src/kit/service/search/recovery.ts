@@ -103,6 +103,13 @@ export class Recovery {
     return workedMs === null ? null : workedMs - this.#endedMs;
   }
 
+  /** The sources of these steps that have given no service a message. */
+  unseenAmong(steps: readonly Step[]): string[] {
+    const seen = new Set([...this.#sources.values()].map(({ name }) => name));
+    const names = steps.filter(({ kind }) => INPUTS.includes(kind)).map(sourceNameOf);
+    return [...new Set(names)].filter((name) => !seen.has(name));
+  }
+
   /** Whether one of these instances has done work that began at this time or later. */
   hasWorked(services: readonly string[], sinceMs: number): boolean {
     return this.#telling().some(
@@ -167,9 +174,9 @@ export class Recovery {
   }
 
   #sourceOf(step: TimedStep): Source | null {
-    const { service, kind, stream, subscription, subject } = step;
+    const { service, kind } = step;
     const isOutput = kind === 'publish';
-    const name = stream ?? withoutIds(subscription ?? subject);
+    const name = sourceNameOf(step);
     const key = [isOutput, name, this.#watched.consumerOf(step)].join(' ');
     const id = `${service} ${key}`;
     const limit = isOutput ? SOURCES_MAX / 2 : SOURCES_MAX;
@@ -179,4 +186,8 @@ export class Recovery {
       return { service, name, key, isOutput, ...empty };
     });
   }
+}
+
+function sourceNameOf({ stream, subscription, subject }: Step): string {
+  return stream ?? withoutIds(subscription ?? subject);
 }

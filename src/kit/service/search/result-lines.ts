@@ -44,12 +44,18 @@ function rowOf({
   return ['', printable(pointText(point!)), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
 }
 
-function undecidedLines({ gaps, unmet }: Coverage): string[] {
+function undecidedLines({ gaps, unmet, unused }: Coverage): string[] {
   const services = unmet.map(({ name, isUnconnected }) => {
     const why = isUnconnected ? 'never connected to its NATS_URL' : 'received and sent nothing';
     const fix = isUnconnected ? 'Let it read that variable' : 'Give it work';
     return `cannot decide: ${name} met no fault, because it ${why}. ${fix}, or give the search the option { ignore: ['${name}'] }`;
   });
+  for (const name of unused) {
+    const fix = "Pass the result of nats.dependency() in a service's env or command";
+    services.push(
+      `cannot decide: ${name} met no fault, because no service used it for its work. ${fix}, or give the search the option { ignore: ['${name}'] }`,
+    );
+  }
   if (gaps.length === 0)
     return services.length > 0 ? services : ['cannot decide: no fault applies to this test'];
   return [

@@ -5,15 +5,20 @@ import { checkWord, ruleError } from '../../../base/errors.js';
 import { serverText } from '../../../base/server-summary.js';
 import { parseCount, parsePositiveDuration } from '../../../base/units.js';
 import { checkKeys, checkTexts, nearest, refusal } from '../../../io/usage-errors.js';
+import { disposeAll } from '../../../io/closing.js';
+import { isDebugging } from '../../environment.js';
 import { SharedServers, type NatsOptions } from '../shared-servers.js';
 import { checkArmOptions, checkFaults } from './arguments.js';
 import type { Baseline } from './baseline.js';
 import { Coverage } from './coverage.js';
 import { failureLines } from './failure-lines.js';
 import { ARM_OPTIONS, type ArmOptions, type ServiceFault } from './fault-point.js';
-import { SERVICE_FAULTS } from './faults.js';
-import { anotherWay, planSearch, type PlannedTrial, type PlanOptions } from './plan.js';
+import { FAULTS, SERVICE_FAULTS } from './faults.js';
+import type { Proof } from './injection.js';
+import { runInLanes } from './lanes.js';
+import { anotherWay, isSlow, planSearch, type PlannedTrial, type PlanOptions } from './plan.js';
 import { pinLine } from './point-text.js';
+import { Progress } from './progress.js';
 import type { SearchFailure, SearchReport, Trial } from './report.js';
 import { resultLines } from './result-lines.js';
 import {
@@ -30,16 +35,23 @@ export interface SearchOptions extends ArmOptions {
   readonly only?: readonly ServiceFault[];
   /** Leaves out these faults. */
   readonly except?: readonly ServiceFault[];
-  /** The names of services that need not meet a fault, such as a database or a mock. */
+  /** The names of services and dependencies that need not meet a fault, such as a database or a mock. */
   readonly ignore?: readonly string[];
-  /** How often a failed trial is repeated. No repeat starts after 20 s of repeats. Default 3. */
+  /** How often a failed trial is repeated. No repeat starts after 20 s of repeats, or after a trial of a minute. Default 3. */
   readonly repeats?: number;
   /** Determines the moments of the random kills. Default 1. */
   readonly seed?: number;
-  /** The time limit of each trial. Default 4m. */
+  /** The time limit of each trial. Default 5m. */
   readonly trialTimeout?: string;
   /** Accepts a step-down, a partition or a restart of servers after which a source gave no work. */
   readonly laterWork?: 'optional';
+  /**
+   * How many trials run at the same time, each on servers of its own. They must not share a database or
+   * a port: see `nats.index`. Default 1.
+   */
+  readonly concurrency?: number;
+  /** Gets a line when a trial ends, and every 15 s while one waits. Default: it is written to stderr. */
+  readonly onProgress?: (line: string) => void;
 }
 
 /**
@@ -67,13 +79,22 @@ export const SEARCH_OPTIONS = [
   'seed',
   'trialTimeout',
   'laterWork',
+  'concurrency',
+  'onProgress',
   ...ARM_OPTIONS,
 ];
 
+const CONCURRENCY_MAX = 16;
 const REPEATS_WITHIN_MS = 20_000;
+const REPEATED_TRIAL_MAX_MS = 60_000;
 /** For a point whose trials test nothing. A slow one gets half of them. */
 const ATTEMPTS_MAX = 6;
 const SLOW_TRIAL_MS = 10_000;
+
+/** A trial, and the servers on which it ran. */
+interface PlacedRun extends TrialRun {
+  readonly servers: SharedServers;
+}
 
 /** @internal */
 export class Search {
@@ -82,6 +103,7 @@ export class Search {
   readonly #planOptions: PlanOptions;
   readonly #ignore: readonly string[];
   readonly #repeats: number;
+  readonly #concurrency: number;
 
   /** Errors: usage. */
   constructor(test: SearchedTest, options: SearchOptions, { natsOptions, signal }: SearchHost) {
@@ -93,8 +115,10 @@ export class Search {
       ignore = [],
       repeats = 3,
       seed = 1,
-      trialTimeout: timeout = '4m',
+      trialTimeout: timeout = '5m',
       laterWork,
+      concurrency = 1,
+      onProgress,
       ...arm
     } = options;
     checkFaults('search: only', only);
@@ -103,11 +127,22 @@ export class Search {
     checkArmOptions('search', arm);
     parsePositiveDuration('search: trialTimeout', timeout);
     checkWord('search: laterWork', laterWork, 'optional');
+    if (!['undefined', 'function'].includes(typeof onProgress))
+      throw refusal('search: onProgress', onProgress, 'a function');
+    const lanes = parseCount('search: concurrency', concurrency, { min: 1, max: CONCURRENCY_MAX });
     const faults = SERVICE_FAULTS.filter((each) => only.includes(each) && !except.includes(each));
     if (faults.length === 0) throw ruleError('search', 'only and except leave no fault');
     const needsLaterWork = laterWork === undefined;
     this.#natsOptions = natsOptions;
-    this.#setup = { test, timeout, arm, needsLaterWork, signal };
+    this.#setup = {
+      test,
+      timeout,
+      arm,
+      needsLaterWork,
+      signal,
+      progress: new Progress(onProgress),
+    };
+    this.#concurrency = isDebugging() ? 1 : lanes;
     this.#ignore = ignore;
     this.#repeats = parseCount('search: repeats', repeats, { min: 0 });
     this.#planOptions = {
@@ -123,20 +158,22 @@ export class Search {
     const beganMs = Date.now();
     // Servers of its own, because its faults would hit tests that run at the same time.
     await using servers = await SharedServers.start(this.#natsOptions);
-    let last = await runTrial(servers, this.#setup, null);
-    const { baseline } = last;
-    if (baseline !== null) checkIgnored(this.#ignore, baseline);
+    const others = Array.from({ length: this.#concurrency - 1 }, (_, at) =>
+      servers.another(at + 1),
+    );
+    await using _others = { [Symbol.asyncDispose]: () => disposeAll(others) };
+    const lanes = [servers, ...others];
+    const first = await this.#runWithoutFault(servers);
+    const { baseline } = first;
     const plan = baseline && planSearch(baseline, this.#planOptions);
+    const runs = plan === null ? [] : await this.#tryAll(lanes, plan.trials, baseline!);
     const coverage = new Coverage(baseline, plan, { ...this.#planOptions, ignore: this.#ignore });
-    coverage.add(last, null);
-    for (const planned of plan?.trials ?? []) {
-      if (last.failure !== null) break;
-      last = await this.#tryPoint(servers, planned, baseline!);
-      coverage.add(last, planned.goal);
-    }
-    const failure = last.failure && (await this.#repeat(servers, last.trial, baseline));
+    coverage.add(first, null);
+    for (const [at, run] of runs.entries()) coverage.add(run, plan!.trials[at]!.goal);
+    const last = runs.at(-1) ?? { ...first, servers };
+    const failure = last.failure && (await this.#repeat(last, baseline));
     const { decision, trials, omitted, notTested } = coverage;
-    const server = servers.summary;
+    const server = (lanes.find(({ summary }) => summary.upgradeTo !== null) ?? servers).summary;
     const lines = explain(decision, () =>
       failure === null
         ? resultLines(coverage, serverText(server), Date.now() - beganMs)
@@ -146,49 +183,116 @@ export class Search {
     return { report: { ...reportOn(decision, () => lines), ...facts }, failure: last.failure };
   }
 
+  /** If services use dependencies, a second trial tells which exchanges each kind of message needs. */
+  async #runWithoutFault(servers: SharedServers): Promise<TrialRun> {
+    const { progress } = this.#setup;
+    const first = await runTrial(servers, this.#setup, null);
+    const { baseline } = first;
+    progress.ended(first.trial, 'without a fault');
+    if (baseline === null) return first;
+    checkIgnored(this.#ignore, baseline);
+    const isWanted = this.#planOptions.faults.some(
+      (fault) => FAULTS[fault].withholds !== undefined,
+    );
+    if (!isWanted || baseline.sentByTest === 0 || baseline.dependencies.length === 0) return first;
+    const paced = await runTrial(servers, { ...this.#setup, isPaced: true }, null);
+    progress.ended(paced.trial, 'one message at a time');
+    return paced.baseline === null
+      ? paced
+      : { ...first, baseline: { ...baseline, paced: paced.baseline } };
+  }
+
+  /** The results in the order of the plan, up to the first failure. */
+  async #tryAll(
+    lanes: readonly SharedServers[],
+    planned: readonly PlannedTrial[],
+    baseline: Baseline,
+  ): Promise<PlacedRun[]> {
+    const { progress, signal: outer } = this.#setup;
+    const jobs = planned.map((each) => ({
+      isSlow: isSlow(each.point.fault),
+      run: async (lane: number, own: AbortSignal): Promise<PlacedRun> => {
+        const signal = outer === undefined ? own : AbortSignal.any([outer, own]);
+        const run = await this.#tryPoint(lanes[lane]!, { ...this.#setup, signal }, each, baseline);
+        progress.decided(run.trial);
+        return run;
+      },
+    }));
+    progress.plan(planned.length);
+    const runs = await runInLanes(jobs, lanes.length, ({ failure }) => failure !== null);
+    if (lanes.length === 1 || runs.some(({ failure }) => failure !== null)) return runs;
+    // The trials beside it may have kept a signal from coming in time.
+    for (const [at, { proof }] of runs.entries()) {
+      const isRace =
+        proof!.miss === 'late' ||
+        (proof!.miss === 'handlerDone' && !isHopeless(proof!, planned[at]!));
+      if (!isRace) continue;
+      runs[at] = await this.#tryPoint(lanes[0]!, this.#setup, planned[at]!, baseline);
+      progress.ended(runs[at].trial, 'alone');
+      if (runs[at].failure !== null) return runs.slice(0, at + 1);
+    }
+    return runs;
+  }
+
   /** Tries other ways until a trial fails, or its fault has made its situation. */
   async #tryPoint(
     servers: SharedServers,
-    { point: first, goal }: PlannedTrial,
+    setup: TrialSetup,
+    planned: PlannedTrial,
     baseline: Baseline,
-  ): Promise<TrialRun> {
-    let point = first;
-    let lingerMs = 0;
+  ): Promise<PlacedRun> {
+    const { mayNotRecur = false } = planned.goal;
+    let { point } = planned;
+    let { shape = null } = planned.goal;
+    let lingerMs = mayNotRecur ? 2 * baseline.elapsedMs : 0;
     for (let attempts = 1; ; attempts++) {
-      const run = await runTrial(servers, this.#setup, {
+      const run = await runTrial(servers, setup, {
         point,
-        expected: { ...baseline, lingerMs },
+        expected: { ...baseline, lingerMs, shape },
       });
       const { failure, proof, trial } = run;
       const limit = trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX;
-      const isHopeless = proof!.miss === 'handlerDone' && goal.handler?.isQuick === true;
-      const next = failure !== null || isHopeless ? null : anotherWay(point, proof!, baseline);
-      if (next === null || attempts >= limit) return run;
-      if (proof!.miss === 'unreached') lingerMs = 2 * baseline.elapsedMs;
+      const isUnreached = proof!.miss === 'unreached';
+      const isOver = failure !== null || isHopeless(proof!, planned) || attempts >= limit;
+      // If the sizes of its requests vary, the place of an exchange has to do.
+      const next = isUnreached && shape !== null ? point : anotherWay(point, proof!, baseline);
+      if (isOver || next === null) return { ...run, servers };
+      setup.progress.missed(trial);
+      if (isUnreached) lingerMs = 2 * baseline.elapsedMs;
       point = next;
+      shape = null;
     }
   }
 
+  /** As the pinned test would run it. */
   async #repeat(
-    servers: SharedServers,
-    { point, reached }: Trial,
+    { trial: first, servers }: PlacedRun,
     baseline: Baseline | null,
   ): Promise<SearchFailure> {
-    const fault = point && { point, expected: { ...baseline!, lingerMs: 0 } };
-    const untilMs = Date.now() + REPEATS_WITHIN_MS;
+    const { point, reached, elapsedMs } = first;
+    const fault = point && { point, expected: { ...baseline!, lingerMs: 0, shape: null } };
+    const untilMs = elapsedMs > REPEATED_TRIAL_MAX_MS ? 0 : Date.now() + REPEATS_WITHIN_MS;
     let repeats = 0;
     let failedAgain = 0;
     for (; reached && repeats < this.#repeats && Date.now() < untilMs; repeats++) {
       const { trial, failure } = await runTrial(servers, this.#setup, fault);
+      this.#setup.progress.ended(trial, 'repeat');
       if (trial.reached && failure !== null) failedAgain++;
     }
     return { point, pin: point && pinLine(point, this.#setup.arm), repeats, failedAgain };
   }
 }
 
+/** Whether another attempt would miss in the same way. */
+function isHopeless({ miss }: Proof, { goal }: PlannedTrial): boolean {
+  return miss === 'handlerDone'
+    ? goal.handler?.isQuick === true
+    : miss === 'unreached' && goal.mayNotRecur === true;
+}
+
 /** Errors: usage. */
-function checkIgnored(ignore: readonly string[], { services }: Baseline): void {
-  const names = services.map(({ name }) => name);
+function checkIgnored(ignore: readonly string[], { services, dependencies }: Baseline): void {
+  const names = [...services.map(({ name }) => name), ...dependencies];
   const stray = ignore.find((name) => !names.includes(name));
   if (stray !== undefined)
     throw refusal('search: ignore', stray, `a service of this test${nearest(stray, names)}`);

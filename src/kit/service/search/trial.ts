@@ -4,6 +4,7 @@ import { listed } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { refuseIfEnded, settlesWithin, unlessAborted } from '../../../io/waits.js';
 import type { NatsFixture } from '../nats-fixture.js';
+import { unlessDebugging } from '../patience.js';
 import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
 import type { Expected } from './armed-fault.js';
@@ -12,6 +13,7 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { isOutage } from './faults.js';
 import { missed, type Proof } from './injection.js';
 import { holdsAllWork } from './plan.js';
+import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
 
 /** The argument of a searched test. */
@@ -29,7 +31,10 @@ export interface TrialSetup {
   readonly timeout: string;
   readonly arm: ArmOptions;
   readonly needsLaterWork: boolean;
+  readonly progress: Progress;
   readonly signal: AbortSignal | undefined;
+  /** Whether the test's messages come one at a time, though there is no fault. */
+  readonly isPaced?: boolean;
 }
 
 /** @internal */
@@ -49,6 +54,11 @@ export interface TrialRun {
   readonly baseline: Baseline | null;
 }
 
+interface TrialFault {
+  readonly point: FaultPoint;
+  readonly expected: Expected;
+}
+
 /** Errors that prove nothing about the service. */
 const UNDECIDED = ['timeout', 'undecided', 'harness'];
 
@@ -60,12 +70,14 @@ const UNDECIDED = ['timeout', 'undecided', 'harness'];
 export async function runTrial(
   servers: SharedServers,
   setup: TrialSetup,
-  fault: { readonly point: FaultPoint; readonly expected: Expected } | null,
+  fault: TrialFault | null,
 ): Promise<TrialRun> {
   refuseIfEnded(setup.signal);
   const fromMs = Date.now();
   await using nats = await servers.openFixture();
   const armed = fault && nats.armForSearch(fault.point, setup.arm, fault.expected);
+  if (setup.isPaced === true) nats.pace();
+  using _reminders = setup.progress.watch(fault?.point ?? null, nats);
   let failure: TrialFailure | null = null;
   let baseline: Baseline | null = null;
   try {
@@ -77,7 +89,7 @@ export async function runTrial(
     const error = armed?.error ?? crashIn(nats) ?? thrown;
     failure = { error, nats, timeline: captureTimeline(nats) };
   }
-  const proof = fault && proofOf(fault.point, nats, setup);
+  const proof = fault && proofOf(fault, nats, setup);
   const withoutFailure = (proof?.miss ?? null) === null ? 'passed' : 'undecided';
   const trial = {
     point: fault?.point ?? null,
@@ -97,7 +109,9 @@ export async function runTrial(
 
 async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup): Promise<void> {
   const running = unlessAborted(Promise.resolve(test({ nats })), signal);
-  if (!(await settlesWithin(parsePositiveDuration('trialTimeout', timeout), running))) {
+  if (
+    !(await settlesWithin(parsePositiveDuration('trialTimeout', unlessDebugging(timeout)), running))
+  ) {
     const waits = nats.parts.waits.unfinished();
     throw new LockstepError(
       'timeout',
@@ -110,10 +124,22 @@ async function runTest(nats: NatsFixture, { test, timeout, signal }: TrialSetup)
 }
 
 /** With TLS no work can be seen, and only the test's own checks show it. */
-function proofOf(point: FaultPoint, { armed, parts }: NatsFixture, setup: TrialSetup): Proof {
+function proofOf(
+  { point, expected }: TrialFault,
+  { armed, parts }: NatsFixture,
+  setup: TrialSetup,
+): Proof {
   const { proof, recovery } = armed!;
   const needsWork = setup.needsLaterWork && isOutage(point.fault) && !parts.traffic.isOpaque;
-  const { idleSources, unfinishedSources, workedMs } = recovery;
+  const { unfinishedSources, workedMs } = recovery;
+  // Before any work, only the trial without a fault says which sources there are.
+  const own = expected.services.filter(
+    ({ name }) => point.at === 'ready' && name === (point.service ?? name),
+  );
+  const idleSources = [
+    ...recovery.idleSources,
+    ...recovery.unseenAmong(own.flatMap(({ steps }) => steps)),
+  ];
   if (proof.miss !== null) return proof;
   // Nothing may ever change in a watch, as in one on settings.
   const idle = idleSources.filter(

@@ -3,7 +3,7 @@ import { LockstepError } from '../../../../base/errors.js';
 import { listed } from '../../../../base/text.js';
 import { isReplicated, placementOf } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
-import { MET, until } from '../../../../testbed/until.js';
+import { MET } from '../../../../testbed/until.js';
 import type { Service } from '../../service.js';
 import { awaitWork } from '../await-work.js';
 import {
@@ -95,7 +95,7 @@ function untilMoved(
   const { name, proxies } = service;
   const before = proxies.refusals.get(server)!;
   const fromMs = Date.now();
-  return until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
+  return parts.patience.until(`${name} to move to another server`, { within: MOVE_WITHIN }, () => {
     const attempts = proxies.refusals.get(server)! - before;
     const open = proxies.connected.includes(server) ? 0 : proxies.connections;
     // It may have closed one of its connections on purpose.

@@ -1,5 +1,4 @@
-/** Takes a leader or a server away from a service. */
-import { plain } from '../../../../base/one-line.js';
+/** Moves the lead of a stream or of its consumers to another server. */
 import { listed } from '../../../../base/text.js';
 import { isReplicated } from '../../../../nats/jetstream/descriptions.js';
 import { listConsumers } from '../../../../testbed/client.js';
@@ -16,15 +15,6 @@ import {
 
 interface StepDown extends Observed {
   readonly leaders: readonly { readonly before: string; readonly after: string }[];
-}
-
-interface Restart extends Observed {
-  readonly server: string;
-  /** The consumer of the service that it led; null: none. */
-  readonly led: string | null;
-  readonly wasConnected: boolean;
-  /** Whether it reads further consumers, which other servers may lead. */
-  readonly hasOthers: boolean;
 }
 
 /** @internal */
@@ -49,23 +39,6 @@ export function anotherLeads({ leaders }: StepDown): Proof {
     : proved(`the lead went ${listed([...new Set(moves)])}`);
 }
 
-/**
- * Crashes the server that leads the service's consumer, or else the one that it is connected to.
- *
- * @internal
- */
-export function restartServer(on: Injection): Promise<Restart> {
-  return asHarness(crashAndStart(on));
-}
-
-export function servedTheService({ server, led, wasConnected, hasOthers }: Restart): Proof {
-  const notTested = hasOthers ? ["a crash of the leaders of a service's other consumers"] : [];
-  if (led !== null) return proved(`${server} crashed while it led ${plain(led)}`, notTested);
-  return wasConnected
-    ? proved(`${server} crashed while it was connected`)
-    : missed('noEffect', `it did not use ${server}`);
-}
-
 async function stepDown(all: readonly (Stream | Consumer)[], on: Injection): Promise<StepDown> {
   const leaders = all.map(async (each) => {
     const before = await each.leader();
@@ -73,26 +46,4 @@ async function stepDown(all: readonly (Stream | Consumer)[], on: Injection): Pro
     return { before, after: await each.leader() };
   });
   return { leaders: await Promise.all(leaders), endedMs: Date.now() };
-}
-
-async function crashAndStart({
-  service,
-  step,
-  servers,
-  parts,
-  stream,
-}: Injection): Promise<Restart> {
-  const { consuming } = service.proxies.observer;
-  const read = consuming.find(({ consumer }) => consumer === step?.consumer) ?? consuming[0];
-  const hasOthers =
-    parts.servers.length > 1 && consuming.some(({ consumer }) => consumer !== read!.consumer);
-  const server =
-    read === undefined
-      ? (service.server() ?? parts.servers[0]!)
-      : await stream(read.stream).consumer(read.consumer).leader();
-  const wasConnected = service.proxies.connected.includes(server);
-  await servers.kill(server, {});
-  await servers.start(server);
-  await servers.untilHealthy();
-  return { endedMs: Date.now(), server, led: read?.consumer ?? null, wasConnected, hasOthers };
 }

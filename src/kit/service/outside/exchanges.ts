@@ -1,0 +1,44 @@
+/**
+ * What services have asked of their dependencies. No protocol is known, so an exchange is whatever a
+ * service sends on one connection until the dependency responds. Only its size is kept.
+ */
+
+export type ExchangePart = 'request' | 'response';
+
+export interface Exchange {
+  readonly service: string;
+  readonly dependency: string;
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  /** The exchange before it on its connection; null: none. */
+  readonly previous: { readonly bytes: number; readonly atMs: number } | null;
+  /** The size of the request so far. */
+  bytes: number;
+  /** The label of the message that the service had in hand; null: none. */
+  label: string | null;
+  /** Its place among the exchanges of that message, from 1. */
+  nth: number;
+  /** What a fault has withheld, and when; null: nothing. */
+  lost: { readonly part: ExchangePart; readonly atMs: number } | null;
+}
+
+export const EXCHANGES_MAX = 100_000;
+
+export class Exchanges {
+  /** The first ones in order, and any that met a fault. */
+  readonly all: Exchange[] = [];
+  /** Sees each piece of a request and the first of a response, and returns whether it passes. */
+  intercept: (exchange: Exchange, part: ExchangePart) => boolean = () => true;
+
+  add(exchange: Exchange): void {
+    if (this.all.length < EXCHANGES_MAX) this.all.push(exchange);
+  }
+
+  /** Returns whether this part passes. */
+  pass(exchange: Exchange, part: ExchangePart, atMs: number): boolean {
+    if (this.intercept(exchange, part)) return true;
+    exchange.lost = { part, atMs };
+    if (!this.all.includes(exchange)) this.all.push(exchange);
+    return false;
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Passes HTTP requests on to a service, as a load balancer does. Each request and each response is a
+ * step of the service, like a NATS request and its reply.
+ */
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  createServer,
+  request,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
+import type { ClientObserver } from '../proxy/client-observer.js';
+import { HTTP, type Step } from '../proxy/traffic.js';
+
+/** In a response that lockstep has made in place of the service. */
+export const FAILURE_HEADER = 'lockstep-failure';
+
+/** `refused`: the service has not seen the request. `broken`: it may have. */
+export type Failure = 'refused' | 'broken' | 'tooLarge';
+
+const STATUSES: Readonly<Record<Failure, number>> = { refused: 503, broken: 502, tooLarge: 413 };
+export const BODY_MAX_BYTES = 64 * 1_048_576;
+/** They describe one connection, and the body is passed on whole. */
+const HOP_HEADERS = /^(connection|keep-alive|transfer-encoding|upgrade|expect)$/i;
+
+interface Whole {
+  readonly head: IncomingMessage;
+  readonly body: Buffer;
+}
+
+/** @param observerOf  that of the service on the port; null: none has been started */
+export function createGateway(port: number, observerOf: () => ClientObserver | null): Server {
+  return createServer({ noDelay: true, keepAliveTimeout: 0, requestTimeout: 0 }, (asked, out) => {
+    void forward(asked, out, port, observerOf()).then((result) => respond(out, result));
+  });
+}
+
+/** The query, the headers and the body stay out of it. */
+export function stepOf(method: string, target: string, body: Uint8Array): Omit<Step, 'service'> {
+  const [path = ''] = target.split('?', 1);
+  const digest = createHash('sha256').update(target).update(body).digest('hex').slice(0, 6);
+  const tokens = path.split('/').flatMap((each) => each.replaceAll(/[.*>]/g, '_') || []);
+  return {
+    kind: 'request',
+    label: `request ${digest} to ${method} ${path}`,
+    subject: ['http', method, ...tokens].join('.'),
+    subscription: HTTP,
+  };
+}
+
+async function forward(
+  asked: IncomingMessage,
+  out: ServerResponse,
+  port: number,
+  observer: ClientObserver | null,
+): Promise<Whole | Failure> {
+  const given = await readWhole(asked);
+  if (typeof given === 'string') return given;
+  if (observer === null) return 'refused';
+  const { method = 'GET', url: path = '/' } = asked;
+  const step = stepOf(method, path, given.body);
+  const length = given.body.length > 0 && asked.headers['content-length'] === undefined;
+  const headers = [
+    ...endToEnd(asked),
+    ...(length ? ['Content-Length', `${given.body.length}`] : []),
+  ];
+  const sent = request({ host: 'localhost', port, method, path, headers, agent: false });
+  sent.on('error', () => undefined);
+  out.once('close', () => sent.destroy());
+  const head = once(sent, 'response').then(
+    ([response]) => readWhole(response as IncomingMessage),
+    (): Failure => 'broken',
+  );
+  const isConnected = new Promise<boolean>((resolve) => {
+    sent.once('socket', (socket) => socket.once('connect', () => resolve(true)));
+    sent.once('close', () => resolve(false));
+  });
+  if (!(await isConnected)) return 'refused';
+  const { process } = observer;
+  observer.receive(step, { isOpen: true });
+  sent.end(given.body);
+  const response = await head;
+  if (process.isEnded) return 'broken';
+  const isServed = typeof response !== 'string' && response.head.statusCode! < 500;
+  const passes = observer.finish({ ...step, kind: isServed ? 'reply' : 'error' }, { isOpen: true });
+  return passes ? response : 'broken';
+}
+
+async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  try {
+    for await (const chunk of head.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+      bytes += chunk.length;
+      if (bytes > BODY_MAX_BYTES) return 'tooLarge';
+      chunks.push(chunk);
+    }
+  } catch {
+    return 'broken';
+  }
+  return { head, body: Buffer.concat(chunks) };
+}
+
+function respond(out: ServerResponse, result: Whole | Failure): void {
+  if (typeof result === 'string')
+    out.writeHead(STATUSES[result], { [FAILURE_HEADER]: result, connection: 'close' }).end();
+  else out.writeHead(result.head.statusCode!, endToEnd(result.head)).end(result.body);
+}
+
+function endToEnd({ rawHeaders }: IncomingMessage): string[] {
+  return rawHeaders.filter((_, at) => !HOP_HEADERS.test(rawHeaders[at - (at % 2)]!));
+}

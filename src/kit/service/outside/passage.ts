@@ -1,0 +1,84 @@
+/** One connection from a service to a dependency. It divides the bytes into exchanges. */
+import { connect, type Socket } from 'node:net';
+import { Transform } from 'node:stream';
+import { abort } from '../../../nats/servers/route-proxy.js';
+import { timestamp } from '../clock.js';
+import type { ClientProcess } from '../proxy/client-process.js';
+import type { Address } from './address.js';
+import type { Exchange, Exchanges } from './exchanges.js';
+
+/** The service that has connected. */
+export interface Caller {
+  readonly service: string;
+  readonly dependency: string;
+  readonly process: ClientProcess;
+  readonly exchanges: Exchanges;
+}
+
+export class Passage {
+  readonly #near: Socket;
+  readonly #far: Socket;
+  /** Null: a client of the test itself, which is not observed. */
+  readonly #caller: Caller | null;
+  #last: Exchange | null = null;
+  #isAnswered = true;
+
+  constructor(near: Socket, { host, port }: Address, caller: Caller | null) {
+    const far = connect({ host, port, noDelay: true, allowHalfOpen: true });
+    this.#near = near;
+    this.#far = far;
+    this.#caller = caller;
+    near.pipe(filter((bytes) => this.#onRequest(bytes))).pipe(far);
+    far.pipe(filter(() => this.#onResponse())).pipe(near);
+    far.on('error', () => abort(near));
+    near.once('close', () => {
+      // What it sent before an orderly end is still on its way.
+      if (near.readableEnded) far.resume();
+      else abort(far);
+    });
+  }
+
+  /** Breaks the connection. */
+  reset(): void {
+    if (!this.#isAnswered) this.#caller?.process.onDependencyFailure();
+    abort(this.#near);
+    abort(this.#far);
+  }
+
+  #onRequest(bytes: number): boolean {
+    if (this.#caller === null) return true;
+    const { service, dependency, process, exchanges } = this.#caller;
+    if (this.#isAnswered) {
+      const previous = this.#last && { bytes: this.#last.bytes, atMs: this.#last.atMs };
+      const start = { service, dependency, previous, atMs: timestamp(), bytes: 0, lost: null };
+      this.#last = { ...start, ...process.onExchange() };
+      this.#isAnswered = false;
+      exchanges.add(this.#last);
+    }
+    this.#last!.bytes += bytes;
+    return this.#pass('request');
+  }
+
+  #onResponse(): boolean {
+    if (this.#isAnswered) return true;
+    if (!this.#pass('response')) return false;
+    this.#isAnswered = true;
+    this.#caller!.process.onDependencyResponse();
+    return true;
+  }
+
+  /** TCP never loses a part of a connection that stays open. */
+  #pass(part: 'request' | 'response'): boolean {
+    const last = this.#last!;
+    if (last.lost !== null) return false;
+    if (this.#caller!.exchanges.pass(last, part, timestamp())) return true;
+    this.reset();
+    return false;
+  }
+}
+
+function filter(passes: (bytes: number) => boolean): Transform {
+  return new Transform({
+    transform: (chunk: Buffer, _, done) => done(null, passes(chunk.length) ? chunk : undefined),
+  });
+}

@@ -1,0 +1,107 @@
+/** Crashes a server on which a service relies, and starts it again. */
+import { plain } from '../../../../base/one-line.js';
+import { passes, poll } from '../../../../io/waits.js';
+import {
+  asHarness,
+  missed,
+  proved,
+  siblingsOf,
+  type Injection,
+  type Observed,
+  type Proof,
+} from '../injection.js';
+
+const FOR_THE_MOVE = { withinMs: 10_000, everyMs: 20 };
+/** After a reconnect, a client subscribes and pulls again within this time. */
+const RESUBSCRIBE_MS = 500;
+
+interface Lead {
+  readonly server: string;
+  /** The consumer or the stream that it leads. */
+  readonly led: string;
+}
+
+interface Restart extends Observed {
+  readonly server: string;
+  /** Null: it led nothing of the service. */
+  readonly led: string | null;
+  readonly wasConnected: boolean;
+  /** Whether it reads further consumers, which other servers may lead. */
+  readonly hasOthers: boolean;
+}
+
+/** @internal */
+export function restartServer(on: Injection): Promise<Restart> {
+  return asHarness(crashAndStart(on));
+}
+
+/** @internal */
+export function servedTheService(
+  { server, led, wasConnected, hasOthers }: Restart,
+  { point, service }: Injection,
+): Proof {
+  const hasStayed = point.server === 'other' && wasConnected;
+  const notTested = [
+    ...(hasOthers ? ["a crash of the leaders of a service's other consumers"] : []),
+    ...(hasStayed ? [`a crash of a server to which ${service.group} is not connected`] : []),
+  ];
+  const connection = `it was connected ${wasConnected ? 'there' : 'elsewhere'}`;
+  if (led !== null)
+    return proved(`${server} crashed while it led ${plain(led)} and ${connection}`, notTested);
+  return wasConnected
+    ? proved(`${server} crashed while ${connection}`, notTested)
+    : missed('noEffect', `it did not use ${server}`);
+}
+
+async function crashAndStart(on: Injection): Promise<Restart> {
+  const { service, point, servers, parts } = on;
+  const { proxies } = service;
+  const lead = await leadOf(on);
+  const isLeaders = point.server !== 'own' || proxies.connected.includes(lead?.server ?? '');
+  const server = (isLeaders ? lead?.server : undefined) ?? service.server() ?? parts.servers[0]!;
+  const consumers = new Set(proxies.observer.consuming.map(({ consumer }) => consumer));
+  if (point.server === 'other') await moveAway(server, on);
+  const wasConnected = proxies.connected.includes(server);
+  await servers.kill(server, {});
+  await servers.start(server);
+  await servers.untilHealthy();
+  const led = server === lead?.server ? lead.led : null;
+  const hasOthers = parts.servers.length > 1 && consumers.size > 1;
+  return { endedMs: Date.now(), server, led, wasConnected, hasOthers };
+}
+
+/** That of the service's consumer. For another server than its own, a stream will do. */
+async function leadOf({ service, step, point, parts, stream }: Injection): Promise<Lead | null> {
+  const { consuming } = service.proxies.observer;
+  const read = consuming.find(({ consumer }) => consumer === step?.consumer) ?? consuming[0];
+  if (read !== undefined)
+    return {
+      server: await stream(read.stream).consumer(read.consumer).leader(),
+      led: read.consumer,
+    };
+  if (point.server !== 'other') return null;
+  const names = await parts.client.requestWithRetries((admin) => admin.streamNames());
+  const written = parts.traffic.steps.findLast(
+    (each) => each.service === service.name && each.stream !== undefined,
+  );
+  const name = written?.stream ?? names[0];
+  return name === undefined ? null : { server: await stream(name).leader(), led: name };
+}
+
+/** A client chooses its server at random. One that loses its connection notices the crash, and so do its siblings. */
+async function moveAway(server: string, { service, services, parts }: Injection): Promise<void> {
+  const there = [service, ...siblingsOf(service, services)].filter(
+    ({ proxies, knowsAllServers }) => knowsAllServers && proxies.connected.includes(server),
+  );
+  const moves = there.map(async ({ name, proxies }) => {
+    const { connections } = proxies;
+    const detail = ` (to move it away from ${server})`;
+    parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
+    const accept = proxies.reject(server);
+    await poll(FOR_THE_MOVE, () => parts.signal.aborted || proxies.connections >= connections);
+    accept();
+    await poll(FOR_THE_MOVE, () => parts.signal.aborted || proxies.connections >= connections);
+    await passes(RESUBSCRIBE_MS, parts.signal);
+  });
+  await Promise.all(moves);
+}

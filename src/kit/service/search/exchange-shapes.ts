@@ -1,0 +1,37 @@
+/**
+ * Recognises an exchange of one trial in another. Polls and other messages shift the places of
+ * exchanges, and TLS hides their bytes. What stays is the size of a request and of the one before it.
+ */
+import type { Exchange } from '../outside/exchanges.js';
+
+export interface Shape {
+  readonly bytes: number;
+  /** The size of the request before it on its connection; null: any. */
+  readonly after: number | null;
+  /** Its place among the exchanges that fit, from 1. */
+  readonly nth: number;
+}
+
+/** Ids, times and counters differ a little in length. */
+const SLACK = { bytes: 2, part: 0.05 };
+
+export function fits({ bytes, previous }: Exchange, shape: Omit<Shape, 'nth'>): boolean {
+  if (!isNear(bytes, shape.bytes)) return false;
+  return shape.after === null || (previous !== null && isNear(previous.bytes, shape.after));
+}
+
+/** The shape of each exchange. A request before the first of them belongs to other work. */
+export function shapesOf(exchanges: readonly Exchange[]): Shape[] {
+  const fromMs = exchanges[0]?.atMs ?? 0;
+  return exchanges.map(({ bytes, previous }, at) => {
+    const size = {
+      bytes,
+      after: previous !== null && previous.atMs >= fromMs ? previous.bytes : null,
+    };
+    return { ...size, nth: exchanges.slice(0, at + 1).filter((each) => fits(each, size)).length };
+  });
+}
+
+function isNear(bytes: number, expected: number): boolean {
+  return Math.abs(bytes - expected) <= Math.max(SLACK.bytes, SLACK.part * expected);
+}

@@ -1,0 +1,168 @@
+/** Counts what the services do, until they reach the point of a fault. */
+import { poll } from '../../../io/waits.js';
+import { matches } from '../../../verify/selection.js';
+import type { Exchange, ExchangePart } from '../outside/exchanges.js';
+import type { Step } from '../proxy/traffic.js';
+import type { Service } from '../service.js';
+import { fits, type Shape } from './exchange-shapes.js';
+import type { FaultPoint, FaultTrigger } from './fault-point.js';
+import { FAULTS, triggerOf } from './faults.js';
+import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
+import { isTriggeredBy } from './points.js';
+
+/** After this time the server knows of the last ack. */
+const RESTING_MS = 100;
+const FOR_THE_POINT_MS = 10_000;
+const LOOK_EVERY_MS = 10;
+
+interface Setting {
+  readonly target: FaultTarget;
+  readonly slowestHandlerMs: number;
+  /** Of the point's exchange; null: its place alone finds it. */
+  readonly shape: Shape | null;
+  /** Called once. At a frame or an exchange, that has not passed yet. */
+  readonly onHit: (hit: Hit) => void;
+}
+
+/** After the trigger: the exchanges of that instance so far, and those that had the shape. */
+interface Watch extends Omit<Hit, 'exchange'> {
+  readonly seen: Set<Exchange>;
+  readonly fitting: Set<Exchange>;
+}
+
+/** @internal */
+export class Trigger {
+  readonly kind: FaultTrigger;
+  readonly #point: FaultPoint;
+  readonly #setting: Setting;
+  /** The part of an exchange that the fault withholds; null: it needs no exchange. */
+  readonly #part: ExchangePart | null;
+  #count = 0;
+  #watch: Watch | null = null;
+  #isHit = false;
+  /** When the services last came closer to the point. */
+  #movedMs = 0;
+
+  constructor(point: FaultPoint, setting: Setting) {
+    const { traffic } = setting.target.parts;
+    const { withholds = null, hits } = FAULTS[point.fault];
+    this.kind = triggerOf(point);
+    this.#point = point;
+    this.#setting = setting;
+    this.#part = hits === 'dependency' && this.#isResting ? null : withholds;
+    traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
+    traffic.onWork = (step) => void (this.kind === 'work' && this.#onStep(step));
+    traffic.exchanges.intercept = (exchange, part) => this.#onExchange(exchange, part);
+  }
+
+  get needsExchange(): boolean {
+    return this.#part !== null;
+  }
+
+  /** How far the services have come. */
+  get progress(): { readonly triggers: number; readonly exchanges: number | null } {
+    return { triggers: this.#count, exchanges: this.#watch?.seen.size ?? null };
+  }
+
+  isWatched({ name, group }: Service): boolean {
+    return [undefined, name, group].includes(this.#point.service);
+  }
+
+  noteWork(): void {
+    this.#movedMs = Date.now();
+  }
+
+  /** The test is about to send a message, or a service has become ready. */
+  async onMoment(kind: 'test' | 'ready', service: Service): Promise<void> {
+    if (kind === this.kind && this.isWatched(service) && this.#isDue())
+      await this.#reach(service, null);
+  }
+
+  /** It also ends when the point is reached. */
+  async untilIdle(services: readonly Service[], forMs: number): Promise<void> {
+    const fromMs = Date.now();
+    const handlerMs = 2 * this.#setting.slowestHandlerMs;
+    const isIdle = (): boolean => {
+      const quietMs = Date.now() - Math.max(fromMs, this.#movedMs);
+      const hands = services.map(({ proxies }) => proxies.observer.process.inHand);
+      // Until its first reply, a responder looks like a subscriber that never replies.
+      return (
+        quietMs > forMs &&
+        hands.every(({ isBusy, isEmpty }) => isEmpty || (!isBusy && quietMs > handlerMs))
+      );
+    };
+    const pace = { withinMs: FOR_THE_POINT_MS + handlerMs, everyMs: LOOK_EVERY_MS };
+    await poll(pace, () => this.#isOver || isIdle());
+  }
+
+  get #isOver(): boolean {
+    return this.#isHit || this.#setting.target.parts.signal.aborted;
+  }
+
+  get #isResting(): boolean {
+    return this.kind === 'idle' || this.kind === 'ready';
+  }
+
+  /** Returns whether the frame passes. */
+  #onStep(step: Step): boolean {
+    const { stream, consumer, subject, fault } = this.#point;
+    const { frame, hits } = FAULTS[fault];
+    const service = this.#setting.target.services.find(({ name }) => name === step.service)!;
+    const isCounted =
+      this.isWatched(service) &&
+      (stream === undefined || hits === 'leader' || stream === step.stream) &&
+      (consumer === undefined || consumer === step.consumer) &&
+      (subject === undefined || matches(subject, step.subject));
+    if (!isCounted) return true;
+    this.noteWork();
+    if (!this.#isDue()) return true;
+    void this.#reach(service, this.#isResting ? null : step);
+    return frame?.passes ?? true;
+  }
+
+  #isDue(): boolean {
+    return !this.#isOver && ++this.#count === (this.#point.nth ?? 1);
+  }
+
+  /** At a frame it acts before its first `await`. */
+  async #reach(service: Service, step: Step | null): Promise<void> {
+    if (this.#part !== null) {
+      this.#watch = { service, step, seen: new Set(), fitting: new Set() };
+      return;
+    }
+    if (this.#isResting)
+      await this.untilIdle(
+        [service, ...siblingsOf(service, this.#setting.target.services)],
+        RESTING_MS,
+      );
+    this.#hit({ service, step, exchange: null });
+  }
+
+  /** Returns whether the part passes. */
+  #onExchange(exchange: Exchange, part: ExchangePart): boolean {
+    const watch = this.#watch;
+    const { dependency = exchange.dependency, exchange: place = 1 } = this.#point;
+    if (
+      watch?.service.name !== exchange.service ||
+      dependency !== exchange.dependency ||
+      this.#isOver
+    )
+      return true;
+    const { service, step, seen, fitting } = watch;
+    const { shape } = this.#setting;
+    if (part === 'request') seen.add(exchange);
+    if (part !== this.#part || !seen.has(exchange)) return true;
+    const nth = [...seen].lastIndexOf(exchange) + 1;
+    if (shape !== null && fits(exchange, shape)) fitting.add(exchange);
+    if (shape === null ? nth !== place : fitting.size !== shape.nth) return true;
+    if (step !== null) Object.assign(exchange, { label: step.label, nth });
+    this.#hit({ service, step, exchange });
+    return false;
+  }
+
+  #hit(hit: Hit): void {
+    if (this.#isOver) return;
+    this.#isHit = true;
+    this.#setting.onHit(hit);
+  }
+}
