@@ -24,7 +24,12 @@ export class Searches implements Disposable {
     options: SearchOptions & RunnerOptions,
   ): Promise<SearchReport> => {
     try {
-      const report = await searchFaults(test, { ...this.onOneServer(), repeats: 0, ...options });
+      const report = await searchFaults(test, {
+        ...this.onOneServer(),
+        repeats: 0,
+        onProgress: () => undefined,
+        ...options,
+      });
       expect(report.verdict).toBe('ok');
       return report;
     } catch (error) {

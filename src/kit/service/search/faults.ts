@@ -213,7 +213,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: dependency.wasAway,
     happens: 'A dependency is away for 5 s, from within a handler and while the service is idle.',
     shows: 'Connections broke or were refused.',
-    finds: 'It uses up its deliveries, or never connects again.',
+    finds: 'It uses up its deliveries.',
   }),
   partition: row({
     frame: null,

@@ -23,6 +23,8 @@ interface Case extends SearchOptions {
   readonly says: string;
   /** What `settled()` sees once the service has stalled, so that no trial waits out its limit. */
   readonly stall?: string;
+  /** Whether the first run has a fault. */
+  readonly isPinned?: boolean;
   readonly servers?: number;
   readonly instances?: number;
   readonly sends?: 'requests';
@@ -35,7 +37,10 @@ const IDS = ['a', 'b', 'c', 'd'];
 const LOST = 'to deeply equal';
 const EPHEMERAL = { durable_name: undefined, name: 'watch' };
 
-const FINDS: Readonly<Record<ServiceFault, readonly Case[]>> = {
+/** search-outside.test.ts has the others. */
+type NatsFault = Exclude<ServiceFault, `${string}ependency${string}`>;
+
+const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killBeforeAck: [
     { mistake: 'counts again', says: 'which lockstep asked for early' },
     { mistake: 'counts again', consumer: { ack_policy: 'all' }, says: LOST },
@@ -112,7 +117,7 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
   const { mistake, instances = 1, sends, checks, consumer = {}, results: config } = given;
   let trials = 0;
   return async ({ nats }) => {
-    const isFirst = trials++ === 0;
+    const isFirst = trials++ === 0 && given.isPinned !== true;
     const jobs = await nats.stream(JOBS);
     const results = await nats.stream({ name: 'RESULTS', subjects: ['results'], ...config });
     const env = {
@@ -190,6 +195,22 @@ onServers('the faults of the search', () => {
       const { verdict, lines } = await search('killBeforeAck', given);
       expect(lines.join('\n')).toContain(given.says);
       expect(verdict).toBe('violated');
+    });
+
+    it('an idle service that pulls once stays dead after the crash of another server', async () => {
+      const test = testOf({
+        mistake: 'pulls once',
+        stall: 'no pull request waiting',
+        isPinned: true,
+      });
+      const pinned: SearchedTest = ({ nats }) => {
+        nats.arm({ fault: 'serverRestart', at: 'idle', nth: 2, hold: 3, server: 'other' });
+        return test({ nats }).finally(() =>
+          expect(nats.armed!.proof.text).toContain('connected elsewhere'),
+        );
+      };
+      const options = { ...searches.onOneServer(), natsOptions: { servers: 3 } };
+      await expect(withNats(pinned, options)).rejects.toThrow('no pull request waiting');
     });
 
     it('a process keeps its messages when its connection breaks', async () => {

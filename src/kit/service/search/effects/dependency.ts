@@ -21,7 +21,11 @@ interface Outage extends Observed {
  * @internal
  */
 export function breakExchange({ service, exchange, parts }: Injection): Promise<Observed> {
-  const injection = { fault: 'break', on: service.name, detail: ` from ${exchange!.dependency}` };
+  const injection = {
+    fault: 'disconnect',
+    on: service.name,
+    detail: ` from ${exchange!.dependency}`,
+  };
   parts.faults.add(injection, parts.traffic.lastAcked);
   return Promise.resolve({ endedMs: Date.now() });
 }
@@ -34,9 +38,9 @@ export function withheld(_: Observed, { exchange, point }: Injection): Proof {
     point.fault === 'killBeforeDependencyResponse' ? 'the process ended' : 'the connection broke';
   const seen =
     lost.part === 'request'
-      ? `the request never reached ${dependency}`
-      : `${dependency} responded in vain`;
-  return proved(`${seen}, and ${end}`);
+      ? `the request had not reached ${dependency}`
+      : `${dependency} had responded`;
+  return proved(`${seen} when ${end}`);
 }
 
 /** @internal */

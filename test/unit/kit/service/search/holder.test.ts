@@ -4,6 +4,12 @@ import { mayBeAtWork } from '../../../../../src/kit/service/search/holder.js';
 
 it.each([
   ['its connection is open', { isOpen: true, silentMs: 99_000 }, 10, true],
+  [
+    'a dependency failed it long ago',
+    { isOpen: true, hasLostDependency: true, silentMs: 3_000 },
+    10,
+    false,
+  ],
   ['it has ended', { isEnded: true }, 10, false],
   ['it has just reported progress', { silentMs: 200 }, 10, true],
   ['it has been silent for much longer than a handler takes', { silentMs: 3_000 }, 10, false],

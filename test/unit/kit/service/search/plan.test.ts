@@ -18,6 +18,8 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
   const shop = {
     name: 'shop',
     steps: stepsOf(messages),
+    exchanges: [],
+    instances: 1,
     isUnconnected: false,
     hasSiblings: false,
     expiriesMs: [Infinity],
@@ -25,6 +27,9 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
   return {
     services: (others.length === 0 ? [{}] : others).map((fields) => ({ ...shop, ...fields })),
     streams: [{ ...STREAM, isReplicated: false, hasReplicatedConsumer: false }],
+    paced: null,
+    servers: 3,
+    dependencies: [],
     sentByTest: messages.length,
     sentSingly: 0,
     slowestHandlerMs: 0,
@@ -94,7 +99,7 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
 it('an instance with siblings works alone after each outage, and after one restart', () => {
   const baseline = baselineOf(work([20, 20], 'serial'), { hasSiblings: true });
   const points = pointsOf(baseline, 'killBeforeAck', 'partition', 'serverRestart');
-  expect(points.map(({ alone }) => alone)).toEqual([true, undefined, true, true]);
+  expect(points.map(({ alone }) => alone)).toEqual([true, undefined, true, true, true, true]);
 });
 
 describe('the result', () => {

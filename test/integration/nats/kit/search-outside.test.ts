@@ -1,0 +1,168 @@
+/** The search on services with a dependency or an HTTP port, and with trials side by side. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, describe, expect, it, vi } from 'vitest';
+import { withNats, type NatsFixture, type SearchedTest } from '../../../../src/index.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { Searches } from '../../../support/nats/searches.js';
+import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
+import { openStore } from '../../../support/nats/store.js';
+
+const searches = new Searches();
+afterAll(() => searches[Symbol.dispose]());
+
+const IDS = ['a', 'b', 'c', 'd'];
+const PROGRAM = ['node', 'stored.mjs'];
+
+type Client = 'stream' | 'door' | 'plain fetch';
+
+async function send(nats: NatsFixture, client: Client, env: object): Promise<void> {
+  if (client === 'stream') {
+    const jobs = await nats.stream(JOBS);
+    await nats.service(PROGRAM, { ...IN_FIXTURES, env: { ...env } });
+    return jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
+  }
+  const api = await nats.http();
+  await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env: { ...env, PORT: api.port } });
+  const post = (path: string): Promise<boolean> =>
+    fetch(`http://127.0.0.1:${api.port}${path}`, { method: 'POST' }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  for (const path of IDS.map((id) => `/orders/${id}?token=s3cret`)) {
+    if (client === 'door') await api.fetch(path, { method: 'POST' });
+    else while (!nats.parts.signal.aborted && !(await post(path))) await sleep(50);
+  }
+}
+
+function testOf(client: Client, MISTAKE = ''): SearchedTest {
+  return async ({ nats }) => {
+    await using store = await openStore();
+    await send(nats, client, { MISTAKE, DB: await nats.dependency(store.url) });
+    await nats.settled({ quiet: '500ms' });
+    expect(store.keys.filter((key) => IDS.includes(key)).sort()).toEqual(IDS);
+  };
+}
+
+onServers('the search outside NATS', () => {
+  describe.concurrent('side by side', () => {
+    it.each([
+      [
+        'loseDependencyRequest',
+        'stream',
+        'acknowledges after an error',
+        'began exchange 1 with store, but its request was lost',
+      ],
+      [
+        'loseDependencyResponse',
+        'stream',
+        'repeats a write',
+        'missed the response, though store had sent it',
+      ],
+      ['killBeforeDependencyResponse', 'door', 'has no transaction', 'to POST /orders/b'],
+      [
+        'killBeforeDependencyResponse',
+        'plain fetch',
+        'has no transaction',
+        'outside a known message',
+      ],
+      ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
+      ['killAfterReply', 'door', 'responds first', "subject: 'http.>'"],
+    ] as const)('%s finds a service behind a %s that %s', async (fault, client, mistake, says) => {
+      const { outDir } = searches.onOneServer();
+      const { verdict, lines } = await searches.search(testOf(client, mistake), {
+        only: [fault],
+        outDir,
+      });
+      expect(lines.join('\n')).toContain(says);
+      expect(verdict).toBe('violated');
+      const evidence = readdirSync(outDir).map((file) => readFileSync(join(outDir, file), 'utf8'));
+      expect(
+        [...lines, ...evidence].filter((text) => /hunter22|s3cret|claim-of/.test(text)),
+      ).toEqual([]);
+    });
+
+    it('tries each exchange of a correct service, and gives trials side by side different indexes', async () => {
+      const running = new Set<number>();
+      const indexes = new Set<number>();
+      const progress: string[] = [];
+      const test: SearchedTest = async (context) => {
+        const { index } = context.nats;
+        expect(running).not.toContain(index);
+        for (const set of [running, indexes]) set.add(index);
+        await testOf('door')(context).finally(() => running.delete(index));
+      };
+      const { trials, notTested } = await searches.search(test, {
+        only: ['loseDependencyResponse', 'dependencyOutage'],
+        outageFor: '1s',
+        concurrency: 3,
+        onProgress: (line) => progress.push(line),
+      });
+      const places = trials
+        .slice(1)
+        .map(({ point, outcome }) => `${point!.exchange ?? point!.at!} ${outcome}`);
+      expect(places).toEqual([1, 2, 3, 4, 1, 'idle'].map((place) => `${place} passed`));
+      expect([...indexes].sort()).toEqual([0, 1, 2]);
+      expect(progress.filter((line) => /^\d of 6: /.test(line))).toHaveLength(6);
+      expect(notTested).toContain('an outage of store of more than 1 s');
+    });
+
+    it('a handler that only logs its error gets the message again before the ack wait is over', async () => {
+      const point = { fault: 'loseDependencyRequest', nth: 2 } as const;
+      const test: SearchedTest = async (context) => {
+        const expected = {
+          services: [],
+          sentByTest: 4,
+          slowestHandlerMs: 10,
+          lingerMs: 0,
+          shape: null,
+        };
+        const armed = context.nats.armForSearch(point, {}, expected);
+        await testOf('stream', 'only logs an error')(context);
+        expect(armed.circumstances.earlyDeliveries.map(({ seq }) => seq)).toEqual([2]);
+      };
+      await withNats(test, searches.onOneServer());
+    });
+
+    it("an outage comes before all work if lockstep cannot hold the test's requests back", async () => {
+      const { verdict, trials } = await searches.search(testOf('plain fetch'), {
+        only: ['partition'],
+        partitionFor: '900ms',
+      });
+      expect([verdict, trials.at(-1)?.point?.at]).toEqual(['ok', 'ready']);
+    });
+
+    it('a dependency that no service uses prevents a pass', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await using store = await openStore();
+        await nats.dependency(store.url);
+        await send(nats, 'stream', { DB: store.url });
+        await nats.settled();
+      };
+      const { verdict, lines } = await searches.search(test, {
+        only: ['killBeforeAck', 'dependencyOutage'],
+      });
+      expect([verdict, lines[0]]).toEqual([
+        'unknown',
+        expect.stringContaining('store met no fault'),
+      ]);
+    });
+  });
+
+  it('LOCKSTEP_DEBUG shows the log of a service without its password, and lifts the limits', async () => {
+    vi.stubEnv('LOCKSTEP_DEBUG', '1');
+    using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const test: SearchedTest = async ({ nats }) => {
+      const env = { DB: 'store://shop:hunter22@host' };
+      await nats.service('sleep 0.2; echo "ready $DB"; exec sleep 600', {
+        env,
+        name: 'slow',
+        ready: 'ready',
+        within: '1ms',
+      });
+    };
+    await withNats(test, searches.onOneServer()).finally(() => vi.unstubAllEnvs());
+    expect(write).toHaveBeenCalledWith('slow | ready store://shop:[redacted]@host\n');
+  });
+});

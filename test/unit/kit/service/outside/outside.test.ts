@@ -1,0 +1,141 @@
+/** The proxies for dependencies and for HTTP, between real sockets. */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
+import { connect, createServer } from 'node:net';
+import { buffer, text } from 'node:stream/consumers';
+import { expect, it } from 'vitest';
+import { Waits } from '../../../../../src/kit/cluster/pending-calls.js';
+import { FaultLog } from '../../../../../src/kit/service/fault-log.js';
+import { Listener } from '../../../../../src/kit/service/outside/listener.js';
+import { Outside } from '../../../../../src/kit/service/outside/outside.js';
+import { Patience } from '../../../../../src/kit/service/patience.js';
+import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+
+function setUp() {
+  const { signal } = new AbortController();
+  const [traffic, faults] = [new Traffic(), new FaultLog()];
+  const waits = { waits: new Waits(), patience: new Patience(signal), defaultWithin: () => '60s' };
+  const parts = {
+    traffic,
+    faults,
+    signal,
+    ...waits,
+    beforeSend: () => undefined,
+    isUnderFault: () => false,
+  };
+  const outside = new Outside(parts as never);
+  const give = async (value: string, name = 'shop'): Promise<string> =>
+    (await outside.wire(name, new ClientObserver(traffic, name))).rewrite(value);
+  return {
+    traffic,
+    faults,
+    outside,
+    give,
+    [Symbol.asyncDispose]: () => outside[Symbol.asyncDispose](),
+  };
+}
+
+const openEcho = (): Promise<Listener> =>
+  Listener.open(createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)));
+const connectTo = (address: string) => connect(Number(address.split(':')[1]), '127.0.0.1');
+
+it('a dependency gets every byte, also after the service has ended its half', async () => {
+  await using echo = await openEcho();
+  await using test = setUp();
+  const bytes = randomBytes(3_000_000);
+  const address = await test.give(await test.outside.addDependency(`127.0.0.1:${echo.port}`, {}));
+  expect((await buffer(connectTo(address).end(bytes))).equals(bytes)).toBe(true);
+});
+
+it("exchanges belong to the instance that got the address, and the test's own to none", async () => {
+  await using echo = await openEcho();
+  await using test = setUp();
+  const shared = await test.outside.addDependency(`127.0.0.1:${echo.port}`, { name: 'echo' });
+  for (const address of [await test.give(shared, 'one'), await test.give(shared, 'two'), shared]) {
+    const socket = connectTo(address);
+    for (const request of ['a', 'bcd'])
+      await Promise.all([socket.write(request), once(socket, 'data')]);
+    socket.destroy();
+  }
+  const seen = test.traffic.exchanges.all.map(({ service, bytes, previous }) => [
+    service,
+    bytes,
+    previous?.bytes,
+  ]);
+  expect(seen).toEqual([
+    ['one', 1, undefined],
+    ['one', 3, 1],
+    ['two', 1, undefined],
+    ['two', 3, 1],
+  ]);
+});
+
+it('a dependency that does not listen is refused', async () => {
+  const echo = await openEcho();
+  await echo[Symbol.asyncDispose]();
+  await using test = setUp();
+  const adding = test.outside.addDependency(`redis://127.0.0.1:${echo.port}`, {});
+  await expect(adding).rejects.toThrow(
+    `nothing listens at 127.0.0.1:${echo.port}: start redis first`,
+  );
+});
+
+async function openDoor(test: ReturnType<typeof setUp>, handle: RequestListener) {
+  const api = await test.outside.addFrontDoor();
+  await test.give(`--listen=:${api.port}`);
+  return Object.assign(await Listener.open(createHttpServer(handle), api.port), { api });
+}
+
+it('an HTTP request and its response pass whole, and only its path is recorded', async () => {
+  await using test = setUp();
+  await using shop = await openDoor(test, (asked, out) => {
+    out.setHeader('set-cookie', ['a=1', 'b=2']).statusCode = 201;
+    void text(asked).then((body) =>
+      out.end([asked.url, asked.headers.authorization, body].join(' ')),
+    );
+  });
+  const init = { method: 'PUT', body: 'body', headers: { authorization: 'secret' } };
+  const response = await shop.api.fetch('/a.b/7?key=secret', init);
+  expect([response.status, response.headers.getSetCookie(), await response.text()]).toEqual([
+    201,
+    ['a=1', 'b=2'],
+    '/a.b/7?key=secret secret body',
+  ]);
+  expect(test.traffic.steps.map(({ kind, subject }) => `${kind} ${subject}`)).toEqual([
+    'request http.PUT.a_b.7',
+    'reply http.PUT.a_b.7',
+  ]);
+  expect(JSON.stringify(test.traffic.steps)).not.toMatch(/secret|body/);
+});
+
+it.each([
+  ['a broken connection is repeated', 'break', false, true, 200],
+  ['a server error without a fault is the result', 'error', false, true, 500],
+  ['a server error after a fault is repeated', 'error', true, true, 200],
+  ['without retries a broken connection has a status', 'break', true, false, 502],
+])('fetch: %s', async (_, first, hasFault, retry, status) => {
+  await using test = setUp();
+  const bodies: string[] = [];
+  await using shop = await openDoor(test, (asked, out) => {
+    void text(asked).then((body) => {
+      if (bodies.push(body) > 1) out.end();
+      else if (first === 'break') out.destroy();
+      else out.writeHead(500).end();
+    });
+  });
+  if (hasFault) test.faults.add({ fault: 'kill', on: 'shop' });
+  expect((await shop.api.fetch('/', { method: 'POST', body: 'a' }, { retry })).status).toBe(status);
+  expect(bodies).toEqual(status === 200 ? ['a', 'a'] : ['a']);
+});
+
+it('fetch says that no service has the port, or that nothing listens', async () => {
+  await using test = setUp();
+  const api = await test.outside.addFrontDoor();
+  await expect(api.fetch('/')).rejects.toThrow('no service has this port');
+  await test.give(`${api.port}`);
+  await expect(api.fetch('/a?key=b', {}, { within: '1ms' })).rejects.toThrow(
+    `waited 1ms for a response to GET /a; last seen: nothing listens on port ${api.port}`,
+  );
+});

@@ -1,0 +1,84 @@
+/** Drawn handlers and polls: the points of one trial find each exchange of the handler in another. */
+import { expect, it } from 'vitest';
+import { createPrng, type Prng } from '../../../../../src/base/prng.js';
+import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
+import type { Baseline } from '../../../../../src/kit/service/search/baseline.js';
+import {
+  atExchanges,
+  exchangesLeftOut,
+} from '../../../../../src/kit/service/search/exchange-points.js';
+import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
+import type { Goal } from '../../../../../src/kit/service/search/points.js';
+import { stepsOf } from '../../../../support/nats/steps.js';
+
+const MESSAGES = Array.from({ length: 8 }, (_, at) => {
+  return { subject: 'in.a', receivedMs: 200 * at, beganMs: 200 * at, ackedMs: 200 * at + 90 };
+});
+
+/** The exchanges of one connection. `nth` is the place in the handler, or 0 for a poll. */
+function onConnection(
+  sent: readonly (readonly [atMs: number, bytes: number, nth: number])[],
+): Exchange[] {
+  return sent.map(([atMs, bytes, nth], at) => {
+    const previous = at === 0 ? null : { atMs: sent[at - 1]![0], bytes: sent[at - 1]![1] };
+    return {
+      service: 'shop',
+      dependency: 'db',
+      atMs,
+      bytes,
+      previous,
+      nth,
+      label: null,
+      lost: null,
+    };
+  });
+}
+
+function trialOf(sizes: readonly number[], pollMs: number, prng: Prng): Exchange[] {
+  const handlers = MESSAGES.flatMap(({ beganMs }) =>
+    sizes.map((bytes, at) => [beganMs + 1 + 2 * at, bytes, at + 1] as const),
+  );
+  const firstMs = prng.below('first poll', pollMs);
+  const polls = Array.from(
+    { length: Math.floor(1_600 / pollMs) },
+    (_, at) => [firstMs + at * pollMs, 900, 0] as const,
+  );
+  return [...onConnection(handlers), ...onConnection(polls)].sort(
+    (one, other) => one.atMs - other.atMs,
+  );
+}
+
+function baselineOf(exchanges: readonly Exchange[]): Baseline {
+  const services = [{ name: 'shop', steps: stepsOf(MESSAGES), exchanges }];
+  return { services, streams: [], dependencies: ['db'], paced: null } as never;
+}
+
+it('each exchange of a handler gets a point, whatever polls come in between', () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const prng = createPrng(seed);
+    const statements = Array.from(
+      { length: prng.between('statements', 1, 5) },
+      (_, at) => prng.between('size', 40, 60) + 30 * at,
+    );
+    const sizes = prng.chance('transaction', 1, 2) ? [11, ...statements, 12] : statements;
+    const pollMs = prng.pick('poll', [25, 70, 450]);
+    const goals = atExchanges({
+      baseline: baselineOf(trialOf(sizes, pollMs, prng)),
+      options: {},
+      prng,
+    }) as Goal[];
+    const other = trialOf(sizes, pollMs, prng);
+    const hit = goals.map(({ points: [point], shape }) => {
+      const fromMs = point!.at === 'ready' ? 0 : MESSAGES[point!.nth! - 1]!.receivedMs;
+      return other.filter((each) => each.atMs >= fromMs && fits(each, shape!))[shape!.nth - 1]?.nth;
+    });
+    expect([...new Set(hit)].sort(), `seed ${seed}`).toEqual([0, ...sizes.map((_, at) => at + 1)]);
+  }
+});
+
+it('the exchanges beyond the limit are named', () => {
+  const sizes = Array.from({ length: 20 }, (_, at) => Math.round(1_000 * 1.2 ** at));
+  expect(exchangesLeftOut(baselineOf(trialOf(sizes, 2_000, createPrng(1))))).toEqual([
+    '4 further exchanges of shop with db',
+  ]);
+});
