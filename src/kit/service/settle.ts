@@ -94,13 +94,17 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
   const { ignore = [] } = options;
   const { client, traffic } = test.parts;
   const all = (await client.ask(listConsumers)).filter(({ info }) => !feedsCopy(info));
-  const subscribed = test.services.flatMap(({ proxies }) => proxies.observer.consuming);
+  const subscribed = test.services.flatMap(({ proxies: { observer } }) =>
+    observer.consuming.map((feed) => ({ ...feed, observer })),
+  );
   // A process that has ended leaves its ephemeral consumers behind for a while.
   const required = new Set(all.filter((each) => isDurable(each) || hasReader(each)));
-  for (const { stream, consumer } of subscribed) {
+  for (const { stream, consumer, observer } of subscribed) {
     const ofStream = all.filter((each) => each.stream === stream);
     const own = ofStream.find(({ name }) => name === consumer);
-    const isReplaced = ofStream.some((each) => !isDurable(each) && hasReader(each));
+    const isReplaced = ofStream.some(
+      (each) => !isDurable(each) && hasReader(each) && observer.reads(stream, each.name),
+    );
     if (isReplaced || ignore.includes(consumer)) continue;
     if (own === undefined) {
       return { seen: `a service waits on consumer ${plain(consumer)} of ${stream}, which is gone` };

@@ -111,6 +111,8 @@ export const HELD: Readonly<Record<string, Readonly<Record<string, string>>>> = 
   },
   'docs/service.md': {
     'import { ': 'test/unit/docs/tables.test.ts: it is examples/checkout.test.ts',
+    'import pg': 'test/unit/docs/tables.test.ts: it is examples/outbox.test.ts',
+    'the fault struck at request': 'test/integration/nats/kit/search-outside.test.ts',
     'SearchError: failed': 'test/e2e/examples/search.test.ts',
     'test.override(': 'test/integration/nats/kit/upgrade.test.ts',
     'passed at ': 'examples/checkout.test.ts prints it',

@@ -206,14 +206,16 @@ const OF_TESTS = {
     },
   },
   frame: {
-    about: 'a service received or sent a frame of the NATS protocol',
+    about: 'a service received or sent a frame of NATS or an HTTP message, or used a dependency',
     fields: {
       frame:
-        '`delivery`, `ack`, `nak`, `term`, `request`, `reply`, `message`, `publish`, `publishAck` or `refusal`',
+        '`delivery`, `ack`, `nak`, `term`, `request`, `reply`, `message`, `publish`, `publishAck`, `refusal`, `error` (in place of an HTTP reply), `exchange` or `exchangeResponse` (only if it was lost)',
       message: 'a label that all frames about one message share',
       attempt: 'the number of the delivery, or null',
       isLost: 'whether a fault kept the frame from arriving',
       isEarly: 'only if lockstep asked for this delivery before the end of the ack wait',
+      dependency: 'only of an exchange: its name',
+      exchange: 'only of an exchange: its place among those of the message',
       isSuspect: 'whether the error names the message, or the fault was injected at it',
     },
   },

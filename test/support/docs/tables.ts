@@ -70,6 +70,7 @@ const EXAMPLES = [
   ['docs/testing.md', 'mid-skip.test.ts'],
   ['docs/testing.md', 'refused-skips.test.ts'],
   ['docs/service.md', 'checkout.test.ts'],
+  ['docs/service.md', 'outbox.test.ts'],
   ['docs/library.md', 'step-down.js'],
   ['docs/library.md', 'throughput.bench.ts'],
 ] as const;

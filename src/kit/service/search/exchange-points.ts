@@ -95,20 +95,22 @@ function handlerGoals(
     usual.length >> 1
   ];
   const { nth, own } = usual.find((each) => each.own.length === count)!;
-  const isUsual = (shape: Shape): boolean => {
-    const having = usual.filter(
-      (each) => each.own.filter((one) => fits(one, shape)).length >= shape.nth,
-    );
-    return 2 * having.length >= usual.length;
-  };
-  const shapes = shapesOf(own);
-  const isLastOfLoop = (shape: Shape): boolean =>
-    own.filter((one) => fits(one, shape)).length === shape.nth;
-  return shapes.flatMap((shape, at) =>
-    isUsual(shape) && (shape.nth <= EQUAL_MAX || isLastOfLoop(shape))
-      ? { points: [{ ...where, ...site.where, nth, exchange: at + 1 }], shape }
-      : [],
-  );
+  return shapesOf(own).flatMap((shape) => {
+    const places = usual.flatMap((each) => placesOf(shape, each.own)[shape.nth - 1] ?? []);
+    const isInLoop = shape.nth > EQUAL_MAX && shape.nth < placesOf(shape, own).length;
+    if (isInLoop || 2 * places.length < usual.length) return [];
+    return { points: [{ ...where, ...site.where, nth, exchange: commonest(places) }], shape };
+  });
+}
+
+function placesOf(shape: Shape, exchanges: readonly Exchange[]): number[] {
+  return exchanges.flatMap((each, at) => (fits(each, shape) ? at + 1 : []));
+}
+
+/** A poll shifts a place only now and then, and always upwards. */
+function commonest(places: readonly number[]): number {
+  const count = (place: number): number => places.filter((each) => each === place).length;
+  return places.toSorted((one, other) => count(other) - count(one) || one - other)[0]!;
 }
 
 /** From the arrival of a message until the next one, but not long after its end. */
