@@ -3,23 +3,19 @@ import { expect, test } from 'lockstep/vitest';
 
 const { DATABASE_URL = '' } = process.env;
 
-test.faults(
-  'each confirmed order reaches the stream once',
-  async ({ nats }) => {
-    const database = await emptyDatabase(`outbox_${nats.index}`);
-    const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
-    const api = await nats.http();
-    const env = { DATABASE_URL: await nats.dependency(database), PORT: api.port };
-    await nats.service(['node', 'outbox.js'], { cwd: import.meta.dirname, env });
+test.faults('each confirmed order is published once', { concurrency: 4 }, async ({ nats }) => {
+  const database = await emptyDatabase(`outbox_${nats.index}`);
+  const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
+  const api = await nats.http();
+  const env = { DATABASE_URL: await nats.dependency(database), PORT: api.port };
+  await nats.service(['node', 'outbox.js'], { cwd: import.meta.dirname, env });
 
-    const ids = ['a', 'b', 'c', 'd', 'e', 'f'];
-    for (const id of ids) await api.fetch(`/orders/${id}`, { method: 'PUT' });
-    await nats.settled();
+  const ids = ['a', 'b', 'c', 'd', 'e', 'f'];
+  for (const id of ids) await api.fetch(`/orders/${id}`, { method: 'PUT' });
+  await nats.settled();
 
-    expect((await orders.messages()).map(({ text }) => text).sort()).toEqual(ids);
-  },
-  { concurrency: 4 },
-);
+  expect((await orders.messages()).map(({ text }) => text).sort()).toEqual(ids);
+});
 
 async function emptyDatabase(name: string): Promise<URL> {
   if (DATABASE_URL === '') throw new Error('set DATABASE_URL to a PostgreSQL for tests');

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'lockstep/vitest';
 
 // This runs once without faults, and then once for each crash or outage that could do harm.
-test.faults('each order is booked once', async ({ nats }) => {
+test.faults('each order is booked once', { concurrency: 4 }, async ({ nats }) => {
   const orders = await nats.stream({ name: 'ORDERS', subjects: ['orders'] });
   // The service also gets NATS_URL. It can be written in any language.
   const env = { BOOKS: `${nats.dir}/books.txt` };

@@ -269,9 +269,17 @@ function sweptTest(name: string, of: SweepScenario, options: SweepOptions = {}):
  * Runs a test of a service without a fault, and then under each fault that applies to it. It fails
  * if there is no nats-server. Each trial has a time limit, so the test as a whole has none.
  */
-function faultsTest(name: string, body: SearchedTest, options: SearchOptions = {}): void {
-  if (typeof body !== 'function')
-    throw refusal('test.faults', body, "the test's function; options come after it");
+function faultsTest(name: string, options: SearchOptions, body: SearchedTest): void;
+/** The options can also follow the function. */
+function faultsTest(name: string, body: SearchedTest, options?: SearchOptions): void;
+function faultsTest(
+  name: string,
+  first: SearchOptions | SearchedTest,
+  second?: SearchOptions | SearchedTest,
+): void {
+  const [body, options = {}] = typeof first === 'function' ? [first, second] : [second, first];
+  if (typeof body !== 'function') throw refusal('test.faults', body, "the test's function");
+  if (typeof options === 'function') throw refusal('test.faults', options, 'an object of options');
   const seed = asked.seed ?? parseCount('test.faults: seed', options.seed ?? 1, { min: 0 });
   clustered(name, { timeout: 0 }, async ({ natsOptions, task, signal, onTestFinished }) => {
     const followed = await follow({ task, onTestFinished }, 'nats', seed, natsOptions.natsServer);

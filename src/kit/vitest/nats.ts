@@ -89,7 +89,10 @@ export async function runSearch(
     const [soft] = task.result?.errors?.splice(errorsBefore) ?? [];
     if (soft === undefined) return;
     const isUndecided = soft.name === 'LockstepError' && soft['code'] === 'undecided';
-    throw isUndecided ? new LockstepError('undecided', soft.message) : new Error(soft.message);
+    const error = isUndecided
+      ? new LockstepError('undecided', soft.message)
+      : new Error(soft.message);
+    throw Object.assign(error, { stack: soft.stack ?? error.stack });
   };
   const search = new Search(
     trial,

@@ -50,7 +50,7 @@ export class Progress {
   }
 
   #say(line: string): void {
-    this.#print(printable(line));
+    this.#print(line.split('\n').map(printable).join(' | '));
   }
 }
 
