@@ -30,6 +30,28 @@ const UNCHECKED: Readonly<Record<string, string>> = {
 const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'max_msg_size'];
 /** A copy need not report these as they were sent: its group and its origin decide them. */
 const DERIVED = ['num_replicas', 'mirror_direct'];
+/** Servers leave these out while they are off, or until they know them. None is on by default. */
+const OPTIONAL = [
+  'allow_atomic',
+  'allow_batched',
+  'allow_msg_counter',
+  'allow_msg_schedules',
+  'allow_msg_ttl',
+  'compression',
+  'consumer_limits',
+  'discard_new_per_subject',
+  'first_seq',
+  'metadata',
+  'mirror',
+  'no_ack',
+  'persist_mode',
+  'placement',
+  'republish',
+  'sources',
+  'subject_delete_marker_ttl',
+  'subject_transform',
+  'subjects',
+];
 /** After a change of these, earlier messages could not be recognised. */
 const FIXED = ['name', 'subjects', 'subject_transform', 'mirror'];
 const SAVE = 'save the output of nats stream info NAME --json';
@@ -136,31 +158,41 @@ export function factsOfConfig(config: StreamConfig): StreamFacts {
   return streamFacts({ config, state, created: new Date(0).toISOString() });
 }
 
-/** Whether both configurations have the same description, and remove and refuse the same messages. */
-export function hasSameSettings(one: Json, other: Json): boolean {
-  const limitsOf = (config: Json): string =>
-    [
-      ...LIMITS.map((key) => Math.max(0, numberOf(config[key]))),
-      config['discard'] === 'new',
-      textOf(config['description']),
-    ].join();
-  return limitsOf(one) === limitsOf(other);
-}
-
-/** The values that a server took as they were sent. It has to keep them. */
-export function takenSettings(sent: Json, answer: Json): Json {
-  return withoutKeys(
-    sent,
-    (key, value) => DERIVED.includes(key) || !keeps(answer, { [key]: value }),
-  );
-}
-
-/** Whether a configuration that a server reports has these values. Servers add keys of their own. */
-export function keeps(reported: Json, settings: Json): boolean {
-  return Object.entries(settings).every(([key, value]) => {
-    if (isObject(value)) return keeps(objectOf(reported[key]), value);
-    return isSet(value) ? isDeepStrictEqual(reported[key], value) : !isSet(reported[key]);
+/**
+ * The keys in which the configuration that a copy reports differs from one that was sent. Another
+ * version may add keys of its own or drop them, so such a key counts only if lockstep knows it.
+ *
+ * @param answer  how the servers confirmed it, with their defaults. Unset: no response came.
+ */
+export function changedKeys(reported: Json, sent: Json, answer?: Json): string[] {
+  const limitsOf = (config: Json): Json => ({
+    ...Object.fromEntries(LIMITS.map((key) => [key, Math.max(0, numberOf(config[key]))])),
+    discard: config['discard'] === 'new',
+    description: textOf(config['description']),
   });
+  const [now, wanted] = [limitsOf(reported), limitsOf(sent)];
+  const limits = Object.keys(wanted).filter((key) => now[key] !== wanted[key]);
+  if (answer === undefined) return limits;
+  const isComparable = (key: string): boolean =>
+    OPTIONAL.includes(key) || key in sent || (key in answer && key in reported);
+  const others = Object.keys({ ...answer, ...reported })
+    .filter((key) => !(key in wanted) && !DERIVED.includes(key) && isComparable(key))
+    .filter((key) => !isDeepStrictEqual(settingOf(reported[key]), settingOf(answer[key])));
+  return [...limits, ...others];
+}
+
+/** A value without its defaults and the servers' own metadata. Undefined: nothing is left. */
+function settingOf(value: unknown): unknown {
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(settingOf);
+  if (!isObject(value)) return isSet(value) ? value : undefined;
+  const entries = Object.entries(withoutKeys(value, isServerMetadata))
+    .map(([key, inner]) => [key, settingOf(inner)] as const)
+    .filter(([, inner]) => inner !== undefined);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+function isServerMetadata(key: string): boolean {
+  return key.startsWith('_nats');
 }
 
 /** The limits at which a stream refuses a new message, each with the update that lifts it. */
@@ -219,7 +251,7 @@ function withoutCluster(config: Json): Json {
     ...withoutKeys(config, (key) => key === 'placement'),
     ...(isObject(mirror) && { mirror: withoutKeys(mirror, (key) => ELSEWHERE.includes(key)) }),
     ...(isObject(metadata) && {
-      metadata: withoutKeys(metadata, (key) => key.startsWith('_nats')),
+      metadata: withoutKeys(metadata, isServerMetadata),
     }),
   };
 }

@@ -2,6 +2,7 @@
  * A durable consumer that is read through the faults. Afterwards it has to exist, and to deliver
  * every acknowledged message that its stream still holds. It may deliver one more than once.
  */
+import type { Msg } from 'nats';
 import { toErrorData } from '../base/errors.js';
 import { numberOf, objectOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
@@ -10,7 +11,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { pullUntil } from '../nats/jetstream/pull.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
-import type { Ledger, Published } from './ledger.js';
+import { MARKER_HEADER, type Identify, type Published } from './ledger.js';
 import type { Obstacle } from './recovery.js';
 
 /** A delivery that a fault has lost is repeated after this time. */
@@ -32,17 +33,17 @@ export class TestedConsumer {
   batch = BATCH;
   /** When the newest message that it has delivered was sent. */
   newestSentMs = 0;
-  readonly #ledger: Ledger;
+  readonly #identify: Identify;
   readonly #delivered = new Set<Published>();
   #deliveries = 0;
   #foreign = 0;
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
 
-  constructor(stream: string, name: string, ledger: Ledger) {
+  constructor(stream: string, name: string, identify: Identify) {
     this.stream = stream;
     this.name = name;
-    this.#ledger = ledger;
+    this.#identify = identify;
   }
 
   get result(): ConsumerResult {
@@ -68,16 +69,14 @@ export class TestedConsumer {
 
   /** Resolves after the signal. */
   run(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
-    return pullUntil(admin, this, (payload) => this.take(payload), signal);
+    return pullUntil(admin, this, (message) => this.take(message), signal);
   }
 
-  take(payload: Uint8Array): void {
-    const message = this.#ledger.identify(payload);
-    if (message === null) {
-      // A delete marker of the server has no payload.
-      if (payload.length > 0) this.#foreign++;
-      return;
-    }
+  take({ subject, data: payload, headers }: Pick<Msg, 'subject' | 'data' | 'headers'>): void {
+    const isMarked = headers?.has(MARKER_HEADER) === true;
+    const message = this.#identify({ subject, payload, isMarked });
+    if (message === null) this.#foreign++;
+    if (message === null || message === undefined) return;
     this.newestSentMs = Math.max(this.newestSentMs, message.sentMs);
     this.#delivered.add(message);
     this.#deliveries++;

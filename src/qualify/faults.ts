@@ -24,6 +24,7 @@ import type { TestedStream } from './stream.js';
 /** How long a fault that is due waits for its target, and a step-down for another leader. */
 const TARGET_WAIT_MS = 90_000;
 const STEP_MS = 5;
+const NO_REPLICAS = 'none of its streams has more than one replica';
 
 export interface FaultOutcome {
   readonly id: string;
@@ -154,6 +155,10 @@ export class FaultSchedule {
       progress.roles = this.#currentRoles();
       progress.holders = this.#currentHolders();
     };
+    if (this.#lacksReplicas(fault) && !this.#awaitsScaling(fault)) {
+      outcome.reason = NO_REPLICAS;
+      return;
+    }
     try {
       if (await this.#injector.injectWhenPossible(fault, { withinMs: TARGET_WAIT_MS, look }))
         return;
@@ -170,16 +175,30 @@ export class FaultSchedule {
     return this.#progress.get(trigger.fault)!.outcome.kind === 'update';
   }
 
-  async #obstacle({ action, streams: names }: StreamFaultPlan): Promise<string> {
-    const { bed, streams } = this.#options;
-    for (const server of action.kind === 'upgrade' ? bed.servers.servers : []) {
+  async #obstacle(fault: StreamFaultPlan): Promise<string> {
+    const { bed } = this.#options;
+    for (const server of fault.action.kind === 'upgrade' ? bed.servers.servers : []) {
       const complaint = await complaintOf(server);
       if (complaint !== null) return `/healthz of ${server.name}: ${complaint}`;
     }
+    return this.#lacksReplicas(fault) ? NO_REPLICAS : 'its target did not exist';
+  }
+
+  #lacksReplicas({ action, streams: names }: StreamFaultPlan): boolean {
+    const { streams } = this.#options;
     const movesLeaders = action.kind === 'stepDown' || action.kind === 'consumerStepDown';
-    return movesLeaders && names.every((name) => replicasOf(streams.get(name)!.config) === 1)
-      ? 'none of its streams has more than one replica'
-      : 'its target did not exist';
+    return movesLeaders && names.every((name) => replicasOf(streams.get(name)!.config) === 1);
+  }
+
+  /** Whether an update that is still to come gives one of the fault's streams more replicas. */
+  #awaitsScaling({ streams: names }: StreamFaultPlan): boolean {
+    return [...this.#progress.values()].some(
+      ({ fault: { action, streams }, decidedMs }) =>
+        decidedMs === null &&
+        action.kind === 'update' &&
+        replicasOf(action.changes) > 1 &&
+        streams.some((name) => names.includes(name)),
+    );
   }
 
   #currentRoles(): Progress['roles'] {
@@ -266,7 +285,7 @@ export class FaultSchedule {
 
   /** Updates the streams that have not taken the changes yet. True: all have now. */
   async #update({ fault, outcome, updated, changed }: Progress, changes: Json): Promise<boolean> {
-    const { plan, streams, onError } = this.#options;
+    const { plan, streams, monitor, onError } = this.#options;
     const own = fault.streams.map((name) => streams.get(name)!);
     for (const stream of own) if (!stream.has(changes)) changed.add(stream.name);
     outcome.changedNothing = changed.size === 0;
@@ -279,7 +298,7 @@ export class FaultSchedule {
     const open = own.filter(({ name }) => !updated.has(name));
     await Promise.all(
       open.map(async (stream) => {
-        const failure = await stream.update(changes).catch(refused);
+        const failure = await stream.update(changes, monitor).catch(refused);
         if (failure === null) updated.add(stream.name);
         else outcome.reason = failure;
       }),

@@ -21,8 +21,11 @@ import type { TestedStream } from './stream.js';
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
 const CONFIRM_AFTER_MS = 5_000;
 
+/** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
+const SERIES_READING = 2;
+
 /** A short `max_age` may empty a stream before it is read. It then gets new messages. */
-const READINGS_MAX = 3;
+const READINGS_MAX = 4;
 
 export type Symptom = DataSymptom | ProgressSymptom | 'crashed';
 
@@ -94,30 +97,54 @@ export async function judgeStreams(
 ): Promise<StreamResult[]> {
   const families = streams
     .filter(({ origin }) => origin === null)
-    .map(async (origin) => {
+    .map((origin) => {
       const mirrors = streams.filter((stream) => stream.origin === origin);
-      for (let reading = 1; ; reading++) {
-        const results = await judgeFamily(origin, mirrors, options);
-        const isEmpty = results.some(({ servers, matched }) => servers.length > 0 && matched === 0);
-        const hasFinding = results.some(({ symptom }) => symptom !== null);
-        const isShortLived = [origin, ...mirrors].some(
-          ({ config }) => numberOf(config['max_age']) > 0,
-        );
-        if (hasFinding || !isEmpty || !isShortLived || reading === READINGS_MAX) return results;
-      }
+      return judgeFamily(origin, mirrors, options);
     });
   return (await Promise.all(families)).flat();
 }
 
+/** A stream passes once it was read in full after the series. What else a reading finds is final. */
 async function judgeFamily(
+  origin: TestedStream,
+  mirrors: readonly TestedStream[],
+  options: JudgeOptions,
+): Promise<StreamResult[]> {
+  const results = new Map<TestedStream, StreamResult>();
+  let open = [origin, ...mirrors];
+  for (let reading = 1; open.length > 0 && reading <= READINGS_MAX; reading++) {
+    const streams = [...new Set([origin, ...open])];
+    const own = await judgeOnce(origin, streams.slice(1), reading === SERIES_READING, options);
+    const isOpen = (stream: TestedStream): boolean => {
+      const result = own[streams.indexOf(stream)]!;
+      return result.verdict === 'held' ? reading < SERIES_READING : hasExpired(stream, result);
+    };
+    for (const [at, stream] of streams.entries())
+      if (open.includes(stream) || !isOpen(stream)) results.set(stream, own[at]!);
+    open = open.filter(isOpen);
+    if (own[0]!.verdict !== 'held' && !isOpen(origin)) break;
+  }
+  return [...results.values()];
+}
+
+function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamResult): boolean {
+  const isShortLived = [stream, stream.origin].some(
+    (each) => numberOf(each?.config['max_age']) > 0,
+  );
+  return isShortLived && symptom === null && servers.length > 0 && matched === 0;
+}
+
+async function judgeOnce(
   stream: TestedStream,
   mirrorStreams: readonly TestedStream[],
+  hasSeries: boolean,
   options: JudgeOptions,
 ): Promise<StreamResult[]> {
   const origin = new StreamJudge(stream, options);
   const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
   // The last messages have to arrive after no limit refuses them.
   await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
+  await origin.publish(hasSeries);
   const reading = await origin.examine(null);
   const { result, isSound } = await origin.judge(reading);
   if (!isSound) return [result, ...mirrors.map((mirror) => mirror.unjudged())];
@@ -142,13 +169,20 @@ class StreamJudge {
   }
 
   async lift(): Promise<void> {
+    this.#passed(this.#recovery.overwritten);
     this.#isOpen = this.#passed(await this.#recovery.lift());
+  }
+
+  async publish(hasSeries: boolean): Promise<void> {
+    this.#isOpen &&= this.#passed(await this.#recovery.open());
+    if (!this.#isOpen) return;
+    this.#passed(await (hasSeries ? this.#recovery.series() : this.#recovery.sample()));
+    this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
     const { signal } = this.#options;
-    if (origin === null) await this.#publish();
     if (this.#isOpen) this.#passed(await this.#recovery.catchUp());
     let reading = await this.#read(origin);
     if (reading.checked.differences.length + reading.failures.length > 0) {
@@ -180,13 +214,6 @@ class StreamJudge {
   unjudged(): StreamResult {
     const text = `it was not checked, because its origin ${this.stream.origin!.name} did not pass`;
     return this.#result('inconclusive', [undecided(text)], null);
-  }
-
-  async #publish(): Promise<void> {
-    this.#isOpen &&= this.#passed(await this.#recovery.open());
-    if (!this.#isOpen) return;
-    this.#passed(await this.#recovery.load());
-    this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
   /** Records the obstacle of a step. True: there was none. */

@@ -14,6 +14,17 @@ export interface Published {
   seq: number | null;
 }
 
+/** The server sets it on the marker that it writes for a subject whose last message expired. */
+export const MARKER_HEADER = 'Nats-Marker-Reason';
+
+/** Null: such a message was never published to this stream. Undefined: the server wrote it. */
+export type Identify = (found: {
+  readonly subject: string;
+  readonly payload: Uint8Array;
+  /** Whether it has `MARKER_HEADER`. */
+  readonly isMarked: boolean;
+}) => Published | null | undefined;
+
 export class Ledger {
   readonly messages: Published[] = [];
   /** The sequences that acknowledgements have named. */

@@ -1,7 +1,7 @@
 /** Publishes unique messages to one stream. No message is ever sent a second time. */
 import { toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
-import { passes } from '../io/waits.js';
+import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { publishOnce } from '../nats/jetstream/publish.js';
 import { isTransient } from '../nats/jetstream/requests.js';
@@ -17,6 +17,10 @@ const PENDING_MAX = 256;
 const UNIQUE_EVERY = 5;
 /** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
 const SAMPLE_MAX = 20;
+/** A series has this pause between its rounds, so that it also meets refusals that come and go. */
+const ROUND_PAUSE_MS = 100;
+/** After this many bytes, a series goes on with the smallest size. */
+const SERIES_BYTES_MAX = 16 * 2 ** 20;
 
 export class Publisher {
   readonly #admin: JetStreamAdmin;
@@ -87,6 +91,29 @@ export class Publisher {
         this.publish(subjects[at % subjects.length]!, sizes[at % sizes.length] ?? SIZE_MIN),
       ),
     );
+    return this.#refusedOf(sent);
+  }
+
+  /** As `sample`, but with so many messages that are drawn as the load is. It ends at a refusal. */
+  async series(length: number, sizeMax: number, signal: AbortSignal): Promise<Published | null> {
+    const sizes = this.#workload.sizes.filter((size) => size <= sizeMax);
+    let bytes = 0;
+    const next = (): Promise<Published> => {
+      const hasRoom = sizes.length > 0 && bytes < SERIES_BYTES_MAX;
+      const size = hasRoom ? this.#prng.pick('size', sizes) : SIZE_MIN;
+      bytes += size;
+      return this.publish(this.nextSubject(), size);
+    };
+    for (let sent = 0; sent < length; sent += SAMPLE_MAX) {
+      await passes(ROUND_PAUSE_MS, signal);
+      refuseIfEnded(signal);
+      const refused = this.#refusedOf(await Promise.all(Array.from({ length: SAMPLE_MAX }, next)));
+      if (refused !== null) return refused;
+    }
+    return null;
+  }
+
+  #refusedOf(sent: readonly Published[]): Published | null {
     const never = new Map(this.neverAccepted);
     return sent.find(({ seq, size }) => seq === null && !never.has(size)) ?? null;
   }

@@ -5,6 +5,7 @@
 import { minOf, sumOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { numberOf, type Json } from '../base/json.js';
+import { plain } from '../base/one-line.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
@@ -38,8 +39,11 @@ export interface RecoveryOptions {
 
 /** More than a store adds to the payload of a message, with its subject. */
 const RECORD_BYTES_MAX = 1_024;
-/** In a row. A stream that refuses a share of its load takes a single sample sooner or later. */
-const SAMPLES_AFTER_REFUSAL = 10;
+/**
+ * Messages in a row. A stream that refuses one in 20 takes the first number once in four million
+ * attempts. One that refuses one in 100 takes the second once in 20,000.
+ */
+const SERIES = { first: 300, afterRefusal: 1_000 };
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -67,9 +71,14 @@ export class Recovery {
     );
     if (damage !== null) return damage;
     return await this.#until(async () => {
-      const failure = await this.#stream.update(lifts);
+      const failure = await this.#stream.update(lifts, this.#options.monitor);
       return failure === null ? null : this.#unavailable(`it takes no update (${failure})`);
     });
+  }
+
+  /** Its settings that had changed, until an update set them again. */
+  get overwritten(): Obstacle | null {
+    return outdatedOf(this.#stream.overwritten, 'had, before an update,');
   }
 
   /** Waits until the stream takes any message. */
@@ -77,21 +86,18 @@ export class Recovery {
     return this.#until(() => this.#mark(1));
   }
 
-  /** Waits until it takes its load. A part that it takes is no progress, since more would follow. */
-  load(): Promise<Obstacle | null> {
-    const { publisher, config } = this.#stream;
-    const room = numberOf(config['max_bytes']);
-    const sizeMax = room > 0 ? room - RECORD_BYTES_MAX : Infinity;
-    let samples = 1;
-    const attempt = async (): Promise<Obstacle | null> => {
-      let refused: Published | null = null;
-      for (let left = samples; left > 0; left--) refused ??= await publisher.sample(sizeMax);
-      if (refused === null) return null;
-      samples = SAMPLES_AFTER_REFUSAL;
-      const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
-      return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
-    };
-    return this.#until(attempt, () => 0);
+  /** Waits until it takes a sample of its load, with each size and subject. */
+  sample(): Promise<Obstacle | null> {
+    return this.#untilTaken((sizeMax) => this.#stream.publisher.sample(sizeMax));
+  }
+
+  /** Waits until it takes a series that is too long for luck. */
+  series(): Promise<Obstacle | null> {
+    let attempts = 0;
+    return this.#untilTaken((sizeMax) => {
+      const length = attempts++ === 0 ? SERIES.first : SERIES.afterRefusal;
+      return this.#stream.publisher.series(length, sizeMax, this.#options.signal);
+    });
   }
 
   /** Publishes the last messages, which `catchUp` waits for. */
@@ -127,6 +133,19 @@ export class Recovery {
     return (await Promise.all(obstacles)).flat();
   }
 
+  /** A part of the load that it takes is no progress, since more would follow. */
+  #untilTaken(publish: (sizeMax: number) => Promise<Published | null>): Promise<Obstacle | null> {
+    const { publisher, config } = this.#stream;
+    const room = numberOf(config['max_bytes']);
+    const attempt = async (): Promise<Obstacle | null> => {
+      const refused = await publish(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
+      if (refused === null) return null;
+      const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
+      return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
+    };
+    return this.#until(attempt, () => 0);
+  }
+
   async #mark(subjects?: number): Promise<Obstacle | null> {
     const { publisher } = this.#stream;
     if (await publisher.mark(subjects)) return null;
@@ -149,7 +168,7 @@ export class Recovery {
     const hasMarker = newest && this.#stream.ledger.identify(newest.payload) === marker;
     const end = hasMarker ? state.last_seq : marker.seq!;
     const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
-    if (behind.length === 0) {
+    if (behind.length === 0 || (state.last_seq >= end && this.#hasSkipped(end))) {
       const outdated = this.#outdated(servers);
       if (outdated === null) this.servers = servers;
       return outdated;
@@ -163,6 +182,19 @@ export class Recovery {
     const stay = behind.length === 1 ? 'stays' : 'stay';
     const text = `${listed(behind)} ${stay} at ${grouped(least)} of ${grouped(end)}`;
     return { symptom: 'behind', amount: behind.length, text };
+  }
+
+  /**
+   * Whether a mirror is empty and was never seen to store its last message. Its leader then skips
+   * what has expired in the origin, and tells the followers only with the next message.
+   */
+  #hasSkipped(end: number): boolean {
+    const { name, origin, watch } = this.#stream;
+    const copies = [...this.#options.monitor.copiesOf(name).values()];
+    const seen = [...watch.sightings.values()].flat().filter(({ last }) => last >= end);
+    return (
+      origin !== null && seen.length > 0 && [...copies, ...seen].every(({ messages }) => !messages)
+    );
   }
 
   #serversOf(info: Json): string[] {
@@ -189,10 +221,10 @@ export class Recovery {
         amount: absent.length,
         text: `it has no copy on ${listed(absent)}`,
       };
-    const stale = servers.filter((server) => !this.#stream.isCurrent(copies.get(server)!));
-    if (stale.length === 0) return null;
-    const text = `its copy on ${listed(stale)} has other settings than were set`;
-    return { symptom: 'outdated', amount: stale.length, text };
+    const keys = servers.map(
+      (server) => [server, this.#stream.outdatedKeys(copies.get(server)!)] as const,
+    );
+    return outdatedOf(new Map(keys.filter(([, own]) => own.length > 0)), 'has');
   }
 
   async #unavailable(text: string): Promise<Obstacle> {
@@ -229,4 +261,12 @@ export class Recovery {
       refuseIfEnded(signal);
     }
   }
+}
+
+/** @param keys  by server */
+function outdatedOf(keys: ReadonlyMap<string, readonly string[]>, verb: string): Obstacle | null {
+  if (keys.size === 0) return null;
+  const names = listed([...new Set([...keys.values()].flat())].map(plain));
+  const text = `its copy on ${listed([...keys.keys()])} ${verb} other settings than were set: ${names}`;
+  return { symptom: 'outdated', amount: keys.size, text };
 }

@@ -23,6 +23,8 @@ const PAIRS_AFTER_FAILURE = 5;
 /** From this many pairs on, a row passes if the new version was no more often worse than better. */
 const PAIRS_TO_LEVEL = 10;
 const PAIRS_AT_ONCE = 2;
+/** A seed prevents a pass while the new version is worse in more than one of this many pairs. */
+const PAIRS_PER_WORSE = 3;
 
 export interface Outcome {
   readonly seed: number;
@@ -59,7 +61,7 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns }: Rules): Assess
   const worse = pairs.filter((pair) => [...signsOf(pair).values()].some(({ sign }) => sign > 0));
   const needed = worse.length === 0 ? Math.min(maxRuns, PAIRS_AFTER_FAILURE) : PAIRS_TO_LEVEL;
   // Other seeds have other faults, so a bug that was fixed there does not make up for these.
-  const open = alwaysWorse(pairs, pairs.length < maxRuns ? 1 : 2);
+  const open = suspect === null ? oftenWorse(pairs) : [];
   const isLevel = suspect === null && pairs.length >= needed;
   if (isLevel && open.length === 0) {
     if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
@@ -86,16 +88,18 @@ function lacksEvidence(pairs: readonly Pair[]): boolean {
   return pairs.some(([old]) => old.hasGap) && !pairs.some(([old]) => hasFailed(old));
 }
 
-/** The seeds with at least so many pairs, in all of which the new version was worse in a symptom. */
-function alwaysWorse(pairs: readonly Pair[], least: number): { seed: number; symptom: string }[] {
-  const bySeed = new Map<number, string[][]>();
-  for (const pair of pairs) {
-    const worse = [...signsOf(pair).values()].filter(({ sign }) => sign > 0);
-    getOrInsert(bySeed, pair[0].seed, () => []).push(worse.map(({ symptom }) => symptom));
-  }
+/** The seeds with which the new version was never better in a symptom, and often worse. */
+function oftenWorse(pairs: readonly Pair[]): { seed: number; symptom: string }[] {
+  const bySeed = new Map<number, ReturnType<typeof signsOf>[]>();
+  for (const pair of pairs) getOrInsert(bySeed, pair[0].seed, () => []).push(signsOf(pair));
   return [...bySeed].flatMap(([seed, own]) => {
-    const symptom = own[0]!.find((each) => own.every((symptoms) => symptoms.includes(each)));
-    return symptom === undefined || own.length < least ? [] : { seed, symptom };
+    const found = own
+      .flatMap((signs) => [...signs])
+      .find(([measure]) => {
+        const signs = own.flatMap((each) => each.get(measure)?.sign ?? []);
+        return !signs.includes(-1) && signs.length * PAIRS_PER_WORSE > own.length;
+      });
+    return found === undefined ? [] : { seed, symptom: found[1].symptom };
   });
 }
 

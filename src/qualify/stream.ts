@@ -16,20 +16,18 @@ import type { ClusterMonitor } from '../testbed/monitor.js';
 import { headerOf } from '../verify/record-compare.js';
 import type { Selection } from '../verify/selection.js';
 import {
+  changedKeys,
   factsOfConfig,
   forServer,
   FULL,
-  hasSameSettings,
   ignoredKey,
-  keeps,
   refusingLimits,
   replicasOf,
   selectionOf,
-  takenSettings,
 } from './config.js';
 import type { StreamConfig } from './config.js';
 import { TestedConsumer } from './consumer.js';
-import { Ledger, type Published } from './ledger.js';
+import { Ledger, MARKER_HEADER, type Identify, type Published } from './ledger.js';
 import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
@@ -46,8 +44,8 @@ interface Revision {
   readonly config: StreamConfig;
   /** When it was first sent. */
   readonly fromMs: number;
-  /** The values that the servers have confirmed. Unset: no response came. */
-  taken?: Json;
+  /** The same as the servers confirmed it, with their defaults. Unset: no response came. */
+  answer?: Json;
   /** The servers have confirmed a later one. */
   isReplaced: boolean;
   /** When the last server was seen to apply a later one; null: one may still apply this one. */
@@ -70,6 +68,8 @@ export class TestedStream {
   readonly publisher: Publisher;
   readonly consumers: readonly TestedConsumer[];
   readonly watch: StreamWatch;
+  /** By server: the keys that its copy had changed, until an update of lockstep set them again. */
+  readonly overwritten = new Map<string, readonly string[]>();
   readonly #admin: JetStreamAdmin;
   readonly #selection: Selection;
   /** Every configuration that was sent. */
@@ -85,7 +85,7 @@ export class TestedStream {
     this.origin = origin;
     this.ledger = origin?.ledger ?? new Ledger(position);
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, workload!, prng);
-    this.consumers = consumers.map((name) => new TestedConsumer(this.name, name, this.ledger));
+    this.consumers = consumers.map((name) => new TestedConsumer(this.name, name, this.#identify));
     const ledger = origin === null ? this.ledger : null;
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.#admin = admin;
@@ -127,11 +127,11 @@ export class TestedStream {
     return isDeepStrictEqual({ ...before, ...changes }, before);
   }
 
-  /** Whether a copy applies the settings of the latest update. */
-  isCurrent(copy: { readonly config: Json }): boolean {
-    return this.#history.some(
-      ({ config, taken = {}, isReplaced }) =>
-        !isReplaced && hasSameSettings(forServer(config), copy.config) && keeps(copy.config, taken),
+  /** The keys in which a copy differs from the latest update. */
+  outdatedKeys(copy: { readonly config: Json }): readonly string[] {
+    return nearest(
+      copy.config,
+      this.#history.filter(({ isReplaced }) => !isReplaced),
     );
   }
 
@@ -152,7 +152,8 @@ export class TestedStream {
       ({ isReplaced, untilMs }) => isReplaced && untilMs === null,
     );
     if (ending.length === 0 || !monitor.answersEverywhere) return;
-    if (![...monitor.copiesOf(this.name).values()].every((copy) => this.isCurrent(copy))) return;
+    const copies = [...monitor.copiesOf(this.name).values()];
+    if (copies.some((copy) => this.outdatedKeys(copy).length > 0)) return;
     for (const revision of ending) revision.untilMs = Date.now();
   }
 
@@ -170,12 +171,15 @@ export class TestedStream {
     return this.#selection.selects(subject) ? this.#selection.rewritten(subject) : null;
   };
 
-  /** Null: such a message was never published to this stream. Undefined: the server wrote it. */
-  readonly identify = (stored: StoredMessage): Published | null | undefined => {
-    const message = this.ledger.identify(stored.payload);
-    if (message !== null) return this.subjectOf(message) === subjectOf(stored) ? message : null;
-    // The server writes a marker for a subject whose last message expired.
-    const isMarker = headerOf(stored.headers, 'Nats-Marker-Reason') !== null;
+  readonly identify = (stored: StoredMessage): ReturnType<Identify> => {
+    const isMarked = headerOf(stored.headers, MARKER_HEADER) !== null;
+    return this.#identify({ subject: subjectOf(stored), payload: stored.payload, isMarked });
+  };
+
+  readonly #identify: Identify = ({ subject, payload, isMarked }) => {
+    const message = this.ledger.identify(payload);
+    if (message !== null) return this.subjectOf(message) === subject ? message : null;
+    const isMarker = isMarked && payload.length === 0;
     return isMarker && (this.origin ?? this).periods(0).some(writesMarkers) ? undefined : null;
   };
 
@@ -195,8 +199,11 @@ export class TestedStream {
    * Updates run one after the other. Returns why this one is not confirmed; null: it is.
    * Errors: usage, with the server's reason.
    */
-  update(changes: Json): Promise<string | null> {
-    const updated = this.#updating.then(() => this.#update(changes));
+  update(changes: Json, monitor: ClusterMonitor): Promise<string | null> {
+    const updated = this.#updating.then(() => {
+      this.#noteOverwritten(monitor);
+      return this.#update(changes);
+    });
     this.#updating = updated.catch(() => undefined);
     return updated;
   }
@@ -207,6 +214,14 @@ export class TestedStream {
     const lifts = open.flatMap(({ config }) => [...refusingLimits(config).values()]);
     if (lifts.length === 0) return null;
     return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
+  }
+
+  /** An update sends the whole configuration. A copy may lag, but only with an earlier one. */
+  #noteOverwritten(monitor: ClusterMonitor): void {
+    for (const [server, { config }] of monitor.copiesOf(this.name)) {
+      const keys = nearest(config, this.#history);
+      if (keys.length > 0) this.overwritten.set(server, keys);
+    }
   }
 
   async #update(changes: Json): Promise<string | null> {
@@ -229,8 +244,7 @@ export class TestedStream {
 
   /** Notes the servers' answer to the latest configuration. Errors: usage, if they ignored a key. */
   #confirm(sent: Json, answer: Json): void {
-    const latest = this.#history.at(-1)!;
-    latest.taken = takenSettings(forServer(latest.config), answer);
+    this.#history.at(-1)!.answer = answer;
     this.#reported = answer;
     const key = ignoredKey(sent, answer);
     if (key === undefined) return;
@@ -247,4 +261,11 @@ export class TestedStream {
   get #version(): string {
     return this.#admin.connection.info?.version ?? '';
   }
+}
+
+/** The keys in which a reported configuration differs from the revision that is most like it. */
+function nearest(reported: Json, revisions: readonly Revision[]): string[] {
+  return revisions
+    .map(({ config, answer }) => changedKeys(reported, forServer(config), answer))
+    .sort((one, other) => one.length - other.length)[0]!;
 }

@@ -27,10 +27,7 @@ function addCompareCommand(nats: Command): void {
     .argument('<new>', 'the same for the version to compare with it')
     .argument('[scenarios...]', 'files with streams; default: the recipes that come with lockstep')
     .option('--runs <n>', 'runs of each scenario on each version', '3')
-    .option(
-      '--max-runs <n>',
-      'repeat a scenario up to this many runs if the versions differ; default 20',
-    )
+    .option('--max-runs <n>', 'repeat a scenario up to this many runs; default 20, or twice --runs')
     .option('--seed <first>', 'the seed of the first run', '1')
     .option('--cores <n>', 'three clusters run at a time for each; default: all cores')
     .option('--clusters <n>', 'run this many clusters at a time, in place of --cores')

@@ -37,7 +37,8 @@ export async function natsCompare(
   flags: CompareFlags,
 ): Promise<number> {
   const runs = parseCount('--runs', flags.runs, { min: 1, max: RUNS_MAX });
-  const { maxRuns: most = Math.max(runs, MAX_RUNS_DEFAULT) } = flags;
+  // A seed that looks worse needs room to be repeated.
+  const { maxRuns: most = Math.min(RUNS_MAX, Math.max(2 * runs, MAX_RUNS_DEFAULT)) } = flags;
   const maxRuns = parseCount('--max-runs', most, { min: runs, max: RUNS_MAX });
   const seed = parseCount('--seed', flags.seed, { min: 0, max: 1e15 });
   const runner = new CellRunner(clustersOf(flags));

@@ -1,5 +1,5 @@
 /** Reads a durable pull consumer as a worker does, and acknowledges every message. */
-import { createInbox } from 'nats';
+import { createInbox, type Msg } from 'nats';
 import { attempt } from '../../base/errors.js';
 import { passes } from '../../io/waits.js';
 import type { JetStreamAdmin } from './admin.js';
@@ -20,7 +20,7 @@ export interface Pulled {
 export async function pullUntil(
   { connection, prefix }: JetStreamAdmin,
   { stream, name, batch }: Pulled,
-  onPayload: (payload: Uint8Array) => void,
+  onMessage: (message: Msg) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const reply = createInbox();
@@ -28,7 +28,7 @@ export async function pullUntil(
     callback: (error, message) => {
       // A status, such as that of an expired request, has no subject for an acknowledgement.
       if (error !== null || !message.reply) return;
-      onPayload(message.data);
+      onMessage(message);
       attempt(() => message.respond());
     },
   });

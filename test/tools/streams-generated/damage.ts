@@ -52,11 +52,12 @@ export async function plant(damage: Damage, site: Site): Promise<Planted | null>
     const added = await apply(damage, site, before);
     const after = new Set(seqsOf(await stateOf(site, name)));
     const seqs = added === null ? before.filter((seq) => !after.has(seq)) : [added];
-    const isUndone = damage.kind === 'lower limit' && comesBack(site, seqs);
     await sleep(GRACE_MS, null, { signal });
-    const { last_seq: last } = await stateOf(site, name);
-    const kept = new Set(seqsOf(await stateOf(site, twin, (state) => state.last_seq >= last)));
-    if (seqs.length === 0 || (await isUndone)) return null;
+    const later = await stateOf(site, name);
+    const hasCaughtUp = (state: StreamState): boolean => state.last_seq >= later.last_seq;
+    const kept = new Set(seqsOf(await stateOf(site, twin, hasCaughtUp)));
+    const isUndone = damage.kind === 'lower limit' && (await comesBack(site, seqs, later));
+    if (seqs.length === 0 || isUndone) return null;
     return { seqs, isExplained: !seqs.some((seq) => kept.has(seq)) };
   } catch {
     return null;
@@ -101,13 +102,18 @@ async function apply(
   }
 }
 
-/** A server does not write down what a limit removes, so it finds such messages again after a kill. */
-function comesBack(site: Site, seqs: readonly number[]): Promise<boolean> {
+/**
+ * A server does not write down what a limit removes, so it finds such messages again after a kill.
+ *
+ * @param known  the state just before the twin was asked. The messages may expire soon after it.
+ */
+async function comesBack(
+  site: Site,
+  seqs: readonly number[],
+  known: StreamState,
+): Promise<boolean> {
   const holdsOne = (state: StreamState): boolean => seqsOf(state).some((seq) => seqs.includes(seq));
-  return stateOf(site, site.name, holdsOne).then(
-    () => true,
-    () => false,
-  );
+  return holdsOne(known) || (await stateOf(site, site.name, holdsOne).catch(() => null)) !== null;
 }
 
 /** Waits for a state. Errors: those of `sleep`, at the end of the run. */

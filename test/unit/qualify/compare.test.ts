@@ -201,7 +201,18 @@ describe('a bug of the old version does not hide', () => {
       more: [9, 9],
     });
     const healed: Pair = [outcome(9, false), outcome(9, false)];
-    expect(assess([...pairs, healed], rules).result).toBe('fails on both');
+    expect(assess([...pairs, healed], rules).result).toBe('undecided');
+    expect(assess([...pairs, healed, healed], rules).result).toBe('fails on both');
+  });
+
+  it('a regression whose seed cannot be repeated', () => {
+    const pairOf = (seed: number): Pair => [outcome(seed, seed < 5), outcome(seed, seed >= 5)];
+    const pairs = Array.from({ length: 10 }, (_, seed) => pairOf(seed));
+    expect(assess(pairs, { rows: 1, maxRuns: 10 })).toEqual({
+      result: 'undecided',
+      suspect: 'lost on A',
+      more: [],
+    });
   });
 });
 

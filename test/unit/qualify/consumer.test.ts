@@ -14,12 +14,13 @@ describe('a consumer of a scenario with streams', () => {
   it('fails exactly if an acknowledged message that is still stored was never delivered', async () => {
     const property = fc.asyncProperty(fates, async (messages) => {
       const ledger = new Ledger(0);
-      const consumer = new TestedConsumer('S', 'books', ledger);
+      const consumer = new TestedConsumer('S', 'books', ({ payload }) => ledger.identify(payload));
       const held = new Map(
         messages.map(({ isAcknowledged, deliveries }, at) => {
           const message = ledger.add('s', 16, 0);
           if (isAcknowledged) message.seq = at + 1;
-          for (let nth = 0; nth < deliveries; nth++) consumer.take(ledger.payloadOf(message));
+          for (let nth = 0; nth < deliveries; nth++)
+            consumer.take({ subject: 's', data: ledger.payloadOf(message) });
           return [at + 1, message];
         }),
       );
@@ -45,7 +46,7 @@ describe('a consumer of a scenario with streams', () => {
     [new LockstepError('timeout', 'no answer'), 'unavailable'],
   ])('%s: %s', async (error, symptom) => {
     const refuse = (): Promise<never> => Promise.reject(error);
-    const consumer = new TestedConsumer('S', 'books', new Ledger(0));
+    const consumer = new TestedConsumer('S', 'books', () => null);
     const admin = { consumerInfo: refuse, messageFrom: refuse };
     expect(await consumer.obstacle(admin, new Map())).toMatchObject({ symptom });
   });

@@ -1,16 +1,21 @@
 /** The steps after the faults, on one simulated server. */
+import { headers, type Msg } from 'nats';
 import { describe, expect, it, vi } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
+import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
+const DEFAULTS = { duplicate_window: 120e9, deny_purge: false, max_consumers: -1, of_today: 1 };
+
 interface Tested {
   readonly stream: TestedStream;
   readonly recovery: Recovery;
+  readonly monitor: ClusterMonitor;
 }
 
 /** @param damage  what the faults do to the configuration */
@@ -18,7 +23,8 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
   const streams = [{ config: { name: 'S', ...own }, consumers: ['books'] }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   let config: Json = {};
-  const store = (sent: Json): Promise<Json> => Promise.resolve({ config: (config = sent) });
+  const store = (sent: Json): Promise<Json> =>
+    Promise.resolve({ config: (config = { ...DEFAULTS, ...sent }) });
   const admin = {
     createStream: store,
     updateStream: store,
@@ -35,9 +41,9 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
   const prng = createPrng(1);
   const stream = new TestedStream({ plan: plan!, position: 0, origin: null, admin, prng });
   await stream.create(signal);
-  config = { ...config, ...damage };
+  config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
   const options = { admin, monitor, stallAtMostMs, signal };
-  return { stream, recovery: new Recovery(stream, options) };
+  return { stream, recovery: new Recovery(stream, options), monitor };
 }
 
 it.each<[Json, Json, string | undefined]>([
@@ -48,31 +54,102 @@ it.each<[Json, Json, string | undefined]>([
   [{ metadata: { team: 'a' } }, { metadata: {} }, 'outdated'],
   [{ metadata: { team: 'a' } }, { metadata: { team: 'a', '_nats.level': '2' } }, undefined],
   [{ compression: 'none' }, { compression: undefined }, undefined],
+  [{}, { deny_purge: true }, 'outdated'],
+  [{}, { duplicate_window: 1e9 }, 'outdated'],
+  [{}, { max_consumers: 5 }, 'outdated'],
+  [{}, { republish: { src: '>', dest: 'out.>' } }, 'outdated'],
+  [{}, { metadata: { team: 'a' } }, 'outdated'],
+  [{}, { consumer_limits: { max_ack_pending: 1 } }, 'outdated'],
+  [{}, { compression: 'none', consumer_limits: {}, metadata: { '_nats.ver': '3' } }, undefined],
+  [{}, { of_today: undefined, of_tomorrow: 1 }, undefined],
 ])('before a limit is lifted, %j with the change %j is %s', async (own, damage, symptom) => {
   const { recovery } = await afterFaults({ max_msg_size: 1_024, ...own }, damage);
   expect((await recovery.lift())?.symptom).toBe(symptom);
 });
 
-it('a stream that has refused a sample has to take ten in a row', async () => {
-  const { stream, recovery } = await afterFaults({}, {}, 60_000);
-  const sample = vi.spyOn(stream.publisher, 'sample').mockResolvedValue(null);
-  sample.mockResolvedValueOnce(stream.ledger.add('S', 128, 0));
-  expect(await recovery.load()).toBeNull();
-  expect(sample).toHaveBeenCalledTimes(11);
+it.each<[Json, string | undefined]>([
+  [
+    { deny_purge: true },
+    'its copy on n1 had, before an update, other settings than were set: deny_purge',
+  ],
+  [{}, undefined],
+])('an update does not hide the change %j', async (damage, text) => {
+  const { stream, recovery, monitor } = await afterFaults({}, damage);
+  await stream.update({ description: 'one' }, monitor);
+  await stream.update({ description: 'two' }, monitor);
+  expect(recovery.overwritten?.text).toBe(text);
+});
+
+describe('a series after the faults', () => {
+  async function refusing(
+    isRefused: (nth: number) => boolean,
+    stallAtMostMs: number,
+  ): Promise<[string | undefined, number]> {
+    const { stream, recovery } = await afterFaults({}, {}, stallAtMostMs);
+    const { ledger, publisher } = stream;
+    vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
+      const message = ledger.add(subject, size, 0);
+      if (!isRefused(message.id)) ledger.acknowledge(message, message.id + 1);
+      return Promise.resolve(message);
+    });
+    return [(await recovery.series())?.symptom, ledger.messages.length];
+  }
+
+  it.concurrent.each([5, 20, 100, 300])(
+    'finds that one message in %i is refused',
+    async (every) => {
+      const [symptom] = await refusing((nth) => nth % every === every - 1, 0);
+      expect(symptom).toBe('unavailable');
+    },
+  );
+
+  it.concurrent.each([
+    [[], 300],
+    [[0], 1_020],
+  ])(
+    'with the refusals %j passes after %i messages',
+    async (refused: number[], count) => {
+      expect(await refusing((nth) => refused.includes(nth), 60_000)).toEqual([undefined, count]);
+    },
+    60_000,
+  );
 });
 
 describe('a consumer whose stream has expired', () => {
-  it.each<[string, (fresh: Buffer) => Buffer[], string[]]>([
-    ['a new message', (fresh) => [fresh], []],
-    ['nothing', () => [], ['undelivered']],
-    ['a message that nobody published', (fresh) => [fresh, Buffer.from('other')], ['changed']],
-    ['a delete marker', (fresh) => [fresh, Buffer.alloc(0)], []],
-  ])('and that delivers %s', async (_, deliveriesOf, symptoms) => {
-    const { stream, recovery } = await afterFaults({});
+  type Delivery = Pick<Msg, 'subject' | 'data' | 'headers'>;
+  const MARKERS = { subject_delete_marker_ttl: 1e9 };
+  const marked = headers();
+  marked.set(MARKER_HEADER, 'MaxAge');
+  const empty = { subject: 'S', data: Buffer.alloc(0) };
+  const other = { subject: 'S', data: Buffer.from('other') };
+
+  it.each<[string, Json, (fresh: Delivery) => Delivery[], string[]]>([
+    ['a new message', {}, (fresh) => [fresh], []],
+    ['nothing', {}, () => [], ['undelivered']],
+    ['a message that nobody published', {}, (fresh) => [fresh, other], ['changed']],
+    ['one on another subject', {}, (fresh) => [fresh, { ...fresh, subject: 'T' }], ['changed']],
+    ['an empty message', MARKERS, (fresh) => [fresh, empty], ['changed']],
+    ['a delete marker', MARKERS, (fresh) => [fresh, { ...empty, headers: marked }], []],
+    [
+      'a marker with a body',
+      MARKERS,
+      (fresh) => [fresh, { ...other, headers: marked }],
+      ['changed'],
+    ],
+    [
+      'a marker that is not due',
+      {},
+      (fresh) => [fresh, { ...empty, headers: marked }],
+      ['changed'],
+    ],
+  ])('and that delivers %s', async (_, config, deliveriesOf, symptoms) => {
+    const { stream, recovery } = await afterFaults(config);
     const { ledger, publisher, consumers } = stream;
     vi.spyOn(publisher, 'mark').mockResolvedValue(true);
-    const [old, fresh] = [0, Date.now()].map((atMs) => ledger.payloadOf(ledger.add('S', 16, atMs)));
-    for (const payload of [old!, ...deliveriesOf(fresh!)]) consumers[0]!.take(payload);
+    const [old, fresh] = [0, Date.now()].map((atMs) => {
+      return { subject: 'S', data: ledger.payloadOf(ledger.add('S', 16, atMs)) };
+    });
+    for (const delivery of [old!, ...deliveriesOf(fresh!)]) consumers[0]!.take(delivery);
     expect((await recovery.deliver(new Map())).map(({ symptom }) => symptom)).toEqual(symptoms);
   });
 });

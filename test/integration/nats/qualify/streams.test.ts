@@ -195,6 +195,11 @@ onServers('streams on servers', () => {
 
   it.concurrent.each([
     ['refuses its whole load', { streams: [{ config: { name: 'S', max_msg_size: 100 } }] }, 2],
+    [
+      'has no replica to step down to',
+      { faults: [{ stepDown: true, at: '1ms' }], timeLimit: '80s' },
+      4,
+    ],
     ['is updated to what it was', { faults: [{ update: { num_replicas: 1 }, at: '1ms' }] }, 4],
   ])('a stream that %s does not pass', async (_, fields, code) => {
     expect((await run(scenarioOf(fields))).code).toBe(code);
