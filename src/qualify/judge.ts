@@ -114,7 +114,7 @@ async function judgeFamily(
   let open = [origin, ...mirrors];
   for (let reading = 1; open.length > 0 && reading <= READINGS_MAX; reading++) {
     const streams = [...new Set([origin, ...open])];
-    const own = await judgeOnce(origin, streams.slice(1), reading === SERIES_READING, options);
+    const own = await judgeOnce(origin, streams.slice(1), reading, options);
     const isOpen = (stream: TestedStream): boolean => {
       const result = own[streams.indexOf(stream)]!;
       return result.verdict === 'held' ? reading < SERIES_READING : hasExpired(stream, result);
@@ -137,14 +137,14 @@ function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamR
 async function judgeOnce(
   stream: TestedStream,
   mirrorStreams: readonly TestedStream[],
-  hasSeries: boolean,
+  nth: number,
   options: JudgeOptions,
 ): Promise<StreamResult[]> {
   const origin = new StreamJudge(stream, options);
   const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
   // The last messages have to arrive after no limit refuses them.
   await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
-  await origin.publish(hasSeries);
+  await origin.publish(nth);
   const reading = await origin.examine(null);
   const { result, isSound } = await origin.judge(reading);
   if (!isSound) return [result, ...mirrors.map((mirror) => mirror.unjudged())];
@@ -161,6 +161,8 @@ class StreamJudge {
   readonly #obstacles: Obstacle[] = [];
   /** False: an obstacle makes the further steps of its recovery pointless. */
   #isOpen = true;
+  /** It has taken the sample of the first reading, and no series yet. */
+  #owesSeries = false;
 
   constructor(stream: TestedStream, options: JudgeOptions) {
     this.stream = stream;
@@ -173,10 +175,12 @@ class StreamJudge {
     this.#isOpen = this.#passed(await this.#recovery.lift());
   }
 
-  async publish(hasSeries: boolean): Promise<void> {
+  /** @param nth  the reading that follows */
+  async publish(nth: number): Promise<void> {
     this.#isOpen &&= this.#passed(await this.#recovery.open());
     if (!this.#isOpen) return;
-    this.#passed(await (hasSeries ? this.#recovery.series() : this.#recovery.sample()));
+    const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
+    this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
@@ -195,10 +199,13 @@ class StreamJudge {
 
   /** Waits for its consumers, and gives the verdict. */
   async judge(reading: Reading): Promise<Judgement> {
-    const { checked, copies } = reading;
+    const { checked, copies, failures } = reading;
     const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
     if (this.#isOpen && fullest !== undefined)
       pushAll(this.#obstacles, await this.#recovery.deliver(fullest.held));
+    const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
+    // No further reading follows, and one symptom must not hide another.
+    if (!isSound && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const reasons = this.#unlessErased(this.#reasonsOf(reading));
     const evidence = [
       { ...checked.evidence, violations: 0 },
@@ -207,8 +214,7 @@ class StreamJudge {
       ...this.stream.consumers.map(({ result }) => examined('deliveries', result.delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
-    const problems = [...this.#obstacles, ...checked.differences, ...reading.failures];
-    return { result, isSound: problems.length === 0 };
+    return { result, isSound };
   }
 
   unjudged(): StreamResult {

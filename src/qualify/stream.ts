@@ -220,6 +220,8 @@ export class TestedStream {
   #noteOverwritten(monitor: ClusterMonitor): void {
     for (const [server, { config }] of monitor.copiesOf(this.name)) {
       const keys = nearest(config, this.#history);
+      if (!this.#history.some((sent) => replicasOf(sent.config) === replicasOf(config)))
+        keys.push('num_replicas');
       if (keys.length > 0) this.overwritten.set(server, keys);
     }
   }

@@ -16,8 +16,11 @@ export const DAMAGES = [
   'duplicate',
 ] as const;
 
-/** A message that a limit removes within this time counts as explained. */
-const GRACE_MS = 2_000;
+/**
+ * A message that a limit removes within two seconds counts as explained. The stream has to answer
+ * after each step, because nobody can see a loss while its server is down.
+ */
+const GRACE = { steps: 4, stepMs: 500 };
 const RETRY_MS = 100;
 
 export interface Damage {
@@ -52,15 +55,22 @@ export async function plant(damage: Damage, site: Site): Promise<Planted | null>
     const added = await apply(damage, site, before);
     const after = new Set(seqsOf(await stateOf(site, name)));
     const seqs = added === null ? before.filter((seq) => !after.has(seq)) : [added];
-    await sleep(GRACE_MS, null, { signal });
-    const later = await stateOf(site, name);
+    const later = await stateAfterGrace(site);
+    const isUndone = damage.kind === 'lower limit' && comesBack(site, seqs, later);
     const hasCaughtUp = (state: StreamState): boolean => state.last_seq >= later.last_seq;
     const kept = new Set(seqsOf(await stateOf(site, twin, hasCaughtUp)));
-    const isUndone = damage.kind === 'lower limit' && (await comesBack(site, seqs, later));
-    if (seqs.length === 0 || isUndone) return null;
+    if (seqs.length === 0 || (await isUndone)) return null;
     return { seqs, isExplained: !seqs.some((seq) => kept.has(seq)) };
   } catch {
     return null;
+  }
+}
+
+async function stateAfterGrace(site: Site): Promise<StreamState> {
+  for (let step = 1; ; step++) {
+    await sleep(GRACE.stepMs, null, { signal: site.signal });
+    const state = await stateOf(site, site.name);
+    if (step === GRACE.steps) return state;
   }
 }
 

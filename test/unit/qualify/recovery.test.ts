@@ -72,12 +72,41 @@ it.each<[Json, string | undefined]>([
     { deny_purge: true },
     'its copy on n1 had, before an update, other settings than were set: deny_purge',
   ],
+  [
+    { num_replicas: 3 },
+    'its copy on n1 had, before an update, other settings than were set: num_replicas',
+  ],
   [{}, undefined],
 ])('an update does not hide the change %j', async (damage, text) => {
   const { stream, recovery, monitor } = await afterFaults({}, damage);
   await stream.update({ description: 'one' }, monitor);
   await stream.update({ description: 'two' }, monitor);
   expect(recovery.overwritten?.text).toBe(text);
+});
+
+it.each([
+  ['skipped its last message', 0, undefined],
+  ['stored its last message', 1, 'behind'],
+])('the followers of an empty mirror whose leader %s', async (_, messages, symptom) => {
+  const { stream: origin } = await afterFaults({});
+  const config = { name: 'M', mirror: { name: 'S' }, num_replicas: 2 };
+  const cluster = { leader: 'n1', replicas: [{ name: 'n2' }] };
+  const state = { messages: 0, bytes: 0, first_seq: 10, last_seq: 9 };
+  const info = { config, cluster, state, created: new Date(0).toISOString() };
+  const admin = { streamInfo: () => Promise.resolve(info) } as unknown as JetStreamAdmin;
+  const streams = [{ config }];
+  const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1)!;
+  const mirror = new TestedStream({ plan, position: 1, origin, admin, prng: createPrng(1) });
+  origin.publisher.markers = [{ ...origin.ledger.add('S', 16, 0), seq: 9 }];
+  mirror.watch.sightings.set('n1', [{ first: 9, last: 9, messages, atMs: 0 }]);
+  const copies = new Map([
+    ['n1', { config, last: 9, messages: 0 }],
+    ['n2', { config, last: 4, messages: 0 }],
+  ]);
+  const monitor = { lateMs: 0, copiesOf: () => copies } as unknown as ClusterMonitor;
+  const { signal } = new AbortController();
+  const recovery = new Recovery(mirror, { admin, monitor, stallAtMostMs: 0, signal });
+  expect((await recovery.catchUp())?.symptom).toBe(symptom);
 });
 
 describe('a series after the faults', () => {

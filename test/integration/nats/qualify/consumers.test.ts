@@ -1,9 +1,10 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { pullUntil } from '../../../../src/nats/jetstream/pull.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
 import { planStreams } from '../../../../src/qualify/plan.js';
+import { Publisher } from '../../../../src/qualify/publisher.js';
 import { runStreams, type StreamsRun } from '../../../../src/qualify/run.js';
 import type { Testbed } from '../../../../src/testbed/testbed.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -70,5 +71,26 @@ onServers('consumers of a scenario', () => {
       harm,
     );
     expect(summary).toMatchObject({ verdict, streams: [{ symptom }] });
+  });
+
+  it('an empty message, a changed setting and a refused series are all found', async () => {
+    const refused = { id: 0, subject: 'S', size: 128, sentMs: 0, seq: null };
+    const series = vi.spyOn(Publisher.prototype, 'series').mockResolvedValue(refused);
+    onTestFinished(() => series.mockRestore());
+    const streams = [{ config: { name: 'S' }, consumers: ['books'] }, { config: { name: 'T' } }];
+    const { summary } = await run(
+      { servers: 1, streams, expect: { stallAtMost: '3s' } },
+      async (admin) => {
+        await admin.connection.request('S', undefined, { timeout: 30_000 });
+        await admin.updateStream({ name: 'S', deny_purge: true });
+      },
+    );
+    const found = summary.streams.map(({ symptoms }) =>
+      symptoms.map(({ symptom, consumer }) => `${symptom} ${consumer ?? 'itself'}`),
+    );
+    expect(found).toEqual([
+      ['changed itself', 'outdated itself', 'changed books', 'unavailable itself'],
+      ['unavailable itself'],
+    ]);
   });
 });
