@@ -30,6 +30,8 @@ export async function runCluster(binary: string, seed: number, size: number): Pr
     onServers: (bed) => void (servers = [...bed.servers.urls]),
     onPhase(phase) {
       if (phase === 'publishing') planting = plantAll(servers, targets, over.signal);
+      // Its error is thrown below, once the run has stopped its servers.
+      planting.catch(() => undefined);
       if (phase === 'checking') over.abort();
     },
   }).finally(() => over.abort());
@@ -40,7 +42,12 @@ export async function runCluster(binary: string, seed: number, size: number): Pr
     const streams = scenario.streams.filter(({ config }) =>
       [target.name, result?.origin].includes(config.name),
     );
-    const reasons = [...summary.reasons.map(({ text }) => text), ...(result?.reasons ?? [])];
+    const origin = summary.streams.find(({ name }) => name === result?.origin);
+    const reasons = [
+      ...summary.reasons.map(({ text }) => text),
+      ...(result?.reasons ?? []),
+      ...(origin?.reasons ?? []),
+    ];
     const { faults } = scenario;
     const details = JSON.stringify({ streams, faults, damage: target.damage, ...own, reasons });
     return { seed, target, truth: truthOf(target, own), result, details };
