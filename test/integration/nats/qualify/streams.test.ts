@@ -197,7 +197,7 @@ onServers('streams on servers', () => {
     ['refuses its whole load', { streams: [{ config: { name: 'S', max_msg_size: 100 } }] }, 2],
     [
       'has no replica to step down to',
-      { faults: [{ stepDown: true, at: '1ms' }], timeLimit: '80s' },
+      { servers: 3, faults: [{ stepDown: 'leader', at: '1ms' }], timeLimit: '80s' },
       4,
     ],
     ['is updated to what it was', { faults: [{ update: { num_replicas: 1 }, at: '1ms' }] }, 4],
