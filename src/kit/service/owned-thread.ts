@@ -62,8 +62,9 @@ export class OwnedThread {
   }
 
   /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. */
-  survey(): void {
-    this.#tree.survey();
+  /** Returns the number of the processes that it has started, plus one for itself. */
+  survey(): number {
+    return this.#tree.survey().length + 1;
   }
 
   /**

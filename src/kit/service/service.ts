@@ -116,6 +116,7 @@ export class Service implements AsyncDisposable {
   #isReady: () => boolean | Promise<boolean> = () => false;
   #wasReady = false;
   #knowsAllServers = true;
+  #hasChildren = false;
   /** Whether an error has already reported that the process ended. */
   #isReported = false;
 
@@ -327,6 +328,15 @@ export class Service implements AsyncDisposable {
   }
 
   /**
+   * Whether its program had started other processes when it was ready.
+   *
+   * @internal
+   */
+  get hasChildren(): boolean {
+    return this.#hasChildren;
+  }
+
+  /**
    * Ends the process for an armed fault, waits until the next one is ready, and returns when the old
    * one ended. The signal is sent at once, and after SIGKILL no further frame of the process passes.
    *
@@ -496,7 +506,8 @@ export class Service implements AsyncDisposable {
     const port = this.#options.ready === undefined ? await this.#wiring.closedPort() : null;
     if (port !== null) return { seen: `it does not listen on port ${port}, ${this.#tail}` };
     if (!this.#wasReady) {
-      current.survey();
+      // The shell for a line passes on the exit code of one program.
+      this.#hasChildren = current.survey() > (typeof this.#program === 'string' ? 2 : 1);
       this.#recordState('ready');
     }
     this.#wasReady = true;

@@ -113,9 +113,9 @@ export class OwnedProcess {
     return this.#frozen;
   }
 
-  /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. */
-  survey(): void {
-    this.#tree?.survey();
+  /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. Returns the number of all its processes. */
+  survey(): number {
+    return this.#tree?.survey().length ?? 1;
   }
 
   signal(signal: NodeJS.Signals): void {

@@ -200,7 +200,7 @@ export class ClientObserver implements ConnectionObserver {
       const [stream = '', consumer = ''] = pulled.split('.');
       if (reply !== null) setBounded(this.#feeds, reply, { stream, consumer });
     }
-    if (isPoll(subject) || subject.startsWith(INBOX)) return connection.isOpen;
+    if (isPoll(subject)) return connection.isOpen;
     const stored = storedSubject(subject);
     if (stored !== null) return this.#onPublish({ ...frame, subject: stored }, connection);
     this.#awaitResponse(frame, subject, false, connection);

@@ -1,6 +1,7 @@
 /** What the proxies of one test have seen. The waits, the search and the report rely on it. */
 import { getOrInsert } from '../../../base/collections.js';
 import { Redactor } from '../../../base/redactor.js';
+import type { ListedConsumer } from '../../../testbed/client.js';
 import { timestamp } from '../clock.js';
 import { Exchanges } from '../outside/exchanges.js';
 import { OwnRemovals } from '../own-removals.js';
@@ -120,6 +121,15 @@ export class Traffic {
       return [name, consumers.reduce((last, { acked }) => Math.max(last, acked.last), 0)] as const;
     });
     return new Map(lasts.filter(([, last]) => last > 0));
+  }
+
+  /** The consumers whose creation a proxy has seen, also those that are gone. */
+  get createdConsumers(): ListedConsumer[] {
+    return [...this.#streams].flatMap(([stream, { consumers }]) =>
+      consumers.flatMap(({ creation }) =>
+        creation === null ? [] : { stream, name: creation.name, info: creation.info },
+      ),
+    );
   }
 
   stream(name: string): StreamRecord {

@@ -54,6 +54,10 @@ export async function observeBaseline({
 }: NatsFixture): Promise<Baseline> {
   const elapsedMs = Date.now() - faults.zeroMs;
   const consumers = await client.requestWithRetries(listConsumers);
+  // A service may delete its consumer when it stops. One without acks was for a single look.
+  const created = traffic.createdConsumers.filter(
+    ({ info }) => objectOf(info['config'])['ack_policy'] !== 'none',
+  );
   const services = [...new Set(instances.map(({ group }) => group))].map((name) => {
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
@@ -68,7 +72,7 @@ export async function observeBaseline({
       instances: own.length,
       isUnconnected: observers.some(({ hasConnected }) => !hasConnected),
       hasSiblings: own.some((instance) => siblingsOf(instance, instances).length > 0),
-      expiriesMs: consumers
+      expiriesMs: [...consumers, ...created]
         .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))
         .map(expiryMsOf),
     };

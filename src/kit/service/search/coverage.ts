@@ -1,8 +1,10 @@
 /** What the trials of a search have proved, what they had to prove, and what they left untested. */
+import { getOrInsert } from '../../../base/collections.js';
 import { decideOn, type Decision } from '../../../base/decision.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { kindsMissingIn, mergedSites } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
@@ -10,6 +12,7 @@ import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import type { Goal } from './points.js';
 import type { OmittedFault, Trial } from './report.js';
+import { siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
 
 export interface CoverageOptions extends PlanOptions {
@@ -112,6 +115,8 @@ export class Coverage {
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...this.#failingHandlers(),
+      'other messages and moments than those above, also where only a body or a header differs',
+      ...mergedSites(this.#baseline),
       ...this.#servicesWithoutFault(),
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
@@ -119,6 +124,8 @@ export class Coverage {
       ...this.#unproved.filter(isExcused).map(excuseOf),
       ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
       ...this.#withoutLaterWork(),
+      ...this.#kindsWithoutLaterWork(),
+      ...this.#substitutes(),
       ...(early ? ['the full ack wait'] : []),
       ...(isOpaque ? ['faults at frames and work after a fault, which TLS hides'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
@@ -207,6 +214,45 @@ export class Coverage {
         .filter((ms) => ms !== Infinity && ms > longestExpiryMs(arm))
         .map((ms) => `the expiry of a consumer of ${name} after ${duration(ms)}`),
     );
+  }
+
+  #kindsWithoutLaterWork(): string[] {
+    const faultsOf = new Map<string, string[]>();
+    for (const fault of this.#options.faults) {
+      const own = this.#results.filter(
+        ({ trial, proof }) => trial.point?.fault === fault && proof!.later,
+      );
+      const later = own.flatMap(({ proof }) => proof!.later!);
+      const kinds = this.#services.flatMap((service) => {
+        const names = new Set(service.steps.map((step) => step.service));
+        return kindsMissingIn(
+          later.filter((step) => names.has(step.service)),
+          service,
+          this.#baseline!.streams,
+        );
+      });
+      if (own.length > 0 && kinds.length > 0)
+        getOrInsert(faultsOf, listed([...new Set(kinds)]), () => []).push(fault);
+    }
+    return Array.from(
+      faultsOf,
+      ([kinds, faults]) => `new messages of ${kinds} after ${listed(faults)}`,
+    );
+  }
+
+  /** A point that was tried another way may test less than the planned one. */
+  #substitutes(): string[] {
+    return this.#results.flatMap(({ trial: { point, outcome }, goal }) => {
+      const planned = goal?.points[0];
+      if (planned === undefined || outcome !== 'passed') return [];
+      const { fault, at, subject, consumer } = point!;
+      if (at === 'ready' && planned.at !== 'ready')
+        return `new work after ${fault} in the middle of work`;
+      const isWider = subject !== planned.subject || consumer !== planned.consumer;
+      return isWider
+        ? `${siteText(planned)} by itself, because its name differs between trials`
+        : [];
+    });
   }
 
   #withoutLaterWork(): string[] {

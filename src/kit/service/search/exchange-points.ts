@@ -4,6 +4,7 @@ import { counted } from '../../../base/text.js';
 import type { Exchange } from '../outside/exchanges.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { inputsIn } from './blind-spots.js';
 import { fits, shapesOf, type Shape } from './exchange-shapes.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { absent, idlePoint, type Absence, type Goal, type PointFinder } from './points.js';
@@ -64,7 +65,7 @@ function usesIn(baseline: Baseline): Use[] {
       const exchanges = service.exchanges.filter((each) => each.dependency === dependency);
       if (exchanges.length === 0) return [];
       const where = { service: service.name, dependency };
-      const inputs = service.steps.filter(({ kind }) => INPUTS.includes(kind));
+      const inputs = inputsIn(service.steps);
       const handlers = sitesIn(inputs, baseline.streams)
         .map((site) => handlerGoals(site, service.steps, exchanges, where))
         .filter(({ length }) => length > 0);

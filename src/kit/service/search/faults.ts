@@ -167,9 +167,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: points.alsoWhenIdle(points.inHandlers(points.EARLY_AND_HALFWAY)),
+    points: points.alsoWhenIdle(points.inHandlers(points.EARLY_AND_LATE)),
     effect: (on) => ending.endProcess('SIGTERM', on),
-    proof: ending.endedAtWork,
+    proof: ending.stoppedAtWork,
     happens: 'The service gets SIGTERM while it handles a message, and while it is idle.',
     shows: 'It had finished all earlier messages, but not this one.',
     finds: 'It drops work, hangs or crashes in its shutdown.',
@@ -218,11 +218,11 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: points.alsoWhenIdle(points.duringWork('each'), points.letsConsumerExpire),
+    points: points.alsoWhenIdle(points.duringEachSource, points.letsConsumerExpire),
     effect: cutOff,
     proof: outlasted,
     happens:
-      'Nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
+      'During the work on each source, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
       'A service whose consumer expires within 30 s is also cut off while it is idle.',
     shows:
       'Its client made 12 attempts to connect, or stopped trying. An expiring consumer was gone.',

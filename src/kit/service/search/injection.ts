@@ -63,6 +63,8 @@ export interface Proof {
   readonly text: string;
   /** The nearby situations that it did not make. */
   readonly notTested: readonly string[];
+  /** After an outage: the messages that services received. */
+  readonly later?: readonly Step[];
   /** How long the handler took, if it was done too soon. */
   readonly handlerMs?: number;
 }

@@ -98,8 +98,17 @@ export function anotherWay(
         return { ...point, subject: withoutIds(subject) };
       if (consumer !== undefined) return anyConsumer;
       if (at === 'work') return { ...point, at: 'receive' };
-      return subject === undefined ? point : { ...point, subject: subject.replace(/\..*/, '.>') };
+      return subject === undefined ? point : { ...point, subject: widened(subject) };
   }
+}
+
+/** `orders.*.paid` for `orders.acme.paid`, and then `orders.>`. */
+function widened(subject: string): string {
+  const tokens = subject.split('.');
+  const ends = tokens
+    .map((token, at) => (at === 0 || at === tokens.length - 1 ? token : '*'))
+    .join('.');
+  return ends === subject ? subject.replace(/\..*/, '.>') : ends;
 }
 
 /** Work that lockstep cannot hold back, such as the test's own HTTP requests, all follows this point. */

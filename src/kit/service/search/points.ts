@@ -4,10 +4,11 @@ import type { Prng } from '../../../base/prng.js';
 import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { inputsIn } from './blind-spots.js';
 import type { Shape } from './exchange-shapes.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
-import { sitesIn, type Site } from './sites.js';
+import { groupBy, sitesIn, sourceOf, type Site, type Source } from './sites.js';
 
 /** Points that test the same situation, so that the proof of one is enough. */
 export interface Goal {
@@ -42,6 +43,8 @@ const NTH_MAX = 3;
 /** A signal rarely arrives within a handler that is quicker than this. */
 const QUICK_MS = 5;
 const PARTS_MAX = 4;
+/** Each costs a long outage. */
+const SOURCES_MAX = 3;
 /** For a handler whose end cannot be seen. */
 const GUESS_MAX_MS = 250;
 
@@ -53,13 +56,16 @@ const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
   reply: 'no service replied to a request',
 };
 
-export const EARLY_AND_HALFWAY: Spread = (handlerMs) => [[1, handlerMs / 2]];
+export const EARLY_AND_LATE: Spread = (handlerMs) => [
+  [1, handlerMs / 2],
+  // A service may pause before it takes the next message.
+  ...(handlerMs > 2 * PARTS_MAX * QUICK_MS ? [[0.9 * handlerMs]] : []),
+];
 
 export const THROUGHOUT: Spread = (handlerMs, prng) => {
   const parts = Math.min(PARTS_MAX, Math.ceil(handlerMs / QUICK_MS) || 1);
-  const delays = Array.from({ length: parts }, (_, part) => {
-    return ((part + prng.between('delay', 25, 75) / 100) * handlerMs) / parts;
-  });
+  const offset = prng.between('delay', 25, 75) / 100;
+  const delays = Array.from({ length: parts }, (_, part) => ((part + offset) * handlerMs) / parts);
   // The last write is often the only thing between the one before it and the ack.
   const last = handlerMs > 2 * PARTS_MAX * QUICK_MS ? [handlerMs - QUICK_MS] : [];
   return [...delays, ...last].map((ms) => [ms]);
@@ -75,15 +81,19 @@ export function atFrames(
   { tries, toStream = false }: { readonly tries: number; readonly toStream?: boolean },
 ): PointFinder {
   return ({ baseline }) => {
+    const isStored = storedIn(baseline);
     // A core message may be lost by design.
     const counts = (step: Step): boolean =>
-      isTriggeredBy(trigger, step) && (!toStream || isStored(step, baseline));
+      isTriggeredBy(trigger, step) && (!toStream || isStored(step));
     const goals = baseline.services.flatMap(({ name: service, steps }) =>
-      sitesIn(steps.filter(counts), baseline.streams).map((site) => ({
-        points: Array.from({ length: tries }, (_, round) => {
-          return { service, ...site.where, nth: nthIn(site, round) };
-        }),
-      })),
+      sitesIn(steps.filter(counts), baseline.streams).flatMap((site) =>
+        offsetsIn(site, steps, baseline).map((offset) => ({
+          points: Array.from({ length: tries }, (_, round) => {
+            const place = Math.min(site.places.length, placeIn(site.places.length, round) + offset);
+            return { service, ...site.where, nth: site.places[place - 1]! };
+          }),
+        })),
+      ),
     );
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return { cause: 'hidden', reason: 'TLS hides the frames' };
@@ -95,7 +105,7 @@ export function atFrames(
 export function inHandlers(spread: Spread): PointFinder {
   return ({ baseline, prng }) => {
     const goals = baseline.services.flatMap((service) => {
-      const inputs = service.steps.filter((step) => isTriggeredBy('receive', step));
+      const inputs = inputsIn(service.steps);
       const sites = sitesIn(inputs, baseline.streams);
       const delays = (ms: number): number[][] => spread(ms, prng);
       if (sites.length > 0) return sites.flatMap((site) => handlerGoals(site, service, delays));
@@ -104,6 +114,31 @@ export function inHandlers(spread: Spread): PointFinder {
     return goals.length > 0 ? goals : noWork(baseline);
   };
 }
+
+/**
+ * In the work on each stream and subscription of a service. If it has several kinds of message, also
+ * before any work, so that each kind follows the fault.
+ */
+export const duringEachSource: PointFinder = (setting) => {
+  const { baseline } = setting;
+  const goals = baseline.services.flatMap((service): Point[] => {
+    const inputs = inputsIn(service.steps);
+    const whereOf = (step: Step): Source => {
+      const { consumer: _, ...where } = sourceOf(step, baseline.streams);
+      return where;
+    };
+    const sources = groupBy(inputs, (step) => JSON.stringify(whereOf(step)));
+    const atWork = Array.from(sources.values(), (own) => {
+      return { service: service.name, ...whereOf(own[0]!), nth: placeIn(own.length, 0) };
+    });
+    const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
+    return [
+      ...(sources.size > 1 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
+      ...(sitesIn(inputs, baseline.streams).length > 1 ? [ready] : []),
+    ];
+  });
+  return goals.length > 0 ? goals.map((point) => ({ points: [point] })) : noWork(baseline);
+};
 
 /** One point in the work of each service, or of any. */
 export function duringWork(of: 'each' | 'any'): PointFinder {
@@ -261,6 +296,33 @@ function workPoint(
     .map(([point, all]) => ({ ...point, nth: placeIn(all, 0) }));
 }
 
+/**
+ * A handler may publish several times at one site, each time with other code. These distances from the
+ * first point meet each of them, whether the handlers take turns or run side by side.
+ */
+function offsetsIn(
+  { steps: own }: Site<TimedStep>,
+  steps: readonly TimedStep[],
+  { streams }: Baseline,
+): number[] {
+  if (!['publish', 'publishAck'].includes(own[0]!.kind)) return [0];
+  const inputs = inputsIn(steps);
+  const untilMs = steps.findLast(({ handling }) => handling !== undefined)?.atMs ?? 0;
+  const members = new Set(
+    own.filter(({ atMs }) => atMs >= (inputs[0]?.atMs ?? 0) && atMs <= untilMs),
+  );
+  const runs = [0];
+  for (const step of steps) {
+    if (members.has(step)) runs.push(runs.pop()! + 1);
+    else if (step.handling !== undefined) runs.push(0);
+  }
+  const fewestInputs = minOf(sitesIn(inputs, streams).map(({ places }) => places.length));
+  const each = Math.min(PARTS_MAX, maxOf(runs), Math.round(members.size / fewestInputs)) || 1;
+  const share = Math.floor(own.length / each);
+  const stride = share - ((share - 1) % each);
+  return Array.from({ length: each }, (_, nth) => nth * stride);
+}
+
 function nthIn({ places }: Site<Step>, round: number): number {
   return places[placeIn(places.length, round) - 1]!;
 }
@@ -271,8 +333,12 @@ function placeIn(count: number, round: number): number {
   return Math.min(last, Math.min(NTH_MAX, Math.ceil(count / 3)) + round);
 }
 
-function isStored({ subject }: Step, { streams }: Baseline): boolean {
-  return streams.some(({ subjects }) => subjects.some((pattern) => matches(pattern, subject)));
+/** A server can map a subject to that of a stream, which only the stream's response shows. */
+function storedIn({ streams, services }: Baseline): (step: Step) => boolean {
+  const acks = services.flatMap(({ steps }) => steps.filter(({ kind }) => kind === 'publishAck'));
+  const confirmed = new Set(acks.map(({ subject }) => subject));
+  const patterns = streams.flatMap(({ subjects }) => subjects);
+  return ({ subject }) => confirmed.has(subject) || patterns.some((each) => matches(each, subject));
 }
 
 function noWork({ isOpaque }: Baseline): Absence {

@@ -55,6 +55,11 @@ export class Recovery {
     this.#watched = watched;
   }
 
+  /** When the fault ended; Infinity: it has not. */
+  get endedMs(): number {
+    return this.#endedMs;
+  }
+
   /** The fault has begun. */
   begin(): void {
     this.#hasBegun = true;
@@ -177,7 +182,7 @@ export class Recovery {
     const { service, kind } = step;
     const isOutput = kind === 'publish';
     const name = sourceNameOf(step);
-    const key = [isOutput, name, this.#watched.consumerOf(step)].join(' ');
+    const key = [isOutput, step.subscription ?? name, this.#watched.consumerOf(step)].join(' ');
     const id = `${service} ${key}`;
     const limit = isOutput ? SOURCES_MAX / 2 : SOURCES_MAX;
     if (!this.#sources.has(id) && this.#sources.size >= limit) return null;

@@ -3,11 +3,12 @@
  * site says nothing about the others, so each site gets its own points.
  */
 import { getOrInsert } from '../../../base/collections.js';
+import { plain } from '../../../base/one-line.js';
 import { matches } from '../../../verify/selection.js';
 import type { Step } from '../proxy/traffic.js';
 import type { FaultPoint } from './fault-point.js';
 
-type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
+export type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
 
 /** Frames of one kind, at any of which a fault can be injected. */
 export interface Site<S extends Step> {
@@ -30,10 +31,11 @@ const WORD = /^(\D{2,}|v\d|[*>])$/i;
 const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
 /** A name with a version or a number, such as `OrderPaidV2` or `s3-upload`. */
 const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
+const VERSIONED = /^\D{3,}(V|[_-]v)\d$/;
 /** More words than this in one place of a subject may be names of things, such as customers. */
 const WORDS_MAX = 12;
 /** Tests often use single letters as ids. */
-const LETTERS_MAX = 3;
+const LETTERS_MAX = 4;
 
 /** The sites of these steps, under names that are the same in the next trial. */
 export function sitesIn<S extends Step>(
@@ -57,6 +59,19 @@ export function sitesIn<S extends Step>(
   });
 }
 
+export function isAt({ stream, consumer, subject }: Source, step: Step): boolean {
+  return (
+    (stream === undefined || stream === step.stream) &&
+    (consumer === undefined || consumer === step.consumer) &&
+    (subject === undefined || matches(subject, step.subject))
+  );
+}
+
+/** `orders.*.paid`, or `ORDERS` for all its messages. */
+export function siteText({ stream, consumer, subject }: Source): string {
+  return plain([consumer, subject ?? stream].filter(Boolean).join(': '));
+}
+
 /** `orders.*.paid` for `orders.17.paid`. */
 export function withoutIds(subject: string): string {
   const tokens = subject.split('.');
@@ -76,7 +91,7 @@ function isWord(token: string): boolean {
   return WORD.test(token) && !NUID.test(token);
 }
 
-function sourceOf(
+export function sourceOf(
   { stream, consumer = '', subject, subscription }: Step,
   streams: readonly KnownStream[],
 ): Source {
@@ -118,7 +133,7 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
   const stemOf = (token: string): string => token.replaceAll(/\d+/g, '0');
   const stems = groupBy(tokens, stemOf);
   const isNumbered = (token: string): boolean =>
-    NUMBERED.test(token) && stems.get(stemOf(token))!.length <= 2;
+    VERSIONED.test(token) || (NUMBERED.test(token) && stems.get(stemOf(token))!.length <= 2);
   const repeats = (token: string): boolean => byToken.get(token)!.length > 1;
   const mayBeName = (token: string): boolean =>
     isWord(token) ||
@@ -135,7 +150,7 @@ function namesAmong(byToken: ReadonlyMap<string, readonly unknown[]>): Set<strin
   return new Set(likely.length <= WORDS_MAX ? likely : []);
 }
 
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
+export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) getOrInsert(groups, keyOf(item), () => []).push(item);
   return groups;

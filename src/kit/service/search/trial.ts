@@ -9,8 +9,9 @@ import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
 import type { Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
+import { inputsIn } from './blind-spots.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { isOutage } from './faults.js';
+import { FAULTS, isOutage } from './faults.js';
 import { missed, type Proof } from './injection.js';
 import { holdsAllWork } from './plan.js';
 import type { Progress } from './progress.js';
@@ -141,9 +142,12 @@ function proofOf(
     ...recovery.unseenAmong(own.flatMap(({ steps }) => steps)),
   ];
   if (proof.miss !== null) return proof;
-  // Nothing may ever change in a watch, as in one on settings.
+  // With a point on one source, other trials show the others. Nothing may ever change in a watch.
+  const source =
+    FAULTS[point.fault].hits === 'network' ? (point.stream ?? point.subject) : undefined;
   const idle = idleSources.filter(
-    (name) => !(holdsAllWork(point) && unfinishedSources.includes(name)),
+    (name) =>
+      name === (source ?? name) && !(holdsAllWork(point) && unfinishedSources.includes(name)),
   );
   if (!needsWork || (workedMs !== null && idle.length === 0)) {
     const unseen = unfinishedSources.map((name) =>
@@ -151,7 +155,8 @@ function proofOf(
         ? `new messages of ${name} after an outage`
         : `when a message of ${name} is done (no ack)`,
     );
-    return { ...proof, notTested: [...proof.notTested, ...unseen] };
+    const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
+    return { ...proof, notTested: [...proof.notTested, ...unseen], ...(needsWork && { later }) };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);

@@ -1,6 +1,6 @@
 /** Counts what the services do, until they reach the point of a fault. */
+import { defined } from '../../../base/collections.js';
 import { poll } from '../../../io/waits.js';
-import { matches } from '../../../verify/selection.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
@@ -9,6 +9,7 @@ import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
 import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
 import { isTriggeredBy } from './points.js';
+import { isAt } from './sites.js';
 
 /** After this time the server knows of the last ack. */
 const RESTING_MS = 100;
@@ -108,12 +109,8 @@ export class Trigger {
     const { stream, consumer, subject, fault } = this.#point;
     const { frame, hits } = FAULTS[fault];
     const service = this.#setting.target.services.find(({ name }) => name === step.service)!;
-    const isCounted =
-      this.isWatched(service) &&
-      (stream === undefined || hits === 'leader' || stream === step.stream) &&
-      (consumer === undefined || consumer === step.consumer) &&
-      (subject === undefined || matches(subject, step.subject));
-    if (!isCounted) return true;
+    const where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
+    if (!this.isWatched(service) || !isAt(where, step)) return true;
     this.noteWork();
     if (!this.#isDue()) return true;
     void this.#reach(service, this.#isResting ? null : step);

@@ -30,10 +30,11 @@ export interface Ending extends Observed {
  * @internal
  */
 export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): Promise<Ending> {
-  const { service, step, lagMs, message } = on;
+  const { service, step, message } = on;
   const { connections, process } = service.proxies.observer;
   const wasBusy = process.inHand.isBusy;
   const isFinishing = step !== null && process.inHand.expectsFinish(step);
+  const lagMs = on.lagMs + Date.now() - on.triggeredMs;
   const [endedMs, wasInHand] = await Promise.all([service.interrupt(signal), staysInHand(message)]);
   if (!(await poll(FOR_THE_SOCKETS, () => connections.every(({ isEnded }) => isEnded)))) {
     const cause =
@@ -102,6 +103,18 @@ export function endedAtWork(
     return proved('the process ended', [unseen]);
   }
   return wasAtWork
-    ? proved(`it was at work on ${label}`, ['the other moments of a handler'])
+    ? proved(`it had finished all before ${label}, but not that`)
     : { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
+}
+
+/**
+ * Only the process that lockstep started has an exit code.
+ *
+ * @internal
+ */
+export function stoppedAtWork(ending: Ending, on: Injection): Proof {
+  const proof = endedAtWork(ending, on);
+  const { hasChildren, group } = on.service;
+  const hidden = `a crash in the shutdown of a child process of ${group}`;
+  return hasChildren ? { ...proof, notTested: [...proof.notTested, hidden] } : proof;
 }

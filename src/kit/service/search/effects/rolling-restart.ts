@@ -27,6 +27,8 @@ interface RollingRestart extends Observed {
   readonly left: ReadonlySet<string>;
   readonly moved: ReadonlySet<string>;
   readonly worked: ReadonlySet<string>;
+  /** The services of which a connection stayed without a server. */
+  readonly partly: ReadonlySet<string>;
   /** The streams and consumers that were away with a server. */
   readonly single: ReadonlySet<string>;
 }
@@ -38,7 +40,8 @@ interface RollingRestart extends Observed {
  */
 export async function restartInTurn(on: Injection): Promise<RollingRestart> {
   const { services, servers, parts, recovery } = on;
-  const [left, moved, worked, single] = [
+  const [left, moved, worked, partly, single] = [
+    new Set<string>(),
     new Set<string>(),
     new Set<string>(),
     new Set<string>(),
@@ -55,7 +58,8 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     await asHarness(servers.stopForRestart(server));
     const sinceMs = Date.now();
     await Promise.all(movers.map((service, at) => untilMoved(service, counts[at]!, server, on)));
-    for (const service of movers) {
+    for (const [at, service] of movers.entries()) {
+      if (service.proxies.connections < counts[at]!) partly.add(service.group);
       moved.add(service.group);
       if (away.length > 0 || parts.traffic.isOpaque || worked.has(service.group)) continue;
       const team = [service, ...siblingsOf(service, services)];
@@ -69,16 +73,17 @@ export async function restartInTurn(on: Injection): Promise<RollingRestart> {
     }
     await asHarness(servers.start(server).then(() => servers.untilHealthy()));
   }
-  return { endedMs: Date.now(), left, moved, worked, single };
+  return { endedMs: Date.now(), left, moved, worked, partly, single };
 }
 
-export function workedElsewhere({ left, moved, worked, single }: RollingRestart): Proof {
+export function workedElsewhere({ left, moved, worked, partly, single }: RollingRestart): Proof {
   if (left.size === 0) return missed('noEffect', 'no service was connected');
   const stayed = [...left].filter((name) => !moved.has(name));
   const idle = [...moved].filter((name) => !worked.has(name));
   const why = single.size === 0 ? '' : ` (one replica: ${listed([...single])})`;
   const notTested = [
     ...(stayed.length === 0 ? [] : [`a move to another server by ${listed(stayed)} (one URL)`]),
+    ...Array.from(partly, (name) => `a connection of ${name} that did not move to another server`),
     ...(idle.length === 0 ? [] : [`work of ${listed(idle)} while a server is away${why}`]),
   ];
   if (worked.size > 0) return proved('it worked while its server was away', notTested);

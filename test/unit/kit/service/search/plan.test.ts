@@ -90,16 +90,74 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
 
 it('a partition also meets an idle service, if its consumer expires soon', () => {
   const triggers = (expiryMs: number): unknown[] =>
-    pointsOf(baselineOf(work([20, 20], 'serial'), { expiriesMs: [expiryMs] }), 'partition').map(
-      ({ at }) => at,
-    );
+    pointsOf(
+      baselineOf(
+        work([20, 20], 'serial', () => 0),
+        { expiriesMs: [expiryMs] },
+      ),
+      'partition',
+    ).map(({ at }) => at);
   expect([triggers(5_000), triggers(300_000)]).toEqual([[undefined, 'idle'], [undefined]]);
 });
 
 it('an instance with siblings works alone after each outage, and after one restart', () => {
-  const baseline = baselineOf(work([20, 20], 'serial'), { hasSiblings: true });
+  const baseline = baselineOf(
+    work([20, 20], 'serial', () => 0),
+    { hasSiblings: true },
+  );
   const points = pointsOf(baseline, 'killBeforeAck', 'partition', 'serverRestart');
-  expect(points.map(({ alone }) => alone)).toEqual([true, undefined, true, true, true, true]);
+  expect(points.map(({ alone }) => alone)).toEqual([true, true, true, true, true]);
+});
+
+it.each(['serial', 'overlapping'] as const)(
+  'each publish of a handler gets a point: %s',
+  (order) => {
+    const messages = work([40, 40], order, () => 0);
+    const publishes = messages.flatMap(({ beganMs }) =>
+      [1, 30].map(
+        (ms) =>
+          ({
+            service: 'shop',
+            kind: 'publish',
+            subject: 'out',
+            label: `${ms}`,
+            atMs: beganMs + ms,
+            isLost: false,
+          }) as const,
+      ),
+    );
+    const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+    const inOrder = steps.filter(({ kind }) => kind === 'publish');
+    const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
+    expect(points.map(({ nth }) => inOrder[nth! - 1]!.label)).toEqual(['1', '30']);
+  },
+);
+
+it('a partition meets the work on each source, and comes once before all work', () => {
+  const asked = {
+    service: 'shop',
+    kind: 'request',
+    subject: 'open',
+    subscription: 'open',
+    label: '',
+    atMs: 0,
+    isLost: false,
+  } as const;
+  const messages = work([20, 20], 'serial');
+  const points = pointsOf(
+    baselineOf(messages, { steps: [asked, ...stepsOf(messages)] }),
+    'partition',
+  );
+  expect(points.map(({ stream, subject, at }) => stream ?? subject ?? at)).toEqual([
+    'open',
+    'IN',
+    'ready',
+  ]);
+});
+
+it('SIGTERM also comes late in a handler, which may begin with a pause', () => {
+  const points = pointsOf(baselineOf(work([200, 200], 'serial', () => 0)), 'sigterm');
+  expect(points.map(({ delay }) => delay)).toContain('180ms');
 });
 
 describe('the result', () => {
@@ -130,6 +188,17 @@ describe('the result', () => {
   }
   const slow = work([20, 20], 'serial');
   const done = (): Proof => missed('handlerDone', 'it was done');
+
+  it('names merged subjects, and the kinds that no outage was followed by', () => {
+    const messages = slow.map((each, at) => ({ ...each, subject: `${each.subject}.${at}` }));
+    const later = stepsOf(messages.slice(-1));
+    const { last } = resultOf(baselineOf(messages), optionsOf('serverRestart'), () => ({
+      ...proved(''),
+      later,
+    }));
+    expect(last).toContain('a difference between in.paid.5, in.paid.6 and the like');
+    expect(last).toContain('new messages of in.created.* after serverRestart');
+  });
 
   it('needs one proof for each kind of message', () => {
     const options = optionsOf('killAfterAck');

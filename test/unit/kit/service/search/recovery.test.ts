@@ -78,6 +78,22 @@ it('each watch has to give work again, unless the service had left it', () => {
   ).toBe(6_000);
 });
 
+it('work on one subscription does not stand for another that looks like it', () => {
+  const asked = (subscription: string, atMs: number): TimedStep[] => [
+    {
+      service: 'shop',
+      kind: 'request',
+      subject: subscription,
+      subscription,
+      label: '',
+      atMs,
+      isLost: false,
+    },
+  ];
+  const before = [...asked('jobs.eu1', 0), ...asked('jobs.us1', 0)];
+  expect(watch(before, asked('jobs.us1', 1_100)).idleSources).toEqual(['jobs.*']);
+});
+
 it('sees work after any number of steps', () => {
   const early = Array<TimedStep>(110_000).fill(handled(0, 10)[0]!);
   expect(watch(handled(0, 10), [...early, ...handled(1_100, 1_200)]).recoveryMs).toBe(200);

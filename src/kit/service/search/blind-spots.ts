@@ -1,0 +1,47 @@
+/** What a search has taken for one thing, though a service may treat it as several. */
+import { plain } from '../../../base/one-line.js';
+import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
+import { isAt, siteText, sitesIn, type Site } from './sites.js';
+
+const EXAMPLES = 2;
+
+/** The sites that merge subjects or consumers, in words. */
+export function mergedSites({ services, streams }: Baseline): string[] {
+  return services.flatMap(({ steps }) => {
+    const sites = [inputsIn(steps), steps.filter(({ kind }) => kind === 'publish')].flatMap((own) =>
+      sitesIn(own, streams),
+    );
+    return sites.flatMap((site) => [...mergedSubjects(site), ...mergedConsumers(site)]);
+  });
+}
+
+/** The kinds of message of a service that are not among these steps, in words. */
+export function kindsMissingIn(
+  later: readonly Step[],
+  { steps }: KnownService,
+  streams: Baseline['streams'],
+): string[] {
+  return sitesIn(inputsIn(steps), streams)
+    .filter(({ where }) => !later.some((step) => isAt(where, step)))
+    .map(({ where }) => siteText(where));
+}
+
+export function inputsIn(steps: readonly TimedStep[]): TimedStep[] {
+  return steps.filter(({ kind }) => INPUTS.includes(kind));
+}
+
+function mergedSubjects({ steps }: Site<Step>): string[] {
+  const subjects = [...new Set(steps.map(({ subject }) => subject))];
+  if (subjects.length < 2) return [];
+  const examples = plain(subjects.slice(0, EXAMPLES).join(', '));
+  return [
+    `a difference between ${examples}${subjects.length > EXAMPLES ? ' and the like' : ''}, which count as one kind`,
+  ];
+}
+
+function mergedConsumers({ steps, where: { stream } }: Site<Step>): string[] {
+  const own = steps.filter(({ service }) => service === steps[0]!.service);
+  const isMerged = new Set(own.map(({ consumer }) => consumer)).size > 1;
+  return isMerged ? [`each of the consumers of ${stream!} that have no lasting name`] : [];
+}
