@@ -111,6 +111,15 @@ function widened(subject: string): string {
   return ends === subject ? subject.replace(/\..*/, '.>') : ends;
 }
 
+/**
+ * The point after the usual attempts; null: none. A signal that keeps missing its handler comes twice as
+ * early each time, because a busy machine makes a handler seem to last until the signal.
+ */
+export function lastResort(point: FaultPoint, { miss }: Proof): FaultPoint | null {
+  const halfMs = Math.floor(parsePositiveDuration('delay', point.delay ?? '1ms') / 2);
+  return miss === 'handlerDone' && halfMs > 0 ? { ...point, delay: `${halfMs}ms` } : null;
+}
+
 /** Work that lockstep cannot hold back, such as the test's own HTTP requests, all follows this point. */
 function beforeAnyWork(point: FaultPoint, { services }: Baseline): FaultPoint {
   const { fault, service, stream, dependency, server, alone } = point;

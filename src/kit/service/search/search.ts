@@ -16,7 +16,14 @@ import { ARM_OPTIONS, type ArmOptions, type ServiceFault } from './fault-point.j
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import type { Proof } from './injection.js';
 import { runInLanes } from './lanes.js';
-import { anotherWay, isSlow, planSearch, type PlannedTrial, type PlanOptions } from './plan.js';
+import {
+  anotherWay,
+  isSlow,
+  lastResort,
+  planSearch,
+  type PlannedTrial,
+  type PlanOptions,
+} from './plan.js';
 import { pinLine } from './point-text.js';
 import { Progress } from './progress.js';
 import type { SearchFailure, SearchReport, Trial } from './report.js';
@@ -213,7 +220,13 @@ export class Search {
       isSlow: isSlow(each.point.fault),
       run: async (lane: number, own: AbortSignal): Promise<PlacedRun> => {
         const signal = outer === undefined ? own : AbortSignal.any([outer, own]);
-        const run = await this.#tryPoint(lanes[lane]!, { ...this.#setup, signal }, each, baseline);
+        const run = await this.#tryPoint(
+          lanes[lane]!,
+          { ...this.#setup, signal },
+          each,
+          baseline,
+          lanes.length === 1,
+        );
         progress.decided(run.trial);
         return run;
       },
@@ -227,7 +240,7 @@ export class Search {
         proof!.miss === 'late' ||
         (proof!.miss === 'handlerDone' && !isHopeless(proof!, planned[at]!));
       if (!isRace) continue;
-      runs[at] = await this.#tryPoint(lanes[0]!, this.#setup, planned[at]!, baseline);
+      runs[at] = await this.#tryPoint(lanes[0]!, this.#setup, planned[at]!, baseline, true);
       progress.ended(runs[at].trial, 'alone');
       if (runs[at].failure !== null) return runs.slice(0, at + 1);
     }
@@ -240,6 +253,7 @@ export class Search {
     setup: TrialSetup,
     planned: PlannedTrial,
     baseline: Baseline,
+    isAlone: boolean,
   ): Promise<PlacedRun> {
     const { mayNotRecur = false } = planned.goal;
     let { point } = planned;
@@ -253,9 +267,11 @@ export class Search {
       const { failure, proof, trial } = run;
       const limit = trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX;
       const isUnreached = proof!.miss === 'unreached';
-      const isOver = failure !== null || isHopeless(proof!, planned) || attempts >= limit;
+      const isOver = failure !== null || isHopeless(proof!, planned);
       // If the sizes of its requests vary, the place of an exchange has to do.
-      const next = isUnreached && shape !== null ? point : anotherWay(point, proof!, baseline);
+      const usual = isUnreached && shape !== null ? point : anotherWay(point, proof!, baseline);
+      const last = isAlone ? lastResort(point, proof!) : null;
+      const next = attempts < limit ? usual : last;
       if (isOver || next === null) return { ...run, servers };
       setup.progress.missed(trial);
       if (isUnreached) lingerMs = 2 * baseline.elapsedMs;

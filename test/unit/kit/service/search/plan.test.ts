@@ -7,7 +7,11 @@ import type {
   ServiceFault,
 } from '../../../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../../../src/kit/service/search/injection.js';
-import { planSearch, type PlanOptions } from '../../../../../src/kit/service/search/plan.js';
+import {
+  lastResort,
+  planSearch,
+  type PlanOptions,
+} from '../../../../../src/kit/service/search/plan.js';
 import type { Trial } from '../../../../../src/kit/service/search/report.js';
 import { resultLines } from '../../../../../src/kit/service/search/result-lines.js';
 import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
@@ -239,4 +243,12 @@ describe('the result', () => {
       ),
     });
   });
+});
+
+it('halves the delay of a signal that keeps missing its handler, down to the earliest', () => {
+  const delays: unknown[] = [];
+  let point: FaultPoint | null = { fault: 'randomKill', at: 'work', delay: '38ms' };
+  expect(lastResort(point, missed('late', ''))).toBeNull();
+  while ((point = lastResort(point, missed('handlerDone', ''))) !== null) delays.push(point.delay);
+  expect(delays).toEqual(['19ms', '9ms', '4ms', '2ms', '1ms']);
 });
