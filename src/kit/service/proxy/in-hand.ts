@@ -49,10 +49,6 @@ export class InHand {
     return oldest.sort((one, other) => other.beganMs! - one.beganMs!)[0] ?? null;
   }
 
-  expectsFinish(step: Step): boolean {
-    return this.#finishing.has(sourceKey(step));
-  }
-
   find(step: Step): Unfinished | null {
     return this.#sources.get(sourceKey(step))?.get(step.label) ?? null;
   }

@@ -25,6 +25,7 @@ import { Trigger } from './trigger.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
+const AWAIT_IT = 'await nats.settled() before the checks';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
 export interface Expected extends Pick<Baseline, 'services' | 'sentByTest' | 'slowestHandlerMs'> {
@@ -138,6 +139,9 @@ export class ArmedFault {
 
   /** Whether the fault made its situation. */
   get proof(): Proof {
+    // As when a timer of the service reaches the point during the test's checks.
+    if (this.#state === 'injecting')
+      return missed('unreached', `the test ended during it: ${AWAIT_IT}`);
     if (this.isReached) return this.#proof?.() ?? missed('noEffect', 'the fault did not end');
     const hint = this.#target.parts.traffic.isOpaque ? ', and TLS hides the frames' : '';
     const { triggers, exchanges } = this.#trigger.progress;
@@ -153,13 +157,9 @@ export class ArmedFault {
     const name = pointText(this.#point);
     const undecided = (text: string): LockstepError => new LockstepError('undecided', text);
     // A search tries such a point another way.
-    if (!this.isReached)
-      return this.#expected === null
-        ? undecided(`${name} was not reached: ${this.proof.text}`)
-        : null;
-    if (this.#state === 'injecting') {
-      return undecided(`the test ended during ${name}: await nats.settled() before the checks`);
-    }
+    if (this.#expected !== null && ['armed', 'injecting'].includes(this.#state)) return null;
+    if (!this.isReached) return undecided(`${name} was not reached: ${this.proof.text}`);
+    if (this.#state === 'injecting') return undecided(`the test ended during ${name}: ${AWAIT_IT}`);
     const { recoverWithin } = this.#options;
     if (this.#error !== null || recoverWithin === undefined) return this.#error;
     const { recoveryMs } = this.recovery;

@@ -235,6 +235,20 @@ onServers('the faults of the search', () => {
         }, searches.onOneServer()),
     );
 
+    it('a fault that the test does not wait for is tried again, and is no failure', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        await nats.stream(JOBS);
+        await nats.service(['node', 'mistakes.mjs'], {
+          ...IN_FIXTURES,
+          env: { BOOKS: `${nats.dir}/books` },
+        });
+        await nats.request('ask', 'a');
+      };
+      const { verdict, failure, lines } = await searches.search(test, { only: ['killAfterReply'] });
+      expect([verdict, failure]).toEqual(['unknown', null]);
+      expect(lines.join('\n')).toContain('await nats.settled() before the checks');
+    });
+
     it('a kill that leaves the connection open is no pass', async () => {
       const test: SearchedTest = async ({ nats }) => {
         await using _remote = await startRemote(nats);

@@ -4,7 +4,7 @@ import { LockstepError } from '../../../../base/errors.js';
 import { duration } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import type { Unfinished } from '../../proxy/in-hand.js';
-import type { TimedStep } from '../../proxy/traffic.js';
+import { INPUTS, type TimedStep } from '../../proxy/traffic.js';
 import { identityOf } from '../consumers.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
@@ -16,8 +16,8 @@ const FOR_THE_SOCKETS = { withinMs: 5_000, everyMs: 10 };
 export interface Ending extends Observed {
   readonly lagMs: number;
   readonly wasBusy: boolean;
-  /** Whether the message of the trigger was unfinished; null: nothing finishes such a message. */
-  readonly wasAtWork: boolean | null;
+  /** Whether the message of the trigger was unfinished. */
+  readonly wasInHand: boolean;
   readonly label: string;
   /** From the trigger to the end of that message. */
   readonly handlerMs: number;
@@ -33,7 +33,6 @@ export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): 
   const { service, step, message } = on;
   const { connections, process } = service.proxies.observer;
   const wasBusy = process.inHand.isBusy;
-  const isFinishing = step !== null && process.inHand.expectsFinish(step);
   const lagMs = on.lagMs + Date.now() - on.triggeredMs;
   const [endedMs, wasInHand] = await Promise.all([service.interrupt(signal), staysInHand(message)]);
   if (!(await poll(FOR_THE_SOCKETS, () => connections.every(({ isEnded }) => isEnded)))) {
@@ -49,7 +48,7 @@ export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): 
     wasBusy,
     handlerMs,
     label: step?.label ?? '',
-    wasAtWork: isFinishing ? wasInHand : null,
+    wasInHand,
   };
 }
 
@@ -91,18 +90,24 @@ export function endedInTime({ lagMs }: Ending): Proof {
 
 /** @internal */
 export function endedAtWork(
-  { wasAtWork, wasBusy, label, handlerMs }: Ending,
-  { service, point }: Injection,
+  { wasInHand, wasBusy, label, handlerMs }: Ending,
+  { service, point, step, parts }: Injection,
 ): Proof {
   if (point.at === 'idle') {
     const busy = `a signal to an idle ${service.group}, which always had a message in hand`;
     return wasBusy ? proved('the process ended', [busy]) : proved('it had nothing in hand');
   }
-  if (wasAtWork === null) {
+  // It may be the first message of this instance, so all instances count.
+  const isFinish = (each: TimedStep): boolean =>
+    each.handling !== undefined &&
+    each.stream === step?.stream &&
+    (step?.stream === undefined || each.consumer === step.consumer) &&
+    each.subscription === step?.subscription;
+  if (step === null || !INPUTS.includes(step.kind) || !parts.traffic.steps.some(isFinish)) {
     const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
     return proved('the process ended', [unseen]);
   }
-  return wasAtWork
+  return wasInHand
     ? proved(`it had finished all before ${label}, but not that`)
     : { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
 }
