@@ -13,6 +13,8 @@ import { JetStreamAdmin } from './admin.js';
 import { apiErrorOf, isTransient } from './requests.js';
 import { withRetries } from './retry.js';
 
+/** New servers on a busy machine need longer for their first client than for later requests. */
+const CONNECT_WITHIN_MS = 5_000;
 const PLACED_WITHIN_MS = 20_000;
 
 /**
@@ -41,7 +43,10 @@ export async function untilPlaceable(
   const name = `LOCKSTEP_${randomUUID()}`;
   const config = { name, subjects: [name], storage: 'memory', num_replicas: replicas };
   try {
-    await using admin = await JetStreamAdmin.open(settings);
+    await using admin = await JetStreamAdmin.open({
+      ...settings,
+      timeoutMs: Math.max(settings.timeoutMs, CONNECT_WITHIN_MS),
+    });
     await placed(() => admin.createStream(config), signal);
     await withRetries(() => admin.deleteStream(name));
   } catch (error) {

@@ -101,7 +101,7 @@ export class ArmedFault {
 
   /** Whether its point can be told only if the test's messages come one at a time. */
   get needsPacing(): boolean {
-    return this.#trigger.needsExchange && !isOutage(this.#point.fault);
+    return this.#trigger.needsExchange && this.#trigger.kind !== 'ready';
   }
 
   /** Resolves when no injection is in progress. */

@@ -115,7 +115,7 @@ export class Coverage {
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...this.#failingHandlers(),
-      'other messages and moments than those above, also where only a body or a header differs',
+      'other messages and moments than those above, also where only a body, a header or a query differs',
       ...mergedSites(this.#baseline),
       ...this.#servicesWithoutFault(),
       ...this.#faultsLeftOut(),
@@ -173,7 +173,7 @@ export class Coverage {
         ? []
         : [
             `slow responses and error responses of ${listed(met)}`,
-            'an exchange that came only once',
+            'an exchange that only one message needed',
           ]),
       ...exchangesLeftOut(this.#baseline!),
     ];

@@ -1,4 +1,4 @@
-/** The points at the exchanges of a service with its dependencies, from a trial with paced messages. */
+/** The points at the exchanges of a service with its dependencies. */
 import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange } from '../outside/exchanges.js';
@@ -8,12 +8,12 @@ import { inputsIn } from './blind-spots.js';
 import { fits, shapesOf, type Shape } from './exchange-shapes.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { absent, idlePoint, type Absence, type Goal, type PointFinder } from './points.js';
-import { sitesIn, type Site } from './sites.js';
+import { sitesIn, type Site, type Source } from './sites.js';
 
 /** For each kind of message, and for the work outside handlers. Of more, the first and the last count. */
 const EXCHANGES_MAX = 16;
-/** A loop sends many equal requests. */
-const EQUAL_MAX = 2;
+/** For each kind of message. Each costs the length of the outage. */
+const OUTAGES_MAX = 4;
 /** How much of a long test, a long handler and the work outside handlers is looked at. */
 const SAMPLE = { messages: 20, exchanges: 500, background: 5_000 };
 
@@ -26,13 +26,33 @@ interface Use {
   readonly background: readonly Goal[];
 }
 
-export const atExchanges: PointFinder = ({ baseline }) =>
-  unlessUnused(baseline, ({ handlers, background }) => [...handlers, background].flatMap(ends));
+interface Where {
+  readonly service: string;
+  readonly dependency: string;
+}
 
-/** At the first exchange of each kind of message, and while the service is idle. */
+/** The exchanges for one message, which is the nth of its source. */
+interface Handled {
+  readonly nth: number;
+  readonly own: readonly Exchange[];
+}
+
+/** What the messages of one kind needed, when they came one at a time. */
+interface Handler {
+  readonly source: Source;
+  readonly usual: readonly Handled[];
+  readonly typical: Handled;
+}
+
+export const atExchanges: PointFinder = ({ baseline }) =>
+  unlessUnused(baseline, ({ handlers, background }) =>
+    [...handlers, background].flatMap((goals) => ends(goals, EXCHANGES_MAX)),
+  );
+
+/** At some exchanges of each kind of message, and while the service is idle. */
 export const forOutages: PointFinder = ({ baseline }) =>
   unlessUnused(baseline, ({ service, dependency, handlers }) => [
-    ...handlers.flatMap((goals) => goals.slice(0, 1)),
+    ...handlers.flatMap((goals) => ends(goals, OUTAGES_MAX)),
     ...idlePoint(service, baseline).map((point) => ({ points: [{ ...point, dependency }] })),
   ]);
 
@@ -40,9 +60,13 @@ export const forOutages: PointFinder = ({ baseline }) =>
 export function exchangesLeftOut(baseline: Baseline): string[] {
   return usesIn(baseline).flatMap(({ service, dependency, handlers, background }) => {
     const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
-    return count === 0
-      ? []
-      : `${counted(count, 'further exchange')} of ${service.name} with ${dependency}`;
+    const between = `${service.name} with ${dependency}`;
+    return [
+      ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
+      ...(handlers.some(({ length }) => length > OUTAGES_MAX)
+        ? [`an outage that begins at a middle exchange of ${between}`]
+        : []),
+    ];
   });
 }
 
@@ -60,33 +84,33 @@ function unlessUnused(
 }
 
 function usesIn(baseline: Baseline): Use[] {
-  return (baseline.paced ?? baseline).services.flatMap((service) =>
-    baseline.dependencies.flatMap((dependency) => {
-      const exchanges = service.exchanges.filter((each) => each.dependency === dependency);
+  return baseline.services.flatMap((service) => {
+    const paced = baseline.paced?.services.find(({ name }) => name === service.name) ?? service;
+    return baseline.dependencies.flatMap((dependency) => {
+      const isOwn = (each: Exchange): boolean => each.dependency === dependency;
+      const [exchanges, inTurn] = [service.exchanges.filter(isOwn), paced.exchanges.filter(isOwn)];
       if (exchanges.length === 0) return [];
       const where = { service: service.name, dependency };
-      const inputs = inputsIn(service.steps);
-      const handlers = sitesIn(inputs, baseline.streams)
-        .map((site) => handlerGoals(site, service.steps, exchanges, where))
+      const sites = sitesIn(inputsIn(paced.steps), baseline.streams).map((site) =>
+        handlerOf(site, paced.steps, inTurn),
+      );
+      const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
+      const polls = inTurn.some(({ atMs }) => atMs > lastMs);
+      const handlers = sites
+        .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
-      const known = handlers.flat().map(({ shape }) => shape!);
-      return {
-        service,
-        dependency,
-        handlers,
-        background: backgroundGoals(exchanges, known, where),
-      };
-    }),
-  );
+      const known = sites.flatMap(({ typical }) => shapesOf(typical.own));
+      const background = backgroundGoals(exchanges, { known, inTurn }, where);
+      return { service, dependency, handlers, background };
+    });
+  });
 }
 
-/** The exchanges that most messages of the site need, as they were for a typical one. */
-function handlerGoals(
+function handlerOf(
   site: Site<TimedStep>,
   steps: readonly TimedStep[],
   exchanges: readonly Exchange[],
-  where: { readonly service: string; readonly dependency: string },
-): Goal[] {
+): Handler {
   const all = site.steps
     .slice(0, SAMPLE.messages)
     .map((input, at) => ({ nth: site.places[at]!, own: exchangesFor(input, steps, exchanges) }));
@@ -95,12 +119,20 @@ function handlerGoals(
   const count = usual.map(({ own }) => own.length).sort((one, other) => one - other)[
     usual.length >> 1
   ];
-  const { nth, own } = usual.find((each) => each.own.length === count)!;
-  return shapesOf(own).flatMap((shape) => {
+  return { source: site.where, usual, typical: usual.find(({ own }) => own.length === count)! };
+}
+
+/** If each message has the same number of exchanges and nothing comes in between, their places are certain. */
+function handlerGoals(
+  { source, usual, typical: { nth, own } }: Handler,
+  polls: boolean,
+  where: Where,
+): Goal[] {
+  const isRegular = !polls && usual.every((each) => each.own.length === own.length);
+  return shapesOf(own).map((shape, at) => {
     const places = usual.flatMap((each) => placesOf(shape, each.own)[shape.nth - 1] ?? []);
-    const isInLoop = shape.nth > EQUAL_MAX && shape.nth < placesOf(shape, own).length;
-    if (isInLoop || 2 * places.length < usual.length) return [];
-    return { points: [{ ...where, ...site.where, nth, exchange: commonest(places) }], shape };
+    const exchange = isRegular ? at + 1 : commonest(places);
+    return { points: [{ ...where, ...source, nth, exchange }], ...(!isRegular && { shape }) };
   });
 }
 
@@ -133,36 +165,35 @@ function exchangesFor(
 }
 
 /**
- * The other exchanges that came more than once: those of a poll, of a path that few messages take, or
- * of requests that lockstep does not see.
+ * The other exchanges, of the trial without pacing. Those that came more than once belong to a poll, to a
+ * path that few messages take, or to requests that lockstep does not see. Those that the paced trial
+ * lacked belong to a batch.
  */
 function backgroundGoals(
   exchanges: readonly Exchange[],
-  known: readonly Shape[],
-  where: { readonly service: string; readonly dependency: string },
+  { known, inTurn }: { readonly known: readonly Shape[]; readonly inTurn: readonly Exchange[] },
+  where: Where,
 ): Goal[] {
   const own = exchanges
     .filter(({ service }) => service === exchanges[0]!.service)
     .slice(0, SAMPLE.background);
+  const paced = inTurn.slice(0, SAMPLE.background);
   const shapes = [...known];
   const goals: Goal[] = [];
   for (const [at, exchange] of own.entries()) {
     if (shapes.some((shape) => fits(exchange, shape))) continue;
     const size = { bytes: exchange.bytes, after: exchange.previous?.bytes ?? null };
     const again = own.findIndex((other, place) => place > at && fits(other, size));
-    if (again < 0) continue;
-    const shape = { ...size, nth: 2 };
+    if (again < 0 && paced.some((other) => fits(other, { ...size, after: null }))) continue;
+    const shape = { ...size, nth: again < 0 ? 1 : 2 };
+    const point = { ...where, at: 'ready', exchange: Math.max(at, again) + 1 } as const;
     shapes.push(shape);
-    goals.push({
-      points: [{ ...where, at: 'ready', exchange: again + 1 }],
-      shape,
-      mayNotRecur: true,
-    });
+    goals.push({ points: [point], shape, mayNotRecur: true });
   }
   return goals;
 }
 
-function ends(goals: readonly Goal[]): readonly Goal[] {
-  const half = EXCHANGES_MAX / 2;
-  return goals.length <= EXCHANGES_MAX ? goals : [...goals.slice(0, half), ...goals.slice(-half)];
+function ends(goals: readonly Goal[], countMax: number): readonly Goal[] {
+  const half = countMax / 2;
+  return goals.length <= countMax ? goals : [...goals.slice(0, half), ...goals.slice(-half)];
 }

@@ -6,6 +6,7 @@ import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { inputsIn } from './blind-spots.js';
 import type { Shape } from './exchange-shapes.js';
+import { byHandler, offsetsIn } from './publish-sites.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
 import { groupBy, sitesIn, sourceOf, type Site, type Source } from './sites.js';
@@ -86,14 +87,19 @@ export function atFrames(
     const counts = (step: Step): boolean =>
       isTriggeredBy(trigger, step) && (!toStream || isStored(step));
     const goals = baseline.services.flatMap(({ name: service, steps }) =>
-      sitesIn(steps.filter(counts), baseline.streams).flatMap((site) =>
-        offsetsIn(site, steps, baseline).map((offset) => ({
-          points: Array.from({ length: tries }, (_, round) => {
-            const place = Math.min(site.places.length, placeIn(site.places.length, round) + offset);
-            return { service, ...site.where, nth: site.places[place - 1]! };
-          }),
-        })),
-      ),
+      sitesIn(steps.filter(counts), baseline.streams)
+        .flatMap((site) => byHandler(site, steps, baseline))
+        .flatMap((site) =>
+          offsetsIn(site, steps, baseline).map((offset) => ({
+            points: Array.from({ length: tries }, (_, round) => {
+              const place = Math.min(
+                site.places.length,
+                placeIn(site.places.length, round) + offset,
+              );
+              return { service, ...site.where, nth: site.places[place - 1]! };
+            }),
+          })),
+        ),
     );
     if (goals.length > 0) return goals;
     if (baseline.isOpaque) return { cause: 'hidden', reason: 'TLS hides the frames' };
@@ -294,33 +300,6 @@ function workPoint(
     .filter(([, all]) => all > 0)
     .slice(0, 1)
     .map(([point, all]) => ({ ...point, nth: placeIn(all, 0) }));
-}
-
-/**
- * A handler may publish several times at one site, each time with other code. These distances from the
- * first point meet each of them, whether the handlers take turns or run side by side.
- */
-function offsetsIn(
-  { steps: own }: Site<TimedStep>,
-  steps: readonly TimedStep[],
-  { streams }: Baseline,
-): number[] {
-  if (!['publish', 'publishAck'].includes(own[0]!.kind)) return [0];
-  const inputs = inputsIn(steps);
-  const untilMs = steps.findLast(({ handling }) => handling !== undefined)?.atMs ?? 0;
-  const members = new Set(
-    own.filter(({ atMs }) => atMs >= (inputs[0]?.atMs ?? 0) && atMs <= untilMs),
-  );
-  const runs = [0];
-  for (const step of steps) {
-    if (members.has(step)) runs.push(runs.pop()! + 1);
-    else if (step.handling !== undefined) runs.push(0);
-  }
-  const fewestInputs = minOf(sitesIn(inputs, streams).map(({ places }) => places.length));
-  const each = Math.min(PARTS_MAX, maxOf(runs), Math.round(members.size / fewestInputs)) || 1;
-  const share = Math.floor(own.length / each);
-  const stride = share - ((share - 1) % each);
-  return Array.from({ length: each }, (_, nth) => nth * stride);
 }
 
 function nthIn({ places }: Site<Step>, round: number): number {

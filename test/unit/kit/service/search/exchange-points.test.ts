@@ -70,7 +70,10 @@ it('each exchange of a handler gets a point, whatever polls come in between', ()
     const other = trialOf(sizes, pollMs, prng);
     const hit = goals.map(({ points: [point], shape }) => {
       const fromMs = point!.at === 'ready' ? 0 : MESSAGES[point!.nth! - 1]!.receivedMs;
-      return other.filter((each) => each.atMs >= fromMs && fits(each, shape!))[shape!.nth - 1]?.nth;
+      const later = other.filter(
+        (each) => each.atMs >= fromMs && (shape === undefined || fits(each, shape)),
+      );
+      return later[(shape?.nth ?? point!.exchange!) - 1]?.nth;
     });
     expect([...new Set(hit)].sort(), `seed ${seed}`).toEqual([0, ...sizes.map((_, at) => at + 1)]);
   }
@@ -80,5 +83,35 @@ it('the exchanges beyond the limit are named', () => {
   const sizes = Array.from({ length: 20 }, (_, at) => Math.round(1_000 * 1.2 ** at));
   expect(exchangesLeftOut(baselineOf(trialOf(sizes, 2_000, createPrng(1))))).toEqual([
     '4 further exchanges of shop with db',
+    'an outage that begins at a middle exchange of shop with db',
   ]);
+});
+
+const placesIn = (baseline: Baseline): unknown[] =>
+  (atExchanges({ baseline, options: {}, prng: createPrng(1) }) as Goal[]).map(
+    ({ points: [point] }) => point!.at ?? point!.exchange,
+  );
+
+it.each([
+  ['of like size', () => [20, 20, 20, 20, 20]],
+  ['whose size differs for each message', (message: number) => [11, 40 * 2 ** message, 12, 11, 12]],
+])('five statements %s get five points', (_, sizesOf) => {
+  const sent = MESSAGES.flatMap(({ beganMs }, message) =>
+    sizesOf(message).map((bytes, at) => [beganMs + 1 + at, bytes, 0] as const),
+  );
+  expect(placesIn(baselineOf(onConnection(sent)))).toEqual([1, 2, 3, 4, 5]);
+});
+
+it('a statement for a batch gets a point, though the paced trial has none', () => {
+  const paced = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 20, 0])));
+  const baseline = {
+    ...baselineOf(
+      onConnection([
+        [1, 20, 0],
+        [9, 300, 0],
+      ]),
+    ),
+    paced,
+  };
+  expect(placesIn(baseline)).toEqual([1, 'ready']);
 });

@@ -137,6 +137,25 @@ it.each(['serial', 'overlapping'] as const)(
   },
 );
 
+it('each handler that publishes on one subject gets a point there', () => {
+  const messages = work([40, 40], 'serial');
+  const publishes = messages.map(
+    ({ beganMs }) =>
+      ({
+        service: 'shop',
+        kind: 'publish',
+        subject: 'out',
+        label: '',
+        atMs: beganMs + 9,
+        isLost: false,
+      }) as const,
+  );
+  const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+  expect(
+    pointsOf(baselineOf(messages, { steps }), 'killBeforePublish').map(({ nth }) => nth),
+  ).toEqual([2, 7]);
+});
+
 it('a partition meets the work on each source, and comes once before all work', () => {
   const asked = {
     service: 'shop',

@@ -1,0 +1,69 @@
+/** One kind of subject may be published from several places in a service's code. Each gets a point. */
+import { maxOf, minOf } from '../../../base/collections.js';
+import type { TimedStep } from '../proxy/traffic.js';
+import type { Baseline } from './baseline.js';
+import { inputsIn } from './blind-spots.js';
+import { groupBy, isAt, sitesIn, type Site } from './sites.js';
+
+/** For one handler. */
+const PUBLISHES_MAX = 4;
+
+/** Splits a site by the kind of message that the service finished next. */
+export function byHandler(
+  site: Site<TimedStep>,
+  steps: readonly TimedStep[],
+  { streams }: Baseline,
+): Site<TimedStep>[] {
+  if (!isPublishing(site.steps)) return [site];
+  const kinds = sitesIn(inputsIn(steps), streams);
+  const handlers = new Map<TimedStep, number>();
+  const next = new Map<string, TimedStep>();
+  for (const step of steps.toReversed()) {
+    if (step.handling !== undefined) next.set(step.service, step);
+    const end = next.get(step.service);
+    if (end !== undefined && step.atMs >= end.handling!.receivedMs)
+      handlers.set(
+        step,
+        kinds.findIndex(({ where }) => isAt(where, end)),
+      );
+  }
+  const inHandlers = [...site.steps.keys()].filter((at) => handlers.has(site.steps[at]!));
+  const groups = [...groupBy(inHandlers, (at) => `${handlers.get(site.steps[at]!)!}`).values()];
+  if (groups.length < 2) return [site];
+  return groups.map((own) => ({
+    where: site.where,
+    steps: own.map((at) => site.steps[at]!),
+    places: own.map((at) => site.places[at]!),
+  }));
+}
+
+/**
+ * A handler may publish several times at one site, each time with other code. These distances from the
+ * first point meet each of them, whether the handlers take turns or run side by side.
+ */
+export function offsetsIn(
+  { steps: own }: Site<TimedStep>,
+  steps: readonly TimedStep[],
+  { streams }: Baseline,
+): number[] {
+  if (!isPublishing(own)) return [0];
+  const inputs = inputsIn(steps);
+  const untilMs = steps.findLast(({ handling }) => handling !== undefined)?.atMs ?? 0;
+  const members = new Set(
+    own.filter(({ atMs }) => atMs >= (inputs[0]?.atMs ?? 0) && atMs <= untilMs),
+  );
+  const runs = [0];
+  for (const step of steps) {
+    if (members.has(step)) runs.push(runs.pop()! + 1);
+    else if (step.handling !== undefined) runs.push(0);
+  }
+  const fewestInputs = minOf(sitesIn(inputs, streams).map(({ places }) => places.length));
+  const each = Math.min(PUBLISHES_MAX, maxOf(runs), Math.round(members.size / fewestInputs)) || 1;
+  const share = Math.floor(own.length / each);
+  const stride = share - ((share - 1) % each);
+  return Array.from({ length: each }, (_, nth) => nth * stride);
+}
+
+function isPublishing([first]: readonly TimedStep[]): boolean {
+  return first!.kind === 'publish' || first!.kind === 'publishAck';
+}
