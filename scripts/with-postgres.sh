@@ -22,8 +22,10 @@ fi
 postgres() { (cd "$folder" && ${owner[@]+"${owner[@]}"} "$@" >/dev/null); }
 trap 'postgres pg_ctl -D data -m immediate stop 2>/dev/null || true; rm -rf "$folder"' EXIT
 
+postgres initdb -D data -U postgres -A trust --no-sync
+# Chosen last, because others may take the port until the server listens.
 port=$(node -e "const server = net.createServer().listen(0, '127.0.0.1', () => {
   console.log(String(server.address().port)); server.close(); })")
-postgres initdb -D data -U postgres -A trust --no-sync
-postgres pg_ctl -D data -l log -o "-h 127.0.0.1 -p $port -k '' -c fsync=off" start
+postgres pg_ctl -D data -l log -o "-h 127.0.0.1 -p $port -k '' -c fsync=off" start ||
+  { cat "$folder/log" >&2; exit 70; }
 DATABASE_URL="postgres://postgres@127.0.0.1:$port/postgres" "$@"
