@@ -1,4 +1,5 @@
 /** Runs the search on a set-up once, and reads its answer. */
+import { AssertionError } from 'node:assert';
 import { availableParallelism, loadavg } from 'node:os';
 import { LockstepError } from '../../../src/base/errors.js';
 import { SearchError, searchFaults, type SearchReport } from '../../../src/index.js';
@@ -6,7 +7,7 @@ import type { ServiceFault } from '../../../src/kit/service/search/fault-point.j
 import type { SetUp } from './set-ups.js';
 
 export interface Run {
-  readonly answer: SetUp['expected'] | 'undecided' | 'fails without a fault';
+  readonly answer: SetUp['expected'] | 'undecided' | 'fails otherwise';
   /** The fault that decided it; null: none. */
   readonly fault: ServiceFault | null;
   /** How many fault points passed. */
@@ -30,7 +31,7 @@ export interface Place {
 
 export const CONCURRENCY = 4;
 
-/** Errors: those of `searchFaults`, except for a SearchError. */
+/** Errors: usage; harness; interrupted. */
 export async function search({ name, test, settings }: SetUp, place: Place): Promise<Run> {
   const { cwd, outDir, signal } = place;
   const fromMs = performance.now();
@@ -46,6 +47,7 @@ export async function search({ name, test, settings }: SetUp, place: Place): Pro
       throw error;
     },
   );
+  if (cause instanceof LockstepError && cause.code === 'harness') throw cause;
   const passed = report.trials.filter(({ reached, outcome }) => reached && outcome === 'passed');
   const recoveries = passed.flatMap(({ point, recoveryMs: ms }) =>
     point === null || ms === null ? [] : [{ fault: point.fault, ms }],
@@ -70,8 +72,17 @@ export function isExpected({ expected, under }: SetUp, { answer, fault }: Run): 
 function answerOf({ verdict, failure, trials }: SearchReport, cause: unknown): Run['answer'] {
   if (verdict === 'ok') return 'passes';
   if (failure === null) return 'undecided';
-  if (failure.point === null) return 'fails without a fault';
+  if (failure.point === null) return 'fails otherwise';
   if (trials.at(-1)?.reached !== true) return 'undecided';
-  if (verdict === 'violated') return 'loses';
+  if (verdict === 'violated') return isLoss(cause) ? 'loses' : 'fails otherwise';
   return cause instanceof LockstepError && cause.code === 'timeout' ? 'hangs' : 'undecided';
+}
+
+/** The test's comparison failed, or `settled()` named a message that was dropped. */
+function isLoss(cause: unknown): boolean {
+  if (cause instanceof AssertionError) {
+    const [found, sent] = [cause.actual, cause.expected] as [string[], string[]];
+    return sent.some((id) => !found.includes(id));
+  }
+  return cause instanceof LockstepError && cause.message.includes('given up');
 }

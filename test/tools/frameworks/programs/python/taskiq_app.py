@@ -7,7 +7,7 @@ from taskiq_nats import PullBasedJetStreamBroker
 
 SAFE = os.environ["SETTINGS"] == "safe"
 
-settings = {"pull_consume_timeout": 5, "stream_config": StreamConfig(num_replicas=3)} if SAFE else {}
+settings = {"pull_consume_timeout": 1, "stream_config": StreamConfig(num_replicas=3)} if SAFE else {}
 broker = PullBasedJetStreamBroker(servers=os.environ["NATS_URL"].split(","), **settings)
 
 
