@@ -33,7 +33,8 @@ const SETTINGS = `## The settings
   follow each other without a pause. Safe: \`maxRetries: Infinity\`, and \`maxReconnectAttempts: -1\` for its client.
 - **NestJS** follows the short example in the README of its JetStream transport, which does not await \`emit()\` and
   acknowledges first. Safe: await \`emit()\`, acknowledge after the write, and set \`maxReconnectAttempts: -1\`.
-- **jnats** uses \`consume()\` with its defaults, so it takes a while to notice that a pull is gone.
+- **jnats** uses \`consume()\` with its defaults, so it takes a while to notice that a pull is gone. On an overloaded
+  machine its first request can time out before any fault, and the search is undecided.
 - **Watermill** has \`TrackMsgId\`, and in the pipeline of two stages a \`DurablePrefix\`. The outbox is its forwarder, and has to
   publish each order exactly once. The other tests allow duplicates.
 

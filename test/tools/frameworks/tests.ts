@@ -25,7 +25,8 @@ export async function faststream({ nats, cwd, SETTINGS }: Context): Promise<void
 export async function taskiq({ nats, cwd, SETTINGS }: Context): Promise<void> {
   const env = { BOOKS: `${nats.dir}/books.txt`, SETTINGS };
   const command = [`${cwd}/bin/taskiq`, 'worker', 'taskiq_app:broker'];
-  await nats.service(command, { cwd, env, ready: 'Listening started' });
+  // It starts two workers.
+  await nats.service(command, { cwd, env, ready: /Listening started.*Listening started/s });
   const tasks = IDS.map((id) => ({
     subject: 'taskiq_tasks',
     body: { task_id: id, task_name: 'book', labels: {}, args: [id], kwargs: {} },
