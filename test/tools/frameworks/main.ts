@@ -64,12 +64,12 @@ async function measure(setUps: readonly SetUp[], runs: number, folder: string): 
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stop.abort());
   mkdirSync(join(folder, 'runs'), { recursive: true });
-  for (const language of new Set(setUps.map(({ language }) => language)))
-    prepare(language, join(folder, `frameworks-${language}`));
+  for (const toolchain of new Set(setUps.map(({ toolchain }) => toolchain)))
+    prepare(toolchain, join(folder, `frameworks-${toolchain}`));
   for (let round = 0; round < runs; round++) {
     for (const setUp of setUps) {
       const run = await search(setUp, {
-        cwd: join(folder, `frameworks-${setUp.language}`),
+        cwd: join(folder, `frameworks-${setUp.toolchain}`),
         outDir: join(ARTIFACTS_DIR, 'frameworks', setUp.name),
         signal: stop.signal,
       });

@@ -24,11 +24,11 @@ const SETTINGS = `## The settings
 
 - **FastStream** terminates a message whose handler raises an exception. That is its
   [documented default](https://github.com/ag2ai/faststream/blob/main/docs/docs/en/getting-started/acknowledgement.md),
-  \`REJECT_ON_ERROR\`. Safe: \`ack_policy=AckPolicy.NACK_ON_ERROR\`.
+  \`REJECT_ON_ERROR\`. Safe: \`ack_policy=AckPolicy.NACK_ON_ERROR\`. On an overloaded machine its process can outlast the
+  5 s that \`sigterm\` allows, although it has logged the end of its shutdown.
 - **taskiq**'s \`PullBasedJetStreamBroker\` pulls without an expiry. If the server of its consumer crashes while the workers
-  are connected to others, they wait for a pull that is gone. Safe: \`pull_consume_timeout=1\`. Also, its signal handler in
-  \`cli/worker/run.py\` does not wake the event loop, so an idle worker stops only at its next event. The search's \`sigterm\`
-  can miss that. It found it with a timeout of 5 s.
+  are connected to others, they wait for a pull that is gone. Safe: \`pull_consume_timeout=1\`. Both set-ups have uvloop.
+  Without it an idle worker can outlast \`sigterm\`, because the handler in \`cli/worker/run.py\` does not wake the event loop.
 - **Moleculer channels** drops a message after \`maxRetries\` deliveries, as its README says. The default is 3, and they
   follow each other without a pause. Safe: \`maxRetries: Infinity\`, and \`maxReconnectAttempts: -1\` for its client.
 - **NestJS** follows the short example in the README of its JetStream transport, which does not await \`emit()\` and

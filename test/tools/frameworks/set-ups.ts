@@ -1,11 +1,11 @@
 /** The set-ups, and the answer that the search must give for each. */
 import type { ServiceFault } from '../../../src/kit/service/search/fault-point.js';
 import * as tests from './tests.js';
-import type { Language } from './toolchains.js';
+import type { ToolchainName } from './toolchains.js';
 
 export interface SetUp {
   readonly name: string;
-  readonly language: Language;
+  readonly toolchain: ToolchainName;
   readonly test: (context: tests.Context) => Promise<void>;
   readonly settings: tests.Context['SETTINGS'];
   readonly expected: 'passes' | 'loses' | 'hangs';
@@ -24,38 +24,38 @@ const DEPENDENCY_FAULTS = [
 const FRAMEWORKS: readonly Framework[] = [
   {
     name: 'faststream',
-    language: 'python',
+    toolchain: 'faststream',
     test: tests.faststream,
     expected: 'loses',
     under: DEPENDENCY_FAULTS,
   },
   {
     name: 'taskiq',
-    language: 'python',
+    toolchain: 'taskiq',
     test: tests.taskiq,
     expected: 'hangs',
     under: ['serverRestart'],
   },
   {
     name: 'moleculer',
-    language: 'node',
+    toolchain: 'node',
     test: tests.moleculer,
     expected: 'loses',
     under: DEPENDENCY_FAULTS,
   },
-  { name: 'nest', language: 'node', test: tests.nest, expected: 'loses' },
-  { name: 'jnats', language: 'java', test: tests.jnats, expected: 'passes' },
-  { name: 'watermill-pipeline', language: 'go', test: tests.pipeline, expected: 'passes' },
-  { name: 'watermill-outbox', language: 'go', test: tests.outbox, expected: 'passes' },
+  { name: 'nest', toolchain: 'node', test: tests.nest, expected: 'loses' },
+  { name: 'jnats', toolchain: 'java', test: tests.jnats, expected: 'passes' },
+  { name: 'watermill-pipeline', toolchain: 'go', test: tests.pipeline, expected: 'passes' },
+  { name: 'watermill-outbox', toolchain: 'go', test: tests.outbox, expected: 'passes' },
 ];
 
 /** A framework that does not pass as documented also runs with its safe settings. */
 export const SET_UPS: readonly SetUp[] = FRAMEWORKS.flatMap((framework): SetUp[] => {
-  const { name, language, test, expected } = framework;
+  const { name, toolchain, test, expected } = framework;
   const documented: SetUp = { ...framework, settings: 'documented' };
   const safe: SetUp = {
     name: `${name}-safe`,
-    language,
+    toolchain,
     test,
     settings: 'safe',
     expected: 'passes',

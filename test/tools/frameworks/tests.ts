@@ -4,7 +4,7 @@ import type { TrialContext } from '../../../src/kit/service/search/trial.js';
 import { emptyDatabase, ordersInDatabase, ordersInFile } from './books.js';
 
 export interface Context extends TrialContext {
-  /** The folder with the programs of the framework's language. */
+  /** The folder with the framework and its program. */
   readonly cwd: string;
   readonly SETTINGS: 'documented' | 'safe';
 }

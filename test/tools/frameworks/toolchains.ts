@@ -1,4 +1,4 @@
-/** The pinned frameworks, and how each language's own tools install them. */
+/** The pinned frameworks, and how the tools of their languages install them. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,16 +14,16 @@ interface Toolchain {
 const PROGRAMS = 'test/tools/frameworks/programs';
 const LIMIT_MS = 20 * 60_000;
 
+const withPip = (pins: string): string => `python3 -m venv . && bin/pip install ${pins}`;
+
 export const TOOLCHAINS = {
-  python: {
-    pins: [
-      'faststream[nats,cli]==0.7.8',
-      'taskiq==0.13.0',
-      'taskiq-nats==0.7.0',
-      'nats-py==2.17.0',
-      'asyncpg==0.32.0',
-    ],
-    install: (pins) => `python3 -m venv . && bin/pip install ${pins}`,
+  faststream: {
+    pins: ['faststream[nats,cli]==0.7.8', 'nats-py==2.17.0', 'asyncpg==0.32.0'],
+    install: withPip,
+  },
+  taskiq: {
+    pins: ['taskiq==0.13.0', 'taskiq-nats==0.7.0', 'nats-py==2.17.0', 'uvloop==0.24.0'],
+    install: withPip,
   },
   node: {
     pins: [
@@ -60,16 +60,16 @@ export const TOOLCHAINS = {
   },
 } satisfies Record<string, Toolchain>;
 
-export type Language = keyof typeof TOOLCHAINS;
+export type ToolchainName = keyof typeof TOOLCHAINS;
 
-/** Puts a language's frameworks and programs into `cwd`. Errors: harness. */
-export function prepare(language: Language, cwd: string): void {
-  const { pins, install, build }: Toolchain = TOOLCHAINS[language];
+/** Puts a toolchain's frameworks and programs into `cwd`. Errors: harness. */
+export function prepare(name: ToolchainName, cwd: string): void {
+  const { pins, install, build }: Toolchain = TOOLCHAINS[name];
   const command = install(pins.map((pin) => `'${pin}'`).join(' '));
   const stamp = join(cwd, 'installed.txt');
   const isInstalled = existsSync(stamp) && readFileSync(stamp, 'utf8') === command;
   if (!isInstalled) rmSync(cwd, { recursive: true, force: true });
-  cpSync(join(PROGRAMS, language), cwd, { recursive: true });
+  cpSync(join(PROGRAMS, name), cwd, { recursive: true });
   if (!isInstalled) {
     console.log(`installing ${pins.join(', ')}`);
     run(command, cwd);
