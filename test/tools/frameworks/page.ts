@@ -1,5 +1,5 @@
 /** The page in `results`. */
-import { duration, printed } from '../../../src/base/text.js';
+import { duration, joinLines } from '../../../src/base/text.js';
 import { CONCURRENCY, isExpected, type Run } from './search.js';
 import type { SetUp } from './set-ups.js';
 import { TOOLCHAINS } from './toolchains.js';
@@ -46,13 +46,14 @@ export function pageOf(results: readonly Result[]): string {
   const loads = runs.map(({ load }) => Math.round(load));
   const servers = distinct(runs.map(({ server }) => server));
   const cores = distinct(runs.map((run) => String(run.cores)));
-  return printed([
+  return joinLines([
     METHOD,
     '',
     '| set-up | expected | answer | decided by | points passed | slowest recovery | runs as expected | time of a run |',
     '| --- | --- | --- | --- | --- | --- | --- | --- |',
     ...results.map((result) => `| ${cellsOf(result).join(' | ')} |`),
     '',
+    '"Fails otherwise" is a failed search in which no order was seen to be lost.',
     '"Hangs" means that no work was done within the time limit of `nats.settled()`. A recovery lasts from the end of a fault',
     `until the service works again. It depends on the machine, which had ${cores} cores and a load average of ${rangeOf(loads)}.`,
     '',
