@@ -26,7 +26,7 @@ import {
 } from './plan.js';
 import { pinLine } from './point-text.js';
 import { Progress } from './progress.js';
-import type { SearchFailure, SearchReport, Trial } from './report.js';
+import type { SearchFailure, SearchReport } from './report.js';
 import { resultLines } from './result-lines.js';
 import {
   runTrial,
