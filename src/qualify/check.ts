@@ -63,7 +63,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const found = placeMessages(expectation, copies, differences.add);
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
   const { entries, hasForeignSequences } = entriesOf(expectation, found, hasMarkers);
-  reportStrays(expectation, copies, differences.add);
+  reportStrays(expectation, copies, found, differences.add);
   const losses = new Losses(entries, expectation, copies);
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   for (const copy of copies) {
@@ -150,12 +150,25 @@ function placeMessages(
 }
 
 /** Reports the wrong messages that the leader held, and that a limit has removed since. */
-function reportStrays({ watched }: Expectation, copies: readonly Copy[], report: Report): void {
+function reportStrays(
+  { watched, published }: Expectation,
+  copies: readonly Copy[],
+  found: Checked['found'],
+  report: Report,
+): void {
+  const places = new Map(found);
+  const acknowledged = new Set(published.map(({ seq }) => seq));
   for (const [seq, message] of watched.strays) {
     if (copies.some(({ held }) => held.has(seq))) continue;
-    if (message === null) report('changed', EARLIER, seq);
-    else if (message.seq !== null && message.seq !== seq)
-      report('duplicated', EARLIER, seq, `message ${grouped(message.seq)} as ${grouped(seq)}`);
+    if (message === null) {
+      report('changed', EARLIER, seq);
+      continue;
+    }
+    // A crash may drop an unanswered message, and give its sequence to another.
+    if (message.seq === null && acknowledged.has(seq)) continue;
+    const own = message.seq ?? getOrInsert(places, message, () => seq);
+    if (own !== seq)
+      report('duplicated', EARLIER, seq, `message ${grouped(own)} as ${grouped(seq)}`);
   }
 }
 

@@ -12,6 +12,8 @@ import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
 const ODDS = 20;
 /** An amount is larger from this many times the other one. */
 const LARGER = 1.5;
+/** Smaller amounts never make up for those that are this many times as large. */
+const STEP = 3;
 /** The gambler splits the capital, and bets this share of each part. */
 const BETS = [
   { part: 0.5, share: 1 },
@@ -132,14 +134,14 @@ function betOn(pairs: readonly Pair[]): { evidence: number; suspect: string | nu
 
 /**
  * The measures in which the two runs differ; 1: the new version is worse. A symptom has a measure
- * for each power of ten, so that many small losses do not make up for a few large ones.
+ * for each power of `STEP`, so that many small losses do not make up for a few large ones.
  */
 function signsOf([old, next]: Pair): Map<string, { symptom: string; sign: number }> {
   const signs = new Map<string, { symptom: string; sign: number }>();
   for (const symptom of new Set([...old.amounts.keys(), ...next.amounts.keys()])) {
     const [before, after] = [old.amounts.get(symptom) ?? 0, next.amounts.get(symptom) ?? 0];
     const sign = Number(after >= LARGER * before) - Number(before >= LARGER * after);
-    for (let least = 1; sign !== 0 && least <= Math.max(before, after); least *= 10)
+    for (let least = 1; sign !== 0 && least <= Math.max(before, after); least *= STEP)
       signs.set(`${least} ${symptom}`, { symptom, sign });
   }
   return signs;

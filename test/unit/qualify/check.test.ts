@@ -328,6 +328,16 @@ describe('a limit that acts later hides nothing', () => {
     const watched = { ...seen(), strays: new Map([[6, message]]) };
     expect(symptomsOf(check(published, end, { periods, watched }))).toEqual([symptom]);
   });
+
+  it.each([
+    [[6], []],
+    [[6, 7], ['duplicated']],
+  ])('an unanswered message that was held as %j', (seqs, symptoms) => {
+    const unanswered = { ...published[5]!, seq: null };
+    const all = [...published.filter(({ seq }) => !seqs.includes(seq!)), unanswered];
+    const watched = { ...seen(), strays: new Map(seqs.map((seq) => [seq, unanswered])) };
+    expect(symptomsOf(check(all, end, { periods, watched }))).toEqual(symptoms);
+  });
 });
 
 it('max_msgs does not count the messages that a limit for each subject has removed', () => {

@@ -22,7 +22,7 @@ export interface Exchange {
   lost: { readonly part: ExchangePart; readonly atMs: number } | null;
 }
 
-export const EXCHANGES_MAX = 100_000;
+const EXCHANGES_MAX = 100_000;
 
 export class Exchanges {
   /** The first ones in order, and any that met a fault. */

@@ -38,7 +38,7 @@ export function createGateway(port: number, observerOf: () => ClientObserver | n
 }
 
 /** The query, the headers and the body stay out of it. */
-export function stepOf(method: string, target: string, body: Uint8Array): Omit<Step, 'service'> {
+function stepOf(method: string, target: string, body: Uint8Array): Omit<Step, 'service'> {
   const [path = ''] = target.split('?', 1);
   const digest = createHash('sha256').update(target).update(body).digest('hex').slice(0, 6);
   const tokens = path.split('/').flatMap((each) => each.replaceAll(/[.*>]/g, '_') || []);

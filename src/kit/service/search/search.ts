@@ -239,7 +239,10 @@ export class Search {
       const isRace =
         proof!.miss === 'late' ||
         (proof!.miss === 'handlerDone' && !isHopeless(proof!, planned[at]!));
-      if (!isRace) continue;
+      const isProved = runs.some(
+        (run, other) => run.proof!.miss === null && planned[other]!.goal === planned[at]!.goal,
+      );
+      if (!isRace || isProved) continue;
       runs[at] = await this.#tryPoint(lanes[0]!, this.#setup, planned[at]!, baseline, true);
       progress.ended(runs[at].trial, 'alone');
       if (runs[at].failure !== null) return runs.slice(0, at + 1);
