@@ -32,12 +32,11 @@ export function run(program: Command | ServiceFunction, place: RunPlace): Runnin
       typeof program === 'string' ? ['/bin/sh', '-c', WAIT_ON_SIGTERM + program] : program;
     if (file === undefined || program === '') throw refusal('service', program, 'a command');
     const folder = cwd === undefined ? {} : { cwd };
-    return new OwnedProcess(
-      file,
-      args.map((word) => rewrite(String(word))),
-      log,
-      { env, withChildren: true, ...folder },
-    );
+    return new OwnedProcess(file, args.map(String).map(rewrite), log, {
+      env,
+      withChildren: true,
+      ...folder,
+    });
   }
   const module = moduleOf(program);
   if (cwd !== undefined) throw ruleError('service: cwd', 'a thread has none: use a command');

@@ -148,6 +148,19 @@ describe('a regression', () => {
     expect(rows).toMatchObject([{ result: 'worse', reasons }]);
   });
 
+  it('of larger losses is not made up for by fewer of the same power of ten', () => {
+    const outcome = (seed: number, lost: number): Outcome => ({
+      seed,
+      amounts: new Map(lost === 0 ? [] : [['lost', lost]]),
+      hasGap: false,
+    });
+    const pairs = Array.from({ length: 10 }, (_, at): Pair => [
+      outcome(1, 100),
+      outcome(1, at < 3 ? 900 : 0),
+    ]);
+    expect(assess(pairs, { rows: 1, maxRuns: 10 }).result).toBe('undecided');
+  });
+
   it('of rare large losses does not pass because small ones were fixed', async () => {
     const next: Version = (_, seed) => (seed === 1 ? { lost: 500 } : {});
     expect((await simulate({ old: loses(100), next })).result).toBe('worse');

@@ -52,7 +52,9 @@ export class Trigger {
     this.#setting = setting;
     this.#part = hits === 'dependency' && this.#isResting ? null : withholds;
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
-    traffic.onWork = (step) => void (this.kind === 'work' && this.#onStep(step));
+    traffic.onWork = (step) => {
+      if (this.kind === 'work') this.#onStep(step);
+    };
     traffic.exchanges.intercept = (exchange, part) => this.#onExchange(exchange, part);
   }
 

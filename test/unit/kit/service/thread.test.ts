@@ -26,7 +26,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 let turn = 0;
 function started(name?: string): { thread: Running; log: () => string } {
   const log = join(folder, `${++turn}.log`);
-  const place = { urls: ['a', 'b'], env: { GREETING: 'hello' }, cwd: undefined, log };
+  const place = {
+    urls: ['a', 'b'],
+    env: { GREETING: 'hello' },
+    cwd: undefined,
+    log,
+    rewrite: String,
+  };
   const thread = run(name === undefined ? { module } : { module, function: name }, place);
   return { thread, log: () => readFileSync(log, 'utf8') };
 }

@@ -55,8 +55,10 @@ it("exchanges belong to the instance that got the address, and the test's own to
   const shared = await test.outside.addDependency(`127.0.0.1:${echo.port}`, { name: 'echo' });
   for (const address of [await test.give(shared, 'one'), await test.give(shared, 'two'), shared]) {
     const socket = connectTo(address);
-    for (const request of ['a', 'bcd'])
-      await Promise.all([socket.write(request), once(socket, 'data')]);
+    for (const request of ['a', 'bcd']) {
+      socket.write(request);
+      await once(socket, 'data');
+    }
     socket.destroy();
   }
   const seen = test.traffic.exchanges.all.map(({ service, bytes, previous }) => [
