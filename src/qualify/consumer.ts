@@ -7,7 +7,7 @@ import { numberOf, objectOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { pullUntil, type Pulled } from '../nats/jetstream/pull.js';
+import { pullUntil, type Delivered } from '../nats/jetstream/pull.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { withRetries } from '../nats/jetstream/retry.js';
 import { MARKER_HEADER, type Identify, type Published } from './ledger.js';
@@ -71,7 +71,7 @@ export class TestedConsumer {
     return pullUntil(admin, this, (message) => this.take(message), signal);
   }
 
-  take({ subject, data: payload, headers }: Pulled): void {
+  take({ subject, data: payload, headers }: Delivered): void {
     const isMarked = headers?.has(MARKER_HEADER) === true;
     const message = this.#identify({ subject, payload, isMarked });
     if (message === null) this.#foreign++;

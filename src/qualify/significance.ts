@@ -143,6 +143,8 @@ function signsOf([old, next]: Pair): Map<string, { symptom: string; sign: number
     const sign = Number(after >= LARGER * before) - Number(before >= LARGER * after);
     for (let least = 1; sign !== 0 && least <= Math.max(before, after); least *= STEP)
       signs.set(`${least} ${symptom}`, { symptom, sign });
+    // Nor do smaller amounts make up for more failures.
+    if (before === 0 || after === 0) signs.set(`any ${symptom}`, { symptom, sign });
   }
   return signs;
 }

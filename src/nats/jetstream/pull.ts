@@ -4,7 +4,7 @@ import { attempt } from '../../base/errors.js';
 import { passes } from '../../io/waits.js';
 import type { JetStreamAdmin } from './admin.js';
 
-export type Pulled = Pick<Msg, 'subject' | 'data' | 'headers'>;
+export type Delivered = Pick<Msg, 'subject' | 'data' | 'headers'>;
 
 /** A request is lost with its server or leader, so a new one follows when it expires. */
 const PULL_MS = 250;

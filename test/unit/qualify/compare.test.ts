@@ -148,17 +148,20 @@ describe('a regression', () => {
     expect(rows).toMatchObject([{ result: 'worse', reasons }]);
   });
 
-  it('of larger losses is not made up for by fewer of the same power of ten', () => {
-    const outcome = (seed: number, lost: number): Outcome => ({
-      seed,
+  it.each([
+    ['larger but rarer', (at: number) => [100, at < 3 ? 900 : 0]],
+    ['smaller but more frequent', (at: number) => [at % 2 === 0 ? 1_500 : 0, 1_000]],
+  ])('of %s losses does not pass', (_, lossesOf) => {
+    const outcome = (lost: number): Outcome => ({
+      seed: 1,
       amounts: new Map(lost === 0 ? [] : [['lost', lost]]),
       hasGap: false,
     });
-    const pairs = Array.from({ length: 10 }, (_, at): Pair => [
-      outcome(1, 100),
-      outcome(1, at < 3 ? 900 : 0),
-    ]);
-    expect(assess(pairs, { rows: 1, maxRuns: 10 }).result).toBe('undecided');
+    const pairs = Array.from(
+      { length: 10 },
+      (_, at) => lossesOf(at).map(outcome) as unknown as Pair,
+    );
+    expect(['worse', 'undecided']).toContain(assess(pairs, { rows: 1, maxRuns: 10 }).result);
   });
 
   it('of rare large losses does not pass because small ones were fixed', async () => {

@@ -14,6 +14,8 @@ export interface Exchange {
   readonly previous: { readonly bytes: number; readonly atMs: number } | null;
   /** The size of the request so far. */
   bytes: number;
+  /** The size of the first piece of the response; 0: none has come. */
+  responseBytes: number;
   /** The label of the message that the service had in hand; null: none. */
   label: string | null;
   /** Its place among the exchanges of that message, from 1. */

@@ -29,7 +29,7 @@ export class Passage {
     this.#far = far;
     this.#caller = caller;
     near.pipe(filter((bytes) => this.#onRequest(bytes))).pipe(far);
-    far.pipe(filter(() => this.#onResponse())).pipe(near);
+    far.pipe(filter((bytes) => this.#onResponse(bytes))).pipe(near);
     far.on('error', () => abort(near));
     near.once('close', () => {
       // What it sent before an orderly end is still on its way.
@@ -50,7 +50,15 @@ export class Passage {
     const { service, dependency, process, exchanges } = this.#caller;
     if (this.#isAnswered) {
       const previous = this.#last && { bytes: this.#last.bytes, atMs: this.#last.atMs };
-      const start = { service, dependency, previous, atMs: timestamp(), bytes: 0, lost: null };
+      const start = {
+        service,
+        dependency,
+        previous,
+        atMs: timestamp(),
+        bytes: 0,
+        responseBytes: 0,
+        lost: null,
+      };
       this.#last = { ...start, ...process.onExchange() };
       this.#isAnswered = false;
       exchanges.add(this.#last);
@@ -59,8 +67,9 @@ export class Passage {
     return this.#pass('request');
   }
 
-  #onResponse(): boolean {
+  #onResponse(bytes: number): boolean {
     if (this.#isAnswered) return true;
+    this.#last!.responseBytes = bytes;
     if (!this.#pass('response')) return false;
     this.#isAnswered = true;
     this.#caller!.process.onDependencyResponse();

@@ -10,7 +10,8 @@ import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
-import type { Goal } from './points.js';
+import { sourcesLeftOut, type Goal } from './points.js';
+import { mixedPublishes } from './publish-sites.js';
 import type { OmittedFault, Trial } from './report.js';
 import { siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
@@ -117,6 +118,8 @@ export class Coverage {
       ...this.#failingHandlers(),
       'other messages and moments than those above, also where only a body, a header or a query differs',
       ...mergedSites(this.#baseline),
+      ...mixedPublishes(this.#baseline),
+      ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
       ...this.#servicesWithoutFault(),
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),

@@ -1,7 +1,7 @@
 /** The points at the exchanges of a service with its dependencies. */
 import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
-import type { Exchange } from '../outside/exchanges.js';
+import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { inputsIn } from './blind-spots.js';
@@ -44,15 +44,22 @@ interface Handler {
   readonly typical: Handled;
 }
 
-export const atExchanges: PointFinder = ({ baseline }) =>
-  unlessUnused(baseline, ({ handlers, background }) =>
-    [...handlers, background].flatMap((goals) => ends(goals, EXCHANGES_MAX)),
-  );
+/** Only a response shows whether a poll has found something. */
+export function atExchanges(part: ExchangePart): PointFinder {
+  return ({ baseline }) =>
+    unlessUnused(baseline, ({ handlers, background }) =>
+      [...handlers, background]
+        .flatMap((goals) => ends(goals, EXCHANGES_MAX))
+        .filter((goal) => part === 'response' || isKnownByRequest(goal)),
+    );
+}
 
-/** At some exchanges of each kind of message, and while the service is idle. */
+/** At some exchanges of each kind of message and of the other work, and while the service is idle. */
 export const forOutages: PointFinder = ({ baseline }) =>
-  unlessUnused(baseline, ({ service, dependency, handlers }) => [
-    ...handlers.flatMap((goals) => ends(goals, OUTAGES_MAX)),
+  unlessUnused(baseline, ({ service, dependency, handlers, background }) => [
+    ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
+      ends(goals, OUTAGES_MAX),
+    ),
     ...idlePoint(service, baseline).map((point) => ({ points: [{ ...point, dependency }] })),
   ]);
 
@@ -63,7 +70,7 @@ export function exchangesLeftOut(baseline: Baseline): string[] {
     const between = `${service.name} with ${dependency}`;
     return [
       ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
-      ...(handlers.some(({ length }) => length > OUTAGES_MAX)
+      ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage that begins at a middle exchange of ${between}`]
         : []),
     ];
@@ -96,7 +103,7 @@ function usesIn(baseline: Baseline): Use[] {
       );
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const polls = inTurn.some(({ atMs }) => atMs > lastMs);
-      const handlers = sites
+      const handlers = [...sites, ...(polls ? [] : sites.flatMap(longestOf))]
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
       const known = sites.flatMap(({ typical }) => shapesOf(typical.own));
@@ -120,6 +127,16 @@ function handlerOf(
     usual.length >> 1
   ];
   return { source: site.where, usual, typical: usual.find(({ own }) => own.length === count)! };
+}
+
+/** The same for the message with the most exchanges, if some need more than a typical one. */
+function longestOf(handler: Handler): Handler[] {
+  const longest = handler.usual.reduce((one, other) =>
+    other.own.length > one.own.length ? other : one,
+  );
+  return longest.own.length > handler.typical.own.length
+    ? [{ ...handler, typical: longest, usual: [longest] }]
+    : [];
 }
 
 /** If each message has the same number of exchanges and nothing comes in between, their places are certain. */
@@ -189,8 +206,21 @@ function backgroundGoals(
     const point = { ...where, at: 'ready', exchange: Math.max(at, again) + 1 } as const;
     shapes.push(shape);
     goals.push({ points: [point], shape, mayNotRecur: true });
+    const least = minOf(
+      own
+        .filter((other) => fits(other, size))
+        .map(({ responseBytes }) => responseBytes || Infinity),
+    );
+    const full = { ...size, responseAbove: least, nth: 1 };
+    const fullAt = own.findIndex((other) => fits(other, full));
+    if (fullAt >= 0)
+      goals.push({ points: [{ ...point, exchange: fullAt + 1 }], shape: full, mayNotRecur: true });
   }
   return goals;
+}
+
+function isKnownByRequest({ shape }: Goal): boolean {
+  return shape?.responseAbove === undefined;
 }
 
 function ends(goals: readonly Goal[], countMax: number): readonly Goal[] {

@@ -8,6 +8,8 @@ export interface Shape {
   readonly bytes: number;
   /** The size of the request before it on its connection; null: any. */
   readonly after: number | null;
+  /** Its response is larger than this, as that of a poll which has found something. */
+  readonly responseAbove?: number;
   /** Its place among the exchanges that fit, from 1. */
   readonly nth: number;
 }
@@ -15,8 +17,11 @@ export interface Shape {
 /** Ids, times and counters differ a little in length. */
 const SLACK = { bytes: 2, part: 0.05 };
 
-export function fits({ bytes, previous }: Exchange, shape: Omit<Shape, 'nth'>): boolean {
-  if (!isNear(bytes, shape.bytes)) return false;
+export function fits(
+  { bytes, responseBytes, previous }: Exchange,
+  shape: Omit<Shape, 'nth'>,
+): boolean {
+  if (!isNear(bytes, shape.bytes) || responseBytes <= (shape.responseAbove ?? -1)) return false;
   return shape.after === null || (previous !== null && isNear(previous.bytes, shape.after));
 }
 

@@ -134,7 +134,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'request',
     hits: 'exchange',
-    points: atExchanges,
+    points: atExchanges('request'),
     effect: dependency.breakExchange,
     proof: dependency.withheld,
     happens:
@@ -146,7 +146,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'response',
     hits: 'exchange',
-    points: atExchanges,
+    points: atExchanges('response'),
     effect: dependency.breakExchange,
     proof: dependency.withheld,
     happens: 'A dependency does its work, and the connection breaks before the response arrives.',
@@ -157,7 +157,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     withholds: 'response',
     hits: 'process',
-    points: atExchanges,
+    points: atExchanges('response'),
     effect: kill,
     proof: dependency.withheld,
     happens: 'A dependency does its work, and the service is killed before it hears of that.',
@@ -211,7 +211,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     points: forOutages,
     effect: dependency.takeAway,
     proof: dependency.wasAway,
-    happens: 'A dependency is away for 5 s, from within a handler and while the service is idle.',
+    happens:
+      'A dependency is away for 5 s, from one of its exchanges on and while the service is idle.',
     shows: 'Connections broke or were refused.',
     finds: 'It uses up its deliveries.',
   }),
@@ -222,7 +223,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: cutOff,
     proof: outlasted,
     happens:
-      'During the work on each source, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
+      'During the work on each of up to three sources, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
       'A service whose consumer expires within 30 s is also cut off while it is idle.',
     shows:
       'Its client made 12 attempts to connect, or stopped trying. An expiring consumer was gone.',

@@ -1,6 +1,7 @@
 /** The ways in which a fault finds its points in the trial without a fault. */
 import { maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
+import { listed } from '../../../base/text.js';
 import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
@@ -9,7 +10,7 @@ import type { Shape } from './exchange-shapes.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions, FaultPoint, FaultTrigger } from './fault-point.js';
-import { groupBy, sitesIn, sourceOf, type Site, type Source } from './sites.js';
+import { groupBy, siteText, sitesIn, sourceOf, type Site, type Source } from './sites.js';
 
 /** Points that test the same situation, so that the proof of one is enough. */
 export interface Goal {
@@ -92,11 +93,8 @@ export function atFrames(
         .flatMap((site) =>
           offsetsIn(site, steps, baseline).map((offset) => ({
             points: Array.from({ length: tries }, (_, round) => {
-              const place = Math.min(
-                site.places.length,
-                placeIn(site.places.length, round) + offset,
-              );
-              return { service, ...site.where, nth: site.places[place - 1]! };
+              const at = (placeIn(site.places.length, round) - 1 + offset) % site.places.length;
+              return { service, ...site.where, nth: site.places[at]! };
             }),
           })),
         ),
@@ -129,22 +127,34 @@ export const duringEachSource: PointFinder = (setting) => {
   const { baseline } = setting;
   const goals = baseline.services.flatMap((service): Point[] => {
     const inputs = inputsIn(service.steps);
-    const whereOf = (step: Step): Source => {
-      const { consumer: _, ...where } = sourceOf(step, baseline.streams);
-      return where;
-    };
-    const sources = groupBy(inputs, (step) => JSON.stringify(whereOf(step)));
-    const atWork = Array.from(sources.values(), (own) => {
-      return { service: service.name, ...whereOf(own[0]!), nth: placeIn(own.length, 0) };
-    });
+    const atWork = sourcePoints(service, baseline);
     const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
     return [
-      ...(sources.size > 1 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
+      ...(atWork.length > 1 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
       ...(sitesIn(inputs, baseline.streams).length > 1 ? [ready] : []),
     ];
   });
   return goals.length > 0 ? goals.map((point) => ({ points: [point] })) : noWork(baseline);
 };
+
+/** The streams and subscriptions whose work meets no partition, in words. */
+export function sourcesLeftOut(baseline: Baseline): string[] {
+  const left = baseline.services.flatMap((each) => sourcePoints(each, baseline).slice(SOURCES_MAX));
+  return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
+}
+
+function sourcePoints({ name: service, steps }: KnownService, { streams }: Baseline): Point[] {
+  const whereOf = (step: Step): Source => {
+    const { consumer: _, ...where } = sourceOf(step, streams);
+    return where;
+  };
+  const sources = groupBy(inputsIn(steps), (step) => JSON.stringify(whereOf(step)));
+  return Array.from(sources.values(), (own) => ({
+    service,
+    ...whereOf(own[0]!),
+    nth: placeIn(own.length, 0),
+  }));
+}
 
 /** One point in the work of each service, or of any. */
 export function duringWork(of: 'each' | 'any'): PointFinder {

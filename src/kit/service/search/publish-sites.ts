@@ -3,7 +3,7 @@ import { maxOf, minOf } from '../../../base/collections.js';
 import type { TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { inputsIn } from './blind-spots.js';
-import { groupBy, isAt, sitesIn, type Site } from './sites.js';
+import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
@@ -16,19 +16,11 @@ export function byHandler(
 ): Site<TimedStep>[] {
   if (!isPublishing(site.steps)) return [site];
   const kinds = sitesIn(inputsIn(steps), streams);
-  const handlers = new Map<TimedStep, number>();
-  const next = new Map<string, TimedStep>();
-  for (const step of steps.toReversed()) {
-    if (step.handling !== undefined) next.set(step.service, step);
-    const end = next.get(step.service);
-    if (end !== undefined && step.atMs >= end.handling!.receivedMs)
-      handlers.set(
-        step,
-        kinds.findIndex(({ where }) => isAt(where, end)),
-      );
-  }
-  const inHandlers = [...site.steps.keys()].filter((at) => handlers.has(site.steps[at]!));
-  const groups = [...groupBy(inHandlers, (at) => `${handlers.get(site.steps[at]!)!}`).values()];
+  const ends = endsAfter(steps);
+  const handlerOf = (at: number): string =>
+    `${kinds.findIndex(({ where }) => isAt(where, ends.get(site.steps[at]!)!))}`;
+  const inHandlers = [...site.steps.keys()].filter((at) => ends.has(site.steps[at]!));
+  const groups = [...groupBy(inHandlers, handlerOf).values()];
   if (groups.length < 2) return [site];
   return groups.map((own) => ({
     where: site.where,
@@ -62,6 +54,47 @@ export function offsetsIn(
   const share = Math.floor(own.length / each);
   const stride = share - ((share - 1) % each);
   return Array.from({ length: each }, (_, nth) => nth * stride);
+}
+
+/** The sites whose publishes cannot all be told apart, in words. */
+export function mixedPublishes({ services, streams }: Baseline): string[] {
+  return services.flatMap(({ steps }) => {
+    const inputs = inputsIn(steps);
+    const kinds = sitesIn(inputs, streams).length;
+    const publishes = steps.filter(({ kind }) => kind === 'publish');
+    const ends = endsAfter(steps);
+    return sitesIn(publishes, streams).flatMap(({ where, steps: own }) => {
+      const inHandlers = own.filter((step) => ends.has(step));
+      const perEnd = groupBy(
+        inHandlers,
+        (step) => `${ends.get(step)!.service} ${ends.get(step)!.atMs}`,
+      );
+      const most = maxOf(Array.from(perEnd.values(), ({ length }) => length));
+      const mayDiffer = kinds > 1 || inHandlers.length > inputs.length;
+      // If handlers take turns, publishes come before each end.
+      const isMixed = most > PUBLISHES_MAX || (most > 1 && perEnd.size < inputs.length);
+      return [
+        ...(isMixed && mayDiffer
+          ? [`each publish of a handler on ${siteText(where)}, because they are many or overlap`]
+          : []),
+        ...(inHandlers.length > 0 && inHandlers.length < own.length
+          ? [`the publishes on ${siteText(where)} outside a handler`]
+          : []),
+      ];
+    });
+  });
+}
+
+/** For each step at which its instance had a message in hand, the next step that finished one. */
+function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep> {
+  const ends = new Map<TimedStep, TimedStep>();
+  const next = new Map<string, TimedStep>();
+  for (const step of steps.toReversed()) {
+    if (step.handling !== undefined) next.set(step.service, step);
+    const end = next.get(step.service);
+    if (end !== undefined && step.atMs >= end.handling!.receivedMs) ends.set(step, end);
+  }
+  return ends;
 }
 
 function isPublishing([first]: readonly TimedStep[]): boolean {

@@ -131,7 +131,10 @@ function proofOf(
   setup: TrialSetup,
 ): Proof {
   const { proof, recovery } = armed!;
-  const needsWork = setup.needsLaterWork && isOutage(point.fault) && !parts.traffic.isOpaque;
+  // An exchange outside the handlers may come after the test's last message.
+  const isOutside = point.at === 'ready' && point.exchange !== undefined;
+  const needsWork =
+    setup.needsLaterWork && isOutage(point.fault) && !isOutside && !parts.traffic.isOpaque;
   const { unfinishedSources, workedMs } = recovery;
   // Before any work, only the trial without a fault says which sources there are.
   const own = expected.services.filter(

@@ -50,7 +50,8 @@ export class Trigger {
     this.kind = triggerOf(point);
     this.#point = point;
     this.#setting = setting;
-    this.#part = hits === 'dependency' && this.#isResting ? null : withholds;
+    this.#part =
+      hits === 'dependency' && this.#isResting && point.exchange === undefined ? null : withholds;
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {
       if (this.kind === 'work') this.#onStep(step);

@@ -88,7 +88,7 @@ describe('nats: a test of its own', () => {
         ack_policy: 'explicit' as never,
       });
       await expect(worker.drained({ within: '50ms' })).rejects.toThrow(
-        /JOBS to be drained; last seen: 0 acknowledged, 0 pending, 3 not delivered, leader n\d$/,
+        /JOBS to be drained; last seen: 0 acknowledged, 0 pending, 3 not delivered, leader n\d, and no pull request waiting$/,
       );
       const consumer = await client.jetstream().consumers.get('JOBS', 'worker');
       for (let at = 0; at < 3; at++) (await consumer.next())!.ack();

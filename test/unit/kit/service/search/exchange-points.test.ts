@@ -27,6 +27,7 @@ function onConnection(
       atMs,
       bytes,
       previous,
+      responseBytes: 3,
       nth,
       label: null,
       lost: null,
@@ -62,7 +63,7 @@ it('each exchange of a handler gets a point, whatever polls come in between', ()
     );
     const sizes = prng.chance('transaction', 1, 2) ? [11, ...statements, 12] : statements;
     const pollMs = prng.pick('poll', [25, 70, 450]);
-    const goals = atExchanges({
+    const goals = atExchanges('response')({
       baseline: baselineOf(trialOf(sizes, pollMs, prng)),
       options: {},
       prng,
@@ -88,7 +89,7 @@ it('the exchanges beyond the limit are named', () => {
 });
 
 const placesIn = (baseline: Baseline): unknown[] =>
-  (atExchanges({ baseline, options: {}, prng: createPrng(1) }) as Goal[]).map(
+  (atExchanges('response')({ baseline, options: {}, prng: createPrng(1) }) as Goal[]).map(
     ({ points: [point] }) => point!.at ?? point!.exchange,
   );
 
@@ -114,4 +115,21 @@ it('a statement for a batch gets a point, though the paced trial has none', () =
     paced,
   };
   expect(placesIn(baseline)).toEqual([1, 'ready']);
+});
+
+it('a second write that only some messages need gets a point', () => {
+  const sent = MESSAGES.flatMap(({ beganMs }, at) =>
+    (at % 3 === 2 ? [1, 2] : [1]).map((ms) => [beganMs + ms, 20, 0] as const),
+  );
+  expect(placesIn(baselineOf(onConnection(sent)))).toEqual([1, 1, 2]);
+});
+
+it('a poll that finds something gets a point of its own', () => {
+  const polls = onConnection([150, 350, 550, 750, 1_900].map((atMs) => [atMs + 45, 900, 0]));
+  polls[3]!.responseBytes = 80;
+  const setting = { baseline: baselineOf(polls), options: {}, prng: createPrng(1) };
+  const places = (['request', 'response'] as const).map((part) =>
+    (atExchanges(part)(setting) as Goal[]).map(({ points }) => points[0]!.exchange),
+  );
+  expect(places).toEqual([[2], [2, 4]]);
 });

@@ -223,6 +223,27 @@ describe('the result', () => {
     expect(last).toContain('new messages of in.created.* after serverRestart');
   });
 
+  it('names overlapping publishes, those of a timer, and the sources beyond the third', () => {
+    const messages = work([40, 40], 'overlapping');
+    const step = { service: 'shop', label: '', isLost: false } as const;
+    const publishes = [...messages.map(({ beganMs }) => beganMs + 1), 900].map(
+      (atMs) => ({ ...step, kind: 'publish', subject: 'out', atMs }) as const,
+    );
+    const requests = ['one', 'two', 'three'].map(
+      (subject) =>
+        ({ ...step, kind: 'request', subject, subscription: subject, atMs: 950 }) as const,
+    );
+    const steps = [...stepsOf(messages), ...publishes, ...requests].sort(
+      (one, other) => one.atMs - other.atMs,
+    );
+    const { last } = resultOf(baselineOf(messages, { steps }), optionsOf('partition'), () =>
+      proved(''),
+    );
+    expect(last).toMatch(
+      /each publish of a handler on out.*on out outside a handler.*during the work on three/,
+    );
+  });
+
   it('needs one proof for each kind of message', () => {
     const options = optionsOf('killAfterAck');
     const lateAt = (isLate: (point: FaultPoint) => boolean): string =>
