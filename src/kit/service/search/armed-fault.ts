@@ -3,7 +3,7 @@ import { LockstepError, toErrorData } from '../../../base/errors.js';
 import type { Json } from '../../../base/json.js';
 import { counted, duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
-import { passes } from '../../../io/waits.js';
+import { passes, poll } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
@@ -25,6 +25,7 @@ import { Trigger } from './trigger.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
+const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 const AWAIT_IT = 'await nats.settled() before the checks';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
@@ -195,7 +196,13 @@ export class ArmedFault {
   async onReady(service: Service): Promise<void> {
     const wasReached = this.isReached;
     await this.#trigger.onMoment('ready', service);
-    if (!wasReached && this.#trigger.kind === 'ready') await this.#gate.pass(false);
+    if (wasReached || !this.isReached || this.#trigger.kind !== 'ready') return;
+    await this.#gate.pass(false);
+    // A client may drop what it publishes before it has connected again, and nobody would see that work.
+    await poll(
+      FOR_A_CONNECTION,
+      () => service.server() !== null || this.#target.parts.signal.aborted,
+    );
   }
 
   get #limitMs(): number {

@@ -37,9 +37,11 @@ function jobsComeFirst(MODE: string): SearchedTest {
   return async ({ nats }) => {
     const stream = await nats.stream(JOBS);
     await startWorker(nats, { MODE });
+    // After a fault before all work, nothing else happens.
+    const limit = nats.parts.isUnderFault() ? { within: '1s' } : {};
     await stream.publish(jobs(1));
     // The only ack races with the fault.
-    await nats.settled({ ignore: ['worker'] });
+    await nats.settled({ ignore: ['worker'], ...limit });
   };
 }
 
@@ -90,8 +92,11 @@ onServers('the search', () => {
             await jobsComeFirst('stops at lame duck')(context);
             await context.nats.request('ask');
           };
-          const report = await search(test, { only: ['rollingRestart'] });
-          expect(report.trials[1]).toMatchObject({ reached: true, idleSources: ['JOBS'] });
+          const progress: string[] = [];
+          const onProgress = (line: string): number => progress.push(line);
+          const report = await search(test, { only: ['rollingRestart'], onProgress });
+          expect(progress.join('\n')).toContain('it took no later work from JOBS');
+          expect(report.trials[1]).toMatchObject({ reached: true, point: { at: 'ready' } });
           return outcomeOfReport(report);
         },
         'a point of the first trial is not reached again': async () => {
