@@ -87,6 +87,12 @@ it.each([
   ['', 'service: "" is not a command'],
   [[], 'service: an empty list is not a command'],
 ])('%j is refused', (program, text) => {
-  const place = { urls: [], env: {}, cwd: undefined, log: join(folder, 'none.log') };
+  const place = {
+    urls: [],
+    env: {},
+    cwd: undefined,
+    log: join(folder, 'none.log'),
+    rewrite: String,
+  };
   expect(() => run(program as never, place)).toThrow(text);
 });

@@ -62,8 +62,7 @@ export function outlasted({ lengthMs, broken, attempts, expiry }: Partition): Pr
   if (broken === 0) return missed('noEffect', 'it had no connection');
   if (expiry === null) {
     const tries = counted(attempts, 'attempt');
-    const longer = `an outage of more than ${length}, or of more than ${tries} to reconnect`;
-    return proved(`cut off for ${length} and ${tries} to connect`, [longer]);
+    return proved(`cut off for ${length} and ${tries} to connect`, ['a longer partition']);
   }
   if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
   return expiry.left.length === 0
