@@ -5,7 +5,7 @@ import { askedOf } from '../../../../src/kit/vitest/environment.js';
 
 const KNOWN =
   'LOCKSTEP_SEED, LOCKSTEP_SEEDS, LOCKSTEP_CORES, LOCKSTEP_ON, LOCKSTEP_TIME_LIMIT, ' +
-  'LOCKSTEP_CHECK_DETERMINISM, LOCKSTEP_NATS_SERVER, LOCKSTEP_REQUIRE_NATS, LOCKSTEP_DOWNLOAD_URL';
+  'LOCKSTEP_CHECK_DETERMINISM, LOCKSTEP_NATS_SERVER, LOCKSTEP_REQUIRE_NATS, LOCKSTEP_DEBUG, LOCKSTEP_DOWNLOAD_URL';
 
 describe('vitest: environment', () => {
   it('unset or empty variables: the test decides', () => {
@@ -17,6 +17,7 @@ describe('vitest: environment', () => {
       cores: availableParallelism(),
       checkDeterminism: false,
       requireNats: false,
+      isDebugging: false,
     };
     expect(askedOf({})).toEqual(nothing);
     const names = [
@@ -56,6 +57,7 @@ describe('vitest: environment', () => {
       timeLimitMs: 120_000,
       checkDeterminism: true,
       requireNats: true,
+      isDebugging: false,
     });
   });
 
