@@ -23,7 +23,11 @@ export class Patience {
     return `for ${last.what}${last.seen === null ? '' : `; last seen: ${last.seen}`}`;
   }
 
-  /** As the function `until`. Errors: timeout, usage. */
+  /**
+   * As the function `until`. Errors: timeout, usage.
+   *
+   * @internal
+   */
   async until<T>(
     what: string,
     options: Within,

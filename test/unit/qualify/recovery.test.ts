@@ -46,7 +46,7 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
   return { stream, recovery: new Recovery(stream, options), monitor };
 }
 
-it.each<[Json, Json, string | undefined]>([
+it.concurrent.each<[Json, Json, string | undefined]>([
   [{}, { max_msg_size: 20 }, 'outdated'],
   [{ num_replicas: 3 }, {}, 'behind'],
   [{ allow_direct: true }, { allow_direct: undefined }, 'outdated'],

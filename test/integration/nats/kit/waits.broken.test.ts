@@ -333,6 +333,35 @@ describe('on one server', () => {
     test,
   );
 
+  /** A request to an HTTP server that breaks the first connections. */
+  async function fetchAfter(nats: NatsFixture, breaks: number, options = {}): Promise<Outcome> {
+    const api = await nats.http();
+    const server = `let left = ${breaks};
+      http.createServer((_, out) => (left-- > 0 ? out.destroy() : out.end()))
+        .listen(process.env.PORT, '127.0.0.1', () => console.log('ready'));`;
+    await nats.service(['node', '-e', server], { env: { PORT: api.port }, ready: 'ready' });
+    return outcomeOfWait(api.fetch('/', {}, options));
+  }
+
+  brokenSystems(
+    'FrontDoor.fetch',
+    {
+      correct: { 'the retry gets a response': ({ nats }) => fetchAfter(nats, 1) },
+      broken: { 'each connection breaks': ({ nats }) => fetchAfter(nats, Infinity, BRIEFLY) },
+      nothingHappened: {
+        'nobody listens': async ({ nats }) => {
+          const api = await nats.http();
+          await nats.service('echo ready; exec sleep 600', {
+            env: { PORT: api.port },
+            ready: 'ready',
+          });
+          return outcomeOfWait(api.fetch('/', {}, BRIEFLY));
+        },
+      },
+    },
+    test,
+  );
+
   const SOON = { ...BRIEFLY, quiet: '10ms' };
 
   brokenSystems(
