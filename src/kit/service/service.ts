@@ -428,9 +428,11 @@ export class Service implements AsyncDisposable {
 
   async #kill(running: Running): Promise<void> {
     const server = this.server();
+    const { process: killed } = this.proxies.observer;
     const ending = running.end('SIGKILL');
     this.#recordFault('kill', server === null ? '' : ` on ${server}`);
     await ending;
+    killed.isEnded = true;
     this.proxies.dropHeld();
   }
 

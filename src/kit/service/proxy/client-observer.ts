@@ -257,10 +257,12 @@ export class ClientObserver implements ConnectionObserver {
       ...stepOf('delivery', frame.subject, delivery),
       ...(delivery.attempt > 1 && own.hastened.has(seq) && { isEarly: true }),
     };
+    // The end of a process may be known before that of its connection.
+    const isOpen = connection.isOpen && !this.#process.isEnded;
     const passes =
       own.config['ack_policy'] === 'none'
-        ? this.#pass(step, connection.isOpen)
-        : this.receive(step, connection);
+        ? this.#pass(step, isOpen)
+        : this.receive(step, { isOpen });
     if (passes) own.addDelivery(seq, { connection, process: this.#process });
     return passes;
   }

@@ -160,3 +160,13 @@ describe('a retry is expected', () => {
     expect(observer.process.awaited).toContain(' on a');
   });
 });
+
+it('a delivery to a process that has ended is lost, though its connection looks open', () => {
+  const traffic = new Traffic();
+  const observer = new ClientObserver(traffic, 'worker');
+  const connection = new Connection(observer, USER, () => 0);
+  observer.process.isEnded = true;
+  connection.back.write('MSG jobs.a 1 $JS.ACK.JOBS.worker.1.1.1.1700000000000000000.0 1\r\na\r\n');
+  expect(traffic.steps).toMatchObject([{ kind: 'delivery', isLost: true }]);
+  expect(traffic.stream('JOBS').consumer('worker').delivered.count).toBe(0);
+});
