@@ -21,6 +21,7 @@ const SOURCES = new Map<string, (project: UserProject) => string>([
 /** The types match the running Node, because vitest 5 refuses the types of Node 20. */
 const FOR_SERVICES = [
   ...['nats', '@nats-io/transport-node', '@nats-io/jetstream', 'libsql'].map(withVersion),
+  ...['pg', '@types/pg'].map(withVersion),
   `@types/node@${Number.parseInt(process.versions.node)}`,
 ];
 
@@ -49,9 +50,9 @@ function main([from = '', ...given]: readonly string[]): number {
   // npm links a folder. The types of that folder's fast-check clash with the user's.
   const typed = examples.filter((name) => from !== 'folder' || !name.includes('drawn'));
   project.checkTypes(['--skipLibCheck', '--types', 'node', '--module', 'nodenext', ...typed]);
-  // The project `examples` runs the whole search.
+  // The project `examples` runs the whole search, and the example that needs PostgreSQL.
   shortenSearch(join(project.dir, 'examples', 'checkout.test.ts'));
-  const run = given.length > 0 ? examples : ENTRY_POINTS;
+  const run = given.length > 0 ? examples.filter((name) => !name.includes('outbox')) : ENTRY_POINTS;
   project.run(['npx', 'vitest', 'run', ...run]);
   console.log(`lockstep ${version} from ${from} beside ${peers.join(' and ')}: examples pass`);
   return 0;
