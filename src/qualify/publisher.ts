@@ -94,7 +94,7 @@ export class Publisher {
     return this.#refusedOf(sent);
   }
 
-  /** As `sample`, but with so many messages that are drawn as the load is. It ends at a refusal. */
+  /** As `sample`, but with this many messages of the ordinary load. It ends at the first refusal. */
   async series(length: number, sizeMax: number, signal: AbortSignal): Promise<Published | null> {
     const sizes = this.#workload.sizes.filter((size) => size <= sizeMax);
     let bytes = 0;

@@ -38,7 +38,7 @@ import type { ArmOptions, FaultPoint } from './search/fault-point.js';
 import { Pacer } from './search/pacer.js';
 import type { ServerFaultText } from './server-fault-text.js';
 import { ServerFaults, type ServerName, type ServerStop } from './server-faults.js';
-import { checkService, roleOf, type ServiceOptions } from './service-options.js';
+import { checkService, freeName, roleOf, type ServiceOptions } from './service-options.js';
 import { Service } from './service.js';
 import { settle, type SettleOptions, type Settling } from './settle.js';
 import type {
@@ -241,9 +241,7 @@ export class NatsFixture implements AsyncDisposable {
   ): Promise<Service> {
     checkService(options);
     const { parts } = this;
-    const stem = options.name ?? nameOf(program);
-    let name = stem;
-    for (let nth = 2; this.#names.has(name); nth++) name = `${stem}-${nth}`;
+    const name = freeName(options.name ?? nameOf(program), this.#names);
     this.#names.add(name);
     const group = getOrInsert(this.#groups, roleOf(program, options), () => name);
     const logFile = this.#pathOf(`${name}.log`);

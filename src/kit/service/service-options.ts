@@ -69,6 +69,13 @@ export function checkName(where: string, name: string | undefined): void {
     throw refusal(where, name, 'a name of letters, digits, spaces, dots and dashes');
 }
 
+/** The stem, or `stem-2` and so on if that is taken. */
+export function freeName(stem: string, taken: ReadonlySet<string>): string {
+  let name = stem;
+  for (let nth = 2; taken.has(name); nth++) name = `${stem}-${nth}`;
+  return name;
+}
+
 /** Equal for the instances of one service. One program may play several roles. */
 export function roleOf(
   program: Command | ServiceFunction,

@@ -4,7 +4,7 @@ import { ruleError } from '../../../base/errors.js';
 import { disposeAll } from '../../../io/closing.js';
 import { checkKeys } from '../../../io/usage-errors.js';
 import type { ClientObserver } from '../proxy/client-observer.js';
-import { checkName } from '../service-options.js';
+import { checkName, freeName } from '../service-options.js';
 import type { TestParts } from '../test-parts.js';
 import { parseAddress, type Address } from './address.js';
 import { Dependency } from './dependency.js';
@@ -104,9 +104,7 @@ export class Outside implements AsyncDisposable {
   ): Promise<Dependency> {
     const { host, port } = address;
     // The names follow the order of the calls, so they are the same in each trial.
-    const taken = this.dependencies.map(({ name }) => name);
-    let name = stem;
-    for (let nth = 2; taken.includes(name); nth++) name = `${stem}-${nth}`;
+    const name = freeName(stem, new Set(this.dependencies.map((each) => each.name)));
     const dependency = new Dependency(name, address);
     this.dependencies.push(dependency);
     await dependency.listen(null);

@@ -32,7 +32,7 @@ export class Passage {
     far.pipe(filter((bytes) => this.#onResponse(bytes))).pipe(near);
     far.on('error', () => abort(near));
     near.once('close', () => {
-      // What it sent before an orderly end is still on its way.
+      // After an orderly close, the service's last bytes must still reach the dependency.
       if (near.readableEnded) far.resume();
       else abort(far);
     });

@@ -153,6 +153,10 @@ export class Traffic {
   }
 }
 
+export function inputsIn<S extends Step>(steps: readonly S[]): S[] {
+  return steps.filter(({ kind }) => INPUTS.includes(kind));
+}
+
 /** Sets an entry. A full map forgets the older half of its entries. */
 export function setBounded<T>(map: Map<string, T>, key: string, value: T): void {
   map.set(key, value);

@@ -1,6 +1,6 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
 import { plain } from '../../../base/one-line.js';
-import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { isAt, siteText, sitesIn, type Site } from './sites.js';
 
@@ -25,10 +25,6 @@ export function kindsMissingIn(
   return sitesIn(inputsIn(steps), streams)
     .filter(({ where }) => !later.some((step) => isAt(where, step)))
     .map(({ where }) => siteText(where));
-}
-
-export function inputsIn(steps: readonly TimedStep[]): TimedStep[] {
-  return steps.filter(({ kind }) => INPUTS.includes(kind));
 }
 
 function mergedSubjects({ steps }: Site<Step>): string[] {

@@ -2,9 +2,8 @@
 import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
-import { INPUTS, type TimedStep } from '../proxy/traffic.js';
+import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { inputsIn } from './blind-spots.js';
 import { fits, shapesOf, type Shape } from './exchange-shapes.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { absent, idlePoint, type Absence, type Goal, type PointFinder } from './points.js';

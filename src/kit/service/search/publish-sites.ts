@@ -1,8 +1,7 @@
 /** One kind of subject may be published from several places in a service's code. Each gets a point. */
 import { maxOf, minOf } from '../../../base/collections.js';
-import type { TimedStep } from '../proxy/traffic.js';
+import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
-import { inputsIn } from './blind-spots.js';
 import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */

@@ -4,7 +4,7 @@
  * as in a watch, the arrival and a publish have to do. For a service that only publishes, its publishes do.
  */
 import { getOrInsert, maxOf, minOf } from '../../../base/collections.js';
-import { INPUTS, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
+import { INPUTS, inputsIn, type Step, type StepKind, type TimedStep } from '../proxy/traffic.js';
 import { withoutIds } from './sites.js';
 
 const FINISHES: readonly StepKind[] = ['ack', 'term', 'reply'];
@@ -111,7 +111,7 @@ export class Recovery {
   /** The sources of these steps that have given no service a message. */
   unseenAmong(steps: readonly Step[]): string[] {
     const seen = new Set([...this.#sources.values()].map(({ name }) => name));
-    const names = steps.filter(({ kind }) => INPUTS.includes(kind)).map(sourceNameOf);
+    const names = inputsIn(steps).map(sourceNameOf);
     return [...new Set(names)].filter((name) => !seen.has(name));
   }
 
