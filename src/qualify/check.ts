@@ -7,6 +7,9 @@ import { getOrInsert, maxOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { counted, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
+import type { SeqRange } from '../core/stream/types.js';
+import type { Disturbances } from './disturbances.js';
+import { foreignSequences } from './foreign.js';
 import type { Published } from './ledger.js';
 import { writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
@@ -20,7 +23,7 @@ const EARLIER = 'during the run, its leader';
 /** More than the subject and the headers of a delete marker take. */
 const MARKER_BYTES = 512;
 
-export interface Expectation extends History {
+export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'> {
   readonly published: readonly Published[];
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
@@ -49,8 +52,8 @@ export interface Checked {
   readonly found: ReadonlyMap<Published, number>;
   /** Whether the server adds delete markers, which take sequences. */
   readonly hasMarkers: boolean;
-  /** Whether more sequences are unaccounted for than messages went unanswered. */
-  readonly hasForeignSequences: boolean;
+  /** Sequences that no published message can have taken. */
+  readonly foreign: readonly SeqRange[];
   /** The earliest time at which the stream's own limits can have removed a sequence. */
   readonly removedMs: (seq: number) => number;
 }
@@ -62,7 +65,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const differences = new Differences();
   const found = placeMessages(expectation, copies, differences.add);
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
-  const { entries, hasForeignSequences } = entriesOf(expectation, found, hasMarkers);
+  const { entries, foreign } = entriesOf(expectation, found, hasMarkers);
   reportStrays(expectation, copies, found, differences.add);
   const losses = new Losses(entries, expectation, copies);
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
@@ -91,21 +94,21 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     overtaken,
     found,
     hasMarkers,
-    hasForeignSequences,
+    foreign,
     removedMs: losses.removedMs,
   };
 }
 
 /** The messages that the stream selects, and the sequences that may have held an unknown one. */
 function entriesOf(
-  { published, subjectOf }: Expectation,
+  { published, subjectOf, passedUntilMs }: Expectation,
   found: Checked['found'],
   hasMarkers: boolean,
-): { entries: Placed[]; hasForeignSequences: boolean } {
+): { entries: Placed[]; foreign: SeqRange[] } {
   const placed = published
     .flatMap((message) => {
       const seq = message.seq ?? found.get(message);
-      return seq === undefined ? [] : [{ seq, message }];
+      return seq === undefined ? [] : [{ seq, sentMs: message.sentMs, message }];
     })
     .sort((one, other) => one.seq - other.seq);
   const unplaced = published.filter((message) => message.seq === null && !found.has(message));
@@ -124,7 +127,9 @@ function entriesOf(
     }),
   ];
   entries.sort((one, other) => one.seq - other.seq);
-  return { entries, hasForeignSequences: holes.length > unknown };
+  const unplacedMs = unplaced.map(({ sentMs }) => sentMs);
+  const foreign = hasMarkers ? [] : foreignSequences(placed, unplacedMs, passedUntilMs);
+  return { entries, foreign };
 }
 
 /** Reports messages that are not where they belong. Returns the sequences of unanswered ones. */
@@ -149,7 +154,7 @@ function placeMessages(
   return found;
 }
 
-/** Reports the wrong messages that the leader held, and that a limit has removed since. */
+/** Reports the wrong messages that the leader held, and that are gone since. */
 function reportStrays(
   { watched, published }: Expectation,
   copies: readonly Copy[],

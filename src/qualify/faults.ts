@@ -18,6 +18,7 @@ import type { ClusterMonitor } from '../testbed/monitor.js';
 import { StreamFaults } from '../testbed/stream-faults.js';
 import type { Testbed } from '../testbed/testbed.js';
 import { replicasOf } from './config.js';
+import type { Disturbances } from './disturbances.js';
 import type { StreamFaultPlan, StreamsPlan } from './plan.js';
 import type { TestedStream } from './stream.js';
 
@@ -54,6 +55,7 @@ export interface ScheduleOptions {
   readonly admin: JetStreamAdmin;
   readonly monitor: ClusterMonitor;
   readonly streams: ReadonlyMap<string, TestedStream>;
+  readonly disturbances: Disturbances;
   /** Called with a failure that ends the run. */
   readonly onError: (error: LockstepError) => void;
   /** @param agoMs  how long ago it happened */
@@ -262,7 +264,7 @@ export class FaultSchedule {
   }
 
   #recordFault({ atMs, ...event }: FaultEvent): void {
-    const { bed, onEvent } = this.#options;
+    const { bed, disturbances, onEvent } = this.#options;
     const { id, state, slot, links, reason = null } = event;
     const progress = this.#progress.get(id)!;
     const { outcome } = progress;
@@ -271,11 +273,14 @@ export class FaultSchedule {
     onEvent({ ...event, fault: outcome.kind, slot: lane }, this.#now() - atMs);
     if (state === 'healed') {
       progress.overMs ??= atMs;
+      disturbances.release(id, Date.now());
       return;
     }
     Object.assign(progress, { status: state, decidedMs: atMs });
     if (state === 'installed') {
       progress.atMs = atMs;
+      if (outcome.kind === 'freeze' || outcome.kind === 'partition')
+        disturbances.hold(id, Date.now() - (this.#now() - atMs));
       outcome.met = this.#metBy(progress, event);
     }
     if (links !== undefined) outcome.links = links.text;

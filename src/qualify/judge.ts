@@ -3,7 +3,7 @@ import { getOrInsert, pushAll, sumOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import { numberOf } from '../base/json.js';
 import { toleratedOf } from '../base/membership.js';
-import { counted } from '../base/text.js';
+import { counted, groupedRange } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { messagesOf } from '../nats/jetstream/batches.js';
@@ -13,6 +13,7 @@ import type { Verdict } from '../run/types.js';
 import { checkCopies, type Checked, type DataSymptom } from './check.js';
 import { isInMemory, writesLate } from './config.js';
 import type { ConsumerResult } from './consumer.js';
+import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import { Recovery, type Obstacle, type ProgressSymptom, type RecoveryOptions } from './recovery.js';
@@ -68,6 +69,7 @@ export interface StreamResult {
 
 export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
+  readonly disturbances: Disturbances;
 }
 
 type Reason =
@@ -251,7 +253,7 @@ class StreamJudge {
   }
 
   /** Why a stream in which nothing is wrong does not pass. */
-  #doubtsOf({ matched, hasForeignSequences }: Checked): string[] {
+  #doubtsOf({ matched, foreign }: Checked): string[] {
     const { publisher, origin } = this.stream;
     if (matched === 0) return ['its limits left no message to compare'];
     if (origin !== null) return [];
@@ -259,7 +261,12 @@ class StreamJudge {
       return [`it acknowledged no message of the load: ${publisher.lastError}`];
     const never = this.#refusedSizes();
     if (never.length > 0) return never;
-    return hasForeignSequences ? ['it has used sequences that no published message explains'] : [];
+    return foreign
+      .slice(0, 1)
+      .map(
+        (range) =>
+          `it has used sequences that no published message explains: ${groupedRange(range)}`,
+      );
   }
 
   #refusedSizes(): string[] {
@@ -302,6 +309,7 @@ class StreamJudge {
         subjectOf,
         periods,
         watched,
+        passedUntilMs: this.#options.disturbances.passedUntilMs,
       };
       return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
     };

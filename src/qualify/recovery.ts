@@ -76,9 +76,9 @@ export class Recovery {
     });
   }
 
-  /** Its settings that had changed, until an update set them again. */
+  /** Its settings that had changed, until they were set again. */
   get overwritten(): Obstacle | null {
-    return outdatedOf(this.#stream.overwritten, 'had, before an update,');
+    return outdatedOf(this.#stream.overwritten, 'had for a time');
   }
 
   /** Waits until the stream takes any message. */

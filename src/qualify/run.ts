@@ -21,6 +21,7 @@ import { ACCOUNT, Testbed, type ServerSetup } from '../testbed/testbed.js';
 import { fullBlocksOf } from '../testbed/truncation.js';
 import { originOf } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
+import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { fillBlocks } from './fill.js';
@@ -144,6 +145,7 @@ class Runner {
   idle: readonly string[] = [];
   faults: readonly FaultOutcome[] = [];
   streams: readonly StreamResult[] = [];
+  readonly #disturbances = new Disturbances();
   readonly #plan: StreamsPlan;
   readonly #options: RunOptions;
   /** Its reason is the error that ends the run early. */
@@ -189,6 +191,7 @@ class Runner {
   async #runOn(bed: Testbed): Promise<void> {
     const plan = this.#plan;
     const signal = this.#signal;
+    const disturbances = this.#disturbances;
     const { servers } = bed.servers;
     this.events.begin();
     this.#options.onServers?.(bed);
@@ -233,6 +236,7 @@ class Runner {
       ...clients,
       monitor,
       streams,
+      disturbances,
       onError,
       onEvent: this.events.add,
     });
@@ -241,7 +245,13 @@ class Runner {
     refuseIfEnded(signal);
     pushAll(this.reasons, missesOf(plan, this.faults));
     this.#options.onPhase?.('checking');
-    const judging = { ...clients, monitor, stallAtMostMs: plan.stallAtMostMs, signal };
+    const judging = {
+      ...clients,
+      monitor,
+      disturbances,
+      stallAtMostMs: plan.stallAtMostMs,
+      signal,
+    };
     const results = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
     this.streams = withCoverage(results, plan, this.faults);
     for (const server of servers) {

@@ -68,8 +68,10 @@ export class TestedStream {
   readonly publisher: Publisher;
   readonly consumers: readonly TestedConsumer[];
   readonly watch: StreamWatch;
-  /** By server: the keys that its copy had changed, until an update of lockstep set them again. */
+  /** By server: the keys that its copy had changed, until they were set again. */
   readonly overwritten = new Map<string, readonly string[]>();
+  /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
+  readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
   readonly #admin: JetStreamAdmin;
   readonly #selection: Selection;
   /** Every configuration that was sent. */
@@ -139,7 +141,8 @@ export class TestedStream {
   observe(monitor: ClusterMonitor): void {
     this.watch.observe(monitor);
     const periods = [this, this.origin].flatMap((stream) => stream?.periods(0) ?? []);
-    if (periods.some(removesMessages)) void this.watch.ask(monitor);
+    void this.watch.ask(monitor, periods.some(removesMessages));
+    this.#noteReverted(monitor);
     this.#endOldLimits(monitor);
   }
 
@@ -216,14 +219,28 @@ export class TestedStream {
     return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }
 
-  /** An update sends the whole configuration. A copy may lag, but only with an earlier one. */
+  /** An update sends the whole configuration. */
   #noteOverwritten(monitor: ClusterMonitor): void {
     for (const [server, { config }] of monitor.copiesOf(this.name)) {
-      const keys = nearest(config, this.#history);
-      if (!this.#history.some((sent) => replicasOf(sent.config) === replicasOf(config)))
-        keys.push('num_replicas');
+      const keys = this.#neverSent(config);
       if (keys.length > 0) this.overwritten.set(server, keys);
     }
+  }
+
+  /** A single report may come from a copy that is being rebuilt. */
+  #noteReverted(monitor: ClusterMonitor): void {
+    for (const [server, { config }] of monitor.copiesOf(this.name)) {
+      const [keys, before] = [this.#neverSent(config), this.#changed.get(server)];
+      if (keys.length > 0) this.#changed.set(server, { keys, isSure: before !== undefined });
+      else if (this.#changed.delete(server) && before!.isSure)
+        this.overwritten.set(server, before!.keys);
+    }
+  }
+
+  /** A copy may lag, but only with an earlier configuration. */
+  #neverSent(config: Json): string[] {
+    const isSized = this.#history.some((sent) => replicasOf(sent.config) === replicasOf(config));
+    return [...nearest(config, this.#history), ...(isSized ? [] : ['num_replicas'])];
   }
 
   async #update(changes: Json): Promise<string | null> {

@@ -1,7 +1,7 @@
 /**
- * Watches a stream whose limits remove messages, because they also remove the traces of a loss. The
- * monitor gives the range of every copy. The leader is asked which sequences within it are gone,
- * and for the messages that no acknowledgement names.
+ * Watches a stream during the run, because the traces of damage may be gone by its end. The monitor
+ * gives the range of every copy. The leader is asked which sequences within it are gone, and for
+ * the messages that no acknowledgement names.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert } from '../base/collections.js';
@@ -53,8 +53,12 @@ export class StreamWatch implements Watched {
     }
   }
 
-  /** Asks the leader, unless a request is under way. During a fault it may get no answer. */
-  async ask(monitor: ClusterMonitor): Promise<void> {
+  /**
+   * Asks the leader, unless a request is under way. During a fault it may get no answer.
+   *
+   * @param removes  false: nothing may remove a message, so the last reading shows every hole
+   */
+  async ask(monitor: ClusterMonitor, removes: boolean): Promise<void> {
     const { name, admin } = this.#options;
     const leader = monitor.leaderOf(name);
     const copy = monitor.copiesOf(name).get(leader ?? '');
@@ -62,7 +66,8 @@ export class StreamWatch implements Watched {
     this.#isAsking = true;
     const { first, last, deleted } = copy;
     const looks = [
-      deleted > 0 &&
+      removes &&
+        deleted > 0 &&
         last - first < RANGE_MAX &&
         admin.fitsDeleted(2 * deleted, last) &&
         this.#lookAtHoles(leader!),

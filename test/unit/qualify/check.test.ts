@@ -2,8 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
+import { countOf } from '../../../src/core/stream/ranges.js';
 import { checkCopies, type Checked, type Expectation } from '../../../src/qualify/check.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Ledger, type Published } from '../../../src/qualify/ledger.js';
 import type { LimitPeriod } from '../../../src/qualify/limits.js';
 import type { Watched } from '../../../src/qualify/sightings.js';
@@ -12,6 +14,7 @@ type Held = readonly (readonly [seq: number, message: Published | null])[];
 
 const SECOND = 1_000;
 const END_MS = 1_000 * SECOND;
+const { passedUntilMs } = new Disturbances();
 
 /** One message a second, acknowledged in order. */
 function publish(count: number, subjectOf: (seq: number) => string = () => 'a'): Published[] {
@@ -36,7 +39,7 @@ function holding(published: readonly Published[], seqs: readonly number[]): Held
 function check(published: Published[], copies: Held[], more: Partial<Expectation> = {}): Checked {
   const plain = { subjectOf: ({ subject }: Published) => subject, periods: [period({})] };
   return checkCopies(
-    { published, ...plain, origin: null, watched: seen(), ...more },
+    { published, ...plain, origin: null, watched: seen(), passedUntilMs, ...more },
     copies.map((held, at) => ({ server: `n${at + 1}`, held: new Map(held), upTo: Infinity })),
   );
 }
@@ -110,7 +113,7 @@ describe('a stream without limits', () => {
     const copy = { server: 'n1', held: new Map(holding(published, [1, 2])), upTo: 2 };
     const expectation = { published, subjectOf: () => 'a', periods: [], origin: null };
     const watched = seen([4, 1, 4]);
-    expect(symptomsOf(checkCopies({ ...expectation, watched }, [copy]))).toEqual([]);
+    expect(symptomsOf(checkCopies({ ...expectation, watched, passedUntilMs }, [copy]))).toEqual([]);
   });
 });
 
@@ -172,10 +175,32 @@ describe('limits', () => {
     const periods = [period({ max_msgs: 2 })];
     const moved = published.map((each) => ({ ...each, seq: each.seq! + (each.seq! > 5 ? 30 : 0) }));
     const held: Held = moved.slice(-2).map((message) => [message.seq, message]);
-    expect(check(moved, [held], { periods }).hasForeignSequences).toBe(true);
-    expect(check(published, [holding(published, [9, 10])], { periods }).hasForeignSequences).toBe(
-      false,
-    );
+    expect(check(moved, [held], { periods }).foreign).toEqual([{ first: 6, last: 35 }]);
+    expect(check(published, [holding(published, [9, 10])], { periods }).foreign).toEqual([]);
+  });
+
+  it.each<[string, number[], number | null, number]>([
+    ['of their time', [49, 50], null, 0],
+    ['but each only one', [50], null, 1],
+    ['not long before', [10, 11, 12], null, 2],
+    ['nor long after', [80, 81, 82], null, 2],
+    ['unless a fault held them up', [10, 11], 45, 0],
+    ['until then', [10, 11], 20, 2],
+  ])('unanswered messages explain sequences: %s', (_, seconds, heldUntil, count) => {
+    let last = 0;
+    const all = publish(100).map((message) => {
+      if (message.id === 51) last += 2;
+      return { ...message, seq: seconds.includes(message.id) ? null : ++last };
+    });
+    const disturbances = new Disturbances();
+    if (heldUntil !== null) disturbances.hold('freeze', 9 * SECOND);
+    disturbances.release('freeze', (heldUntil ?? 0) * SECOND);
+    const periods = [period({ max_msgs_per_subject: 1 })];
+    const { foreign } = check(all, [[[last, all.at(-1)!]]], {
+      periods,
+      passedUntilMs: disturbances.passedUntilMs,
+    });
+    expect(countOf(foreign)).toBe(count);
   });
 
   it('no limit explains a sequence that was acknowledged twice', () => {

@@ -16,6 +16,7 @@ interface Tested {
   readonly stream: TestedStream;
   readonly recovery: Recovery;
   readonly monitor: ClusterMonitor;
+  readonly admin: JetStreamAdmin;
 }
 
 /** @param damage  what the faults do to the configuration */
@@ -43,7 +44,7 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
   await stream.create(signal);
   config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
   const options = { admin, monitor, stallAtMostMs, signal };
-  return { stream, recovery: new Recovery(stream, options), monitor };
+  return { stream, recovery: new Recovery(stream, options), monitor, admin };
 }
 
 it.concurrent.each<[Json, Json, string | undefined]>([
@@ -68,20 +69,39 @@ it.concurrent.each<[Json, Json, string | undefined]>([
 });
 
 it.each<[Json, string | undefined]>([
-  [
-    { deny_purge: true },
-    'its copy on n1 had, before an update, other settings than were set: deny_purge',
-  ],
-  [
-    { num_replicas: 3 },
-    'its copy on n1 had, before an update, other settings than were set: num_replicas',
-  ],
+  [{ deny_purge: true }, 'its copy on n1 had for a time other settings than were set: deny_purge'],
+  [{ num_replicas: 3 }, 'its copy on n1 had for a time other settings than were set: num_replicas'],
   [{}, undefined],
 ])('an update does not hide the change %j', async (damage, text) => {
   const { stream, recovery, monitor } = await afterFaults({}, damage);
   await stream.update({ description: 'one' }, monitor);
   await stream.update({ description: 'two' }, monitor);
   expect(recovery.overwritten?.text).toBe(text);
+});
+
+it.each([
+  [1, undefined],
+  [2, 'its copy on n1 had for a time other settings than were set: duplicate_window'],
+])('a setting that changes for %i polls and changes back: %s', async (polls, text) => {
+  const { stream, recovery, monitor } = await afterFaults({});
+  const copy = monitor.copiesOf('S').get('n1')!;
+  const changed = { ...copy, config: { ...copy.config, duplicate_window: 1e9 } };
+  for (const seen of [copy, ...Array.from({ length: polls }, () => changed), copy]) {
+    vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map([['n1', seen]]));
+    stream.observe(monitor);
+  }
+  expect(recovery.overwritten?.text).toBe(text);
+});
+
+it('a stream without limits is asked for a message that no acknowledgement names', async () => {
+  const { stream, monitor, admin } = await afterFaults({});
+  const copy = { ...monitor.copiesOf('S').get('n1')!, first: 1, last: 1 };
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map([['n1', copy]]));
+  const [subject, payload] = [Buffer.from('S'), Buffer.from('foreign')];
+  admin.messageAt = (_, seq) =>
+    Promise.resolve({ seq, timestamp: 0n, subject, payload, headers: Buffer.alloc(0) });
+  stream.observe(monitor);
+  await expect.poll(() => [...stream.watch.strays]).toEqual([[1, null]]);
 });
 
 it.each([
