@@ -100,6 +100,7 @@ interface Creation {
 export interface Holder {
   readonly connection: { readonly isOpen: boolean };
   readonly process: ClientProcess;
+  readonly sinceMs: number;
 }
 
 export class ConsumerRecord {

@@ -263,7 +263,7 @@ export class ClientObserver implements ConnectionObserver {
       own.config['ack_policy'] === 'none'
         ? this.#pass(step, isOpen)
         : this.receive(step, { isOpen });
-    if (passes) own.addDelivery(seq, { connection, process: this.#process });
+    if (passes) own.addDelivery(seq, { connection, process: this.#process, sinceMs: Date.now() });
     return passes;
   }
 

@@ -20,7 +20,7 @@ export class ClientProcess {
   /** When it connected again, unless it has published or acknowledged since. */
   #reconnectedMs = -Infinity;
   #signOfWorkMs = Date.now();
-  #hasLostDependency = false;
+  #lostDependencyMs = -Infinity;
   /** When a dependency failed it outside a handler, unless one has responded there since. */
   #failedIdleMs = -Infinity;
   #exchanges: { message: Unfinished | null; count: number } = { message: null, count: 0 };
@@ -52,9 +52,9 @@ export class ClientProcess {
     return Date.now() - this.#failedIdleMs < RETRY_WITHIN_MS;
   }
 
-  /** Whether a handler may have ended with an error, and left its message unfinished. */
-  get hasLostDependency(): boolean {
-    return this.#hasLostDependency;
+  /** When a dependency last failed it. A handler may then have ended, and left its message unfinished. */
+  get lostDependencyMs(): number {
+    return this.#lostDependencyMs;
   }
 
   /** The time since it connected, finished a message or reported progress. */
@@ -84,7 +84,7 @@ export class ClientProcess {
   }
 
   onDependencyFailure(): void {
-    this.#hasLostDependency = true;
+    this.#lostDependencyMs = Date.now();
     this.#signOfWorkMs = Date.now() + BACK_OFF_MS;
     if (!this.inHand.isBusy) this.#failedIdleMs = Date.now();
   }

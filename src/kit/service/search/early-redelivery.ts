@@ -15,6 +15,8 @@ import type { FaultTarget } from './injection.js';
 const LOOK_EVERY_MS = 150;
 /** How many sequences above the ack floor one round covers. */
 const SEQUENCES_MAX = 10_000;
+/** An election can lose the request. A repeat that crosses the delivery causes a second one. */
+const REPEAT_AFTER_MS = 2_000;
 
 export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */
@@ -35,6 +37,7 @@ export async function redeliverEarly(
   { slowestHandlerMs, isOnItsOwn, onWait }: RedeliveryRules,
 ): Promise<void> {
   const positions = new Map<string, string>();
+  const askedMs = new Map<string, number>();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
     for (const consumer of await listConsumers(admin)) {
       const { stream, name, info } = consumer;
@@ -56,9 +59,12 @@ export async function redeliverEarly(
       }
       const record = traffic.stream(stream).consumer(name);
       const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
+      const mayRepeat = Date.now() - (askedMs.get(key) ?? 0) > REPEAT_AFTER_MS;
       for (let seq = floor + 1; seq <= last; seq++) {
+        if (record.hastened.has(seq) && !mayRepeat) continue;
         if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs)) continue;
         record.hastened.add(seq, seq);
+        askedMs.set(key, Date.now());
         // The server ignores a sequence that is not pending. Upstream: consumer.go, processNak.
         admin.connection.publish(`$JS.ACK.${key}.1.${seq}.${deliveries}.0.0`, '-NAK');
       }

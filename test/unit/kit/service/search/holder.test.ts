@@ -6,9 +6,15 @@ it.each([
   ['its connection is open', { isOpen: true, silentMs: 99_000 }, 10, true],
   [
     'a dependency failed it long ago',
-    { isOpen: true, hasLostDependency: true, silentMs: 3_000 },
+    { isOpen: true, lostDependencyMs: 2, silentMs: 3_000 },
     10,
     false,
+  ],
+  [
+    'it got the message again after that',
+    { isOpen: true, lostDependencyMs: 0, silentMs: 3_000 },
+    10,
+    true,
   ],
   ['it has ended', { isEnded: true }, 10, false],
   ['it has just reported progress', { silentMs: 200 }, 10, true],
@@ -17,7 +23,8 @@ it.each([
   ['it may be waiting to publish again', { silentMs: 20_000, hasUnanswered: true }, 10, true],
   ['nothing is known of its handlers', { silentMs: 20_000 }, null, true],
 ])('whether a process may be at work on a message: %s', (_, facts, slowestHandlerMs, isAtWork) => {
-  const process = { isEnded: false, silentMs: 0, hasUnanswered: false, ...facts } as ClientProcess;
-  const holder = { connection: { isOpen: 'isOpen' in facts }, process };
+  const usual = { isEnded: false, silentMs: 0, hasUnanswered: false, lostDependencyMs: -Infinity };
+  const process = { ...usual, ...facts } as ClientProcess;
+  const holder = { connection: { isOpen: 'isOpen' in facts }, process, sinceMs: 1 };
   expect(mayBeAtWork(holder, slowestHandlerMs)).toBe(isAtWork);
 });
