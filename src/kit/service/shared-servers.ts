@@ -70,7 +70,7 @@ export class SharedServers implements AsyncDisposable {
   readonly #spent = new WeakSet<Testbed>();
   #summary: ServerSummary | null = null;
 
-  private constructor(setup: Omit<TestbedOptions, 'accounts'>, login: Login, index = 0) {
+  private constructor(setup: Omit<TestbedOptions, 'accounts'>, login: Login, index: number) {
     this.#index = index;
     this.#accounts = setup.sealed === undefined ? new Accounts() : null;
     this.#setup = { ...setup, accounts: this.#accounts?.all ?? [] };
@@ -79,6 +79,11 @@ export class SharedServers implements AsyncDisposable {
 
   /** Errors: usage, also if there is no nats-server or it rejects the configuration; harness. */
   static async start(options: NatsOptions = {}): Promise<SharedServers> {
+    return (await SharedServers.startSeveral(1, options))[0]!;
+  }
+
+  /** Separate clusters, for tests that run at the same time. Errors: those of `start`. */
+  static async startSeveral(clusters: number, options: NatsOptions): Promise<SharedServers[]> {
     checkKeys('natsOptions', options, OPTIONS);
     const { servers: count = 3, config, login = {} } = options;
     checkKeys('natsOptions.login', login, LOGIN);
@@ -96,18 +101,16 @@ export class SharedServers implements AsyncDisposable {
       config === undefined
         ? undefined
         : sealFile(config, { option: 'natsOptions.config', accounts: 'file' });
-    const shared = new SharedServers({ count, binary, upgradeTo, sealed }, login);
-    await shared.#currentBed();
+    const all = Array.from(
+      { length: clusters },
+      (_, index) => new SharedServers({ count, binary, upgradeTo, sealed }, login, index),
+    );
+    await closingOnError({ [Symbol.asyncDispose]: () => disposeAll(all) }, () =>
+      Promise.all(all.map((each) => each.#currentBed())),
+    );
     if (sealed !== undefined)
       console.warn(printable(`lockstep: ${changeLines(sealed.changes).join('; ')}`));
-    return shared;
-  }
-
-  /** Further servers of the same kind, for trials that run at the same time. They start with their first test. */
-  another(index: number): SharedServers {
-    const other = new SharedServers(this.#setup, this.#login, index);
-    other.#summary = this.#summary;
-    return other;
+    return all;
   }
 
   /** Its `upgradeTo` is set once a test has ended that upgraded a server. */

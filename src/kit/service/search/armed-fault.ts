@@ -15,7 +15,7 @@ import { identityOf } from './consumers.js';
 import { redeliverEarly } from './early-redelivery.js';
 import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { FAULTS, isOutage, type SearchFault } from './faults.js';
+import { FAULTS, isOutage, isOutsideHandlers, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
 import { missed, siblingsOf, type FaultTarget, type Hit, type Proof } from './injection.js';
 import { LagMeter } from './lag.js';
@@ -180,7 +180,8 @@ export class ArmedFault {
   /** Keeps some of the test's messages until the fault is over, so that work follows the fault. */
   async beforeSend(position: Position): Promise<void> {
     const watched = this.#target.services.filter((each) => this.#trigger.isWatched(each));
-    if (watched.length === 0) return;
+    // A message that is held back would change the batch whose exchange is the point.
+    if (watched.length === 0 || (isOutsideHandlers(this.#point) && !this.isReached)) return;
     const number = this.#target.parts.traffic.sentByTest;
     const { hold } = this.#point;
     const isHeld = position === 'last' || number >= (hold ?? Infinity);

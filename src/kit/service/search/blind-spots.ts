@@ -1,10 +1,22 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
+import { sumOf } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
+import { grouped } from '../../../base/text.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { isAt, siteText, sitesIn, type Site } from './sites.js';
 
 const EXAMPLES = 2;
+
+/** What a sample of the messages leaves out, in words. */
+export function unmetMessages({ services }: Baseline): string[] {
+  const received = sumOf(services, ({ steps }) => inputsIn(steps).length);
+  const all = received > 1 ? `the ${grouped(received)} messages` : 'the frames';
+  return [
+    `each fault at each of ${all} (it met only those in its rows)`,
+    'kinds of message that differ only in body, header or query',
+  ];
+}
 
 /** The sites that merge subjects or consumers, in words. */
 export function mergedSites({ services, streams }: Baseline): string[] {

@@ -4,17 +4,18 @@ import { decideOn, type Decision } from '../../../base/decision.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { kindsMissingIn, mergedSites } from './blind-spots.js';
+import { kindsMissingIn, mergedSites, unmetMessages } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
+import type { Goal } from './goal.js';
 import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
-import { sourcesLeftOut, type Goal } from './points.js';
 import { mixedPublishes } from './publish-sites.js';
 import type { OmittedFault, Trial } from './report.js';
 import { siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
+import { sourcesLeftOut } from './work-points.js';
 
 export interface CoverageOptions extends PlanOptions {
   readonly ignore: readonly string[];
@@ -116,7 +117,7 @@ export class Coverage {
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...this.#failingHandlers(),
-      'other messages and moments than those above, also where only a body, a header or a query differs',
+      ...unmetMessages(this.#baseline),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),

@@ -5,9 +5,10 @@ import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { fits, shapesOf, type Shape } from './exchange-shapes.js';
+import { absent, type Absence, type Goal, type PointFinder } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
-import { absent, idlePoint, type Absence, type Goal, type PointFinder } from './points.js';
 import { sitesIn, type Site, type Source } from './sites.js';
+import { idlePoint } from './work-points.js';
 
 /** For each kind of message, and for the work outside handlers. Of more, the first and the last count. */
 const EXCHANGES_MAX = 16;
@@ -101,11 +102,15 @@ function usesIn(baseline: Baseline): Use[] {
         handlerOf(site, paced.steps, inTurn),
       );
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
-      const polls = inTurn.some(({ atMs }) => atMs > lastMs);
+      const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
+      const polls = late.length > 0;
       const handlers = [...sites, ...(polls ? [] : sites.flatMap(longestOf))]
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
-      const known = sites.flatMap(({ typical }) => shapesOf(typical.own));
+      // A poll may have fallen into the time of a handler.
+      const known = sites
+        .flatMap(({ typical }) => shapesOf(typical.own))
+        .filter((shape) => !late.some((each) => fits(each, shape)));
       const background = backgroundGoals(exchanges, { known, inTurn }, where);
       return { service, dependency, handlers, background };
     });

@@ -12,8 +12,11 @@ import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
 import { atExchanges, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
+import { atFrames } from './frame-points.js';
+import type { PointFinder } from './goal.js';
+import { EARLY_AND_LATE, inHandlers, THROUGHOUT } from './handler-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
-import * as points from './points.js';
+import * as work from './work-points.js';
 
 interface Facts {
   /** The frame at which it acts, and whether that passes; null: the point names its trigger. */
@@ -23,7 +26,7 @@ interface Facts {
   /** `leader`: the point's stream is its target. After the last four, a service has to work again. */
   readonly hits:
     'process' | 'publish' | 'exchange' | 'leader' | 'dependency' | 'network' | 'server';
-  readonly points: points.PointFinder;
+  readonly points: PointFinder;
   readonly happens: string;
   /** The observation of its proof, in words. */
   readonly shows: string;
@@ -61,7 +64,7 @@ function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault
   return row({
     frame: { at, passes: false },
     hits: 'process',
-    points: points.atFrames(at, { tries: 1 }),
+    points: atFrames(at, { tries: 1 }),
     effect: kill,
     proof: ending.endedWithoutTheFrame,
     happens: `The service is killed, and its ${frame} is lost.`,
@@ -75,7 +78,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   return row({
     frame: { at, passes: true },
     hits: 'process',
-    points: points.atFrames(at, { tries }),
+    points: atFrames(at, { tries }),
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,
@@ -102,7 +105,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    points: points.atFrames('publish', { tries: 1, toStream: true }),
+    points: atFrames('publish', { tries: 1, toStream: true }),
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
     happens: 'The connection breaks before a message reaches its stream.',
@@ -112,7 +115,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   losePublishAck: row({
     frame: { at: 'publishAck', passes: false },
     hits: 'publish',
-    points: points.atFrames('publishAck', { tries: 1 }),
+    points: atFrames('publishAck', { tries: 1 }),
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
     happens: 'A stream stores a message, and the connection breaks before the response arrives.',
@@ -123,7 +126,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publish', passes: false },
     hits: 'publish',
     // A handler often writes twice to one key.
-    points: points.atFrames('publish', { tries: 2, toStream: true }),
+    points: atFrames('publish', { tries: 2, toStream: true }),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens: 'For 1 s no stream takes its publishes on a subject, as during an election.',
@@ -167,7 +170,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: points.alsoWhenIdle(points.inHandlers(points.EARLY_AND_LATE)),
+    points: work.alsoWhenIdle(inHandlers(EARLY_AND_LATE)),
     effect: (on) => ending.endProcess('SIGTERM', on),
     proof: ending.stoppedAtWork,
     happens: 'The service gets SIGTERM while it handles a message, and while it is idle.',
@@ -177,7 +180,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   randomKill: row({
     frame: null,
     hits: 'process',
-    points: points.inHandlers(points.THROUGHOUT),
+    points: inHandlers(THROUGHOUT),
     effect: kill,
     proof: ending.endedAtWork,
     happens: 'The service is killed in each quarter of a handler, and just before its end.',
@@ -187,7 +190,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   streamStepDown: row({
     frame: null,
     hits: 'leader',
-    points: points.onStreams('stream'),
+    points: work.onStreams('stream'),
     effect: stepDownStream,
     proof: anotherLeads,
     happens: "A stream's leader steps down.",
@@ -197,7 +200,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   consumerStepDown: row({
     frame: null,
     hits: 'leader',
-    points: points.onStreams('consumer'),
+    points: work.onStreams('consumer'),
     effect: stepDownConsumers,
     proof: anotherLeads,
     happens: "The leaders of a stream's consumers step down.",
@@ -219,7 +222,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: points.alsoWhenIdle(points.duringEachSource, points.letsConsumerExpire),
+    points: work.alsoWhenIdle(work.duringEachSource, work.letsConsumerExpire),
     effect: cutOff,
     proof: outlasted,
     happens:
@@ -232,7 +235,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   serverRestart: row({
     frame: null,
     hits: 'server',
-    points: points.onServers,
+    points: work.onServers,
     effect: restartServer,
     proof: servedTheService,
     happens:
@@ -244,7 +247,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   rollingRestart: row({
     frame: null,
     hits: 'server',
-    points: points.duringWork('any'),
+    points: work.duringWork('any'),
     effect: restartInTurn,
     proof: workedElsewhere,
     happens:
@@ -265,4 +268,9 @@ export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
 /** An outage tests whether a service goes on working, which only later work can show. */
 export function isOutage(fault: ServiceFault): boolean {
   return !['process', 'publish', 'exchange'].includes(FAULTS[fault].hits);
+}
+
+/** Whether the point is at an exchange that belongs to no single message. */
+export function isOutsideHandlers({ at, exchange }: FaultPoint): boolean {
+  return at === 'ready' && exchange !== undefined;
 }

@@ -35,9 +35,15 @@ export class Progress {
     return { [Symbol.dispose]: () => clearInterval(timer) };
   }
 
-  /** The last attempt at a planned point is over. */
-  decided(trial: Trial): void {
-    this.ended(trial, `${++this.#done} of ${this.#total}`);
+  /**
+   * The last attempt at a planned point is over.
+   *
+   * @param isOutOfReach  no trial can make its situation, which the result names as not tested
+   */
+  decided(trial: Trial, isOutOfReach: boolean): void {
+    const role = `${++this.#done} of ${this.#total}`;
+    if (!isOutOfReach) return this.ended(trial, role);
+    this.#say(`${role}: ${nameOf(trial.point)} is left out: ${trial.observed!}`);
   }
 
   /** @param role  begins the line, as in `repeat` */

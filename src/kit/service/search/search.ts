@@ -9,21 +9,14 @@ import { disposeAll } from '../../../io/closing.js';
 import { isDebugging } from '../../environment.js';
 import { SharedServers, type NatsOptions } from '../shared-servers.js';
 import { checkArmOptions, checkFaults } from './arguments.js';
+import { attemptsAt, isHopeless, lostRace } from './attempts.js';
 import type { Baseline } from './baseline.js';
 import { Coverage } from './coverage.js';
 import { failureLines } from './failure-lines.js';
 import { ARM_OPTIONS, type ArmOptions, type ServiceFault } from './fault-point.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
-import type { Proof } from './injection.js';
 import { runInLanes } from './lanes.js';
-import {
-  anotherWay,
-  isSlow,
-  lastResort,
-  planSearch,
-  type PlannedTrial,
-  type PlanOptions,
-} from './plan.js';
+import { isSlow, planSearch, type PlannedTrial, type PlanOptions } from './plan.js';
 import { pinLine } from './point-text.js';
 import { Progress } from './progress.js';
 import type { SearchFailure, SearchReport } from './report.js';
@@ -94,9 +87,6 @@ export const SEARCH_OPTIONS = [
 const CONCURRENCY_MAX = 16;
 const REPEATS_WITHIN_MS = 20_000;
 const REPEATED_TRIAL_MAX_MS = 60_000;
-/** For a point whose trials test nothing. A slow one gets half of them. */
-const ATTEMPTS_MAX = 6;
-const SLOW_TRIAL_MS = 10_000;
 
 /** A trial, and the servers on which it ran. */
 interface PlacedRun extends TrialRun {
@@ -164,12 +154,9 @@ export class Search {
   async run(): Promise<SearchResult> {
     const beganMs = Date.now();
     // Servers of its own, because its faults would hit tests that run at the same time.
-    await using servers = await SharedServers.start(this.#natsOptions);
-    const others = Array.from({ length: this.#concurrency - 1 }, (_, at) =>
-      servers.another(at + 1),
-    );
-    await using _others = { [Symbol.asyncDispose]: () => disposeAll(others) };
-    const lanes = [servers, ...others];
+    const lanes = await SharedServers.startSeveral(this.#concurrency, this.#natsOptions);
+    await using _lanes = { [Symbol.asyncDispose]: () => disposeAll(lanes) };
+    const servers = lanes[0]!;
     const first = await this.#runWithoutFault(servers);
     const { baseline } = first;
     const plan = baseline && planSearch(baseline, this.#planOptions);
@@ -227,22 +214,19 @@ export class Search {
           baseline,
           lanes.length === 1,
         );
-        progress.decided(run.trial);
+        progress.decided(run.trial, run.failure === null && isHopeless(run.proof!, each.goal));
         return run;
       },
     }));
     progress.plan(planned.length);
     const runs = await runInLanes(jobs, lanes.length, ({ failure }) => failure !== null);
     if (lanes.length === 1 || runs.some(({ failure }) => failure !== null)) return runs;
-    // The trials beside it may have kept a signal from coming in time.
     for (const [at, { proof }] of runs.entries()) {
-      const isRace =
-        proof!.miss === 'late' ||
-        (proof!.miss === 'handlerDone' && !isHopeless(proof!, planned[at]!));
+      const { goal } = planned[at]!;
       const isProved = runs.some(
-        (run, other) => run.proof!.miss === null && planned[other]!.goal === planned[at]!.goal,
+        (run, other) => run.proof!.miss === null && planned[other]!.goal === goal,
       );
-      if (!isRace || isProved) continue;
+      if (!lostRace(proof!, goal) || isProved) continue;
       runs[at] = await this.#tryPoint(lanes[0]!, this.#setup, planned[at]!, baseline, true);
       progress.ended(runs[at].trial, 'alone');
       if (runs[at].failure !== null) return runs.slice(0, at + 1);
@@ -258,28 +242,13 @@ export class Search {
     baseline: Baseline,
     isAlone: boolean,
   ): Promise<PlacedRun> {
-    const { mayNotRecur = false } = planned.goal;
-    let { point } = planned;
-    let { shape = null } = planned.goal;
-    let lingerMs = mayNotRecur ? 2 * baseline.elapsedMs : 0;
-    for (let attempts = 1; ; attempts++) {
-      const run = await runTrial(servers, setup, {
-        point,
-        expected: { ...baseline, lingerMs, shape },
-      });
-      const { failure, proof, trial } = run;
-      const limit = trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX;
-      const isUnreached = proof!.miss === 'unreached';
-      const isOver = failure !== null || isHopeless(proof!, planned);
-      // If the sizes of its requests vary, the place of an exchange has to do.
-      const usual = isUnreached && shape !== null ? point : anotherWay(point, proof!, baseline);
-      const last = isAlone ? lastResort(point, proof!) : null;
-      const next = attempts < limit ? usual : last;
-      if (isOver || next === null) return { ...run, servers };
-      setup.progress.missed(trial);
-      if (isUnreached) lingerMs = 2 * baseline.elapsedMs;
-      point = next;
-      shape = null;
+    const attempts = attemptsAt(planned, baseline, isAlone);
+    for (let fault = attempts.next().value!; ;) {
+      const run = await runTrial(servers, setup, fault);
+      const next = attempts.next(run);
+      if (next.done === true) return { ...run, servers };
+      setup.progress.missed(run.trial);
+      fault = next.value;
     }
   }
 
@@ -300,13 +269,6 @@ export class Search {
     }
     return { point, pin: point && pinLine(point, this.#setup.arm), repeats, failedAgain };
   }
-}
-
-/** Whether another attempt would miss in the same way. */
-function isHopeless({ miss }: Proof, { goal }: PlannedTrial): boolean {
-  return miss === 'handlerDone'
-    ? goal.handler?.isQuick === true
-    : miss === 'unreached' && goal.mayNotRecur === true;
 }
 
 /** Errors: usage. */

@@ -11,7 +11,7 @@ import { captureTimeline, type Timeline } from '../timeline.js';
 import type { Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { FAULTS, isOutage } from './faults.js';
+import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { missed, type Proof } from './injection.js';
 import { holdsAllWork } from './plan.js';
 import type { Progress } from './progress.js';
@@ -55,7 +55,8 @@ export interface TrialRun {
   readonly baseline: Baseline | null;
 }
 
-interface TrialFault {
+/** @internal */
+export interface TrialFault {
   readonly point: FaultPoint;
   readonly expected: Expected;
 }
@@ -132,9 +133,11 @@ function proofOf(
 ): Proof {
   const { proof, recovery } = armed!;
   // An exchange outside the handlers may come after the test's last message.
-  const isOutside = point.at === 'ready' && point.exchange !== undefined;
   const needsWork =
-    setup.needsLaterWork && isOutage(point.fault) && !isOutside && !parts.traffic.isOpaque;
+    setup.needsLaterWork &&
+    isOutage(point.fault) &&
+    !isOutsideHandlers(point) &&
+    !parts.traffic.isOpaque;
   const { unfinishedSources, workedMs } = recovery;
   // Before any work, only the trial without a fault says which sources there are.
   const own = expected.services.filter(

@@ -7,8 +7,8 @@ import type { Service } from '../service.js';
 import { fits, type Shape } from './exchange-shapes.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
+import { isTriggeredBy } from './frame-points.js';
 import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
-import { isTriggeredBy } from './points.js';
 import { isAt } from './sites.js';
 
 /** After this time the server knows of the last ack. */

@@ -8,7 +8,7 @@ import {
   exchangesLeftOut,
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
-import type { Goal } from '../../../../../src/kit/service/search/points.js';
+import type { Goal } from '../../../../../src/kit/service/search/goal.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
 
 const MESSAGES = Array.from({ length: 8 }, (_, at) => {
@@ -132,4 +132,12 @@ it('a poll that finds something gets a point of its own', () => {
     (atExchanges(part)(setting) as Goal[]).map(({ points }) => points[0]!.exchange),
   );
   expect(places).toEqual([[2], [2, 4]]);
+});
+
+it('so it does if other polls fall into the time of each handler', () => {
+  const polls = onConnection(Array.from({ length: 11 }, (_, at) => [200 * at + 45, 900, 0]));
+  polls[9]!.responseBytes = 80;
+  const setting = { baseline: baselineOf(polls), options: {}, prng: createPrng(1) };
+  const goals = atExchanges('response')(setting) as Goal[];
+  expect(goals.map(({ shape }) => shape?.responseAbove)).toContain(3);
 });

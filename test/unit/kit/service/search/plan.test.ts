@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../../../src/base/prng.js';
+import { lastResort } from '../../../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
 import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
 import type {
@@ -7,11 +8,7 @@ import type {
   ServiceFault,
 } from '../../../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../../../src/kit/service/search/injection.js';
-import {
-  lastResort,
-  planSearch,
-  type PlanOptions,
-} from '../../../../../src/kit/service/search/plan.js';
+import { planSearch, type PlanOptions } from '../../../../../src/kit/service/search/plan.js';
 import type { Trial } from '../../../../../src/kit/service/search/report.js';
 import { resultLines } from '../../../../../src/kit/service/search/result-lines.js';
 import { stepsOf, type Handled } from '../../../../support/nats/steps.js';

@@ -1,0 +1,56 @@
+/** The points at the frames that a service sends and receives. */
+import { matches } from '../../../verify/selection.js';
+import { INPUTS, type Step } from '../proxy/traffic.js';
+import type { Baseline } from './baseline.js';
+import type { FaultTrigger } from './fault-point.js';
+import { absent, placeIn, type PointFinder } from './goal.js';
+import { byHandler, offsetsIn } from './publish-sites.js';
+import { sitesIn } from './sites.js';
+
+const NO_FRAMES: Readonly<Partial<Record<FaultTrigger, string>>> = {
+  ack: 'no service acknowledged a message',
+  term: 'no service terminated a message',
+  publish: 'no service published a message',
+  publishAck: 'no service published to a stream and awaited the response',
+  reply: 'no service replied to a request',
+};
+
+export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
+  return trigger === 'receive' || trigger === 'idle' ? INPUTS.includes(kind) : trigger === kind;
+}
+
+/** @param toStream  counts only the publishes that a stream stores */
+export function atFrames(
+  trigger: FaultTrigger,
+  { tries, toStream = false }: { readonly tries: number; readonly toStream?: boolean },
+): PointFinder {
+  return ({ baseline }) => {
+    const isStored = storedIn(baseline);
+    // A core message may be lost by design.
+    const counts = (step: Step): boolean =>
+      isTriggeredBy(trigger, step) && (!toStream || isStored(step));
+    const goals = baseline.services.flatMap(({ name: service, steps }) =>
+      sitesIn(steps.filter(counts), baseline.streams)
+        .flatMap((site) => byHandler(site, steps, baseline))
+        .flatMap((site) =>
+          offsetsIn(site, steps, baseline).map((offset) => ({
+            points: Array.from({ length: tries }, (_, round) => {
+              const at = (placeIn(site.places.length, round) - 1 + offset) % site.places.length;
+              return { service, ...site.where, nth: site.places[at]! };
+            }),
+          })),
+        ),
+    );
+    if (goals.length > 0) return goals;
+    if (baseline.isOpaque) return { cause: 'hidden', reason: 'TLS hides the frames' };
+    return absent(toStream ? 'no service published to a stream' : NO_FRAMES[trigger]!);
+  };
+}
+
+/** A server can map a subject to that of a stream, which only the stream's response shows. */
+function storedIn({ streams, services }: Baseline): (step: Step) => boolean {
+  const acks = services.flatMap(({ steps }) => steps.filter(({ kind }) => kind === 'publishAck'));
+  const confirmed = new Set(acks.map(({ subject }) => subject));
+  const patterns = streams.flatMap(({ subjects }) => subjects);
+  return ({ subject }) => confirmed.has(subject) || patterns.some((each) => matches(each, subject));
+}

@@ -1,0 +1,46 @@
+/** What a fault looks for in the trial without a fault. */
+import type { Prng } from '../../../base/prng.js';
+import type { Baseline } from './baseline.js';
+import type { Shape } from './exchange-shapes.js';
+import type { ArmOptions, FaultPoint } from './fault-point.js';
+
+export type Point = Omit<FaultPoint, 'fault'>;
+
+/** Points that test the same situation, so that the proof of one is enough. */
+export interface Goal {
+  readonly points: readonly Point[];
+  /** Of points in a handler: what it handles, and whether it was too quick for a signal at first sight. */
+  readonly handler?: { readonly of: string; readonly isQuick: boolean };
+  /** Of a point at an exchange: what recognises it. */
+  readonly shape?: Shape;
+  /** Whether that exchange belongs to no message, so that another trial may not have it. */
+  readonly mayNotRecur?: boolean;
+}
+
+/** Why a fault has no point. */
+export interface Absence {
+  readonly cause: 'notApplicable' | 'hidden';
+  readonly reason: string;
+}
+
+interface Setting {
+  readonly baseline: Baseline;
+  readonly options: ArmOptions;
+  readonly prng: Prng;
+}
+
+export type PointFinder = (setting: Setting) => readonly Goal[] | Absence;
+
+/** A fault comes after some work, but early enough for more work to follow. */
+const NTH_MAX = 3;
+
+/** The `nth` of a goal's point in this round, among so many frames. */
+export function placeIn(count: number, round: number): number {
+  // The last one leaves no later work, so it is taken only if there is no other.
+  const last = Math.max(count - 1, Math.min(count, round + 1));
+  return Math.min(last, Math.min(NTH_MAX, Math.ceil(count / 3)) + round);
+}
+
+export function absent(reason: string): Absence {
+  return { cause: 'notApplicable', reason };
+}

@@ -1,0 +1,120 @@
+/** The points at moments within a handler. */
+import { maxOf } from '../../../base/collections.js';
+import type { Prng } from '../../../base/prng.js';
+import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
+import type { KnownService } from './baseline.js';
+import { placeIn, type Goal, type Point, type PointFinder } from './goal.js';
+import { sitesIn, type Site } from './sites.js';
+import { noWork, workPoint } from './work-points.js';
+
+/** The delays of the points in a handler that takes this long. Each list is one goal. */
+type Spread = (handlerMs: number, prng: Prng) => number[][];
+
+/** A signal rarely arrives within a handler that is quicker than this. */
+const QUICK_MS = 5;
+const PARTS_MAX = 4;
+/** For a handler whose end cannot be seen. */
+const GUESS_MAX_MS = 250;
+
+export const EARLY_AND_LATE: Spread = (handlerMs) => [
+  [1, handlerMs / 2],
+  // A service may pause before it takes the next message.
+  ...(handlerMs > 2 * PARTS_MAX * QUICK_MS ? [[0.9 * handlerMs]] : []),
+];
+
+export const THROUGHOUT: Spread = (handlerMs, prng) => {
+  const parts = Math.min(PARTS_MAX, Math.ceil(handlerMs / QUICK_MS) || 1);
+  const offset = prng.between('delay', 25, 75) / 100;
+  const delays = Array.from({ length: parts }, (_, part) => ((part + offset) * handlerMs) / parts);
+  // The last write is often the only thing between the one before it and the ack.
+  const last = handlerMs > 2 * PARTS_MAX * QUICK_MS ? [handlerMs - QUICK_MS] : [];
+  return [...delays, ...last].map((ms) => [ms]);
+};
+
+/** Points in the handler of each kind of message. */
+export function inHandlers(spread: Spread): PointFinder {
+  return ({ baseline, prng }) => {
+    const goals = baseline.services.flatMap((service) => {
+      const inputs = inputsIn(service.steps);
+      const sites = sitesIn(inputs, baseline.streams);
+      const delays = (ms: number): number[][] => spread(ms, prng);
+      if (sites.length > 0) return sites.flatMap((site) => handlerGoals(site, service, delays));
+      return workPoint(service, baseline).flatMap((point) => guessedGoals(point, service, delays));
+    });
+    return goals.length > 0 ? goals : noWork(baseline);
+  };
+}
+
+/**
+ * A handler that takes one message at a time begins when the one before has ended. One that takes
+ * several begins at the delivery. Where the times leave that open, both get their points.
+ */
+function handlerGoals(
+  site: Site<TimedStep>,
+  service: KnownService,
+  delays: (handlerMs: number) => number[][],
+): Goal[] {
+  const where = { service: service.name, ...site.where };
+  const labels = new Set(site.steps.map(({ label }) => label));
+  const ends = service.steps.filter(({ handling }) => handling !== undefined);
+  const own = ends.filter(
+    (end) => labels.has(end.label) && end.consumer === site.steps[0]!.consumer,
+  );
+  if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
+  const workMs = medianOf(own.map(({ handling }) => handling!.workMs ?? 0));
+  const heldMs = medianOf(own.map(heldMsOf));
+  const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
+  const mayOverlap = heldMs > QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
+  const of = where.subject ?? where.stream ?? '';
+  // With one ack for a batch, work begins once for each batch.
+  const workNth = (round: number): number =>
+    own.length < site.steps.length ? placeIn(own.length, round) : nthIn(site, round);
+  const goalsAt = (point: Point, handlerMs: number): Goal[] =>
+    delays(handlerMs).map((all) => ({
+      points: all.map((ms, round) => ({
+        ...point,
+        nth: point.nth ?? workNth(round),
+        delay: delayText(ms),
+      })),
+      handler: { of, isQuick: false },
+    }));
+  // The message that was held for the shortest time has waited least in a queue.
+  const quickest = own.reduce((one, other) => (heldMsOf(other) < heldMsOf(one) ? other : one));
+  const nth = site.places[site.steps.findIndex(({ label }) => label === quickest.label)]!;
+  const overlapping = mayOverlap ? goalsAt({ ...where, nth }, heldMsOf(quickest)) : [];
+  if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
+  const point = { ...where, at: 'work', nth: workNth(0) } as const;
+  return mayOverlap ? overlapping : [{ points: [point], handler: { of, isQuick: true } }];
+}
+
+/** The end of the handler cannot be seen, so the pace of the service has to do. */
+function guessedGoals(
+  point: Point,
+  { steps }: KnownService,
+  delays: (handlerMs: number) => number[][],
+): Goal[] {
+  const paceMs = ((steps.at(-1)?.atMs ?? 0) - (steps[0]?.atMs ?? 0)) / Math.max(1, steps.length);
+  const all = new Set(
+    delays(Math.min(GUESS_MAX_MS, 2 * paceMs))
+      .flat()
+      .map(delayText),
+  );
+  return [{ points: Array.from(all, (delay) => ({ ...point, delay })) }];
+}
+
+function nthIn({ places }: Site<Step>, round: number): number {
+  return places[placeIn(places.length, round) - 1]!;
+}
+
+function heldMsOf({ handling, atMs }: TimedStep): number {
+  return atMs - handling!.receivedMs;
+}
+
+function delayText(ms: number): string {
+  return `${Math.max(1, Math.round(ms))}ms`;
+}
+
+/** One of the values, so a time that a handler really took. */
+function medianOf(values: readonly number[]): number {
+  return values.toSorted((one, other) => one - other)[Math.floor((values.length - 1) / 2)]!;
+}

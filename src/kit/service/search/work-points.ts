@@ -1,0 +1,155 @@
+/** The points of outages: during the work of a service, while it is idle, and before any work. */
+import { minOf } from '../../../base/collections.js';
+import { listed } from '../../../base/text.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
+import { longestExpiryMs } from './expiry.js';
+import type { ArmOptions, FaultTrigger } from './fault-point.js';
+import { isTriggeredBy } from './frame-points.js';
+import { absent, placeIn, type Absence, type Point, type PointFinder } from './goal.js';
+import { groupBy, siteText, sitesIn, sourceOf, type Source } from './sites.js';
+
+/** Each costs a long outage. */
+const SOURCES_MAX = 3;
+
+/**
+ * In the work on each stream and subscription of a service. If it has several kinds of message, also
+ * before any work, so that each kind follows the fault.
+ */
+export const duringEachSource: PointFinder = (setting) => {
+  const { baseline } = setting;
+  const goals = baseline.services.flatMap((service): Point[] => {
+    const inputs = inputsIn(service.steps);
+    const atWork = sourcePoints(service, baseline);
+    const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
+    return [
+      ...(atWork.length > 1 ? atWork.slice(0, SOURCES_MAX) : workPoint(service, baseline)),
+      ...(sitesIn(inputs, baseline.streams).length > 1 ? [ready] : []),
+    ];
+  });
+  return goals.length > 0 ? goals.map((point) => ({ points: [point] })) : noWork(baseline);
+};
+
+/** The streams and subscriptions whose work meets no partition, in words. */
+export function sourcesLeftOut(baseline: Baseline): string[] {
+  const left = baseline.services.flatMap((each) => sourcePoints(each, baseline).slice(SOURCES_MAX));
+  return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
+}
+
+function sourcePoints({ name: service, steps }: KnownService, { streams }: Baseline): Point[] {
+  const whereOf = (step: Step): Source => {
+    const { consumer: _, ...where } = sourceOf(step, streams);
+    return where;
+  };
+  const sources = groupBy(inputsIn(steps), (step) => JSON.stringify(whereOf(step)));
+  return Array.from(sources.values(), (own) => ({
+    service,
+    ...whereOf(own[0]!),
+    nth: placeIn(own.length, 0),
+  }));
+}
+
+/** One point in the work of each service, or of any. */
+export function duringWork(of: 'each' | 'any'): PointFinder {
+  return ({ baseline }) => {
+    const all = of === 'any' ? anyWorkPoint(baseline) : eachWorkPoint(baseline);
+    return all.length > 0 ? all.map((point) => ({ points: [point] })) : noWork(baseline);
+  };
+}
+
+/** Adds a point at which a service has finished all that it has received. */
+export function alsoWhenIdle(
+  find: PointFinder,
+  applies: (service: KnownService, options: ArmOptions) => boolean = () => true,
+): PointFinder {
+  return (setting) => {
+    const atWork = find(setting);
+    if ('cause' in atWork) return atWork;
+    const idle = setting.baseline.services
+      .filter((service) => applies(service, setting.options))
+      .flatMap((service) => workPoint(service, setting.baseline))
+      .filter(({ at }) => at === undefined)
+      .map((point) => ({ points: [{ ...point, at: 'idle' as const }] }));
+    return [...atWork, ...idle];
+  };
+}
+
+/** A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. */
+export function letsConsumerExpire({ expiriesMs }: KnownService, options: ArmOptions): boolean {
+  return minOf(expiriesMs) <= longestExpiryMs(options);
+}
+
+/** During the work of each service, and on each kind of server while it is idle. */
+export const onServers: PointFinder = (setting) => {
+  const { baseline } = setting;
+  const atWork = duringWork('each')(setting);
+  if ('cause' in atWork) return atWork;
+  const hasOther = baseline.servers > 1 && baseline.streams.length > 0;
+  const idle = baseline.services
+    .flatMap((service) => idlePoint(service, baseline))
+    .flatMap((point) =>
+      (hasOther ? (['own', 'other'] as const) : (['own'] as const)).map((server) => ({
+        points: [{ ...point, server }],
+      })),
+    );
+  return [...atWork, ...idle];
+};
+
+/**
+ * After some work, if the test's later messages can be held back, and else before any. The list is
+ * empty if it did no work.
+ */
+export function idlePoint(service: KnownService, baseline: Baseline): Point[] {
+  return workPoint(service, baseline).map((point) =>
+    point.at === undefined && baseline.sentByTest > 1
+      ? { ...point, at: 'idle' }
+      : { service: service.name, at: 'ready', nth: service.instances },
+  );
+}
+
+export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
+  return ({ baseline }) => {
+    const [point] = anyWorkPoint(baseline);
+    if (point === undefined) return noWork(baseline);
+    const goals = baseline.streams
+      .filter((each) => (replicated === 'stream' ? each.isReplicated : each.hasReplicatedConsumer))
+      .map(({ name: stream }) => ({ points: [{ stream, ...point }] }));
+    return goals.length > 0 ? goals : absent(`no ${replicated} has several replicas`);
+  };
+}
+
+function eachWorkPoint(baseline: Baseline): Point[] {
+  return baseline.services.flatMap((service) => workPoint(service, baseline));
+}
+
+function anyWorkPoint(baseline: Baseline): Point[] {
+  return eachWorkPoint(baseline)
+    .slice(0, 1)
+    .map(({ service: _, ...point }) => point);
+}
+
+/** A point at the frames that show best that the service is at work. The list is empty if it did none. */
+export function workPoint(
+  { name: service, steps, isUnconnected }: KnownService,
+  baseline: Baseline,
+): Point[] {
+  const count = (at: FaultTrigger): number =>
+    steps.filter((step) => isTriggeredBy(at, step)).length;
+  const candidates = [
+    [{ service }, count('receive')],
+    [{ service, at: 'publish' }, count('publish')],
+    [{ service, at: 'test' }, baseline.isOpaque && !isUnconnected ? baseline.sentByTest : 0],
+  ] as const;
+  return candidates
+    .filter(([, all]) => all > 0)
+    .slice(0, 1)
+    .map(([point, all]) => ({ ...point, nth: placeIn(all, 0) }));
+}
+
+export function noWork({ isOpaque }: Baseline): Absence {
+  return absent(
+    isOpaque
+      ? 'the test sent nothing with publish() or request() after it started a service'
+      : 'no service received or sent a message',
+  );
+}
