@@ -34,11 +34,11 @@ export function* attemptsAt(
       point,
       expected: { ...baseline, lingerMs, shape },
     };
-    if (failure !== null || isHopeless(proof!, goal)) return;
+    if (failure !== null || (shape === null && isHopeless(proof!, goal))) return;
     const isUnreached = proof!.miss === 'unreached';
     if (count >= (trial.elapsedMs > SLOW_TRIAL_MS ? ATTEMPTS_MAX / 2 : ATTEMPTS_MAX))
       point = isAlone ? lastResort(point, proof!) : null;
-    // If the sizes of its requests vary, the place of an exchange has to do.
+    // If the size of its request varies, as that of a batch does, the place of an exchange has to do.
     else if (!isUnreached || shape === null) point = anotherWay(point, proof!, baseline);
     lingers ||= isUnreached;
     shape = null;

@@ -161,6 +161,8 @@ function proofOf(
         ? `new messages of ${name} after an outage`
         : `when a message of ${name} is done (no ack)`,
     );
+    if (isOutsideHandlers(point) && expected.shape === null)
+      unseen.push(`an exchange with ${point.dependency!} whose size differs in each trial`);
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
     return { ...proof, notTested: [...proof.notTested, ...unseen], ...(needsWork && { later }) };
   }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../../../src/base/prng.js';
-import { lastResort } from '../../../../../src/kit/service/search/attempts.js';
+import { attemptsAt, lastResort } from '../../../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
 import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
 import type {
@@ -288,4 +288,14 @@ it('halves the delay of a signal that keeps missing its handler, down to the ear
   expect(lastResort(point, missed('late', ''))).toBeNull();
   while ((point = lastResort(point, missed('handlerDone', ''))) !== null) delays.push(point.delay);
   expect(delays).toEqual(['19ms', '9ms', '4ms', '2ms', '1ms']);
+});
+
+it('the exchange of a batch is tried by its size, then by its place, and then left out', () => {
+  const point = { fault: 'loseDependencyResponse', at: 'ready', exchange: 2 } as const;
+  const shape = { bytes: 90, after: null, nth: 1 };
+  const goal = { points: [point], shape, mayNotRecur: true };
+  const attempts = attemptsAt({ point, goal }, baselineOf([]), true);
+  const run = { failure: null, proof: missed('unreached', ''), trial: { elapsedMs: 1 } } as never;
+  const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
+  expect(faults.map(({ value }) => value?.expected.shape)).toEqual([shape, null, undefined]);
 });
