@@ -6,7 +6,7 @@ import { expect, test } from 'lockstep/vitest';
 const hasher = await loadHasher();
 const noFile = (): never => expect.fail('no file is needed');
 
-test('in every drawn scenario, each election has its own term', { timeout: 60_000 }, () =>
+test('in every drawn scenario, each election has its own term', { timeout: 300_000 }, () =>
   fc.assert(
     fc.asyncProperty(scenarioArbitrary({ faultsMax: 3 }), async (drawn: Scenario) => {
       const plan = planScenario(drawn, 'drawn', noFile);

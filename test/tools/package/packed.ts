@@ -1,5 +1,5 @@
 /**
- * Tries the package as a new user would: `npm run packed [-- --tarball FILE]`.
+ * Tries the package as a new user would: `npm run packed [-- --tarball FILE --mutants N]`.
  *
  * 1. publint and are-the-types-wrong check the tarball.
  * 2. The manual's first tests compile under both module resolutions, and pass.
@@ -8,6 +8,7 @@
  */
 import { cpSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parseCount } from '../../../src/base/units.js';
 import { applyEdit } from '../mutants/build.js';
 import { PULL_8152_MUTANTS } from '../mutants/pull-8152.js';
 import type { SwarmMutant } from '../mutants/types.js';
@@ -30,7 +31,9 @@ const RESOLUTIONS = [
 const VITEST = [process.execPath, 'node_modules/vitest/vitest.mjs', 'run'];
 
 function main(): number {
-  const flags = parseFlags({ tarball: { type: 'string' } });
+  const flags = parseFlags({ tarball: { type: 'string' }, mutants: { type: 'string' } });
+  const all = PULL_8152_MUTANTS.length;
+  const count = parseCount('--mutants', flags.mutants ?? all, { min: 1, max: all });
   using project = new UserProject();
   const tarball = flags.tarball === undefined ? project.pack() : resolve(flags.tarball);
   project.install([withVersion('vitest'), tarball]);
@@ -41,9 +44,10 @@ function main(): number {
   }
   project.run(VITEST);
   console.log(`as packed: ${EXAMPLES.length} test files of the manual pass`);
-  const killed = PULL_8152_MUTANTS.filter((mutant) => isKilled(project, mutant)).length;
-  console.log(`${killed} of ${PULL_8152_MUTANTS.length} killed`);
-  return killed === PULL_8152_MUTANTS.length ? 0 : 1;
+  const planted = PULL_8152_MUTANTS.slice(0, count);
+  const killed = planted.filter((mutant) => isKilled(project, mutant)).length;
+  console.log(`${killed} of ${count} killed`);
+  return killed === count ? 0 : 1;
 }
 
 /** Plants the mutant, runs the sweep, and restores the installed build. */
