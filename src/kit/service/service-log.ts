@@ -2,8 +2,10 @@
 import { constants } from 'node:buffer';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import { stripVTControlCharacters } from 'node:util';
 import { attempt } from '../../base/errors.js';
 import { inOneLine } from '../../base/one-line.js';
+import type { Redactor } from '../../base/redactor.js';
 import { timestamp } from './clock.js';
 
 const SHOWN_MAX = 400;
@@ -143,8 +145,9 @@ function isIn(pattern: string | RegExp, text: string, isCut: boolean): boolean {
 }
 
 /** The end of a log, for errors. Of several lines each begins with a bar, not with the service's text. */
-export function logTail(log: string): string {
-  const lines = log
+export function logTail(log: string, redactor: Redactor): string {
+  const lines = redactor
+    .redact(stripVTControlCharacters(log))
     .split('\n')
     .map((line) => line.trimEnd())
     .filter((line) => line !== '' && !FRAME.test(line))

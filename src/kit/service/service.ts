@@ -541,7 +541,8 @@ export class Service implements AsyncDisposable {
 
   get #tail(): string {
     const tail = logTail(
-      this.#parts.traffic.redactor.redact(this.output.textFrom(this.#startOffset, TAIL_BYTES)),
+      this.output.textFrom(this.#startOffset, TAIL_BYTES),
+      this.#parts.traffic.redactor,
     );
     if (!this.proxies.observer.wasRefused) return tail;
     return `a server refused its credentials (define its user in natsOptions.config), and ${tail}`;

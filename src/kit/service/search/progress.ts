@@ -56,7 +56,12 @@ export class Progress {
   }
 
   #say(line: string): void {
-    this.#print(line.split('\n').map(printable).join(' | '));
+    this.#print(
+      line
+        .split(/\n(?: +\| )?/)
+        .map(printable)
+        .join(' | '),
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { Redactor } from '../../../../src/base/redactor.js';
 import { FaultLog } from '../../../../src/kit/service/fault-log.js';
 import { HealTimers } from '../../../../src/kit/service/healings.js';
 import { logTail } from '../../../../src/kit/service/service-log.js';
@@ -122,6 +123,7 @@ describe('service: the end of its log', () => {
   it.each([
     ['', 'it logged nothing'],
     ['a\n\nb  \n', 'its log ends with:\n  | a\n  | b'],
+    ['\x1b[32mas hunter\x1b[39m22', 'its log ends with: as [redacted]'],
     ['only\n', 'its log ends with: only'],
     ['::error::a\n\tb\rc', 'its log ends with:\n  | ::error::a\n  |   b\\u{d}c'],
     [
@@ -129,16 +131,18 @@ describe('service: the end of its log', () => {
       'its log ends with:\n  | x.js:1\n  | throw it;\n  | ^\n  | Error: no shelf',
     ],
   ])('%j', (log, text) => {
-    expect(logTail(log)).toBe(text);
+    expect(logTail(log, new Redactor(['hunter22']))).toBe(text);
   });
 
   it('of many lines the last ten are kept', () => {
     const lines = Array.from({ length: 50 }, (_, at) => `line ${at}`);
-    expect(logTail(lines.join('\n')).split('\n  | ').slice(1)).toEqual(lines.slice(-10));
+    expect(logTail(lines.join('\n'), new Redactor()).split('\n  | ').slice(1)).toEqual(
+      lines.slice(-10),
+    );
   });
 
   it('a long line is cut at its beginning', () => {
-    const text = logTail(`${'a'.repeat(1_000)} no shelf`);
+    const text = logTail(`${'a'.repeat(1_000)} no shelf`, new Redactor());
     expect(text).toMatch(/^its log ends with: …a+ no shelf$/);
     expect(text.length).toBeLessThan(450);
   });
