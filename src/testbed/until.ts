@@ -18,8 +18,8 @@ export interface Within {
 const WITHIN_DEFAULT = '30s';
 const LOOK_EVERY_MS = 10;
 
-/** The result of one check: the awaited value, or a description of the current state. */
-export type Look<T> = { readonly value: T } | { readonly seen: string };
+/** The result of one check: the awaited value, or the current state with advice in case it lasts. */
+export type Look<T> = { readonly value: T } | { readonly seen: string; readonly advice?: string };
 
 export const MET: Look<void> = { value: undefined };
 
@@ -44,7 +44,10 @@ export async function until<T>(
   const found = await poll({ withinMs: Infinity, everyMs }, look, isOver);
   if ('value' in found) return found.value;
   const text = `waited ${formatDuration(withinMs)} for ${what}; last seen: ${found.seen}`;
-  throw new LockstepError('timeout', text);
+  throw new LockstepError(
+    'timeout',
+    found.advice === undefined ? text : `${text}. ${found.advice}`,
+  );
 }
 
 /** A wait goes on while something does not exist yet or has no leader. Other errors are thrown. */

@@ -77,15 +77,16 @@ export class Heartbeats {
   }
 
   /** What keeps the services from being quiet, and what a test can do about it. */
-  describe(): string {
+  describe(): { readonly seen: string; readonly advice: string } {
     const series = this.#lastSeries;
     const paceMs = series === undefined ? null : paceOf(series.times);
     if (series === undefined || paceMs === null) {
-      return `${plain(this.#lastWork.text)}. If the services never pause for that long, pass a shorter \`quiet\``;
+      const advice = 'If the services never pause for that long, pass a shorter `quiet`';
+      return { seen: plain(this.#lastWork.text), advice };
     }
     const subject = plain(series.subject);
     const what = `${series.service} keeps publishing on ${subject}, about every ${duration(paceMs, 0)}`;
-    return `${what}. If that is not work, pass { heartbeats: ['${subject}'] }`;
+    return { seen: what, advice: `If that is not work, pass { heartbeats: ['${subject}'] }` };
   }
 
   #isHeartbeat(step: TimedStep): boolean {

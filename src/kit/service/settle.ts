@@ -63,7 +63,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
       return { seen: busy };
     }
     const activity = beats.lastWork();
-    const active = { seen: beats.describe() };
+    const active = beats.describe();
     const sinceMs = Math.max(busyMs, activity.atMs);
     if (Date.now() - sinceMs < quietMs) return active;
     const copies = await client.ask((admin) => lookAtCopies(admin, sinceMs)).catch(seenInError);

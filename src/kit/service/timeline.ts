@@ -26,6 +26,8 @@ export interface Observations {
   readonly trigger?: Step | null;
   /** Log lines and changes of leaders. */
   readonly context?: readonly TimedEvent[];
+  /** Lines that follow the story. */
+  readonly remarks?: readonly string[];
   readonly logs?: readonly LogFile[];
   readonly server?: ServerSummary;
   /** Removes credentials from the error of the test. */
@@ -63,7 +65,14 @@ export function captureTimeline(nats: NatsFixture): Timeline {
   const leaders = logs
     .filter(({ name }) => nats.servers.includes(name))
     .flatMap(({ name, text }) => leadersIn(name, text, nats.account));
+  const remarks = nats.services.flatMap(({ name, proxies }) =>
+    proxies.observer.process.lastPulls.slice(0, SUMMARY_MAX).map(({ consumer, status, atMs }) => {
+      const got = `at ${duration(atMs - faults.zeroMs)} ${name} got the status ${status}`;
+      return `${got} for a pull request to ${consumer}, and it sent none after that`;
+    }),
+  );
   return new Timeline(faults, {
+    remarks,
     steps: [...traffic.steps],
     exchanges: [...traffic.exchanges.all],
     server: nats.server,
@@ -98,6 +107,7 @@ export class Timeline {
   readonly #exchanges: readonly Exchange[];
   readonly #trigger: Step | null;
   readonly #events: readonly TimedEvent[];
+  readonly #remarks: readonly string[];
   readonly #endMs: number;
 
   constructor(faults: FaultLog, observed: Observations = {}) {
@@ -110,12 +120,17 @@ export class Timeline {
     this.#steps = steps;
     this.#exchanges = observed.exchanges ?? [];
     this.#trigger = trigger;
+    this.#remarks = observed.remarks ?? [];
     this.#events = [...faults.events(), ...context];
     this.#endMs = timestamp() - faults.zeroMs;
   }
 
-  /** What happened to the message in question, with the faults in between. Empty if there is none. */
   summary(): string[] {
+    return [...this.#story(), ...this.#remarks].map(printable);
+  }
+
+  /** What happened to the message in question, with the faults in between. Empty if there is none. */
+  #story(): string[] {
     const [label] = this.#labels();
     const lost = this.#exchanges.filter((each) => each.lost !== null);
     if (label === undefined && lost.length === 0) return [];
@@ -146,7 +161,7 @@ export class Timeline {
       label === undefined
         ? 'the fault struck outside a known message'
         : `${isNamed ? 'what happened to' : 'the fault struck at'} ${label}`;
-    return [`${head}:`, ...lines].map(printable);
+    return [`${head}:`, ...lines];
   }
 
   /**

@@ -2,7 +2,6 @@
  * Passes HTTP requests on to a service, as a load balancer does. Each request and each response is a
  * step of the service, like a NATS request and its reply.
  */
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import {
   createServer,
@@ -12,6 +11,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import type { ClientObserver } from '../proxy/client-observer.js';
+import { digestOf } from '../proxy/digest.js';
 import { HTTP, type Step } from '../proxy/traffic.js';
 
 /** In a response that lockstep has made in place of the service. */
@@ -40,11 +40,10 @@ export function createGateway(port: number, observerOf: () => ClientObserver | n
 /** The query, the headers and the body stay out of it. */
 function stepOf(method: string, target: string, body: Uint8Array): Omit<Step, 'service'> {
   const [path = ''] = target.split('?', 1);
-  const digest = createHash('sha256').update(target).update(body).digest('hex').slice(0, 6);
   const tokens = path.split('/').flatMap((each) => each.replaceAll(/[.*>]/g, '_') || []);
   return {
     kind: 'request',
-    label: `request ${digest} to ${method} ${path}`,
+    label: `request ${digestOf(target, body)} to ${method} ${path}`,
     subject: ['http', method, ...tokens].join('.'),
     subscription: HTTP,
   };

@@ -1,5 +1,4 @@
 /** Interprets the frames of one client as steps of its work, and enters them in the records. */
-import { createHash } from 'node:crypto';
 import { defined } from '../../../base/collections.js';
 import { attempt } from '../../../base/errors.js';
 import { objectOf, type Json } from '../../../base/json.js';
@@ -8,6 +7,7 @@ import { headerPairs } from '../../../nats/jetstream/batches.js';
 import { timestamp } from '../clock.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
+import { digestOf } from './digest.js';
 import type { Connection, ConnectionObserver } from './connection.js';
 import { parseAck, parseAckSubject, type Delivery, type MessageFrame } from './protocol.js';
 import {
@@ -21,6 +21,7 @@ import {
 import { setBounded, type OpenRequest, type Step, type Traffic } from './traffic.js';
 
 const STATUS = /^NATS\/1\.0 \d/;
+const ERROR_STATUS = /^NATS\/1\.0 ([45]\d\d[^\r\n]*)/;
 const ID = /^Nats-Msg-Id:.*/im;
 const INBOX = '_INBOX.';
 
@@ -150,6 +151,10 @@ export class ClientObserver implements ConnectionObserver {
     }
     const request = this.#traffic.requests.get(subject);
     if (request?.sender === this) return this.#onResponse(frame, request, connection);
+    const feed = this.#feeds.get(subject);
+    const error = ERROR_STATUS.exec(headers)?.[1];
+    if (feed !== undefined && error !== undefined && connection.isOpen)
+      this.#process.onPullEnded(`${feed.stream}.${feed.consumer}`, error);
     const isInbox = subject.startsWith(INBOX) || this.#inboxes.has(subject);
     if (STATUS.test(headers) || isInbox || storedSubject(subject) === null) {
       return connection.isOpen;
@@ -197,6 +202,7 @@ export class ClientObserver implements ConnectionObserver {
     const pulled = pulledConsumer(subject);
     if (pulled !== null) {
       for (const each of [this.#shares, this.#consumers]) setBounded(each, pulled, true);
+      this.#process.onPull(pulled);
       const [stream = '', consumer = ''] = pulled.split('.');
       if (reply !== null) setBounded(this.#feeds, reply, { stream, consumer });
     }
@@ -334,9 +340,8 @@ function stepOf(
   return { kind, subject, label: `seq ${delivery.seq} of ${delivery.stream}`, ...delivery };
 }
 
-/** Names a message by a digest of its body, so that a retry has the same label. */
 function labelOf({ subject, payload }: MessageFrame): string {
-  return `message ${createHash('sha256').update(payload).digest('hex').slice(0, 6)} on ${subject}`;
+  return `message ${digestOf(payload)} on ${subject}`;
 }
 
 function messageOf(frame: MessageFrame, seq: number, atMs: number): StreamMessage {

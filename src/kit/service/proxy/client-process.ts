@@ -8,6 +8,16 @@ const RETRY_WITHIN_MS = 7_000;
 const DUPLICATE_WITHIN_MS = 32_000;
 /** After a dependency has failed, a handler may pause for this long before it tries again. */
 const BACK_OFF_MS = 5_000;
+/** A client that goes on pulls again within this time. */
+const PULL_WITHIN_MS = 10_000;
+
+/** A pull request that a server has ended with a status, such as `503`. */
+export interface EndedPull {
+  /** As `STREAM.name`. */
+  readonly consumer: string;
+  readonly status: string;
+  readonly atMs: number;
+}
 
 export class ClientProcess {
   readonly inHand: InHand;
@@ -16,6 +26,7 @@ export class ClientProcess {
   readonly #unanswered = new Map<string, { readonly label: string; readonly untilMs: number }>();
   /** The messages that had a response. If it sends one of these again, that is no retry. */
   readonly #answered = new Map<string, true>();
+  readonly #endedPulls = new Map<string, EndedPull>();
   #hasConnected = false;
   /** When it connected again, unless it has published or acknowledged since. */
   #reconnectedMs = -Infinity;
@@ -60,6 +71,19 @@ export class ClientProcess {
   /** The time since it connected, finished a message or reported progress. */
   get silentMs(): number {
     return Date.now() - this.#signOfWorkMs;
+  }
+
+  /** Those after which it has stopped pulling. */
+  get lastPulls(): EndedPull[] {
+    return [...this.#endedPulls.values()].filter(({ atMs }) => Date.now() - atMs > PULL_WITHIN_MS);
+  }
+
+  onPull(consumer: string): void {
+    this.#endedPulls.delete(consumer);
+  }
+
+  onPullEnded(consumer: string, status: string): void {
+    setBounded(this.#endedPulls, consumer, { consumer, status, atMs: Date.now() });
   }
 
   onConnected(hasOtherConnection: boolean): void {

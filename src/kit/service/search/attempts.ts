@@ -51,7 +51,7 @@ export function lostRace(proof: Proof, goal: Goal): boolean {
 }
 
 /** Whether another attempt would miss in the same way. */
-export function isHopeless({ miss }: Proof, goal: Goal): boolean {
+function isHopeless({ miss }: Proof, goal: Goal): boolean {
   return miss === 'handlerDone'
     ? goal.handler?.isQuick === true
     : miss === 'unreached' && goal.mayNotRecur === true;

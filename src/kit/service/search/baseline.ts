@@ -5,7 +5,7 @@ import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { isDurable, listConsumers } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
-import { STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
+import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
 import type { KnownStream } from './sites.js';
@@ -44,6 +44,13 @@ export interface Baseline {
   readonly isOpaque: boolean;
   /** Whether there were more steps than lockstep keeps. */
   readonly isCut: boolean;
+}
+
+/** As an API in front of an outbox does, which needs no connection to NATS. */
+export function servesOnlyHttp({ isUnconnected, steps }: KnownService): boolean {
+  return (
+    isUnconnected && steps.length > 0 && steps.every(({ subscription }) => subscription === HTTP)
+  );
 }
 
 /** @internal */

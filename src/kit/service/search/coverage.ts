@@ -3,7 +3,7 @@ import { getOrInsert } from '../../../base/collections.js';
 import { decideOn, type Decision } from '../../../base/decision.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
-import type { Baseline, KnownService } from './baseline.js';
+import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import { kindsMissingIn, mergedSites, unmetMessages } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
@@ -74,9 +74,10 @@ export class Coverage {
 
   /** The services that the test started, but that no fault could meet. */
   get unmet(): KnownService[] {
-    return this.#services.filter(
-      ({ isUnconnected, steps }) =>
-        isUnconnected || (steps.length === 0 && !this.#baseline!.isOpaque),
+    return this.#services.filter((service) =>
+      service.isUnconnected
+        ? !servesOnlyHttp(service)
+        : service.steps.length === 0 && !this.#baseline!.isOpaque,
     );
   }
 
@@ -122,6 +123,9 @@ export class Coverage {
       ...mixedPublishes(this.#baseline),
       ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
       ...this.#servicesWithoutFault(),
+      ...this.#services
+        .filter(servesOnlyHttp)
+        .map(({ name }) => `an outage of NATS for ${name}, which never connected to its NATS_URL`),
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
       ...this.#expiries(),

@@ -13,21 +13,27 @@ import type { TrialRun } from './trial.js';
 
 const ERROR_LINES_MAX = 12;
 
-/** @internal */
-export function failureLines(run: TrialRun, failure: SearchFailure): string[] {
+/**
+ * @param wasBesideOthers  other trials ran at the same time, though not during the repeats
+ * @internal
+ */
+export function failureLines(
+  run: TrialRun,
+  failure: SearchFailure,
+  wasBesideOthers: boolean,
+): string[] {
   const { error, timeline, nats } = run.failure!;
-  const { pin, repeats, failedAgain } = failure;
+  const { pin } = failure;
   const message = nats.parts.traffic.redactor.redact(
     stripVTControlCharacters(toErrorData(error).message),
   );
-  const chance = 'that point is a race, so the pinned test can pass with the bug in place';
   return [
     headOf(run.trial, failure),
     ...message.split('\n', ERROR_LINES_MAX).map((line) => `  | ${line}`),
     ...timeline.summary(),
     ...(nats.armed === null ? [] : circumstanceLines(nats.armed.circumstances)),
     ...(pin === null ? [] : [`pin it: ${pin}`]),
-    ...(failedAgain < repeats ? [chance] : []),
+    ...doubtsAbout(run.trial, failure, wasBesideOthers),
   ].map(printable);
 }
 
@@ -41,6 +47,25 @@ function headOf(
   const again =
     repeats === 0 ? '' : `, and again in ${failedAgain} of ${counted(repeats, 'repeat')}`;
   return `${verb} ${place}${again}`;
+}
+
+function doubtsAbout(
+  { reached, outcome }: Trial,
+  { repeats, failedAgain }: SearchFailure,
+  wasBesideOthers: boolean,
+): string[] {
+  const chance = 'so the pinned test can pass with the bug in place';
+  if (repeats === 0)
+    return reached && outcome === 'undecided'
+      ? [`it was not repeated, and may be a race, ${chance}`]
+      : [];
+  if (failedAgain === 0 && wasBesideOthers) {
+    return [
+      'it failed only beside other trials. If they share a database or a file, give each its own with nats.index and nats.dir',
+      `otherwise that point is a race, ${chance}`,
+    ];
+  }
+  return failedAgain < repeats ? [`that point is a race, ${chance}`] : [];
 }
 
 function circumstanceLines({
@@ -61,15 +86,17 @@ function circumstanceLines({
   ];
 }
 
-/** `seq 1 to 3 of ORDERS and 2 requests`. */
+/** `seq 1 to 3 of ORDERS and 2 requests`. A single request is named. */
 function messagesText(steps: readonly Step[]): string {
   const streams = new Map<string, IntervalSet>();
   for (const { stream, seq } of steps) {
     if (stream !== undefined) getOrInsert(streams, stream, () => new IntervalSet()).add(seq!, seq!);
   }
-  const requests = steps.filter(({ stream }) => stream === undefined).length;
+  const requests = steps.filter(({ stream }) => stream === undefined);
   return [
     ...Array.from(streams, ([name, seqs]) => `${sequencesText(seqs)} of ${name}`),
-    ...(requests === 0 ? [] : [counted(requests, 'request')]),
+    ...(requests.length > 1
+      ? [counted(requests.length, 'request')]
+      : requests.map(({ label }) => label)),
   ].join(' and ');
 }

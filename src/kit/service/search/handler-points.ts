@@ -63,8 +63,10 @@ function handlerGoals(
   if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
   const workMs = medianOf(own.map(({ handling }) => handling!.workMs ?? 0));
   const heldMs = medianOf(own.map(heldMsOf));
+  // The message that was held for the shortest time has waited least in a queue.
+  const quickest = own.reduce((one, other) => (heldMsOf(other) < heldMsOf(one) ? other : one));
   const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
-  const mayOverlap = heldMs > QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
+  const mayOverlap = heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
   const of = where.subject ?? where.stream ?? '';
   // With one ack for a batch, work begins once for each batch.
   const workNth = (round: number): number =>
@@ -78,8 +80,6 @@ function handlerGoals(
       })),
       handler: { of, isQuick: false },
     }));
-  // The message that was held for the shortest time has waited least in a queue.
-  const quickest = own.reduce((one, other) => (heldMsOf(other) < heldMsOf(one) ? other : one));
   const nth = site.places[site.steps.findIndex(({ label }) => label === quickest.label)]!;
   const overlapping = mayOverlap ? goalsAt({ ...where, nth }, heldMsOf(quickest)) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];

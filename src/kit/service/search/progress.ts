@@ -1,15 +1,18 @@
 /** The lines by which a search can be watched: one for each trial, and some during a long one. */
+import { toErrorData } from '../../../base/errors.js';
 import { duration, printable } from '../../../base/text.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { FaultPoint } from './fault-point.js';
 import { pointText } from './point-text.js';
 import type { Trial } from './report.js';
+import type { TrialRun } from './trial.js';
 
 const REMIND_EVERY_MS = 15_000;
 
 /** @internal */
 export class Progress {
   readonly #print: (line: string) => void;
+  readonly #misses = new Set<string>();
   #total = 0;
   #done = 0;
 
@@ -27,7 +30,7 @@ export class Progress {
     const remind = (): void => {
       const waiting =
         parts.patience.waiting ??
-        `for ${typeof armed?.busyWith === 'string' ? 'its fault' : "the test's own code"}`;
+        `for ${typeof armed?.busyWith === 'string' ? 'its fault to end' : "the test's own code"}`;
       const after = duration(Date.now() - parts.faults.zeroMs, 0);
       this.#say(parts.traffic.redactor.redact(`after ${after}, ${nameOf(point)} waits ${waiting}`));
     };
@@ -35,24 +38,26 @@ export class Progress {
     return { [Symbol.dispose]: () => clearInterval(timer) };
   }
 
-  /**
-   * The last attempt at a planned point is over.
-   *
-   * @param isOutOfReach  no trial can make its situation, which the result names as not tested
-   */
-  decided(trial: Trial, isOutOfReach: boolean): void {
-    const role = `${++this.#done} of ${this.#total}`;
-    if (!isOutOfReach) return this.ended(trial, role);
-    this.#say(`${role}: ${nameOf(trial.point)} is left out: ${trial.observed!}`);
+  /** The last attempt at a planned point is over. */
+  decided(run: TrialRun): void {
+    this.ended(run, `${++this.#done} of ${this.#total}`);
   }
 
   /** @param role  begins the line, as in `repeat` */
-  ended({ point, outcome, elapsedMs }: Trial, role: string): void {
-    this.#say(`${role}: ${nameOf(point)} ${outcome} in ${duration(elapsedMs)}`);
+  ended({ trial, failure }: TrialRun, role: string): void {
+    const { point, outcome, observed, elapsedMs } = trial;
+    const head = `${role}: ${nameOf(point)}`;
+    const result = `${outcome} in ${duration(elapsedMs)}`;
+    if (outcome !== 'undecided') return this.#say(`${head} ${result}`);
+    if (failure === null) return this.#say(`${head} tested nothing: ${observed!}`);
+    const [reason] = failure.timeline.redact(toErrorData(failure.error).message).split('\n', 1);
+    this.#say(`${head} ${result}: ${reason!}`);
   }
 
   missed({ point, observed }: Trial): void {
-    this.#say(`${nameOf(point)} is tried again: ${observed!}`);
+    const line = `${nameOf(point)} is tried again: ${observed!}`;
+    if (!this.#misses.has(line)) this.#say(line);
+    this.#misses.add(line);
   }
 
   #say(line: string): void {

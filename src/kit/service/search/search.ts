@@ -9,7 +9,7 @@ import { disposeAll } from '../../../io/closing.js';
 import { isDebugging } from '../../environment.js';
 import { SharedServers, type NatsOptions } from '../shared-servers.js';
 import { checkArmOptions, checkFaults } from './arguments.js';
-import { attemptsAt, isHopeless, lostRace } from './attempts.js';
+import { attemptsAt, lostRace } from './attempts.js';
 import type { Baseline } from './baseline.js';
 import { Coverage } from './coverage.js';
 import { failureLines } from './failure-lines.js';
@@ -171,7 +171,7 @@ export class Search {
     const lines = explain(decision, () =>
       failure === null
         ? resultLines(coverage, serverText(server), Date.now() - beganMs)
-        : [...failureLines(last, failure), `on ${serverText(server)}`],
+        : [...failureLines(last, failure, lanes.length > 1), `on ${serverText(server)}`],
     );
     const facts = { lines, trials, omitted, notTested, failure, server };
     return { report: { ...reportOn(decision, () => lines), ...facts }, failure: last.failure };
@@ -182,7 +182,7 @@ export class Search {
     const { progress } = this.#setup;
     const first = await runTrial(servers, this.#setup, null);
     const { baseline } = first;
-    progress.ended(first.trial, 'without a fault');
+    progress.ended(first, 'without a fault');
     if (baseline === null) return first;
     checkIgnored(this.#ignore, baseline);
     const isWanted = this.#planOptions.faults.some(
@@ -190,7 +190,7 @@ export class Search {
     );
     if (!isWanted || baseline.sentByTest === 0 || baseline.dependencies.length === 0) return first;
     const paced = await runTrial(servers, { ...this.#setup, isPaced: true }, null);
-    progress.ended(paced.trial, 'one message at a time');
+    progress.ended(paced, 'one message at a time');
     return paced.baseline === null
       ? paced
       : { ...first, baseline: { ...baseline, paced: paced.baseline } };
@@ -214,7 +214,7 @@ export class Search {
           baseline,
           lanes.length === 1,
         );
-        progress.decided(run.trial, run.failure === null && isHopeless(run.proof!, each.goal));
+        progress.decided(run);
         return run;
       },
     }));
@@ -228,7 +228,7 @@ export class Search {
       );
       if (!lostRace(proof!, goal) || isProved) continue;
       runs[at] = await this.#tryPoint(lanes[0]!, this.#setup, planned[at]!, baseline, true);
-      progress.ended(runs[at].trial, 'alone');
+      progress.ended(runs[at], 'without other trials');
       if (runs[at].failure !== null) return runs.slice(0, at + 1);
     }
     return runs;
@@ -263,9 +263,9 @@ export class Search {
     let repeats = 0;
     let failedAgain = 0;
     for (; reached && repeats < this.#repeats && Date.now() < untilMs; repeats++) {
-      const { trial, failure } = await runTrial(servers, this.#setup, fault);
-      this.#setup.progress.ended(trial, 'repeat');
-      if (trial.reached && failure !== null) failedAgain++;
+      const run = await runTrial(servers, this.#setup, fault);
+      this.#setup.progress.ended(run, 'repeat');
+      if (run.trial.reached && run.failure !== null) failedAgain++;
     }
     return { point, pin: point && pinLine(point, this.#setup.arm), repeats, failedAgain };
   }

@@ -2,7 +2,7 @@
 import { minOf } from '../../../base/collections.js';
 import { listed } from '../../../base/text.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
-import type { Baseline, KnownService } from './baseline.js';
+import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
@@ -18,7 +18,7 @@ const SOURCES_MAX = 3;
  */
 export const duringEachSource: PointFinder = (setting) => {
   const { baseline } = setting;
-  const goals = baseline.services.flatMap((service): Point[] => {
+  const goals = clientsIn(baseline).flatMap((service): Point[] => {
     const inputs = inputsIn(service.steps);
     const atWork = sourcePoints(service, baseline);
     const ready = { service: service.name, at: 'ready', nth: service.instances } as const;
@@ -32,7 +32,9 @@ export const duringEachSource: PointFinder = (setting) => {
 
 /** The streams and subscriptions whose work meets no partition, in words. */
 export function sourcesLeftOut(baseline: Baseline): string[] {
-  const left = baseline.services.flatMap((each) => sourcePoints(each, baseline).slice(SOURCES_MAX));
+  const left = clientsIn(baseline).flatMap((each) =>
+    sourcePoints(each, baseline).slice(SOURCES_MAX),
+  );
   return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
 }
 
@@ -85,7 +87,7 @@ export const onServers: PointFinder = (setting) => {
   const atWork = duringWork('each')(setting);
   if ('cause' in atWork) return atWork;
   const hasOther = baseline.servers > 1 && baseline.streams.length > 0;
-  const idle = baseline.services
+  const idle = clientsIn(baseline)
     .flatMap((service) => idlePoint(service, baseline))
     .flatMap((point) =>
       (hasOther ? (['own', 'other'] as const) : (['own'] as const)).map((server) => ({
@@ -118,12 +120,19 @@ export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
   };
 }
 
+/** The services that an outage of NATS can meet. */
+function clientsIn({ services }: Baseline): KnownService[] {
+  return services.filter(({ isUnconnected }) => !isUnconnected);
+}
+
 function eachWorkPoint(baseline: Baseline): Point[] {
-  return baseline.services.flatMap((service) => workPoint(service, baseline));
+  return clientsIn(baseline).flatMap((service) => workPoint(service, baseline));
 }
 
 function anyWorkPoint(baseline: Baseline): Point[] {
-  return eachWorkPoint(baseline)
+  if (eachWorkPoint(baseline).length === 0) return [];
+  return baseline.services
+    .flatMap((service) => workPoint(service, baseline))
     .slice(0, 1)
     .map(({ service: _, ...point }) => point);
 }
@@ -146,7 +155,8 @@ export function workPoint(
     .map(([point, all]) => ({ ...point, nth: placeIn(all, 0) }));
 }
 
-export function noWork({ isOpaque }: Baseline): Absence {
+export function noWork({ isOpaque, services }: Baseline): Absence {
+  if (services.some(servesOnlyHttp)) return absent('no service worked through NATS');
   return absent(
     isOpaque
       ? 'the test sent nothing with publish() or request() after it started a service'

@@ -77,7 +77,8 @@ it('heartbeats: a status that changes is work, and so is a request to the server
 });
 
 it('heartbeats: a series that cannot be told from work is named, with the option', () => {
-  expect(play({ subject: 'tick', body: COUNTER }).beats.describe()).toBe(
-    "worker keeps publishing on tick, about every 250 ms. If that is not work, pass { heartbeats: ['tick'] }",
-  );
+  expect(play({ subject: 'tick', body: COUNTER }).beats.describe()).toEqual({
+    seen: 'worker keeps publishing on tick, about every 250 ms',
+    advice: "If that is not work, pass { heartbeats: ['tick'] }",
+  });
 });

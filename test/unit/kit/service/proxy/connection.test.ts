@@ -44,6 +44,21 @@ describe('a client connection', () => {
     expect(await send(Array.from('PING\r\n'), connection)).toBe('PING\r\n');
   });
 
+  it('remembers the status after which a client has stopped pulling', () => {
+    using _ = { [Symbol.dispose]: () => vi.useRealTimers() };
+    vi.useFakeTimers({ toFake: ['Date'] });
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const { there, back } = new Connection(observer, USER, () => 0);
+    const pull = frame('PUB $JS.API.CONSUMER.MSG.NEXT.S.c _INBOX.a', '1');
+    there.write(`SUB _INBOX.a 1\r\n${pull}`);
+    back.write('HMSG _INBOX.a 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n');
+    expect(observer.process.lastPulls).toEqual([]);
+    vi.setSystemTime(Date.now() + 60_000);
+    expect(observer.process.lastPulls).toMatchObject([{ consumer: 'S.c', status: '503' }]);
+    there.write(pull);
+    expect(observer.process.lastPulls).toEqual([]);
+  });
+
   it('lets no message pass after a kill, not even one of the same chunk', async () => {
     const traffic = new Traffic();
     const connection = open(traffic);

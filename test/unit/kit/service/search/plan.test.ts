@@ -89,6 +89,14 @@ it('random kills fall into both halves of the handler of each kind, for drawn se
   }
 });
 
+it('a quick handler gets one signal, also if messages queue up behind a slow first one', () => {
+  const messages = [30, 31, 32, 33, 34, 35, 101].map((ackedMs, at) => {
+    const receivedMs = at < 6 ? at : 100;
+    return { subject: 'in.a', receivedMs, beganMs: at === 0 ? 0 : ackedMs - 1, ackedMs };
+  });
+  expect(pointsOf(baselineOf(messages), 'randomKill')).toMatchObject([{ at: 'work' }]);
+});
+
 it('a partition also meets an idle service, if its consumer expires soon', () => {
   const triggers = (expiryMs: number): unknown[] =>
     pointsOf(
@@ -259,6 +267,26 @@ describe('the result', () => {
     ).toMatchObject({
       outcome: 'passed',
       last: expect.stringContaining('a signal in the handler of in.paid'),
+    });
+  });
+
+  it('spares a service that only serves HTTP the outages of NATS, and says so', () => {
+    const steps = stepsOf(slow).map(({ stream: _, ...step }) => ({
+      ...step,
+      subscription: 'http.>',
+    }));
+    const baseline = baselineOf(slow, { name: 'api', isUnconnected: true, steps }, {});
+    const options = optionsOf('sigterm', 'partition', 'serverRestart');
+    const points = pointsOf(baseline, ...options.faults);
+    const faultsOf = (name: string): Set<string> =>
+      new Set(points.flatMap(({ service, fault }) => (service === name ? fault : [])));
+    expect([faultsOf('api'), faultsOf('shop')]).toEqual([
+      new Set(['sigterm']),
+      new Set(options.faults),
+    ]);
+    expect(resultOf(baseline, options, () => proved(''))).toMatchObject({
+      outcome: 'passed',
+      last: expect.stringContaining('an outage of NATS for api'),
     });
   });
 
