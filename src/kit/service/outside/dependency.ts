@@ -17,6 +17,7 @@ export class Dependency implements AsyncDisposable {
   readonly #listeners: Listener[] = [];
   /** Those of services. */
   readonly #passages = new Set<Passage>();
+  #isBypassed = false;
   /** Null: it is not away. */
   #absence: { broken: number; refused: number } | null = null;
 
@@ -28,6 +29,11 @@ export class Dependency implements AsyncDisposable {
   /** The port of its first listener, which the test hands to its services. */
   get port(): number {
     return this.#listeners[0]!.port;
+  }
+
+  /** Whether a client has connected to that port. It may be a service that found it in a file. */
+  get isBypassed(): boolean {
+    return this.#isBypassed;
   }
 
   /**
@@ -67,6 +73,7 @@ export class Dependency implements AsyncDisposable {
       return;
     }
     const passage = new Passage(socket, this.address, caller);
+    this.#isBypassed ||= caller === null;
     if (caller === null) return;
     this.#passages.add(passage);
     socket.once('close', () => this.#passages.delete(passage));

@@ -1,6 +1,6 @@
 /**
  * What services have asked of their dependencies. No protocol is known, so an exchange is whatever a
- * service sends on one connection until the dependency responds. Only its size is kept.
+ * service sends on one connection until the dependency responds. Only its size and a digest are kept.
  */
 
 export type ExchangePart = 'request' | 'response';
@@ -14,6 +14,8 @@ export interface Exchange {
   readonly previous: { readonly bytes: number; readonly atMs: number } | null;
   /** The size of the request so far. */
   bytes: number;
+  /** The same for requests with the same words; null: TLS hides them. */
+  wording: string | null;
   /** The size of the first piece of the response; 0: none has come. */
   responseBytes: number;
   /** The label of the message that the service had in hand; null: none. */

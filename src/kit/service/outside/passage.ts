@@ -6,6 +6,7 @@ import { timestamp } from '../clock.js';
 import type { ClientProcess } from '../proxy/client-process.js';
 import type { Address } from './address.js';
 import type { Exchange, Exchanges } from './exchanges.js';
+import { WORDING_BYTES, wordingOf } from './wording.js';
 
 /** The service that has connected. */
 export interface Caller {
@@ -21,6 +22,8 @@ export class Passage {
   /** Null: a client of the test itself, which is not observed. */
   readonly #caller: Caller | null;
   #last: Exchange | null = null;
+  /** The beginning of its request. */
+  #head = Buffer.alloc(0);
   #isAnswered = true;
 
   constructor(near: Socket, { host, port }: Address, caller: Caller | null) {
@@ -28,8 +31,8 @@ export class Passage {
     this.#near = near;
     this.#far = far;
     this.#caller = caller;
-    near.pipe(filter((bytes) => this.#onRequest(bytes))).pipe(far);
-    far.pipe(filter((bytes) => this.#onResponse(bytes))).pipe(near);
+    near.pipe(filter((piece) => this.#onRequest(piece))).pipe(far);
+    far.pipe(filter(({ length }) => this.#onResponse(length))).pipe(near);
     far.on('error', () => abort(near));
     near.once('close', () => {
       // After an orderly close, the service's last bytes must still reach the dependency.
@@ -45,7 +48,7 @@ export class Passage {
     abort(this.#far);
   }
 
-  #onRequest(bytes: number): boolean {
+  #onRequest(piece: Buffer): boolean {
     if (this.#caller === null) return true;
     const { service, dependency, process, exchanges } = this.#caller;
     if (this.#isAnswered) {
@@ -56,14 +59,20 @@ export class Passage {
         previous,
         atMs: timestamp(),
         bytes: 0,
+        wording: null,
         responseBytes: 0,
         lost: null,
       };
       this.#last = { ...start, ...process.onExchange() };
       this.#isAnswered = false;
+      this.#head = Buffer.alloc(0);
       exchanges.add(this.#last);
     }
-    this.#last!.bytes += bytes;
+    this.#last!.bytes += piece.length;
+    if (this.#head.length < WORDING_BYTES) {
+      this.#head = Buffer.concat([this.#head, piece.subarray(0, WORDING_BYTES)]);
+      this.#last!.wording = wordingOf(this.#head);
+    }
     return this.#pass('request');
   }
 
@@ -86,8 +95,8 @@ export class Passage {
   }
 }
 
-function filter(passes: (bytes: number) => boolean): Transform {
+function filter(passes: (piece: Buffer) => boolean): Transform {
   return new Transform({
-    transform: (chunk: Buffer, _, done) => done(null, passes(chunk.length) ? chunk : undefined),
+    transform: (chunk: Buffer, _, done) => done(null, passes(chunk) ? chunk : undefined),
   });
 }

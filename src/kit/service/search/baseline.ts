@@ -31,6 +31,8 @@ export interface Baseline {
   readonly servers: number;
   /** Their names. */
   readonly dependencies: readonly string[];
+  /** Those with a client that met no fault, because lockstep could not tell whose it was. */
+  readonly bypassed: readonly string[];
   readonly streams: readonly (KnownStream & {
     readonly isReplicated: boolean;
     readonly hasConsumer: boolean;
@@ -107,6 +109,7 @@ export async function observeBaseline({
     paced: null,
     servers: servers.length,
     dependencies: outside.dependencies.map(({ name }) => name),
+    bypassed: outside.dependencies.flatMap(({ name, isBypassed }) => (isBypassed ? name : [])),
     streams: await Promise.all(streams),
     slowestHandlerMs: maxOf([0, ...handlersMs]),
     isCut: steps.length >= STEPS_MAX,

@@ -119,6 +119,7 @@ export class Coverage {
     const all = [
       ...this.#failingHandlers(),
       ...unmetMessages(this.#baseline),
+      'a fault while a service starts',
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
@@ -167,7 +168,7 @@ export class Coverage {
   }
 
   #failingHandlers(): string[] {
-    const { dependencies } = this.#baseline!;
+    const { dependencies, bypassed } = this.#baseline!;
     const points = this.#results.flatMap(({ trial }) =>
       trial.outcome === 'passed' ? (trial.point ?? []) : [],
     );
@@ -183,6 +184,9 @@ export class Coverage {
             `slow responses and error responses of ${listed(met)}`,
             'an exchange that only one message needed',
           ]),
+      ...bypassed.map(
+        (name) => `a client of ${name} whose address is not in a service's env or command`,
+      ),
       ...exchangesLeftOut(this.#baseline!),
     ];
   }

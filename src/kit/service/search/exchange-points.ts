@@ -3,8 +3,9 @@ import { minOf } from '../../../base/collections.js';
 import { counted } from '../../../base/text.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
+import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { fits, shapesOf, type Shape } from './exchange-shapes.js';
+import { fits, indexesOf, shapesOf } from './exchange-shapes.js';
 import { absent, type Absence, type Goal, type PointFinder } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { sitesIn, type Site, type Source } from './sites.js';
@@ -14,8 +15,8 @@ import { idlePoint } from './work-points.js';
 const EXCHANGES_MAX = 16;
 /** For each kind of message. Each costs the length of the outage. */
 const OUTAGES_MAX = 4;
-/** How much of a long test, a long handler and the work outside handlers is looked at. */
-const SAMPLE = { messages: 20, exchanges: 500, background: 5_000 };
+/** How much of a long test and a long handler is looked at. */
+const SAMPLE = { messages: 20, exchanges: 500 };
 
 /** What a service asks of one dependency. */
 interface Use {
@@ -24,11 +25,9 @@ interface Use {
   /** For each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
   readonly background: readonly Goal[];
-}
-
-interface Where {
-  readonly service: string;
-  readonly dependency: string;
+  /** At an exchange while other messages wait. */
+  readonly unpaced: readonly Goal[];
+  readonly isOpaque: boolean;
 }
 
 /** The exchanges for one message, which is the nth of its source. */
@@ -47,8 +46,8 @@ interface Handler {
 /** Only a response shows whether a poll has found something. */
 export function atExchanges(part: ExchangePart): PointFinder {
   return ({ baseline }) =>
-    unlessUnused(baseline, ({ handlers, background }) =>
-      [...handlers, background]
+    unlessUnused(baseline, ({ handlers, background, unpaced }) =>
+      [...handlers, background, unpaced]
         .flatMap((goals) => ends(goals, EXCHANGES_MAX))
         .filter((goal) => part === 'response' || isKnownByRequest(goal)),
     );
@@ -65,10 +64,13 @@ export const forOutages: PointFinder = ({ baseline }) =>
 
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {
-  return usesIn(baseline).flatMap(({ service, dependency, handlers, background }) => {
+  return usesIn(baseline).flatMap(({ service, dependency, handlers, background, isOpaque }) => {
     const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
     const between = `${service.name} with ${dependency}`;
     return [
+      ...(isOpaque
+        ? [`different exchanges of ${between} that are alike in size, because TLS hides them`]
+        : []),
       ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage that begins at a middle exchange of ${between}`]
@@ -104,15 +106,20 @@ function usesIn(baseline: Baseline): Use[] {
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
       const polls = late.length > 0;
-      const handlers = [...sites, ...(polls ? [] : sites.flatMap(longestOf))]
+      const handled = [...sites, ...(polls ? [] : sites.flatMap(longestOf))];
+      const handlers = handled
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
       // A poll may have fallen into the time of a handler.
       const known = sites
         .flatMap(({ typical }) => shapesOf(typical.own))
         .filter((shape) => !late.some((each) => fits(each, shape)));
-      const background = backgroundGoals(exchanges, { known, inTurn }, where);
-      return { service, dependency, handlers, background };
+      const struck = handled.flatMap(({ typical }) => typical.own);
+      const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
+      const isBurst = baseline.sentByTest - baseline.sentSingly > 1 && struck.length > 0;
+      const unpaced = isBurst ? amidBurst(exchanges, known, where) : [];
+      const isOpaque = exchanges.some(({ wording }) => wording === null);
+      return { service, dependency, handlers, background, unpaced, isOpaque };
     });
   });
 }
@@ -151,14 +158,10 @@ function handlerGoals(
 ): Goal[] {
   const isRegular = !polls && usual.every((each) => each.own.length === own.length);
   return shapesOf(own).map((shape, at) => {
-    const places = usual.flatMap((each) => placesOf(shape, each.own)[shape.nth - 1] ?? []);
-    const exchange = isRegular ? at + 1 : commonest(places);
+    const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
+    const exchange = (isRegular ? at : commonest(places)) + 1;
     return { points: [{ ...where, ...source, nth, exchange }], ...(!isRegular && { shape }) };
   });
-}
-
-function placesOf(shape: Shape, exchanges: readonly Exchange[]): number[] {
-  return exchanges.flatMap((each, at) => (fits(each, shape) ? at + 1 : []));
 }
 
 /** A poll shifts a place only now and then, and always upwards. */
@@ -183,44 +186,6 @@ function exchangesFor(
       ({ service, atMs }) => service === input.service && atMs >= input.atMs && atMs < untilMs,
     )
     .slice(0, SAMPLE.exchanges);
-}
-
-/**
- * The other exchanges, of the trial without pacing. Those that came more than once belong to a poll, to a
- * path that few messages take, or to requests that lockstep does not see. Those that the paced trial
- * lacked belong to a batch.
- */
-function backgroundGoals(
-  exchanges: readonly Exchange[],
-  { known, inTurn }: { readonly known: readonly Shape[]; readonly inTurn: readonly Exchange[] },
-  where: Where,
-): Goal[] {
-  const own = exchanges
-    .filter(({ service }) => service === exchanges[0]!.service)
-    .slice(0, SAMPLE.background);
-  const paced = inTurn.slice(0, SAMPLE.background);
-  const shapes = [...known];
-  const goals: Goal[] = [];
-  for (const [at, exchange] of own.entries()) {
-    if (shapes.some((shape) => fits(exchange, shape))) continue;
-    const size = { bytes: exchange.bytes, after: exchange.previous?.bytes ?? null };
-    const again = own.findIndex((other, place) => place > at && fits(other, size));
-    if (again < 0 && paced.some((other) => fits(other, { ...size, after: null }))) continue;
-    const shape = { ...size, nth: again < 0 ? 1 : 2 };
-    const point = { ...where, at: 'ready', exchange: Math.max(at, again) + 1 } as const;
-    shapes.push(shape);
-    goals.push({ points: [point], shape, mayNotRecur: true });
-    const least = minOf(
-      own
-        .filter((other) => fits(other, size))
-        .map(({ responseBytes }) => responseBytes || Infinity),
-    );
-    const full = { ...size, responseAbove: least, nth: 1 };
-    const fullAt = own.findIndex((other) => fits(other, full));
-    if (fullAt >= 0)
-      goals.push({ points: [{ ...point, exchange: fullAt + 1 }], shape: full, mayNotRecur: true });
-  }
-  return goals;
 }
 
 function isKnownByRequest({ shape }: Goal): boolean {

@@ -8,6 +8,8 @@ export interface Shape {
   readonly bytes: number;
   /** The size of the request before it on its connection; null: any. */
   readonly after: number | null;
+  /** It has the words of this digest. */
+  readonly wording?: string;
   /** Its response is larger than this, as that of a poll which has found something. */
   readonly responseAbove?: number;
   /** Its place among the exchanges that fit, from 1. */
@@ -18,11 +20,16 @@ export interface Shape {
 const SLACK = { bytes: 2, part: 0.05 };
 
 export function fits(
-  { bytes, responseBytes, previous }: Exchange,
+  { bytes, wording, responseBytes, previous }: Exchange,
   shape: Omit<Shape, 'nth'>,
 ): boolean {
   if (!isNear(bytes, shape.bytes) || responseBytes <= (shape.responseAbove ?? -1)) return false;
+  if (wording !== (shape.wording ?? wording)) return false;
   return shape.after === null || (previous !== null && isNear(previous.bytes, shape.after));
+}
+
+export function indexesOf(exchanges: readonly Exchange[], shape: Omit<Shape, 'nth'>): number[] {
+  return exchanges.flatMap((each, at) => (fits(each, shape) ? at : []));
 }
 
 /** The shape of each exchange. A request before the first of them belongs to other work. */

@@ -2,6 +2,7 @@
 import { maxOf, minOf } from '../../../base/collections.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
+import { placeIn } from './goal.js';
 import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
@@ -43,16 +44,25 @@ export function offsetsIn(
   const members = new Set(
     own.filter(({ atMs }) => atMs >= (inputs[0]?.atMs ?? 0) && atMs <= untilMs),
   );
-  const runs = [0];
+  const runs: TimedStep[][] = [[]];
   for (const step of steps) {
-    if (members.has(step)) runs.push(runs.pop()! + 1);
-    else if (step.handling !== undefined) runs.push(0);
+    if (members.has(step)) runs.at(-1)!.push(step);
+    else if (step.handling !== undefined) runs.push([]);
   }
+  const longest = runs.reduce((one, other) => (other.length > one.length ? other : one));
   const fewestInputs = minOf(sitesIn(inputs, streams).map(({ places }) => places.length));
-  const each = Math.min(PUBLISHES_MAX, maxOf(runs), Math.round(members.size / fewestInputs)) || 1;
+  const each =
+    Math.min(PUBLISHES_MAX, longest.length, Math.round(members.size / fewestInputs)) || 1;
   const share = Math.floor(own.length / each);
   const stride = share - ((share - 1) % each);
-  return Array.from({ length: each }, (_, nth) => nth * stride);
+  // Only some messages need these.
+  const occasional =
+    members.size % fewestInputs === 0 || longest.length > PUBLISHES_MAX ? [] : longest.slice(each);
+  const first = placeIn(own.length, 0) - 1;
+  return [
+    ...Array.from({ length: each }, (_, nth) => nth * stride),
+    ...occasional.map((step) => (own.indexOf(step) - first + own.length) % own.length),
+  ];
 }
 
 /** The sites whose publishes cannot all be told apart, in words. */

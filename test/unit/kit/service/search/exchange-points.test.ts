@@ -27,6 +27,7 @@ function onConnection(
       atMs,
       bytes,
       previous,
+      wording: 'the same',
       responseBytes: 3,
       nth,
       label: null,
@@ -140,4 +141,38 @@ it('so it does if other polls fall into the time of each handler', () => {
   const setting = { baseline: baselineOf(polls), options: {}, prng: createPrng(1) };
   const goals = atExchanges('response')(setting) as Goal[];
   expect(goals.map(({ shape }) => shape?.responseAbove)).toContain(3);
+});
+
+it('a full poll is told from empty ones whose size varies', () => {
+  const polls = onConnection([150, 350, 550, 750, 1_900].map((atMs) => [atMs + 45, 900, 0]));
+  for (const [at, bytes] of [3, 4, 3, 80, 5].entries()) polls[at]!.responseBytes = bytes;
+  const setting = { baseline: baselineOf(polls), options: {}, prng: createPrng(1) };
+  expect((atExchanges('response')(setting) as Goal[]).at(-1)!.points[0]!.exchange).toBe(4);
+});
+
+it('each of the calls of a relay gets a point, though they are alike in size', () => {
+  for (let calls = 1; calls <= 6; calls++) {
+    const sent = onConnection(Array.from({ length: 8 * calls }, (_, at) => [3_000 + at, 200, 0]));
+    for (const [at, each] of sent.entries()) each.wording = `call ${at % calls}`;
+    const goals = atExchanges('request')({
+      baseline: baselineOf(sent),
+      options: {},
+      prng: createPrng(1),
+    }) as Goal[];
+    const hit = goals.map(
+      ({ shape }) => sent.filter((each) => fits(each, shape!))[shape!.nth - 1]!.wording,
+    );
+    expect(new Set(hit).size).toBe(calls);
+  }
+});
+
+it('names the exchanges that TLS keeps it from telling apart', () => {
+  const sent = trialOf([20], 2_000, createPrng(1)).map((each) => ({ ...each, wording: null }));
+  expect(exchangesLeftOut(baselineOf(sent))).toEqual([expect.stringContaining('TLS hides them')]);
+});
+
+it('messages that come in a burst also meet a fault without pacing', () => {
+  const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 20, 0])));
+  expect(placesIn({ ...baseline, sentByTest: 8, sentSingly: 0 })).toEqual([1, 'ready']);
+  expect(placesIn({ ...baseline, sentByTest: 8, sentSingly: 8 })).toEqual([1]);
 });

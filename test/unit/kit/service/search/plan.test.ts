@@ -31,6 +31,7 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     paced: null,
     servers: 3,
     dependencies: [],
+    bypassed: [],
     sentByTest: messages.length,
     sentSingly: 0,
     slowestHandlerMs: 0,
@@ -141,6 +142,21 @@ it.each(['serial', 'overlapping'] as const)(
     expect(points.map(({ nth }) => inOrder[nth! - 1]!.label)).toEqual(['1', '30']);
   },
 );
+
+it('so does a second publish that only some messages need', () => {
+  const messages = work([40, 40], 'serial', () => 0);
+  const publish = { service: 'shop', kind: 'publish', subject: 'out', isLost: false } as const;
+  const publishes = messages.flatMap(({ beganMs }, at) =>
+    (at % 4 === 3 ? [1, 30] : [1]).map((ms) => ({
+      ...publish,
+      label: `${ms}`,
+      atMs: beganMs + ms,
+    })),
+  );
+  const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+  const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
+  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(['1', '30']);
+});
 
 it('each handler that publishes on one subject gets a point there', () => {
   const messages = work([40, 40], 'serial');

@@ -1,0 +1,110 @@
+/** The points at the exchanges that no typical message needs, from the trial without pacing. */
+import type { Exchange } from '../outside/exchanges.js';
+import { fits, indexesOf, type Shape } from './exchange-shapes.js';
+import type { Goal } from './goal.js';
+import { groupBy } from './sites.js';
+
+/** How many exchanges of a long test are looked at. */
+const SAMPLE = 5_000;
+
+export interface Where {
+  readonly service: string;
+  readonly dependency: string;
+}
+
+/** What the trial has shown whose messages came one at a time. */
+interface Paced {
+  /** The shapes that the points in handlers cover. */
+  readonly known: readonly Shape[];
+  /** The exchanges at those points. */
+  readonly struck: readonly Exchange[];
+  readonly inTurn: readonly Exchange[];
+}
+
+/** An exchange by its index, and what recognises it in another trial. */
+interface Choice {
+  readonly at: number;
+  readonly shape: Shape;
+}
+
+export function backgroundGoals(
+  exchanges: readonly Exchange[],
+  paced: Paced,
+  where: Where,
+): Goal[] {
+  const own = sampleOf(exchanges);
+  const sized = bySize(own, paced);
+  const struck = [...paced.struck, ...sized.map(({ at }) => own[at]!)];
+  return [...sized, ...byWording(own, struck)]
+    .flatMap((choice) => [choice, ...withFullResponse(own, choice)])
+    .map((choice) => goalOf(choice, where));
+}
+
+/** An early exchange of a handler. Without pacing, other messages wait in the service at that time. */
+export function amidBurst(
+  exchanges: readonly Exchange[],
+  known: readonly Shape[],
+  where: Where,
+): Goal[] {
+  const own = sampleOf(exchanges);
+  const [first] = known;
+  if (first === undefined) return [];
+  const shape = { ...first, nth: 2 };
+  const at = indexesOf(own, shape)[1];
+  return at === undefined ? [] : [goalOf({ at, shape }, where)];
+}
+
+/**
+ * Those that came more than once belong to a poll, to a path that few messages take, or to requests that
+ * lockstep does not see. Those that the paced trial lacked belong to a batch.
+ */
+function bySize(own: readonly Exchange[], { known, inTurn }: Paced): Choice[] {
+  const paced = inTurn.slice(0, SAMPLE);
+  const shapes = [...known];
+  const choices: Choice[] = [];
+  for (const [at, exchange] of own.entries()) {
+    if (shapes.some((shape) => fits(exchange, shape))) continue;
+    const size = { bytes: exchange.bytes, after: exchange.previous?.bytes ?? null };
+    const again = own.findIndex((other, place) => place > at && fits(other, size));
+    if (again < 0 && paced.some((other) => fits(other, { ...size, after: null }))) continue;
+    const shape = { ...size, nth: again < 0 ? 1 : 2 };
+    shapes.push(shape);
+    choices.push({ at: Math.max(at, again), shape });
+  }
+  return choices;
+}
+
+/** Different calls of an HTTP API are alike in size. Words that came only once may be an id. */
+function byWording(own: readonly Exchange[], struck: readonly Exchange[]): Choice[] {
+  const met = new Set(struck.map(({ wording }) => wording));
+  const open = [...own.keys()].filter(
+    (at) => own[at]!.wording !== null && !met.has(own[at]!.wording),
+  );
+  return [...groupBy(open, (at) => own[at]!.wording!)].flatMap(([wording, [, at]]) => {
+    if (at === undefined) return [];
+    const shape = { bytes: own[at]!.bytes, after: null, wording };
+    return { at, shape: { ...shape, nth: indexesOf(own, shape).indexOf(at) + 1 } };
+  });
+}
+
+/** A poll that has found something. Empty responses differ a little too, so the largest step in size counts. */
+function withFullResponse(own: readonly Exchange[], { shape }: Choice): Choice[] {
+  const answered = indexesOf(own, shape).flatMap((at) => own[at]!.responseBytes || []);
+  const sizes = [...new Set(answered)].sort((one, other) => one - other);
+  const [step] = sizes
+    .slice(1)
+    .map((size, at) => ({ from: sizes[at]!, factor: size / sizes[at]! }))
+    .sort((one, other) => other.factor - one.factor);
+  if (step === undefined) return [];
+  const full = { ...shape, responseAbove: step.from, nth: 1 };
+  return [{ at: indexesOf(own, full)[0]!, shape: full }];
+}
+
+/** Places count for each instance by itself. */
+function sampleOf(exchanges: readonly Exchange[]): Exchange[] {
+  return exchanges.filter(({ service }) => service === exchanges[0]!.service).slice(0, SAMPLE);
+}
+
+function goalOf({ at, shape }: Choice, where: Where): Goal {
+  return { points: [{ ...where, at: 'ready', exchange: at + 1 }], shape, mayNotRecur: true };
+}
