@@ -12,6 +12,7 @@ export const API_ERROR = {
   tooManyConsumers: 10_026,
   noMessage: 10_037,
   notEnabledForAccount: 10_039,
+  sequenceNotFound: 10_043,
   invalidConfig: 10_052,
   /** Also returned if there is no such message. */
   deleteFailed: 10_057,
@@ -27,6 +28,8 @@ export const API_ERROR = {
   noTier: 10_120,
   tooManyPending: 10_121,
   inactiveTooLong: 10_153,
+  /** Another write to the subject is not stored yet. */
+  wrongLastSequenceInFlight: 10_164,
 } as const;
 
 /** The first versions with these features. */

@@ -1,7 +1,7 @@
 /**
  * Compares the copies of one stream with the ledger. An acknowledged message must be on every
- * replica under its sequence, unless a limit can have removed it. An unanswered message may be
- * stored, but then on all replicas and only once.
+ * replica under its sequence, unless a limit or a client can have removed it. An unanswered message
+ * may be stored, but then on all replicas and only once.
  */
 import { getOrInsert, maxOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
@@ -16,7 +16,7 @@ import { Losses, type Copy, type History, type Placed } from './losses.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
 const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
-export type DataSymptom = (typeof DATA_SYMPTOMS)[number];
+type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 
 const RANGES_SHOWN = 3;
 const EARLIER = 'during the run, its leader';
@@ -44,7 +44,7 @@ export interface Checked {
   readonly differences: readonly Difference[];
   /** Messages that were found as they were published, summed over the copies. */
   readonly matched: number;
-  /** Missing messages that a limit can have removed, summed over the copies. */
+  /** Missing messages that a limit or a client can have removed, summed over the copies. */
   readonly removed: number;
   /** Those of them that only the limits of a mirror's origin explain. */
   readonly overtaken: number;
@@ -54,8 +54,10 @@ export interface Checked {
   readonly hasMarkers: boolean;
   /** Sequences that no published message can have taken. */
   readonly foreign: readonly SeqRange[];
-  /** The earliest time at which the stream's own limits can have removed a sequence. */
+  /** The earliest time at which the stream's own limits or clients can have removed a sequence. */
   readonly removedMs: (seq: number) => number;
+  /** The same, without the limit for each subject. */
+  readonly expiredMs: (seq: number) => number;
 }
 
 type Report = (symptom: DataSymptom, server: string, seq: number, example?: string) => void;
@@ -96,6 +98,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     hasMarkers,
     foreign,
     removedMs: losses.removedMs,
+    expiredMs: losses.expiredMs,
   };
 }
 
@@ -115,7 +118,7 @@ function entriesOf(
   const unknown = hasMarkers ? Infinity : unplaced.length;
   const holes = holesIn(placed, unknown + 1);
   const bytesOf = (message: Published): number =>
-    message.size + Buffer.byteLength(subjectOf(message) ?? '');
+    message.size + (message.headerBytes ?? 0) + Buffer.byteLength(subjectOf(message) ?? '');
   const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...unplaced.map(bytesOf)]);
   const candidates = new Set(unplaced.flatMap((message) => subjectOf(message) ?? []));
   const entries = [

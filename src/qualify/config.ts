@@ -75,7 +75,7 @@ export function readStream(
   const file = info === undefined ? {} : readInfo(`${where}.info`, info, readFile);
   const read = objectOf(file['config']);
   const consumers = numberOf(objectOf(file['state'])['consumer_count']);
-  const described = { consumers, retention: textOf(read['retention']) || 'limits' };
+  const described = { consumers, retention: retentionOf(read) };
   return { config: configOf(where, read, config), described };
 }
 
@@ -105,8 +105,9 @@ function configOf(where: string, read: Json, config: Json | undefined): StreamCo
 }
 
 /** Errors: usage, if the fault `update` may not make these changes. */
-export function checkChanges(where: string, changes: Json): void {
-  const fixed = FIXED.find((key) => key in changes);
+export function checkChanges(where: string, changes: Json, config: Json): void {
+  const isKept = retentionOf({ ...config, ...changes }) === retentionOf(config);
+  const fixed = isKept ? FIXED.find((key) => key in changes) : 'retention';
   if (fixed !== undefined) throw ruleError(`${where}.${fixed}`, 'it cannot change during a run');
   checkFeatures(where, changes);
 }
@@ -119,7 +120,7 @@ export function checkConsumerLimits(where: string, config: Json, consumers: numb
     throw ruleError(`${where}.consumer_limits`, `${why}; write consumer_limits: null`);
   }
   const most = numberOf(config['max_consumers']);
-  if (most <= 0 || most > consumers) return;
+  if (most <= 0 || most > consumers || isQueue(config)) return;
   const why = 'lockstep needs one more consumer to read the replicas';
   throw ruleError(`${where}.max_consumers`, `${why}; write ${consumers + 1}`);
 }
@@ -132,6 +133,20 @@ export function originOf(config: Json): string | null {
 /** The subject that has this token in place of each wildcard of a pattern. */
 export function filled(pattern: string, token: string): string {
   return pattern.replaceAll(/(?<=^|\.)[*>](?=\.|$)/g, token);
+}
+
+/** A stream without subjects takes those of its name. */
+export function patternsOf({ name, subjects }: StreamConfig): string[] {
+  return Array.isArray(subjects) && subjects.length > 0 ? subjects.map(String) : [name];
+}
+
+export function retentionOf(config: Json): string {
+  return textOf(config['retention']) || 'limits';
+}
+
+/** Whether acknowledgements remove its messages. */
+export function isQueue(config: Json): boolean {
+  return ['workqueue', 'interest'].includes(retentionOf(config));
 }
 
 export function isInMemory(config: Json): boolean {
@@ -177,8 +192,13 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
     OPTIONAL.includes(key) || key in sent || (key in answer && key in reported);
   const others = Object.keys({ ...answer, ...reported })
     .filter((key) => !(key in wanted) && !DERIVED.includes(key) && isComparable(key))
-    .filter((key) => !isDeepStrictEqual(settingOf(reported[key]), settingOf(answer[key])));
+    .filter((key) => differs(reported[key], answer[key]));
   return [...limits, ...others];
+}
+
+/** Whether two values of a key differ in more than defaults and the servers' own metadata. */
+export function differs(one: unknown, other: unknown): boolean {
+  return !isDeepStrictEqual(settingOf(one), settingOf(other));
 }
 
 /** A value without its defaults and the servers' own metadata. Undefined: nothing is left. */
@@ -191,7 +211,7 @@ function settingOf(value: unknown): unknown {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-function isServerMetadata(key: string): boolean {
+export function isServerMetadata(key: string): boolean {
   return key.startsWith('_nats');
 }
 
@@ -219,7 +239,7 @@ export function ignoredKey(sent: Json, answer: Json): string | undefined {
 }
 
 /** Servers leave out a key that has its default value. */
-function isSet(value: unknown): boolean {
+export function isSet(value: unknown): boolean {
   return typeof value === 'object' && value !== null
     ? Object.values(value).some(isSet)
     : Boolean(value) && value !== 'none' && value !== 'default';
@@ -227,16 +247,27 @@ function isSet(value: unknown): boolean {
 
 /** Reads the output of `nats stream info --json`, or a configuration alone. */
 function readInfo(where: string, path: string, readFile: ReadFile): Json {
-  const parsed = parseNamed({ path: shownPath(path), text: readText(where, path, readFile) });
-  const config = objectOf(objectOf(parsed)['config'] ?? parsed);
+  const { config, state } = readDescription(where, path, readFile, SAVE);
   const isConsumer = 'ack_policy' in config || 'durable_name' in config;
   if (isConsumer || typeof config['name'] !== 'string') {
     const what = isConsumer ? 'a consumer, not a stream' : 'no stream';
     throw ruleError(where, `${shownPath(path)} describes ${what}; ${SAVE}`);
   }
+  return { config: withoutCluster(config), state };
+}
+
+/** Errors: usage, with the advice. */
+export function readDescription(
+  where: string,
+  path: string,
+  readFile: ReadFile,
+  advice: string,
+): { config: Json; state: unknown } {
+  const parsed = parseNamed({ path: shownPath(path), text: readText(where, path, readFile) });
+  const config = objectOf(objectOf(parsed)['config'] ?? parsed);
   if (isDeeperThan(DEPTH_MAX, config))
-    throw ruleError(where, `${shownPath(path)} is nested more than ${DEPTH_MAX} deep; ${SAVE}`);
-  return { config: withoutCluster(config), state: objectOf(parsed)['state'] };
+    throw ruleError(where, `${shownPath(path)} is nested more than ${DEPTH_MAX} deep; ${advice}`);
+  return { config, state: objectOf(parsed)['state'] };
 }
 
 function isDeeperThan(depth: number, value: unknown): boolean {
@@ -261,12 +292,8 @@ function checkFeatures(where: string, config: Json): void {
     if (config[key] === true || listOf(config[key]).length > 0)
       throw ruleError(`${where}.${key}`, why);
   }
-  const { retention } = config;
-  if (retention !== 'interest' && retention !== 'workqueue') return;
-  const why = `the replicas of a stream with ${retention} retention cannot be read unchanged`;
-  throw ruleError(`${where}.retention`, `${why}; write config: { retention: limits }`);
 }
 
-function withoutKeys(json: Json, isLeftOut: (key: string, value: unknown) => boolean): Json {
+export function withoutKeys(json: Json, isLeftOut: (key: string, value: unknown) => boolean): Json {
   return Object.fromEntries(Object.entries(json).filter(([key, value]) => !isLeftOut(key, value)));
 }

@@ -79,6 +79,7 @@ function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): M
     const meets = (consumer: string, fault: FaultOutcome): boolean =>
       fault.met.includes(name) && (fault.consumer ?? consumer) === consumer;
     return consumers
+      .map((consumer) => consumer.name)
       .filter((consumer) => !faults.some((fault) => meets(consumer, fault)))
       .map((consumer) => ({
         streams: [name],

@@ -7,8 +7,16 @@
 const PASSED_WITHIN_MS = 2_000;
 /** What a freeze or a partition has held up arrives within this time after its end. */
 const DRAINED_WITHIN_MS = 10_000;
+/** A server may have ended this long before its last delivery is answered. */
+const EXIT_SLACK_MS = 5_000;
 
 export class Disturbances {
+  /** Whether the faults have begun and are not over. */
+  areOn = false;
+  /** When they were over. */
+  overMs = 0;
+  /** When servers ended. */
+  readonly exitsMs: number[] = [];
   /** By fault. */
   readonly #holds = new Map<string, { readonly fromMs: number; untilMs: number }>();
 
@@ -20,6 +28,10 @@ export class Disturbances {
   release(id: string, atMs: number): void {
     const hold = this.#holds.get(id);
     if (hold !== undefined) hold.untilMs = atMs + DRAINED_WITHIN_MS;
+  }
+
+  hasExit(fromMs: number, untilMs: number): boolean {
+    return this.exitsMs.some((atMs) => atMs >= fromMs - EXIT_SLACK_MS && atMs <= untilMs);
   }
 
   /** What is sent after the returned time reaches a stream later than what was sent at `sentMs`. */

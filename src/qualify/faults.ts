@@ -252,11 +252,12 @@ export class FaultSchedule {
   }
 
   #record(event: ClusterEvent): void {
-    const { bed, monitor, onError } = this.#options;
+    const { bed, monitor, disturbances, onError } = this.#options;
     if (event.kind === 'fault') this.#recordFault(event);
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
+    disturbances.exitsMs.push(Date.now());
     monitor.erased(server, 'memory');
     const { kind } = this.#progress.get(event.by!)!.outcome;
     if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');

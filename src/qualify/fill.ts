@@ -5,7 +5,7 @@
 import { minOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { refuseIfEnded } from '../io/waits.js';
-import { isInMemory, refusingLimits, FULL } from './config.js';
+import { isInMemory, isQueue, refusingLimits, FULL } from './config.js';
 import { SIZE_MIN } from './ledger.js';
 import type { TestedStream } from './stream.js';
 
@@ -36,7 +36,7 @@ export async function fillBlocks(
   let bytesLeft = RUN_BYTES_MAX;
   for (const stream of streams) {
     const { name, origin, config, publisher } = stream;
-    if (origin !== null || isInMemory(config)) continue;
+    if (origin !== null || isInMemory(config) || isQueue(config)) continue;
     const mirrors = streams.filter((each) => each.origin === stream);
     const { size, messages } = roomOf(stream, mirrors, options);
     const isUnique = numberOf(config['max_msgs_per_subject']) > 0;

@@ -1,22 +1,24 @@
 /**
  * Generates scenarios with `streams` from a seed: a configuration for each stream, and faults for
- * their cluster. A seed gives the same scenario for every version of the server. The faults stay
- * within what servers promise: no file is truncated and no store is wiped.
+ * their cluster. A seed gives the same scenario for every version of the server, apart from the keys
+ * that it does not know. The faults stay within what servers promise: no file is truncated and no store is wiped.
  */
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
 import { isInMemory, originOf, replicasOf, writesLate, type StreamConfig } from './config.js';
-import type { ExplicitScenario } from './plan.js';
+import { drawChanges, drawConsumers, drawSettings, NS_PER_SECOND } from './draw.js';
+import type { ExplicitScenario, ListedStream } from './plan.js';
 import type { StreamFault } from './schema.js';
 
 const ORIGINS = 10;
 const MIRRORS = 20;
+/** Streams with consumers and workloads. */
+const USED = 6;
 const FAULTS = { min: 2, max: 6 };
 /** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
 const BEGINS_MS = { min: 500, max: 20_000 };
 const LASTS_MS = { min: 500, max: 15_000 };
-const NS_PER_SECOND = 1_000_000_000;
 
 const UNLIMITED = {
   max_msgs: -1,
@@ -25,6 +27,7 @@ const UNLIMITED = {
   max_msg_size: -1,
   max_age: 0,
   discard: 'old',
+  discard_new_per_subject: false,
 };
 
 /** Small enough that a stream reaches them within a run. */
@@ -80,26 +83,34 @@ const scale: Generator = ({ prng, scalable }) => ({
   stream: someOf(prng, scalable),
 });
 
-export function generateScenario(seed: number): ExplicitScenario {
+/** @param version  of the server */
+export function generateScenario(seed: number, version: string): ExplicitScenario {
   const prng = createPrng(seed).fork('streams');
   const servers = prng.pick('servers', [1, 3, 3, 3, 3, 3, 3, 5]);
-  const drafts = Array.from({ length: ORIGINS + MIRRORS }, (_, at) =>
-    generateConfig(prng.fork(String(at)), at, servers),
+  const drafts = Array.from({ length: ORIGINS + MIRRORS + USED }, (_, at) =>
+    generateConfig(prng.fork(String(at)), at, servers, version),
   );
   const names = drafts.map(({ name }) => name);
   const scalable = servers === 1 ? [] : someOf(prng, names);
   const replicated = replicatedIn(drafts).filter((name) => !scalable.includes(name));
-  const faults = faultsOf({ prng, servers, names, replicated, scalable });
+  const used = names.slice(-USED);
+  const faults = [
+    // Many bugs show only at a restart after a change.
+    { update: drawChanges(prng, version), stream: used, at: `${BEGINS_MS.min}ms` },
+    ...faultsOf({ prng, servers, names, replicated, scalable }, used),
+  ];
   // A stream in memory survives only as long as most of its replicas do.
   const crashes = faults.filter((fault) => 'restartAfter' in fault);
   const survives = (name: string): boolean =>
     crashes.length === 0 ||
     (crashes.length === 1 && !('killAll' in crashes[0]!) && replicated.includes(name));
-  const streams = drafts.map((draft, at) => {
+  const streams = drafts.map((draft, at): ListedStream => {
     const isInMemory = prng.chance('memory', 1, 3) && survives(draft.name);
     const config = { ...draft, ...(isInMemory && { storage: 'memory' }) };
     const publish = { rate: prng.pick('rate', [3, 6]), size: [16, 16, 200, 2_000] };
-    return { config, ...(at < ORIGINS && { publish }) };
+    if (!used.includes(draft.name)) return { config, ...(at < ORIGINS && { publish }) };
+    const consumers = drawConsumers(prng.fork(draft.name), config, version);
+    return { config, publish, consumers, workloads: 'all' };
   });
   const name = `generated streams, seed ${seed}`;
   return { version: 1, name, seed, servers, duration: '10s', streams, faults };
@@ -178,8 +189,17 @@ function scalings(
   ];
 }
 
-function generateConfig(prng: Prng, at: number, servers: number): StreamConfig {
-  const replicas = { num_replicas: Math.min(servers, prng.pick('replicas', [1, 1, 1, 3, 3, 5])) };
+function generateConfig(prng: Prng, at: number, servers: number, version: string): StreamConfig {
+  const isUsed = at >= ORIGINS + MIRRORS;
+  const sizes = isUsed ? [1, 3, 3, 3, 5] : [1, 1, 1, 3, 3, 5];
+  const replicas = { num_replicas: Math.min(servers, prng.pick('replicas', sizes)) };
+  if (isUsed) {
+    const name = `U${at - ORIGINS - MIRRORS + 1}`;
+    const full = { max_msgs_per_subject: 5, discard: 'new', discard_new_per_subject: true };
+    const limits = prng.pick('limits', [{}, {}, {}, limitsOf(prng), limitsOf(prng), full]);
+    const settings = drawSettings(prng, name, version);
+    return { name, subjects: [`${name}.*`], ...replicas, ...limits, ...settings };
+  }
   if (at < ORIGINS) {
     const name = `S${at + 1}`;
     // Half of the origins keep everything, so that their mirrors have to hold every message.
@@ -196,13 +216,17 @@ function limitsOf(prng: Prng): Json {
   return prng.chance('unlimited', 1, 4) ? {} : prng.pick('limit', LIMITS)(prng);
 }
 
-function faultsOf(cluster: Cluster): StreamFault[] {
+function faultsOf(cluster: Cluster, used: readonly string[]): StreamFault[] {
   const { prng, servers, replicated, scalable } = cluster;
+  const consumed = replicated.filter((name) => used.includes(name));
   const generators = [
     ...CRASHES,
     freeze,
     ...(servers === 1 ? [] : [partition, (): StreamFault => ({ metaStepDown: true })]),
     ...(replicated.length === 0 ? [] : [stepDown]),
+    ...(consumed.length === 0
+      ? []
+      : [(): StreamFault => ({ consumerStepDown: true, stream: consumed })]),
     changeLimits,
     changeLimits,
     ...(scalable.length === 0 ? [] : [scale, scale, scale]),

@@ -6,18 +6,17 @@ import { toleratedOf } from '../base/membership.js';
 import { counted, groupedRange } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
-import { messagesOf } from '../nats/jetstream/batches.js';
-import { batchesOf, openConsumerReader } from '../nats/jetstream/stream-reader.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
-import { checkCopies, type Checked, type DataSymptom } from './check.js';
-import { isInMemory, writesLate } from './config.js';
-import type { ConsumerResult } from './consumer.js';
+import { checkCopies, type Checked } from './check.js';
+import { isInMemory, isQueue, writesLate } from './config.js';
 import type { Disturbances } from './disturbances.js';
-import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
-import { Recovery, type Obstacle, type ProgressSymptom, type RecoveryOptions } from './recovery.js';
+import { readCopy, seenIn } from './reading.js';
+import { Recovery, type RecoveryOptions } from './recovery.js';
 import type { TestedStream } from './stream.js';
+import { VERDICTS, type Obstacle, type Symptom } from './symptoms.js';
+import type { ConsumerResult } from './workloads/consumer.js';
 
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
 const CONFIRM_AFTER_MS = 5_000;
@@ -27,8 +26,6 @@ const SERIES_READING = 2;
 
 /** A short `max_age` may empty a stream before it is read. It then gets new messages. */
 const READINGS_MAX = 4;
-
-export type Symptom = DataSymptom | ProgressSymptom | 'crashed';
 
 /** One symptom of a stream, or of one of its consumers. */
 export interface SymptomResult {
@@ -61,10 +58,13 @@ export interface StreamResult {
   readonly servers: readonly string[];
   /** Counts of messages, summed over these copies. */
   readonly matched: number;
+  /** Missing messages that its limits or its clients can have removed. */
   readonly removedByLimits: number;
   /** Those of them that a mirror may never have got, because its origin removed them first. */
   readonly removedByOrigin: number;
   readonly consumers: readonly ConsumerResult[];
+  /** Each with the number of its operations that the servers confirmed. */
+  readonly workloads: readonly { readonly name: string; readonly confirmed: number }[];
 }
 
 export interface JudgeOptions extends RecoveryOptions {
@@ -183,6 +183,7 @@ class StreamJudge {
     if (!this.#isOpen) return;
     const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
     this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
+    if (nth === 1) pushAll(this.#obstacles, await this.#recovery.steps());
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
@@ -199,20 +200,26 @@ class StreamJudge {
     return reading;
   }
 
-  /** Waits for its consumers, and gives the verdict. */
+  /** Waits for its clients, and gives the verdict. */
   async judge(reading: Reading): Promise<Judgement> {
     const { checked, copies, failures } = reading;
-    const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
-    if (this.#isOpen && fullest !== undefined)
-      pushAll(this.#obstacles, await this.#recovery.deliver(fullest.held));
+    const seen = seenIn(copies, checked, this.stream.watch.strays);
+    if (this.#isOpen && seen !== null) {
+      pushAll(this.#obstacles, await this.#recovery.audit(seen));
+      if (this.#obstacles.length === 0) this.#passed(await this.#recovery.cleanUp(seen));
+    }
     const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
     // No further reading follows, and one symptom must not hide another.
     if (!isSound && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const reasons = this.#unlessErased(this.#reasonsOf(reading));
     const evidence = [
       { ...checked.evidence, violations: 0 },
-      examined('replicas', copies.length, this.#recovery.servers?.length ?? null),
-      examined('stored messages', checked.matched, 1),
+      examined(
+        'replicas',
+        copies.length,
+        this.#recovery.servers === null ? null : this.#toRead().length,
+      ),
+      examined('stored messages', this.#compared(checked), 1),
       ...this.stream.consumers.map(({ result }) => examined('deliveries', result.delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
@@ -241,10 +248,7 @@ class StreamJudge {
       ...this.#obstacles.map(({ symptom, text, amount = 1, consumer = null }): Reason => {
         if (!monitor.answersEverywhere)
           return undecided(`${text}, and a server does not answer at all`);
-        const verdict = ['vanished', 'skipped', 'changed'].includes(symptom)
-          ? 'violated'
-          : 'stalled';
-        return { symptom, verdict, consumer, amount, text };
+        return { symptom, verdict: VERDICTS[symptom], consumer, amount, text };
       }),
     ];
     const doubts =
@@ -253,20 +257,38 @@ class StreamJudge {
   }
 
   /** Why a stream in which nothing is wrong does not pass. */
-  #doubtsOf({ matched, foreign }: Checked): string[] {
-    const { publisher, origin } = this.stream;
-    if (matched === 0) return ['its limits left no message to compare'];
+  #doubtsOf(checked: Checked): string[] {
+    const { publisher, origin, workloads } = this.stream;
+    if (this.#compared(checked) === 0) return ['its limits left no message to compare'];
+    const [idle] = [...workloads].find(([, { confirmed }]) => confirmed === 0) ?? [];
+    if (idle !== undefined) return [`the servers confirmed no operation of ${idle}`];
     if (origin !== null) return [];
     if (publisher.loadStoredMs === null)
       return [`it acknowledged no message of the load: ${publisher.lastError}`];
     const never = this.#refusedSizes();
     if (never.length > 0) return never;
-    return foreign
+    return checked.foreign
       .slice(0, 1)
       .map(
         (range) =>
           `it has used sequences that no published message explains: ${groupedRange(range)}`,
       );
+  }
+
+  /** The messages of a queue are compared when they are delivered. */
+  #compared({ matched }: Checked): number {
+    const { config, consumers } = this.stream;
+    return matched + (isQueue(config) ? sumOf(consumers, ({ result }) => result.delivered) : 0);
+  }
+
+  /** Of a queue, only the leader can be read. */
+  #toRead(): readonly string[] {
+    const { monitor } = this.#options;
+    const { name, config } = this.stream;
+    const servers = this.#recovery.servers ?? [...monitor.copiesOf(name).keys()];
+    if (!isQueue(config)) return servers;
+    const leader = monitor.leaderOf(name);
+    return leader === null ? servers.slice(0, 1) : [leader];
   }
 
   #refusedSizes(): string[] {
@@ -291,11 +313,10 @@ class StreamJudge {
   }
 
   async #read(origin: Check | null): Promise<Reading> {
-    const { monitor } = this.#options;
-    const { name, ledger, subjectOf, watch: watched } = this.stream;
+    const { ledger, subjectOf, releasedMs, watch: watched } = this.stream;
     const copies: Copy[] = [];
     const failures: string[] = [];
-    for (const server of this.#recovery.servers ?? monitor.copiesOf(name).keys()) {
+    for (const server of this.#toRead()) {
       try {
         copies.push(await this.#copyOn(server));
       } catch (error) {
@@ -309,6 +330,7 @@ class StreamJudge {
         subjectOf,
         periods,
         watched,
+        releasedMs,
         passedUntilMs: this.#options.disturbances.passedUntilMs,
       };
       return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
@@ -319,19 +341,9 @@ class StreamJudge {
   /** Errors: timeout, originRefused. */
   async #copyOn(server: string): Promise<Copy> {
     const { access, monitor } = this.#options;
-    const { name: stream, identify } = this.stream;
-    const last = monitor.copiesOf(stream).get(server)?.last;
+    const last = monitor.copiesOf(this.stream.name).get(server)?.last;
     if (last === undefined) throw new Error('it does not report its copy');
-    const held = new Map<number, Published | null>();
-    const request = { stream, replica: server, from: 1, to: last, bytesPerSecond: null };
-    for await (const batch of last === 0
-      ? []
-      : batchesOf(await openConsumerReader(access, request))) {
-      for (const stored of messagesOf(batch)) {
-        const message = identify(stored);
-        if (message !== undefined) held.set(stored.seq, message);
-      }
-    }
+    const held = await readCopy(access, this.stream, server, last);
     return { server, held, upTo: this.#requiredUpTo(last) };
   }
 
@@ -369,6 +381,10 @@ class StreamJudge {
       removedByLimits: reading?.checked.removed ?? 0,
       removedByOrigin: reading?.checked.overtaken ?? 0,
       consumers: this.stream.consumers.map(({ result }) => result),
+      workloads: [...this.stream.workloads].map(([each, { confirmed }]) => ({
+        name: each,
+        confirmed,
+      })),
     };
   }
 }

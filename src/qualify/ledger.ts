@@ -12,6 +12,9 @@ export interface Published {
   readonly sentMs: number;
   /** The sequence in its acknowledgement; null: none came, so it may be stored or not. */
   seq: number | null;
+  acknowledgedMs?: number;
+  /** Set for the messages of workloads: more than a store needs for their headers. */
+  headerBytes?: number;
 }
 
 /** The server sets it on the marker that it writes for a subject whose last message expired. */
@@ -44,6 +47,7 @@ export class Ledger {
 
   acknowledge(message: Published, seq: number): void {
     message.seq = seq;
+    message.acknowledgedMs = Date.now();
     this.acknowledged.add(seq);
   }
 

@@ -8,7 +8,7 @@ import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
 
 /** The servers share lockstep's clock, which may be adjusted during a run. */
-const CLOCK_SLACK_MS = 250;
+export const CLOCK_SLACK_MS = 250;
 /** Bytes that a store adds to a message without headers. Upstream: fileStoreMsgSize, memStoreMsgSize. */
 const RECORD_BYTES = { file: 30, memory: 16 };
 

@@ -26,11 +26,13 @@ export interface Placed extends Entry {
 export interface History {
   readonly periods: readonly LimitPeriod[];
   readonly watched: Watched;
+  /** From when on clients have allowed the stream to remove a message. Infinite: they have not. */
+  readonly releasedMs: (seq: number, message: Published | null) => number;
   /** For a mirror: the earliest time at which its origin can have removed a sequence. */
   readonly origin: { readonly removedMs: (seq: number) => number } | null;
 }
 
-/** `removed`: by the stream's own limits. `overtaken`: by those of its origin. */
+/** `removed`: by the stream's own limits or clients. `overtaken`: by those of its origin. */
 export type Fate = 'matched' | 'removed' | 'overtaken' | 'lost';
 
 export interface Fates {
@@ -45,6 +47,7 @@ export class Losses {
   readonly #seqs: readonly number[];
   readonly #watched: Watched;
   readonly #removals: readonly Removal[];
+  readonly #limitsSubjects: boolean;
   /** For each entry: whether the mirror may never have got it. */
   readonly #isOvertaken: readonly boolean[];
 
@@ -55,14 +58,28 @@ export class Losses {
     this.#seqs = seqs;
     this.#watched = history.watched;
     this.#removals = removalsOf(history.periods, entries);
+    for (const [at, removal] of this.#removals.entries()) {
+      const { seq, message } = entries[at]!;
+      removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, history.releasedMs(seq, message));
+    }
+    this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);
     this.#isOvertaken = overtaken(seqs, history, copies);
   }
 
   readonly removedMs = (seq: number): number => {
     const { from, to } = windowOf(this.#seqs, { first: seq, last: seq });
     if (from === to) return Infinity;
-    const { asOldestMs, fromSubjectMs, inAnyOrderMs } = this.#removals[from]!;
-    return Math.min(asOldestMs, fromSubjectMs, inAnyOrderMs);
+    const { message, sentMs } = this.#entries[from]!;
+    // The subject of an unknown message is unknown too.
+    const isUnknown = message === null && this.#limitsSubjects;
+    return Math.min(this.expiredMs(seq), isUnknown ? sentMs : this.#removals[from]!.fromSubjectMs);
+  };
+
+  readonly expiredMs = (seq: number): number => {
+    const { from, to } = windowOf(this.#seqs, { first: seq, last: seq });
+    if (from === to) return Infinity;
+    const { asOldestMs, inAnyOrderMs } = this.#removals[from]!;
+    return Math.min(asOldestMs, inAnyOrderMs);
   };
 
   of({ server, held, upTo }: Copy): Fates {

@@ -1,13 +1,12 @@
 /** Turns a scenario with `streams` into a plan, or into one line that says what is wrong. */
 import { ruleError, usageError } from '../base/errors.js';
-import { objectOf, textOf } from '../base/json.js';
+import { objectOf, textOf, type Json } from '../base/json.js';
 import { FAULTS_MAX } from '../base/limits.js';
 import { slotsOf } from '../base/member.js';
 import { plain } from '../base/one-line.js';
 import { parseCount, parsePositiveDuration, parseSize } from '../base/units.js';
 import type { ReadFile, ScenarioSource, Where } from '../io/source.js';
 import { nearest } from '../io/usage-errors.js';
-import { isStreamName } from '../nats/connect/subjects.js';
 import { CLUSTER_SIZES } from '../nats/servers/cluster.js';
 import { checkReferences, type Written } from '../scenario/checks.js';
 import { planFault } from '../scenario/faults/parse.js';
@@ -20,7 +19,9 @@ import {
   checkChanges,
   checkConsumerLimits,
   filled,
+  isQueue,
   originOf,
+  patternsOf,
   readStream,
   replicasOf,
   selectionOf,
@@ -30,9 +31,18 @@ import { generateFaults } from './generate.js';
 import { SIZE_MIN } from './ledger.js';
 import { streamsScenarioSchema } from './schema.js';
 import type { StreamFault, StreamsScenario, StreamText } from './schema.js';
+import {
+  consumerNameOf,
+  filtersOf,
+  planConsumers,
+  readConsumer,
+  selects,
+} from './workloads/consumer-config.js';
+import type { ConsumerPlan, ListedConsumer } from './workloads/consumer-config.js';
+import { planWorkloads, type WorkloadsPlan } from './workloads/plan.js';
 
 const STREAMS_MAX = 200;
-const CONSUMERS_MAX = 10;
+const QUEUE_CONSUMER = 'worker';
 const BLOCKS_MAX = 10;
 const UNDESCRIBED: Described = { consumers: 0, retention: 'limits' };
 const RATE = { default: 20, max: 1_000 };
@@ -45,7 +55,7 @@ const DURATION_DEFAULT = '5s';
  */
 const STALL_DEFAULT_MS = 90_000;
 
-export interface Workload {
+export interface Load {
   /** Messages a second. */
   readonly rate: number;
   readonly sizes: readonly number[];
@@ -54,13 +64,13 @@ export interface Workload {
   readonly wildcards: readonly string[];
 }
 
-export interface StreamPlan {
+export interface StreamPlan extends WorkloadsPlan {
   /** Its path in the scenario, for errors. */
   readonly where: string;
   readonly config: StreamConfig;
   /** Null: it is a mirror. */
-  readonly workload: Workload | null;
-  readonly consumers: readonly string[];
+  readonly load: Load | null;
+  readonly consumers: readonly ConsumerPlan[];
   readonly described: Described;
 }
 
@@ -74,10 +84,13 @@ export interface StreamFaultPlan extends FaultPlan {
 
 /** A scenario that needs no other file, and lists all its streams and faults. */
 export interface ExplicitScenario extends Omit<StreamsScenario, 'streams' | 'faults'> {
-  readonly streams: (Pick<StreamText, 'publish' | 'consumers'> & {
-    readonly config: StreamConfig;
-  })[];
+  readonly streams: ListedStream[];
   readonly faults: StreamFault[];
+}
+
+export interface ListedStream extends Pick<StreamText, 'publish' | 'workloads'> {
+  readonly config: StreamConfig;
+  readonly consumers?: ListedConsumer[];
 }
 
 export interface StreamsPlan {
@@ -129,19 +142,35 @@ function planOf(
   if (scenario.streams.length > STREAMS_MAX)
     throw ruleError('streams', `a scenario has at most ${STREAMS_MAX} streams`);
   const read = scenario.streams.map((stream, at) => readStream(`streams[${at}]`, stream, readFile));
-  const listed = scenario.streams.map((stream, at) => ({
-    config: read[at]!.config,
-    ...(stream.publish && { publish: stream.publish }),
-    ...(stream.consumers && { consumers: stream.consumers }),
-  }));
+  const listed = scenario.streams.map((stream, at) =>
+    listedOf(`streams[${at}]`, stream, read[at]!.config, readFile),
+  );
   const configs = listed.map(({ config }) => config);
-  const texts = [...listed, ...missingOrigins(configs, servers).map((config) => ({ config }))];
-  const streams = texts.map((stream, at) => ({
+  const texts: ListedStream[] = [
+    ...listed,
+    ...missingOrigins(configs, servers).map((config) => ({ config })),
+  ];
+  const planned = texts.map((stream, at) => ({
     ...planStream(`streams[${at}]`, stream, texts, servers),
     described: read[at]?.described ?? UNDESCRIBED,
   }));
   const { faults: given = [] } = scenario;
   const faults = given === 'generated' ? generateFaults(seed, servers, listed) : given;
+  const faultPlans = planFaults(faults, texts, { seed, replicas: servers, canUpgrade });
+  const streams = planned.map((stream, at): StreamPlan => {
+    const { where, config } = stream;
+    const updated = faultPlans.flatMap(({ action, streams: names }) =>
+      action.kind === 'update' && names.includes(config.name)
+        ? { ...config, ...action.changes, name: config.name }
+        : [],
+    );
+    const isMirrored = configs.some((other) => originOf(other) === config.name);
+    const { workloads } = texts[at]!;
+    return {
+      ...stream,
+      ...planWorkloads(`${where}.workloads`, workloads, [config, ...updated], isMirrored),
+    };
+  });
   const limitOf = (where: string, text: string | undefined, defaultMs: number): number =>
     text === undefined ? defaultMs : parsePositiveDuration(where, text);
   return {
@@ -149,8 +178,8 @@ function planOf(
     seed,
     servers,
     fillBlocks: parseCount('fillBlocks', scenario.fillBlocks ?? 0, { min: 0, max: BLOCKS_MAX }),
-    streams: streams.toSorted((one, other) => Number(!one.workload) - Number(!other.workload)),
-    faults: planFaults(faults, texts, { seed, replicas: servers, canUpgrade }),
+    streams: streams.toSorted((one, other) => Number(!one.load) - Number(!other.load)),
+    faults: faultPlans,
     durationMs: parsePositiveDuration('duration', duration),
     stallAtMostMs: limitOf('expect.stallAtMost', expect?.stallAtMost, STALL_DEFAULT_MS),
     timeLimitMs: limitOf('timeLimit', timeLimit, TIME_LIMIT_DEFAULT_MS),
@@ -171,12 +200,12 @@ function missingOrigins(configs: readonly StreamConfig[], servers: number): Stre
 
 function planStream(
   where: string,
-  stream: ExplicitScenario['streams'][number],
-  all: ExplicitScenario['streams'],
+  stream: ListedStream,
+  all: readonly ListedStream[],
   servers: number,
-): Omit<StreamPlan, 'described'> {
-  const { config, publish, consumers = [] } = stream;
-  checkConsumers(`${where}.consumers`, consumers);
+): Omit<StreamPlan, 'described' | keyof WorkloadsPlan> {
+  const { config, publish } = stream;
+  const consumers = planConsumers(`${where}.consumers`, stream.consumers ?? [], config);
   checkConsumerLimits(`${where}.config`, config, consumers.length);
   const named = (name: string | null) => all.find((other) => other.config.name === name);
   if (named(config.name) !== stream)
@@ -184,26 +213,52 @@ function planStream(
   checkReplicas(`${where}.config`, replicasOf(config), servers);
   checkRepublish(where, config, all);
   const origin = named(originOf(config));
-  if (origin === undefined)
-    return { where, config, consumers, workload: workloadOf(where, stream, all) };
-  if (publish !== undefined)
-    throw ruleError(`${where}.publish`, 'a mirror takes no messages; move it to the origin');
-  if (originOf(origin.config) !== null)
-    throw ruleError(`${where}.config.mirror`, 'its origin is a mirror; name a stream that is not');
-  const stored = selectionOf(origin.config);
-  const { subjects } = workloadOf(`streams[${all.indexOf(origin)}]`, origin, all);
-  if (!subjects.some((subject) => selectionOf(config).selects(stored.rewritten(subject)!))) {
-    const advice = `add a matching one to publish.subjects of ${plain(origin.config.name)}`;
+  if (origin !== undefined) checkMirror(where, config, origin.config, publish !== undefined);
+  const source = origin ?? stream;
+  const load = loadOf(`streams[${all.indexOf(source)}]`, source, all);
+  const stored = [...new Set([source, stream])].reduce((subjects, each) => {
+    const selection = selectionOf(each.config);
+    return subjects.flatMap((one) => (selection.selects(one) ? selection.rewritten(one)! : []));
+  }, load.subjects);
+  const advice = `add a matching one to publish.subjects of ${plain(source.config.name)}`;
+  if (stored.length === 0)
     throw ruleError(`${where}.config.mirror`, `it selects no published subject; ${advice}`);
-  }
-  return { where, config, consumers, workload: null };
+  const idle = consumers.findIndex((each) => !stored.some((subject) => selects(each, subject)));
+  if (idle !== -1)
+    throw ruleError(`${where}.consumers[${idle}]`, `it selects no published subject; ${advice}`);
+  return { where, config, consumers, load: origin === undefined ? load : null };
 }
 
-function workloadOf(
+function checkMirror(where: string, config: Json, origin: Json, publishes: boolean): void {
+  if (publishes)
+    throw ruleError(`${where}.publish`, 'a mirror takes no messages; move it to the origin');
+  if (originOf(origin) !== null)
+    throw ruleError(`${where}.config.mirror`, 'its origin is a mirror; name a stream that is not');
+  if (isQueue(config) || isQueue(origin))
+    throw ruleError(`${where}.config.mirror`, 'it and its origin need retention: limits');
+}
+
+/** What a work queue or an interest stream removes is tested only with a consumer. */
+function listedOf(
   where: string,
-  { config, publish = {} }: ExplicitScenario['streams'][number],
-  all: ExplicitScenario['streams'],
-): Workload {
+  text: StreamText,
+  config: StreamConfig,
+  readFile: ReadFile,
+): ListedStream {
+  const given = (text.consumers ?? []).map((each, at) =>
+    readConsumer(`${where}.consumers[${at}]`, each, readFile),
+  );
+  const consumers = given.length === 0 && isQueue(config) ? [QUEUE_CONSUMER] : given;
+  return {
+    config,
+    ...(text.publish && { publish: text.publish }),
+    ...(consumers.length > 0 && { consumers }),
+    ...(text.workloads && { workloads: text.workloads }),
+  };
+}
+
+function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[]): Load {
+  const { config, publish = {} } = stream;
   const patterns = patternsOf(config);
   const isTaken = (subject: string): boolean =>
     !/[\s*>]/.test(subject) && patterns.some((pattern) => matches(pattern, subject));
@@ -211,7 +266,10 @@ function workloadOf(
   if (stray !== undefined)
     throw usageError(`${where}.publish.subjects`, stray, "one of the stream's subjects");
   const mirrors = all.filter((other) => originOf(other.config) === config.name);
-  const filters = mirrors.flatMap((mirror) => selectionOf(mirror.config).subjects);
+  const filters = [stream, ...mirrors].flatMap(({ config: own, consumers = [] }) => [
+    ...selectionOf(own).subjects,
+    ...consumers.flatMap(filtersOf),
+  ]);
   const examples = [
     ...patterns.flatMap(examplesOf),
     ...filters.flatMap(examplesOf).filter(isTaken),
@@ -230,19 +288,10 @@ function workloadOf(
   };
 }
 
-/** A stream without subjects takes those of its name. */
-function patternsOf({ name, subjects }: StreamConfig): string[] {
-  return Array.isArray(subjects) && subjects.length > 0 ? subjects.map(String) : [name];
-}
-
 /** Errors: usage, if a stream would pass its messages on to another one of the scenario. */
-function checkRepublish(
-  where: string,
-  config: StreamConfig,
-  all: ExplicitScenario['streams'],
-): void {
+function checkRepublish(where: string, config: StreamConfig, all: readonly ListedStream[]): void {
   const dest = textOf(objectOf(config['republish'])['dest']).replaceAll(/\{\{.*?\}\}|\$\d+/g, '*');
-  const takes = ({ config: other }: (typeof all)[number]): boolean =>
+  const takes = ({ config: other }: ListedStream): boolean =>
     originOf(other) === null &&
     patternsOf(other).some(
       (pattern) => matches(pattern, filled(dest, 'a')) || matches(dest, filled(pattern, 'a')),
@@ -260,7 +309,7 @@ function examplesOf(pattern: string): string[] {
 
 function planFaults(
   faults: readonly StreamFault[],
-  streams: ExplicitScenario['streams'],
+  streams: readonly ListedStream[],
   run: { readonly seed: number; readonly replicas: number; readonly canUpgrade: boolean },
 ): StreamFaultPlan[] {
   const names = streams.map(({ config }) => config.name);
@@ -284,27 +333,20 @@ function planFaults(
     if (why !== null) throw ruleError(where, `${action.kind} cannot happen: ${why}`);
     if (action.kind === 'consumerStepDown') {
       const known = streams.flatMap(({ config, consumers = [] }) =>
-        own.includes(config.name) ? consumers : [],
+        own.includes(config.name) ? consumers.map(consumerNameOf) : [],
       );
       checkStepDown(`${where}.consumerStepDown`, action.consumer, known);
     }
     if (action.kind !== 'update') continue;
-    checkChanges(`${where}.update`, action.changes);
-    for (const { config, consumers = [] } of streams)
-      if (own.includes(config.name))
-        checkConsumerLimits(`${where}.update`, action.changes, consumers.length);
+    for (const { config, consumers = [] } of streams) {
+      if (!own.includes(config.name)) continue;
+      checkChanges(`${where}.update`, action.changes, config);
+      checkConsumerLimits(`${where}.update`, { ...config, ...action.changes }, consumers.length);
+    }
     checkReplicas(`${where}.update`, replicasOf(action.changes), run.replicas);
   }
   checkReferences(planned.map((plan): Written => ({ where: plan.where, plan })));
   return planned;
-}
-
-function checkConsumers(where: string, names: readonly string[]): void {
-  if (names.length > CONSUMERS_MAX)
-    throw ruleError(where, `a stream has at most ${CONSUMERS_MAX} consumers`);
-  const wrong = names.find((name, at) => !isStreamName(name) || names.indexOf(name) !== at);
-  if (wrong !== undefined)
-    throw usageError(where, wrong, 'a name of its own, without dots or spaces');
 }
 
 function checkStepDown(where: string, consumer: string | null, known: readonly string[]): void {

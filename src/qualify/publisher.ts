@@ -1,13 +1,13 @@
 /** Publishes unique messages to one stream. No message is ever sent a second time. */
-import { toErrorData } from '../base/errors.js';
+import { attempt, toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { publishOnce } from '../nats/jetstream/publish.js';
-import { isTransient } from '../nats/jetstream/requests.js';
+import { headersOf, publishOnce } from '../nats/jetstream/publish.js';
+import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { filled } from './config.js';
 import { SIZE_MIN, type Ledger, type Published } from './ledger.js';
-import type { Workload } from './plan.js';
+import type { Load } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
 const TICK_MIN_MS = 20;
@@ -21,11 +21,24 @@ const SAMPLE_MAX = 20;
 const ROUND_PAUSE_MS = 100;
 /** After this many bytes, a series goes on with the smallest size. */
 const SERIES_BYTES_MAX = 16 * 2 ** 20;
+/** More than a store and a server add to the headers of a message. */
+const HEADER_BYTES_BESIDE = 128;
+
+type Headers = Readonly<Record<string, string>>;
+
+export interface Sent {
+  readonly message: Published;
+  /** Why it was neither stored nor called a duplicate; null: it was. */
+  readonly failure: string | null;
+  readonly apiError: number | null;
+  /** The sequence of the message whose id it repeats; 0: the answer named none. */
+  readonly duplicateOf: number;
+}
 
 export class Publisher {
   readonly #admin: JetStreamAdmin;
   readonly #ledger: Ledger;
-  readonly #workload: Workload;
+  readonly #load: Load;
   readonly #prng: Prng;
   /** The latest message on each subject that `mark` got acknowledged. */
   markers: readonly Published[] = [];
@@ -38,10 +51,10 @@ export class Publisher {
   #published = 0;
   lastError = 'no response';
 
-  constructor(admin: JetStreamAdmin, ledger: Ledger, workload: Workload, prng: Prng) {
+  constructor(admin: JetStreamAdmin, ledger: Ledger, load: Load, prng: Prng) {
     this.#admin = admin;
     this.#ledger = ledger;
-    this.#workload = workload;
+    this.#load = load;
     this.#prng = prng;
   }
 
@@ -51,13 +64,13 @@ export class Publisher {
   }
 
   /**
-   * Publishes at the workload's rate until the signal, and then waits for the responses. A late
+   * Publishes at the load's rate until the signal, and then waits for the responses. A late
    * tick is not made up for, so that a busy machine does not turn the load into bursts.
    *
    * @param onStarted  called when the first message has its outcome
    */
   async run(signal: AbortSignal, onStarted: () => void): Promise<void> {
-    const { rate, sizes } = this.#workload;
+    const { rate, sizes } = this.#load;
     const perTick = Math.ceil((rate * TICK_MIN_MS) / 1_000);
     const pending = new Set<Promise<void>>();
     while (await passes((1_000 * perTick) / rate, signal)) {
@@ -81,9 +94,9 @@ export class Publisher {
    * @param sizeMax  the stream has no room for a larger message
    */
   async sample(sizeMax: number): Promise<Published | null> {
-    const { rate, wildcards } = this.#workload;
-    const sizes = [...new Set(this.#workload.sizes)].filter((size) => size <= sizeMax);
-    const subjects = [...new Set(this.#workload.subjects)];
+    const { rate, wildcards } = this.#load;
+    const sizes = [...new Set(this.#load.sizes)].filter((size) => size <= sizeMax);
+    const subjects = [...new Set(this.#load.subjects)];
     if (wildcards.length > 0) subjects.push(this.nextSubject(true));
     const length = Math.max(sizes.length, subjects.length, Math.min(rate, SAMPLE_MAX));
     const sent = await Promise.all(
@@ -96,7 +109,7 @@ export class Publisher {
 
   /** As `sample`, but with this many messages of the ordinary load. It ends at the first refusal. */
   async series(length: number, sizeMax: number, signal: AbortSignal): Promise<Published | null> {
-    const sizes = this.#workload.sizes.filter((size) => size <= sizeMax);
+    const sizes = this.#load.sizes.filter((size) => size <= sizeMax);
     let bytes = 0;
     const next = (): Promise<Published> => {
       const hasRoom = sizes.length > 0 && bytes < SERIES_BYTES_MAX;
@@ -126,7 +139,7 @@ export class Publisher {
    */
   async mark(count = Infinity): Promise<boolean> {
     const markers: Published[] = [];
-    for (const subject of [...new Set(this.#workload.subjects)].slice(0, count)) {
+    for (const subject of [...new Set(this.#load.subjects)].slice(0, count)) {
       const message = await this.publish(subject, SIZE_MIN);
       if (message.seq === null) return false;
       markers.push(message);
@@ -137,11 +150,46 @@ export class Publisher {
 
   /** A limit for each subject never removes the only message of one, so its loss shows. */
   nextSubject(wantsUnique = false): string {
-    const { subjects, wildcards } = this.#workload;
+    const { subjects, wildcards } = this.#load;
     const nth = this.#published++;
     const subject = this.#prng.pick('subject', subjects);
     if (wildcards.length === 0 || !(wantsUnique || nth % UNIQUE_EVERY === 0)) return subject;
     return filled(this.#prng.pick('wildcard', wildcards), `once${nth}`);
+  }
+
+  /** Publishes a small message for a workload. */
+  async send(subject: string, headers: Headers): Promise<Sent> {
+    const message = this.#withHeaders(subject, headers);
+    const payload = this.#ledger.payloadOf(message);
+    const text = { subject, payload, ...(Object.keys(headers).length > 0 && { headers }) };
+    const sent = { message, failure: null, apiError: null, duplicateOf: 0 };
+    try {
+      const { seq, isDuplicate } = await publishOnce(
+        this.#admin.connection,
+        text,
+        ANSWER_WITHIN_MS,
+      );
+      if (isDuplicate) return { ...sent, duplicateOf: seq };
+      this.#ledger.acknowledge(message, seq);
+      return sent;
+    } catch (error) {
+      return { ...sent, failure: toErrorData(error).message, apiError: apiErrorOf(error) };
+    }
+  }
+
+  /** As `send`, but it asks for no answer. */
+  post(subject: string, headers: Headers): Published {
+    const message = this.#withHeaders(subject, headers);
+    const options = { headers: headersOf(Object.entries(headers)) };
+    attempt(() =>
+      this.#admin.connection.publish(subject, this.#ledger.payloadOf(message), options),
+    );
+    return message;
+  }
+
+  #withHeaders(subject: string, headers: Headers): Published {
+    const headerBytes = JSON.stringify(headers).length + HEADER_BYTES_BESIDE;
+    return Object.assign(this.#ledger.add(subject, SIZE_MIN, Date.now()), { headerBytes });
   }
 
   async publish(subject: string, size: number): Promise<Published> {
@@ -153,7 +201,7 @@ export class Publisher {
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
-      if (isTransient(error) || !this.#workload.sizes.includes(size)) this.#refusals.delete(size);
+      if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }
     return message;

@@ -3,7 +3,7 @@
  * one. Each step forward starts the limit on progress again.
  */
 import { minOf, sumOf } from '../base/collections.js';
-import { toErrorData } from '../base/errors.js';
+import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
@@ -15,20 +15,9 @@ import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import type { Published } from './ledger.js';
-import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
-
-export type ProgressSymptom =
-  'vanished' | 'unavailable' | 'stuck' | 'behind' | 'outdated' | 'undelivered' | 'skipped';
-
-export interface Obstacle {
-  readonly symptom: ProgressSymptom | 'changed';
-  /** How many messages or replicas it concerns. Default: one. */
-  readonly amount?: number;
-  /** The consumer that it concerns. Default: the stream itself. */
-  readonly consumer?: string;
-  readonly text: string;
-}
+import type { Obstacle } from './symptoms.js';
+import type { Seen } from './workloads/workload.js';
 
 export interface RecoveryOptions {
   readonly admin: JetStreamAdmin;
@@ -44,12 +33,12 @@ const RECORD_BYTES_MAX = 1_024;
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
 const SERIES = { first: 300, afterRefusal: 1_000 };
+/** What a fault has left behind may wait up to 150 s for a timer. Upstream: jetstream_cluster.go, cist. */
+const CLEAN_UP_STALLS = 2;
 
 export class Recovery {
   readonly #stream: TestedStream;
   readonly #options: RecoveryOptions;
-  /** The faults were over by then. Milliseconds since 1970. */
-  readonly #sinceMs = Date.now();
   /** The servers that hold the replicas; null: they have not all caught up. */
   servers: readonly string[] | null = null;
 
@@ -114,23 +103,66 @@ export class Recovery {
     );
   }
 
-  /** @param held  the messages of one copy */
-  async deliver(held: Copy['held']): Promise<Obstacle[]> {
-    const obstacles = this.#stream.consumers.map(async (consumer) => {
+  /** Waits until one more step of each workload succeeds. */
+  async steps(): Promise<Obstacle[]> {
+    const obstacles = [...this.#stream.workloads].map(([name, { load }]) =>
+      this.#until(
+        async () => {
+          const failure = (await load?.step()) ?? null;
+          return failure === null ? null : this.#unavailable(`${name} fails (${failure})`);
+        },
+        () => 0,
+      ),
+    );
+    return (await Promise.all(obstacles)).filter((each) => each !== null);
+  }
+
+  /** Waits until only final obstacles are left of what its clients find. */
+  async audit(seen: Seen): Promise<Obstacle[]> {
+    const audits = this.#stream.clients.map(async (client) => {
+      let found: Obstacle[] = [];
       const attempt = async (): Promise<Obstacle | null> => {
-        const obstacle = await consumer.obstacle(this.#options.admin, held);
-        if (obstacle !== null || consumer.newestSentMs >= this.#sinceMs) return obstacle;
-        // A limit has removed all that it owed, so it gets new messages.
-        await this.#stream.publisher.mark();
-        const text = `its consumer ${consumer.name} has delivered nothing since the faults`;
-        return { symptom: 'undelivered', text };
+        try {
+          found = await client.audit(seen);
+        } catch (error) {
+          if (!(error instanceof LockstepError)) throw error;
+          found = [await this.#unavailable(error.message)];
+        }
+        return found.find(({ isFinal }) => isFinal !== true) ?? null;
       };
-      const obstacle = await this.#until(attempt, () => consumer.result.delivered);
-      return [consumer.foreign, obstacle].flatMap((each) =>
-        each === null ? [] : { ...each, consumer: consumer.name },
-      );
+      const first = await this.#until(attempt, () => client.confirmed);
+      const at = found.findIndex(({ isFinal }) => isFinal !== true);
+      return first === null ? found : found.with(at, first);
     });
-    return (await Promise.all(obstacles)).flat();
+    return (await Promise.all(audits)).flat();
+  }
+
+  /** Waits until the stream has removed what it must not keep, on every replica. */
+  async cleanUp({ held }: Seen): Promise<Obstacle | null> {
+    const { admin, monitor, stallAtMostMs } = this.#options;
+    const { name, clients } = this.#stream;
+    if (!clients.some((client) => 'isSpent' in client)) return null;
+    const spent = [...held].flatMap(([seq, message]) =>
+      message && clients.some((client) => client.isSpent?.(seq, message)) ? seq : [],
+    );
+    const counts = (): [string, number][] =>
+      this.servers!.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
+    const attempt = async (): Promise<Obstacle | null> => {
+      const seq = await admin.firstStored(name, spent);
+      if (seq !== null) {
+        const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
+        return { symptom: 'lingering', text };
+      }
+      if (new Set(counts().map(([, count]) => count)).size === 1) return null;
+      const each = counts().map(([server, count]) => `${grouped(count)} on ${server}`);
+      const text = `its replicas keep different numbers of messages: ${listed(each)}`;
+      return { symptom: 'lingering', text };
+    };
+    return await this.#until(
+      () => attempt().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
+      () => -sumOf(counts(), ([, count]) => count),
+      CLEAN_UP_STALLS * stallAtMostMs,
+    );
   }
 
   /** A part of the load that it takes is no progress, since more would follow. */
@@ -244,15 +276,15 @@ export class Recovery {
   async #until(
     attempt: () => Promise<Obstacle | null>,
     progressOf = this.#stored,
+    stallAtMostMs = this.#options.stallAtMostMs,
   ): Promise<Obstacle | null> {
-    const { monitor, stallAtMostMs, signal } = this.#options;
+    const { monitor, signal } = this.#options;
     const now = (): number => performance.now() - monitor.lateMs;
-    let best = { progress: -1, atMs: 0 };
+    let best = { progress: -Infinity, atMs: 0 };
     for (;;) {
       const startedMs = now();
       const obstacle = await attempt();
-      // No wait can bring a skipped message, but a limit could remove it and so hide the loss.
-      if (obstacle === null || obstacle.symptom === 'skipped') return obstacle;
+      if (obstacle === null) return null;
       const progress = progressOf();
       if (progress > best.progress) best = { progress, atMs: now() };
       if (startedMs > best.atMs + stallAtMostMs)

@@ -25,10 +25,12 @@ import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { fillBlocks } from './fill.js';
+import { Inventory } from './inventory.js';
 import { judgeStreams, type StreamResult } from './judge.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
 import { untestedOf, untestedTexts, type Untested } from './untested.js';
+import { runLoad } from './workloads/load.js';
 
 const FIRST_MESSAGE_WITHIN_MS = 60_000;
 /** Messages are published for this long after the last fault has ended. */
@@ -200,7 +202,7 @@ class Runner {
       void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));
     }
     await using clients = await connectTo(bed, signal);
-    const streams = await this.#create(clients);
+    const streams = await this.#create(clients, new Inventory(servers));
     const monitor = new ClusterMonitor(servers);
     void monitor.run(signal, () => {
       for (const stream of streams.values()) {
@@ -212,7 +214,7 @@ class Runner {
     const consumers = [...streams.values()].flatMap((stream) => stream.consumers);
     await using reader =
       consumers.length === 0 ? null : await JetStreamAdmin.open(bed.settings, signal);
-    for (const consumer of consumers) void consumer.run(reader!, signal);
+    for (const consumer of consumers) void consumer.serve(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();
     const blocksOf = (name: string): number => {
@@ -262,13 +264,17 @@ class Runner {
     }
   }
 
-  async #create({ admin }: DeploymentClients): Promise<Map<string, TestedStream>> {
+  async #create(
+    { admin }: DeploymentClients,
+    inventory: Inventory,
+  ): Promise<Map<string, TestedStream>> {
     const { streams: plans, seed, placeOf } = this.#plan;
     const streams = new Map<string, TestedStream>();
     for (const [position, plan] of plans.entries()) {
       const origin = streams.get(originOf(plan.config) ?? '') ?? null;
       const prng = createPrng(seed).fork(plan.config.name);
-      const stream = new TestedStream({ plan, position, origin, admin, prng });
+      const shared = { admin, inventory, disturbances: this.#disturbances };
+      const stream = new TestedStream({ plan, position, origin, prng, ...shared });
       await stream.create(this.#signal).catch((error: unknown) => {
         const { code, message } = toErrorData(error);
         if (code !== 'usage') throw error;
@@ -301,7 +307,10 @@ class Runner {
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     const origins = streams.filter(({ origin }) => origin === null);
-    const publishing: Promise<void>[] = [];
+    const publishing = streams.flatMap(({ clients }) =>
+      clients.map((each) => runLoad(each, stop.signal)),
+    );
+    this.#disturbances.areOn = true;
     const started = origins.map(
       ({ publisher }) =>
         new Promise<void>((resolve) => publishing.push(publisher.run(stop.signal, resolve))),
@@ -317,6 +326,7 @@ class Runner {
       stop.abort();
     }
     await unlessAborted(Promise.all(publishing), signal);
+    Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
     this.idle = streams
       .filter(({ publisher }) => firstMs < Infinity && (publisher.loadStoredMs ?? 0) < firstMs)

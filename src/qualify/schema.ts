@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { count, duration, line, streamConfig, text } from '../scenario/fields.js';
 import { streamFaultSchema } from '../scenario/schema.js';
+import { WORKLOAD_NAMES } from './workloads/list.js';
 
 const size = z.union([z.number(), line], 'a size in bytes, such as 128 or 64KiB');
 
@@ -22,6 +23,17 @@ const publish = z
   })
   .describe('the messages that lockstep publishes to the stream; not for a mirror');
 
+const consumer = z.union(
+  [
+    text,
+    z.strictObject({
+      info: text.optional().describe('a file with the output of `nats consumer info --json`'),
+      config: streamConfig.optional().describe("the server's own keys, as for a stream"),
+    }),
+  ],
+  'a name, or a mapping with info or config',
+);
+
 const stream = z.strictObject({
   info: text.optional().describe('a file with the output of `nats stream info NAME --json`'),
   config: streamConfig
@@ -29,9 +41,18 @@ const stream = z.strictObject({
     .describe("the server's own keys; they replace those of `info`, and `null` removes one"),
   publish: publish.optional(),
   consumers: z
-    .array(text)
+    .array(consumer)
     .optional()
-    .describe('names of durable pull consumers that lockstep creates and reads, up to 10'),
+    .describe(
+      'up to 10 durable consumers that lockstep creates and reads; a name means a pull consumer',
+    ),
+  workloads: z
+    .union(
+      [z.array(z.enum(WORKLOAD_NAMES)), z.literal('all')],
+      `all, or a list of ${WORKLOAD_NAMES.join(', ')}`,
+    )
+    .optional()
+    .describe('what other clients do with the stream: a list, or `all` that fit; default none'),
 });
 
 export const streamsScenarioSchema = z.strictObject({
@@ -69,4 +90,5 @@ export function streamsJsonSchema(): unknown {
 
 export type StreamsScenario = z.infer<typeof streamsScenarioSchema>;
 export type StreamText = StreamsScenario['streams'][number];
+export type ConsumerText = z.infer<typeof consumer>;
 export type StreamFault = z.infer<typeof streamFaultSchema>;

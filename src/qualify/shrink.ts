@@ -8,6 +8,7 @@ import { findingsOf, type Finding } from './findings.js';
 import type { ExplicitScenario } from './plan.js';
 import type { StreamsRun } from './run.js';
 import type { StreamFault } from './schema.js';
+import { consumerNameOf } from './workloads/consumer-config.js';
 
 /** Runs of each smaller scenario, and of the smallest one for its rate. */
 const TRIES = 2;
@@ -80,7 +81,7 @@ function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario 
   const kept = [name, originOf(config)].filter((each) => each !== null);
   const hasConsumer = (stream: string, consumer: StreamFault['consumerStepDown']): boolean => {
     const { consumers = [] } = scenario.streams.find((each) => each.config.name === stream)!;
-    return consumers.some((each) => consumer === true || each === consumer);
+    return consumers.some((each) => consumer === true || consumerNameOf(each) === consumer);
   };
   let faults = scenario.faults.map((fault, at): StreamFault => {
     const { kind, roles } = summary.faults.find(({ id }) => id === (fault.id ?? `faults[${at}]`))!;

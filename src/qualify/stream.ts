@@ -4,15 +4,15 @@ import { minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
-import type { Prng } from '../base/prng.js';
 import type { StoredMessage } from '../core/stream/types.js';
+import { poll } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { subjectOf } from '../nats/jetstream/batches.js';
 import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
-import { withRetries } from '../nats/jetstream/retry.js';
-import type { ClusterMonitor } from '../testbed/monitor.js';
+import { PATIENCE_MS, withRetries } from '../nats/jetstream/retry.js';
+import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { headerOf } from '../verify/record-compare.js';
 import type { Selection } from '../verify/selection.js';
 import {
@@ -21,17 +21,22 @@ import {
   forServer,
   FULL,
   ignoredKey,
+  isQueue,
   refusingLimits,
   replicasOf,
+  retentionOf,
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
-import { TestedConsumer } from './consumer.js';
 import { Ledger, MARKER_HEADER, type Identify, type Published } from './ledger.js';
 import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { StreamWatch } from './watch.js';
+import { TestedConsumer } from './workloads/consumer.js';
+import { WORKLOADS, type WorkloadName } from './workloads/list.js';
+import { Retention } from './workloads/retention.js';
+import type { Client, Context } from './workloads/workload.js';
 
 /** Errors with which a server rejects the content of an update, in whatever state it is. */
 const REJECTED: readonly (number | null)[] = [
@@ -39,6 +44,11 @@ const REJECTED: readonly (number | null)[] = [
   API_ERROR.invalidJson,
   API_ERROR.invalidConfig,
 ];
+
+const KINDS: Readonly<Record<string, string>> = {
+  workqueue: 'work queue',
+  interest: 'interest stream',
+};
 
 interface Revision {
   readonly config: StreamConfig;
@@ -52,12 +62,13 @@ interface Revision {
   untilMs: number | null;
 }
 
-export interface StreamOptions {
+export interface StreamOptions extends Pick<
+  Context,
+  'admin' | 'prng' | 'inventory' | 'disturbances'
+> {
   readonly plan: StreamPlan;
   readonly position: number;
   readonly origin: TestedStream | null;
-  readonly admin: JetStreamAdmin;
-  readonly prng: Prng;
 }
 
 export class TestedStream {
@@ -67,6 +78,9 @@ export class TestedStream {
   readonly ledger: Ledger;
   readonly publisher: Publisher;
   readonly consumers: readonly TestedConsumer[];
+  readonly workloads: ReadonlyMap<WorkloadName, Client>;
+  /** Its consumers, its workloads, and the rule of its retention. */
+  readonly clients: readonly Client[];
   readonly watch: StreamWatch;
   /** By server: the keys that its copy had changed, until they were set again. */
   readonly overwritten = new Map<string, readonly string[]>();
@@ -81,20 +95,43 @@ export class TestedStream {
   #reported: Json = {};
   #updating: Promise<unknown> = Promise.resolve();
 
-  constructor({ plan, position, origin, admin, prng }: StreamOptions) {
-    const { config, workload, consumers } = plan;
+  constructor({ plan, position, origin, ...shared }: StreamOptions) {
+    const { config, load, consumers, workloads } = plan;
+    const { admin, prng } = shared;
     this.name = config.name;
     this.origin = origin;
     this.ledger = origin?.ledger ?? new Ledger(position);
-    this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, workload!, prng);
-    this.consumers = consumers.map((name) => new TestedConsumer(this.name, name, this.#identify));
+    this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
     const ledger = origin === null ? this.ledger : null;
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.#admin = admin;
     this.#selection = selectionOf(config);
     this.#history = [{ config, fromMs: 0, isReplaced: false, untilMs: null }];
     this.#config = config;
+    const contextOf = (label: string): Context => ({
+      ...shared,
+      stream: this.name,
+      configs: () => this.#history.map((revision) => revision.config),
+      prng: prng.fork(label),
+      ledger: this.ledger,
+      publisher: this.publisher,
+      identify: this.#identify,
+      subjectOf: this.subjectOf,
+    });
+    this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
+    this.workloads = new Map(
+      workloads.map((name) => [name, WORKLOADS[name].clientOf(contextOf(name))]),
+    );
+    const retention = new Retention(this.consumers, retentionOf(config) === 'workqueue');
+    this.clients = [
+      ...this.consumers,
+      ...this.workloads.values(),
+      ...(isQueue(config) ? [retention] : []),
+    ];
   }
+
+  readonly releasedMs = (seq: number, message: Published | null): number =>
+    minOf(this.clients.map((client) => client.releasedMs?.(seq, message) ?? Infinity));
 
   /** The latest configuration that the servers confirmed. */
   get config(): StreamConfig {
@@ -116,7 +153,7 @@ export class TestedStream {
     const configs = this.#history.map(({ config }) => config);
     const isScaled = new Set(configs.map(replicasOf)).size > 1;
     const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
-    if (this.origin === null) return `stream, ${size}`;
+    if (this.origin === null) return `${KINDS[retentionOf(this.#config)] ?? 'stream'}, ${size}`;
     const limits = configs.flatMap((config) => [...refusingLimits(config).keys()]);
     // A full mirror refuses every message, so that limit is the one that counts.
     const limit = limits.find((each) => each === FULL) ?? limits[0];
@@ -141,7 +178,9 @@ export class TestedStream {
   observe(monitor: ClusterMonitor): void {
     this.watch.observe(monitor);
     const periods = [this, this.origin].flatMap((stream) => stream?.periods(0) ?? []);
-    void this.watch.ask(monitor, periods.some(removesMessages));
+    const clients = [this, this.origin].flatMap((stream) => stream?.clients ?? []);
+    const removes = periods.some(removesMessages) || clients.some((each) => 'releasedMs' in each);
+    void this.watch.ask(monitor, removes);
     this.#noteReverted(monitor);
     this.#endOldLimits(monitor);
   }
@@ -190,12 +229,25 @@ export class TestedStream {
   async create(signal: AbortSignal): Promise<void> {
     try {
       await placed(() => this.#admin.createStream(forServer(this.#config)), signal);
-      for (const consumer of this.consumers) await consumer.create(this.#admin);
+      for (const consumer of this.consumers) await consumer.create();
     } catch (error) {
       throw apiErrorOf(error) === null || isTransient(error) ? error : this.#refusal(error);
     }
     const { config } = await withRetries(() => this.#admin.streamInfo(this.name));
     this.#confirm(this.#config, objectOf(config));
+    for (const { name, sent, answer } of this.consumers)
+      this.#checkKnown(sent, answer, `the consumer ${name}`);
+    if (retentionOf(this.#config) === 'interest') await this.#untilInterested();
+  }
+
+  /** A replica does not store what comes before it has heard of a consumer. Errors: timeout. */
+  async #untilInterested(): Promise<void> {
+    const isEverywhere = async (): Promise<boolean> => {
+      const absent = this.consumers.map((consumer) => consumer.absentFrom());
+      return (await Promise.all(absent).catch(() => null))?.flat().length === 0;
+    };
+    if (await poll({ withinMs: PATIENCE_MS, everyMs: POLL_MS }, isEverywhere)) return;
+    throw new LockstepError('timeout', `the consumers of ${this.name} did not reach every replica`);
   }
 
   /**
@@ -265,10 +317,14 @@ export class TestedStream {
   #confirm(sent: Json, answer: Json): void {
     this.#history.at(-1)!.answer = answer;
     this.#reported = answer;
+    this.#checkKnown(sent, answer, this.name);
+  }
+
+  #checkKnown(sent: Json, answer: Json, owner: string): void {
     const key = ignoredKey(sent, answer);
     if (key === undefined) return;
     const text = `nats-server ${this.#version} does not know the key "${plain(key)}"`;
-    throw new LockstepError('usage', `${text} of ${plain(this.name)}; correct it or leave it out`);
+    throw new LockstepError('usage', `${text} of ${plain(owner)}; correct it or leave it out`);
   }
 
   #refusal(error: unknown): LockstepError {

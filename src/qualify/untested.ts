@@ -1,9 +1,10 @@
 /** What runs with `streams` did not test, for the last line of a pass. */
 import { getOrInsert } from '../base/collections.js';
 import { counted, grouped, listed } from '../base/text.js';
-import { isInMemory, replicasOf, type StreamConfig } from './config.js';
+import { isInMemory, isQueue, replicasOf, retentionOf, type StreamConfig } from './config.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
+import { WORKLOADS } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
 
@@ -25,12 +26,10 @@ const FAULTS: readonly string[] = [
 ];
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
-const NEVER = 'deletes, purges and message ids';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
-  [NEVER, ''],
 ]);
 
 /** By stream: the topics that were not tested. */
@@ -48,7 +47,7 @@ export function untestedOf(
     const { name } = config;
     const faults = summary.faults.filter(({ met }) => met.includes(name));
     const met = new Set(faults.flatMap(({ id }) => topicsOf(planned.get(id)!, config)));
-    const isMoved = (name: string): boolean =>
+    const isMoved = ({ name }: { name: string }): boolean =>
       faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
@@ -58,6 +57,7 @@ export function untestedOf(
       !isAlone && !consumers.every(isMoved) && 'consumerStepDown',
       idle.includes(name) && 'writes during the faults',
       (result?.servers.length ?? 0) === 0 && 'the content',
+      isQueue(config) && replicasOf(config) > 1 && 'the content of the followers',
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
@@ -110,20 +110,26 @@ function topicsOf({ action }: StreamFaultPlan, config: StreamConfig): string[] {
 }
 
 /** What clients do with such a stream, and lockstep does not. */
-function featuresOf({ config, consumers, described }: StreamPlan): (string | false)[] {
+function featuresOf(stream: StreamPlan): (string | false)[] {
+  const { config, consumers, described, workloads, unused } = stream;
   const { name } = config;
+  const unread = described.consumers - consumers.filter(({ isNamedOnly }) => !isNamedOnly).length;
+  const allowed = Object.values(WORKLOADS).filter(({ needs }) =>
+    Object.keys(needs).some((key) => config[key] === true),
+  );
+  const left = new Set([...unused.map((each) => WORKLOADS[each]), ...allowed]);
+  for (const each of workloads) left.delete(WORKLOADS[each]);
   return [
-    described.consumers > 0
-      ? counted(described.consumers, 'real consumer')
-      : consumers.length === 0 && 'consumers',
-    described.retention !== 'limits' && `${described.retention} retention`,
-    name.startsWith('KV_') && 'reads and compare-and-set',
+    unread > 0 ? counted(unread, 'real consumer') : consumers.length === 0 && 'consumers',
+    ...consumers.flatMap((each) => each.replaced.map((key) => `${key} of ${each.name}`)),
+    described.retention !== 'limits' &&
+      described.retention !== retentionOf(config) &&
+      `${described.retention} retention`,
+    ...[...left].map(({ topic }) => topic),
+    name.startsWith('KV_') && 'direct reads and watchers',
     name.startsWith('OBJ_') && 'reads and writes of objects',
-    config['allow_msg_ttl'] === true && 'message TTLs',
-    config['allow_atomic'] === true && 'atomic batches',
     config['allow_msg_schedules'] === true && 'schedules',
     config['republish'] !== undefined && 'republished messages',
-    NEVER,
   ];
 }
 

@@ -56,12 +56,13 @@ export async function sweepOnNats(
   const canUpgrade = flags.upgradeTo !== undefined;
   if (scenario === undefined)
     refuseGiven({ '--upgrade-to': flags.upgradeTo }, ': name a scenario with the fault upgrade');
-  const planOf =
+  const given =
     scenario === undefined
-      ? (seed: number) => planExplicit(generateScenario(seed), false)
+      ? null
       : seededScenario(scenario, { readFile: listing(reads), canUpgrade });
   const setup = await serverSetupOf(flags, reads);
   const version = await versionOf(setup.binary);
+  const planOf = given ?? ((seed: number) => planExplicit(generateScenario(seed, version), false));
   const upgradeTo = setup.upgradeTo === undefined ? null : await versionOf(setup.upgradeTo);
   using files = await EvidenceFiles.open(flags, 'sweep-on-nats', reads);
   using signals = new Signals();

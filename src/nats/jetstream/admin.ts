@@ -35,22 +35,30 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     await unlessApiError(this.request(`STREAM.DELETE.${name}`), API_ERROR.streamNotFound);
   }
 
+  /** Deletes a stream, or one of its consumers. Errors: also if there is none. */
+  async deleteExisting(stream: string, consumer: string | null): Promise<void> {
+    await this.request(
+      consumer === null ? `STREAM.DELETE.${stream}` : `CONSUMER.DELETE.${stream}.${consumer}`,
+    );
+  }
+
   async placement(name: string): Promise<Placement> {
     return placementOf(await this.streamInfo(name));
   }
 
-  /** A message that is already gone counts as deleted. */
-  async deleteMessage(stream: string, seq: number): Promise<void> {
-    const asked = this.request(`STREAM.MSG.DELETE.${stream}`, { seq, no_erase: true });
-    await unlessApiError(asked, API_ERROR.deleteFailed);
+  /** False: the message was gone already, or the server could not delete it. */
+  async deleteMessage(stream: string, seq: number, overwrites = false): Promise<boolean> {
+    const asked = this.request(`STREAM.MSG.DELETE.${stream}`, { seq, no_erase: !overwrites });
+    const { deleteFailed, sequenceNotFound } = API_ERROR;
+    return (await unlessApiError(asked, deleteFailed, sequenceNotFound)) !== null;
   }
 
   /**
-   * Purges the messages of one subject, or those below a sequence. Returns how many were removed.
+   * Purges the messages of one subject, those below a sequence, or both. Returns how many were removed.
    */
   async purge(
     stream: string,
-    what: { readonly filter: string } | { readonly seq: number },
+    what: { readonly filter: string } | { readonly seq: number; readonly filter?: string },
   ): Promise<number> {
     const { purged } = await this.request(`STREAM.PURGE.${stream}`, what);
     return numberOf(purged);

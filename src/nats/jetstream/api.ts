@@ -163,6 +163,16 @@ export class JetStreamApi {
     return await this.#message(stream, { seq, next_by_subj: subject });
   }
 
+  /** The first of these rising sequences that the stream's leader holds; null: it holds none. */
+  async firstStored(stream: string, seqs: readonly number[]): Promise<number | null> {
+    let stored = 0;
+    for (const seq of seqs) {
+      if (seq > stored) stored = (await this.messageFrom(stream, seq))?.seq ?? Infinity;
+      if (seq === stored) return seq;
+    }
+    return null;
+  }
+
   /** The last message on a subject, from the stream's leader; null: there is none. */
   async lastMessage(stream: string, subject: string): Promise<StoredMessage | null> {
     if ((await this.#large?.hasAny(stream)) !== true) {

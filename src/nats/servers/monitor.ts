@@ -92,7 +92,7 @@ export function streamIn(page: Json, name: string): Json | undefined {
   return streamsIn(page).find((stream) => stream['name'] === name);
 }
 
-function streamsIn({ account_details: accounts }: Json): Json[] {
+export function streamsIn({ account_details: accounts }: Json): Json[] {
   return listOf(accounts).flatMap((account) => listOf(account['stream_detail']));
 }
 

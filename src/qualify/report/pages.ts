@@ -78,10 +78,11 @@ export function sweepPage(summary: StreamsSweepSummary): IndexData {
         ownVersion(),
       ],
       notes: [...gaps, ...configNote(config), ...untestedLines(summary.notTested)],
-      head: ['finding', 'example', 'seen', 'shrunk'],
+      head: ['finding', 'example', 'looks like', 'seen', 'shrunk'],
       rows: findings.map((group) => [
         linked(labelOf(group), group.report),
         { text: `${group.stream ?? 'server'}: ${group.text}` },
+        { text: group.known ?? '' },
         { text: seenText(group, seeds.length) },
         { text: shrunkText(group) },
       ]),

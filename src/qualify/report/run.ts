@@ -50,6 +50,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
     ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
     ...section('consumers', few(streams.flatMap(consumerLines))),
+    ...section('workloads', few(streams.flatMap(workloadLines))),
     ...section('/healthz', verdict === 'held' && health.length === 0 ? [] : orOk(health, streams)),
     ...section('logs', verdict === 'held' ? [] : [options.logs]),
     ...section('report', options.report === null ? [] : [options.report]),
@@ -98,6 +99,11 @@ function consumerLines({ name: stream, consumers }: StreamResult): string[] {
   });
 }
 
+function workloadLines({ name: stream, workloads }: StreamResult): string[] {
+  const counts = workloads.map(({ name, confirmed }) => `${grouped(confirmed)} ${name}`);
+  return counts.length === 0 ? [] : [`${stream}: ${counts.join(', ')}`];
+}
+
 function faultText(fault: FaultOutcome): string {
   const { kind, status, server, links, on, atMs, changedNothing } = fault;
   const what = `${kind} ${server ?? links ?? on ?? ''}`.trimEnd();
@@ -118,6 +124,6 @@ function messageLines(streams: readonly StreamResult[]): string[] {
     `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
       (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
-      (removed === 0 ? '' : `; limits had removed ${grouped(removed)}`),
+      (removed === 0 ? '' : `; limits and clients had removed ${grouped(removed)}`),
   ];
 }

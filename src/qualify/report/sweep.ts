@@ -8,6 +8,7 @@ import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
 import { labelOf, type Finding } from '../findings.js';
+import { knownBugOf } from '../known.js';
 import type { StreamsSummary } from '../run.js';
 import type { Group, SeedResult, StreamsSweep } from '../sweep.js';
 import { untestedTexts } from '../untested.js';
@@ -16,6 +17,8 @@ import type { RunTextOptions } from './run.js';
 const GAPS_SHOWN = 3;
 
 export interface GroupSummary extends Finding {
+  /** The title of the known bug of this version that it looks like; null: there is none. */
+  readonly known: string | null;
   /** The seeds in which it occurred, and on how many streams in all. */
   readonly seeds: readonly number[];
   readonly streams: number;
@@ -51,6 +54,7 @@ export function summaryOf(
     return {
       ...finding,
       traits,
+      known: knownBugOf({ ...finding, traits }, about.version),
       seeds,
       streams,
       shrunk,
@@ -66,7 +70,11 @@ export function summaryOf(
     streams: sweep.total('streams'),
     heldStreams: sweep.total('heldStreams'),
     faults: sweep.total('faults'),
-    findings: findings.sort((one, other) => labelOf(one).localeCompare(labelOf(other))),
+    findings: findings.sort(
+      (one, other) =>
+        Number(one.known !== null) - Number(other.known !== null) ||
+        labelOf(one).localeCompare(labelOf(other)),
+    ),
     notTested: untestedTexts(sweep.untested),
   };
 }
@@ -148,6 +156,7 @@ function groupLines(group: GroupSummary, clusters: number): string[] {
   const { stream, text, replay } = group;
   return [
     ...section('example', [stream === null ? text : `${stream}: ${text}`]),
+    ...section('known', group.known === null ? [] : [`it looks like "${group.known}"`]),
     ...section('seen', [seenText(group, clusters)]),
     ...section('shrunk', [shrunkText(group)]),
     ...section('replay', [replay]),

@@ -4,7 +4,7 @@ import { grouped } from '../../base/text.js';
 import { untestedLines } from '../untested.js';
 import type { TextTable } from './bench-types.js';
 
-const HEAD = ['stream', 'result', 'kind', 'acknowledged', 'read back', 'from', 'consumers'];
+const HEAD = ['stream', 'result', 'kind', 'acknowledged', 'read back', 'from', 'clients'];
 
 /** Streams that did not pass come first. Null: the run had no `streams`. */
 export function streamsTable(summary: Json): TextTable | null {
@@ -34,6 +34,9 @@ function rowOf(stream: Json): string[] {
     (each) =>
       `${textOf(each['name'])}: ${grouped(numberOf(each['delivered']))} delivered, ${grouped(numberOf(each['redelivered']))} again`,
   );
+  const operations = listOf(stream['workloads']).map(
+    (each) => `${textOf(each['name'])}: ${grouped(numberOf(each['confirmed']))} confirmed`,
+  );
   return [
     textOf(name),
     textOf(symptom) || textOf(verdict),
@@ -41,6 +44,6 @@ function rowOf(stream: Json): string[] {
     grouped(numberOf(acknowledged)),
     grouped(numberOf(matched)),
     Array.isArray(servers) ? servers.map(textOf).join(', ') : '',
-    deliveries.join('; '),
+    [...deliveries, ...operations].join('; '),
   ];
 }

@@ -28,6 +28,7 @@ const ERRORS: Readonly<Record<keyof typeof API_ERROR, string>> = {
   tooManyConsumers: 'the stream or its account has as many consumers as it may',
   noMessage: 'the stream holds no message at that sequence',
   notEnabledForAccount: 'the account has no JetStream',
+  sequenceNotFound: 'the message to delete does not exist',
   invalidConfig: "a stream's configuration is invalid",
   deleteFailed: 'a message cannot be deleted, or is not there',
   streamExists: 'a stream of this name has another configuration',
@@ -41,6 +42,7 @@ const ERRORS: Readonly<Record<keyof typeof API_ERROR, string>> = {
   noTier: 'the account has no limits for this number of replicas',
   tooManyPending: '`max_ack_pending` exceeds a limit',
   inactiveTooLong: 'the stream grants a consumer less time without a listener',
+  wrongLastSequenceInFlight: 'another write to the subject is not stored yet',
 };
 
 const VERSIONS: Readonly<Record<keyof typeof SINCE, Assumption>> = {

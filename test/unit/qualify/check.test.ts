@@ -14,7 +14,7 @@ type Held = readonly (readonly [seq: number, message: Published | null])[];
 
 const SECOND = 1_000;
 const END_MS = 1_000 * SECOND;
-const { passedUntilMs } = new Disturbances();
+const CALM = { passedUntilMs: new Disturbances().passedUntilMs, releasedMs: () => Infinity };
 
 /** One message a second, acknowledged in order. */
 function publish(count: number, subjectOf: (seq: number) => string = () => 'a'): Published[] {
@@ -39,7 +39,7 @@ function holding(published: readonly Published[], seqs: readonly number[]): Held
 function check(published: Published[], copies: Held[], more: Partial<Expectation> = {}): Checked {
   const plain = { subjectOf: ({ subject }: Published) => subject, periods: [period({})] };
   return checkCopies(
-    { published, ...plain, origin: null, watched: seen(), passedUntilMs, ...more },
+    { published, ...plain, origin: null, watched: seen(), ...CALM, ...more },
     copies.map((held, at) => ({ server: `n${at + 1}`, held: new Map(held), upTo: Infinity })),
   );
 }
@@ -113,7 +113,7 @@ describe('a stream without limits', () => {
     const copy = { server: 'n1', held: new Map(holding(published, [1, 2])), upTo: 2 };
     const expectation = { published, subjectOf: () => 'a', periods: [], origin: null };
     const watched = seen([4, 1, 4]);
-    expect(symptomsOf(checkCopies({ ...expectation, watched, passedUntilMs }, [copy]))).toEqual([]);
+    expect(symptomsOf(checkCopies({ ...expectation, watched, ...CALM }, [copy]))).toEqual([]);
   });
 });
 

@@ -98,7 +98,7 @@ describe('not tested', () => {
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
       'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
       'stepDown and consumerStepDown of A',
-      'deletes, purges and message ids of any stream',
+      'message ids, removals by clients and changes of consumers of any stream',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
@@ -122,7 +122,7 @@ describe('not tested', () => {
       expect.arrayContaining([
         '2 real consumers',
         'workqueue retention',
-        'reads and compare-and-set',
+        'direct reads and watchers',
       ]),
     );
   });

@@ -8,11 +8,41 @@ import { parseSource } from '../../../src/io/source.js';
 import { forServer, ignoredKey } from '../../../src/qualify/config.js';
 import { generateScenario } from '../../../src/qualify/generate.js';
 import { planExplicit, planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
+import type { ConsumerPlan } from '../../../src/qualify/workloads/consumer-config.js';
+import { WORKLOAD_NAMES } from '../../../src/qualify/workloads/list.js';
 import { lockstepHere } from '../../support/cli.js';
 import { blockOf } from '../../support/docs/blocks.js';
 
 const OPTIONS = { readFile: readInput, canUpgrade: false };
 const ONE = [{ config: { name: 'S' } }];
+/** By reason: the keys of nats-server 2.15.2 that no seed draws. */
+const NOT_DRAWN = {
+  stream: {
+    'scenarios refuse it': ['allow_msg_counter', 'no_ack', 'sealed', 'sources'],
+    'no workload uses it': ['allow_msg_schedules', 'mirror_direct'],
+    'the servers have no tags': ['placement'],
+    'a kill may lose messages with it': ['persist_mode'],
+  },
+  consumer: {
+    'only servers set it': ['direct', 'sourcing'],
+    'it equals durable_name': ['name'],
+    'scenarios replace it': [
+      'headers_only',
+      'inactive_threshold',
+      'max_bytes',
+      'mem_storage',
+      'num_replicas',
+      'opt_start_seq',
+      'opt_start_time',
+      'pause_until',
+      'priority_groups',
+      'priority_policy',
+      'priority_timeout',
+      'rate_limit_bps',
+      'replay_policy',
+    ],
+  },
+};
 
 function planOf(fields: object): StreamsPlan {
   const text = stringify({ version: 1, name: 'a test', streams: ONE, ...fields });
@@ -55,6 +85,29 @@ describe('a scenario with streams', () => {
     );
   });
 
+  it("a consumer's description goes in as it is, and what is replaced is named", () => {
+    const consumers = [{ info: 'test/fixtures/nats/billing.info.json' }];
+    const [{ config, replaced }] = planOf({ streams: [{ ...ONE[0], consumers }] }).streams[0]!
+      .consumers as [ConsumerPlan];
+    expect(replaced).toEqual(['ack_wait', 'max_deliver']);
+    expect(config).toMatchObject({ durable_name: 'billing', ack_wait: 2e9, max_waiting: 512 });
+    expect(JSON.stringify(config)).not.toMatch(/_nats|max_deliver/);
+  });
+
+  it.each<[object, object[], string]>([
+    [{}, [], 'messageIds deletes lifecycle'],
+    [
+      { subjects: ['s.>'], allow_rollup_hdrs: true },
+      [],
+      'messageIds compareAndSet rollups deletes lifecycle',
+    ],
+    [{ retention: 'workqueue', allow_atomic: true }, [], 'lifecycle'],
+    [{}, [{ update: { max_age: 5e9 }, at: '1s' }], 'deletes lifecycle'],
+  ])('all workloads of %j with %j are %s', (config, faults, names) => {
+    const streams = [{ config: { name: 'S', ...config }, workloads: 'all' }];
+    expect(planOf({ streams, faults }).streams[0]!.workloads.join(' ')).toBe(names);
+  });
+
   it('an info file that is nested without end is refused', () => {
     const raw = { version: 1, name: 'a', streams: [{ info: 'deep.json' }] };
     const deep = `${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`;
@@ -84,14 +137,34 @@ describe('a scenario with streams', () => {
     const plan = planOf({
       streams: [{ config: { name: 'S', subjects: ['s.>'] } }, { config: mirror }],
     });
-    expect(plan.streams[0]!.workload!.subjects).toEqual(['s.a', 's.b', 's.eu.a', 's.eu.b']);
+    expect(plan.streams[0]!.load!.subjects).toEqual(['s.a', 's.b', 's.eu.a', 's.eu.b']);
   });
 
   it.each<[string, object]>([
     ['servers', { servers: 2 }],
     ['streams[0].config.name', { streams: [{ config: {} }] }],
     ['streams[1].config.name', { streams: [...ONE, { config: { name: 'S' } }] }],
-    ['streams[0].config.retention', withConfig({ retention: 'workqueue' })],
+    ['faults[0].update.retention', { faults: [{ update: { retention: 'interest' }, at: '1s' }] }],
+    [
+      'streams[1].config.mirror',
+      {
+        streams: [
+          { config: { name: 'S', retention: 'interest' } },
+          { config: { name: 'M', mirror: { name: 'S' } } },
+        ],
+      },
+    ],
+    ['streams[0].workloads', { streams: [{ ...ONE[0], workloads: ['rollups'] }] }],
+    ['streams[0].workloads[0]', { streams: [{ ...ONE[0], workloads: ['rolups'] }] }],
+    ['streams[0].consumers', { streams: [{ ...ONE[0], consumers: [{ config: {} }] }] }],
+    [
+      'streams[0].consumers[0]',
+      { streams: [{ ...ONE[0], consumers: [{ config: { name: 'a', filter_subject: 'T' } }] }] },
+    ],
+    [
+      'streams[0].consumers[0].info',
+      { streams: [{ ...ONE[0], consumers: [{ info: 'test/fixtures/nats/ORDERS.info.json' }] }] },
+    ],
     ['streams[0].config.sources', withConfig({ sources: [{ name: 'T' }] })],
     ['streams[0].config.num_replicas', withConfig({ num_replicas: 5 })],
     ['streams[0].config.mirror', withConfig({ mirror: { name: 'S' } })],
@@ -157,18 +230,48 @@ describe('a scenario with streams', () => {
 });
 
 describe('generated scenarios', () => {
-  const plans = Array.from({ length: 100 }, (_, at) => planExplicit(generateScenario(at), false));
+  const plans = Array.from({ length: 100 }, (_, at) =>
+    planExplicit(generateScenario(at, '2.15.2'), false),
+  );
 
   it('have every fault that servers promise to survive, and no other', () => {
     const kinds = new Set(plans.flatMap(({ faults }) => faults.map(({ action }) => action.kind)));
     expect([...kinds].sort().join(' ')).toBe(
-      'freeze kill killAll metaStepDown partition stepDown stop update',
+      'consumerStepDown freeze kill killAll metaStepDown partition stepDown stop update',
     );
+  });
+
+  it('have every workload', () => {
+    const drawn = plans.flatMap(({ streams }) => streams.flatMap(({ workloads }) => workloads));
+    expect(new Set(drawn)).toEqual(new Set(WORKLOAD_NAMES));
+  });
+
+  it('draw each key of the server, unless it is listed with a reason', () => {
+    const keys = JSON.parse(readInput('test/fixtures/nats/keys.json')) as Record<string, string[]>;
+    const streams = plans.flatMap((plan) => plan.streams);
+    const updates = plans.flatMap(({ scenario }) =>
+      scenario.faults.map(({ update }) => update ?? {}),
+    );
+    const drawn = {
+      stream: [...streams.map(({ config }) => config), ...updates],
+      consumer: streams.flatMap(({ consumers }) => consumers.map(({ config }) => config)),
+    };
+    for (const kind of ['stream', 'consumer'] as const) {
+      const covered = new Set(drawn[kind].flatMap((config) => Object.keys(config)));
+      expect([...covered, ...Object.values(NOT_DRAWN[kind]).flat()].sort()).toEqual(keys[kind]);
+    }
+  });
+
+  it('give an old server no key that it does not know', () => {
+    const texts = Array.from({ length: 20 }, (_, at) =>
+      JSON.stringify(generateScenario(at, '2.9.10')),
+    );
+    expect(texts.join()).not.toMatch(/compression|metadata|filter_subjects|allow_atomic|_ttl/);
   });
 
   it('are the same for the same seed, also after they were written to a file', () => {
     const { scenario, faults, streams } = plans[7]!;
-    expect(generateScenario(7)).toEqual(scenario);
+    expect(generateScenario(7, '2.15.2')).toEqual(scenario);
     const again = planStreams(parseSource(stringify(scenario), 'a.yaml'), OPTIONS);
     expect(again).toMatchObject({ faults, streams });
   });

@@ -4,13 +4,23 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
+import { Inventory } from '../../../src/qualify/inventory.js';
 import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
+import type { Seen } from '../../../src/qualify/workloads/workload.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
 const DEFAULTS = { duplicate_window: 120e9, deny_purge: false, max_consumers: -1, of_today: 1 };
+
+const SHARED = {
+  prng: createPrng(1),
+  inventory: new Inventory([]),
+  disturbances: new Disturbances(),
+};
+SHARED.disturbances.overMs = 1;
 
 interface Tested {
   readonly stream: TestedStream;
@@ -30,7 +40,8 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
     createStream: store,
     updateStream: store,
     streamInfo: () => Promise.resolve({ config }),
-    createDurable: () => Promise.resolve({}),
+    createDurable: (_: string, sent: Json) => Promise.resolve({ config: sent }),
+    firstStored: () => Promise.resolve(null),
     consumerInfo: () => Promise.resolve({}),
   } as unknown as JetStreamAdmin;
   const monitor = {
@@ -39,8 +50,7 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
     copiesOf: () => new Map([['n1', { config, last: 0 }]]),
   } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
-  const prng = createPrng(1);
-  const stream = new TestedStream({ plan: plan!, position: 0, origin: null, admin, prng });
+  const stream = new TestedStream({ plan: plan!, position: 0, origin: null, admin, ...SHARED });
   await stream.create(signal);
   config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
   const options = { admin, monitor, stallAtMostMs, signal };
@@ -116,7 +126,7 @@ it.each([
   const admin = { streamInfo: () => Promise.resolve(info) } as unknown as JetStreamAdmin;
   const streams = [{ config }];
   const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1)!;
-  const mirror = new TestedStream({ plan, position: 1, origin, admin, prng: createPrng(1) });
+  const mirror = new TestedStream({ plan, position: 1, origin, admin, ...SHARED });
   origin.publisher.markers = [{ ...origin.ledger.add('S', 16, 0), seq: 9 }];
   mirror.watch.sightings.set('n1', [{ first: 9, last: 9, messages, atMs: 0 }]);
   const copies = new Map([
@@ -198,7 +208,17 @@ describe('a consumer whose stream has expired', () => {
     const [old, fresh] = [0, Date.now()].map((atMs) => {
       return { subject: 'S', data: ledger.payloadOf(ledger.add('S', 16, atMs)) };
     });
-    for (const delivery of [old!, ...deliveriesOf(fresh!)]) consumers[0]!.take(delivery);
-    expect((await recovery.deliver(new Map())).map(({ symptom }) => symptom)).toEqual(symptoms);
+    const rest = {
+      seq: 1,
+      deliverySeq: 1,
+      pulledMs: 0,
+      ack: () => Promise.resolve(true),
+      nak: vi.fn(),
+    };
+    for (const delivery of [old!, ...deliveriesOf(fresh!)])
+      consumers[0]!.take({ headers: undefined, ...rest, ...delivery });
+    expect(
+      (await recovery.audit({ held: new Map() } as unknown as Seen)).map(({ symptom }) => symptom),
+    ).toEqual(symptoms);
   });
 });

@@ -1,7 +1,7 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
-import { pullUntil } from '../../../../src/nats/jetstream/pull.js';
+import { consumeUntil } from '../../../../src/nats/jetstream/consume.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
 import { planStreams } from '../../../../src/qualify/plan.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
@@ -61,7 +61,12 @@ onServers('consumers of a scenario', () => {
       'skipped',
       'violated',
       (admin, signal) =>
-        pullUntil(admin, { stream: 'S', name: 'books', batch: 100 }, () => undefined, signal),
+        consumeUntil(
+          admin,
+          { stream: 'S', config: { durable_name: 'books' } },
+          ({ ack }) => void ack(),
+          signal,
+        ),
     ],
   ])('%s is found', async (symptom, verdict, harm) => {
     // The stream's limit must not hide the loss during the wait.

@@ -15,9 +15,9 @@ function refusing(err_code: number, description: string): JetStreamAdmin {
 }
 
 it('a message is deleted, or was gone already', async () => {
-  await expect(answering({ success: true }).deleteMessage('S', 1)).resolves.toBeUndefined();
+  await expect(answering({ success: true }).deleteMessage('S', 1)).resolves.toBe(true);
   const gone = refusing(10_057, 'no message found');
-  await expect(gone.deleteMessage('S', 1)).resolves.toBeUndefined();
+  await expect(gone.deleteMessage('S', 1)).resolves.toBe(false);
 });
 
 it('a failed delete is reported with the error of the server', async () => {

@@ -1,0 +1,84 @@
+/** Receives the messages of a durable consumer as a worker does, by pull or by push. */
+import { createInbox, type Msg, type Subscription } from 'nats';
+import { attempt } from '../../base/errors.js';
+import { numberOf, textOf, type Json } from '../../base/json.js';
+import { settlesWithin } from '../../io/waits.js';
+import type { JetStreamAdmin } from './admin.js';
+import { ReplySubject } from './reply-subject.js';
+
+export interface Delivery extends Pick<Msg, 'subject' | 'data'> {
+  readonly headers: Msg['headers'];
+  /** Its sequence in the stream, and the number of this delivery within the consumer. */
+  readonly seq: number;
+  readonly deliverySeq: number;
+  /** When the pull that it answers was sent, in milliseconds since 1970; null: it was pushed. */
+  readonly pulledMs: number | null;
+  /** True: the servers have confirmed the acknowledgement. */
+  readonly ack: () => Promise<boolean>;
+  readonly nak: () => void;
+}
+
+/** A request is lost with its server or leader, so a new one follows when it expires. */
+const PULL_MS = 400;
+const BATCH = 1_000;
+/** Far less than a server lets wait for one client. */
+const BYTES_MAX = 8_388_608;
+/** Each pull has an inbox of its own. Those of this many stay open for late messages. */
+const INBOXES = 8;
+const CONFIRM_WITHIN_MS = 5_000;
+
+/**
+ * Resolves after the signal.
+ *
+ * @param config  the consumer's, as the servers report it
+ */
+export async function consumeUntil(
+  { connection, prefix }: JetStreamAdmin,
+  { stream, config }: { readonly stream: string; readonly config: Json },
+  onDelivery: (delivery: Delivery) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const fields = new ReplySubject();
+  const inboxes: Subscription[] = [];
+  const listen = (inbox: string, pulledMs: number | null, onEach?: () => void): void => {
+    const callback = (error: unknown, message: Msg): void => {
+      if (error !== null) return;
+      const { subject, data, headers, reply = '' } = message;
+      if (fields.read(Buffer.from(reply)) !== null) {
+        // A status. That of flow control, and a heartbeat that repeats it, want an answer.
+        const asker = reply || headers?.get('Nats-Consumer-Stalled');
+        if (asker) attempt(() => connection.publish(asker));
+        return;
+      }
+      const ack = (): Promise<boolean> =>
+        connection.request(reply, '+ACK', { timeout: CONFIRM_WITHIN_MS }).then(
+          (answer) => answer.headers?.hasError !== true,
+          () => false,
+        );
+      const nak = (): void => void attempt(() => message.respond('-NAK'));
+      const { seq, deliverySeq } = fields;
+      onDelivery({ subject, data, headers, seq, deliverySeq, pulledMs, ack, nak });
+      onEach?.();
+    };
+    const queue = textOf(config['deliver_group']);
+    attempt(() => inboxes.push(connection.subscribe(inbox, { callback, ...(queue && { queue }) })));
+    if (inboxes.length > INBOXES) inboxes.shift()!.unsubscribe();
+  };
+  const pushedTo = textOf(config['deliver_subject']);
+  if (pushedTo !== '') listen(pushedTo, null);
+  const batch = Math.min(BATCH, numberOf(config['max_batch']) || BATCH);
+  const expires = Math.min(PULL_MS * 1e6, numberOf(config['max_expires']) || Infinity);
+  const request = JSON.stringify({ batch, max_bytes: BYTES_MAX, expires });
+  const subject = `${prefix}.CONSUMER.MSG.NEXT.${stream}.${textOf(config['durable_name'])}`;
+  while (!signal.aborted) {
+    const untilFull = new Promise<void>((resolve) => {
+      if (pushedTo !== '') return;
+      const reply = createInbox();
+      let left = batch;
+      listen(reply, Date.now(), () => --left === 0 && resolve());
+      attempt(() => connection.publish(subject, request, { reply }));
+    });
+    await settlesWithin(PULL_MS, untilFull);
+  }
+  for (const inbox of inboxes) inbox.unsubscribe();
+}

@@ -1,0 +1,47 @@
+/** The streams and consumers that each server has, from its monitoring port. */
+import { LockstepError } from '../base/errors.js';
+import { listOf, objectOf, textOf, type Json } from '../base/json.js';
+import { streamsIn } from '../nats/servers/monitor.js';
+import type { NatsServer } from '../nats/servers/server.js';
+import { POLL_MS } from '../testbed/monitor.js';
+import { ACCOUNT } from '../testbed/testbed.js';
+
+export class Inventory {
+  readonly #servers: readonly Pick<NatsServer, 'name' | 'monitor'>[];
+  #latest: { readonly atMs: number; readonly pages: Promise<[string, Json][]> } | null = null;
+
+  constructor(servers: readonly Pick<NatsServer, 'name' | 'monitor'>[]) {
+    this.#servers = servers;
+  }
+
+  /**
+   * By server: the configuration of its copy of a stream, or of one of its consumers.
+   * Errors: timeout.
+   */
+  async copiesOf(stream: string, consumer: string | null = null): Promise<Map<string, Json>> {
+    const named = (list: readonly Json[], name: string): Json | undefined =>
+      list.find((each) => textOf(each['name']) === name);
+    const copies = (await this.#pages()).flatMap(([server, page]) => {
+      const own = named(streamsIn(page), stream);
+      const found = consumer === null ? own : named(listOf(own?.['consumer_detail']), consumer);
+      return found === undefined ? [] : [[server, objectOf(found['config'])] as const];
+    });
+    return new Map(copies);
+  }
+
+  /** Many checks share one look. */
+  #pages(): Promise<[string, Json][]> {
+    const atMs = performance.now();
+    if (this.#latest !== null && atMs - this.#latest.atMs < POLL_MS) return this.#latest.pages;
+    const page = `jsz?acc=${ACCOUNT}&streams=true&consumers=true&config=true`;
+    const pages = Promise.all(
+      this.#servers.map(async (server): Promise<[string, Json]> => {
+        const answer = await server.monitor<Json>(page).catch(() => null);
+        if (answer !== null && answer['disabled'] !== true) return [server.name, answer];
+        throw new LockstepError('timeout', `${server.name} does not list its streams`);
+      }),
+    );
+    this.#latest = { atMs, pages };
+    return pages;
+  }
+}

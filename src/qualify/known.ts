@@ -1,0 +1,51 @@
+/** Recognises the findings that look like a bug of docs/server-bugs.md. They still count. */
+import { isAtLeast } from '../nats/version.js';
+import type { Finding } from './findings.js';
+
+type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer'>;
+
+interface KnownBug {
+  readonly title: string;
+  /** It is looked for from the first of these versions on, and before the second. */
+  readonly since?: Parameters<typeof isAtLeast>[1];
+  readonly before?: Parameters<typeof isAtLeast>[1];
+  readonly isLike: (finding: Likeness) => boolean;
+}
+
+const KNOWN: readonly KnownBug[] = [
+  {
+    title: 'A mirror that was full shifts its sequences',
+    isLike: (finding) => stopsMirror(finding, '1 replica, discard: new'),
+  },
+  {
+    title: 'A filtered mirror stops after a refused skip',
+    before: [2, 14, 1],
+    isLike: (finding) => stopsMirror(finding, '1 replica, max_msg_size'),
+  },
+  {
+    title: 'A mirror stops when it scales up',
+    before: [2, 15, 4],
+    isLike: ({ symptom, traits }) => symptom === 'stuck' && traits.startsWith('mirror, scaled'),
+  },
+  {
+    title: 'A refused compare-and-set is stored',
+    isLike: ({ symptom, traits }) => symptom === 'misreported' && !traits.includes('1 replica'),
+  },
+  {
+    title: 'An update and a restart delete consumers',
+    since: [2, 12, 5],
+    before: [2, 12, 6],
+    isLike: ({ symptom, consumer }) => symptom === 'vanished' && consumer !== null,
+  },
+];
+
+/** The title of the bug; null: none of this version is like it. */
+export function knownBugOf(finding: Likeness, version: string): string | null {
+  const isIn = ({ since = [0, 0], before }: KnownBug): boolean =>
+    isAtLeast(version, since) && !(before !== undefined && isAtLeast(version, before));
+  return KNOWN.find((bug) => isIn(bug) && bug.isLike(finding))?.title ?? null;
+}
+
+function stopsMirror({ symptom, traits }: Likeness, kind: string): boolean {
+  return (symptom === 'stuck' || symptom === 'shifted') && traits === `mirror, ${kind}`;
+}

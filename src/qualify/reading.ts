@@ -1,0 +1,51 @@
+/** Reads the messages of a stream from one server, and tells what the reading has shown. */
+import type { JetStreamAccess } from '../nats/jetstream/access.js';
+import { messagesOf } from '../nats/jetstream/batches.js';
+import { withRetries } from '../nats/jetstream/retry.js';
+import { batchesOf, openReader } from '../nats/jetstream/stream-reader.js';
+import type { Checked } from './check.js';
+import { isQueue } from './config.js';
+import type { Published } from './ledger.js';
+import type { Copy } from './losses.js';
+import type { TestedStream } from './stream.js';
+import type { Seen } from './workloads/workload.js';
+
+/**
+ * A consumer would change a work queue or an interest stream, so their leader is asked for each
+ * message. Errors: timeout, originRefused.
+ */
+export async function readCopy(
+  access: JetStreamAccess,
+  { name: stream, config, identify }: TestedStream,
+  server: string,
+  last: number,
+): Promise<Copy['held']> {
+  const held = new Map<number, Published | null>();
+  if (last === 0) return held;
+  const byRequests = isQueue(config);
+  const request = { stream, replica: server, from: 1, to: last, bytesPerSecond: null, byRequests };
+  for await (const batch of batchesOf(await openReader(access, request))) {
+    for (const stored of messagesOf(batch)) {
+      const message = identify(stored);
+      if (message !== undefined) held.set(stored.seq, message);
+    }
+  }
+  if (!byRequests) return held;
+  // What expires between two requests would look like a hole after an older message.
+  const { first } = await withRetries(() => access.api.stream(stream));
+  return new Map([...held].filter(([seq]) => seq >= first));
+}
+
+/** Null: no copy was read. */
+export function seenIn(
+  copies: readonly Copy[],
+  { found, removedMs, expiredMs }: Checked,
+  strays: ReadonlyMap<number, Published | null>,
+): Seen | null {
+  const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
+  if (fullest === undefined) return null;
+  const earlier = new Map([...strays].map(([seq, message]) => [message, seq]));
+  const seqOf = (message: Published): number | null =>
+    message.seq ?? found.get(message) ?? earlier.get(message) ?? null;
+  return { copies, held: fullest.held, seqOf, removedMs, expiredMs };
+}

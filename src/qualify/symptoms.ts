@@ -1,0 +1,47 @@
+/** What can speak against the servers. docs/streams.md explains each symptom. */
+
+export const VERDICTS = {
+  shifted: 'violated',
+  lost: 'violated',
+  changed: 'violated',
+  duplicated: 'violated',
+  diverged: 'violated',
+  vanished: 'violated',
+  skipped: 'violated',
+  redelivered: 'violated',
+  overwritten: 'violated',
+  misreported: 'violated',
+  torn: 'violated',
+  revived: 'violated',
+  crashed: 'violated',
+  stuck: 'stalled',
+  behind: 'stalled',
+  outdated: 'stalled',
+  unavailable: 'stalled',
+  undelivered: 'stalled',
+  lingering: 'stalled',
+} as const;
+
+export type Symptom = keyof typeof VERDICTS;
+
+/** What keeps a stream from passing. */
+export interface Obstacle {
+  readonly symptom: Symptom;
+  /** How many messages or replicas it concerns. Default: one. */
+  readonly amount?: number;
+  /** The consumer that it concerns. Default: the stream itself. */
+  readonly consumer?: string;
+  /** True: no wait can remove it. */
+  readonly isFinal?: boolean;
+  readonly text: string;
+}
+
+/** One final obstacle for all cases of a kind, or none. */
+export function proven<Case>(
+  symptom: Symptom,
+  cases: readonly Case[],
+  textOf: (first: Case, amount: number) => string,
+): Obstacle[] {
+  const amount = cases.length;
+  return amount === 0 ? [] : [{ symptom, amount, isFinal: true, text: textOf(cases[0]!, amount) }];
+}

@@ -1,0 +1,114 @@
+/**
+ * Writers compete for a few keys, as those of a KV bucket do: each reads a key's revision, and
+ * writes only if that is still the latest. A revision has one winner, and a write that is refused
+ * is not stored. Reads may be stale.
+ */
+import { getOrInsert } from '../../base/collections.js';
+import { toErrorData } from '../../base/errors.js';
+import { counted, grouped } from '../../base/text.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import type { Published } from '../ledger.js';
+import { proven, type Obstacle } from '../symptoms.js';
+import { ownSubject, withoutOwnSubjects } from './rules.js';
+import type { Client, Context, Seen, Workload } from './workload.js';
+
+const KEYS = ['key1', 'key2', 'key3'];
+const CONFLICTS: readonly (number | null)[] = [
+  API_ERROR.wrongLastSequence,
+  API_ERROR.wrongLastSequenceInFlight,
+];
+
+export const compareAndSet: Workload = {
+  topic: 'compare-and-set',
+  needs: {},
+  unfit: withoutOwnSubjects,
+  clientOf: (context) => new CompareAndSet(context),
+};
+
+interface Write {
+  readonly message: Published;
+  /** 0: the key must not exist. */
+  readonly expected: number;
+  readonly isRefused: boolean;
+}
+
+interface StoredWrite extends Write {
+  readonly seq: number;
+}
+
+class CompareAndSet implements Client {
+  confirmed = 0;
+  readonly load = { everyMs: 200, atOnce: 3, step: () => this.#step() };
+  readonly #context: Context;
+  readonly #writes: Write[] = [];
+  /** The revisions of the values that were read. A limit may remove them before the end. */
+  readonly #read = new Map<Published, number>();
+  /** By key: the latest revision that was read or written. */
+  readonly #revisions = new Map<string, number>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  audit(seen: Seen): Obstacle[] {
+    const stored = this.#writes
+      .flatMap((write): StoredWrite[] => {
+        const seq = seen.seqOf(write.message) ?? this.#read.get(write.message);
+        return seq === undefined ? [] : [{ ...write, seq }];
+      })
+      .sort((one, other) => one.seq - other.seq);
+    const refused = stored.filter(({ isRefused }) => isRefused);
+    return [
+      ...proven('overwritten', this.#overwritten(stored, seen), ([lost, by], amount) => {
+        const example = `${grouped(by.seq)} expected ${grouped(by.expected)} and replaced ${grouped(lost.seq)}`;
+        return `it took ${counted(amount, 'compare-and-set')} with an old revision: ${example}`;
+      }),
+      ...proven('misreported', refused, ({ seq }, amount) => {
+        const what = `${counted(amount, 'write')} that it refused with "wrong last sequence"`;
+        return `it has stored ${what}, the first as ${grouped(seq)}`;
+      }),
+    ];
+  }
+
+  /** A key that has expired or was purged may be created again. */
+  #overwritten(stored: readonly StoredWrite[], { expiredMs }: Seen): [StoredWrite, StoredWrite][] {
+    const { passedUntilMs } = this.#context.disturbances;
+    const byKey = new Map<string, StoredWrite[]>();
+    for (const write of stored) getOrInsert(byKey, write.message.subject, () => []).push(write);
+    return [...byKey.values()].flatMap((writes) =>
+      writes.slice(1).flatMap((write, at): [StoredWrite, StoredWrite][] => {
+        const [before, { expected, message }] = [writes[at]!, write];
+        const arrivedMs = message.acknowledgedMs ?? passedUntilMs(message.sentMs);
+        const isCreated = expected === 0 && expiredMs(before.seq) <= arrivedMs;
+        return expected >= before.seq || isCreated ? [] : [[before, write]];
+      }),
+    );
+  }
+
+  async #step(): Promise<string | null> {
+    const { configs, prng, publisher } = this.#context;
+    const key = ownSubject(configs()[0]!, prng.pick('key', KEYS))!;
+    try {
+      // A writer that remembers a revision also writes while no leader answers a read.
+      if (!this.#revisions.has(key) || prng.chance('read', 2, 3)) await this.#readKey(key);
+    } catch (error) {
+      return toErrorData(error).message;
+    }
+    const expected = this.#revisions.get(key)!;
+    const headers = { 'Nats-Expected-Last-Subject-Sequence': String(expected) };
+    const { message, failure, apiError } = await publisher.send(key, headers);
+    this.#writes.push({ message, expected, isRefused: CONFLICTS.includes(apiError) });
+    if (message.seq === null) return failure;
+    this.#revisions.set(key, message.seq);
+    this.confirmed++;
+    return null;
+  }
+
+  async #readKey(key: string): Promise<void> {
+    const { admin, stream, ledger } = this.#context;
+    const last = await admin.lastMessage(stream, key);
+    this.#revisions.set(key, last?.seq ?? 0);
+    const message = last && ledger.identify(last.payload);
+    if (message !== null) this.#read.set(message, last!.seq);
+  }
+}

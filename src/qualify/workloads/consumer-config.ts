@@ -1,0 +1,137 @@
+/**
+ * A consumer's configuration in the server's own keys. lockstep replaces the settings under which
+ * it could not tell what the consumer owes, and a pass names them.
+ */
+import { ruleError, usageError } from '../../base/errors.js';
+import { isObject, numberOf, objectOf, textOf, type Json } from '../../base/json.js';
+import { shownPath, type ReadFile } from '../../io/source.js';
+import { isStreamName } from '../../nats/connect/subjects.js';
+import { matches } from '../../verify/selection.js';
+import { isServerMetadata, isSet, readDescription, replicasOf, withoutKeys } from '../config.js';
+import type { ConsumerText } from '../schema.js';
+
+/** A name alone, or a configuration. */
+export type ListedConsumer = string | { readonly config: Json };
+
+export interface ConsumerPlan {
+  readonly name: string;
+  /** As it is sent, but for the subject of a push consumer. */
+  readonly config: Json;
+  /** Whether the scenario gives only its name, so that it stands for no real consumer. */
+  readonly isNamedOnly: boolean;
+  /** The keys whose values were replaced. */
+  readonly replaced: readonly string[];
+}
+
+const CONSUMERS_MAX = 10;
+/** A delivery that a fault has lost is repeated after this time at the latest. */
+const WAIT_NS_MAX = 2e9;
+/** Older servers take a backoff only together with a limit. */
+const DELIVERIES_UNREACHED = 1_000_000;
+/** By key: the values that are tested. Any other one is left out. */
+const TESTED: Readonly<Record<string, readonly unknown[]>> = {
+  ack_policy: ['explicit'],
+  deliver_policy: ['all', 'new', 'last', 'last_per_subject'],
+  replay_policy: ['instant'],
+  max_deliver: [-1],
+  opt_start_seq: [],
+  opt_start_time: [],
+  inactive_threshold: [],
+  pause_until: [],
+  headers_only: [],
+  mem_storage: [],
+  num_replicas: [],
+  max_bytes: [],
+  rate_limit_bps: [],
+  priority_groups: [],
+  priority_policy: [],
+  priority_timeout: [],
+};
+
+/** Errors: usage. */
+export function readConsumer(
+  where: string,
+  text: ConsumerText,
+  readFile: ReadFile,
+): ListedConsumer {
+  if (typeof text === 'string') return text;
+  const read = text.info === undefined ? {} : readInfo(`${where}.info`, text.info, readFile);
+  return { config: withoutKeys({ ...read, ...text.config }, (_, value) => value === null) };
+}
+
+export function consumerNameOf(consumer: ListedConsumer): string {
+  if (typeof consumer === 'string') return consumer;
+  return textOf(consumer.config['durable_name']) || textOf(consumer.config['name']);
+}
+
+/** Errors: usage. */
+export function planConsumers(
+  where: string,
+  consumers: readonly ListedConsumer[],
+  stream: Json,
+): ConsumerPlan[] {
+  if (consumers.length > CONSUMERS_MAX)
+    throw ruleError(where, `a stream has at most ${CONSUMERS_MAX} consumers`);
+  const names = consumers.map(consumerNameOf);
+  if (names.includes('')) throw ruleError(where, 'each one needs a durable_name');
+  const wrong = names.find((name, at) => !isStreamName(name) || names.indexOf(name) !== at);
+  if (wrong !== undefined)
+    throw usageError(where, wrong, 'a name of its own, without dots or spaces');
+  return consumers.map((each, at) => planOf(each, names[at]!, stream));
+}
+
+/** Empty: it takes all subjects. */
+export function filtersOf(consumer: ListedConsumer): string[] {
+  const { filter_subject: one, filter_subjects: several } = configOf(consumer);
+  return [one, several].flat().flatMap((filter) => textOf(filter) || []);
+}
+
+export function selects(consumer: ListedConsumer, subject: string): boolean {
+  const filters = filtersOf(consumer);
+  return filters.length === 0 || filters.some((filter) => matches(filter, subject));
+}
+
+function configOf(consumer: ListedConsumer): Json {
+  return typeof consumer === 'string' ? {} : consumer.config;
+}
+
+function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerPlan {
+  const given = configOf(consumer);
+  const isLeftOut = (key: string, value: unknown): boolean =>
+    TESTED[key]?.includes(value) === false;
+  const backoff = Array.isArray(given['backoff']) ? given['backoff'].map(numberOf) : [];
+  const waits = { ack_wait: [numberOf(given['ack_wait'])], backoff };
+  const config = {
+    ...withoutKeys(given, isLeftOut),
+    durable_name: name,
+    ack_policy: 'explicit',
+    ack_wait: Math.min(WAIT_NS_MAX, waits.ack_wait[0] || WAIT_NS_MAX),
+    ...(backoff.length > 0 && {
+      backoff: backoff.map((wait) => Math.min(WAIT_NS_MAX, wait)),
+      max_deliver: DELIVERIES_UNREACHED,
+    }),
+  };
+  const isReplaced = ([key, value]: [string, unknown]): boolean => {
+    if (key === 'ack_wait' || key === 'backoff') return waits[key].some((ns) => ns > WAIT_NS_MAX);
+    if (key === 'num_replicas' && value === replicasOf(stream)) return false;
+    return isLeftOut(key, value) && (key === 'ack_policy' || isSet(value));
+  };
+  const replaced = Object.entries(given).filter(isReplaced);
+  return {
+    name,
+    config,
+    isNamedOnly: typeof consumer === 'string',
+    replaced: replaced.map(([key]) => key),
+  };
+}
+
+function readInfo(where: string, path: string, readFile: ReadFile): Json {
+  const save = 'save the output of nats consumer info STREAM NAME --json';
+  const { config } = readDescription(where, path, readFile, save);
+  if (!('ack_policy' in config || 'durable_name' in config))
+    throw ruleError(where, `${shownPath(path)} describes no consumer; ${save}`);
+  const { metadata } = config;
+  return isObject(metadata)
+    ? { ...config, metadata: withoutKeys(objectOf(metadata), isServerMetadata) }
+    : config;
+}

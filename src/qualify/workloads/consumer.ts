@@ -1,0 +1,187 @@
+/**
+ * A durable consumer, and a worker that acknowledges, refuses and ignores its messages. After the
+ * faults every replica has the consumer. It delivers each acknowledged message of its stream until
+ * the worker has acknowledged it, and then has no work left.
+ */
+import { createInbox } from 'nats';
+import { minOf } from '../../base/collections.js';
+import { toErrorData } from '../../base/errors.js';
+import { numberOf, objectOf, type Json } from '../../base/json.js';
+import { plain } from '../../base/one-line.js';
+import { counted, grouped, listed } from '../../base/text.js';
+import { API_ERROR } from '../../nats/assumptions.js';
+import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
+import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
+import { apiErrorOf } from '../../nats/jetstream/requests.js';
+import { withRetries } from '../../nats/jetstream/retry.js';
+import { differs, replicasOf } from '../config.js';
+import { MARKER_HEADER, type Published } from '../ledger.js';
+import type { Obstacle } from '../symptoms.js';
+import { selects, type ConsumerPlan } from './consumer-config.js';
+import { Deliveries } from './deliveries.js';
+import type { Client, Context, Seen } from './workload.js';
+
+/** A new leader of a consumer may briefly report no work. After this time its report is final. */
+const FINAL_AFTER_MS = 3_000;
+/** Of this many first deliveries during the faults, one is ignored and one is refused. */
+const CARELESS_ONE_IN = 20;
+
+export interface ConsumerResult {
+  readonly name: string;
+  /** Different messages, and further deliveries of them. */
+  readonly delivered: number;
+  readonly redelivered: number;
+  /** Messages whose acknowledgement the servers confirmed. */
+  readonly confirmed: number;
+}
+
+export class TestedConsumer implements Client {
+  readonly name: string;
+  readonly sent: Json & { readonly durable_name: string };
+  /** The same as the servers confirmed it. */
+  answer: Json = {};
+  readonly #plan: ConsumerPlan;
+  readonly #context: Context;
+  readonly #title: string;
+  readonly #deliveries = new Deliveries();
+  /** Since when it has reported no work although it owes a message; null: it does not. */
+  #idleSinceMs: number | null = null;
+
+  constructor(plan: ConsumerPlan, context: Context) {
+    const { name, config } = plan;
+    this.name = name;
+    const push = Boolean(config['deliver_subject']) && { deliver_subject: createInbox() };
+    this.sent = { ...config, ...push, durable_name: name };
+    this.#plan = plan;
+    this.#context = context;
+    this.#title = `its consumer ${name}`;
+  }
+
+  get confirmed(): number {
+    return this.#deliveries.confirmed;
+  }
+
+  get result(): ConsumerResult {
+    const { messages: delivered, total, confirmed } = this.#deliveries;
+    return { name: this.name, delivered, redelivered: total - delivered, confirmed };
+  }
+
+  /** Errors: timeout, originRefused. */
+  async create(): Promise<void> {
+    const { admin, stream } = this.#context;
+    const created = await withRetries(() => admin.createDurable(stream, this.sent));
+    this.answer = objectOf(created['config']);
+  }
+
+  /** Resolves after the signal. */
+  serve(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
+    const consumer = { stream: this.#context.stream, config: this.answer };
+    return consumeUntil(admin, consumer, (delivery) => this.take(delivery), signal);
+  }
+
+  take(delivery: Delivery): void {
+    const { identify, prng, disturbances } = this.#context;
+    const { subject, data: payload, headers } = delivery;
+    const found = identify({ subject, payload, isMarked: headers?.has(MARKER_HEADER) === true });
+    const message = selects(this.#plan, subject) ? found : null;
+    if (message === null) this.#deliveries.foreign++;
+    if (message === null || message === undefined) return void delivery.ack();
+    const isFirst = this.#deliveries.add(message, delivery, Date.now());
+    const mistake = isFirst && disturbances.areOn ? prng.below('mistake', CARELESS_ONE_IN) : null;
+    if (mistake === 0) return;
+    if (mistake === 1) return delivery.nak();
+    const confirm = this.#deliveries.ack(message, Date.now());
+    void delivery.ack().then((isConfirmed) => isConfirmed && confirm(Date.now()));
+  }
+
+  selects(message: Published): boolean {
+    const subject = this.#context.subjectOf(message);
+    return subject !== null && selects(this.#plan, subject);
+  }
+
+  /** When its worker first acknowledged a message. Infinite: never. */
+  ackedMs(message: Published): number {
+    return this.#deliveries.ackedMs(message);
+  }
+
+  async audit({ held }: Pick<Seen, 'held'>): Promise<Obstacle[]> {
+    const { configs, disturbances } = this.#context;
+    const open = await this.#open(held).catch((error: unknown) => this.#unanswered(error));
+    // One replica confirms an acknowledgement before it writes it.
+    const isAlone = minOf(configs().map(replicasOf)) === 1;
+    const wrong = this.#deliveries.audit(
+      this.#title,
+      (fromMs, untilMs) => isAlone && disturbances.hasExit(fromMs, untilMs),
+    );
+    return [...wrong, ...(open === null ? [] : [open])].map((each) => {
+      return { ...each, consumer: this.name };
+    });
+  }
+
+  async #open(held: Seen['held']): Promise<Obstacle | null> {
+    const { admin, stream, publisher, disturbances } = this.#context;
+    const info = await admin.consumerInfo(stream, this.name);
+    const [waiting, unacked] = [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
+    const isIdle = waiting + unacked === 0;
+    this.#idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
+    const owed = await this.#owed(held);
+    if (owed !== null) return owed;
+    this.#idleSinceMs = null;
+    if (this.#deliveries.newest.sentMs < disturbances.overMs) {
+      // A limit has removed all that it owed, so it gets new messages.
+      await publisher.mark();
+      const text = `${this.#title} has delivered nothing since the faults`;
+      return { symptom: 'undelivered', text };
+    }
+    if (isIdle) return await this.#unequal();
+    const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
+    const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
+    return { symptom: 'undelivered', amount: waiting + unacked, text };
+  }
+
+  async #owed(held: Seen['held']): Promise<Obstacle | null> {
+    const { admin, stream } = this.#context;
+    const isOwed = (message: Published): boolean =>
+      message.seq !== null && this.ackedMs(message) === Infinity && this.selects(message);
+    const owed = [...held].flatMap(([seq, message]) => (message && isOwed(message) ? seq : []));
+    // A limit may have removed some of them since.
+    const seq = await admin.firstStored(stream, owed);
+    if (seq === null) return null;
+    const amount = owed.length - owed.indexOf(seq);
+    const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;
+    if (performance.now() - (this.#idleSinceMs ?? Infinity) <= FINAL_AFTER_MS)
+      return { symptom: 'undelivered', amount, text: `${this.#title} has not delivered ${lacks}` };
+    // No wait can bring a skipped message, but a limit could remove it and so hide the loss.
+    const text = `${this.#title} has no work left, and its worker never acknowledged ${lacks}`;
+    return { symptom: 'skipped', amount, isFinal: true, text };
+  }
+
+  /** The servers of its stream that do not have it. Errors: timeout. */
+  async absentFrom(): Promise<string[]> {
+    const { inventory, stream } = this.#context;
+    const copies = await inventory.copiesOf(stream, this.name);
+    return [...(await inventory.copiesOf(stream)).keys()].filter((server) => !copies.has(server));
+  }
+
+  async #unequal(): Promise<Obstacle | null> {
+    const { inventory, stream } = this.#context;
+    const absent = await this.absentFrom();
+    if (absent.length > 0) {
+      const text = `${this.#title} is missing on ${listed(absent)}`;
+      return { symptom: 'behind', amount: absent.length, text };
+    }
+    for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
+      const keys = Object.keys(this.sent).filter((key) => differs(config[key], this.answer[key]));
+      const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
+      if (keys.length > 0) return { symptom: 'outdated', text };
+    }
+    return null;
+  }
+
+  #unanswered(error: unknown): Obstacle {
+    if (apiErrorOf(error) === API_ERROR.consumerNotFound)
+      return { symptom: 'vanished', text: `${this.#title} does not exist` };
+    const text = `${this.#title} does not answer (${toErrorData(error).message})`;
+    return { symptom: 'unavailable', text };
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Deletes single messages, and purges below a sequence, with and without a subject. What the
+ * servers confirm as removed stays so on every replica, and nothing else goes. An unanswered
+ * request may have happened or not.
+ */
+import { toErrorData } from '../../base/errors.js';
+import type { Published } from '../ledger.js';
+import type { Obstacle } from '../symptoms.js';
+import { asQueue, revivedIn } from './rules.js';
+import type { Client, Context, Seen, Workload } from './workload.js';
+
+/** Deletes aim at the latest messages, which consumers and mirrors may not have got yet. */
+const LATEST = 20;
+/** A purge below sequence 1 removes everything, also what comes later. */
+const PURGE_SEQ_MIN = 2;
+
+export const deletes: Workload = {
+  topic: 'removals by clients',
+  needs: {},
+  unfit: (config) =>
+    config['deny_delete'] === true && config['deny_purge'] === true
+      ? 'it denies both'
+      : asQueue(config),
+  clientOf: (context) => new Deletes(context),
+};
+
+interface Removal {
+  /** The sequences from `first` to `last`, of one subject or of all. */
+  readonly first: number;
+  readonly last: number;
+  readonly subject: string | null;
+  readonly sentMs: number;
+  isConfirmed: boolean;
+}
+
+class Deletes implements Client {
+  confirmed = 0;
+  readonly load = { everyMs: 500, atOnce: 1, step: () => this.#step() };
+  readonly #context: Context;
+  readonly #removals: Removal[] = [];
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  releasedMs(seq: number, message: Published | null): number {
+    return this.#removals.find((each) => this.#covers(each, seq, message))?.sentMs ?? Infinity;
+  }
+
+  audit(seen: Seen): Obstacle[] {
+    const confirmed = this.#removals.filter(({ isConfirmed }) => isConfirmed);
+    // A copy that is behind may not have come to the request yet.
+    const copies = seen.copies.filter(({ upTo }) => upTo === Infinity);
+    return revivedIn({ ...seen, copies }, 'a confirmed delete or purge', (seq, message) =>
+      confirmed.some((each) => this.#covers(each, seq, message)),
+    );
+  }
+
+  #covers({ first, last, subject }: Removal, seq: number, message: Published | null): boolean {
+    if (seq < first || seq > last) return false;
+    return subject === null || message === null || this.#context.subjectOf(message) === subject;
+  }
+
+  async #step(): Promise<string | null> {
+    const { ledger, prng, configs } = this.#context;
+    // The messages of other workloads go only with a purge of all subjects.
+    const known = ledger.messages.filter(
+      ({ seq, headerBytes }) => (seq ?? 0) >= PURGE_SEQ_MIN && headerBytes === undefined,
+    );
+    if (known.length === 0) return 'it has no message to remove';
+    const allows = (key: string): boolean => configs().every((config) => config[key] !== true);
+    const purges = !allows('deny_delete') || (allows('deny_purge') && prng.chance('purge', 1, 4));
+    const target = prng.pick('message', known.slice(-LATEST));
+    try {
+      if (!purges) await this.#delete(target.seq!);
+      else if (prng.chance('subject', 2, 3))
+        await this.#purge(target.seq!, this.#context.subjectOf(target));
+      else await this.#purge(known[prng.below('start', known.length / 2)]!.seq!, null);
+      return null;
+    } catch (error) {
+      return toErrorData(error).message;
+    }
+  }
+
+  async #delete(seq: number): Promise<void> {
+    const { admin, stream, prng } = this.#context;
+    const removal = this.#note({ first: seq, last: seq, subject: null });
+    if (await admin.deleteMessage(stream, seq, prng.chance('erase', 1, 3))) this.#confirm(removal);
+  }
+
+  async #purge(seq: number, subject: string | null): Promise<void> {
+    const { admin, stream } = this.#context;
+    const removal = this.#note({ first: 1, last: seq - 1, subject });
+    await admin.purge(stream, subject === null ? { seq } : { seq, filter: subject });
+    this.#confirm(removal);
+  }
+
+  #note(what: Pick<Removal, 'first' | 'last' | 'subject'>): Removal {
+    this.#removals.push({ ...what, sentMs: Date.now(), isConfirmed: false });
+    return this.#removals.at(-1)!;
+  }
+
+  #confirm(removal: Removal): void {
+    removal.isConfirmed = true;
+    this.confirmed++;
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * Creates, updates and deletes consumers of the stream, and empty streams beside it. What the
+ * servers confirm holds on every replica. A request that failed may have happened or not, even
+ * later, so its stream or consumer is left alone from then on.
+ */
+import { toErrorData } from '../../base/errors.js';
+import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
+import { listed } from '../../base/text.js';
+import { isQueue, replicasOf } from '../config.js';
+import type { Obstacle } from '../symptoms.js';
+import type { Client, Context, Workload } from './workload.js';
+
+/** With this many streams and consumers, one is deleted before another is created. */
+const LIVING_MAX = 4;
+
+export const lifecycle: Workload = {
+  topic: 'changes of consumers',
+  needs: {},
+  unfit: () => null,
+  clientOf: (context) => new Lifecycle(context),
+};
+
+interface Asset {
+  readonly kind: 'stream' | 'consumer';
+  readonly name: string;
+  /** The descriptions that it may have, the confirmed one first. Null: it does not exist. */
+  states: (string | null)[];
+}
+
+class Lifecycle implements Client {
+  confirmed = 0;
+  readonly load = { everyMs: 1_000, atOnce: 1, step: () => this.#step() };
+  readonly #context: Context;
+  readonly #assets: Asset[] = [];
+  readonly #replicas: number;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#replicas = replicasOf(context.configs()[0]!);
+  }
+
+  async audit(): Promise<Obstacle[]> {
+    const { inventory, stream } = this.#context;
+    const holders = (await inventory.copiesOf(stream)).size;
+    const obstacles = this.#assets.map(async (asset) =>
+      asset.kind === 'stream'
+        ? obstaclesOf(asset, await inventory.copiesOf(asset.name), this.#replicas)
+        : obstaclesOf(asset, await inventory.copiesOf(stream, asset.name), holders),
+    );
+    return (await Promise.all(obstacles)).flat();
+  }
+
+  async #step(): Promise<string | null> {
+    const { prng } = this.#context;
+    const living = this.#assets.filter(({ states }) => states.length === 1 && states[0] !== null);
+    const creates = living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2));
+    const asset = creates ? this.#add() : prng.pick('asset', living);
+    const state = creates || prng.chance('update', 1, 2) ? `step ${this.confirmed}` : null;
+    asset.states.push(state);
+    try {
+      await this.#request(asset, state, creates);
+    } catch (error) {
+      return toErrorData(error).message;
+    }
+    asset.states = [state];
+    this.confirmed++;
+    return null;
+  }
+
+  #add(): Asset {
+    const { configs, prng, stream } = this.#context;
+    const isConsumer = prng.chance('consumer', 2, 3) && configs().every(takesAnyConsumer);
+    const name = `${isConsumer ? '' : `${stream}-`}lockstep-${this.#assets.length}`;
+    this.#assets.push({ kind: isConsumer ? 'consumer' : 'stream', name, states: [null] });
+    return this.#assets.at(-1)!;
+  }
+
+  async #request({ kind, name }: Asset, description: string | null, isNew: boolean): Promise<void> {
+    const { admin, stream } = this.#context;
+    if (description === null) {
+      await (kind === 'stream'
+        ? admin.deleteExisting(name, null)
+        : admin.deleteExisting(stream, name));
+    } else if (kind === 'consumer') {
+      await admin.createDurable(stream, {
+        durable_name: name,
+        ack_policy: 'explicit',
+        description,
+      });
+    } else {
+      const subjects = [`$LOCKSTEP.lifecycle.${name}`];
+      const config = { name, subjects, num_replicas: this.#replicas, description };
+      await (isNew ? admin.createStream(config) : admin.updateStream(config));
+    }
+  }
+}
+
+function takesAnyConsumer(config: Json): boolean {
+  const expires = numberOf(objectOf(config['consumer_limits'])['inactive_threshold']) > 0;
+  return !isQueue(config) && !expires && numberOf(config['max_consumers']) <= 0;
+}
+
+/** @param copies  by server */
+function obstaclesOf(
+  { kind, name, states }: Asset,
+  copies: ReadonlyMap<string, Json>,
+  replicas: number,
+): Obstacle[] {
+  const title = `the ${kind} ${name}`;
+  const wrong = [...copies]
+    .filter(([, { description }]) => !states.includes(textOf(description)))
+    .map(([server]) => server);
+  if (wrong.length > 0) {
+    const [amount, where] = [wrong.length, listed(wrong)];
+    return states.every((state) => state === null)
+      ? [{ symptom: 'revived', amount, text: `${title} was deleted, and is on ${where}` }]
+      : [{ symptom: 'outdated', amount, text: `${title} lacks a confirmed update on ${where}` }];
+  }
+  if (states.includes(null) || copies.size >= replicas) return [];
+  if (copies.size === 0)
+    return [{ symptom: 'vanished', text: `${title} was created, and no server has it` }];
+  const text = `${title} is only on ${listed([...copies.keys()])}`;
+  return [{ symptom: 'behind', amount: replicas - copies.size, text }];
+}

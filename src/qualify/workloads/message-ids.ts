@@ -1,0 +1,102 @@
+/**
+ * Publishes with `Nats-Msg-Id`, and repeats an id until it is acknowledged, and sometimes later.
+ * An id is stored once within the duplicate window, and an answer "duplicate" names its sequence.
+ * Each attempt has its own payload, so that the stream shows which one it has stored.
+ */
+import { minOf } from '../../base/collections.js';
+import { numberOf, type Json } from '../../base/json.js';
+import { counted, grouped } from '../../base/text.js';
+import type { Published } from '../ledger.js';
+import { proven, type Obstacle } from '../symptoms.js';
+import { asQueue, excludes } from './rules.js';
+import type { Client, Context, Seen, Workload } from './workload.js';
+
+/** Upstream: stream.go, StreamDefaultDuplicatesWindow. */
+const WINDOW_DEFAULT_MS = 120_000;
+const WINDOW_MIN_MS = 20_000;
+/** The latest ids are repeated, so that some repetitions reach another leader than the original. */
+const REPEATED_IDS = 40;
+
+export const messageIds: Workload = {
+  topic: 'message ids',
+  needs: {},
+  unfit: (config) =>
+    windowMsOf(config) < WINDOW_MIN_MS ? 'its duplicate window is under 20 s' : asQueue(config),
+  clientOf: (context) => new MessageIds(context),
+};
+
+interface Id {
+  readonly name: string;
+  readonly subject: string;
+  readonly attempts: Published[];
+  /** The sequences that answers "duplicate" have named. */
+  readonly named: Set<number>;
+}
+
+class MessageIds implements Client {
+  confirmed = 0;
+  readonly load = { everyMs: 200, atOnce: 1, step: () => this.#step() };
+  readonly #context: Context;
+  readonly #ids: Id[] = [];
+  #unanswered: Id | null = null;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  audit(seen: Seen): Obstacle[] {
+    const twice = this.#ids.flatMap((id) => this.#storedTwice(id, seen));
+    const absent = this.#ids.flatMap(({ attempts, named }) =>
+      [...named].filter((seq) => excludes(seen, seq, attempts)),
+    );
+    return [
+      ...proven('duplicated', twice, ([first, second], amount) => {
+        const example = `the first is ${grouped(first)} as ${grouped(second)}`;
+        return `it has stored ${counted(amount, 'message id')} twice within its window: ${example}`;
+      }),
+      ...proven('lost', absent, (seq, amount) => {
+        const example = `the first as ${grouped(seq)}`;
+        return `it lacks ${counted(amount, 'message')} that it called a duplicate, ${example}`;
+      }),
+    ];
+  }
+
+  async #step(): Promise<string | null> {
+    const id = this.#unanswered ?? this.#next();
+    const sent = await this.#context.publisher.send(id.subject, { 'Nats-Msg-Id': id.name });
+    id.attempts.push(sent.message);
+    if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
+    this.#unanswered = sent.failure === null ? null : id;
+    if (sent.failure === null) this.confirmed++;
+    return sent.failure;
+  }
+
+  #next(): Id {
+    const { prng, publisher } = this.#context;
+    const ids = this.#ids;
+    if (ids.length > 0 && prng.chance('repeat', 1, 2))
+      return prng.pick('id', ids.slice(-REPEATED_IDS));
+    const subject = publisher.nextSubject();
+    ids.push({ name: `id-${ids.length}`, subject, attempts: [], named: new Set() });
+    return ids.at(-1)!;
+  }
+
+  /** A server that restarts knows only the ids of the messages that it still holds. */
+  #storedTwice({ attempts }: Id, { seqOf, removedMs }: Seen): [number, number][] {
+    const { configs, disturbances } = this.#context;
+    const windowMs = minOf(configs().map(windowMsOf));
+    const stored = attempts
+      .flatMap((message) => (seqOf(message) === null ? [] : { ...message, seq: seqOf(message)! }))
+      .sort((one, other) => one.seq - other.seq);
+    return stored.slice(1).flatMap((second, at): [number, number][] => {
+      const first = stored[at]!;
+      const arrivedMs = second.acknowledgedMs ?? disturbances.passedUntilMs(second.sentMs);
+      const forgottenMs = Math.min(first.sentMs + windowMs, removedMs(first.seq));
+      return arrivedMs < forgottenMs ? [[first.seq, second.seq]] : [];
+    });
+  }
+}
+
+function windowMsOf({ duplicate_window: window, max_age: age }: Json): number {
+  return numberOf(window) / 1e6 || Math.min(WINDOW_DEFAULT_MS, numberOf(age) / 1e6 || Infinity);
+}

@@ -1,0 +1,39 @@
+/** Chooses the workloads of a stream. */
+import { ruleError } from '../../base/errors.js';
+import { originOf, type StreamConfig } from '../config.js';
+import type { StreamText } from '../schema.js';
+import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from './list.js';
+
+export interface WorkloadsPlan {
+  readonly workloads: readonly WorkloadName[];
+  /** Those that it could have had too. */
+  readonly unused: readonly WorkloadName[];
+}
+
+/**
+ * Errors: usage, if one that is named does not fit.
+ *
+ * @param configs  the stream's configuration, and what each update makes of it
+ */
+export function planWorkloads(
+  where: string,
+  named: StreamText['workloads'] = [],
+  configs: readonly StreamConfig[],
+  isMirrored: boolean,
+): WorkloadsPlan {
+  const whyNot = (name: WorkloadName): string | null => {
+    if (originOf(configs[0]!) !== null) return 'it is a mirror';
+    const reasons = configs.map((config) => WORKLOADS[name].unfit(config, isMirrored));
+    const later = reasons.find((reason) => reason !== null);
+    return reasons[0] ?? (later === undefined ? null : `after an update ${later}`);
+  };
+  const fitting = WORKLOAD_NAMES.filter((name) => whyNot(name) === null);
+  if (named === 'all') return { workloads: fitting, unused: [] };
+  const unfit = named.find((name) => !fitting.includes(name));
+  if (unfit !== undefined)
+    throw ruleError(where, `${unfit} does not fit this stream: ${whyNot(unfit)!}`);
+  return {
+    workloads: fitting.filter((name) => named.includes(name)),
+    unused: fitting.filter((name) => !named.includes(name)),
+  };
+}

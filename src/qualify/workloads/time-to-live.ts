@@ -1,0 +1,61 @@
+/**
+ * Publishes with `Nats-TTL`. A message stays until its time is over, and then leaves every replica.
+ * Some messages have a time that outlasts the run.
+ */
+import { numberOf } from '../../base/json.js';
+import type { Published } from '../ledger.js';
+import { CLOCK_SLACK_MS } from '../limits.js';
+import { ownSubject, without, withoutOwnSubjects } from './rules.js';
+import type { Client, Context, Workload } from './workload.js';
+
+const SECONDS = [1, 2, 4];
+const LONG_SECONDS = 1_000_000;
+/** Servers raise a message's time to that of their delete markers. */
+const MARKER_NS_MAX = 30e9;
+
+export const timeToLive: Workload = {
+  topic: 'message TTLs',
+  needs: { allow_msg_ttl: true },
+  unfit: (config, isMirrored) =>
+    without('allow_msg_ttl', config, isMirrored) ??
+    (numberOf(config['subject_delete_marker_ttl']) > MARKER_NS_MAX
+      ? 'its subject_delete_marker_ttl is over 30 s'
+      : withoutOwnSubjects(config)),
+  clientOf: (context) => new TimeToLive(context),
+};
+
+class TimeToLive implements Client {
+  confirmed = 0;
+  readonly load = { everyMs: 300, atOnce: 1, step: () => this.#step() };
+  readonly #context: Context;
+  /** The messages that expire during the run, with their seconds. */
+  readonly #shortLived = new Map<Published | null, number>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  releasedMs(_seq: number, message: Published | null): number {
+    const seconds = this.#shortLived.get(message);
+    return seconds === undefined ? Infinity : message!.sentMs + 1_000 * seconds - CLOCK_SLACK_MS;
+  }
+
+  isSpent(_seq: number, message: Published): boolean {
+    return this.#shortLived.has(message);
+  }
+
+  /** The ledger shows a message that went too early, and `isSpent` one that stays. */
+  audit(): [] {
+    return [];
+  }
+
+  async #step(): Promise<string | null> {
+    const { configs, prng, publisher } = this.#context;
+    const seconds = prng.pick('seconds', [...SECONDS, LONG_SECONDS]);
+    const subject = ownSubject(configs()[0]!, `ttl${seconds}`)!;
+    const { message, failure } = await publisher.send(subject, { 'Nats-TTL': `${seconds}s` });
+    if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);
+    if (failure === null) this.confirmed++;
+    return failure;
+  }
+}

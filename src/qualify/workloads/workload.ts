@@ -1,0 +1,76 @@
+/**
+ * A workload is what a kind of client does with a stream, and what the servers promise that client.
+ * It knows nothing of faults, and the runner knows only this interface. Its messages go into the
+ * stream's ledger, so every replica is checked for them. Times are milliseconds since 1970.
+ */
+import type { Json } from '../../base/json.js';
+import type { Prng } from '../../base/prng.js';
+import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
+import type { StreamConfig } from '../config.js';
+import type { Disturbances } from '../disturbances.js';
+import type { Inventory } from '../inventory.js';
+import type { Identify, Ledger, Published } from '../ledger.js';
+import type { Copy } from '../losses.js';
+import type { Publisher } from '../publisher.js';
+import type { Obstacle } from '../symptoms.js';
+
+export interface Workload {
+  /** What a pass names as not tested, if a stream could have had this workload. */
+  readonly topic: string;
+  /** The settings that a generated stream gets for it. */
+  readonly needs: Json;
+  /** Why a stream that takes messages cannot have it; null: it can. */
+  readonly unfit: (config: StreamConfig, isMirrored: boolean) => string | null;
+  readonly clientOf: (context: Context) => Client;
+}
+
+export interface Context {
+  readonly stream: string;
+  /** Every configuration that the stream may have had, from the first on. */
+  readonly configs: () => readonly StreamConfig[];
+  readonly admin: JetStreamAdmin;
+  readonly inventory: Inventory;
+  readonly disturbances: Disturbances;
+  readonly prng: Prng;
+  readonly ledger: Ledger;
+  readonly publisher: Publisher;
+  readonly identify: Identify;
+  /** A message's subject in this stream; null: the stream does not select the message. */
+  readonly subjectOf: (message: Published) => string | null;
+}
+
+export interface Client {
+  /** How many of its operations the servers have confirmed. A pass needs one. */
+  readonly confirmed: number;
+  /** Its load during the faults. Afterwards one more step has to succeed. */
+  readonly load?: {
+    readonly everyMs: number;
+    /** How many steps may be under way. */
+    readonly atOnce: number;
+    /** Returns why it did not succeed; null: it did. */
+    readonly step: () => Promise<string | null>;
+  };
+  /**
+   * From when on it has allowed the stream to remove a message. Infinite: it has not.
+   *
+   * @param message  null: it is not known which one had this sequence
+   */
+  releasedMs?(seq: number, message: Published | null): number;
+  /** Whether the stream has to remove a message by itself, sooner or later. */
+  isSpent?(seq: number, message: Published): boolean;
+  /** Called after each reading, and again while an obstacle is not final. */
+  audit(seen: Seen): Obstacle[] | Promise<Obstacle[]>;
+}
+
+/** What a reading of the stream has shown. */
+export interface Seen {
+  readonly copies: readonly Copy[];
+  /** The messages of the fullest copy. */
+  readonly held: Copy['held'];
+  /** The sequence under which a message was acknowledged or found; null: there is none. */
+  readonly seqOf: (message: Published) => number | null;
+  /** The earliest time at which a sequence can be gone, unless its subject got newer messages. */
+  readonly expiredMs: (seq: number) => number;
+  /** The earliest time at which it can be gone for any reason. */
+  readonly removedMs: (seq: number) => number;
+}

@@ -1,0 +1,21 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { knownBugOf } from '../../../src/qualify/known.js';
+import type { Symptom } from '../../../src/qualify/symptoms.js';
+
+const PAGE = readFileSync('docs/server-bugs.md', 'utf8');
+
+it.each<[Symptom, string, string | null, string, boolean]>([
+  ['shifted', 'mirror, 1 replica, discard: new', null, '2.15.2', true],
+  ['lost', 'mirror, 1 replica, discard: new', null, '2.15.2', false],
+  ['stuck', 'mirror, 1 replica, max_msg_size', null, '2.14.0', true],
+  ['stuck', 'mirror, 1 replica, max_msg_size', null, '2.14.1', false],
+  ['stuck', 'mirror, scaled', null, '2.15.2', true],
+  ['misreported', 'stream, replicated', null, '2.15.2', true],
+  ['vanished', 'work queue, replicated', 'c1', '2.12.5', true],
+  ['vanished', 'work queue, replicated', 'c1', '2.12.4', false],
+  ['vanished', 'work queue, replicated', null, '2.12.5', false],
+])('%s (%s) of %s on %s is a bug of the manual: %s', (symptom, traits, consumer, version, is) => {
+  const title = knownBugOf({ symptom, traits, consumer }, version);
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});

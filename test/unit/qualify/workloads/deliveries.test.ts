@@ -1,0 +1,39 @@
+/** Which deliveries speak against a consumer. */
+import { expect, it } from 'vitest';
+import { Deliveries } from '../../../../src/qualify/workloads/deliveries.js';
+
+const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
+
+/** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
+function confirmed(): Deliveries {
+  const deliveries = new Deliveries();
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
+  deliveries.ack(MESSAGE, 10)(20);
+  return deliveries;
+}
+
+function symptomsOf(deliveries: Deliveries, mayForget = false): string[] {
+  return deliveries.audit('it', () => mayForget).map(({ symptom }) => symptom);
+}
+
+it.each([
+  ['a pull from before the confirmation', 19, 1, false, []],
+  ['a later pull', 21, 1, false, ['redelivered']],
+  ['a later pull, after its only server has ended', 21, 1, true, []],
+  ['another sequence', 21, 2, false, ['duplicated']],
+])('a second delivery, to %s', (_, pulledMs, seq, mayForget, symptoms) => {
+  const deliveries = confirmed();
+  deliveries.add(MESSAGE, { seq, deliverySeq: 2, pulledMs }, 99);
+  expect(symptomsOf(deliveries, mayForget)).toEqual(symptoms);
+});
+
+it.each([
+  ['follows a message from before the confirmation', 19, 4, []],
+  ['follows a later message', 21, 4, ['redelivered']],
+  ['was overtaken by a later message', 21, 2, []],
+])('a second push that %s', (_, sentMs, deliverySeq, symptoms) => {
+  const deliveries = confirmed();
+  deliveries.add({ ...MESSAGE, sentMs, seq: 2 }, { seq: 2, deliverySeq: 3, pulledMs: null }, 50);
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq, pulledMs: null }, 99);
+  expect(symptomsOf(deliveries)).toEqual(symptoms);
+});

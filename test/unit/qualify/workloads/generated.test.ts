@@ -1,0 +1,153 @@
+/** Drawn runs of each workload against a model: healthy ones pass, and each bug is found. */
+import { setImmediate as settled } from 'node:timers/promises';
+import { afterEach, expect, it, vi } from 'vitest';
+import type { Json } from '../../../../src/base/json.js';
+import { createPrng } from '../../../../src/base/prng.js';
+import type { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
+import type { NatsServer } from '../../../../src/nats/servers/server.js';
+import { checkCopies } from '../../../../src/qualify/check.js';
+import { Disturbances } from '../../../../src/qualify/disturbances.js';
+import { Inventory } from '../../../../src/qualify/inventory.js';
+import { planExplicit, type ListedStream } from '../../../../src/qualify/plan.js';
+import { seenIn } from '../../../../src/qualify/reading.js';
+import { TestedStream } from '../../../../src/qualify/stream.js';
+import { WORKLOAD_NAMES } from '../../../../src/qualify/workloads/list.js';
+import { Model } from './model.js';
+
+const ROUNDS = 25;
+const ALLOWED = { allow_rollup_hdrs: true, allow_msg_ttl: true, allow_atomic: true };
+const PULL = { config: { durable_name: 'pull', filter_subject: 's.a' } };
+const PUSH = { config: { durable_name: 'push', deliver_subject: 'push' } };
+
+type Clients = Omit<ListedStream, 'config'> & { readonly config?: Json };
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Returns the symptoms, and whether the bug has acted. */
+async function run(
+  clients: Clients,
+  bug: string | null,
+  seed: number,
+): Promise<[string[], boolean]> {
+  let nowMs = 1e12;
+  vi.spyOn(Date, 'now').mockImplementation(() => ++nowMs);
+  const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
+  const streams = [{ ...clients, config }];
+  const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
+  const prng = createPrng(seed);
+  const model = new Model(config, bug, prng.fork('model'));
+  const disturbances = new Disturbances();
+  const stream = new TestedStream({
+    plan: plan!,
+    position: 0,
+    origin: null,
+    admin: model as unknown as JetStreamAdmin,
+    inventory: new Inventory([
+      { name: 'n1', monitor: () => model.monitor() } as unknown as NatsServer,
+    ]),
+    disturbances,
+    prng,
+  });
+  const { publisher, ledger, consumers, subjectOf, releasedMs, watch } = stream;
+  const loads = stream.clients.flatMap(({ load }) => load ?? []);
+  const setFaults = (areOn: boolean): void => void (model.isLossy = disturbances.areOn = areOn);
+  const tick = async (): Promise<void> => {
+    model.tick(consumers);
+    await settled();
+  };
+  setFaults(false);
+  for (const consumer of consumers) await consumer.create();
+  await publisher.mark();
+  for (let round = 1; round <= ROUNDS; round++) {
+    setFaults(round < ROUNDS);
+    await publisher.publish(publisher.nextSubject(), 16);
+    await Promise.all(loads.flatMap(({ atOnce, step }) => Array.from({ length: atOnce }, step)));
+    await tick();
+  }
+  await publisher.mark();
+  if (bug === 'loses its last message')
+    model.isDamaged = model.messages.delete(publisher.markers.at(-1)!.seq!);
+  nowMs += 10_000;
+  await tick();
+  await tick();
+  const held = new Map(
+    [...model.messages].map(([seq, { payload }]) => [seq, ledger.identify(payload)]),
+  );
+  const copies = [{ server: 'n1', held, upTo: Infinity }];
+  const history = { periods: stream.periods(nowMs), watched: watch, origin: null, releasedMs };
+  const { passedUntilMs } = disturbances;
+  const checked = checkCopies(
+    { ...history, published: ledger.messages, subjectOf, passedUntilMs },
+    copies,
+  );
+  const seen = seenIn(copies, checked, watch.strays)!;
+  const audits = await Promise.all(stream.clients.map(async (client) => await client.audit(seen)));
+  const lingers = [...held].some(([seq, message]) =>
+    stream.clients.some((client) => client.isSpent?.(seq, message!)),
+  );
+  const symptoms = [
+    ...[...checked.differences, ...audits.flat()].map(({ symptom }) => symptom),
+    ...(lingers ? ['lingering'] : []),
+    ...checked.foreign.map(() => 'foreign'),
+  ];
+  return [symptoms, model.isDamaged];
+}
+
+const BUGS: [bug: string, symptom: string, Clients][] = [
+  ['skips a message', 'undelivered', { consumers: [PUSH] }],
+  ['forgets acks', 'redelivered', { consumers: [PULL] }],
+  ['forgets acks', 'redelivered', { consumers: [PUSH] }],
+  ['counts a message for ever', 'undelivered', { consumers: [PULL] }],
+  ['ignores creations', 'behind', { consumers: [PULL] }],
+  ['loses its last message', 'lost', { config: { retention: 'workqueue' }, consumers: [PULL] }],
+  [
+    'loses its last message',
+    'lost',
+    { config: { retention: 'interest' }, consumers: [PULL, PUSH] },
+  ],
+  ['keeps what is spent', 'lingering', { config: { retention: 'workqueue' } }],
+  ['keeps what is spent', 'lingering', { config: { retention: 'interest' }, consumers: [PULL] }],
+  ['forgets ids', 'duplicated', { workloads: ['messageIds'] }],
+  ['invents duplicates', 'lost', { workloads: ['messageIds'] }],
+  ['ignores revisions', 'overwritten', { workloads: ['compareAndSet'] }],
+  [
+    'stores what it refuses',
+    'misreported',
+    { config: { max_msgs_per_subject: 1 }, workloads: ['compareAndSet'] },
+  ],
+  ['ignores rollups', 'revived', { workloads: ['rollups'] }],
+  ['expires early', 'lost', { workloads: ['timeToLive'] }],
+  ['keeps what is spent', 'lingering', { workloads: ['timeToLive'] }],
+  ['stores incomplete batches', 'torn', { workloads: ['batches'] }],
+  ['ignores removals', 'revived', { workloads: ['deletes'] }],
+  ['loses its last message', 'lost', { workloads: ['deletes', 'rollups'] }],
+  ['ignores creations', 'vanished', { workloads: ['lifecycle'] }],
+  ['ignores updates', 'outdated', { workloads: ['lifecycle'] }],
+  ['ignores deletions', 'revived', { workloads: ['lifecycle'] }],
+];
+
+it.each(BUGS)('a server that %s: %s, with %j', async (bug, symptom, clients) => {
+  for (const seed of [1, 2, 3]) {
+    const found = [expect.arrayContaining([symptom]), true];
+    expect(await run(clients, bug, seed), `seed ${seed}`).toEqual(found);
+  }
+});
+
+it('each workload has a bug to find', () => {
+  const tested = BUGS.flatMap(([, , { workloads = [] }]) => workloads);
+  expect(new Set(tested)).toEqual(new Set(WORKLOAD_NAMES));
+});
+
+it('a healthy server passes with drawn limits, retention, consumers and workloads', async () => {
+  for (let seed = 1; seed <= Number(process.env['LOCKSTEP_RUNS'] ?? 20); seed++) {
+    const prng = createPrng(seed).fork('stream');
+    const retention = prng.pick('retention', ['limits', 'limits', 'workqueue', 'interest']);
+    const limits = prng.pick('limits', [{}, { max_msgs: 20 }, { max_msgs_per_subject: 1 }]);
+    const workloads = WORKLOAD_NAMES.filter(
+      () => retention === 'limits' && prng.chance('on', 2, 3),
+    );
+    const consumers = retention === 'workqueue' ? [prng.pick('kind', [PULL, PUSH])] : [PULL, PUSH];
+    const clients = { config: { retention, ...limits }, consumers, workloads };
+    expect(await run(clients, null, seed), `seed ${seed}`).toEqual([[], false]);
+  }
+});

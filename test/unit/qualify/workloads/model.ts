@@ -1,0 +1,198 @@
+/** A stream on one server in memory. It loses drawn requests and answers, and may have one bug. */
+import type { MsgHdrs } from 'nats';
+import { LockstepError } from '../../../../src/base/errors.js';
+import { numberOf, textOf, type Json } from '../../../../src/base/json.js';
+import type { Prng } from '../../../../src/base/prng.js';
+import { API_ERROR } from '../../../../src/nats/assumptions.js';
+import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
+import type { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
+
+export interface Stored {
+  readonly seq: number;
+  readonly subject: string;
+  readonly payload: Uint8Array;
+  readonly expiresMs: number;
+}
+
+type Message = Pick<Stored, 'subject' | 'payload'> & { readonly headers?: MsgHdrs | undefined };
+
+export class Model {
+  readonly messages = new Map<number, Stored>();
+  /** Whether its bug has acted. */
+  isDamaged = false;
+  /** False: the faults are over. */
+  isLossy = true;
+  readonly connection = {
+    request: (subject: string, payload: Uint8Array, { headers }: Pick<Message, 'headers'>) =>
+      this.#ask(() => this.#take({ subject, payload, headers })).then((answer) => {
+        return { json: () => answer };
+      }),
+    publish: (subject: string, payload: Uint8Array, { headers }: Pick<Message, 'headers'>) => {
+      if (!this.#loses()) this.#take({ subject, payload, headers });
+    },
+  };
+  readonly firstStored = JetStreamApi.prototype.firstStored;
+  readonly #config: Json;
+  readonly #bug: string | null;
+  readonly #prng: Prng;
+  readonly #ids = new Map<string, number>();
+  readonly #batches = new Map<string, Message[]>();
+  /** By name. */
+  readonly #streams = new Map<string, Json>();
+  readonly #consumers = new Map<string, Json>();
+  /** `books 17`, for each acknowledgement. */
+  readonly #acked = new Set<string>();
+  #last = 0;
+  #deliveries = 0;
+
+  constructor(config: Json, bug: string | null, prng: Prng) {
+    this.#config = config;
+    this.#bug = bug;
+    this.#prng = prng;
+  }
+
+  /** Expires messages, and lets each consumer deliver what is open. */
+  tick(consumers: readonly TestedConsumer[]): void {
+    for (const { seq, subject, payload: data, expiresMs } of this.messages.values()) {
+      const own = consumers.filter(({ sent }) => (sent['filter_subject'] ?? subject) === subject);
+      const open = own.filter(({ name }) => !this.#acked.has(`${name} ${seq}`));
+      const { retention } = this.#config;
+      const isTaken = retention === 'interest' || (retention === 'workqueue' && own.length > 0);
+      const isSpent = expiresMs <= Date.now() || (isTaken && open.length === 0);
+      if (isSpent && !this.#has('keeps what is spent')) this.messages.delete(seq);
+      for (const consumer of own) {
+        const isOpen = open.includes(consumer);
+        if (isOpen ? seq === 7 && this.#has('skips a message') : !this.#has('forgets acks'))
+          continue;
+        if (this.#loses()) continue;
+        const ack = (): Promise<boolean> =>
+          this.#ask(() => this.#acked.add(`${consumer.name} ${seq}`)).then(Boolean, () => false);
+        const fields = { seq, deliverySeq: ++this.#deliveries, headers: undefined };
+        const pulledMs = 'deliver_subject' in consumer.sent ? null : Date.now();
+        consumer.take({ subject, data, ...fields, pulledMs, ack, nak: () => undefined });
+      }
+    }
+  }
+
+  monitor(): Promise<Json> {
+    const described = ([name, config]: [string, Json]): Json => ({ name, config });
+    const own = { name: 'S', consumer_detail: [...this.#consumers].map(described) };
+    const streams = [own, ...[...this.#streams].map(described)];
+    return Promise.resolve({ account_details: [{ stream_detail: streams }] });
+  }
+
+  consumerInfo(): Promise<Json> {
+    return Promise.resolve({ num_ack_pending: Number(this.#has('counts a message for ever')) });
+  }
+
+  messageFrom(_: string, from: number): Promise<Stored | null> {
+    return Promise.resolve([...this.messages.values()].find(({ seq }) => seq >= from) ?? null);
+  }
+
+  lastMessage(_: string, subject: string): Promise<Stored | null> {
+    return this.#ask(() => this.#on(subject).at(-1) ?? null);
+  }
+
+  deleteMessage(_: string, seq: number): Promise<boolean> {
+    return this.#ask(
+      () => this.messages.has(seq) && (this.#has('ignores removals') || this.messages.delete(seq)),
+    );
+  }
+
+  purge(_: string, { seq: below, filter }: { seq: number; filter?: string }): Promise<void> {
+    return this.#ask(() => {
+      for (const { seq, subject } of this.messages.values())
+        if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
+          this.messages.delete(seq);
+    });
+  }
+
+  readonly createStream = (config: Json): Promise<Json> =>
+    this.#put(this.#streams, textOf(config['name']), config);
+
+  readonly updateStream = this.createStream;
+
+  createDurable(_: string, config: Json): Promise<Json> {
+    return this.#put(this.#consumers, textOf(config['durable_name']), config);
+  }
+
+  deleteExisting(stream: string, consumer: string | null): Promise<unknown> {
+    const all = consumer === null ? this.#streams : this.#consumers;
+    return this.#ask(() => this.#has('ignores deletions') || all.delete(consumer ?? stream));
+  }
+
+  #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
+    return this.#ask(() => {
+      if (!this.#has(all.has(name) ? 'ignores updates' : 'ignores creations'))
+        all.set(name, config);
+      return { config };
+    });
+  }
+
+  #take(message: Message): Json {
+    const header = (name: string): string => message.headers?.get(`Nats-${name}`) ?? '';
+    if (header('Batch-Id') !== '') return this.#stage(message, header);
+    const [id, expected] = [header('Msg-Id'), header('Expected-Last-Subject-Sequence')];
+    if (this.#ids.has(id) && !this.#has('forgets ids'))
+      return { seq: this.#ids.get(id), duplicate: true };
+    if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
+      return { seq: this.#last, duplicate: true };
+    const earlier = this.#on(message.subject);
+    const isStale = expected !== '' && Number(expected) !== (earlier.at(-1)?.seq ?? 0);
+    if (isStale && !this.#has('ignores revisions')) {
+      if (this.#has('stores what it refuses')) this.#store(message);
+      return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
+    }
+    if (header('Rollup') !== '' && !this.#has('ignores rollups'))
+      for (const { seq } of earlier) this.messages.delete(seq);
+    const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
+    const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
+    const seq = this.#store(message, isEarly ? 0 : ttlMs);
+    if (id !== '') this.#ids.set(id, seq);
+    return { seq };
+  }
+
+  #stage(message: Message, header: (name: string) => string): Json {
+    const staged = [...(this.#batches.get(header('Batch-Id')) ?? []), message];
+    this.#batches.set(header('Batch-Id'), staged);
+    if (header('Batch-Commit') === '') return {};
+    if (staged.length === Number(header('Batch-Sequence')))
+      return { seq: staged.map((each) => this.#store(each)).at(-1) };
+    if (this.#has('stores incomplete batches')) for (const each of staged) this.#store(each);
+    return { error: { code: 400 } };
+  }
+
+  #store({ subject, payload }: Message, ttlMs = Infinity): number {
+    const seq = ++this.#last;
+    this.messages.set(seq, { seq, subject, payload, expiresMs: Date.now() + ttlMs });
+    const trim = (all: readonly Stored[], key: string): void => {
+      for (const each of all.slice(0, -(numberOf(this.#config[key]) || Infinity)))
+        this.messages.delete(each.seq);
+    };
+    trim(this.#on(subject), 'max_msgs_per_subject');
+    trim([...this.messages.values()], 'max_msgs');
+    return seq;
+  }
+
+  #on(subject: string): Stored[] {
+    return [...this.messages.values()].filter((each) => each.subject === subject);
+  }
+
+  async #ask<T>(act: () => T): Promise<T> {
+    await Promise.resolve();
+    if (!this.#loses()) {
+      const answer = act();
+      if (!this.#loses()) return answer;
+    }
+    throw new LockstepError('timeout', 'no answer');
+  }
+
+  #loses(): boolean {
+    return this.isLossy && this.#prng.chance('lost', 1, 10);
+  }
+
+  #has(bug: string): boolean {
+    this.isDamaged ||= bug === this.#bug;
+    return bug === this.#bug;
+  }
+}
