@@ -121,6 +121,13 @@ export const COMPARE_CODES: readonly ExitCode[] = [
   HARNESS,
 ];
 
+export const SCENARIO_CODES: readonly ExitCode[] = [
+  { code: 0, name: 'done', meaning: 'the scenario was printed' },
+  { code: EXIT.inconclusive, name: 'inconclusive', meaning: 'the server did not answer' },
+  { ...USAGE, meaning: 'a flag is wrong, the server refuses, or no stream can be tested' },
+  HARNESS,
+];
+
 export const INSTALL_CODES: readonly ExitCode[] = [
   { code: 0, name: 'installed', meaning: 'the server is in the cache' },
   { ...USAGE, meaning: 'a flag is wrong, a tool is missing, or there is no such release' },

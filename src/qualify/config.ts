@@ -276,7 +276,7 @@ function isDeeperThan(depth: number, value: unknown): boolean {
 }
 
 /** Leaves out what belongs to the user's cluster. */
-function withoutCluster(config: Json): Json {
+export function withoutCluster(config: Json): Json {
   const { mirror, metadata } = config;
   return {
     ...withoutKeys(config, (key) => key === 'placement'),

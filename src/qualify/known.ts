@@ -35,7 +35,8 @@ const KNOWN: readonly KnownBug[] = [
     title: 'An update and a restart delete consumers',
     since: [2, 12, 5],
     before: [2, 12, 6],
-    isLike: ({ symptom, consumer }) => symptom === 'vanished' && consumer !== null,
+    isLike: ({ symptom, consumer }) =>
+      (symptom === 'vanished' || symptom === 'behind') && consumer !== null,
   },
 ];
 

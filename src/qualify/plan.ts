@@ -41,7 +41,7 @@ import {
 import type { ConsumerPlan, ListedConsumer } from './workloads/consumer-config.js';
 import { planWorkloads, type WorkloadsPlan } from './workloads/plan.js';
 
-const STREAMS_MAX = 200;
+export const STREAMS_MAX = 200;
 const QUEUE_CONSUMER = 'worker';
 const BLOCKS_MAX = 10;
 const UNDESCRIBED: Described = { consumers: 0, retention: 'limits' };

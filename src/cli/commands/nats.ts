@@ -1,7 +1,14 @@
-/** `lockstep nats`: installs and lists nats-servers, compares two versions, and starts a temporary cluster. */
+/** `lockstep nats`: installs, lists, compares and starts nats-servers, and describes live streams. */
 import { Option, type Command } from 'commander';
 import { DEFAULT_VERSION } from '../../nats/servers/cache.js';
-import { COMPARE_CODES, INSTALL_CODES, PLAIN_CODES, SERVERS_CODES } from '../exit-codes.js';
+import { addConnectionFlags, type ConnectionFlags } from '../connection-flags.js';
+import {
+  COMPARE_CODES,
+  INSTALL_CODES,
+  PLAIN_CODES,
+  SCENARIO_CODES,
+  SERVERS_CODES,
+} from '../exit-codes.js';
 import type { InstallFlags } from '../nats-install.js';
 import type { ListFlags } from '../nats-list.js';
 import type { UpFlags } from '../nats-up.js';
@@ -14,8 +21,27 @@ export function addNatsCommand(program: Command): void {
   const nats = program.command('nats').description('real nats-servers on this machine');
   addInstallCommand(nats);
   addListCommand(nats);
+  addScenarioCommand(nats);
   addCompareCommand(nats);
   addUpCommand(nats);
+}
+
+function addScenarioCommand(nats: Command): void {
+  const command = nats
+    .command('scenario')
+    .summary('describe your live streams as a scenario')
+    .description('print a scenario with the streams and consumers of a cluster; reads no message')
+    .argument('[streams...]', 'their names; default: all of the account')
+    .action(async (names: string[], flags: ConnectionFlags) => {
+      const { natsScenario } = await import('../qualify/live.js');
+      process.stdout.write(await natsScenario(names, flags));
+    });
+  withHelp(
+    command,
+    [['two streams, with their consumers', 'nats scenario ORDERS JOBS --context prod']],
+    SCENARIO_CODES,
+  );
+  addConnectionFlags(command, ['-s, --server <url>', 'nats://host:4222 of the streams (NATS_URL)']);
 }
 
 function addCompareCommand(nats: Command): void {

@@ -38,7 +38,7 @@ interface StoredWrite extends Write {
 
 class CompareAndSet implements Client {
   confirmed = 0;
-  readonly load = { everyMs: 200, atOnce: 3, step: () => this.#step() };
+  readonly load = { everyMs: 400, atOnce: 3, step: () => this.#step() };
   readonly #context: Context;
   readonly #writes: Write[] = [];
   /** The revisions of the values that were read. A limit may remove them before the end. */

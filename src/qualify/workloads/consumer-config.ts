@@ -23,7 +23,7 @@ export interface ConsumerPlan {
   readonly replaced: readonly string[];
 }
 
-const CONSUMERS_MAX = 10;
+export const CONSUMERS_MAX = 10;
 /** A delivery that a fault has lost is repeated after this time at the latest. */
 const WAIT_NS_MAX = 2e9;
 /** Older servers take a backoff only together with a limit. */

@@ -34,6 +34,12 @@ const BUGS: Readonly<Record<string, readonly [title: string, text: string]>> = {
     'A stream once had `max_msgs`. After a restart the servers apply that limit again, and remove ' +
       'acknowledged messages. A sweep found this, and it is not matched to an upstream report.',
   ],
+  'nats/deleted-consumers': [
+    'An update and a restart delete consumers',
+    "After an update of a stream, a snapshot of the servers' metadata lacks its consumers. A server " +
+      'that restarts from it has lost them. It is matched to ' +
+      `[pull request 7939](${UPSTREAM}/pull/7939) by its symptom only.`,
+  ],
   'nats/kill-all': [
     'A new stream vanishes when all servers are killed',
     `After the restart no server has the stream. ${bySymptom(6888)}`,

@@ -1,40 +1,13 @@
 /** Consumers in a scenario with `streams`. A client outside the run plays the broken server. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil } from '../../../../src/nats/jetstream/consume.js';
-import { findServer } from '../../../../src/nats/servers/binary.js';
-import { planStreams } from '../../../../src/qualify/plan.js';
 import { Publisher } from '../../../../src/qualify/publisher.js';
-import { runStreams, type StreamsRun } from '../../../../src/qualify/run.js';
-import type { Testbed } from '../../../../src/testbed/testbed.js';
 import { onServers } from '../../../support/nats/runs.js';
-
-type Harm = (admin: JetStreamAdmin, signal: AbortSignal) => Promise<void>;
-
-async function run(fields: object, harm?: Harm): Promise<StreamsRun> {
-  const raw = { version: 1, name: 'a', duration: '2s', ...fields };
-  const plan = planStreams({ raw, where: () => 'a' }, { readFile: () => '', canUpgrade: false });
-  let bed: Testbed;
-  const over = new AbortController();
-  let harming: Promise<void> | undefined;
-  const begin = async (): Promise<void> => {
-    await using admin = await JetStreamAdmin.open(bed.settings);
-    await harm?.(admin, over.signal);
-  };
-  const result = await runStreams(plan, {
-    setup: { binary: findServer(process.env)! },
-    signal: new AbortController().signal,
-    onServers: (started) => void (bed = started),
-    onPhase: (phase) => void (phase === 'publishing' && (harming = begin())),
-  });
-  over.abort();
-  await harming;
-  return result;
-}
+import { runHarmed, type Harm } from './harmed.js';
 
 onServers('consumers of a scenario', () => {
   it('a consumer steps down and delivers everything, and another one stays uncovered', async () => {
-    const { summary, events } = await run({
+    const { summary, events } = await runHarmed({
       streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books', 'mail'] }],
       faults: [{ consumerStepDown: 'books', at: '500ms' }],
     });
@@ -71,7 +44,7 @@ onServers('consumers of a scenario', () => {
   ])('%s is found', async (symptom, verdict, harm) => {
     // The stream's limit must not hide the loss during the wait.
     const streams = [{ config: { name: 'S', max_age: 60e9 }, consumers: ['books'] }];
-    const { summary } = await run(
+    const { summary } = await runHarmed(
       { servers: 1, streams, expect: { stallAtMost: symptom === 'skipped' ? '90s' : '3s' } },
       harm,
     );
@@ -83,7 +56,7 @@ onServers('consumers of a scenario', () => {
     const series = vi.spyOn(Publisher.prototype, 'series').mockResolvedValue(refused);
     onTestFinished(() => series.mockRestore());
     const streams = [{ config: { name: 'S' }, consumers: ['books'] }, { config: { name: 'T' } }];
-    const { summary } = await run(
+    const { summary } = await runHarmed(
       { servers: 1, streams, expect: { stallAtMost: '3s' } },
       async (admin) => {
         await admin.connection.request('S', undefined, { timeout: 30_000 });
