@@ -19,10 +19,9 @@ export type StreamConfig = Json & { readonly name: string };
 /** The name of the limits at which a full stream refuses every message. */
 export const FULL = 'discard: new';
 
-/** Keys that tie a mirror to the cluster and the history that its description came from. */
+/** Keys that tie a mirror or a source to the cluster and the history that its description came from. */
 const ELSEWHERE = ['external', 'domain', 'consumer', 'opt_start_seq', 'opt_start_time'];
 const UNCHECKED: Readonly<Record<string, string>> = {
-  sources: 'streams with sources are not supported; use lockstep verify for them',
   no_ack: 'without acknowledgements no message is required',
   sealed: 'a sealed stream takes no messages',
   allow_msg_counter: "a counter takes none of lockstep's messages",
@@ -53,7 +52,7 @@ const OPTIONAL = [
   'subjects',
 ];
 /** After a change of these, earlier messages could not be recognised. */
-const FIXED = ['name', 'subjects', 'subject_transform', 'mirror'];
+const FIXED = ['name', 'subjects', 'subject_transform', 'mirror', 'sources'];
 const SAVE = 'save the output of nats stream info NAME --json';
 /** Deeper than any key of a configuration. */
 const DEPTH_MAX = 16;
@@ -91,17 +90,25 @@ function configOf(where: string, read: Json, config: Json | undefined): StreamCo
   if (typeof name !== 'string' || !isStreamName(name))
     throw refusal(`${where}.config.name`, name, 'the name of a stream, such as ORDERS');
   checkFeatures(`${where}.config`, merged);
-  if (mirror !== undefined && !isStreamName(textOf(objectOf(mirror)['name'])))
-    throw ruleError(`${where}.config.mirror`, 'name its origin, as in { name: ORDERS }');
-  const foreign = ELSEWHERE.find((key) => key in objectOf(mirror));
-  if (foreign !== undefined)
-    throw ruleError(`${where}.config.mirror.${foreign}`, 'it is not supported; leave it out');
-  if (!selectionOf(merged).isUnderstood)
+  checkSourceLimits(`${where}.config`, merged);
+  if (mirror !== undefined) checkOrigin(`${where}.config.mirror`, objectOf(mirror));
+  for (const [at, source] of listOf(merged['sources']).entries())
+    checkOrigin(`${where}.config.sources[${at}]`, source);
+  const selections = [selectionOf(merged), ...inputsOf(merged).map(({ selection }) => selection)];
+  if (!selections.every(({ isUnderstood }) => isUnderstood))
     throw ruleError(
       `${where}.config`,
       'of the functions in transforms, only wildcard is supported',
     );
   return { ...merged, name };
+}
+
+function checkOrigin(where: string, origin: Json): void {
+  if (!isStreamName(textOf(origin['name'])))
+    throw ruleError(where, 'name its origin, as in { name: ORDERS }');
+  const foreign = ELSEWHERE.find((key) => key in origin);
+  if (foreign !== undefined)
+    throw ruleError(`${where}.${foreign}`, 'it is not supported; leave it out');
 }
 
 /** Errors: usage, if the fault `update` may not make these changes. */
@@ -110,6 +117,7 @@ export function checkChanges(where: string, changes: Json, config: Json): void {
   const fixed = isKept ? FIXED.find((key) => key in changes) : 'retention';
   if (fixed !== undefined) throw ruleError(`${where}.${fixed}`, 'it cannot change during a run');
   checkFeatures(where, changes);
+  checkSourceLimits(where, { ...config, ...changes });
 }
 
 /** Errors: usage, if a correct server could delete these consumers, or refuse lockstep's reader. */
@@ -125,9 +133,20 @@ export function checkConsumerLimits(where: string, config: Json, consumers: numb
   throw ruleError(`${where}.max_consumers`, `${why}; write ${consumers + 1}`);
 }
 
-/** The name of the stream that this one mirrors; null: it is not a mirror. */
-export function originOf(config: Json): string | null {
-  return textOf(objectOf(config['mirror'])['name']) || null;
+/** The streams that this one copies, as a mirror or from its sources, and what it makes of each. */
+export function inputsOf(config: Json): { name: string; selection: Selection }[] {
+  return listOf([config['mirror'], ...listOf(config['sources'])]).map((origin) => {
+    return { name: textOf(origin['name']), selection: new Selection(mirrorSource(origin, config)) };
+  });
+}
+
+/** Their names. Empty: it takes messages from publishers. */
+export function originsOf(config: Json): string[] {
+  return listOf([config['mirror'], ...listOf(config['sources'])]).map(({ name }) => textOf(name));
+}
+
+export function hasSources(config: Json): boolean {
+  return listOf(config['sources']).length > 0;
 }
 
 /** The subject that has this token in place of each wildcard of a pattern. */
@@ -162,9 +181,9 @@ export function replicasOf(config: Json): number {
   return Math.max(1, numberOf(config['num_replicas']));
 }
 
-/** Which subjects the stream takes, and how it renames them. */
+/** How the stream renames the subjects that are published to it. */
 export function selectionOf(config: Json): Selection {
-  return new Selection(mirrorSource(objectOf(config['mirror']), config));
+  return new Selection(mirrorSource({}, config));
 }
 
 /** A configuration as the rules of `verify` read it. */
@@ -277,20 +296,27 @@ function isDeeperThan(depth: number, value: unknown): boolean {
 
 /** Leaves out what belongs to the user's cluster. */
 export function withoutCluster(config: Json): Json {
-  const { mirror, metadata } = config;
+  const { mirror, sources, metadata } = config;
+  const local = (origin: Json): Json => withoutKeys(origin, (key) => ELSEWHERE.includes(key));
   return {
     ...withoutKeys(config, (key) => key === 'placement'),
-    ...(isObject(mirror) && { mirror: withoutKeys(mirror, (key) => ELSEWHERE.includes(key)) }),
+    ...(isObject(mirror) && { mirror: local(mirror) }),
+    ...(Array.isArray(sources) && { sources: listOf(sources).map(local) }),
     ...(isObject(metadata) && {
       metadata: withoutKeys(metadata, isServerMetadata),
     }),
   };
 }
 
+function checkSourceLimits(where: string, config: Json): void {
+  const [limit] = hasSources(config) ? refusingLimits(config).keys() : [];
+  if (limit !== undefined)
+    throw ruleError(where, `a stream with sources must not refuse messages; leave out ${limit}`);
+}
+
 function checkFeatures(where: string, config: Json): void {
   for (const [key, why] of Object.entries(UNCHECKED)) {
-    if (config[key] === true || listOf(config[key]).length > 0)
-      throw ruleError(`${where}.${key}`, why);
+    if (config[key] === true) throw ruleError(`${where}.${key}`, why);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Whether the faults of a run happened, and met the streams and consumers that its user named. */
 import { listed } from '../base/text.js';
 import type { Reason } from '../run/types.js';
-import { originOf } from './config.js';
+import { originsOf } from './config.js';
 import type { FaultOutcome } from './faults.js';
 import type { StreamResult } from './judge.js';
 import type { StreamsPlan } from './plan.js';
@@ -66,14 +66,14 @@ function missedBy({ faults }: StreamsPlan, fault: FaultOutcome): Miss[] {
   return [{ streams: missed, text: `${kind} (${id}) missed ${names}: ${why}` }];
 }
 
-/** A fault of a mirror or of its origin tests the two together. */
+/** A fault of a copy or of its origin tests the two together. */
 function untouched({ streams }: StreamsPlan, faults: readonly FaultOutcome[]): Miss[] {
   const met = new Set(faults.flatMap((fault) => fault.met));
   return streams.flatMap(({ config, consumers }) => {
     const { name } = config;
     const partners = streams
       .map((other) => other.config)
-      .filter((other) => originOf(other) === name || other.name === originOf(config));
+      .filter((other) => originsOf(other).includes(name) || originsOf(config).includes(other.name));
     if (![config, ...partners].some((each) => met.has(each.name)))
       return { streams: [name], text: `${name} met no fault; add one with stream: ${name}` };
     const meets = (consumer: string, fault: FaultOutcome): boolean =>

@@ -37,7 +37,7 @@ export async function fillBlocks(
   for (const stream of streams) {
     const { name, origin, config, publisher } = stream;
     if (origin !== null || isInMemory(config) || isQueue(config)) continue;
-    const mirrors = streams.filter((each) => each.origin === stream);
+    const mirrors = streams.filter((each) => each.origins.includes(stream));
     const { size, messages } = roomOf(stream, mirrors, options);
     const isUnique = numberOf(config['max_msgs_per_subject']) > 0;
     let left = Math.min(messages, Math.floor(bytesLeft / size));

@@ -6,19 +6,22 @@
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
-import { isInMemory, originOf, replicasOf, writesLate, type StreamConfig } from './config.js';
+import { isInMemory, originsOf, replicasOf, writesLate, type StreamConfig } from './config.js';
 import { drawChanges, drawConsumers, drawSettings, NS_PER_SECOND } from './draw.js';
 import type { ExplicitScenario, ListedStream } from './plan.js';
 import type { StreamFault } from './schema.js';
 
 const ORIGINS = 10;
 const MIRRORS = 20;
-/** Streams with consumers and workloads. */
+/** Streams with sources, and streams with consumers and workloads. */
+const AGGREGATES = 2;
 const USED = 6;
 const FAULTS = { min: 2, max: 6 };
 /** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
 const BEGINS_MS = { min: 500, max: 20_000 };
 const LASTS_MS = { min: 500, max: 15_000 };
+
+const AGGREGATE = 'A';
 
 const UNLIMITED = {
   max_msgs: -1,
@@ -75,7 +78,12 @@ const stepDown: Generator = ({ prng, replicated }) => ({
 
 const changeLimits: Generator = ({ prng, names }) => ({
   update: { ...UNLIMITED, ...limitsOf(prng) },
-  stream: someOf(prng, names, 4),
+  // Some limits refuse messages, which a stream with sources must not.
+  stream: someOf(
+    prng,
+    names.filter((name) => !name.startsWith(AGGREGATE)),
+    4,
+  ),
 });
 
 const scale: Generator = ({ prng, scalable }) => ({
@@ -87,7 +95,7 @@ const scale: Generator = ({ prng, scalable }) => ({
 export function generateScenario(seed: number, version: string): ExplicitScenario {
   const prng = createPrng(seed).fork('streams');
   const servers = prng.pick('servers', [1, 3, 3, 3, 3, 3, 3, 5]);
-  const drafts = Array.from({ length: ORIGINS + MIRRORS + USED }, (_, at) =>
+  const drafts = Array.from({ length: ORIGINS + MIRRORS + AGGREGATES + USED }, (_, at) =>
     generateConfig(prng.fork(String(at)), at, servers, version),
   );
   const names = drafts.map(({ name }) => name);
@@ -170,14 +178,14 @@ export function generateFaults(
   ].filter((fault) => fault !== false);
 }
 
-/** One stream gets another number of replicas for a while. Mirrors have a recipe of their own. */
+/** One stream gets another number of replicas for a while. Copies are left to a recipe of their own. */
 function scalings(
   configs: readonly StreamConfig[],
   { prng, servers }: Cluster,
   trigger: StreamFault,
 ): StreamFault[] {
   const scalable = configs.filter(
-    (config) => originOf(config) === null && !isInMemory(config) && !writesLate(config),
+    (config) => originsOf(config).length === 0 && !isInMemory(config) && !writesLate(config),
   );
   if (servers === 1 || scalable.length === 0) return [];
   const config = prng.pick('scaled', scalable);
@@ -190,11 +198,11 @@ function scalings(
 }
 
 function generateConfig(prng: Prng, at: number, servers: number, version: string): StreamConfig {
-  const isUsed = at >= ORIGINS + MIRRORS;
+  const isUsed = at >= ORIGINS + MIRRORS + AGGREGATES;
   const sizes = isUsed ? [1, 3, 3, 3, 5] : [1, 1, 1, 3, 3, 5];
   const replicas = { num_replicas: Math.min(servers, prng.pick('replicas', sizes)) };
   if (isUsed) {
-    const name = `U${at - ORIGINS - MIRRORS + 1}`;
+    const name = `U${at - ORIGINS - MIRRORS - AGGREGATES + 1}`;
     const full = { max_msgs_per_subject: 5, discard: 'new', discard_new_per_subject: true };
     const limits = prng.pick('limits', [{}, {}, {}, limitsOf(prng), limitsOf(prng), full]);
     const settings = drawSettings(prng, name, version);
@@ -205,6 +213,12 @@ function generateConfig(prng: Prng, at: number, servers: number, version: string
     // Half of the origins keep everything, so that their mirrors have to hold every message.
     const limits = at < ORIGINS / 2 ? {} : limitsOf(prng);
     return { name, subjects: [`${name}.*`], ...replicas, ...limits };
+  }
+  if (at >= ORIGINS + MIRRORS) {
+    const first = 1 + prng.below('source', ORIGINS - 1);
+    const filter = prng.chance('filter', 1, 2) && { filter_subject: `S${first}.a` };
+    const sources = [{ name: `S${first}`, ...filter }, { name: `S${first + 1}` }];
+    return { name: `${AGGREGATE}${at - ORIGINS - MIRRORS + 1}`, sources, ...replicas };
   }
   const origin = `S${1 + prng.below('origin', prng.pick('among', [ORIGINS / 2, ORIGINS]))}`;
   const filter = prng.chance('filter', 1, 2) && { filter_subject: `${origin}.a` };

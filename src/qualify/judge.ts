@@ -8,12 +8,14 @@ import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
-import { checkCopies, type Checked } from './check.js';
-import { isInMemory, isQueue, writesLate } from './config.js';
+import { checkCopies, type Checked, type Expectation } from './check.js';
+import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import type { Disturbances } from './disturbances.js';
+import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import { readCopy, seenIn } from './reading.js';
 import { Recovery, type RecoveryOptions } from './recovery.js';
+import { checkSources } from './sources.js';
 import type { TestedStream } from './stream.js';
 import { VERDICTS, type Obstacle, type Symptom } from './symptoms.js';
 import type { ConsumerResult } from './workloads/consumer.js';
@@ -41,7 +43,7 @@ export interface SymptomResult {
 
 export interface StreamResult {
   readonly name: string;
-  /** The stream that it mirrors. */
+  /** The stream that it mirrors, or its first source. */
   readonly origin: string | null;
   readonly traits: string;
   readonly verdict: Verdict;
@@ -100,10 +102,25 @@ export async function judgeStreams(
   const families = streams
     .filter(({ origin }) => origin === null)
     .map((origin) => {
-      const mirrors = streams.filter((stream) => stream.origin === origin);
+      const mirrors = streams.filter(
+        (stream) => stream.origin === origin && !hasSources(stream.config),
+      );
       return judgeFamily(origin, mirrors, options);
     });
-  return (await Promise.all(families)).flat();
+  const results = (await Promise.all(families)).flat();
+  const aggregates = streams
+    .filter(({ config }) => hasSources(config))
+    .map(async (stream) => {
+      const judge = new StreamJudge(stream, options);
+      const failed = results.find(
+        ({ name, verdict }) =>
+          verdict !== 'held' && stream.origins.some((each) => each.name === name),
+      );
+      if (failed !== undefined) return judge.unjudged(failed.name);
+      await judge.lift();
+      return (await judge.judge(await judge.examine(null))).result;
+    });
+  return [...results, ...(await Promise.all(aggregates))];
 }
 
 /** A stream passes once it was read in full after the series. What else a reading finds is final. */
@@ -149,7 +166,7 @@ async function judgeOnce(
   await origin.publish(nth);
   const reading = await origin.examine(null);
   const { result, isSound } = await origin.judge(reading);
-  if (!isSound) return [result, ...mirrors.map((mirror) => mirror.unjudged())];
+  if (!isSound) return [result, ...mirrors.map((mirror) => mirror.unjudged(stream.name))];
   // A consumer may get new messages, which a mirror that is being read would lack.
   const readings = await Promise.all(mirrors.map((mirror) => mirror.examine(reading.check)));
   const judged = await Promise.all(mirrors.map((mirror, at) => mirror.judge(readings[at]!)));
@@ -190,7 +207,7 @@ class StreamJudge {
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
     const { signal } = this.#options;
-    if (this.#isOpen) this.#passed(await this.#recovery.catchUp());
+    if (this.#isOpen) this.#passed(await this.#catchUp());
     let reading = await this.#read(origin);
     if (reading.checked.differences.length + reading.failures.length > 0) {
       await passes(CONFIRM_AFTER_MS, signal);
@@ -226,9 +243,17 @@ class StreamJudge {
     return { result, isSound };
   }
 
-  unjudged(): StreamResult {
-    const text = `it was not checked, because its origin ${this.stream.origin!.name} did not pass`;
+  unjudged(origin: string): StreamResult {
+    const text = `it was not checked, because its origin ${origin} did not pass`;
     return this.#result('inconclusive', [undecided(text)], null);
+  }
+
+  #catchUp(): Promise<Obstacle | null> {
+    if (!hasSources(this.stream.config)) return this.#recovery.catchUp();
+    const { access } = this.#options;
+    return this.#recovery.catchUpWithSources((leader, range) =>
+      readCopy(access, this.stream, leader, range),
+    );
   }
 
   /** Records the obstacle of a step. True: there was none. */
@@ -313,7 +338,6 @@ class StreamJudge {
   }
 
   async #read(origin: Check | null): Promise<Reading> {
-    const { ledger, subjectOf, releasedMs, watch: watched } = this.stream;
     const copies: Copy[] = [];
     const failures: string[] = [];
     for (const server of this.#toRead()) {
@@ -323,19 +347,28 @@ class StreamJudge {
         failures.push(`${server} could not be read: ${toErrorData(error).message}`);
       }
     }
-    const check: Check = () => {
-      const periods = this.stream.periods(Date.now());
-      const expected = {
-        published: ledger.messages,
-        subjectOf,
-        periods,
-        watched,
-        releasedMs,
-        passedUntilMs: this.#options.disturbances.passedUntilMs,
-      };
-      return checkCopies({ ...expected, origin: origin?.() ?? null }, copies);
-    };
+    const check: Check = () =>
+      hasSources(this.stream.config)
+        ? this.#checkSources(copies)
+        : checkCopies(this.#expectationOf(this.stream, origin?.() ?? null), copies);
     return { check, checked: check(), copies, failures };
+  }
+
+  #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
+    const { ledger, subjectOf, releasedMs, watch: watched } = stream;
+    const { passedUntilMs } = this.#options.disturbances;
+    const history = { periods: stream.periods(Date.now()), watched, releasedMs, origin };
+    return { published: ledger.messages, subjectOf, passedUntilMs, ...history };
+  }
+
+  #checkSources(copies: readonly Copy[]): Checked {
+    const { origins, subjectOf } = this.stream;
+    const sources = origins.map((origin) => {
+      const { removedMs } = checkCopies(this.#expectationOf(origin, null), []);
+      return { name: origin.name, selected: this.#selectedOf(origin), removedMs };
+    });
+    const periods = this.stream.periods(Date.now());
+    return checkSources({ sources, periods, subjectOf, dueMs: this.#recovery.beganMs }, copies);
   }
 
   /** Errors: timeout, originRefused. */
@@ -343,7 +376,7 @@ class StreamJudge {
     const { access, monitor } = this.#options;
     const last = monitor.copiesOf(this.stream.name).get(server)?.last;
     if (last === undefined) throw new Error('it does not report its copy');
-    const held = await readCopy(access, this.stream, server, last);
+    const held = await readCopy(access, this.stream, server, { first: 1, last });
     return { server, held, upTo: this.#requiredUpTo(last) };
   }
 
@@ -361,9 +394,15 @@ class StreamJudge {
     return isKept || !monitor.answersEverywhere ? last : seen;
   }
 
+  #selectedOf({ ledger }: TestedStream): Published[] {
+    return ledger.messages.filter((message) => this.stream.subjectOf(message) !== null);
+  }
+
   #result(verdict: Verdict, reasons: readonly Reason[], reading: Reading | null): StreamResult {
-    const { name, origin, traits, ledger, subjectOf } = this.stream;
-    const selected = ledger.messages.filter((message) => subjectOf(message) !== null);
+    const { name, origin, origins, traits } = this.stream;
+    const selected = (origin === null ? [this.stream] : origins).flatMap((each) =>
+      this.#selectedOf(each),
+    );
     const acknowledged = selected.filter(({ seq }) => seq !== null).length;
     return {
       name,

@@ -7,7 +7,7 @@ import { toErrorData } from '../base/errors.js';
 import { objectOf, textOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import type { JetStreamApi } from '../nats/jetstream/api.js';
-import { isSet, originOf, replicasOf, withoutCluster, withoutKeys } from './config.js';
+import { isSet, originsOf, replicasOf, withoutCluster, withoutKeys } from './config.js';
 import { planStreams, STREAMS_MAX } from './plan.js';
 import type { StreamsScenario, StreamText } from './schema.js';
 import { CONSUMERS_MAX } from './workloads/consumer-config.js';
@@ -51,9 +51,16 @@ export async function describeLive(
   const scenarioOf = (streams: Stream[]): StreamsScenario => {
     return { version: 1, name: 'our streams', servers, streams, faults: 'generated' };
   };
-  const isMirror = ({ config }: Stream): number => Number(originOf(config) !== null);
+  // A stream is planned after those that it copies.
+  const depthOf = ({ config }: Stream, left = 2): number =>
+    maxOf([
+      0,
+      ...found
+        .filter((each) => left > 0 && originsOf(config).includes(textOf(each.config['name'])))
+        .map((each) => 1 + depthOf(each, left - 1)),
+    ]);
   const streams: Stream[] = [];
-  for (const stream of found.sort((one, other) => isMirror(one) - isMirror(other))) {
+  for (const stream of found.toSorted((one, other) => depthOf(one) - depthOf(other))) {
     const refusal = refusalOf(
       scenarioOf([...streams.filter((each) => isRelated(each, stream)), stream]),
     );
@@ -70,7 +77,7 @@ function shortened(config: Json): Json {
 
 function isRelated(earlier: Stream, later: Stream): boolean {
   const republishes = [earlier, later].some(({ config }) => 'republish' in config);
-  return republishes || originOf(later.config) === earlier.config['name'];
+  return republishes || originsOf(later.config).includes(textOf(earlier.config['name']));
 }
 
 function refusalOf(raw: StreamsScenario): string | null {

@@ -1,5 +1,5 @@
 /** Turns a scenario with `streams` into a plan, or into one line that says what is wrong. */
-import { ruleError, usageError } from '../base/errors.js';
+import { ruleError, usageError, type LockstepError } from '../base/errors.js';
 import { objectOf, textOf, type Json } from '../base/json.js';
 import { FAULTS_MAX } from '../base/limits.js';
 import { slotsOf } from '../base/member.js';
@@ -19,8 +19,10 @@ import {
   checkChanges,
   checkConsumerLimits,
   filled,
+  hasSources,
+  inputsOf,
   isQueue,
-  originOf,
+  originsOf,
   patternsOf,
   readStream,
   replicasOf,
@@ -68,7 +70,7 @@ export interface StreamPlan extends WorkloadsPlan {
   /** Its path in the scenario, for errors. */
   readonly where: string;
   readonly config: StreamConfig;
-  /** Null: it is a mirror. */
+  /** Null: it copies other streams. */
   readonly load: Load | null;
   readonly consumers: readonly ConsumerPlan[];
   readonly described: Described;
@@ -102,7 +104,7 @@ export interface StreamsPlan {
   readonly seed: number;
   readonly servers: number;
   readonly fillBlocks: number;
-  /** Origins come before their mirrors. */
+  /** Origins come before the streams that copy them. */
   readonly streams: readonly StreamPlan[];
   readonly faults: readonly StreamFaultPlan[];
   readonly durationMs: number;
@@ -164,11 +166,11 @@ function planOf(
         ? { ...config, ...action.changes, name: config.name }
         : [],
     );
-    const isMirrored = configs.some((other) => originOf(other) === config.name);
+    const isCopied = configs.some((other) => originsOf(other).includes(config.name));
     const { workloads } = texts[at]!;
     return {
       ...stream,
-      ...planWorkloads(`${where}.workloads`, workloads, [config, ...updated], isMirrored),
+      ...planWorkloads(`${where}.workloads`, workloads, [config, ...updated], isCopied),
     };
   });
   const limitOf = (where: string, text: string | undefined, defaultMs: number): number =>
@@ -188,11 +190,10 @@ function planOf(
 
 /** An origin that the scenario does not list is an unlimited stream on every server. */
 function missingOrigins(configs: readonly StreamConfig[], servers: number): StreamConfig[] {
-  const named = new Set(configs.flatMap((config) => originOf(config) ?? []));
+  const named = new Set(configs.flatMap(originsOf));
   for (const { name } of configs) named.delete(name);
   return [...named].map((name) => {
-    const mirrors = configs.filter((config) => originOf(config) === name);
-    const selected = mirrors.flatMap((config) => selectionOf(config).subjects);
+    const selected = filtersOn(name, configs);
     const subjects = new Set([...selected.flatMap(examplesOf), `lockstep.${name}`]);
     return { name, subjects: [...subjects], num_replicas: servers };
   });
@@ -207,35 +208,55 @@ function planStream(
   const { config, publish } = stream;
   const consumers = planConsumers(`${where}.consumers`, stream.consumers ?? [], config);
   checkConsumerLimits(`${where}.config`, config, consumers.length);
-  const named = (name: string | null) => all.find((other) => other.config.name === name);
+  const named = (name: string) => all.find((other) => other.config.name === name);
   if (named(config.name) !== stream)
     throw ruleError(`${where}.config.name`, `another stream is named ${plain(config.name)}`);
   checkReplicas(`${where}.config`, replicasOf(config), servers);
   checkRepublish(where, config, all);
-  const origin = named(originOf(config));
-  if (origin !== undefined) checkMirror(where, config, origin.config, publish !== undefined);
-  const source = origin ?? stream;
-  const load = loadOf(`streams[${all.indexOf(source)}]`, source, all);
-  const stored = [...new Set([source, stream])].reduce((subjects, each) => {
-    const selection = selectionOf(each.config);
-    return subjects.flatMap((one) => (selection.selects(one) ? selection.rewritten(one)! : []));
-  }, load.subjects);
-  const advice = `add a matching one to publish.subjects of ${plain(source.config.name)}`;
-  if (stored.length === 0)
-    throw ruleError(`${where}.config.mirror`, `it selects no published subject; ${advice}`);
+  const inputs = inputsOf(config).map((input) => ({ ...input, from: named(input.name)! }));
+  const place = `${where}.config.${hasSources(config) ? 'sources' : 'mirror'}`;
+  if (inputs.length > 0 && publish !== undefined)
+    throw ruleError(`${where}.publish`, 'it copies another stream; move this key there');
+  checkOrigins(
+    place,
+    config,
+    inputs.map(({ from }) => from.config),
+  );
+  const loadIn = (each: ListedStream): Load => loadOf(`streams[${all.indexOf(each)}]`, each, all);
+  const storedIn = (each: ListedStream): string[] =>
+    loadIn(each).subjects.map((subject) => selectionOf(each.config).rewritten(subject)!);
+  const unselected = (at: string, name: string): LockstepError =>
+    ruleError(
+      at,
+      `it selects no published subject; add a matching one to publish.subjects of ${plain(name)}`,
+    );
+  const copied = inputs.flatMap(({ name, selection, from }) => {
+    const selected = storedIn(from).filter((subject) => selection.selects(subject));
+    if (selected.length === 0) throw unselected(place, name);
+    return selected.map((subject) => selection.rewritten(subject)!);
+  });
+  const stored = inputs.length === 0 ? storedIn(stream) : copied;
   const idle = consumers.findIndex((each) => !stored.some((subject) => selects(each, subject)));
-  if (idle !== -1)
-    throw ruleError(`${where}.consumers[${idle}]`, `it selects no published subject; ${advice}`);
-  return { where, config, consumers, load: origin === undefined ? load : null };
+  if (idle !== -1) throw unselected(`${where}.consumers[${idle}]`, (inputs[0] ?? config).name);
+  return { where, config, consumers, load: inputs.length === 0 ? loadIn(stream) : null };
 }
 
-function checkMirror(where: string, config: Json, origin: Json, publishes: boolean): void {
-  if (publishes)
-    throw ruleError(`${where}.publish`, 'a mirror takes no messages; move it to the origin');
-  if (originOf(origin) !== null)
-    throw ruleError(`${where}.config.mirror`, 'its origin is a mirror; name a stream that is not');
-  if (isQueue(config) || isQueue(origin))
-    throw ruleError(`${where}.config.mirror`, 'it and its origin need retention: limits');
+function checkOrigins(where: string, config: Json, origins: readonly StreamConfig[]): void {
+  if (new Set(origins).size < origins.length) throw ruleError(where, 'name each stream only once');
+  for (const origin of origins) {
+    const name = plain(origin.name);
+    if (originsOf(origin).length > 0)
+      throw ruleError(where, `${name} is a copy itself; name a stream that takes messages`);
+    if (isQueue(config) || isQueue(origin))
+      throw ruleError(where, `this stream and ${name} need retention: limits`);
+  }
+}
+
+/** The filters with which other streams copy this one. */
+function filtersOn(name: string, configs: readonly StreamConfig[]): string[] {
+  return configs
+    .flatMap(inputsOf)
+    .flatMap((each) => (each.name === name ? each.selection.subjects : []));
 }
 
 /** What a work queue or an interest stream removes is tested only with a consumer. */
@@ -265,11 +286,14 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
   const stray = publish.subjects?.find((subject) => !isTaken(subject));
   if (stray !== undefined)
     throw usageError(`${where}.publish.subjects`, stray, "one of the stream's subjects");
-  const mirrors = all.filter((other) => originOf(other.config) === config.name);
-  const filters = [stream, ...mirrors].flatMap(({ config: own, consumers = [] }) => [
-    ...selectionOf(own).subjects,
-    ...consumers.flatMap(filtersOf),
-  ]);
+  const copies = all.filter((other) => originsOf(other.config).includes(config.name));
+  const filters = [
+    ...filtersOn(
+      config.name,
+      copies.map((copy) => copy.config),
+    ),
+    ...[stream, ...copies].flatMap(({ consumers = [] }) => consumers.flatMap(filtersOf)),
+  ];
   const examples = [
     ...patterns.flatMap(examplesOf),
     ...filters.flatMap(examplesOf).filter(isTaken),
@@ -292,7 +316,7 @@ function loadOf(where: string, stream: ListedStream, all: readonly ListedStream[
 function checkRepublish(where: string, config: StreamConfig, all: readonly ListedStream[]): void {
   const dest = textOf(objectOf(config['republish'])['dest']).replaceAll(/\{\{.*?\}\}|\$\d+/g, '*');
   const takes = ({ config: other }: ListedStream): boolean =>
-    originOf(other) === null &&
+    !('mirror' in other) &&
     patternsOf(other).some(
       (pattern) => matches(pattern, filled(dest, 'a')) || matches(dest, filled(pattern, 'a')),
     );

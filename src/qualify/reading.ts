@@ -1,4 +1,5 @@
 /** Reads the messages of a stream from one server, and tells what the reading has shown. */
+import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { messagesOf } from '../nats/jetstream/batches.js';
 import { withRetries } from '../nats/jetstream/retry.js';
@@ -18,12 +19,12 @@ export async function readCopy(
   access: JetStreamAccess,
   { name: stream, config, identify }: TestedStream,
   server: string,
-  last: number,
+  { first: from, last }: SeqRange,
 ): Promise<Copy['held']> {
   const held = new Map<number, Published | null>();
-  if (last === 0) return held;
+  if (last < from) return held;
   const byRequests = isQueue(config);
-  const request = { stream, replica: server, from: 1, to: last, bytesPerSecond: null, byRequests };
+  const request = { stream, replica: server, from, to: last, bytesPerSecond: null, byRequests };
   for await (const batch of batchesOf(await openReader(access, request))) {
     for (const stored of messagesOf(batch)) {
       const message = identify(stored);

@@ -7,6 +7,7 @@ import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
+import type { SeqRange } from '../core/stream/types.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -15,6 +16,7 @@ import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import type { Published } from './ledger.js';
+import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
@@ -39,6 +41,8 @@ const CLEAN_UP_STALLS = 2;
 export class Recovery {
   readonly #stream: TestedStream;
   readonly #options: RecoveryOptions;
+  /** Milliseconds since 1970. */
+  readonly beganMs = Date.now();
   /** The servers that hold the replicas; null: they have not all caught up. */
   servers: readonly string[] | null = null;
 
@@ -94,6 +98,40 @@ export class Recovery {
     return this.#until(
       () => this.#mark(),
       () => 0,
+    );
+  }
+
+  /**
+   * Waits until a new message of each source has arrived, and then for the replicas.
+   *
+   * @param read  returns what the leader holds of these sequences
+   */
+  async catchUpWithSources(
+    read: (leader: string, range: SeqRange) => Promise<Copy['held']>,
+  ): Promise<Obstacle | null> {
+    const { admin, monitor } = this.#options;
+    const { name, origins } = this.#stream;
+    let [missing, end] = [origins, 0];
+    const attempt = async (): Promise<Obstacle | null> => {
+      const info = await admin.streamInfo(name);
+      const leader = monitor.leaderOf(name);
+      if (missing.length > 0 && leader !== null) {
+        const { last_seq: last } = streamFacts(info).state;
+        const fresh = [...(await read(leader, { first: end + 1, last })).values()].filter(
+          (message) => message !== null && message.sentMs > this.beganMs,
+        );
+        end = last;
+        missing = missing.filter(
+          ({ ledger }) => !fresh.some((each) => ledger.messages[each!.id] === each),
+        );
+        await Promise.all(missing.map(({ publisher }) => publisher.mark()));
+      }
+      if (missing.length === 0) return this.#replicasAt(end, this.#serversOf(info));
+      const text = `it gets no new message from ${listed(missing.map((each) => each.name))}`;
+      return { symptom: 'stuck', text };
+    };
+    return await this.#until(() =>
+      attempt().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
     );
   }
 
@@ -185,11 +223,10 @@ export class Recovery {
   }
 
   async #lag(): Promise<Obstacle | null> {
-    const { admin, monitor } = this.#options;
+    const { admin } = this.#options;
     const { name, origin, publisher, subjectOf } = this.#stream;
     const marker = publisher.markers.findLast((message) => subjectOf(message) !== null)!;
     const info = await admin.streamInfo(name);
-    const copies = monitor.copiesOf(name);
     const servers = this.#serversOf(info);
     const miscounted = this.#miscounted(servers);
     if (miscounted !== null) return miscounted;
@@ -199,16 +236,24 @@ export class Recovery {
       state.last_seq < marker.seq! && (await admin.messageAt(name, state.last_seq || 1));
     const hasMarker = newest && this.#stream.ledger.identify(newest.payload) === marker;
     const end = hasMarker ? state.last_seq : marker.seq!;
+    const obstacle = this.#replicasAt(
+      state.last_seq >= end && this.#hasSkipped(end) ? 0 : end,
+      servers,
+    );
+    if (obstacle === null || origin === null || state.last_seq >= end) return obstacle;
+    const reports = `lag ${reported?.lag ?? 'unknown'} and ${reported?.error ?? 'no error'}`;
+    const text = `it stays at ${grouped(state.last_seq)} of ${grouped(end)}, with ${reports}`;
+    return { symptom: 'stuck', text };
+  }
+
+  /** Notes the servers once they all have this sequence, and the right settings. */
+  #replicasAt(end: number, servers: readonly string[]): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
     const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
-    if (behind.length === 0 || (state.last_seq >= end && this.#hasSkipped(end))) {
-      const outdated = this.#outdated(servers);
-      if (outdated === null) this.servers = servers;
-      return outdated;
-    }
-    if (origin !== null && state.last_seq < end) {
-      const reports = `lag ${reported?.lag ?? 'unknown'} and ${reported?.error ?? 'no error'}`;
-      const text = `it stays at ${grouped(state.last_seq)} of ${grouped(end)}, with ${reports}`;
-      return { symptom: 'stuck', text };
+    if (behind.length === 0) {
+      const obstacle = this.#miscounted(servers) ?? this.#outdated(servers);
+      if (obstacle === null) this.servers = servers;
+      return obstacle;
     }
     const least = minOf(behind.map((server) => copies.get(server)?.last ?? 0));
     const stay = behind.length === 1 ? 'stays' : 'stay';

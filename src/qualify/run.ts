@@ -19,7 +19,7 @@ import type { Reason, Verdict } from '../run/types.js';
 import { ClusterMonitor, POLL_MS } from '../testbed/monitor.js';
 import { ACCOUNT, Testbed, type ServerSetup } from '../testbed/testbed.js';
 import { fullBlocksOf } from '../testbed/truncation.js';
-import { originOf } from './config.js';
+import { originsOf } from './config.js';
 import { missesOf, withCoverage } from './coverage.js';
 import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
@@ -271,10 +271,10 @@ class Runner {
     const { streams: plans, seed, placeOf } = this.#plan;
     const streams = new Map<string, TestedStream>();
     for (const [position, plan] of plans.entries()) {
-      const origin = streams.get(originOf(plan.config) ?? '') ?? null;
+      const origins = originsOf(plan.config).map((name) => streams.get(name)!);
       const prng = createPrng(seed).fork(plan.config.name);
       const shared = { admin, inventory, disturbances: this.#disturbances };
-      const stream = new TestedStream({ plan, position, origin, prng, ...shared });
+      const stream = new TestedStream({ plan, position, origins, prng, ...shared });
       await stream.create(this.#signal).catch((error: unknown) => {
         const { code, message } = toErrorData(error);
         if (code !== 'usage') throw error;

@@ -21,7 +21,7 @@ const publish = z
         'subjects to pick from; default: those of the stream, with `a`, `b` or a unique word for wildcards',
       ),
   })
-  .describe('the messages that lockstep publishes to the stream; not for a mirror');
+  .describe('the messages that lockstep publishes to the stream; not for one that copies others');
 
 const consumer = z.union(
   [

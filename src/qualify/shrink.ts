@@ -3,7 +3,7 @@
  * step is tried several times, and the result is how often the smallest scenario failed again.
  */
 import { isMemberKind, isOfLeaders } from '../scenario/faults/catalog.js';
-import { originOf } from './config.js';
+import { originsOf } from './config.js';
 import { findingsOf, type Finding } from './findings.js';
 import type { ExplicitScenario } from './plan.js';
 import type { StreamsRun } from './run.js';
@@ -72,13 +72,13 @@ export async function shrink(
 }
 
 /**
- * The scenario with only this stream and its origin. Servers place streams at random, so a fault on
+ * The scenario with only this stream and its origins. Servers place streams at random, so a fault on
  * a server becomes one on the role that this server had.
  */
 function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario {
   const { scenario } = plan;
   const { config } = scenario.streams.find((stream) => stream.config.name === name)!;
-  const kept = [name, originOf(config)].filter((each) => each !== null);
+  const kept = [name, ...originsOf(config)];
   const hasConsumer = (stream: string, consumer: StreamFault['consumerStepDown']): boolean => {
     const { consumers = [] } = scenario.streams.find((each) => each.config.name === stream)!;
     return consumers.some((each) => consumer === true || consumerNameOf(each) === consumer);

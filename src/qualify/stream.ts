@@ -21,6 +21,8 @@ import {
   forServer,
   FULL,
   ignoredKey,
+  hasSources,
+  inputsOf,
   isQueue,
   refusingLimits,
   replicasOf,
@@ -68,13 +70,16 @@ export interface StreamOptions extends Pick<
 > {
   readonly plan: StreamPlan;
   readonly position: number;
-  readonly origin: TestedStream | null;
+  /** The streams that it copies, in the order of its configuration. */
+  readonly origins: readonly TestedStream[];
 }
 
 export class TestedStream {
   readonly name: string;
+  readonly origins: readonly TestedStream[];
+  /** The first of them; null: it takes messages from its publisher. */
   readonly origin: TestedStream | null;
-  /** A mirror shares both with its origin. */
+  /** A copy shares both with that origin. */
   readonly ledger: Ledger;
   readonly publisher: Publisher;
   readonly consumers: readonly TestedConsumer[];
@@ -87,7 +92,8 @@ export class TestedStream {
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
   readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
   readonly #admin: JetStreamAdmin;
-  readonly #selection: Selection;
+  /** One for each origin, or for its publisher. */
+  readonly #selections: readonly Selection[];
   /** Every configuration that was sent. */
   readonly #history: Revision[];
   #config: StreamConfig;
@@ -95,17 +101,20 @@ export class TestedStream {
   #reported: Json = {};
   #updating: Promise<unknown> = Promise.resolve();
 
-  constructor({ plan, position, origin, ...shared }: StreamOptions) {
+  constructor({ plan, position, origins, ...shared }: StreamOptions) {
     const { config, load, consumers, workloads } = plan;
     const { admin, prng } = shared;
     this.name = config.name;
+    const origin = origins[0] ?? null;
+    this.origins = origins;
     this.origin = origin;
     this.ledger = origin?.ledger ?? new Ledger(position);
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
     const ledger = origin === null ? this.ledger : null;
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.#admin = admin;
-    this.#selection = selectionOf(config);
+    this.#selections =
+      origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
     this.#history = [{ config, fromMs: 0, isReplaced: false, untilMs: null }];
     this.#config = config;
     const contextOf = (label: string): Context => ({
@@ -115,6 +124,7 @@ export class TestedStream {
       prng: prng.fork(label),
       ledger: this.ledger,
       publisher: this.publisher,
+      mark: () => Promise.all(this.#inputs.map(({ publisher }) => publisher.mark())),
       identify: this.#identify,
       subjectOf: this.subjectOf,
     });
@@ -128,6 +138,11 @@ export class TestedStream {
       ...this.workloads.values(),
       ...(isQueue(config) ? [retention] : []),
     ];
+  }
+
+  /** The streams to which its messages are published. */
+  get #inputs(): readonly TestedStream[] {
+    return this.origin === null ? [this] : this.origins;
   }
 
   readonly releasedMs = (seq: number, message: Published | null): number =>
@@ -154,6 +169,7 @@ export class TestedStream {
     const isScaled = new Set(configs.map(replicasOf)).size > 1;
     const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
     if (this.origin === null) return `${KINDS[retentionOf(this.#config)] ?? 'stream'}, ${size}`;
+    if (hasSources(this.#config)) return `sources, ${size}`;
     const limits = configs.flatMap((config) => [...refusingLimits(config).keys()]);
     // A full mirror refuses every message, so that limit is the one that counts.
     const limit = limits.find((each) => each === FULL) ?? limits[0];
@@ -209,8 +225,13 @@ export class TestedStream {
 
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf = (message: Published): string | null => {
-    const subject = this.origin === null ? message.subject : this.origin.subjectOf(message)!;
-    return this.#selection.selects(subject) ? this.#selection.rewritten(subject) : null;
+    const at = Math.max(
+      0,
+      this.origins.findIndex(({ ledger }) => ledger.messages[message.id] === message),
+    );
+    const subject = this.origins[at]?.subjectOf(message) ?? message.subject;
+    const selection = this.#selections[at]!;
+    return selection.selects(subject) ? selection.rewritten(subject) : null;
   };
 
   readonly identify = (stored: StoredMessage): ReturnType<Identify> => {
@@ -219,10 +240,11 @@ export class TestedStream {
   };
 
   readonly #identify: Identify = ({ subject, payload, isMarked }) => {
-    const message = this.ledger.identify(payload);
-    if (message !== null) return this.subjectOf(message) === subject ? message : null;
+    const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
+    if (message !== undefined) return this.subjectOf(message) === subject ? message : null;
     const isMarker = isMarked && payload.length === 0;
-    return isMarker && (this.origin ?? this).periods(0).some(writesMarkers) ? undefined : null;
+    const periods = [this, ...this.origins].flatMap((stream) => stream.periods(0));
+    return isMarker && periods.some(writesMarkers) ? undefined : null;
   };
 
   /** Errors: usage, with the server's reason; timeout; interrupted. */

@@ -1,7 +1,15 @@
 /** What runs with `streams` did not test, for the last line of a pass. */
 import { getOrInsert } from '../base/collections.js';
 import { counted, grouped, listed } from '../base/text.js';
-import { isInMemory, isQueue, replicasOf, retentionOf, type StreamConfig } from './config.js';
+import {
+  hasSources,
+  isInMemory,
+  isQueue,
+  isSet,
+  replicasOf,
+  retentionOf,
+  type StreamConfig,
+} from './config.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
 import { WORKLOADS } from './workloads/list.js';
@@ -127,6 +135,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
     name.startsWith('KV_') && 'direct reads and watchers',
+    hasSources(config) && isSet(config['subjects']) && 'direct publishes',
     name.startsWith('OBJ_') && 'reads and writes of objects',
     config['allow_msg_schedules'] === true && 'schedules',
     config['republish'] !== undefined && 'republished messages',

@@ -15,7 +15,7 @@ const EVERY_MS = 500;
 export const batches: Workload = {
   topic: 'atomic batches',
   needs: { allow_atomic: true },
-  unfit: (config, isMirrored) => without('allow_atomic', config, isMirrored) ?? asQueue(config),
+  unfit: (config, isCopied) => without('allow_atomic', config, isCopied) ?? asQueue(config),
   clientOf: (context) => new Batches(context),
 };
 

@@ -14,7 +14,7 @@ import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { differs, replicasOf } from '../config.js';
+import { differs, hasSources, replicasOf } from '../config.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
 import type { Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
@@ -43,7 +43,7 @@ export class TestedConsumer implements Client {
   readonly #plan: ConsumerPlan;
   readonly #context: Context;
   readonly #title: string;
-  readonly #deliveries = new Deliveries();
+  readonly #deliveries: Deliveries;
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
 
@@ -52,6 +52,7 @@ export class TestedConsumer implements Client {
     this.name = name;
     const push = Boolean(config['deliver_subject']) && { deliver_subject: createInbox() };
     this.sent = { ...config, ...push, durable_name: name };
+    this.#deliveries = new Deliveries(!hasSources(context.configs()[0]!));
     this.#plan = plan;
     this.#context = context;
     this.#title = `its consumer ${name}`;
@@ -119,7 +120,7 @@ export class TestedConsumer implements Client {
   }
 
   async #open(held: Seen['held']): Promise<Obstacle | null> {
-    const { admin, stream, publisher, disturbances } = this.#context;
+    const { admin, stream, mark, disturbances } = this.#context;
     const info = await admin.consumerInfo(stream, this.name);
     const [waiting, unacked] = [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
     const isIdle = waiting + unacked === 0;
@@ -129,7 +130,7 @@ export class TestedConsumer implements Client {
     this.#idleSinceMs = null;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) {
       // A limit has removed all that it owed, so it gets new messages.
-      await publisher.mark();
+      await mark();
       const text = `${this.#title} has delivered nothing since the faults`;
       return { symptom: 'undelivered', text };
     }

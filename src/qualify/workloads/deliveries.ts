@@ -28,6 +28,12 @@ export class Deliveries {
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   readonly #fates = new Map<Published, Fate>();
+  readonly #keepsSequences: boolean;
+
+  /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
+  constructor(keepsSequences: boolean) {
+    this.#keepsSequences = keepsSequences;
+  }
 
   get messages(): number {
     return this.#fates.size;
@@ -72,7 +78,8 @@ export class Deliveries {
   audit(title: string, mayForget: (fromMs: number, untilMs: number) => boolean): Obstacle[] {
     const fates = [...this.#fates];
     const moved = fates.flatMap(([message, { seqs }]) => {
-      const [own, other] = new Set([message.seq ?? [], [...seqs]].flat());
+      const acknowledged = this.#keepsSequences ? message.seq : null;
+      const [own, other] = new Set([acknowledged ?? [], [...seqs]].flat());
       return other === undefined ? [] : { own: own!, other, isTwice: seqs.has(own!) };
     });
     const movedText = (how: string) => (first: (typeof moved)[0], amount: number) =>

@@ -8,7 +8,7 @@ import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
-import { asQueue, excludes } from './rules.js';
+import { asCopied, asQueue, excludes } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 /** Upstream: stream.go, StreamDefaultDuplicatesWindow. */
@@ -20,8 +20,10 @@ const REPEATED_IDS = 40;
 export const messageIds: Workload = {
   topic: 'message ids',
   needs: {},
-  unfit: (config) =>
-    windowMsOf(config) < WINDOW_MIN_MS ? 'its duplicate window is under 20 s' : asQueue(config),
+  unfit: (config, isCopied) =>
+    windowMsOf(config) < WINDOW_MIN_MS
+      ? 'its duplicate window is under 20 s'
+      : (asQueue(config) ?? asCopied(isCopied)),
   clientOf: (context) => new MessageIds(context),
 };
 

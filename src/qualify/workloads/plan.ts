@@ -1,6 +1,6 @@
 /** Chooses the workloads of a stream. */
 import { ruleError } from '../../base/errors.js';
-import { originOf, type StreamConfig } from '../config.js';
+import { originsOf, type StreamConfig } from '../config.js';
 import type { StreamText } from '../schema.js';
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from './list.js';
 
@@ -19,11 +19,11 @@ export function planWorkloads(
   where: string,
   named: StreamText['workloads'] = [],
   configs: readonly StreamConfig[],
-  isMirrored: boolean,
+  isCopied: boolean,
 ): WorkloadsPlan {
   const whyNot = (name: WorkloadName): string | null => {
-    if (originOf(configs[0]!) !== null) return 'it is a mirror';
-    const reasons = configs.map((config) => WORKLOADS[name].unfit(config, isMirrored));
+    if (originsOf(configs[0]!).length > 0) return 'it copies another stream';
+    const reasons = configs.map((config) => WORKLOADS[name].unfit(config, isCopied));
     const later = reasons.find((reason) => reason !== null);
     return reasons[0] ?? (later === undefined ? null : `after an update ${later}`);
   };

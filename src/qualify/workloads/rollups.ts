@@ -13,8 +13,8 @@ const PLAIN_MESSAGES = 2;
 export const rollups: Workload = {
   topic: 'rollups',
   needs: { allow_rollup_hdrs: true },
-  unfit: (config, isMirrored) =>
-    without('allow_rollup_hdrs', config, isMirrored) ?? withoutOwnSubjects(config),
+  unfit: (config, isCopied) =>
+    without('allow_rollup_hdrs', config, isCopied) ?? withoutOwnSubjects(config),
   clientOf: (context) => new Rollups(context),
 };
 

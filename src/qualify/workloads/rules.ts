@@ -21,10 +21,15 @@ export function asQueue(config: StreamConfig): string | null {
   return isQueue(config) ? 'its consumers remove its messages' : null;
 }
 
-/** Why a stream does not take a header that a mirror would act on too; null: it does. */
-export function without(key: string, config: StreamConfig, isMirrored: boolean): string | null {
+/** Why a stream does not take a header that needs this key; null: it does. */
+export function without(key: string, config: StreamConfig, isCopied: boolean): string | null {
   if (config[key] !== true) return `it does not have ${key}`;
-  return isMirrored ? 'it has a mirror' : null;
+  return asCopied(isCopied);
+}
+
+/** A mirror, or a stream with sources, would act on the headers too. */
+export function asCopied(isCopied: boolean): string | null {
+  return isCopied ? 'another stream copies it' : null;
 }
 
 /** The messages that a copy holds, although the servers have confirmed their removal. */

@@ -16,8 +16,8 @@ const MARKER_NS_MAX = 30e9;
 export const timeToLive: Workload = {
   topic: 'message TTLs',
   needs: { allow_msg_ttl: true },
-  unfit: (config, isMirrored) =>
-    without('allow_msg_ttl', config, isMirrored) ??
+  unfit: (config, isCopied) =>
+    without('allow_msg_ttl', config, isCopied) ??
     (numberOf(config['subject_delete_marker_ttl']) > MARKER_NS_MAX
       ? 'its subject_delete_marker_ttl is over 30 s'
       : withoutOwnSubjects(config)),

@@ -20,7 +20,7 @@ export interface Workload {
   /** The settings that a generated stream gets for it. */
   readonly needs: Json;
   /** Why a stream that takes messages cannot have it; null: it can. */
-  readonly unfit: (config: StreamConfig, isMirrored: boolean) => string | null;
+  readonly unfit: (config: StreamConfig, isCopied: boolean) => string | null;
   readonly clientOf: (context: Context) => Client;
 }
 
@@ -34,6 +34,8 @@ export interface Context {
   readonly prng: Prng;
   readonly ledger: Ledger;
   readonly publisher: Publisher;
+  /** Publishes a new message on each subject that reaches the stream. */
+  readonly mark: () => Promise<unknown>;
   readonly identify: Identify;
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;

@@ -18,7 +18,7 @@ const ONE = [{ config: { name: 'S' } }];
 /** By reason: the keys of nats-server 2.15.2 that no seed draws. */
 const NOT_DRAWN = {
   stream: {
-    'scenarios refuse it': ['allow_msg_counter', 'no_ack', 'sealed', 'sources'],
+    'scenarios refuse it': ['allow_msg_counter', 'no_ack', 'sealed'],
     'no workload uses it': ['allow_msg_schedules', 'mirror_direct'],
     'the servers have no tags': ['placement'],
     'a kill may lose messages with it': ['persist_mode'],
@@ -165,7 +165,8 @@ describe('a scenario with streams', () => {
       'streams[0].consumers[0].info',
       { streams: [{ ...ONE[0], consumers: [{ info: 'test/fixtures/nats/ORDERS.info.json' }] }] },
     ],
-    ['streams[0].config.sources', withConfig({ sources: [{ name: 'T' }] })],
+    ['streams[0].config.sources', withConfig({ sources: [{ name: 'T' }, { name: 'T' }] })],
+    ['streams[0].config', withConfig({ sources: [{ name: 'T' }], max_msg_size: 100 })],
     ['streams[0].config.num_replicas', withConfig({ num_replicas: 5 })],
     ['streams[0].config.mirror', withConfig({ mirror: { name: 'S' } })],
     ['streams[0].config.mirror.external', withConfig({ mirror: { name: 'T', external: {} } })],

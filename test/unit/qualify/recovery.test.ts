@@ -50,7 +50,7 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
     copiesOf: () => new Map([['n1', { config, last: 0 }]]),
   } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
-  const stream = new TestedStream({ plan: plan!, position: 0, origin: null, admin, ...SHARED });
+  const stream = new TestedStream({ plan: plan!, position: 0, origins: [], admin, ...SHARED });
   await stream.create(signal);
   config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
   const options = { admin, monitor, stallAtMostMs, signal };
@@ -126,7 +126,7 @@ it.each([
   const admin = { streamInfo: () => Promise.resolve(info) } as unknown as JetStreamAdmin;
   const streams = [{ config }];
   const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1)!;
-  const mirror = new TestedStream({ plan, position: 1, origin, admin, ...SHARED });
+  const mirror = new TestedStream({ plan, position: 1, origins: [origin], admin, ...SHARED });
   origin.publisher.markers = [{ ...origin.ledger.add('S', 16, 0), seq: 9 }];
   mirror.watch.sightings.set('n1', [{ first: 9, last: 9, messages, atMs: 0 }]);
   const copies = new Map([

@@ -20,7 +20,7 @@ function streamOf(name: string, config: object, clients: object = {}): object {
 }
 
 onServers('workloads', () => {
-  it('all of them pass a restart, and so do a work queue and an interest stream', async () => {
+  it('all of them pass a restart, and so do queues and a stream with sources', async () => {
     const filtered = { config: { durable_name: 'pull', filter_subject: 'QUEUE.a' } };
     const { summary } = await runHarmed({
       servers: 1,
@@ -28,6 +28,7 @@ onServers('workloads', () => {
         streamOf('ALL', ALLOWED, { workloads: 'all', consumers: [PUSH] }),
         streamOf('QUEUE', { retention: 'workqueue' }, { consumers: [filtered] }),
         streamOf('EVENTS', { retention: 'interest' }, { consumers: ['pull', PUSH] }),
+        { config: { name: 'BOTH', sources: [{ name: 'A' }, { name: 'B' }] }, consumers: ['pull'] },
       ],
       faults: [{ stop: 'r1', at: '2s', restartAfter: '1ms' }],
     });
@@ -41,6 +42,7 @@ onServers('workloads', () => {
       streamOf('QUEUE', { retention: 'workqueue' }),
       streamOf('DELETES', { deny_purge: true }, { workloads: ['deletes'] }),
       streamOf('KEYS', {}, { workloads: ['compareAndSet'] }),
+      { config: { name: 'COPY', sources: [{ name: 'A' }] } },
     ];
     const { summary } = await runHarmed({ servers: 1, streams }, async (admin, signal) => {
       // Never a sequence that the workload deletes.
@@ -49,11 +51,18 @@ onServers('workloads', () => {
       const thief = { stream: 'QUEUE', config: { durable_name: 'worker' } };
       await Promise.all([
         deleting,
+        admin.deleteMessage('COPY', 1),
         publishOnce(admin.connection, foreign, 60_000),
         consumeUntil(admin, thief, ({ ack }) => void ack(), signal),
       ]);
     });
-    expect(summary.streams.map(({ symptom }) => symptom)).toEqual(['lost', 'lost', 'changed']);
+    expect(summary.streams.map(({ symptom }) => symptom)).toEqual([
+      'lost',
+      'lost',
+      'changed',
+      null,
+      'lost',
+    ]);
   });
 
   it('nats scenario describes a live server, and names what it leaves out', async () => {

@@ -6,7 +6,7 @@ const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
 
 /** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
 function confirmed(): Deliveries {
-  const deliveries = new Deliveries();
+  const deliveries = new Deliveries(true);
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
   deliveries.ack(MESSAGE, 10)(20);
   return deliveries;

@@ -40,7 +40,7 @@ async function run(
   const stream = new TestedStream({
     plan: plan!,
     position: 0,
-    origin: null,
+    origins: [],
     admin: model as unknown as JetStreamAdmin,
     inventory: new Inventory([
       { name: 'n1', monitor: () => model.monitor() } as unknown as NatsServer,

@@ -1,0 +1,137 @@
+/**
+ * Compares the copies of a stream that has sources with the ledgers of its origins. It gives the
+ * messages sequences of its own, so only its replicas can be compared by sequence. Each
+ * acknowledged message arrives once, unless a limit or a client can have removed it.
+ */
+import { sumOf } from '../base/collections.js';
+import { numberOf } from '../base/json.js';
+import { counted, grouped } from '../base/text.js';
+import { discardsOld } from '../verify/retention.js';
+import type { Checked, Difference } from './check.js';
+import type { Published } from './ledger.js';
+import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
+import type { Copy } from './losses.js';
+
+/** More than a store adds to a message, with its subject and the header that names its source. */
+const RECORD_BYTES_MAX = 1_024;
+
+export interface Source {
+  readonly name: string;
+  /** The messages that the stream selects from it. */
+  readonly selected: readonly Published[];
+  /** The earliest time at which the source can have removed a sequence. */
+  readonly removedMs: (seq: number) => number;
+}
+
+export interface SourcesExpectation {
+  readonly sources: readonly Source[];
+  readonly periods: readonly LimitPeriod[];
+  readonly subjectOf: (message: Published) => string | null;
+  /** What was acknowledged before this time has had its time to arrive. */
+  readonly dueMs: number;
+}
+
+export function checkSources(expectation: SourcesExpectation, copies: readonly Copy[]): Checked {
+  const mayRemove = removalOf(expectation);
+  const differences: Difference[] = [];
+  const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
+  const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
+  for (const copy of copies) {
+    const { server, held, upTo } = copy;
+    const own = new Set(held.values());
+    for (const { name, selected, removedMs } of expectation.sources) {
+      const isRemoved = mayRemove(selected.filter((message) => own.has(message)));
+      const lost: Published[] = [];
+      for (const message of selected) {
+        const { seq, acknowledgedMs = Infinity } = message;
+        if (own.has(message)) counts.matched++;
+        else if (seq === null || upTo < Infinity || acknowledgedMs >= expectation.dueMs) continue;
+        else if (isRemoved(message)) counts.removed++;
+        else if (removedMs(seq) < Infinity && !anywhere.has(message)) counts.overtaken++;
+        else lost.push(message);
+      }
+      counts.lost += lost.length;
+      if (lost.length === 0) continue;
+      const what = `${counted(lost.length, 'acknowledged message')} of ${name}`;
+      const text = `${server} lacks ${what}, the first is ${grouped(lost[0]!.seq!)} there`;
+      differences.push({ symptom: 'lost', amount: lost.length, text });
+    }
+    for (const each of wrongIn(copy, copies[0]!)) differences.push(each);
+  }
+  const { matched, overtaken, lost } = counts;
+  const removed = counts.removed + overtaken;
+  const [examined, violations] = [matched + removed, sumOf(differences, ({ amount }) => amount)];
+  return {
+    evidence: { unit: 'messages', required: examined + lost, examined, violations },
+    differences,
+    matched,
+    removed,
+    overtaken,
+    found: new Map(),
+    hasMarkers: false,
+    foreign: [],
+    removedMs: () => 0,
+    expiredMs: () => 0,
+  };
+}
+
+function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
+  const seen = new Set<Published | null>();
+  const seqs = { changed: [] as number[], duplicated: [] as number[], shifted: [] as number[] };
+  for (const [seq, message] of held) {
+    if (message === null) seqs.changed.push(seq);
+    else if (seen.has(message)) seqs.duplicated.push(seq);
+    else if ((other.held.get(seq) ?? message) !== message) seqs.shifted.push(seq);
+    seen.add(message);
+  }
+  const how = {
+    changed: 'that nobody published to its sources',
+    duplicated: 'a second time',
+    shifted: `under another sequence than ${other.server}`,
+  };
+  return (['changed', 'duplicated', 'shifted'] as const).flatMap((symptom) => {
+    const { length: amount, 0: first } = seqs[symptom];
+    if (first === undefined) return [];
+    const text = `${server} holds ${counted(amount, 'message')} ${how[symptom]}, the first is ${grouped(first)}`;
+    return { symptom, amount, text };
+  });
+}
+
+/**
+ * Given what a copy holds of one source: whether the stream's limits explain another message of
+ * it. A limit that was reached removes the oldest first, and a source keeps its order.
+ */
+function removalOf({
+  sources,
+  periods,
+  subjectOf,
+}: SourcesExpectation): (kept: readonly Published[]) => (message: Published) => boolean {
+  const all = sources.flatMap(({ selected }) => selected);
+  const bytes = sumOf(all, ({ size }) => size + RECORD_BYTES_MAX);
+  const perSubject = new Map<string | null, number>();
+  for (const each of all)
+    perSubject.set(subjectOf(each), (perSubject.get(subjectOf(each)) ?? 0) + 1);
+  const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;
+  const wasFull = periods.some(
+    ({ facts }) =>
+      discardsOld(facts) &&
+      (exceeds(all.length, facts.maxMessages) || exceeds(bytes, facts.maxBytes)),
+  );
+  return (kept) => {
+    /** By subject, and under null for all: the lowest sequence of the source that is still held. */
+    const oldest = new Map<string | null, number>();
+    for (const each of kept)
+      for (const key of [null, subjectOf(each)])
+        oldest.set(key, Math.min(oldest.get(key) ?? Infinity, each.seq ?? Infinity));
+    return (message) => {
+      const subject = subjectOf(message);
+      const isBefore = (key: string | null): boolean =>
+        message.seq! < (oldest.get(key) ?? Infinity);
+      const isDue = ({ facts: { maxAgeMs, config }, untilMs }: LimitPeriod): boolean =>
+        (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
+        (isBefore(subject) &&
+          exceeds(perSubject.get(subject)!, numberOf(config['max_msgs_per_subject'])));
+      return (wasFull && isBefore(null)) || periods.some(isDue);
+    };
+  };
+}
