@@ -102,10 +102,11 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
   const scalable = servers === 1 ? [] : someOf(prng, names);
   const replicated = replicatedIn(drafts).filter((name) => !scalable.includes(name));
   const used = names.slice(-USED);
+  const change = (): StreamFault => ({ update: drawChanges(prng, version), stream: used });
+  // Many bugs show only at a restart after a change, so the first fault is one.
   const faults = [
-    // Many bugs show only at a restart after a change.
-    { update: drawChanges(prng, version), stream: used, at: `${BEGINS_MS.min}ms` },
-    ...faultsOf({ prng, servers, names, replicated, scalable }, used),
+    { ...change(), at: `${BEGINS_MS.min}ms` },
+    ...faultsOf({ prng, servers, names, replicated, scalable }, used, change),
   ];
   // A stream in memory survives only as long as most of its replicas do.
   const crashes = faults.filter((fault) => 'restartAfter' in fault);
@@ -230,7 +231,7 @@ function limitsOf(prng: Prng): Json {
   return prng.chance('unlimited', 1, 4) ? {} : prng.pick('limit', LIMITS)(prng);
 }
 
-function faultsOf(cluster: Cluster, used: readonly string[]): StreamFault[] {
+function faultsOf(cluster: Cluster, used: readonly string[], change: Generator): StreamFault[] {
   const { prng, servers, replicated, scalable } = cluster;
   const consumed = replicated.filter((name) => used.includes(name));
   const generators = [
@@ -241,6 +242,7 @@ function faultsOf(cluster: Cluster, used: readonly string[]): StreamFault[] {
     ...(consumed.length === 0
       ? []
       : [(): StreamFault => ({ consumerStepDown: true, stream: consumed })]),
+    change,
     changeLimits,
     changeLimits,
     ...(scalable.length === 0 ? [] : [scale, scale, scale]),

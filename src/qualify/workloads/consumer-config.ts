@@ -105,7 +105,7 @@ function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerP
     ...withoutKeys(given, isLeftOut),
     durable_name: name,
     ack_policy: 'explicit',
-    ack_wait: Math.min(WAIT_NS_MAX, waits.ack_wait[0] || WAIT_NS_MAX),
+    ack_wait: Math.min(WAIT_NS_MAX, numberOf(given['ack_wait']) || WAIT_NS_MAX),
     ...(backoff.length > 0 && {
       backoff: backoff.map((wait) => Math.min(WAIT_NS_MAX, wait)),
       max_deliver: DELIVERIES_UNREACHED,

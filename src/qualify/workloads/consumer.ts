@@ -3,7 +3,7 @@
  * faults every replica has the consumer. It delivers each acknowledged message of its stream until
  * the worker has acknowledged it, and then has no work left.
  */
-import { createInbox } from 'nats';
+import { randomUUID } from 'node:crypto';
 import { minOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
@@ -12,6 +12,7 @@ import { counted, grouped, listed } from '../../base/text.js';
 import { API_ERROR } from '../../nats/assumptions.js';
 import type { JetStreamAdmin } from '../../nats/jetstream/admin.js';
 import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
+import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { differs, hasSources, replicasOf } from '../config.js';
@@ -50,7 +51,7 @@ export class TestedConsumer implements Client {
   constructor(plan: ConsumerPlan, context: Context) {
     const { name, config } = plan;
     this.name = name;
-    const push = Boolean(config['deliver_subject']) && { deliver_subject: createInbox() };
+    const push = Boolean(config['deliver_subject']) && { deliver_subject: `_INBOX.${randomUUID()}` };
     this.sent = { ...config, ...push, durable_name: name };
     this.#deliveries = new Deliveries(!hasSources(context.configs()[0]!));
     this.#plan = plan;
@@ -134,7 +135,7 @@ export class TestedConsumer implements Client {
       const text = `${this.#title} has delivered nothing since the faults`;
       return { symptom: 'undelivered', text };
     }
-    if (isIdle) return await this.#unequal();
+    if (isIdle) return await this.#unequal(info);
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
     return { symptom: 'undelivered', amount: waiting + unacked, text };
@@ -164,11 +165,15 @@ export class TestedConsumer implements Client {
     return [...(await inventory.copiesOf(stream)).keys()].filter((server) => !copies.has(server));
   }
 
-  async #unequal(): Promise<Obstacle | null> {
+  async #unequal(info: Json): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
-    const absent = await this.absentFrom();
+    // A server that has forgotten a consumer still lists its files for a while.
+    const silent = placementOf(info).followers.filter(({ isCurrent }) => !isCurrent);
+    const absent = [
+      ...new Set([...silent.map(({ server }) => server), ...(await this.absentFrom())]),
+    ];
     if (absent.length > 0) {
-      const text = `${this.#title} is missing on ${listed(absent)}`;
+      const text = `${this.#title} is missing or behind on ${listed(absent)}`;
       return { symptom: 'behind', amount: absent.length, text };
     }
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {

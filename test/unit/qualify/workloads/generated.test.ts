@@ -98,6 +98,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['forgets acks', 'redelivered', { consumers: [PULL] }],
   ['forgets acks', 'redelivered', { consumers: [PUSH] }],
   ['counts a message for ever', 'undelivered', { consumers: [PULL] }],
+  ['has a silent follower', 'behind', { consumers: [PULL] }],
   ['ignores creations', 'behind', { consumers: [PULL] }],
   ['loses its last message', 'lost', { config: { retention: 'workqueue' }, consumers: [PULL] }],
   [

@@ -82,7 +82,11 @@ export class Model {
   }
 
   consumerInfo(): Promise<Json> {
-    return Promise.resolve({ num_ack_pending: Number(this.#has('counts a message for ever')) });
+    const cluster = { replicas: [{ name: 'n2', current: !this.#has('has a silent follower') }] };
+    return Promise.resolve({
+      cluster,
+      num_ack_pending: Number(this.#has('counts a message for ever')),
+    });
   }
 
   messageFrom(_: string, from: number): Promise<Stored | null> {
