@@ -51,7 +51,9 @@ export class TestedConsumer implements Client {
   constructor(plan: ConsumerPlan, context: Context) {
     const { name, config } = plan;
     this.name = name;
-    const push = Boolean(config['deliver_subject']) && { deliver_subject: `_INBOX.${randomUUID()}` };
+    const push = Boolean(config['deliver_subject']) && {
+      deliver_subject: `_INBOX.${randomUUID()}`,
+    };
     this.sent = { ...config, ...push, durable_name: name };
     this.#deliveries = new Deliveries(!hasSources(context.configs()[0]!));
     this.#plan = plan;

@@ -12,7 +12,7 @@ function offered(line: string): string[] {
 describe('cli: completion', () => {
   it.each([
     ['re', ['report', 'replay']],
-    ['nats ', ['install', 'list', 'compare', 'up', 'help']],
+    ['nats ', ['install', 'list', 'scenario', 'compare', 'up', 'help']],
     ['check nats/kill', ['nats/kill-all']],
     ['run main', ['main-job']],
     ['sweep --seeds 5 tail', ['tail-gap']],
