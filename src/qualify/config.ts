@@ -266,13 +266,13 @@ export function isSet(value: unknown): boolean {
 
 /** Reads the output of `nats stream info --json`, or a configuration alone. */
 function readInfo(where: string, path: string, readFile: ReadFile): Json {
-  const { config, state } = readDescription(where, path, readFile, SAVE);
+  const { config, info } = readDescription(where, path, readFile, SAVE);
   const isConsumer = 'ack_policy' in config || 'durable_name' in config;
   if (isConsumer || typeof config['name'] !== 'string') {
     const what = isConsumer ? 'a consumer, not a stream' : 'no stream';
     throw ruleError(where, `${shownPath(path)} describes ${what}; ${SAVE}`);
   }
-  return { config: withoutCluster(config), state };
+  return { config: withoutCluster(config), state: info['state'] };
 }
 
 /** Errors: usage, with the advice. */
@@ -281,12 +281,12 @@ export function readDescription(
   path: string,
   readFile: ReadFile,
   advice: string,
-): { config: Json; state: unknown } {
+): { config: Json; info: Json } {
   const parsed = parseNamed({ path: shownPath(path), text: readText(where, path, readFile) });
   const config = objectOf(objectOf(parsed)['config'] ?? parsed);
   if (isDeeperThan(DEPTH_MAX, config))
     throw ruleError(where, `${shownPath(path)} is nested more than ${DEPTH_MAX} deep; ${advice}`);
-  return { config, state: objectOf(parsed)['state'] };
+  return { config, info: objectOf(parsed) };
 }
 
 function isDeeperThan(depth: number, value: unknown): boolean {

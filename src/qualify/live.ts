@@ -15,6 +15,8 @@ import { CONSUMERS_MAX } from './workloads/consumer-config.js';
 /** Free text, which changes no behaviour and may be private. */
 const PRIVATE = ['description', 'metadata'];
 
+export type Descriptions = Pick<JetStreamApi, 'streamNames' | 'streamInfo' | 'consumers'>;
+
 export interface LiveScenario {
   readonly scenario: StreamsScenario;
   /** What the scenario lacks, each with its reason. */
@@ -29,7 +31,7 @@ type Stream = StreamText & { readonly config: Json };
  * @param names  empty: all streams of the account
  */
 export async function describeLive(
-  api: Pick<JetStreamApi, 'streamNames' | 'streamInfo' | 'consumers'>,
+  api: Descriptions,
   names: readonly string[],
 ): Promise<LiveScenario> {
   const all = names.length === 0 ? (await api.streamNames()).sort() : [...new Set(names)];
@@ -70,9 +72,10 @@ export async function describeLive(
   return { scenario: scenarioOf(streams), leftOut };
 }
 
-/** Without the keys that are off. */
+/** Without the keys that are off. A consumer that acknowledges nothing has to say so. */
 function shortened(config: Json): Json {
-  return withoutKeys(config, (key, value) => PRIVATE.includes(key) || !isSet(value));
+  const isOff = (key: string, value: unknown): boolean => key !== 'ack_policy' && !isSet(value);
+  return withoutKeys(config, (key, value) => PRIVATE.includes(key) || isOff(key, value));
 }
 
 function isRelated(earlier: Stream, later: Stream): boolean {

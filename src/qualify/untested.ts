@@ -134,7 +134,8 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
-    name.startsWith('KV_') && 'direct reads and watchers',
+    name.startsWith('KV_') && 'direct reads',
+    name.startsWith('KV_') && 'watchers',
     hasSources(config) && isSet(config['subjects']) && 'direct publishes',
     name.startsWith('OBJ_') && 'reads and writes of objects',
     config['allow_msg_schedules'] === true && 'schedules',

@@ -1,7 +1,7 @@
 /** `lockstep nats`: installs, lists, compares and starts nats-servers, and describes live streams. */
 import { Option, type Command } from 'commander';
 import { DEFAULT_VERSION } from '../../nats/servers/cache.js';
-import { addConnectionFlags, type ConnectionFlags } from '../connection-flags.js';
+import { addConnectionFlags } from '../connection-flags.js';
 import {
   COMPARE_CODES,
   INSTALL_CODES,
@@ -14,6 +14,7 @@ import type { ListFlags } from '../nats-list.js';
 import type { UpFlags } from '../nats-up.js';
 import { addOutputFlags } from '../output-flags.js';
 import type { CompareFlags } from '../qualify/compare.js';
+import type { ScenarioFlags } from '../qualify/live.js';
 import { CONFIG_FLAG } from '../server-flags.js';
 import { withHelp } from './help.js';
 
@@ -32,7 +33,8 @@ function addScenarioCommand(nats: Command): void {
     .summary('describe your live streams as a scenario')
     .description('print a scenario with the streams and consumers of a cluster; reads no message')
     .argument('[streams...]', 'their names; default: all of the account')
-    .action(async (names: string[], flags: ConnectionFlags) => {
+    .option('--folder <dir>', 'read the JSON of nats stream info and nats consumer info from there')
+    .action(async (names: string[], flags: ScenarioFlags) => {
       const { natsScenario } = await import('../qualify/live.js');
       process.stdout.write(await natsScenario(names, flags));
     });

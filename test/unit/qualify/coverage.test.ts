@@ -119,11 +119,7 @@ describe('not tested', () => {
   it('is what an info file shows of the real stream', () => {
     const streams = [{ info: 'kv.json', config: { retention: 'limits' } }];
     expect(untested(streams, []).get('KV_jobs')).toEqual(
-      expect.arrayContaining([
-        '2 real consumers',
-        'workqueue retention',
-        'direct reads and watchers',
-      ]),
+      expect.arrayContaining(['2 real consumers', 'workqueue retention', 'direct reads']),
     );
   });
 
