@@ -1,6 +1,6 @@
 /**
  * What services have asked of their dependencies. No protocol is known, so an exchange is whatever a
- * service sends on one connection until the dependency responds. Only its size and a digest are kept.
+ * service sends on one connection until the dependency responds. Only its size and digests of its words are kept.
  */
 
 export type ExchangePart = 'request' | 'response';
@@ -14,8 +14,8 @@ export interface Exchange {
   readonly previous: { readonly bytes: number; readonly atMs: number } | null;
   /** The size of the request so far. */
   bytes: number;
-  /** The same for requests with the same words; null: TLS hides them. */
-  wording: string | null;
+  /** Requests with the same words, or the same leading ones, share one of these. Empty: TLS hides them. */
+  wordings: readonly string[];
   /** The size of the first piece of the response; 0: none has come. */
   responseBytes: number;
   /** The label of the message that the service had in hand; null: none. */

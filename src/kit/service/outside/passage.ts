@@ -6,7 +6,7 @@ import { timestamp } from '../clock.js';
 import type { ClientProcess } from '../proxy/client-process.js';
 import type { Address } from './address.js';
 import type { Exchange, Exchanges } from './exchanges.js';
-import { WORDING_BYTES, wordingOf } from './wording.js';
+import { WORDING_BYTES, wordingsOf } from './wording.js';
 
 /** The service that has connected. */
 export interface Caller {
@@ -59,7 +59,7 @@ export class Passage {
         previous,
         atMs: timestamp(),
         bytes: 0,
-        wording: null,
+        wordings: [],
         responseBytes: 0,
         lost: null,
       };
@@ -71,7 +71,7 @@ export class Passage {
     this.#last!.bytes += piece.length;
     if (this.#head.length < WORDING_BYTES) {
       this.#head = Buffer.concat([this.#head, piece.subarray(0, WORDING_BYTES)]);
-      this.#last!.wording = wordingOf(this.#head);
+      this.#last!.wordings = wordingsOf(this.#head);
     }
     return this.#pass('request');
   }

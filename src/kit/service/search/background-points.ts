@@ -2,7 +2,6 @@
 import type { Exchange } from '../outside/exchanges.js';
 import { fits, indexesOf, type Shape } from './exchange-shapes.js';
 import type { Goal } from './goal.js';
-import { groupBy } from './sites.js';
 
 /** How many exchanges of a long test are looked at. */
 const SAMPLE = 5_000;
@@ -36,7 +35,7 @@ export function backgroundGoals(
   const sized = bySize(own, paced);
   const struck = [...paced.struck, ...sized.map(({ at }) => own[at]!)];
   return [...sized, ...byWording(own, struck)]
-    .flatMap((choice) => [choice, ...withFullResponse(own, choice)])
+    .flatMap((choice) => [choice, ...withOtherResponse(own, choice)])
     .map((choice) => goalOf(choice, where));
 }
 
@@ -76,19 +75,22 @@ function bySize(own: readonly Exchange[], { known, inTurn }: Paced): Choice[] {
 
 /** Different calls of an HTTP API are alike in size. Words that came only once may be an id. */
 function byWording(own: readonly Exchange[], struck: readonly Exchange[]): Choice[] {
-  const met = new Set(struck.map(({ wording }) => wording));
-  const open = [...own.keys()].filter(
-    (at) => own[at]!.wording !== null && !met.has(own[at]!.wording),
-  );
-  return [...groupBy(open, (at) => own[at]!.wording!)].flatMap(([wording, [, at]]) => {
-    if (at === undefined) return [];
-    const shape = { bytes: own[at]!.bytes, after: null, wording };
+  const met = new Set(struck.flatMap(({ wordings }) => wordings));
+  const seen = new Set<string>();
+  return own.flatMap(({ bytes, wordings }, at) => {
+    const wording = wordings.find((each) => seen.has(each) && !met.has(each));
+    for (const each of wordings) (wording === undefined ? seen : met).add(each);
+    if (wording === undefined) return [];
+    const shape = { bytes, after: null, wording };
     return { at, shape: { ...shape, nth: indexesOf(own, shape).indexOf(at) + 1 } };
   });
 }
 
-/** A poll that has found something. Empty responses differ a little too, so the largest step in size counts. */
-function withFullResponse(own: readonly Exchange[], { shape }: Choice): Choice[] {
+/**
+ * A poll that has found something. Empty responses differ a little too, so the largest step in size
+ * divides them. The larger ones get a point, and so do the smaller ones if they are rarer.
+ */
+function withOtherResponse(own: readonly Exchange[], { shape }: Choice): Choice[] {
   const answered = indexesOf(own, shape).flatMap((at) => own[at]!.responseBytes || []);
   const sizes = [...new Set(answered)].sort((one, other) => one - other);
   const [step] = sizes
@@ -96,8 +98,14 @@ function withFullResponse(own: readonly Exchange[], { shape }: Choice): Choice[]
     .map((size, at) => ({ from: sizes[at]!, factor: size / sizes[at]! }))
     .sort((one, other) => other.factor - one.factor);
   if (step === undefined) return [];
-  const full = { ...shape, responseAbove: step.from, nth: 1 };
-  return [{ at: indexesOf(own, full)[0]!, shape: full }];
+  const sides = [
+    { min: 1, max: step.from },
+    { min: step.from + 1, max: Infinity },
+  ].map((response) => ({ ...shape, response, nth: 1 }));
+  const [small, large] = sides.map((each) => indexesOf(own, each).length);
+  return sides
+    .slice(small! < large! ? 0 : 1)
+    .map((each) => ({ at: indexesOf(own, each)[0]!, shape: each }));
 }
 
 /** Places count for each instance by itself. */

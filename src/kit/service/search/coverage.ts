@@ -181,7 +181,8 @@ export class Coverage {
       ...(met.length === 0
         ? []
         : [
-            `slow responses and error responses of ${listed(met)}`,
+            `slow, partial and error responses of ${listed(met)}, and addresses that they hand out`,
+            'each of several exchanges that are alike in size, because one point stands for them',
             'an exchange that only one message needed',
           ]),
       ...bypassed.map(

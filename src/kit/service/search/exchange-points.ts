@@ -27,7 +27,6 @@ interface Use {
   readonly background: readonly Goal[];
   /** At an exchange while other messages wait. */
   readonly unpaced: readonly Goal[];
-  readonly isOpaque: boolean;
 }
 
 /** The exchanges for one message, which is the nth of its source. */
@@ -64,13 +63,10 @@ export const forOutages: PointFinder = ({ baseline }) =>
 
 /** The exchanges that get no point, in words. */
 export function exchangesLeftOut(baseline: Baseline): string[] {
-  return usesIn(baseline).flatMap(({ service, dependency, handlers, background, isOpaque }) => {
+  return usesIn(baseline).flatMap(({ service, dependency, handlers, background }) => {
     const count = [...handlers, background].flatMap((goals) => goals.slice(EXCHANGES_MAX)).length;
     const between = `${service.name} with ${dependency}`;
     return [
-      ...(isOpaque
-        ? [`different exchanges of ${between} that are alike in size, because TLS hides them`]
-        : []),
       ...(count === 0 ? [] : [`${counted(count, 'further exchange')} of ${between}`]),
       ...([...handlers, background].some(({ length }) => length > OUTAGES_MAX)
         ? [`an outage that begins at a middle exchange of ${between}`]
@@ -118,8 +114,7 @@ function usesIn(baseline: Baseline): Use[] {
       const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
       const isBurst = baseline.sentByTest - baseline.sentSingly > 1 && struck.length > 0;
       const unpaced = isBurst ? amidBurst(exchanges, known, where) : [];
-      const isOpaque = exchanges.some(({ wording }) => wording === null);
-      return { service, dependency, handlers, background, unpaced, isOpaque };
+      return { service, dependency, handlers, background, unpaced };
     });
   });
 }
@@ -189,7 +184,7 @@ function exchangesFor(
 }
 
 function isKnownByRequest({ shape }: Goal): boolean {
-  return shape?.responseAbove === undefined;
+  return shape?.response === undefined;
 }
 
 function ends(goals: readonly Goal[], countMax: number): readonly Goal[] {

@@ -10,8 +10,8 @@ export interface Shape {
   readonly after: number | null;
   /** It has the words of this digest. */
   readonly wording?: string;
-  /** Its response is larger than this, as that of a poll which has found something. */
-  readonly responseAbove?: number;
+  /** The sizes of its response, as of a poll that has found something. */
+  readonly response?: { readonly min: number; readonly max: number };
   /** Its place among the exchanges that fit, from 1. */
   readonly nth: number;
 }
@@ -20,11 +20,12 @@ export interface Shape {
 const SLACK = { bytes: 2, part: 0.05 };
 
 export function fits(
-  { bytes, wording, responseBytes, previous }: Exchange,
+  { bytes, wordings, responseBytes, previous }: Exchange,
   shape: Omit<Shape, 'nth'>,
 ): boolean {
-  if (!isNear(bytes, shape.bytes) || responseBytes <= (shape.responseAbove ?? -1)) return false;
-  if (wording !== (shape.wording ?? wording)) return false;
+  const { min, max } = shape.response ?? { min: 0, max: Infinity };
+  if (!isNear(bytes, shape.bytes) || responseBytes < min || responseBytes > max) return false;
+  if (shape.wording !== undefined && !wordings.includes(shape.wording)) return false;
   return shape.after === null || (previous !== null && isNear(previous.bytes, shape.after));
 }
 

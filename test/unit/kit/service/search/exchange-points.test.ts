@@ -27,7 +27,7 @@ function onConnection(
       atMs,
       bytes,
       previous,
-      wording: 'the same',
+      wordings: ['the same'],
       responseBytes: 3,
       nth,
       label: null,
@@ -140,7 +140,7 @@ it('so it does if other polls fall into the time of each handler', () => {
   polls[9]!.responseBytes = 80;
   const setting = { baseline: baselineOf(polls), options: {}, prng: createPrng(1) };
   const goals = atExchanges('response')(setting) as Goal[];
-  expect(goals.map(({ shape }) => shape?.responseAbove)).toContain(3);
+  expect(goals.map(({ shape }) => shape?.response?.min)).toContain(4);
 });
 
 it('a full poll is told from empty ones whose size varies', () => {
@@ -153,22 +153,26 @@ it('a full poll is told from empty ones whose size varies', () => {
 it('each of the calls of a relay gets a point, though they are alike in size', () => {
   for (let calls = 1; calls <= 6; calls++) {
     const sent = onConnection(Array.from({ length: 8 * calls }, (_, at) => [3_000 + at, 200, 0]));
-    for (const [at, each] of sent.entries()) each.wording = `call ${at % calls}`;
+    for (const [at, each] of sent.entries())
+      each.wordings = [`call ${at % calls}`, `customer ${at}`];
     const goals = atExchanges('request')({
       baseline: baselineOf(sent),
       options: {},
       prng: createPrng(1),
     }) as Goal[];
     const hit = goals.map(
-      ({ shape }) => sent.filter((each) => fits(each, shape!))[shape!.nth - 1]!.wording,
+      ({ shape }) => sent.filter((each) => fits(each, shape!))[shape!.nth - 1]!.wordings[0],
     );
     expect(new Set(hit).size).toBe(calls);
   }
 });
 
-it('names the exchanges that TLS keeps it from telling apart', () => {
-  const sent = trialOf([20], 2_000, createPrng(1)).map((each) => ({ ...each, wording: null }));
-  expect(exchangesLeftOut(baselineOf(sent))).toEqual([expect.stringContaining('TLS hides them')]);
+it('a poll that finds something may have the smaller response', () => {
+  const polls = onConnection([150, 350, 550, 750, 1_900].map((atMs) => [atMs + 45, 900, 0]));
+  for (const [at, bytes] of [40, 40, 40, 5, 40].entries()) polls[at]!.responseBytes = bytes;
+  const setting = { baseline: baselineOf(polls), options: {}, prng: createPrng(1) };
+  const goals = atExchanges('response')(setting) as Goal[];
+  expect(goals.map(({ points }) => points[0]!.exchange)).toContain(4);
 });
 
 it('messages that come in a burst also meet a fault without pacing', () => {
