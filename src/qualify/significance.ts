@@ -11,7 +11,7 @@ import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
 /** A comparison of versions that fail alike says `worse` at most once in this many. */
 const ODDS = 20;
 /** An amount is larger from this many times the other one. */
-const LARGER = 1.5;
+export const LARGER = 1.5;
 /** Smaller amounts never make up for those that are this many times as large. */
 const STEP = 3;
 /** The gambler splits the capital, and bets this share of each part. */

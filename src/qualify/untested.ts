@@ -34,10 +34,18 @@ const FAULTS: readonly string[] = [
 ];
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
+const SKIPPED = 'skips by consumers';
+const EARLY_LOSS = 'early losses';
+const MARKERS = 'markers';
+const REPLACED = 'earlier steps of lifecycle';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
+  [SKIPPED, ' (of messages that were removed by the end)'],
+  [EARLY_LOSS, ' (of messages that a limit can have removed by the end)'],
+  [MARKERS, ' (whether they were due)'],
+  [REPLACED, ' (only the last state of each stream and consumer is checked)'],
 ]);
 
 /** By stream: the topics that were not tested. */
@@ -59,6 +67,7 @@ export function untestedOf(
       faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
+    const hasRemoved = (result?.removedByLimits ?? 0) > 0;
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault) && !(isAlone && fault === 'stepDown')),
       isAlone && SINGLE_REPLICA,
@@ -67,6 +76,8 @@ export function untestedOf(
       (result?.servers.length ?? 0) === 0 && 'the content',
       isQueue(config) && replicasOf(config) > 1 && 'the content of the followers',
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
+      hasRemoved && consumers.length > 0 && !isQueue(config) && SKIPPED,
+      hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
     ];
@@ -134,6 +145,8 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
+    workloads.includes('lifecycle') && REPLACED,
+    isSet(config['subject_delete_marker_ttl']) && MARKERS,
     name.startsWith('KV_') && 'direct reads',
     name.startsWith('KV_') && 'watchers',
     hasSources(config) && isSet(config['subjects']) && 'direct publishes',

@@ -1,11 +1,12 @@
 /** A comparison of two versions as data, for a terminal and as a JUnit report. */
-import { maxOf } from '../../base/collections.js';
+import { maxOf, sumOf } from '../../base/collections.js';
 import { changeLines, type ConfigChanges } from '../../base/config-changes.js';
 import { counted, duration, grouped, printed, section, table } from '../../base/text.js';
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
 import { assessRow, outcomeOf, type Row, type RowResult } from '../compare.js';
+import { LARGER } from '../significance.js';
 import { untestedByAll, untestedTexts } from '../untested.js';
 
 export interface CellSummary extends Pick<Cell, 'report'> {
@@ -63,10 +64,15 @@ export function comparisonOf(
       runs.flatMap(({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`)),
     );
     const against = way === undefined ? `on ${about.old}` : `with restarts of ${about.old}`;
-    const differences =
-      suspect === null
-        ? []
-        : [`${suspect} ${rateText(next, suspect)}; ${against} ${rateText(old, suspect)}`];
+    // Amounts that count as equal may still differ, so the reader gets them.
+    const symptoms =
+      result === 'fails on both' ? largerOf(next, old) : suspect === null ? [] : [suspect];
+    const differences = symptoms.map((each) => {
+      const rates = `${each} ${rateText(next, each)}; ${against} ${rateText(old, each)}`;
+      return result === 'fails on both'
+        ? `${rates}; amounts within a factor of ${LARGER} count as equal`
+        : rates;
+    });
     const reasons = [...differences, ...new Set(gaps)];
     if (way === undefined) return { name, result, reasons, cells: [old, next] };
     return {
@@ -84,6 +90,14 @@ export function comparisonOf(
   const untested = rows.flatMap(({ cells }) => cells[1].runs.map((run) => run.untested));
   const notTested = untestedTexts(untestedByAll(untested));
   return { schema: 1, result, ...about, rows: summaries, notTested };
+}
+
+/** The symptoms whose amounts add up to more in one cell than in the other. */
+function largerOf(cell: CellSummary, other: CellSummary): string[] {
+  const totalOf = ({ outcomes }: CellSummary, symptom: string): number =>
+    sumOf(outcomes, ({ amounts }) => amounts[symptom] ?? 0);
+  const symptoms = new Set(cell.outcomes.flatMap(({ amounts }) => Object.keys(amounts)));
+  return [...symptoms].filter((each) => totalOf(cell, each) > totalOf(other, each));
 }
 
 /** `in 2 of 5 runs (amount up to 60, seed 3)`. */

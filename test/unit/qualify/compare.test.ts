@@ -268,3 +268,11 @@ it('a pass names its seeds, and ends with what was not tested', async () => {
   expect(comparisonJunit(comparison)).toContain(line);
   expect(comparisonPage(comparison).index.notes).toEqual([line]);
 });
+
+it('a row that fails on both shows the amounts that have grown a little', async () => {
+  const [row] = (await simulate({ old: () => ({ lost: 100 }), next: () => ({ lost: 140 }) })).rows;
+  expect(row).toMatchObject({
+    result: 'fails on both',
+    reasons: [expect.stringMatching(/up to 140.*up to 100.*within a factor of 1.5 count as equal/)],
+  });
+});

@@ -82,10 +82,15 @@ it('not every stream that lockstep generated has to meet a fault', () => {
 });
 
 describe('not tested', () => {
-  function untested(streams: object[], met: readonly Met[]): Untested {
+  function untested(streams: object[], met: readonly Met[], removedByLimits = 0): Untested {
     const [plan, faults] = runOf(streams, met);
     const results = plan.streams.map(({ config: { name } }) => {
-      return { name, servers: ['n1'], removedByOrigin: 0 } as unknown as StreamResult;
+      return {
+        name,
+        servers: ['n1'],
+        removedByOrigin: 0,
+        removedByLimits,
+      } as unknown as StreamResult;
     });
     return untestedOf(plan, { faults, streams: results, blocks: { A: 3 } }, []);
   }
@@ -121,6 +126,16 @@ describe('not tested', () => {
     expect(untested(streams, []).get('KV_jobs')).toEqual(
       expect.arrayContaining(['2 real consumers', 'workqueue retention', 'direct reads']),
     );
+  });
+
+  it.each([
+    [{ ...A, consumers: ['books'] }, 'skips by consumers of A (of messages that were removed'],
+    [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses of A'],
+  ])('is what removals can hide: %j', (stream, text) => {
+    const lineOf = (removed: number): string =>
+      untestedTexts(untested([B, stream], [], removed)).join('; ');
+    expect(lineOf(1)).toContain(text);
+    expect(lineOf(0)).not.toContain(text);
   });
 
   it('by several runs is what none of them tested', () => {
