@@ -58,7 +58,7 @@ function isHopeless({ miss }: Proof, goal: Goal): boolean {
 }
 
 /** The point of the next attempt; null: there is no other way. */
-export function anotherWay(
+function anotherWay(
   point: FaultPoint,
   { miss, handlerMs = Infinity }: Proof,
   baseline: Baseline,
