@@ -501,7 +501,8 @@ export class Service implements AsyncDisposable {
     if (current.ended !== null) return { seen: `it ${current.ended}, ${this.#tail}` };
     const server = this.server();
     if (!(await this.#isReady())) {
-      const hint = this.#options.ready === undefined ? ' (if it needs none, pass `ready`)' : '';
+      const mayNeedNone = this.#options.ready === undefined && !this.proxies.observer.hasConnected;
+      const hint = mayNeedNone ? ' (if it needs none, pass `ready`)' : '';
       const state = server === null ? `not connected to a server${hint}` : `connected to ${server}`;
       return { seen: `${state}, ${this.#tail}` };
     }

@@ -10,6 +10,8 @@ export class Circumstances {
   readonly earlyDeliveries: TimedStep[] = [];
   /** The last acks that the instance had sent when the fault began. */
   acknowledged: Step[] = [];
+  /** The last reply of any service before the fault; null: none. */
+  lastReply: Step | null = null;
   /** The messages that it had not finished. */
   inHand: readonly Step[] = [];
   /** Why lockstep kept an ack wait; null: it did not. */
@@ -19,6 +21,7 @@ export class Circumstances {
   add(step: TimedStep): void {
     if (step.isLost) return;
     if (step.isEarly === true) this.earlyDeliveries.push(step);
+    if (step.kind === 'reply' && !this.#hasBegun) this.lastReply = step;
     if (step.kind !== 'ack' || this.#hasBegun) return;
     if (this.acknowledged.push(step) > ACKS_MAX) this.acknowledged.shift();
   }

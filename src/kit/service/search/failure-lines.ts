@@ -70,6 +70,7 @@ function doubtsAbout(
 
 function circumstanceLines({
   acknowledged,
+  lastReply,
   inHand,
   earlyDeliveries,
   remark,
@@ -78,9 +79,14 @@ function circumstanceLines({
     ...(acknowledged.length === 0 ? [] : [`acknowledged ${messagesText(acknowledged)}`]),
     ...(inHand.length === 0 ? [] : [`not finished ${messagesText(inHand)}`]),
   ];
+  // A service may publish after its reply, and then has nothing in hand.
+  const replied =
+    lastReply === null
+      ? []
+      : [`before the fault, ${lastReply.service} last replied to ${lastReply.label}`];
   const early = `${messagesText(earlyDeliveries)} came early, because lockstep asked for that`;
   return [
-    ...(before.length === 0 ? [] : [`at the fault it had ${before.join(', and had ')}`]),
+    ...(before.length === 0 ? replied : [`at the fault it had ${before.join(', and had ')}`]),
     ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),
     ...(remark === null ? [] : [remark]),
   ];

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { Circumstances } from '../../../../../src/kit/service/search/circumstances.js';
 import { failureLines } from '../../../../../src/kit/service/search/failure-lines.js';
 
 const nats = { parts: { traffic: new Traffic() }, armed: null };
@@ -19,3 +20,20 @@ it.each([
     expect(failureLines(run, found, wasBesideOthers).join('\n')).toMatch(end);
   },
 );
+
+it('names the request that was confirmed last, if the service had nothing in hand', () => {
+  const circumstances = new Circumstances();
+  for (const label of ['request 1', 'request 2'])
+    circumstances.add({
+      service: 'api',
+      kind: 'reply',
+      label,
+      subject: '',
+      atMs: 0,
+      isLost: false,
+    });
+  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed: { circumstances } } } };
+  expect(
+    failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
+  ).toContain('before the fault, api last replied to request 2');
+});
