@@ -5,13 +5,13 @@
 import { cpSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { loadHasher } from '../../../../src/base/hasher.js';
-import { createPrng, type Prng } from '../../../../src/base/prng.js';
-import { FileJournal } from '../../../../src/core/journal/file-journal.js';
-import { Segment } from '../../../../src/core/journal/segment.js';
-import { SYNC_MODES, type SyncMode } from '../../../../src/core/journal/types.js';
-import { FolderDisk } from '../../../../src/drivers/threads/folder-disk.js';
-import { entry, folder, loseUnsynced, write } from '../../../support/core/journals.js';
+import { loadHasher } from '../../../src/base/hasher.js';
+import { createPrng, type Prng } from '../../../src/base/prng.js';
+import { FileJournal } from '../../../src/core/journal/file-journal.js';
+import { Segment } from '../../../src/core/journal/segment.js';
+import { SYNC_MODES, type SyncMode } from '../../../src/core/journal/types.js';
+import { FolderDisk } from '../../../src/drivers/threads/folder-disk.js';
+import { entry, folder, loseUnsynced, write } from '../../support/core/journals.js';
 
 /** Of each sync mode: 51 together. */
 const ROUNDS = 17;
