@@ -9,6 +9,7 @@
 import { expect, test as base, vi, type TestAPI, type TestContext } from 'vitest';
 import { pushAll } from '../../base/collections.js';
 import { printable } from '../../base/text.js';
+import { ruleError } from '../../base/errors.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { startObserved, type Cluster } from '../cluster/cluster.js';
@@ -276,7 +277,13 @@ function faultsTest(
   name: string,
   first: SearchOptions | SearchedTest,
   second?: SearchOptions | SearchedTest,
+  third?: unknown,
 ): void {
+  if (typeof first !== 'function' && third !== undefined)
+    throw ruleError(
+      'test.faults',
+      'it has options before and after its function: put them all before it',
+    );
   const [body, options = {}] = typeof first === 'function' ? [first, second] : [second, first];
   if (typeof body !== 'function') throw refusal('test.faults', body, "the test's function");
   if (typeof options === 'function') throw refusal('test.faults', options, 'an object of options');

@@ -14,6 +14,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { onServers } from '../../support/nats/runs.js';
+import { shortenSearch } from '../../tools/package/user-project.js';
 
 const WORKFLOW = '.github/workflows/lockstep.yml';
 const run = promisify(execFile);
@@ -38,7 +39,9 @@ beforeEach(() => {
     writeFileSync(join(dir, 'node_modules', '.bin', name), script, { mode: 0o755 });
   }
   writeFileSync(join(dir, 'package.json'), '{ "private": true }');
-  writeFileSync(join(dir, 'vitest.config.js'), 'export default {};');
+  // Vitest would transform each file of a package that is a link.
+  const config = 'export default { test: { server: { deps: { external: [/dist.src/] } } } };';
+  writeFileSync(join(dir, 'vitest.config.js'), config);
 });
 afterEach(() => {
   rmSync(dir, { recursive: true });
@@ -78,9 +81,7 @@ async function shell(command: string, variables = {}): Promise<{ stdout: string;
 onServers('cli: init', () => {
   it('writes a service that passes its test when an ack is lost', async () => {
     await init();
-    const file = join(dir, 'lockstep-service.test.ts');
-    const narrowed = "}, { only: ['killBeforeAck'] });";
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^\}\);/m, narrowed));
+    shortenSearch(join(dir, 'lockstep-service.test.ts'));
     expect((await shell(workflowCommands().at(-1)!)).stdout).toContain('1 passed');
   });
 });

@@ -17,7 +17,12 @@ const COMMAND_LIMIT_MS = 300_000;
 /** Limits the search of a test file to one fault. That shows that it works where it is installed. */
 export function shortenSearch(file: string): void {
   const text = readFileSync(file, 'utf8');
-  writeFileSync(file, text.replace(/^\}\);/m, "}, { only: ['killBeforeAck'] });"));
+  const short = text.replace(
+    /^(test\.faults\('.*?', )(\{.*?\}, )?/m,
+    "$1{ only: ['killBeforeAck'] }, ",
+  );
+  if (short === text) throw new Error(`${file} has no search`);
+  writeFileSync(file, short);
 }
 
 export class UserProject {

@@ -16,6 +16,8 @@ interface Ended {
 }
 
 const COUNT = 20_000;
+/** These lines appear if a verification takes more than 5 s. */
+const PROGRESS = /^\d+ %, .* messages\/s read\n/gm;
 const SECRET = 'only-for-this-test';
 const CONFIG = `
   accounts {
@@ -63,7 +65,7 @@ onServer('lockstep verify: the command', () => {
     child.stderr?.on('data', (part: Buffer) => (said.stderr += part.toString()));
     return new Promise((resolve) => {
       child.once('close', (code) => {
-        resolve({ ...said, code });
+        resolve({ ...said, stderr: said.stderr.replaceAll(PROGRESS, ''), code });
       });
     });
   }

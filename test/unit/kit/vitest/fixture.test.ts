@@ -174,3 +174,10 @@ describe('expect in the options of a cluster', () => {
     });
   });
 });
+
+it('test.faults refuses options on both sides of its function', () => {
+  const given = ['a search', { seed: 1 }, () => Promise.resolve(), { only: ['sigterm'] }];
+  expect(() => void Reflect.apply(test.faults, undefined, given)).toThrow(
+    'options before and after its function',
+  );
+});
