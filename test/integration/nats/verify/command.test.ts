@@ -8,6 +8,7 @@ import type { NatsServer } from '../../../../src/nats/servers/server.js';
 import { spanText } from '../../../../src/verify/report/text.js';
 import { Client, onServer, startServer } from '../../../support/nats/server.js';
 import { addMirror } from '../../../support/verify/mirrors.js';
+import { withoutProgress } from '../../../support/verify/progress.js';
 
 interface Ended {
   readonly code: number | null;
@@ -16,8 +17,6 @@ interface Ended {
 }
 
 const COUNT = 20_000;
-/** These lines appear if a verification takes more than 5 s. */
-const PROGRESS = /^\d+ %, .* messages\/s read\n/gm;
 const SECRET = 'only-for-this-test';
 const CONFIG = `
   accounts {
@@ -65,7 +64,7 @@ onServer('lockstep verify: the command', () => {
     child.stderr?.on('data', (part: Buffer) => (said.stderr += part.toString()));
     return new Promise((resolve) => {
       child.once('close', (code) => {
-        resolve({ ...said, stderr: said.stderr.replaceAll(PROGRESS, ''), code });
+        resolve({ ...said, stderr: withoutProgress(said.stderr), code });
       });
     });
   }

@@ -9,6 +9,7 @@ import { lockstep, type Ended } from '../../../support/cli.js';
 import { Client, onServer, startServer } from '../../../support/nats/server.js';
 import { operated } from '../../../support/nats/jwt.js';
 import { addMirror } from '../../../support/verify/mirrors.js';
+import { withoutProgress } from '../../../support/verify/progress.js';
 
 const TLS = join(import.meta.dirname, '../../../fixtures/tls');
 const CERT = `${TLS}/cert.pem`;
@@ -84,7 +85,7 @@ onServer('lockstep verify: TLS and credentials', () => {
     const ended = await lockstep(args, undefined, { XDG_CONFIG_HOME: dir, ...env });
     expect(secrets.filter((secret) => shown(ended).includes(secret))).toEqual([]);
     const [headline] = ended.stdout.split('\n');
-    return [ended.code, headline, ended.stderr.replaceAll(server.url, 'URL')];
+    return [ended.code, headline, withoutProgress(ended.stderr).replaceAll(server.url, 'URL')];
   }
 
   it.each([
