@@ -12,7 +12,8 @@ export interface Outcome {
   readonly output: string;
 }
 
-const COMMAND_LIMIT_MS = 300_000;
+/** It only ends a command that hangs. In CI, an installation from git has a sixth of a core. */
+const COMMAND_LIMIT_MS = 1_200_000;
 
 /** Limits the search of a test file to one fault. That shows that it works where it is installed. */
 export function shortenSearch(file: string): void {
