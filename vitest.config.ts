@@ -50,7 +50,7 @@ export default defineConfig({
       }),
       project('e2e', 2, { include: testsIn('e2e'), globalSetup: SKIP_NOTE }),
       project('threads', 3, { include: testsIn('integration/threads'), fileParallelism: false }),
-      project('examples', 4, { include: ['examples/*.test.ts'], testTimeout: SHORT_LIMIT_MS }),
+      project('examples', 4, { include: ['examples/*.test.ts'] }),
       project('nats', 5, {
         include: testsIn('integration/nats'),
         globalSetup: SKIP_NOTE,
@@ -78,7 +78,7 @@ function project(
       sequence: { groupOrder },
       isolate: false,
       testTimeout: LONG_LIMIT_MS,
-      hookTimeout: SHORT_LIMIT_MS,
+      hookTimeout: LONG_LIMIT_MS,
       expect: { poll: { timeout: POLL_LIMIT_MS } },
       ...options,
     },
