@@ -5,7 +5,7 @@
 
 /** Without a fault that holds it up, only messages that are sent this soon after one can pass it. */
 const PASSED_WITHIN_MS = 2_000;
-/** What a freeze or a partition has held up arrives within this time after its end. */
+/** A message that a freeze or a partition delayed arrives within this time after its end. */
 const DRAINED_WITHIN_MS = 10_000;
 /** A server may have ended this long before its last delivery is answered. */
 const EXIT_SLACK_MS = 5_000;

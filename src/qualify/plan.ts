@@ -259,7 +259,7 @@ function filtersOn(name: string, configs: readonly StreamConfig[]): string[] {
     .flatMap((each) => (each.name === name ? each.selection.subjects : []));
 }
 
-/** What a work queue or an interest stream removes is tested only with a consumer. */
+/** A work queue or an interest stream needs a consumer, or it removes nothing. */
 function listedOf(
   where: string,
   text: StreamText,

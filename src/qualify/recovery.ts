@@ -35,7 +35,7 @@ const RECORD_BYTES_MAX = 1_024;
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
 const SERIES = { first: 300, afterRefusal: 1_000 };
-/** What a fault has left behind may wait up to 150 s for a timer. Upstream: jetstream_cluster.go, cist. */
+/** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
 const CLEAN_UP_STALLS = 2;
 
 export class Recovery {

@@ -27,7 +27,7 @@ export interface SourcesExpectation {
   readonly sources: readonly Source[];
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
-  /** What was acknowledged before this time has had its time to arrive. */
+  /** Messages that were acknowledged before this time must have arrived. */
   readonly dueMs: number;
 }
 

@@ -28,6 +28,7 @@ export function descriptionsIn(folder: string): Descriptions {
   const stray = consumers.find(({ stream }) => !streams.has(stream));
   if (stray !== undefined)
     throw ruleError(FLAG, `no file describes the stream of ${shownPath(stray.path)}`);
+  if (streams.size === 0) throw ruleError(FLAG, `${shownPath(folder)} has no .json file; ${SAVE}`);
   return {
     streamNames: () => Promise.resolve([...streams.keys()]),
     streamInfo: (name) =>
@@ -41,7 +42,7 @@ export function descriptionsIn(folder: string): Descriptions {
 
 function filesIn(folder: string): string[] {
   try {
-    const names = readdirSync(folder).filter((name) => name.endsWith('.json'));
+    const names = readdirSync(folder).filter((name) => name.toLowerCase().endsWith('.json'));
     return names.sort().map((name) => join(folder, name));
   } catch (error) {
     throw cannotRead(FLAG, folder, error);

@@ -42,7 +42,7 @@ it('gives each stream its consumers and workloads, and names what it leaves out'
 });
 
 it.each<[object[], string[], string]>([
-  [[], [], 'none that lockstep can test'],
+  [[], [], 'has no .json file; save the output of nats stream info'],
   [[{}], [], '0.json names no stream'],
   [[MAIL], [], 'no file describes the stream of'],
   [[JOBS, JOBS], [], 'the same stream as another file'],

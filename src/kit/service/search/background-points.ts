@@ -11,7 +11,7 @@ export interface Where {
   readonly dependency: string;
 }
 
-/** What the trial has shown whose messages came one at a time. */
+/** The results of the paced trial, whose messages came one at a time. */
 interface Paced {
   /** The shapes that the points in handlers cover. */
   readonly known: readonly Shape[];

@@ -34,7 +34,7 @@ export type PointFinder = (setting: Setting) => readonly Goal[] | Absence;
 /** A fault comes after some work, but early enough for more work to follow. */
 const NTH_MAX = 3;
 
-/** The `nth` of a goal's point in this round, among so many frames. */
+/** Which of `count` frames gets the point in this round, from 1. */
 export function placeIn(count: number, round: number): number {
   // The last one leaves no later work, so it is taken only if there is no other.
   const last = Math.max(count - 1, Math.min(count, round + 1));
