@@ -61,8 +61,14 @@ export class OwnedThread {
     return this.#isEndedByUs;
   }
 
-  /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. */
-  /** Returns the number of the processes that it has started, plus one for itself. */
+  /** Whether it is outside the wait of its event loop. */
+  get isRunnable(): boolean {
+    const { performance } = this.#worker;
+    const before = performance.eventLoopUtilization();
+    return performance.eventLoopUtilization(before).idle === 0 || this.#tree.isRunnable;
+  }
+
+  /** Looks for the processes that it has started, as `OwnedProcess` does. It counts as one of them. */
   survey(): number {
     return this.#tree.survey().length + 1;
   }

@@ -368,6 +368,17 @@ export class Service implements AsyncDisposable {
     return awaited === null ? MET : { seen: `no response to ${plain(awaited)}` };
   }
 
+  /**
+   * Whether it waits for a dependency, or uses or waits for a processor.
+   *
+   * @internal
+   */
+  get isHeldUp(): boolean {
+    const running = this.#current;
+    if (running?.ended !== null) return false;
+    return this.proxies.observer.process.asking.size > 0 || running.isRunnable;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#state === 'up') this.#state = 'stopped';
     clearTimeout(this.#restart);

@@ -11,6 +11,7 @@ import { lookAtAbandoned } from './abandoned.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
+import { Quiet } from './quiet.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 
@@ -42,6 +43,8 @@ export interface Settling {
 }
 
 const LOOK_EVERY_MS = 50;
+/** Of the time of the wait, a quarter at most goes to services that are held up. */
+const HELD_UP = { msMax: 5_000, share: 1 / 4 };
 const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 
 /** @internal */
@@ -52,7 +55,13 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
   checkTexts('settled: ignore', ignore, 'the name of a consumer');
   checkTexts('settled: heartbeats', heartbeats, "a subject such as 'status.>'", PATTERN);
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
-  const { client, traffic } = test.parts;
+  const { client, traffic, patience, faultMs, defaultWithin } = test.parts;
+  const within = options.within ?? defaultWithin();
+  const silence = new Quiet({
+    quietMs,
+    heldUpMsMax: Math.min(HELD_UP.msMax, HELD_UP.share * parsePositiveDuration('within', within)),
+    gapMsMax: 2 * LOOK_EVERY_MS,
+  });
   const beats = new Heartbeats(traffic, heartbeats);
   let busyMs = Date.now();
   let laggedMs = 0;
@@ -65,7 +74,8 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     const activity = beats.lastWork();
     const active = beats.describe();
     const sinceMs = Math.max(busyMs, activity.atMs);
-    if (Date.now() - sinceMs < quietMs) return active;
+    const isHeldUp = test.services.some((service) => service.isHeldUp);
+    if (!silence.hasLasted({ atMs: Date.now(), sinceMs, isHeldUp })) return active;
     const copies = await client.ask((admin) => lookAtCopies(admin, sinceMs)).catch(seenInError);
     if ('seen' in copies) {
       laggedMs = Date.now();
@@ -76,10 +86,11 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     const found = await lookAtConsumers(test, options).catch(seenInError);
     return beats.lastWork() === activity && test.busyWith() === null ? found : active;
   };
-  const { within } = options;
-  const { patience, faultMs, defaultWithin } = test.parts;
-  const pace = { everyMs: LOOK_EVERY_MS, pausedMs: within === undefined ? faultMs : undefined };
-  await patience.until('everything to settle', { within: within ?? defaultWithin() }, look, pace);
+  const pausedMs = options.within === undefined ? faultMs : undefined;
+  await patience.until('everything to settle', { within }, look, {
+    everyMs: LOOK_EVERY_MS,
+    pausedMs,
+  });
 }
 
 async function unreadyService(services: readonly Service[]): Promise<string | null> {

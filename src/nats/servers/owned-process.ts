@@ -113,6 +113,11 @@ export class OwnedProcess {
     return this.#frozen;
   }
 
+  /** Whether a process that the last survey found uses a processor, or waits for one. */
+  get isRunnable(): boolean {
+    return this.#tree?.isRunnable ?? false;
+  }
+
   /** Looks for the processes that it has started, so that a kill or a freeze reaches them at once. Returns the number of all its processes. */
   survey(): number {
     return this.#tree?.survey().length ?? 1;

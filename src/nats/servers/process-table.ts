@@ -56,11 +56,20 @@ export const readPs: ProcessTable = ({ variable }) => {
 
 export const listProcesses = process.platform === 'linux' ? readProc : readPs;
 
-/** The fields are those of proc_pid_stat(5), counted from the state. */
+/** Whether one of its threads runs, or waits for a processor or the disk. Only /proc shows that. */
+export function isRunnable(pid: number): boolean {
+  const stateOf = (thread: string): string => fieldsIn(`/proc/${pid}/task/${thread}/stat`)[0]!;
+  return namesIn(`/proc/${pid}/task`).some((thread) => ['R', 'D'].includes(stateOf(thread)));
+}
+
+/** The fields of proc_pid_stat(5), from the state on. */
+function fieldsIn(path: string): string[] {
+  const text = textIn(path);
+  return text.slice(text.lastIndexOf(')') + 2).split(' ', 20);
+}
+
 function statOf(pid: number): Omit<ProcessEntry, 'isMarked'> | null {
-  const text = textIn(`/proc/${pid}/stat`);
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ', 20);
-  const { 0: state, 1: parent, 2: group, 17: threads, 19: start } = fields;
+  const { 0: state, 1: parent, 2: group, 17: threads, 19: start } = fieldsIn(`/proc/${pid}/stat`);
   // The first thread may be a zombie while the others still hold the sockets.
   if (start === undefined || (state === 'Z' && Number(threads) <= 1)) return null;
   return { pid, parent: Number(parent), group: Number(group), start };

@@ -8,7 +8,7 @@ import { realpathSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attempt } from '../../base/errors.js';
 import { poll } from '../../io/waits.js';
-import { listProcesses, type Marks, type ProcessEntry } from './process-table.js';
+import { isRunnable, listProcesses, type Marks, type ProcessEntry } from './process-table.js';
 
 const ENDING = { withinMs: 5_000, everyMs: 5 };
 const DRAIN_EVERY_MS = 25;
@@ -34,6 +34,11 @@ export class ProcessTree {
     // Each tree has its own variable, so that a tree inside another one belongs to both.
     const variable = `LOCKSTEP_TREE_${randomUUID().replaceAll('-', '')}`;
     return new ProcessTree({ variable, log: realpathSync(log), since: process.pid }, list);
+  }
+
+  /** Whether a known member uses a processor, or waits for one. */
+  get isRunnable(): boolean {
+    return this.#members.some(({ pid }) => isRunnable(pid));
   }
 
   /** The environment with which the program must start. */

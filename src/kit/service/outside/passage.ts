@@ -35,6 +35,7 @@ export class Passage {
     far.pipe(filter(({ length }) => this.#onResponse(length))).pipe(near);
     far.on('error', () => abort(near));
     near.once('close', () => {
+      caller?.process.asking.delete(this);
       // After an orderly close, the service's last bytes must still reach the dependency.
       if (near.readableEnded) far.resume();
       else abort(far);
@@ -65,6 +66,7 @@ export class Passage {
       };
       this.#last = { ...start, ...process.onExchange() };
       this.#isAnswered = false;
+      process.asking.add(this);
       this.#head = Buffer.alloc(0);
       exchanges.add(this.#last);
     }
@@ -81,6 +83,7 @@ export class Passage {
     this.#last!.responseBytes = bytes;
     if (!this.#pass('response')) return false;
     this.#isAnswered = true;
+    this.#caller!.process.asking.delete(this);
     this.#caller!.process.onDependencyResponse();
     return true;
   }

@@ -21,6 +21,8 @@ export interface EndedPull {
 
 export class ClientProcess {
   readonly inHand: InHand;
+  /** Its connections to dependencies on which a request has no response yet. */
+  readonly asking = new Set<object>();
   isEnded = false;
   /** The messages that have no response yet, and until when it may retry them. */
   readonly #unanswered = new Map<string, { readonly label: string; readonly untilMs: number }>();

@@ -1,6 +1,8 @@
 /** The waits of the service kit, and comparisons with real streams, against broken systems. */
+import { createServer, type Socket } from 'node:net';
 import { AckPolicy, DeliverPolicy, type ConsumerConfig, type JsMsg } from 'nats';
 import { describe } from 'vitest';
+import { Listener } from '../../../../src/kit/service/outside/listener.js';
 import {
   expect,
   test,
@@ -42,6 +44,17 @@ async function fourJobs(
 ): Promise<Consumer> {
   await (await nats.stream({ ...JOBS, ...stream })).publish(jobs(4));
   return consume(nats, work, consumer);
+}
+
+async function settledAfterSilence(
+  nats: NatsFixture,
+  env: Record<string, string>,
+): Promise<Outcome> {
+  const stream = await nats.stream(JOBS);
+  await nats.service(['node', 'held-up.mjs'], { ...IN_FIXTURES, env });
+  const outcome = await outcomeOfWait(nats.settled());
+  expect(await stream.messages()).toHaveLength(2);
+  return outcome;
 }
 
 const FROM_NOW = { deliver_policy: DeliverPolicy.New };
@@ -378,6 +391,16 @@ describe('on one server', () => {
           await startReader(nats, { COUNT: '4' });
           return outcomeOfWait(nats.settled());
         },
+        'a service waits for a slow dependency': async ({ nats }) => {
+          const respond = (socket: Socket): void => void setTimeout(() => socket.write('.'), 1_500);
+          await using slow = await Listener.open(createServer(respond));
+          return await settledAfterSilence(nats, {
+            DB: await nats.dependency(`db://127.0.0.1:${slow.port}`),
+          });
+        },
+        ...(process.platform === 'linux' && {
+          'a service computes': ({ nats }: { nats: NatsFixture }) => settledAfterSilence(nats, {}),
+        }),
         'a partition ends, and the worker catches up': async ({ nats }) => {
           const stream = await nats.stream(JOBS);
           const worker = await startWorker(nats);
