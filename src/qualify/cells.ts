@@ -1,8 +1,8 @@
 /** Runs scenarios again and again on given servers, and collects the results of each setup. */
-import pLimit, { type LimitFunction } from 'p-limit';
 import { pushAll } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import type { ServerSetup } from '../testbed/testbed.js';
+import { Admission, type Clusters } from './admission.js';
 import { findingsOf, type Finding } from './findings.js';
 import type { StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';
@@ -42,11 +42,10 @@ export class CellRunner {
   /** Counts of runs. */
   planned = 0;
   ended = 0;
-  readonly #limit: LimitFunction;
+  readonly #admission: Admission;
 
-  /** @param clusters  how many run at a time */
-  constructor(clusters: number) {
-    this.#limit = pLimit(clusters);
+  constructor(clusters: Clusters) {
+    this.#admission = new Admission(clusters);
   }
 
   /** Adds a run for each seed, or none at all after the signal. */
@@ -54,7 +53,7 @@ export class CellRunner {
     this.planned += batch.seeds.length;
     const runs = await Promise.all(
       batch.seeds.map((seed) =>
-        this.#limit(() => (signal.aborted ? null : this.#run(cell, batch, seed, signal))),
+        this.#admission.run(() => (signal.aborted ? null : this.#run(cell, batch, seed, signal))),
       ),
     );
     if (!signal.aborted)

@@ -15,15 +15,17 @@ export interface Row {
   readonly name: string;
   /**
    * The old version and the new one. In a row with a `way`: the old version, restarted in place of
-   * each upgrade, and that way. The first of these runs only if the second has failed.
+   * each upgrade, and that way.
    */
   readonly cells: readonly [Cell, Cell];
+  /** False: the first cell runs only if the second has failed. */
+  readonly runsBoth: boolean;
   /** To the new version, or back to the old one. */
   readonly way?: 'upgrade' | 'rollback';
   readonly planOf: (seed: number) => StreamsPlan;
 }
 
-export interface ComparedScenario extends Pick<Row, 'name' | 'planOf'> {
+export interface ComparedScenario extends Pick<Row, 'name' | 'planOf' | 'runsBoth'> {
   /** Its streams also go through a rolling upgrade. */
   readonly isUpgraded: boolean;
 }
@@ -45,18 +47,25 @@ export function rowsOf(
   const cell = (binary: string, upgradeTo?: string): Cell =>
     emptyCell({ binary, upgradeTo, sealed });
   const bothWays = (name: string, planOf: Row['planOf']): Row[] => [
-    { name: `${name}: upgrade`, way: 'upgrade', planOf, cells: [cell(old, old), cell(old, next)] },
+    {
+      name: `${name}: upgrade`,
+      way: 'upgrade',
+      planOf,
+      runsBoth: false,
+      cells: [cell(old, old), cell(old, next)],
+    },
     {
       name: `${name}: rollback`,
       way: 'rollback',
       planOf,
+      runsBoth: false,
       cells: [cell(old, old), cell(next, old)],
     },
   ];
-  return scenarios.flatMap(({ name, planOf, isUpgraded }) => {
+  return scenarios.flatMap(({ name, planOf, runsBoth, isUpgraded }) => {
     if (planOf(1).faults.some(({ action }) => action.kind === 'upgrade'))
       return bothWays(name, planOf);
-    const row: Row = { name, planOf, cells: [cell(old), cell(next)] };
+    const row: Row = { name, planOf, runsBoth, cells: [cell(old), cell(next)] };
     return isUpgraded
       ? [row, ...bothWays(name, (seed) => withRollingUpgrade(planOf(seed)))]
       : [row];
@@ -69,7 +78,7 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
   const refused = new AbortController();
   const signal = AbortSignal.any([options.signal, refused.signal]);
   const fill = async (row: Row): Promise<void> => {
-    const { planOf, way, cells } = row;
+    const { planOf, way, runsBoth, cells } = row;
     const [old, next] = cells;
     const add = (cell: Cell, seeds: readonly number[]): Promise<void> => {
       // No command runs an upgrade to the same version again, so such a run is not kept.
@@ -78,7 +87,7 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
       return runner.add(cell, { planOf, seeds, onFailure: keep }, signal);
     };
     let { seeds } = options;
-    if (way !== undefined) {
+    if (!runsBoth) {
       await add(next, seeds);
       if (!next.runs.map(outcomeOf).some(hasFailed)) return;
       await add(old, seeds);
@@ -95,11 +104,11 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
 }
 
 export function assessRow(
-  { cells: [old, next], way }: Pick<Row, 'cells' | 'way'>,
+  { cells: [old, next], way, runsBoth }: Row,
   rules: Rules,
 ): Omit<Assessment, 'result'> & { readonly result: RowResult } {
   const outcomes = next.runs.map(outcomeOf);
-  if (way !== undefined && !outcomes.some(hasFailed)) {
+  if (!runsBoth && !outcomes.some(hasFailed)) {
     const holds = outcomes.length > 0 && !outcomes.some(({ hasGap }) => hasGap);
     return { result: holds ? 'holds' : 'undecided', suspect: null, more: [] };
   }

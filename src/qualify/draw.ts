@@ -20,6 +20,8 @@ const SINCE: Readonly<Record<string, number>> = {
   metadata: 10,
   subject_transform: 10,
   allow_msg_ttl: 11,
+  priority_groups: 11,
+  priority_policy: 11,
   subject_delete_marker_ttl: 11,
   allow_atomic: 12,
   allow_batched: 14,
@@ -34,12 +36,20 @@ const CHANGEABLE: readonly Draw[] = [
   // Below every `max_age` that is drawn.
   (prng) => ({ duplicate_window: prng.between('window', 20, 30) * NS_PER_SECOND }),
   (prng) => ({ metadata: { drawn: String(prng.below('metadata', 1_000)) } }),
+  () => ({ consumer_limits: { max_ack_pending: 1_000 } }),
+];
+
+/** Older versions fix these when a stream is created. */
+const CHANGEABLE_SINCE_14: readonly Draw[] = [
+  () => ({ allow_atomic: true }),
+  () => ({ allow_batched: true }),
+  () => ({ allow_msg_ttl: true }),
+  (prng) => ({ max_consumers: prng.between('consumers', 50, 60) }),
 ];
 
 const OF_STREAMS: readonly Draw[] = [
   ...CHANGEABLE,
   () => ({ allow_batched: true }),
-  () => ({ consumer_limits: { max_ack_pending: 1_000 } }),
   (prng) => ({ [prng.pick('denied', ['deny_delete', 'deny_purge'])]: true }),
   (prng) => ({ first_seq: prng.between('first', 2, 100_000) }),
   () => ({ max_consumers: 20 }),
@@ -56,12 +66,15 @@ const OF_CONSUMERS: readonly Draw[] = [
   () => ({ backoff: [NS_PER_SECOND, 2 * NS_PER_SECOND] }),
   () => ({ description: 'drawn', metadata: { drawn: 'yes' } }),
   (prng) => ({ max_ack_pending: prng.pick('pending', [1, 5, 100]) }),
+  (prng) => ({ max_deliver: prng.pick('deliveries', [3, 5, 20]) }),
+  () => ({ inactive_threshold: 7_200 * NS_PER_SECOND }),
   () => ({ sample_freq: '50%' }),
 ];
 const OF_PULL: readonly Draw[] = [
   (prng) => ({ max_batch: prng.pick('batch', [1, 10]) }),
   () => ({ max_expires: NS_PER_SECOND }),
   () => ({ max_waiting: 4 }),
+  () => ({ priority_groups: ['workers'], priority_policy: 'overflow' }),
 ];
 const OF_PUSH: readonly Draw[] = [
   () => ({ deliver_group: 'workers' }),
@@ -87,7 +100,9 @@ export function drawSettings(prng: Prng, name: string, version: string): Json {
 
 export function drawChanges(prng: Prng, version: string): Json {
   const description = `changed ${prng.below('description', 1_000)}`;
-  return knownTo(version, { description, ...someOf(prng, '', CHANGEABLE, 2) });
+  const later = someOf(prng, '', CHANGEABLE_SINCE_14, 4);
+  const changes = { description, ...someOf(prng, '', CHANGEABLE, 2) };
+  return knownTo(version, { ...changes, ...(isAtLeast(version, [2, 14]) && later) });
 }
 
 /** One or two consumers. Those of a work queue must not share a subject. */

@@ -20,7 +20,6 @@ const RUN_BYTES_MAX = 256 * MIB;
 const BATCH = { messages: 100, bytes: MIB };
 
 export interface FillOptions {
-  readonly blocks: number;
   readonly payloadMax: number;
   /** The full blocks of a stream, from the files of the server that has the fewest. */
   readonly blocksOf: (stream: string) => number;
@@ -32,10 +31,10 @@ export async function fillBlocks(
   streams: readonly TestedStream[],
   options: FillOptions,
 ): Promise<void> {
-  const { blocks, blocksOf, signal } = options;
+  const { blocksOf, signal } = options;
   let bytesLeft = RUN_BYTES_MAX;
   for (const stream of streams) {
-    const { name, origin, config, publisher } = stream;
+    const { name, origin, config, publisher, fillBlocks: blocks } = stream;
     if (origin !== null || isInMemory(config) || isQueue(config)) continue;
     const mirrors = streams.filter((each) => each.origins.includes(stream));
     const { size, messages } = roomOf(stream, mirrors, options);
@@ -57,7 +56,7 @@ export async function fillBlocks(
 function roomOf(
   origin: TestedStream,
   mirrors: readonly TestedStream[],
-  { blocks, payloadMax }: FillOptions,
+  { payloadMax }: FillOptions,
 ): { size: number; messages: number } {
   const family = [origin, ...mirrors];
   const least = (key: string, shareOf: (stream: TestedStream) => number): number =>
@@ -66,7 +65,7 @@ function roomOf(
     );
   const share = (stream: TestedStream): number =>
     refusingLimits(stream.config).has(FULL) ? 0.5 : stream === origin ? 1 : Infinity;
-  const bytes = Math.min(least('max_bytes', share), (blocks + 1) * BLOCK_BYTES);
+  const bytes = Math.min(least('max_bytes', share), (origin.fillBlocks + 1) * BLOCK_BYTES);
   const largest =
     Math.min(
       payloadMax,

@@ -22,6 +22,8 @@ const BEGINS_MS = { min: 500, max: 20_000 };
 const LASTS_MS = { min: 500, max: 15_000 };
 
 const AGGREGATE = 'A';
+/** With this `max_bytes` a storage block has 32 kB. Upstream: stream.go, autoTuneFileStorageBlockSize. */
+const SMALL_BLOCKS = { max_bytes: 120_000 };
 
 const UNLIMITED = {
   max_msgs: -1,
@@ -69,6 +71,13 @@ const freeze: Generator = (cluster) => ({ freeze: anyServer(cluster), for: lasti
 const partition: Generator = (cluster) => ({
   partition: `isolate:${anyServer(cluster)}`,
   for: lasting(cluster),
+});
+
+/** It outlasts most elections, and ends before a leader that was cut off gives up. */
+const unevenPartition: Generator = (cluster) => ({
+  ...partition(cluster),
+  for: `${cluster.prng.between('lasts', 7_000, 10_000)}ms`,
+  systemDelay: `${cluster.prng.between('system', 500, 2_000)}ms`,
 });
 
 const stepDown: Generator = ({ prng, replicated }) => ({
@@ -119,7 +128,9 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
     const publish = { rate: prng.pick('rate', [3, 6]), size: [16, 16, 200, 2_000] };
     if (!used.includes(draft.name)) return { config, ...(at < ORIGINS && { publish }) };
     const consumers = drawConsumers(prng.fork(draft.name), config, version);
-    return { config, publish, consumers, workloads: 'all' };
+    const hasSmallBlocks = draft['max_bytes'] === SMALL_BLOCKS.max_bytes;
+    const fillBlocks = hasSmallBlocks ? 3 : Number(prng.chance('large block', 1, 6));
+    return { config, publish, consumers, workloads: 'all', fillBlocks };
   });
   const name = `generated streams, seed ${seed}`;
   return { version: 1, name, seed, servers, duration: '10s', streams, faults };
@@ -205,7 +216,16 @@ function generateConfig(prng: Prng, at: number, servers: number, version: string
   if (isUsed) {
     const name = `U${at - ORIGINS - MIRRORS - AGGREGATES + 1}`;
     const full = { max_msgs_per_subject: 5, discard: 'new', discard_new_per_subject: true };
-    const limits = prng.pick('limits', [{}, {}, {}, limitsOf(prng), limitsOf(prng), full]);
+    const limits = prng.pick('limits', [
+      {},
+      {},
+      {},
+      SMALL_BLOCKS,
+      SMALL_BLOCKS,
+      limitsOf(prng),
+      limitsOf(prng),
+      full,
+    ]);
     const settings = drawSettings(prng, name, version);
     return { name, subjects: [`${name}.*`], ...replicas, ...limits, ...settings };
   }
@@ -237,7 +257,9 @@ function faultsOf(cluster: Cluster, used: readonly string[], change: Generator):
   const generators = [
     ...CRASHES,
     freeze,
-    ...(servers === 1 ? [] : [partition, (): StreamFault => ({ metaStepDown: true })]),
+    ...(servers === 1
+      ? []
+      : [partition, unevenPartition, (): StreamFault => ({ metaStepDown: true })]),
     ...(replicated.length === 0 ? [] : [stepDown]),
     ...(consumed.length === 0
       ? []

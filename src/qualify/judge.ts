@@ -64,6 +64,8 @@ export interface StreamResult {
   readonly removedByLimits: number;
   /** Those of them that a mirror may never have got, because its origin removed them first. */
   readonly removedByOrigin: number;
+  /** Its longest wait without progress after the faults, of those that ended well. */
+  readonly stallMs: number;
   readonly consumers: readonly ConsumerResult[];
   /** Each with the number of its operations that the servers confirmed. */
   readonly workloads: readonly { readonly name: string; readonly confirmed: number }[];
@@ -419,6 +421,7 @@ class StreamJudge {
       matched: reading?.checked.matched ?? 0,
       removedByLimits: reading?.checked.removed ?? 0,
       removedByOrigin: reading?.checked.overtaken ?? 0,
+      stallMs: Math.round(this.stream.stallMs),
       consumers: this.stream.consumers.map(({ result }) => result),
       workloads: [...this.stream.workloads].map(([each, { confirmed }]) => ({
         name: each,

@@ -45,7 +45,7 @@ import { planWorkloads, type WorkloadsPlan } from './workloads/plan.js';
 
 export const STREAMS_MAX = 200;
 const QUEUE_CONSUMER = 'worker';
-const BLOCKS_MAX = 10;
+const BLOCKS = { min: 0, max: 10 };
 const UNDESCRIBED: Described = { consumers: 0, retention: 'limits' };
 const RATE = { default: 20, max: 1_000 };
 /** The server's default `max_payload` is the upper limit. */
@@ -55,7 +55,7 @@ const DURATION_DEFAULT = '5s';
  * After an outage a mirror may take 20 s to miss its consumer, 30 s to give up on a request, and
  * 10 s more for each failure before it retries. Upstream: stream.go, calculateRetryBackoff.
  */
-const STALL_DEFAULT_MS = 90_000;
+const STALL_DEFAULT_MS = { copies: 90_000, others: 90_000 };
 
 export interface Load {
   /** Messages a second. */
@@ -66,6 +66,12 @@ export interface Load {
   readonly wildcards: readonly string[];
 }
 
+/** For mirrors and streams with sources, and for the other streams. */
+export interface StallLimits {
+  readonly copies: number;
+  readonly others: number;
+}
+
 export interface StreamPlan extends WorkloadsPlan {
   /** Its path in the scenario, for errors. */
   readonly where: string;
@@ -73,6 +79,7 @@ export interface StreamPlan extends WorkloadsPlan {
   /** Null: it copies other streams. */
   readonly load: Load | null;
   readonly consumers: readonly ConsumerPlan[];
+  readonly fillBlocks: number;
   readonly described: Described;
 }
 
@@ -90,7 +97,7 @@ export interface ExplicitScenario extends Omit<StreamsScenario, 'streams' | 'fau
   readonly faults: StreamFault[];
 }
 
-export interface ListedStream extends Pick<StreamText, 'publish' | 'workloads'> {
+export interface ListedStream extends Pick<StreamText, 'publish' | 'workloads' | 'fillBlocks'> {
   readonly config: StreamConfig;
   readonly consumers?: ListedConsumer[];
 }
@@ -103,12 +110,11 @@ export interface StreamsPlan {
   readonly isGenerated: boolean;
   readonly seed: number;
   readonly servers: number;
-  readonly fillBlocks: number;
   /** Origins come before the streams that copy them. */
   readonly streams: readonly StreamPlan[];
   readonly faults: readonly StreamFaultPlan[];
   readonly durationMs: number;
-  readonly stallAtMostMs: number;
+  readonly stallAtMostMs: StallLimits;
   readonly timeLimitMs: number;
 }
 
@@ -159,6 +165,7 @@ function planOf(
   const { faults: given = [] } = scenario;
   const faults = given === 'generated' ? generateFaults(seed, servers, listed) : given;
   const faultPlans = planFaults(faults, texts, { seed, replicas: servers, canUpgrade });
+  const blocks = parseCount('fillBlocks', scenario.fillBlocks ?? 0, BLOCKS);
   const streams = planned.map((stream, at): StreamPlan => {
     const { where, config } = stream;
     const updated = faultPlans.flatMap(({ action, streams: names }) =>
@@ -167,9 +174,10 @@ function planOf(
         : [],
     );
     const isCopied = configs.some((other) => originsOf(other).includes(config.name));
-    const { workloads } = texts[at]!;
+    const { workloads, fillBlocks = blocks } = texts[at]!;
     return {
       ...stream,
+      fillBlocks: parseCount(`${where}.fillBlocks`, fillBlocks, BLOCKS),
       ...planWorkloads(`${where}.workloads`, workloads, [config, ...updated], isCopied),
     };
   });
@@ -179,11 +187,13 @@ function planOf(
     scenario: { ...scenario, seed, streams: texts, faults },
     seed,
     servers,
-    fillBlocks: parseCount('fillBlocks', scenario.fillBlocks ?? 0, { min: 0, max: BLOCKS_MAX }),
     streams: streams.toSorted((one, other) => Number(!one.load) - Number(!other.load)),
     faults: faultPlans,
     durationMs: parsePositiveDuration('duration', duration),
-    stallAtMostMs: limitOf('expect.stallAtMost', expect?.stallAtMost, STALL_DEFAULT_MS),
+    stallAtMostMs: {
+      copies: limitOf('expect.stallAtMost', expect?.stallAtMost, STALL_DEFAULT_MS.copies),
+      others: limitOf('expect.stallAtMost', expect?.stallAtMost, STALL_DEFAULT_MS.others),
+    },
     timeLimitMs: limitOf('timeLimit', timeLimit, TIME_LIMIT_DEFAULT_MS),
   };
 }
@@ -204,7 +214,7 @@ function planStream(
   stream: ListedStream,
   all: readonly ListedStream[],
   servers: number,
-): Omit<StreamPlan, 'described' | keyof WorkloadsPlan> {
+): Omit<StreamPlan, 'described' | 'fillBlocks' | keyof WorkloadsPlan> {
   const { config, publish } = stream;
   const consumers = planConsumers(`${where}.consumers`, stream.consumers ?? [], config);
   checkConsumerLimits(`${where}.config`, config, consumers.length);
@@ -275,6 +285,7 @@ function listedOf(
     ...(text.publish && { publish: text.publish }),
     ...(consumers.length > 0 && { consumers }),
     ...(text.workloads && { workloads: text.workloads }),
+    ...(text.fillBlocks !== undefined && { fillBlocks: text.fillBlocks }),
   };
 }
 

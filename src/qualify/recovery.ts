@@ -17,6 +17,7 @@ import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
+import type { StallLimits } from './plan.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
@@ -24,7 +25,7 @@ import type { Seen } from './workloads/workload.js';
 export interface RecoveryOptions {
   readonly admin: JetStreamAdmin;
   readonly monitor: ClusterMonitor;
-  readonly stallAtMostMs: number;
+  readonly stallAtMostMs: StallLimits;
   readonly signal: AbortSignal;
 }
 
@@ -199,7 +200,7 @@ export class Recovery {
     return await this.#until(
       () => attempt().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
       () => -sumOf(counts(), ([, count]) => count),
-      CLEAN_UP_STALLS * stallAtMostMs,
+      CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
   }
 
@@ -317,19 +318,30 @@ export class Recovery {
   readonly #stored = (): number =>
     sumOf([...this.#options.monitor.copiesOf(this.#stream.name).values()], ({ last }) => last);
 
-  /** Errors: interrupted. */
+  /**
+   * Errors: interrupted.
+   *
+   * @param timerMs  replaces the stream's limit, for what only a slow timer of the servers does
+   */
   async #until(
     attempt: () => Promise<Obstacle | null>,
     progressOf = this.#stored,
-    stallAtMostMs = this.#options.stallAtMostMs,
+    timerMs?: number,
   ): Promise<Obstacle | null> {
-    const { monitor, signal } = this.#options;
+    const { monitor, signal, stallAtMostMs: limits } = this.#options;
+    const stream = this.#stream;
+    const stallAtMostMs = timerMs ?? (stream.origin === null ? limits.others : limits.copies);
     const now = (): number => performance.now() - monitor.lateMs;
-    let best = { progress: -Infinity, atMs: 0 };
+    let best = { progress: -Infinity, atMs: now() };
+    let longestMs = 0;
     for (;;) {
       const startedMs = now();
+      longestMs = Math.max(longestMs, startedMs - best.atMs);
       const obstacle = await attempt();
-      if (obstacle === null) return null;
+      if (obstacle === null) {
+        if (timerMs === undefined) stream.stallMs = Math.max(stream.stallMs, longestMs);
+        return null;
+      }
       const progress = progressOf();
       if (progress > best.progress) best = { progress, atMs: now() };
       if (startedMs > best.atMs + stallAtMostMs)

@@ -224,7 +224,6 @@ class Runner {
     };
     const payloadMax = clients.admin.connection.info?.max_payload ?? 0;
     await fillBlocks([...streams.values()], {
-      blocks: plan.fillBlocks,
       payloadMax,
       blocksOf,
       signal,

@@ -53,6 +53,7 @@ const stream = z.strictObject({
     )
     .optional()
     .describe('what other clients do with the stream: a list, or `all` that fit; default none'),
+  fillBlocks: count.optional().describe("replaces the scenario's `fillBlocks` for this stream"),
 });
 
 export const streamsScenarioSchema = z.strictObject({

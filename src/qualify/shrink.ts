@@ -13,6 +13,8 @@ import { consumerNameOf } from './workloads/consumer-config.js';
 /** Runs of each smaller scenario, and of the smallest one for its rate. */
 const TRIES = 2;
 const REPEATS = 5;
+/** A stall of a smaller scenario is awaited this long, and only the result with the real limit. */
+const QUICK_STALL = { text: '15s', ms: 15_000 };
 
 export interface Shrunk {
   /** A failed run of the smallest scenario. */
@@ -21,8 +23,12 @@ export interface Shrunk {
   /** How many repeats of that scenario failed in the same way, of those that ended. */
   readonly failed: number;
   readonly repeats: number;
-  /** False: the time limit or a signal came before every fault was tried. */
+  /** False: not every fault was tried in time, or a smaller scenario was not confirmed. */
   readonly isMinimal: boolean;
+}
+
+interface Step extends Omit<Shrunk, 'isMinimal'> {
+  readonly scenario: ExplicitScenario;
 }
 
 /** Null: the time is over, or a signal ended the run. */
@@ -34,41 +40,46 @@ export async function shrink(
 ): Promise<Shrunk> {
   const { stream, symptom } = first.finding;
   const isSame = (other: Finding): boolean => other.stream === stream && other.symptom === symptom;
-  let best: Shrunk = {
-    run: first.run,
-    finding: first.finding,
-    failed: 0,
-    repeats: 0,
-    isMinimal: true,
-  };
-  /** Returns `best` with the rate of this scenario, and with its failure if there was one. */
-  const repeat = async (scenario: ExplicitScenario, times: number): Promise<Shrunk> => {
+  const { scenario: whole, stallAtMostMs } = first.run.plan;
+  const isQuick = first.finding.verdict === 'stalled' && stallAtMostMs.others > QUICK_STALL.ms;
+  const quickly = isQuick && { expect: { stallAtMost: QUICK_STALL.text } };
+  let isMinimal = true;
+  const repeat = async (scenario: ExplicitScenario, times: number): Promise<Step> => {
     const runs = await Promise.all(Array.from({ length: times }, () => run(scenario)));
     const ended = runs.filter((each) => each !== null);
     const failures = ended.flatMap((each) => {
       const finding = findingsOf(each.summary).find(isSame);
       return finding === undefined ? [] : [{ run: each, finding }];
     });
-    return { ...best, ...failures[0], failed: failures.length, repeats: ended.length };
+    return { ...first, ...failures[0], failed: failures.length, repeats: ended.length, scenario };
   };
+  /** The scenarios that have failed, the smallest first. */
+  const steps: Step[] = [{ ...first, failed: 0, repeats: 0, scenario: whole }];
   const stillFails = async (scenario: ExplicitScenario): Promise<boolean> => {
-    const tried = await repeat(scenario, TRIES);
-    if (tried.failed > 0) best = tried;
-    else if (tried.repeats < TRIES) best = { ...best, isMinimal: false };
+    const tried = await repeat({ ...scenario, ...quickly }, TRIES);
+    if (tried.failed > 0) steps.unshift({ ...tried, scenario });
+    else if (tried.repeats < TRIES) isMinimal = false;
     return tried.failed > 0;
   };
 
-  const alone = stream === null ? first.run.plan.scenario : aloneOf(first.run, stream);
+  const alone = stream === null ? whole : aloneOf(first.run, stream);
   if (!(await stillFails({ ...alone, faults: [] })) && alone.faults.length > 0)
     await stillFails(alone);
   // The last fault first, so that the positions of those before it stay the same.
-  for (let at = best.run.plan.scenario.faults.length - 1; at >= 0; at--) {
-    const { scenario } = best.run.plan;
+  for (let at = steps[0]!.scenario.faults.length - 1; at >= 0; at--) {
+    const { scenario } = steps[0]!;
     if (scenario.faults.length > 1)
       await stillFails({ ...scenario, faults: withoutFault(scenario.faults, at) });
   }
-  const measured = await repeat(best.run.plan.scenario, REPEATS);
-  return measured.repeats > 0 ? measured : best;
+  for (;;) {
+    const step = steps.shift()!;
+    const measured = await repeat(step.scenario, REPEATS);
+    const { failed, repeats } = measured.repeats > 0 ? measured : step;
+    const { run: kept, finding } = measured.failed > 0 ? measured : step;
+    if (!isQuick || measured.failed > 0 || steps.length === 0)
+      return { run: kept, finding, failed, repeats, isMinimal };
+    isMinimal = false;
+  }
 }
 
 /**

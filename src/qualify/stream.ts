@@ -87,6 +87,9 @@ export class TestedStream {
   /** Its consumers, its workloads, and the rule of its retention. */
   readonly clients: readonly Client[];
   readonly watch: StreamWatch;
+  readonly fillBlocks: number;
+  /** Its longest wait without progress after the faults, of those that ended well. */
+  stallMs = 0;
   /** By server: the keys that its copy had changed, until they were set again. */
   readonly overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
@@ -107,6 +110,7 @@ export class TestedStream {
     this.name = config.name;
     const origin = origins[0] ?? null;
     this.origins = origins;
+    this.fillBlocks = plan.fillBlocks;
     this.origin = origin;
     this.ledger = origin?.ledger ?? new Ledger(position);
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
@@ -127,6 +131,7 @@ export class TestedStream {
       mark: () => Promise.all(this.#inputs.map(({ publisher }) => publisher.mark())),
       identify: this.#identify,
       subjectOf: this.subjectOf,
+      consumers: () => this.consumers,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
     this.workloads = new Map(

@@ -1,21 +1,18 @@
 /**
  * A sweep on real servers: runs a cluster for each seed, groups the findings by their symptom, and
- * shrinks the first finding of each group. It always goes on after a finding, so that a known bug
+ * can shrink the first finding of each group. It always goes on after a finding, so that a known bug
  * hides no other.
  */
-import pLimit from 'p-limit';
-import { getOrInsert, sumOf } from '../base/collections.js';
+import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import type { ServerSetup } from '../testbed/testbed.js';
+import { Admission, type Clusters } from './admission.js';
 import { findingsOf, labelOf, type Finding } from './findings.js';
 import { planExplicit, type ExplicitScenario, type StreamsPlan } from './plan.js';
 import { gapOf, runStreams, type StreamsRun } from './run.js';
 import { shrink, type Shrunk } from './shrink.js';
 import { untestedByAll, type Untested } from './untested.js';
-
-/** A shrunk scenario has two streams at most, so more of them fit on a machine. */
-const SMALL_RUNS_PER_CLUSTER = 2;
 
 export interface SweepOptions {
   readonly setup: ServerSetup;
@@ -24,10 +21,9 @@ export interface SweepOptions {
   /** Null: as many as begin within the time limit. */
   readonly seeds: number | null;
   readonly timeLimitMs: number | null;
-  /** How many clusters run at the same time. */
-  readonly clusters: number;
-  /** No run of the shrinking begins after this time. */
-  readonly shrinkLimitMs: number;
+  readonly clusters: Clusters;
+  /** No run of the shrinking begins after this time; null: nothing is shrunk. */
+  readonly shrinkLimitMs: number | null;
   readonly signal: AbortSignal;
   /** Called with the first finding of a group, and again when it is shrunk. */
   readonly onGroup: (group: Group) => void;
@@ -52,6 +48,8 @@ export interface SeedResult {
   readonly streams: number;
   readonly heldStreams: number;
   readonly faults: number;
+  /** The longest `stallMs` of the streams that passed: of mirrors and streams with sources, and of the others. */
+  readonly stallMs: { readonly copies: number; readonly others: number };
 }
 
 export class StreamsSweep {
@@ -80,8 +78,10 @@ export class StreamsSweep {
   /** Errors: usage, if the servers refuse a configuration. */
   async run(): Promise<void> {
     await this.#search();
+    const { shrinkLimitMs } = this.#options;
+    if (shrinkLimitMs === null) return;
     this.phase = 'shrinking';
-    await this.#shrink();
+    await this.#shrink(performance.now() + shrinkLimitMs);
   }
 
   async #search(): Promise<void> {
@@ -90,26 +90,36 @@ export class StreamsSweep {
     const signal = AbortSignal.any([this.#options.signal, refused.signal]);
     const deadlineMs = performance.now() + (timeLimitMs ?? Infinity);
     let next = first;
-    const work = async (): Promise<void> => {
-      while (next - first < (seeds ?? Infinity) && performance.now() < deadlineMs) {
-        const run = await runStreams(planOf(next++), { setup, signal });
-        if (signal.aborted) return;
-        this.#record(run);
-      }
+    const admission = new Admission(clusters);
+    const runNext = async (): Promise<boolean> => {
+      const isOver = next - first >= (seeds ?? Infinity) || performance.now() >= deadlineMs;
+      if (isOver || signal.aborted) return false;
+      this.#record(await runStreams(planOf(next++), { setup, signal }), signal);
+      return true;
     };
-    const workers = Array.from({ length: clusters }, () =>
+    const work = async (): Promise<void> => {
+      while (await admission.run(runNext));
+    };
+    const workers = Array.from({ length: clusters.most }, () =>
       work().catch((error: unknown) => refused.abort(error)),
     );
     await Promise.all(workers);
     refused.signal.throwIfAborted();
   }
 
-  #record(run: StreamsRun): void {
+  #record(run: StreamsRun, { aborted }: AbortSignal): void {
+    if (aborted) return;
     const { seed, verdict, streams, faults } = run.summary;
     // One fault of a stream has several symptoms, so only the gravest one forms a group.
     const findings = findingsOf(run.summary).filter(
       ({ stream }, at, all) => stream === null || all[at - 1]?.stream !== stream,
     );
+    const held = streams.filter((stream) => stream.verdict === 'held');
+    const stallOf = (isCopy: boolean): number =>
+      maxOf([
+        0,
+        ...held.flatMap(({ origin, stallMs }) => ((origin !== null) === isCopy ? stallMs : [])),
+      ]);
     this.untested = untestedByAll([this.untested, run.untested]);
     this.hasUpgraded ||= run.summary.upgradeTo !== null;
     this.results.push({
@@ -117,8 +127,9 @@ export class StreamsSweep {
       verdict,
       gap: gapOf(run.summary),
       streams: run.plan.streams.length,
-      heldStreams: streams.filter((stream) => stream.verdict === 'held').length,
+      heldStreams: held.length,
       faults: faults.filter(({ status }) => status === 'installed').length,
+      stallMs: { copies: stallOf(true), others: stallOf(false) },
     });
     for (const finding of findings) {
       const group = getOrInsert(this.groups, labelOf(finding), (): Group => {
@@ -129,12 +140,11 @@ export class StreamsSweep {
     }
   }
 
-  async #shrink(): Promise<void> {
-    const { setup, clusters, shrinkLimitMs, signal, onGroup } = this.#options;
-    const limit = pLimit(clusters * SMALL_RUNS_PER_CLUSTER);
-    const deadlineMs = performance.now() + shrinkLimitMs;
+  async #shrink(deadlineMs: number): Promise<void> {
+    const { setup, clusters, signal, onGroup } = this.#options;
+    const admission = new Admission(clusters);
     const run = (scenario: ExplicitScenario): Promise<StreamsRun | null> =>
-      limit(async () => {
+      admission.run(async () => {
         if (signal.aborted || performance.now() > deadlineMs) return null;
         const plan = planExplicit(scenario, setup.upgradeTo !== undefined);
         // Without an earlier update, the servers may refuse a later one.

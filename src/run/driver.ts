@@ -205,6 +205,7 @@ export function cannotAlone(
 ): string | null {
   const { only, needs } = factsOf(action.kind);
   if (only === 'nats') return ONLY_ON.nats;
+  if ('systemDelayMs' in action) return 'only real servers have routes for systemDelay';
   if (needs === 'conductor' && election === 'timers') return 'election: timers has no conductor';
   if (changesMembers(action) && slots > REPLICAS_MAX)
     return `members change only in clusters of up to ${REPLICAS_MAX}`;

@@ -150,14 +150,14 @@ const EFFECTS: { readonly [K in KindOn<'nats'>]: ServerEffect<ActionOf<K>> | str
     notExternal: NO_PROCESS,
     refuses: ({ between }, { replicas }) =>
       replicas === 1 && between !== 'origin' ? 'a stream with one replica has no peers' : null,
-    apply(_, { deployment, slots, target, onUndo }) {
+    apply({ systemDelayMs = 0 }, { deployment, slots, target, onUndo }) {
       const { links } = target.links!;
       // The origin's position comes after those of the replicas.
       const names = [...slots.map((slot) => deployment.serverOf(slot)), deployment.originServer!];
       for (const { from, to } of links) {
         const oneWay = !links.some((link) => link.from === to && link.to === from);
         if (oneWay || from < to)
-          onUndo(deployment.servers!.cut(names[from]!, names[to]!, { oneWay }));
+          onUndo(deployment.servers!.cut(names[from]!, names[to]!, { oneWay, systemDelayMs }));
       }
     },
   },

@@ -57,7 +57,7 @@ function addCompareCommand(nats: Command): void {
     .option('--runs <n>', 'runs of each scenario on each version', '3')
     .option('--max-runs <n>', 'repeat a scenario up to this many runs; default 20, or twice --runs')
     .option('--seed <first>', 'the seed of the first run', '1')
-    .option('--cores <n>', 'three clusters run at a time for each; default: all cores')
+    .option('--cores <n>', '2 to 10 clusters run at a time for each; default: all cores')
     .option('--clusters <n>', 'run this many clusters at a time, in place of --cores')
     .option(...CONFIG_FLAG)
     .option('--json', 'print only the summary')

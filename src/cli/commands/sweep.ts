@@ -36,7 +36,7 @@ export function addSweepCommand(program: Command): void {
     .option('--time-limit <duration>', 'stop after this long; without --seeds, run as many as fit')
     .option('--until-plateau <n>', 'stop when this many seeds in a row add no coverage')
     .option('--shard <i/n>', 'run one part of the seeds: 3/16 is the third of sixteen')
-    .option('--cores <n>', 'threads, or on nats a third of the clusters; default: all cores')
+    .option('--cores <n>', 'threads, or on nats 2 to 10 clusters for each; default: all cores')
     .option('--clusters <n>', 'on nats: run this many clusters at a time, in place of --cores')
     .option('--scaling', 'measure the same seeds on one core first');
   addRunFlags(command)

@@ -96,6 +96,7 @@ function scenariosOf(words: readonly string[], reads: string[]): ComparedScenari
       { readFile: listing(reads), canUpgrade: true },
       recipes.includes(name) ? {} : DEFAULTS,
     ),
+    runsBoth: words.length > 0,
     isUpgraded: !recipes.includes(name),
   }));
   const truncates = ({ planOf }: ComparedScenario): boolean =>

@@ -7,6 +7,7 @@ import { listing } from '../../io/input-file.js';
 import { versionOf } from '../../nats/servers/binary.js';
 import { labelOf } from '../../qualify/findings.js';
 import { generateScenario } from '../../qualify/generate.js';
+import { knownBugOf } from '../../qualify/known.js';
 import { planExplicit } from '../../qualify/plan.js';
 import { sweepPage } from '../../qualify/report/pages.js';
 import { renderStreamsSweep, streamsSweepJunit, summaryOf } from '../../qualify/report/sweep.js';
@@ -69,8 +70,12 @@ export async function sweepOnNats(
   const kept = new Map<Group, KeptRun>();
   const onGroup = (group: Group): void => {
     const label = labelOf({ ...group.finding, traits: group.traits });
-    if (!kept.has(group)) progress.line.keep(`seed ${group.run.plan.seed}: ${label}`);
-    kept.set(group, files.keep(label, group.run, setup));
+    const isNew = !kept.has(group);
+    const own = files.keep(label, group.run, setup);
+    kept.set(group, own);
+    if (!isNew) return;
+    const known = knownBugOf(group.finding, version) === null ? '' : ', known';
+    progress.line.keep(`seed ${group.run.plan.seed}: ${label}${known}: ${own.replay}`);
   };
   const sweep = new StreamsSweep({ ...limits, setup, planOf, signal: signals.asked, onGroup });
   using progress = new Progress(flags, () => progressOf(sweep));
@@ -94,12 +99,13 @@ type Limits = Pick<SweepOptions, 'first' | 'seeds' | 'timeLimitMs' | 'clusters' 
 
 function limitsOf(flags: SweepFlags): Limits {
   const { seed, seeds, timeLimit, shrinkLimit = SHRINK_LIMIT_DEFAULT } = flags;
+  const shrinks = flags.shrink === true || flags.shrinkLimit !== undefined;
   const limits = {
     first: parseCount('--seed', seed, { min: 0, max: 1e15 }),
     seeds: seeds === undefined ? null : parseCount('--seeds', seeds, { min: 1 }),
     timeLimitMs: timeLimit === undefined ? null : parsePositiveDuration('--time-limit', timeLimit),
     clusters: clustersOf(flags),
-    shrinkLimitMs: parsePositiveDuration('--shrink-limit', shrinkLimit),
+    shrinkLimitMs: shrinks ? parsePositiveDuration('--shrink-limit', shrinkLimit) : null,
   };
   if (seeds !== undefined || timeLimit !== undefined) return limits;
   throw ruleError('sweep', 'give --seeds or --time-limit, or it has no end');

@@ -70,12 +70,18 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     await this.request(`STREAM.LEADER.STEPDOWN.${stream}`, wish);
   }
 
+  /** @param isUpdate  servers since 2.10 then refuse to create it */
   async createDurable(
     stream: string,
     config: Json & { readonly durable_name: string },
+    isUpdate = false,
   ): Promise<Json> {
     const subject = `CONSUMER.DURABLE.CREATE.${stream}.${config.durable_name}`;
-    return await this.request(subject, { stream_name: stream, config });
+    return await this.request(subject, {
+      stream_name: stream,
+      config,
+      ...(isUpdate && { action: 'update' }),
+    });
   }
 
   async stepDownConsumer(stream: string, consumer: string): Promise<void> {

@@ -68,7 +68,8 @@ export async function consumeUntil(
   if (pushedTo !== '') listen(pushedTo, null);
   const batch = Math.min(BATCH, numberOf(config['max_batch']) || BATCH);
   const expires = Math.min(PULL_MS * 1e6, numberOf(config['max_expires']) || Infinity);
-  const request = JSON.stringify({ batch, max_bytes: BYTES_MAX, expires });
+  const [group] = [config['priority_groups']].flat();
+  const request = JSON.stringify({ batch, max_bytes: BYTES_MAX, expires, group });
   const subject = `${prefix}.CONSUMER.MSG.NEXT.${stream}.${textOf(config['durable_name'])}`;
   while (!signal.aborted) {
     const untilFull = new Promise<void>((resolve) => {

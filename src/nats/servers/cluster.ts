@@ -11,7 +11,7 @@ import type { SealedConfig } from '../config/seal.js';
 import { settingsFor } from '../connect/settings.js';
 import { untilPlaceable } from '../jetstream/placement.js';
 import { versionOf } from './binary.js';
-import { RouteProxy } from './route-proxy.js';
+import { RouteProxy, type Routes } from './route-proxy.js';
 import { NatsServer } from './server.js';
 
 export const CLUSTER_SIZES = [1, 3, 5] as const;
@@ -134,15 +134,26 @@ export class NatsCluster implements AsyncDisposable {
    * function that ends the cut. If cuts overlap, the last one to end restores the connection.
    *
    * @param oneWay  messages from the second server to the first still arrive
+   * @param systemDelayMs  the routes of the system account resume this much later
    */
-  cut(from: string, to: string, { oneWay = false } = {}): () => void {
+  cut(from: string, to: string, { oneWay = false, systemDelayMs = 0 } = {}): () => void {
     const there = this.#proxy(from, to);
     const back = this.#proxy(to, from);
-    const healings = oneWay
-      ? [there.hold(['there']), back.hold(['back'])]
-      : [there.hold(['there', 'back']), back.hold(['there', 'back'])];
+    const hold = (routes: Routes): (() => void) => {
+      const healings = [
+        there.hold(oneWay ? ['there'] : ['there', 'back'], routes),
+        back.hold(oneWay ? ['back'] : ['there', 'back'], routes),
+      ];
+      return () => {
+        for (const heal of healings) heal();
+      };
+    };
+    const heal = hold('all');
+    if (systemDelayMs === 0) return heal;
+    const healSystem = hold('system');
     return () => {
-      for (const heal of healings) heal();
+      heal();
+      setTimeout(healSystem, systemDelayMs).unref();
     };
   }
 

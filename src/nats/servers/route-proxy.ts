@@ -10,6 +10,11 @@ import type { Duplex } from 'node:stream';
 /** Direction of bytes: from the server that connected, or to it. */
 export type Way = 'there' | 'back';
 
+/** Since 2.10, servers keep a connection apart for the system account. */
+export type Routes = 'all' | 'system';
+
+type Held = Readonly<Record<Routes, Readonly<Record<Way, number>>>>;
+
 /** Streams through which the bytes of one connection pass. They may read and change them. */
 export interface Tap extends Readonly<Record<Way, Duplex>> {
   /** @param unsent  bytes on their way there that a cut has held back until the end */
@@ -21,13 +26,15 @@ export interface Tap extends Readonly<Record<Way, Duplex>> {
  * duplicate, and retry. A late proxy would pass both on together every time, so one has to wait.
  */
 const HEAD_START_MS = 500;
+/** Such a connection has this key in its first INFO. Upstream: route.go, RouteAccount. */
+const SYSTEM_ROUTE = { key: '"route_account":', withinBytes: 8_192 };
 
 export class RouteProxy implements AsyncDisposable {
   readonly #listener: Server;
   readonly #target: () => number | null;
   readonly #passages = new Set<Passage>();
   /** How many cuts hold each direction, and how many reject. Overlapping cuts end one by one. */
-  readonly #held = { there: 0, back: 0 };
+  readonly #held = { all: { there: 0, back: 0 }, system: { there: 0, back: 0 } };
   #rejecting = 0;
   #refusals = 0;
   /** The proxy through which the other server dials this one. */
@@ -65,7 +72,7 @@ export class RouteProxy implements AsyncDisposable {
 
   /** Whether bytes are held back in any direction. */
   get isHeld(): boolean {
-    return this.#held.there + this.#held.back > 0;
+    return this.#held.all.there + this.#held.all.back > 0;
   }
 
   /** How many connections reach the other server. */
@@ -82,9 +89,9 @@ export class RouteProxy implements AsyncDisposable {
    * Holds back bytes in these directions. Returns a function that ends this; a second call of it
    * does nothing.
    */
-  hold(ways: readonly Way[]): () => void {
+  hold(ways: readonly Way[], routes: Routes = 'all'): () => void {
     return this.#until((by) => {
-      for (const way of ways) this.#held[way] += by;
+      for (const way of ways) this.#held[routes][way] += by;
       for (const passage of this.#passages) passage.flow(this.#held);
     });
   }
@@ -134,8 +141,8 @@ export class RouteProxy implements AsyncDisposable {
     const passage = new Passage(near, (ended) => this.#passages.delete(ended));
     this.#passages.add(passage);
     // Opening a connection needs packets in both directions.
-    if (this.#held.there === 0 && this.#held.back === 0) passage.connect(port, this.#openTap);
-    else passage.starve();
+    if (this.isHeld) passage.starve();
+    else passage.connect(port, this.#openTap);
   }
 
   #acceptLater(near: Socket): void {
@@ -156,6 +163,7 @@ class Passage {
   #far: Socket | null = null;
   #tap: Tap | null = null;
   #open = { there: true, back: true };
+  #isSystem = false;
 
   constructor(near: Socket, onEnd: (ended: Passage) => void) {
     this.#near = near;
@@ -175,6 +183,7 @@ class Passage {
     this.#tap?.back.pipe(this.#near);
     this.#near.pipe(this.#tap?.there ?? this.#far);
     this.#far.pipe(this.#tap?.back ?? this.#near);
+    if (openTap === null) this.#readGreeting();
   }
 
   /** Never reaches the other side. The server that connected finds out by itself. */
@@ -183,8 +192,9 @@ class Passage {
     this.#open = { there: false, back: false };
   }
 
-  flow(held: Readonly<Record<Way, number>>): void {
-    const open = { there: held.there === 0, back: held.back === 0 };
+  flow({ all, system }: Held): void {
+    const isOpen = (way: Way): boolean => all[way] === 0 && !(this.#isSystem && system[way] > 0);
+    const open = { there: isOpen('there'), back: isOpen('back') };
     if (this.#far === null) {
       // It is too late to connect now. Once this connection ends, the server retries at once.
       if (open.there && open.back) this.reset();
@@ -201,6 +211,16 @@ class Passage {
     this.#tap?.close(this.#open.there ? null : (this.#near.read() as Buffer | null));
     abort(this.#near);
     if (this.#far !== null) abort(this.#far);
+  }
+
+  #readGreeting(): void {
+    let head = '';
+    const read = (piece: Buffer): void => {
+      head += piece.toString('latin1', 0, SYSTEM_ROUTE.withinBytes);
+      this.#isSystem = head.includes(SYSTEM_ROUTE.key);
+      if (this.#isSystem || head.length >= SYSTEM_ROUTE.withinBytes) this.#near.off('data', read);
+    };
+    this.#near.on('data', read);
   }
 
   #follow(socket: Socket): void {

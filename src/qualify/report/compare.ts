@@ -139,7 +139,7 @@ export function renderComparison(
 
 /** The old version and the new one. A row of one way stands under the version that it ends with. */
 export function columnsOf({ way, cells }: RowSummary): (CellSummary | null)[] {
-  if (way === undefined) return [...cells];
+  if (way === undefined) return cells.map((cell) => (cell.outcomes.length === 0 ? null : cell));
   return way === 'upgrade' ? [null, ...cells] : [...cells, null];
 }
 

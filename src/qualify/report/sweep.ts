@@ -22,7 +22,7 @@ export interface GroupSummary extends Finding {
   /** The seeds in which it occurred, and on how many streams in all. */
   readonly seeds: readonly number[];
   readonly streams: number;
-  /** How often the shrunk scenario failed again; null: the sweep ended before that. */
+  /** How often the shrunk scenario failed again; null: it was not shrunk. */
   readonly shrunk: Group['shrunk'];
   /** The run whose scenario and logs were kept. */
   readonly run: StreamsSummary;
@@ -144,7 +144,8 @@ export function seenText({ stream, seeds, streams }: GroupSummary, clusters: num
 }
 
 export function shrunkText({ shrunk, run }: GroupSummary): string {
-  if (shrunk === null || shrunk.repeats === 0) return 'no, because shrinking was cut short';
+  if (shrunk === null) return 'no; to shrink it, sweep its replay file with --seeds 3 --shrink';
+  if (shrunk.repeats === 0) return 'no, because shrinking was cut short';
   const kinds = run.faults.map(({ kind }) => kind);
   const faults = kinds.length === 0 ? 'no fault' : kinds.join(', ');
   const size = `${counted(run.streams.length, 'stream')} and ${faults}`;

@@ -7,7 +7,14 @@ import { isObject, numberOf, objectOf, textOf, type Json } from '../../base/json
 import { shownPath, type ReadFile } from '../../io/source.js';
 import { isStreamName } from '../../nats/connect/subjects.js';
 import { matches } from '../../verify/selection.js';
-import { isServerMetadata, isSet, readDescription, replicasOf, withoutKeys } from '../config.js';
+import {
+  isQueue,
+  isServerMetadata,
+  isSet,
+  readDescription,
+  replicasOf,
+  withoutKeys,
+} from '../config.js';
 import type { ConsumerText } from '../schema.js';
 
 /** A name alone, or a configuration. */
@@ -28,23 +35,22 @@ export const CONSUMERS_MAX = 10;
 const WAIT_NS_MAX = 2e9;
 /** Older servers take a backoff only together with a limit. */
 const DELIVERIES_UNREACHED = 1_000_000;
+/** No run lets a consumer idle for this long. */
+const INACTIVE_NS_MIN = 3_600e9;
 /** By key: the values that are tested. Any other one is left out. */
 const TESTED: Readonly<Record<string, readonly unknown[]>> = {
   ack_policy: ['explicit'],
   deliver_policy: ['all', 'new', 'last', 'last_per_subject'],
   replay_policy: ['instant'],
-  max_deliver: [-1],
   opt_start_seq: [],
   opt_start_time: [],
-  inactive_threshold: [],
   pause_until: [],
   headers_only: [],
   mem_storage: [],
   num_replicas: [],
   max_bytes: [],
   rate_limit_bps: [],
-  priority_groups: [],
-  priority_policy: [],
+  priority_policy: ['overflow', 'prioritized'],
   priority_timeout: [],
 };
 
@@ -97,8 +103,13 @@ function configOf(consumer: ListedConsumer): Json {
 
 function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerPlan {
   const given = configOf(consumer);
-  const isLeftOut = (key: string, value: unknown): boolean =>
-    TESTED[key]?.includes(value) === false;
+  const isLeftOut = (key: string, value: unknown): boolean => {
+    // A queue keeps a message whose deliveries are used up, even if its acknowledgement was only lost.
+    if (key === 'max_deliver') return numberOf(value) > 0 && isQueue(stream);
+    if (key === 'inactive_threshold') return numberOf(value) < INACTIVE_NS_MIN;
+    if (key === 'priority_groups') return isLeftOut('priority_policy', given['priority_policy']);
+    return TESTED[key]?.includes(value) === false;
+  };
   const backoff = Array.isArray(given['backoff']) ? given['backoff'].map(numberOf) : [];
   const waits = { ack_wait: [numberOf(given['ack_wait'])], backoff };
   const config = {
@@ -108,7 +119,9 @@ function planOf(consumer: ListedConsumer, name: string, stream: Json): ConsumerP
     ack_wait: Math.min(WAIT_NS_MAX, numberOf(given['ack_wait']) || WAIT_NS_MAX),
     ...(backoff.length > 0 && {
       backoff: backoff.map((wait) => Math.min(WAIT_NS_MAX, wait)),
-      max_deliver: DELIVERIES_UNREACHED,
+      ...((isQueue(stream) || numberOf(given['max_deliver']) <= 0) && {
+        max_deliver: DELIVERIES_UNREACHED,
+      }),
     }),
   };
   const isReplaced = ([key, value]: [string, unknown]): boolean => {

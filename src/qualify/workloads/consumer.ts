@@ -19,8 +19,9 @@ import { differs, hasSources, replicasOf } from '../config.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
 import type { Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
+import { drawConsumerChanges } from './consumer-changes.js';
 import { Deliveries } from './deliveries.js';
-import type { Client, Context, Seen } from './workload.js';
+import type { Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
 const FINAL_AFTER_MS = 3_000;
@@ -36,11 +37,15 @@ export interface ConsumerResult {
   readonly confirmed: number;
 }
 
-export class TestedConsumer implements Client {
+export class TestedConsumer implements Client, Changeable {
   readonly name: string;
   readonly sent: Json & { readonly durable_name: string };
   /** The same as the servers confirmed it. */
   answer: Json = {};
+  /** The changes of an update without an answer; null: there is none. */
+  #unanswered: Json | null = null;
+  /** The changes that the servers have confirmed. */
+  #changes: Json = {};
   readonly #plan: ConsumerPlan;
   readonly #context: Context;
   readonly #title: string;
@@ -77,6 +82,18 @@ export class TestedConsumer implements Client {
     this.answer = objectOf(created['config']);
   }
 
+  get isChangeable(): boolean {
+    return this.#unanswered === null;
+  }
+
+  async change(): Promise<void> {
+    const { admin, stream, prng } = this.#context;
+    const changes = { ...this.#changes, ...drawConsumerChanges(prng, this.sent, this.answer) };
+    this.#unanswered = changes;
+    await admin.createDurable(stream, { ...this.sent, ...changes }, true);
+    [this.#changes, this.#unanswered] = [changes, null];
+  }
+
   /** Resolves after the signal. */
   serve(admin: JetStreamAdmin, signal: AbortSignal): Promise<void> {
     const consumer = { stream: this.#context.stream, config: this.answer };
@@ -110,7 +127,7 @@ export class TestedConsumer implements Client {
 
   async audit({ held }: Pick<Seen, 'held'>): Promise<Obstacle[]> {
     const { configs, disturbances } = this.#context;
-    const open = await this.#open(held).catch((error: unknown) => this.#unanswered(error));
+    const open = await this.#open(held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
     const isAlone = minOf(configs().map(replicasOf)) === 1;
     const wrong = this.#deliveries.audit(
@@ -128,7 +145,7 @@ export class TestedConsumer implements Client {
     const [waiting, unacked] = [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
     const isIdle = waiting + unacked === 0;
     this.#idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
-    const owed = await this.#owed(held);
+    const owed = await this.#owed(held, info);
     if (owed !== null) return owed;
     this.#idleSinceMs = null;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) {
@@ -143,15 +160,23 @@ export class TestedConsumer implements Client {
     return { symptom: 'undelivered', amount: waiting + unacked, text };
   }
 
-  async #owed(held: Seen['held']): Promise<Obstacle | null> {
+  async #owed(held: Seen['held'], info: Json): Promise<Obstacle | null> {
     const { admin, stream } = this.#context;
+    const most = Math.max(0, numberOf(this.sent['max_deliver'])) || Infinity;
     const isOwed = (message: Published): boolean =>
-      message.seq !== null && this.ackedMs(message) === Infinity && this.selects(message);
+      message.seq !== null &&
+      this.ackedMs(message) === Infinity &&
+      this.selects(message) &&
+      this.#deliveries.left(message, most) > 0;
     const owed = [...held].flatMap(([seq, message]) => (message && isOwed(message) ? seq : []));
     // A limit may have removed some of them since.
     const seq = await admin.firstStored(stream, owed);
     if (seq === null) return null;
-    const amount = owed.length - owed.indexOf(seq);
+    const stored = owed.slice(owed.indexOf(seq)).map((each) => held.get(each)!);
+    const lastDeliverySeq = numberOf(objectOf(info['delivered'])['consumer_seq']);
+    const isIdle = this.#idleSinceMs !== null;
+    if (isIdle && this.#deliveries.mayBeUsedUp(stored, most, lastDeliverySeq)) return null;
+    const amount = stored.length;
     const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;
     if (performance.now() - (this.#idleSinceMs ?? Infinity) <= FINAL_AFTER_MS)
       return { symptom: 'undelivered', amount, text: `${this.#title} has not delivered ${lacks}` };
@@ -179,14 +204,21 @@ export class TestedConsumer implements Client {
       return { symptom: 'behind', amount: absent.length, text };
     }
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
-      const keys = Object.keys(this.sent).filter((key) => differs(config[key], this.answer[key]));
+      const [keys = []] = [this.#changes, this.#unanswered ?? this.#changes]
+        .map((changes) => {
+          const wanted = { ...this.answer, ...changes };
+          return Object.keys({ ...this.sent, ...changes }).filter((key) =>
+            differs(config[key], wanted[key]),
+          );
+        })
+        .sort((one, other) => one.length - other.length);
       const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
       if (keys.length > 0) return { symptom: 'outdated', text };
     }
     return null;
   }
 
-  #unanswered(error: unknown): Obstacle {
+  #failure(error: unknown): Obstacle {
     if (apiErrorOf(error) === API_ERROR.consumerNotFound)
       return { symptom: 'vanished', text: `${this.#title} does not exist` };
     const text = `${this.#title} does not answer (${toErrorData(error).message})`;

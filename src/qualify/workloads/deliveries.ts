@@ -3,7 +3,7 @@
  * own sequence, and never again once its acknowledgement is confirmed. A delivery that may have
  * been under way by then proves nothing. Times are milliseconds since 1970.
  */
-import { getOrInsert } from '../../base/collections.js';
+import { getOrInsert, sumOf } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
@@ -11,6 +11,7 @@ import { proven, type Obstacle } from '../symptoms.js';
 
 interface Fate {
   readonly seqs: Set<number>;
+  deliveries: number;
   /** When the first acknowledgement was sent. */
   ackedMs: number;
   /** When the one that was confirmed first was sent, and when that answer came. */
@@ -28,6 +29,7 @@ export class Deliveries {
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   readonly #fates = new Map<Published, Fate>();
+  readonly #deliverySeqs = new Set<number>();
   readonly #keepsSequences: boolean;
 
   /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
@@ -47,9 +49,17 @@ export class Deliveries {
   ): boolean {
     const isFirst = !this.#fates.has(message);
     const fate = getOrInsert(this.#fates, message, () => {
-      return { seqs: new Set<number>(), ackedMs: Infinity, confirmed: null, repeatedMs: null };
+      return {
+        seqs: new Set<number>(),
+        deliveries: 0,
+        ackedMs: Infinity,
+        confirmed: null,
+        repeatedMs: null,
+      };
     });
     this.total++;
+    fate.deliveries++;
+    this.#deliverySeqs.add(deliverySeq);
     // A push follows the messages that were pushed before it, and so the time when they were sent.
     const sinceMs = pulledMs ?? (this.newest.deliverySeq < deliverySeq ? this.newest.sentMs : 0);
     if (fate.seqs.has(seq) && (fate.confirmed?.atMs ?? Infinity) < sinceMs)
@@ -72,6 +82,26 @@ export class Deliveries {
   /** Infinite: it was not acknowledged. */
   ackedMs(message: Published): number {
     return this.#fates.get(message)?.ackedMs ?? Infinity;
+  }
+
+  /**
+   * Whether all these messages can have used up their deliveries. Only a delivery that the worker
+   * got counts, or one that the consumer has numbered and a fault has lost.
+   *
+   * @param lastDeliverySeq  as the consumer reports it
+   */
+  mayBeUsedUp(
+    messages: readonly Published[],
+    maxDeliver: number,
+    lastDeliverySeq: number,
+  ): boolean {
+    const unseen = Math.max(0, lastDeliverySeq - this.#deliverySeqs.size);
+    return sumOf(messages, (message) => this.left(message, maxDeliver)) <= unseen;
+  }
+
+  /** How many more deliveries of a message the worker may get. */
+  left(message: Published, maxDeliver: number): number {
+    return Math.max(0, maxDeliver - (this.#fates.get(message)?.deliveries ?? 0));
   }
 
   /** @param mayForget  whether the consumer can have lost its latest state between two times */

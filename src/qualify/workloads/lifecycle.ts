@@ -1,5 +1,6 @@
 /**
- * Creates, updates and deletes consumers of the stream, and empty streams beside it. What the
+ * Creates, updates and deletes consumers of the stream, and empty streams beside it. It also
+ * updates the consumers that are being read. What the
  * servers confirm holds on every replica. A request that failed may have happened or not, even
  * later, so its stream or consumer is left alone from then on.
  */
@@ -51,20 +52,27 @@ class Lifecycle implements Client {
   }
 
   async #step(): Promise<string | null> {
+    const { prng, consumers } = this.#context;
+    const read = consumers().filter(({ isChangeable }) => isChangeable);
+    const changes = read.length > 0 && prng.chance('read', 1, 3);
+    try {
+      await (changes ? prng.pick('consumer', read).change() : this.#changeAsset());
+    } catch (error) {
+      return toErrorData(error).message;
+    }
+    this.confirmed++;
+    return null;
+  }
+
+  async #changeAsset(): Promise<void> {
     const { prng } = this.#context;
     const living = this.#assets.filter(({ states }) => states.length === 1 && states[0] !== null);
     const creates = living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2));
     const asset = creates ? this.#add() : prng.pick('asset', living);
     const state = creates || prng.chance('update', 1, 2) ? `step ${this.confirmed}` : null;
     asset.states.push(state);
-    try {
-      await this.#request(asset, state, creates);
-    } catch (error) {
-      return toErrorData(error).message;
-    }
+    await this.#request(asset, state, creates);
     asset.states = [state];
-    this.confirmed++;
-    return null;
   }
 
   #add(): Asset {
@@ -82,11 +90,15 @@ class Lifecycle implements Client {
         ? admin.deleteExisting(name, null)
         : admin.deleteExisting(stream, name));
     } else if (kind === 'consumer') {
-      await admin.createDurable(stream, {
-        durable_name: name,
-        ack_policy: 'explicit',
-        description,
-      });
+      await admin.createDurable(
+        stream,
+        {
+          durable_name: name,
+          ack_policy: 'explicit',
+          description,
+        },
+        !isNew,
+      );
     } else {
       const subjects = [`$LOCKSTEP.lifecycle.${name}`];
       const config = { name, subjects, num_replicas: this.#replicas, description };

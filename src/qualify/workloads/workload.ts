@@ -39,6 +39,15 @@ export interface Context {
   readonly identify: Identify;
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
+  /** Those that the run reads. */
+  readonly consumers: () => readonly Changeable[];
+}
+
+export interface Changeable {
+  /** False: an update got no answer, and may still happen. */
+  readonly isChangeable: boolean;
+  /** Updates drawn settings. Errors: timeout, originRefused. */
+  change(): Promise<void>;
 }
 
 export interface Client {

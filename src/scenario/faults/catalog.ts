@@ -23,6 +23,7 @@ import {
   restartOf,
   saysOf,
   successorOf,
+  systemDelayOf,
   timesOf,
   troubleOf,
   valueOf,
@@ -391,9 +392,16 @@ export const KINDS = {
   },
   partition: {
     strikes: 'links',
-    about: 'Blocks all messages on the links.',
-    takes: { for: FOR, between: BETWEEN },
-    plan: (given) => ({ links: linksOf(given), between: betweenOf(given), forMs: forOf(given) }),
+    about:
+      'Blocks all messages on the links. On real servers since 2.10, `systemDelay` resumes the routes ' +
+      'of the system account, which carry raft, up to 2 s after the others.',
+    takes: { for: FOR, between: BETWEEN, systemDelay: '' },
+    plan: (given) => ({
+      links: linksOf(given),
+      between: betweenOf(given),
+      forMs: forOf(given),
+      ...systemDelayOf(given),
+    }),
     holds: true,
   },
   link: {

@@ -27,6 +27,9 @@ export const PARAMETERS = {
     'restarts the replica from its journal this long after the crash; default: it stays down',
   ),
   lameDuck: z.boolean().describe('the server hands over its leaderships and clients first'),
+  systemDelay: duration.describe(
+    'on real servers, the routes of the system account resume this much later than the others',
+  ),
   part: z.enum(['tail', 'head']).describe('the newest files or the oldest one'),
   entries: count.describe('the limit of proposed entries that are not applied'),
   times: count.describe('how many proposals, requests or deliveries; or else: rate'),

@@ -39,6 +39,8 @@ export interface Given {
   readonly slots: readonly Slot[];
 }
 
+/** The partition counts as over during this time. */
+const SYSTEM_DELAY_MS_MAX = 2_000;
 const CLOCK_FACTORS = { min: 0.1, max: 10 };
 
 export function successorOf({ where, value, fault, slots }: Given): Slot | 'best' | null {
@@ -58,6 +60,13 @@ export function restartOf({ where, fault }: Given): { readonly restartMs?: numbe
 
 export function lameDuckOf({ fault }: Given): { readonly isLameDuck: boolean } {
   return { isLameDuck: fault.lameDuck === true };
+}
+
+export function systemDelayOf({ where, fault }: Given): { readonly systemDelayMs?: number } {
+  if (fault.systemDelay === undefined) return {};
+  const systemDelayMs = parsePositiveDuration(`${where}.systemDelay`, fault.systemDelay);
+  if (systemDelayMs <= SYSTEM_DELAY_MS_MAX) return { systemDelayMs };
+  throw usageError(`${where}.systemDelay`, fault.systemDelay, 'a time of up to 2s');
 }
 
 export function partOf({ fault }: Given): 'tail' | 'head' {

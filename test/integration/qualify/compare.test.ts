@@ -21,6 +21,7 @@ interface Setup {
   /** A run through the upgrade or the rollback. With it, each scenario has three rows. */
   readonly mixed?: Version;
   readonly scenarios?: number;
+  readonly runsBoth?: boolean;
   /** The scenarios after the first one never fail. */
   readonly areOthersHealthy?: true;
 }
@@ -47,10 +48,10 @@ function runOf(outcome: ReturnType<Version>, seed: number): CellRun {
 }
 
 async function simulate(setup: Setup, trial = 1): Promise<Comparison> {
-  const { old, next, mixed, scenarios: length = 1, areOthersHealthy } = setup;
+  const { old, next, mixed, scenarios: length = 1, areOthersHealthy, runsBoth = true } = setup;
   const prng = createPrng(trial);
   const scenarios = Array.from({ length }, (_, at) => {
-    return { name: `s${at}`, planOf: () => PLAN, isUpgraded: mixed !== undefined };
+    return { name: `s${at}`, planOf: () => PLAN, runsBoth, isUpgraded: mixed !== undefined };
   });
   const rows = rowsOf(scenarios, { binary: 'old', upgradeTo: 'new' });
   const versionOf = (cell: Cell): Version => {
@@ -106,6 +107,9 @@ describe('versions that fail alike are called worse at most once in 20', () => {
     const alike = { old: version, next: version };
     expect((await sharesOf(alike, 600)).worse).toBeLessThanOrEqual(0.05);
     expect((await sharesOf({ ...alike, mixed: version }, 200)).worse).toBeLessThanOrEqual(0.05);
+    expect(
+      (await sharesOf({ ...alike, scenarios: 10, runsBoth: false }, 100)).worse,
+    ).toBeLessThanOrEqual(0.05);
     expect((await sharesOf({ ...alike, scenarios: 10 }, 100)).worse).toBeLessThanOrEqual(0.05);
   });
 
@@ -191,6 +195,19 @@ it.each<[string, Version, Version, string]>([
   expect((await simulate({ old, next })).rows).toMatchObject([{ result }]);
 });
 
+it.each<[Version, Version, string, number]>([
+  [loses(100), healthy, 'holds', 3],
+  [healthy, loses(100), 'worse', 10],
+  [loses(100), loses(100), 'fails on both', 10],
+  [healthy, () => 'late', 'undecided', 3],
+])(
+  'the old version runs only after a failure of the new one: %#',
+  async (old, next, result, runs) => {
+    const comparison = await simulate({ old, next, runsBoth: false });
+    expect([comparison.rows[0]!.result, runsOf(comparison)]).toEqual([result, [runs]]);
+  },
+);
+
 describe('a bug of the old version does not hide', () => {
   const rules = { rows: 1, maxRuns: 20 };
   const outcome = (seed: number, isLost: boolean, hasGap = false): Outcome => {
@@ -250,7 +267,7 @@ describe('the upgrade and the rollback', () => {
   });
 
   it('take one server after the other', () => {
-    const scenario = { name: 'a', planOf: () => PLAN, isUpgraded: true };
+    const scenario = { name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: true };
     const [, upgrade] = rowsOf([scenario], { binary: '1', upgradeTo: '2' });
     const targets = upgrade!.planOf(1).faults.map(({ action, target }) => [action.kind, target]);
     expect(targets).toEqual(['r1', 'r2', 'r3'].map((slot) => ['upgrade', { kind: 'slot', slot }]));

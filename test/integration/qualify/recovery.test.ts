@@ -53,7 +53,12 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
   const stream = new TestedStream({ plan: plan!, position: 0, origins: [], admin, ...SHARED });
   await stream.create(signal);
   config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
-  const options = { admin, monitor, stallAtMostMs, signal };
+  const options = {
+    admin,
+    monitor,
+    stallAtMostMs: { copies: stallAtMostMs, others: stallAtMostMs },
+    signal,
+  };
   return { stream, recovery: new Recovery(stream, options), monitor, admin };
 }
 
@@ -135,7 +140,7 @@ it.each([
   ]);
   const monitor = { lateMs: 0, copiesOf: () => copies } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
-  const recovery = new Recovery(mirror, { admin, monitor, stallAtMostMs: 0, signal });
+  const recovery = new Recovery(mirror, { admin, monitor, stallAtMostMs: { copies: 0, others: 0 }, signal });
   expect((await recovery.catchUp())?.symptom).toBe(symptom);
 });
 

@@ -7,6 +7,7 @@ import { Command } from 'commander';
 import { jsonFile } from '../../../src/base/text.js';
 import { parseCount } from '../../../src/base/units.js';
 import { recipeNames } from '../../../src/cli/packaged.js';
+import { clustersOf } from '../../../src/cli/qualify/clusters.js';
 import { seededScenario } from '../../../src/cli/qualify/scenario.js';
 import { Signals } from '../../../src/cli/signals.js';
 import { readInput } from '../../../src/io/input-file.js';
@@ -17,7 +18,7 @@ import { readResults, RESULTS_FILE } from './results.js';
 
 interface Flags {
   readonly runs: string;
-  readonly clusters: string;
+  readonly clusters?: string;
   readonly only?: string;
 }
 
@@ -29,7 +30,7 @@ async function measure(servers: readonly string[], flags: Flags): Promise<void> 
     return binaries.map((binary) => ({ name, planOf, runs: emptyCell({ binary }) }));
   });
   using signals = new Signals();
-  const runner = new CellRunner(parseCount('--clusters', flags.clusters, { min: 1 }));
+  const runner = new CellRunner(clustersOf(flags));
   const length = parseCount('--runs', flags.runs, { min: 1 });
   const seeds = Array.from({ length }, (_, at) => at + 1);
   await Promise.all(
@@ -50,7 +51,7 @@ async function measure(servers: readonly string[], flags: Flags): Promise<void> 
 await new Command('server-bugs')
   .argument('<servers...>', 'paths of nats-servers, or installed versions')
   .option('--runs <n>', 'runs of each recipe on each server', '5')
-  .option('--clusters <n>', 'clusters at a time', '6')
+  .option('--clusters <n>', 'clusters at a time; default: as in nats compare')
   .option('--only <recipes>', 'these recipes, separated by commas')
   .action(measure)
   .parseAsync();

@@ -28,15 +28,12 @@ const NOT_DRAWN = {
     'it equals durable_name': ['name'],
     'scenarios replace it': [
       'headers_only',
-      'inactive_threshold',
       'max_bytes',
       'mem_storage',
       'num_replicas',
       'opt_start_seq',
       'opt_start_time',
       'pause_until',
-      'priority_groups',
-      'priority_policy',
       'priority_timeout',
       'rate_limit_bps',
       'replay_policy',
@@ -198,6 +195,8 @@ describe('a scenario with streams', () => {
     ['run --on threads --fault truncate=leader,at=1ms', 'only real servers'],
     ['run --on nats --fault update=max_msgs:5,at=1ms', 'a scenario with streams'],
     ['run --on nats --fault upgrade=r1,at=1ms', '--upgrade-to'],
+    ['run --on sim --fault partition=isolate:r1,at=1ms,systemDelay=1s', 'only real servers'],
+    ['run --on nats --fault partition=isolate:r1,at=1ms,systemDelay=3s', 'up to 2s'],
     ['run --config a.conf', 'belongs to --on nats'],
     ['sweep --on nats', 'has no end'],
     ['sweep main-job --on nats --seeds 1', 'lists no streams'],
@@ -261,6 +260,33 @@ describe('generated scenarios', () => {
       const covered = new Set(drawn[kind].flatMap((config) => Object.keys(config)));
       expect([...covered, ...Object.values(NOT_DRAWN[kind]).flat()].sort()).toEqual(keys[kind]);
     }
+  });
+
+  it('update each key of a stream that they draw, unless it is listed with a reason', () => {
+    const notUpdated = {
+      'servers refuse it': ['name', 'storage', 'first_seq'],
+      'earlier messages could not be recognised': [
+        'mirror',
+        'retention',
+        'sources',
+        'subject_transform',
+        'subjects',
+      ],
+      'it is for good, and ends workloads': ['deny_delete', 'deny_purge'],
+      'servers refuse it for a stream with deny_purge': [
+        'allow_rollup_hdrs',
+        'subject_delete_marker_ttl',
+      ],
+      'one update serves several streams': ['republish'],
+    };
+    const keysOf = (configs: object[]): string[] => [...new Set(configs.flatMap(Object.keys))];
+    const updated = keysOf(
+      plans.flatMap(({ scenario }) => scenario.faults.map(({ update = {} }) => update)),
+    );
+    const drawn = keysOf(plans.flatMap(({ streams }) => streams.map(({ config }) => config)));
+    expect(drawn.filter((key) => !updated.includes(key)).sort()).toEqual(
+      Object.values(notUpdated).flat().sort(),
+    );
   });
 
   it('give an old server no key that it does not know', () => {

@@ -23,14 +23,18 @@ const SCENARIO: ExplicitScenario = {
 };
 
 /** M loses messages if `fails` says so. Each fault hits the server that leads M. */
-function runOf(scenario: ExplicitScenario, fails: (kinds: string[]) => boolean): StreamsRun {
+function runOf(
+  scenario: ExplicitScenario,
+  fails: (kinds: string[]) => boolean,
+  verdict = 'violated',
+): StreamsRun {
   const plan = planExplicit(scenario, false);
   const faults = plan.faults.map(({ id, action }) => ({
     id,
     kind: action.kind,
     roles: { M: 'leader' },
   }));
-  const lost = { name: 'M', verdict: 'violated', symptom: 'lost', symptoms: [{ symptom: 'lost' }] };
+  const lost = { name: 'M', verdict, symptom: 'lost', symptoms: [{ symptom: 'lost', verdict }] };
   const streams = fails(faults.map(({ kind }) => kind)) ? [lost] : [];
   const summary = { reasons: [], faults, streams } as unknown as StreamsSummary;
   return { plan, summary, untested: new Map(), events: [], endMs: 0, serverFiles: new Map() };
@@ -58,6 +62,31 @@ it('keeps the stream, its origin and the faults that it takes, aimed by role', a
 it('a fault takes the time of the removed one that it followed', async () => {
   const { run } = await shrunk((kinds) => kinds.includes('stop'));
   expect(run.plan.scenario.faults).toEqual([{ stop: 'leader', stream: 'M', at: '2s' }]);
+});
+
+it('awaits a stall briefly, and goes back if the real limit does not confirm it', async () => {
+  const first = runOf(SCENARIO, () => true, 'stalled');
+  const limits: (string | undefined)[] = [];
+  const { run, ...rate } = await shrink(
+    { run: first, finding: findingsOf(first.summary)[0]! },
+    (scenario) => {
+      const limit = scenario.expect?.stallAtMost;
+      limits.push(limit);
+      const needed = limit === undefined ? ['kill', 'update'] : ['kill'];
+      return Promise.resolve(
+        runOf(scenario, (kinds) => needed.every((kind) => kinds.includes(kind)), 'stalled'),
+      );
+    },
+  );
+  expect([...new Set(limits)]).toEqual(['15s', undefined]);
+  expect(run.plan.scenario.expect).toBeUndefined();
+  expect(run.plan.faults.map(({ action }) => action.kind)).toEqual([
+    'freeze',
+    'stop',
+    'update',
+    'kill',
+  ]);
+  expect(rate).toMatchObject({ failed: 5, repeats: 5, isMinimal: false });
 });
 
 it('removes all faults if it takes none', async () => {

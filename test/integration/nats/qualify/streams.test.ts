@@ -82,7 +82,7 @@ onServers('streams on servers', () => {
 
   it.concurrent('a mirror that was full for a moment shifts its sequences', async () => {
     // If two refused messages reach the mirror at once, it gets stuck instead.
-    const flags = ['--on', 'nats', '--seeds', '3', '--shrink-limit', '1ms'];
+    const flags = ['--on', 'nats', '--seeds', '3'];
     const { code, json } = await command(['sweep', 'nats/full-mirror', ...flags]);
     const { seeds, findings } = json as StreamsSweepSummary;
     expect(seeds.map(({ heldStreams }) => heldStreams)).toEqual([1, 1, 1]);
@@ -108,6 +108,7 @@ onServers('streams on servers', () => {
         'nats',
         '--seeds',
         '1',
+        '--shrink',
       ]);
       const shrunk = { failed: 5, repeats: 5, isMinimal: true };
       const smallest = { streams: [{ name: 'S' }], faults: [{ kind: 'truncate' }] };
