@@ -364,13 +364,16 @@ class StreamJudge {
   }
 
   #checkSources(copies: readonly Copy[]): Checked {
-    const { origins, subjectOf } = this.stream;
+    const { origins, subjectOf, watch } = this.stream;
     const sources = origins.map((origin) => {
       const { removedMs } = checkCopies(this.#expectationOf(origin, null), []);
       return { name: origin.name, selected: this.#selectedOf(origin), removedMs };
     });
     const periods = this.stream.periods(Date.now());
-    return checkSources({ sources, periods, subjectOf, dueMs: this.#recovery.beganMs }, copies);
+    return checkSources(
+      { sources, periods, subjectOf, sightings: watch.sightings, dueMs: this.#recovery.beganMs },
+      copies,
+    );
   }
 
   /** Errors: timeout, originRefused. */

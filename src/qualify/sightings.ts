@@ -81,7 +81,8 @@ export function goneAt(seqs: readonly number[], own: readonly Sighting[]): numbe
   return times;
 }
 
-function countBelow(seqs: readonly number[], bound: number): number {
+/** @param seqs  in rising order */
+export function countBelow(seqs: readonly number[], bound: number): number {
   let [low, high] = [0, seqs.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

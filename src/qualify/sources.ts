@@ -3,7 +3,7 @@
  * messages sequences of its own, so only its replicas can be compared by sequence. Each
  * acknowledged message arrives once, unless a limit or a client can have removed it.
  */
-import { sumOf } from '../base/collections.js';
+import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
 import { discardsOld } from '../verify/retention.js';
@@ -11,9 +11,8 @@ import type { Checked, Difference } from './check.js';
 import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
-
-/** More than a store adds to a message, with its subject and the header that names its source. */
-const RECORD_BYTES_MAX = 1_024;
+import type { Sightings } from './sightings.js';
+import { recordBytesOf, SourceCounts } from './source-counts.js';
 
 export interface Source {
   readonly name: string;
@@ -27,18 +26,21 @@ export interface SourcesExpectation {
   readonly sources: readonly Source[];
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
+  readonly sightings: Sightings;
   /** Messages that were acknowledged before this time must have arrived. */
   readonly dueMs: number;
 }
 
 export function checkSources(expectation: SourcesExpectation, copies: readonly Copy[]): Checked {
   const mayRemove = removalOf(expectation);
+  const hiddenIn = hiddenLossesOf(expectation);
   const differences: Difference[] = [];
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
   for (const copy of copies) {
     const { server, held, upTo } = copy;
     const own = new Set(held.values());
+    const lostBefore = counts.lost;
     for (const { name, selected, removedMs } of expectation.sources) {
       const isRemoved = mayRemove(selected.filter((message) => own.has(message)));
       const lost: Published[] = [];
@@ -56,6 +58,7 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
       const text = `${server} lacks ${what}, the first is ${grouped(lost[0]!.seq!)} there`;
       differences.push({ symptom: 'lost', amount: lost.length, text });
     }
+    if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
     for (const each of wrongIn(copy, copies[0]!)) differences.push(each);
   }
   const { matched, overtaken, lost } = counts;
@@ -72,6 +75,38 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
     foreign: [],
     removedMs: () => 0,
     expiredMs: () => 0,
+  };
+}
+
+/** What a copy has lost, or never got, of the messages that a limit can have removed by the end. */
+function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Difference[] {
+  const { sources, periods, subjectOf, sightings, dueMs } = expectation;
+  const all = sources.flatMap(({ selected }) => selected);
+  const counts = new SourceCounts(all, periods, subjectOf);
+  const due = sources.flatMap(({ selected, removedMs }) =>
+    selected.filter(
+      ({ seq, acknowledgedMs = Infinity }) =>
+        acknowledgedMs < dueMs && removedMs(seq!) === Infinity,
+    ),
+  );
+  return ({ server, held, upTo }) => {
+    const own = sightings.get(server) ?? [];
+    const last = maxOf([own.at(-1)?.last ?? 0, ...held.keys()]);
+    const later = [...held.values()].filter((each) => each !== null && each.sentMs >= dueMs);
+    const never = upTo < Infinity ? 0 : due.length + later.length - counts.stored({ last });
+    const losses = [
+      [never, 'of its sources that it never stored'],
+      [counts.goneEarly(own), 'that no limit could remove at the time'],
+    ] as const;
+    return losses
+      .filter(([amount]) => amount > 0)
+      .map(([amount, which]) => {
+        return {
+          symptom: 'lost',
+          amount,
+          text: `${server} lost ${counted(amount, 'message')} ${which}`,
+        };
+      });
   };
 }
 
@@ -107,7 +142,7 @@ function removalOf({
   subjectOf,
 }: SourcesExpectation): (kept: readonly Published[]) => (message: Published) => boolean {
   const all = sources.flatMap(({ selected }) => selected);
-  const bytes = sumOf(all, ({ size }) => size + RECORD_BYTES_MAX);
+  const bytes = sumOf(all, recordBytesOf);
   const perSubject = new Map<string | null, number>();
   for (const each of all)
     perSubject.set(subjectOf(each), (perSubject.get(subjectOf(each)) ?? 0) + 1);

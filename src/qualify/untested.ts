@@ -42,8 +42,8 @@ const REPLACED = 'earlier steps of lifecycle';
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
-  [SKIPPED, ' (of messages that were removed by the end)'],
-  [EARLY_LOSS, ' (of messages that a limit can have removed by the end)'],
+  [SKIPPED, ' (of messages that were soon removed)'],
+  [EARLY_LOSS, ' (of as many messages as a limit can have removed)'],
   [MARKERS, ' (whether they were due)'],
   [REPLACED, ' (only the last state of each stream and consumer is checked)'],
 ]);

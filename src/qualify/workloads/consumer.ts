@@ -15,12 +15,13 @@ import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { differs, hasSources, replicasOf } from '../config.js';
+import { differs, hasSources, originsOf, replicasOf } from '../config.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
-import type { Obstacle } from '../symptoms.js';
+import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
 import { drawConsumerChanges } from './consumer-changes.js';
 import { Deliveries } from './deliveries.js';
+import { Passes } from './passes.js';
 import type { Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
@@ -50,6 +51,7 @@ export class TestedConsumer implements Client, Changeable {
   readonly #context: Context;
   readonly #title: string;
   readonly #deliveries: Deliveries;
+  readonly #passes = new Passes();
   /** Since when it has reported no work although it owes a message; null: it does not. */
   #idleSinceMs: number | null = null;
 
@@ -103,6 +105,7 @@ export class TestedConsumer implements Client, Changeable {
   take(delivery: Delivery): void {
     const { identify, prng, disturbances } = this.#context;
     const { subject, data: payload, headers } = delivery;
+    this.#passes.add(delivery, Date.now());
     const found = identify({ subject, payload, isMarked: headers?.has(MARKER_HEADER) === true });
     const message = selects(this.#plan, subject) ? found : null;
     if (message === null) this.#deliveries.foreign++;
@@ -125,7 +128,8 @@ export class TestedConsumer implements Client, Changeable {
     return this.#deliveries.ackedMs(message);
   }
 
-  async audit({ held }: Pick<Seen, 'held'>): Promise<Obstacle[]> {
+  async audit(seen: Pick<Seen, 'held' | 'removedMs'>): Promise<Obstacle[]> {
+    const { held } = seen;
     const { configs, disturbances } = this.#context;
     const open = await this.#open(held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
@@ -134,9 +138,33 @@ export class TestedConsumer implements Client, Changeable {
       this.#title,
       (fromMs, untilMs) => isAlone && disturbances.hasExit(fromMs, untilMs),
     );
-    return [...wrong, ...(open === null ? [] : [open])].map((each) => {
+    return [...wrong, ...this.#passedOver(seen), ...(open === null ? [] : [open])].map((each) => {
       return { ...each, consumer: this.name };
     });
+  }
+
+  /** A copy may never have got a message, so only the messages of publishers count. */
+  #passedOver({ held, removedMs }: Pick<Seen, 'held' | 'removedMs'>): Obstacle[] {
+    const { configs, ledger } = this.#context;
+    if (originsOf(configs()[0]!).length > 0) return [];
+    const missed = ledger.messages.filter(
+      (message) =>
+        message.seq !== null &&
+        !held.has(message.seq) &&
+        !this.#deliveries.has(message) &&
+        this.selects(message) &&
+        removedMs(message.seq) < Infinity &&
+        this.#passes.dueMs(message.seq) < removedMs(message.seq),
+    );
+    if (this.#deliveries.mayBeUsedUp(missed.slice(0, 1), this.#maxDeliver)) return [];
+    return proven('skipped', missed, ({ seq }, amount) => {
+      const what = `${counted(amount, 'message')} that its stream then held, from ${grouped(seq!)}`;
+      return `${this.#title} went on without ${what}`;
+    });
+  }
+
+  get #maxDeliver(): number {
+    return Math.max(0, numberOf(this.sent['max_deliver'])) || Infinity;
   }
 
   async #open(held: Seen['held']): Promise<Obstacle | null> {
@@ -162,7 +190,7 @@ export class TestedConsumer implements Client, Changeable {
 
   async #owed(held: Seen['held'], info: Json): Promise<Obstacle | null> {
     const { admin, stream } = this.#context;
-    const most = Math.max(0, numberOf(this.sent['max_deliver'])) || Infinity;
+    const most = this.#maxDeliver;
     const isOwed = (message: Published): boolean =>
       message.seq !== null &&
       this.ackedMs(message) === Infinity &&

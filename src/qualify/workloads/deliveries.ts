@@ -3,7 +3,7 @@
  * own sequence, and never again once its acknowledgement is confirmed. A delivery that may have
  * been under way by then proves nothing. Times are milliseconds since 1970.
  */
-import { getOrInsert, sumOf } from '../../base/collections.js';
+import { getOrInsert, maxOf, sumOf } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
@@ -79,6 +79,10 @@ export class Deliveries {
     };
   }
 
+  has(message: Published): boolean {
+    return this.#fates.has(message);
+  }
+
   /** Infinite: it was not acknowledged. */
   ackedMs(message: Published): number {
     return this.#fates.get(message)?.ackedMs ?? Infinity;
@@ -88,14 +92,10 @@ export class Deliveries {
    * Whether all these messages can have used up their deliveries. Only a delivery that the worker
    * got counts, or one that the consumer has numbered and a fault has lost.
    *
-   * @param lastDeliverySeq  as the consumer reports it
+   * @param reported  the number of its last delivery, if the consumer was asked
    */
-  mayBeUsedUp(
-    messages: readonly Published[],
-    maxDeliver: number,
-    lastDeliverySeq: number,
-  ): boolean {
-    const unseen = Math.max(0, lastDeliverySeq - this.#deliverySeqs.size);
+  mayBeUsedUp(messages: readonly Published[], maxDeliver: number, reported = 0): boolean {
+    const unseen = maxOf([reported, ...this.#deliverySeqs]) - this.#deliverySeqs.size;
     return sumOf(messages, (message) => this.left(message, maxDeliver)) <= unseen;
   }
 

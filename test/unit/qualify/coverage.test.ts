@@ -129,7 +129,7 @@ describe('not tested', () => {
   });
 
   it.each([
-    [{ ...A, consumers: ['books'] }, 'skips by consumers of A (of messages that were removed'],
+    [{ ...A, consumers: ['books'] }, 'skips by consumers of A (of messages that were soon removed'],
     [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses of A'],
   ])('is what removals can hide: %j', (stream, text) => {
     const lineOf = (removed: number): string =>

@@ -86,9 +86,9 @@ describe('a scenario with streams', () => {
     const consumers = [{ info: 'test/fixtures/nats/billing.info.json' }];
     const [{ config, replaced }] = planOf({ streams: [{ ...ONE[0], consumers }] }).streams[0]!
       .consumers as [ConsumerPlan];
-    expect(replaced).toEqual(['ack_wait', 'max_deliver']);
+    expect(replaced).toEqual(['ack_wait']);
     expect(config).toMatchObject({ durable_name: 'billing', ack_wait: 2e9, max_waiting: 512 });
-    expect(JSON.stringify(config)).not.toMatch(/_nats|max_deliver/);
+    expect(JSON.stringify(config)).not.toMatch(/_nats/);
   });
 
   it.each<[object, object[], string]>([

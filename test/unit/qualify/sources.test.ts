@@ -1,8 +1,10 @@
 /** Drawn streams with two sources: healthy ones pass, and each damage is found. */
 import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import type { Published } from '../../../src/qualify/ledger.js';
+import type { Sighting } from '../../../src/qualify/sightings.js';
 import { checkSources } from '../../../src/qualify/sources.js';
 
 type Stored = readonly (Published | null)[];
@@ -47,12 +49,16 @@ function symptomsOf(seed: number, damages: readonly [Damage, Damage], removed = 
   // One of the newest, which no limit explains.
   const at = kept.length - 1 - prng.below('damaged', 3);
   const copies = damages.map((damage, nth) => {
-    const held = new Map(damage(kept, at).map((message, seq) => [seq + 1, message]));
+    const stored = damage(kept, at);
+    const held = new Map(stored.map((message, nth) => [61 - kept.length + nth, message]));
     return { server: `n${nth + 1}`, held, upTo: Infinity };
   });
   const periods = [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 100 }];
   const subjectOf = ({ subject }: Published): string => subject;
-  const { differences } = checkSources({ sources, periods, subjectOf, dueMs: 100 }, copies);
+  const { differences } = checkSources(
+    { sources, periods, subjectOf, sightings: new Map(), dueMs: 100 },
+    copies,
+  );
   return differences.map(({ symptom }) => symptom);
 }
 
@@ -67,6 +73,58 @@ it.each(Object.entries(DAMAGES))('%s on one replica is found', (symptom, damage)
   for (const seed of SEEDS)
     expect(symptomsOf(seed, [intact, damage]), `seed ${seed}`).toContain(symptom);
 });
+
+type Harm = 'none' | 'a hole' | 'a purge' | 'a skip';
+
+/** One message arrives each second, and the harm comes at the tenth. The limit hides it by the end. */
+function hiddenSymptomsOf(limits: Json, harm: Harm): string[] {
+  const selected = Array.from({ length: 90 }, (_, id): Published => {
+    return {
+      id,
+      subject: 'A.a',
+      size: 1_000,
+      sentMs: 1_000 * id,
+      seq: id + 1,
+      acknowledgedMs: 1_000 * id,
+    };
+  });
+  const facts = factsOfConfig({ name: 'ALL', ...limits });
+  const room = Math.min(
+    facts.maxMessages > 0 ? facts.maxMessages : Infinity,
+    facts.maxPerSubject > 0 ? facts.maxPerSubject : Infinity,
+    facts.maxBytes > 0 ? Math.floor(facts.maxBytes / 1_090) : Infinity,
+  );
+  const held = new Map<number, Published>();
+  let last = 0;
+  const own = selected.map((message): Sighting => {
+    const { id, sentMs: atMs } = message;
+    if (id !== 10 || harm !== 'a skip') held.set(++last, message);
+    if (id === 10 && harm === 'a hole') held.delete(5);
+    if (id === 10 && harm === 'a purge') for (const seq of [1, 2, 3]) held.delete(seq);
+    for (const [seq, { sentMs }] of held)
+      if (held.size > room || (facts.maxAgeMs > 0 && sentMs + facts.maxAgeMs <= atMs))
+        held.delete(seq);
+    return { first: Math.min(...held.keys()), last, messages: held.size, atMs };
+  });
+  const expectation = {
+    sources: [{ name: 'A', selected, removedMs: () => Infinity }],
+    periods: [{ facts, fromMs: 0, untilMs: 90_000 }],
+    subjectOf: ({ subject }: Published) => subject,
+    sightings: new Map([['n1', own]]),
+    dueMs: 85_000,
+  };
+  const { differences } = checkSources(expectation, [{ server: 'n1', held, upTo: Infinity }]);
+  return differences.map(({ symptom }) => symptom);
+}
+
+it.each([{ max_msgs: 30 }, { max_bytes: 40_000 }, { max_age: 30e9 }, { max_msgs_per_subject: 30 }])(
+  'the limit %j hides no earlier loss',
+  (limits) => {
+    expect(hiddenSymptomsOf(limits, 'none')).toEqual([]);
+    for (const harm of ['a hole', 'a purge', 'a skip'] as const)
+      expect(hiddenSymptomsOf(limits, harm), harm).toEqual(['lost']);
+  },
+);
 
 it('what a source can have removed may be missing, but not from one replica only', () => {
   const withoutA: Damage = (stored) => stored.filter((each) => !each!.subject.startsWith('A'));

@@ -19,7 +19,11 @@ const ALLOWED = { allow_rollup_hdrs: true, allow_msg_ttl: true, allow_atomic: tr
 const PULL = { config: { durable_name: 'pull', filter_subject: 's.a' } };
 const PUSH = { config: { durable_name: 'push', deliver_subject: 'push' } };
 
-type Clients = Omit<ListedStream, 'config'> & { readonly config?: Json };
+type Clients = Omit<ListedStream, 'config'> & {
+  readonly config?: Json;
+  /** With a pause after each round, no request is lost. */
+  readonly pauseMs?: number;
+};
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -32,7 +36,8 @@ async function run(
   let nowMs = 1e12;
   vi.spyOn(Date, 'now').mockImplementation(() => ++nowMs);
   const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
-  const streams = [{ ...clients, config }];
+  const { pauseMs = 0, ...listed } = clients;
+  const streams = [{ ...listed, config }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   const prng = createPrng(seed);
   const model = new Model(config, bug, prng.fork('model'));
@@ -50,7 +55,10 @@ async function run(
   });
   const { publisher, ledger, consumers, subjectOf, releasedMs, watch } = stream;
   const loads = stream.clients.flatMap(({ load }) => load ?? []);
-  const setFaults = (areOn: boolean): void => void (model.isLossy = disturbances.areOn = areOn);
+  const setFaults = (areOn: boolean): void => {
+    disturbances.areOn = areOn;
+    model.isLossy = areOn && pauseMs === 0;
+  };
   const tick = async (): Promise<void> => {
     model.tick(consumers);
     await settled();
@@ -63,6 +71,7 @@ async function run(
     await publisher.publish(publisher.nextSubject(), 16);
     await Promise.all(loads.flatMap(({ atOnce, step }) => Array.from({ length: atOnce }, step)));
     await tick();
+    nowMs += pauseMs;
   }
   await publisher.mark();
   if (bug === 'loses its last message')
@@ -95,6 +104,13 @@ async function run(
 
 const BUGS: [bug: string, symptom: string, Clients][] = [
   ['skips a message', 'undelivered', { consumers: [PUSH] }],
+  ['skips a message', 'skipped', { config: { max_msgs: 16 }, consumers: [PUSH], pauseMs: 1_000 }],
+  [
+    'skips a message',
+    'undelivered',
+    { consumers: [{ config: { ...PUSH.config, max_deliver: 1 } }], pauseMs: 1 },
+  ],
+  ['ignores updates', 'outdated', { consumers: [PUSH], workloads: ['lifecycle'] }],
   ['forgets acks', 'redelivered', { consumers: [PULL] }],
   ['forgets acks', 'redelivered', { consumers: [PUSH] }],
   ['counts a message for ever', 'undelivered', { consumers: [PULL] }],
@@ -148,7 +164,12 @@ it('a healthy server passes with drawn limits, retention, consumers and workload
       () => retention === 'limits' && prng.chance('on', 2, 3),
     );
     const consumers = retention === 'workqueue' ? [prng.pick('kind', [PULL, PUSH])] : [PULL, PUSH];
-    const clients = { config: { retention, ...limits }, consumers, workloads };
+    const clients = {
+      config: { retention, ...limits },
+      consumers,
+      workloads,
+      pauseMs: prng.pick('pause', [0, 0, 1_000]),
+    };
     expect(await run(clients, null, seed), `seed ${seed}`).toEqual([[], false]);
   }
 });
