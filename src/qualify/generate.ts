@@ -11,8 +11,8 @@ import { drawChanges, drawConsumers, drawSettings, NS_PER_SECOND } from './draw.
 import type { ExplicitScenario, ListedStream } from './plan.js';
 import type { StreamFault } from './schema.js';
 
-const ORIGINS = 10;
-const MIRRORS = 20;
+const ORIGINS = 4;
+const MIRRORS = 6;
 /** Streams with sources, and streams with consumers and workloads. */
 const AGGREGATES = 2;
 const USED = 6;
@@ -35,12 +35,17 @@ const UNLIMITED = {
   discard_new_per_subject: false,
 };
 
+type Limit = (prng: Prng) => Json;
+
 /** Small enough that a stream reaches them within a run. */
-const LIMITS: readonly ((prng: Prng) => Json)[] = [
+const REMOVING: readonly Limit[] = [
   (prng) => ({ max_msgs: prng.between('messages', 3, 30) }),
   (prng) => ({ max_bytes: prng.between('bytes', 3_000, 15_000) }),
   (prng) => ({ max_msgs_per_subject: prng.between('per subject', 1, 20) }),
   (prng) => ({ max_age: prng.between('age', 30, 60) * NS_PER_SECOND }),
+];
+const LIMITS: readonly Limit[] = [
+  ...REMOVING,
   // One value, because servers refuse a mirror whose limit is below that of its origin.
   () => ({ max_msg_size: 1_000 }),
   (prng) => ({ max_msgs: prng.between('messages', 3, 30), discard: 'new' }),
@@ -239,7 +244,8 @@ function generateConfig(prng: Prng, at: number, servers: number, version: string
     const first = 1 + prng.below('source', ORIGINS - 1);
     const filter = prng.chance('filter', 1, 2) && { filter_subject: `S${first}.a` };
     const sources = [{ name: `S${first}`, ...filter }, { name: `S${first + 1}` }];
-    return { name: `${AGGREGATE}${at - ORIGINS - MIRRORS + 1}`, sources, ...replicas };
+    const limits = prng.chance('limited', 1, 3) && prng.pick('limit', REMOVING)(prng);
+    return { name: `${AGGREGATE}${at - ORIGINS - MIRRORS + 1}`, sources, ...replicas, ...limits };
   }
   const origin = `S${1 + prng.below('origin', prng.pick('among', [ORIGINS / 2, ORIGINS]))}`;
   const filter = prng.chance('filter', 1, 2) && { filter_subject: `${origin}.a` };

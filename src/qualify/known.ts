@@ -15,12 +15,12 @@ interface KnownBug {
 const KNOWN: readonly KnownBug[] = [
   {
     title: 'A mirror that was full shifts its sequences',
-    isLike: (finding) => stopsMirror(finding, '1 replica, discard: new'),
+    isLike: (finding) => stopsMirror(finding, 'discard: new'),
   },
   {
     title: 'A filtered mirror stops after a refused skip',
     before: [2, 14, 1],
-    isLike: (finding) => stopsMirror(finding, '1 replica, max_msg_size'),
+    isLike: (finding) => stopsMirror(finding, 'max_msg_size'),
   },
   {
     title: 'A mirror stops when it scales up',
@@ -47,6 +47,8 @@ export function knownBugOf(finding: Likeness, version: string): string | null {
   return KNOWN.find((bug) => isIn(bug) && bug.isLike(finding))?.title ?? null;
 }
 
-function stopsMirror({ symptom, traits }: Likeness, kind: string): boolean {
-  return (symptom === 'stuck' || symptom === 'shifted') && traits === `mirror, ${kind}`;
+/** A mirror that was scaled had one replica for a time. */
+function stopsMirror({ symptom, traits }: Likeness, limit: string): boolean {
+  const hadOne = ['1 replica', 'scaled'].some((size) => traits === `mirror, ${size}, ${limit}`);
+  return (symptom === 'stuck' || symptom === 'shifted') && hadOne;
 }
