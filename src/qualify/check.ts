@@ -77,7 +77,12 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
       if (fate !== null) counts[fate]++;
       if (fate !== 'lost') continue;
       const { seq, message } = entries[at]!;
-      differences.add(message!.seq === null ? 'diverged' : 'lost', copy.server, seq);
+      differences.add(
+        message!.seq === null ? 'diverged' : 'lost',
+        copy.server,
+        seq,
+        ownSubjectOf(message!, seq),
+      );
     }
     if (shortfall === null) continue;
     const { count: amount, ...range } = shortfall;
@@ -100,6 +105,11 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     removedMs: losses.removedMs,
     expiredMs: losses.expiredMs,
   };
+}
+
+/** The subject of a workload's message tells which client has lost it. */
+function ownSubjectOf({ headerBytes, subject }: Published, seq: number): string | undefined {
+  return headerBytes === undefined ? undefined : `${grouped(seq)} on ${subject}`;
 }
 
 /** The messages that the stream selects, and the sequences that may have held an unknown one. */

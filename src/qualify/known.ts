@@ -32,6 +32,11 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'misreported' && !traits.includes('1 replica'),
   },
   {
+    title: 'A delete marker removes a newer message',
+    isLike: ({ symptom, traits }) =>
+      symptom === 'lost' && /(replicated|scaled), delete markers$/.test(traits),
+  },
+  {
     title: 'An update and a restart delete consumers',
     since: [2, 12, 5],
     before: [2, 12, 6],

@@ -173,7 +173,9 @@ export class TestedStream {
     const configs = this.#history.map(({ config }) => config);
     const isScaled = new Set(configs.map(replicasOf)).size > 1;
     const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
-    if (this.origin === null) return `${KINDS[retentionOf(this.#config)] ?? 'stream'}, ${size}`;
+    const markers = this.periods(0).some(writesMarkers) ? ', delete markers' : '';
+    if (this.origin === null)
+      return `${KINDS[retentionOf(this.#config)] ?? 'stream'}, ${size}${markers}`;
     if (hasSources(this.#config)) return `sources, ${size}`;
     const limits = configs.flatMap((config) => [...refusingLimits(config).keys()]);
     // A full mirror refuses every message, so that limit is the one that counts.

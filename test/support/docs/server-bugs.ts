@@ -27,18 +27,25 @@ const BUGS: Readonly<Record<string, readonly [title: string, text: string]>> = {
   'nats/scaled-mirror': [
     'A mirror stops when it scales up',
     'After `num_replicas` of a mirror goes from 1 to 3, it takes no more messages, with lag 0 and ' +
-      'no error. A sweep found this, and it is not matched to an upstream report.',
+      'no error. It is not matched to an upstream report.',
   ],
   'nats/lifted-limit': [
     'A lifted limit comes back at a restart',
     'A stream once had `max_msgs`. After a restart the servers apply that limit again, and remove ' +
-      'acknowledged messages. A sweep found this, and it is not matched to an upstream report.',
+      'acknowledged messages. It is not matched to an upstream report.',
   ],
   'nats/deleted-consumers': [
     'An update and a restart delete consumers',
     "After an update of a stream, a snapshot of the servers' metadata lacks its consumers. A server " +
       'that restarts from it has lost them. It is matched to ' +
       `[pull request 7939](${UPSTREAM}/pull/7939) by its symptom only.`,
+  ],
+  'nats/refused-write': [
+    'A refused compare-and-set is stored',
+    'After a partition, the old and the new leader of a stream both get a write. The old one answers ' +
+      'first, with "wrong last sequence", and the new one stores the value. A caller may then hold a lock ' +
+      'that it believes it lost, or apply an update twice. It takes routes that resume at different times, as ' +
+      'with `systemDelay`. A plain client confirms it on 2.12.1, 2.15.2 and 2.15.3. This has not been reported upstream.',
   ],
   'nats/kill-all': [
     'A new stream vanishes when all servers are killed',
