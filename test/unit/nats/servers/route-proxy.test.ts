@@ -69,6 +69,20 @@ it.each([[['there']], [['back']], [['there', 'back']]] as const)(
   },
 );
 
+it('proxy: the route of the system account can be held alone', async () => {
+  const [system, other] = [await dial(), await dial()];
+  await ask(system, 'INFO {"route_account":"$SYS"}');
+  await ask(other, 'INFO {"route_pool_size":3}');
+  const heal = proxy.hold(['there', 'back'], 'system');
+  let heard = '';
+  system.on('data', (part: Buffer) => (heard += part.toString()));
+  system.write('a');
+  for (let time = 0; time < 20; time++) await ask(other, 'b');
+  expect([heard, proxy.isHeld]).toEqual(['', false]);
+  heal();
+  await expect.poll(() => heard).toBe('a');
+});
+
 it('proxy: held: an end that goes is not seen by the other one until the cut is over', async () => {
   const client = await dial();
   await ask(client, 'a');

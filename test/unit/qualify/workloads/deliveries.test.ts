@@ -37,3 +37,11 @@ it.each([
   deliveries.add(MESSAGE, { seq: 1, deliverySeq, pulledMs: null }, 99);
   expect(symptomsOf(deliveries)).toEqual(symptoms);
 });
+
+it.each([
+  ['no delivery is missing', 1, false],
+  ['too few are missing', 2, false],
+  ['the rest of its deliveries are missing', 3, true],
+])('a message came once of three times, and %s', (_, reported, isUsedUp) => {
+  expect(confirmed().mayBeUsedUp([MESSAGE], 3, reported)).toBe(isUsedUp);
+});
