@@ -2,6 +2,7 @@
  * What the faults of a run allow the servers to do, for checks that know nothing of faults. Times
  * are milliseconds since 1970.
  */
+import { maxOf } from '../base/collections.js';
 
 /** Without a fault that holds it up, only messages that are sent this soon after one can pass it. */
 const PASSED_WITHIN_MS = 2_000;
@@ -10,15 +11,29 @@ const DRAINED_WITHIN_MS = 10_000;
 /** A server may have ended this long before its last delivery is answered. */
 const EXIT_SLACK_MS = 5_000;
 
+/** A fault may act this long before it is seen to, and elections go on for this long after it. */
+const UNSETTLED_MS = { before: 15_000, after: 20_000 };
+
+interface Span {
+  readonly fromMs: number;
+  untilMs: number;
+}
+
 export class Disturbances {
   /** Whether the faults have begun and are not over. */
   areOn = false;
   /** When they were over. */
   overMs = 0;
-  /** When servers ended. */
-  readonly exitsMs: number[] = [];
-  /** By fault. */
-  readonly #holds = new Map<string, { readonly fromMs: number; untilMs: number }>();
+  /** When servers ended, and when they ran again. */
+  readonly #exits: (Span & { readonly server: string })[] = [];
+  /** Both by fault. */
+  readonly #holds = new Map<string, Span>();
+  readonly #upsets = new Map<string, Span>();
+
+  /** A fault begins that can lose messages or move leaders. @param lasts  until `release` */
+  upset(id: string, fromMs: number, lasts: boolean): void {
+    this.#upsets.set(id, { fromMs, untilMs: lasts ? Infinity : fromMs });
+  }
 
   /** A fault begins to keep what is sent, and delivers it when it ends. */
   hold(id: string, fromMs: number): void {
@@ -28,11 +43,37 @@ export class Disturbances {
   release(id: string, atMs: number): void {
     const hold = this.#holds.get(id);
     if (hold !== undefined) hold.untilMs = atMs + DRAINED_WITHIN_MS;
+    const upset = this.#upsets.get(id);
+    if (upset !== undefined) upset.untilMs = atMs;
   }
 
-  hasExit(fromMs: number, untilMs: number): boolean {
-    return this.exitsMs.some((atMs) => atMs >= fromMs - EXIT_SLACK_MS && atMs <= untilMs);
+  exit(server: string, fromMs: number): void {
+    this.#exits.push({ server, fromMs, untilMs: Infinity });
   }
+
+  restart(server: string, atMs: number): void {
+    const exit = this.#exits.findLast((each) => each.server === server);
+    if (exit !== undefined) exit.untilMs = atMs;
+  }
+
+  /** Whether what arrived at `fromMs` can have come from a server that ended by `untilMs`. */
+  hasExit(fromMs: number, untilMs: number): boolean {
+    return this.#exits.some((exit) => {
+      const held = [...this.#holds.values()].filter((hold) => hold.fromMs <= exit.fromMs);
+      const lastMs = Math.min(exit.fromMs + EXIT_SLACK_MS, exit.untilMs);
+      return (
+        exit.fromMs <= untilMs && fromMs <= maxOf([lastMs, ...held.map((hold) => hold.untilMs)])
+      );
+    });
+  }
+
+  /** Whether a fault can have lost or delayed a delivery between these times. */
+  readonly isUpset = (fromMs: number, untilMs: number): boolean =>
+    [...this.#upsets.values()].some(
+      (upset) =>
+        upset.fromMs - UNSETTLED_MS.before <= untilMs &&
+        fromMs <= upset.untilMs + UNSETTLED_MS.after,
+    );
 
   /** What is sent after the returned time reaches a stream later than what was sent at `sentMs`. */
   readonly passedUntilMs = (sentMs: number): number => {

@@ -82,7 +82,7 @@ export class FaultSchedule {
   #startedMs = 0;
 
   constructor(options: ScheduleOptions) {
-    const { plan, bed, admin, monitor, streams, onEvent } = options;
+    const { plan, bed, admin, monitor, streams, disturbances, onEvent } = options;
     this.#options = options;
     for (const fault of plan.faults) this.#progress.set(fault.id, progressOf(fault));
     const isReplicated = (name: string): boolean => replicasOf(streams.get(name)!.config) > 1;
@@ -105,7 +105,10 @@ export class FaultSchedule {
       budget: null,
       now: this.#now,
       onEvent: (event) => this.#record(event),
-      onProcess: (event) => onEvent({ kind: 'process', ...event }),
+      onProcess: (event) => {
+        if (event.state === 'ready') disturbances.restart(event.slot, Date.now());
+        onEvent({ kind: 'process', ...event });
+      },
     });
   }
 
@@ -257,7 +260,7 @@ export class FaultSchedule {
     if (event.kind === 'harness') onError(new LockstepError('harness', event.reason));
     if (event.kind !== 'exit') return;
     const server = bed.serverOf(event.slot);
-    disturbances.exitsMs.push(Date.now());
+    disturbances.exit(server, Date.now());
     monitor.erased(server, 'memory');
     const { kind } = this.#progress.get(event.by!)!.outcome;
     if (kind !== 'stop' && kind !== 'upgrade') monitor.erased(server, 'buffer');
@@ -280,8 +283,11 @@ export class FaultSchedule {
     Object.assign(progress, { status: state, decidedMs: atMs });
     if (state === 'installed') {
       progress.atMs = atMs;
-      if (outcome.kind === 'freeze' || outcome.kind === 'partition')
-        disturbances.hold(id, Date.now() - (this.#now() - atMs));
+      const fromMs = Date.now() - (this.#now() - atMs);
+      const holds = outcome.kind === 'freeze' || outcome.kind === 'partition';
+      if (holds) disturbances.hold(id, fromMs);
+      if (upsets(progress.fault))
+        disturbances.upset(id, fromMs, holds || factsOf(outcome.kind).ends !== undefined);
       outcome.met = this.#metBy(progress, event);
     }
     if (links !== undefined) outcome.links = links.text;
@@ -311,6 +317,10 @@ export class FaultSchedule {
     );
     return own.every(({ name }) => updated.has(name));
   }
+}
+
+function upsets({ action }: StreamFaultPlan): boolean {
+  return action.kind === 'update' ? 'num_replicas' in action.changes : action.kind !== 'reload';
 }
 
 function subjectOf({ action, streams }: StreamFaultPlan): Pick<FaultOutcome, 'on' | 'consumer'> {

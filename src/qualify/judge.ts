@@ -364,14 +364,21 @@ class StreamJudge {
   }
 
   #checkSources(copies: readonly Copy[]): Checked {
-    const { origins, subjectOf, watch } = this.stream;
+    const { origins, subjectOf, watch, hasMarkers } = this.stream;
     const sources = origins.map((origin) => {
       const { removedMs } = checkCopies(this.#expectationOf(origin, null), []);
       return { name: origin.name, selected: this.#selectedOf(origin), removedMs };
     });
     const periods = this.stream.periods(Date.now());
     return checkSources(
-      { sources, periods, subjectOf, sightings: watch.sightings, dueMs: this.#recovery.beganMs },
+      {
+        sources,
+        periods,
+        subjectOf,
+        sightings: watch.sightings,
+        hasMarkers,
+        dueMs: this.#recovery.beganMs,
+      },
       copies,
     );
   }

@@ -38,8 +38,9 @@ export async function shrink(
   first: Pick<Shrunk, 'run' | 'finding'>,
   run: RunScenario,
 ): Promise<Shrunk> {
-  const { stream, symptom } = first.finding;
-  const isSame = (other: Finding): boolean => other.stream === stream && other.symptom === symptom;
+  const { stream, consumer, symptom } = first.finding;
+  const isSame = (other: Finding): boolean =>
+    other.stream === stream && other.consumer === consumer && other.symptom === symptom;
   const { scenario: whole, stallAtMostMs } = first.run.plan;
   const isQuick = first.finding.verdict === 'stalled' && stallAtMostMs.others > QUICK_STALL.ms;
   const quickly = isQuick && { expect: { stallAtMost: QUICK_STALL.text } };

@@ -4,19 +4,30 @@
  * were gone before a limit could remove that many.
  */
 import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
-import { numberOf } from '../base/json.js';
+import { listOf, numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, writesMarkers, type LimitPeriod } from './limits.js';
+import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import { countBelow, type Sighting } from './sightings.js';
 
-/** More than a store and the header that names the source add to a message, without its subjects. */
-const RECORD_BYTES_MAX = 256;
-/** The header repeats the subject, and has the filter and the transform. */
-const SUBJECTS_PER_RECORD = 4;
+/** More than a store and the header that names the source add to a message, without the names. */
+const RECORD_BYTES_MAX = 192;
 
-export function recordBytesOf({ size, subject, headerBytes = 0 }: Published): number {
-  return size + headerBytes + RECORD_BYTES_MAX + SUBJECTS_PER_RECORD * subject.length;
+type SubjectOf = (message: Published) => string | null;
+
+/** More than a message takes. Its header repeats the name, filter and transform of its source. */
+export function recordBytesIn(
+  { facts }: LimitPeriod,
+  subjectOf: SubjectOf,
+): (message: Published) => number {
+  const named = maxOf([
+    0,
+    ...listOf(facts.config['sources']).map((each) => Buffer.byteLength(JSON.stringify(each))),
+  ]);
+  return (message) => {
+    const subjects = Buffer.byteLength(message.subject + (subjectOf(message) ?? ''));
+    return message.size + (message.headerBytes ?? 0) + RECORD_BYTES_MAX + named + 2 * subjects;
+  };
 }
 
 export class SourceCounts {
@@ -31,7 +42,7 @@ export class SourceCounts {
   constructor(
     selected: readonly Published[],
     periods: readonly LimitPeriod[],
-    subjectOf: (message: Published) => string | null,
+    subjectOf: SubjectOf,
   ) {
     const sorted = selected.toSorted((one, other) => one.sentMs - other.sentMs);
     const subjects = new Map<string | null, number[]>();
@@ -40,7 +51,7 @@ export class SourceCounts {
     this.#start = numberOf(periods[0]!.facts.config['first_seq']) || 1;
     this.#sentMs = sorted.map(({ sentMs }) => sentMs);
     this.#subjects = [...subjects.values()].filter(({ length }) => length > 1);
-    this.#largest = maxOf([1, ...sorted.map(recordBytesOf)]);
+    this.#largest = maxOf([1, ...sorted.map(recordBytesIn(periods[0]!, subjectOf))]);
   }
 
   stored({ last }: Pick<Sighting, 'last'>): number {
@@ -49,8 +60,6 @@ export class SourceCounts {
 
   /** The most messages that a copy lacked too early, in two reports in a row and for good. */
   goneEarly(own: readonly Sighting[]): number {
-    // The server's markers take sequences, and their time to live leaves holes.
-    if (this.#periods.some(writesMarkers)) return 0;
     let [gone, later, most] = [Infinity, 0, 0];
     for (const seen of own.toReversed()) {
       // A store that is being rebuilt fills again.
@@ -74,14 +83,16 @@ export class SourceCounts {
         const atMs = Math.min(seen.atMs, untilMs) + CLOCK_SLACK_MS;
         const got = Math.min(stored, countBelow(this.#sentMs, atMs) + repeated);
         const fits = [facts.maxMessages, facts.maxBytes / this.#largest].filter((room) => room > 0);
-        const pushed = discardsOld(facts) ? fits.map((room) => got - Math.floor(room)) : [];
-        const aged = facts.maxAgeMs > 0 && countBelow(this.#sentMs, atMs - facts.maxAgeMs);
         const replaced = (own: readonly number[]): number =>
           Math.max(0, countBelow(own, atMs) - facts.maxPerSubject);
-        return {
-          oldest: maxOf([0, ...pushed, aged === false ? 0 : aged + repeated]),
-          anywhere: facts.maxPerSubject > 0 ? sumOf(this.#subjects, replaced) + repeated : 0,
-        };
+        const anywhere = facts.maxPerSubject > 0 ? sumOf(this.#subjects, replaced) + repeated : 0;
+        // A message that replaces another takes no more room.
+        const pushed = fits.map((room) =>
+          discardsOld(facts) ? got - anywhere - Math.floor(room) : 0,
+        );
+        const aged =
+          facts.maxAgeMs > 0 ? countBelow(this.#sentMs, atMs - facts.maxAgeMs) + repeated : 0;
+        return { oldest: maxOf([aged, ...pushed]), anywhere };
       });
     return {
       oldest: maxOf([0, ...counts.map(({ oldest }) => oldest)]),

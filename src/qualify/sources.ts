@@ -12,7 +12,7 @@ import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { Sightings } from './sightings.js';
-import { recordBytesOf, SourceCounts } from './source-counts.js';
+import { recordBytesIn, SourceCounts } from './source-counts.js';
 
 export interface Source {
   readonly name: string;
@@ -27,6 +27,8 @@ export interface SourcesExpectation {
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
   readonly sightings: Sightings;
+  /** Whether it or a source writes delete markers, which take sequences and leave holes. */
+  readonly hasMarkers: boolean;
   /** Messages that were acknowledged before this time must have arrived. */
   readonly dueMs: number;
 }
@@ -80,7 +82,7 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
 
 /** What a copy has lost, or never got, of the messages that a limit can have removed by the end. */
 function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Difference[] {
-  const { sources, periods, subjectOf, sightings, dueMs } = expectation;
+  const { sources, periods, subjectOf, sightings, hasMarkers, dueMs } = expectation;
   const all = sources.flatMap(({ selected }) => selected);
   const counts = new SourceCounts(all, periods, subjectOf);
   const due = sources.flatMap(({ selected, removedMs }) =>
@@ -96,7 +98,7 @@ function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Differ
     const never = upTo < Infinity ? 0 : due.length + later.length - counts.stored({ last });
     const losses = [
       [never, 'of its sources that it never stored'],
-      [counts.goneEarly(own), 'that no limit could remove at the time'],
+      [hasMarkers ? 0 : counts.goneEarly(own), 'that no limit could remove at the time'],
     ] as const;
     return losses
       .filter(([amount]) => amount > 0)
@@ -142,7 +144,7 @@ function removalOf({
   subjectOf,
 }: SourcesExpectation): (kept: readonly Published[]) => (message: Published) => boolean {
   const all = sources.flatMap(({ selected }) => selected);
-  const bytes = sumOf(all, recordBytesOf);
+  const bytes = sumOf(all, recordBytesIn(periods[0]!, subjectOf));
   const perSubject = new Map<string | null, number>();
   for (const each of all)
     perSubject.set(subjectOf(each), (perSubject.get(subjectOf(each)) ?? 0) + 1);

@@ -164,6 +164,11 @@ export class TestedStream {
     return open.map(({ config }) => replicasOf(config));
   }
 
+  /** Whether it, or a stream that it copies, writes delete markers. */
+  get hasMarkers(): boolean {
+    return [this, ...this.origins].some((stream) => stream.periods(0).some(writesMarkers));
+  }
+
   get fewestReplicas(): number {
     return minOf(this.#history.map(({ config }) => replicasOf(config)));
   }
@@ -173,7 +178,7 @@ export class TestedStream {
     const configs = this.#history.map(({ config }) => config);
     const isScaled = new Set(configs.map(replicasOf)).size > 1;
     const size = isScaled ? 'scaled' : this.fewestReplicas === 1 ? '1 replica' : 'replicated';
-    const markers = this.periods(0).some(writesMarkers) ? ', delete markers' : '';
+    const markers = this.hasMarkers ? ', delete markers' : '';
     if (this.origin === null)
       return `${KINDS[retentionOf(this.#config)] ?? 'stream'}, ${size}${markers}`;
     if (hasSources(this.#config)) return `sources, ${size}`;
@@ -250,8 +255,7 @@ export class TestedStream {
     const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
     if (message !== undefined) return this.subjectOf(message) === subject ? message : null;
     const isMarker = isMarked && payload.length === 0;
-    const periods = [this, ...this.origins].flatMap((stream) => stream.periods(0));
-    return isMarker && periods.some(writesMarkers) ? undefined : null;
+    return isMarker && this.hasMarkers ? undefined : null;
   };
 
   /** Errors: usage, with the server's reason; timeout; interrupted. */

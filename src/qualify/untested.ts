@@ -35,7 +35,7 @@ const FAULTS: readonly string[] = [
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
-const EARLY_LOSS = 'early losses';
+const EARLY_LOSS = 'early losses and extra messages';
 const MARKERS = 'markers';
 const REPLACED = 'earlier steps of lifecycle';
 /** These topics get a text of their own, with this remark. */
@@ -43,7 +43,7 @@ const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (of messages that were soon removed)'],
-  [EARLY_LOSS, ' (of as many messages as a limit can have removed)'],
+  [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
   [MARKERS, ' (whether they were due)'],
   [REPLACED, ' (only the last state of each stream and consumer is checked)'],
 ]);

@@ -1,6 +1,30 @@
-/** Draws an update of a consumer that changes nothing of what it owes. */
+/** Draws an update of a consumer that changes nothing of what it owes, and finds other changes. */
 import { numberOf, type Json } from '../../base/json.js';
 import type { Prng } from '../../base/prng.js';
+import { differs } from '../config.js';
+
+/** Servers leave these out while they are off. */
+const OPTIONAL = [
+  'backoff',
+  'deliver_subject',
+  'description',
+  'filter_subject',
+  'filter_subjects',
+  'headers_only',
+  'inactive_threshold',
+  'mem_storage',
+  'metadata',
+  'sample_freq',
+];
+
+/** The keys in which a replica differs. One that only one version reports counts if it was sent. */
+export function changedSettings(reported: Json, wanted: Json, sent: Json): string[] {
+  const isComparable = (key: string): boolean =>
+    OPTIONAL.includes(key) || key in sent || (key in wanted && key in reported);
+  return Object.keys({ ...wanted, ...reported }).filter(
+    (key) => key !== 'num_replicas' && isComparable(key) && differs(reported[key], wanted[key]),
+  );
+}
 
 /**
  * @param sent  the configuration with which it was created

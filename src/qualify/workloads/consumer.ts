@@ -4,7 +4,7 @@
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { minOf } from '../../base/collections.js';
+import { minOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -15,11 +15,11 @@ import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { differs, hasSources, originsOf, replicasOf } from '../config.js';
+import { hasSources, originsOf, replicasOf } from '../config.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
-import { drawConsumerChanges } from './consumer-changes.js';
+import { changedSettings, drawConsumerChanges } from './consumer-changes.js';
 import { Deliveries } from './deliveries.js';
 import { Passes } from './passes.js';
 import type { Changeable, Client, Context, Seen } from './workload.js';
@@ -43,10 +43,10 @@ export class TestedConsumer implements Client, Changeable {
   readonly sent: Json & { readonly durable_name: string };
   /** The same as the servers confirmed it. */
   answer: Json = {};
-  /** The changes of an update without an answer; null: there is none. */
-  #unanswered: Json | null = null;
-  /** The changes that the servers have confirmed. */
-  #changes: Json = {};
+  /** The changes that its replicas may have, the confirmed ones first. */
+  #changes: readonly Json[] = [{}];
+  /** An update without an answer may still happen, so only the same one follows it. */
+  #repeated: Json | null = null;
   readonly #plan: ConsumerPlan;
   readonly #context: Context;
   readonly #title: string;
@@ -84,16 +84,17 @@ export class TestedConsumer implements Client, Changeable {
     this.answer = objectOf(created['config']);
   }
 
-  get isChangeable(): boolean {
-    return this.#unanswered === null;
-  }
-
   async change(): Promise<void> {
     const { admin, stream, prng } = this.#context;
-    const changes = { ...this.#changes, ...drawConsumerChanges(prng, this.sent, this.answer) };
-    this.#unanswered = changes;
+    const [confirmed = {}] = this.#changes;
+    const repeated = this.#repeated;
+    const changes = repeated ?? {
+      ...confirmed,
+      ...drawConsumerChanges(prng, this.sent, this.answer),
+    };
+    [this.#changes, this.#repeated] = [[confirmed, changes], changes];
     await admin.createDurable(stream, { ...this.sent, ...changes }, true);
-    [this.#changes, this.#unanswered] = [changes, null];
+    [this.#changes, this.#repeated] = [[changes], repeated];
   }
 
   /** Resolves after the signal. */
@@ -134,10 +135,10 @@ export class TestedConsumer implements Client, Changeable {
     const open = await this.#open(held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
     const isAlone = minOf(configs().map(replicasOf)) === 1;
-    const wrong = this.#deliveries.audit(
-      this.#title,
-      (fromMs, untilMs) => isAlone && disturbances.hasExit(fromMs, untilMs),
-    );
+    const wrong = this.#deliveries.audit(this.#title, {
+      mayForget: (fromMs, untilMs) => isAlone && disturbances.hasExit(fromMs, untilMs),
+      isUpset: disturbances.isUpset,
+    });
     return [...wrong, ...this.#passedOver(seen), ...(open === null ? [] : [open])].map((each) => {
       return { ...each, consumer: this.name };
     });
@@ -149,22 +150,36 @@ export class TestedConsumer implements Client, Changeable {
     if (originsOf(configs()[0]!).length > 0) return [];
     const missed = ledger.messages.filter(
       (message) =>
-        message.seq !== null &&
-        !held.has(message.seq) &&
-        !this.#deliveries.has(message) &&
-        this.selects(message) &&
-        removedMs(message.seq) < Infinity &&
-        this.#passes.dueMs(message.seq) < removedMs(message.seq),
+        this.#isOwed(message) &&
+        !held.has(message.seq!) &&
+        removedMs(message.seq!) < Infinity &&
+        this.#passes.dueMs(message.seq!, this.#deliveries.deliveredMs(message)) <
+          removedMs(message.seq!),
     );
-    if (this.#deliveries.mayBeUsedUp(missed.slice(0, 1), this.#maxDeliver)) return [];
+    if (this.#mayBeUsedUp(missed)) return [];
     return proven('skipped', missed, ({ seq }, amount) => {
       const what = `${counted(amount, 'message')} that its stream then held, from ${grouped(seq!)}`;
       return `${this.#title} went on without ${what}`;
     });
   }
 
-  get #maxDeliver(): number {
-    return Math.max(0, numberOf(this.sent['max_deliver'])) || Infinity;
+  #isOwed(message: Published): boolean {
+    const isOpen = message.seq !== null && this.ackedMs(message) === Infinity;
+    return isOpen && this.selects(message) && this.#left(message) > 0;
+  }
+
+  /** How many more deliveries `max_deliver` allows, if the worker got all so far. */
+  #left(message: Published): number {
+    return this.#deliveries.left(
+      message,
+      Math.max(0, numberOf(this.sent['max_deliver'])) || Infinity,
+    );
+  }
+
+  /** Whether faults can have lost all the deliveries that these messages had left. */
+  #mayBeUsedUp(messages: readonly Published[], reported?: number): boolean {
+    const lost = this.#passes.lost(this.#context.disturbances.isUpset, reported);
+    return sumOf(messages, (message) => this.#left(message)) <= lost;
   }
 
   async #open(held: Seen['held']): Promise<Obstacle | null> {
@@ -190,20 +205,16 @@ export class TestedConsumer implements Client, Changeable {
 
   async #owed(held: Seen['held'], info: Json): Promise<Obstacle | null> {
     const { admin, stream } = this.#context;
-    const most = this.#maxDeliver;
-    const isOwed = (message: Published): boolean =>
-      message.seq !== null &&
-      this.ackedMs(message) === Infinity &&
-      this.selects(message) &&
-      this.#deliveries.left(message, most) > 0;
-    const owed = [...held].flatMap(([seq, message]) => (message && isOwed(message) ? seq : []));
+    const owed = [...held].flatMap(([seq, message]) =>
+      message && this.#isOwed(message) ? seq : [],
+    );
     // A limit may have removed some of them since.
     const seq = await admin.firstStored(stream, owed);
     if (seq === null) return null;
     const stored = owed.slice(owed.indexOf(seq)).map((each) => held.get(each)!);
     const lastDeliverySeq = numberOf(objectOf(info['delivered'])['consumer_seq']);
     const isIdle = this.#idleSinceMs !== null;
-    if (isIdle && this.#deliveries.mayBeUsedUp(stored, most, lastDeliverySeq)) return null;
+    if (isIdle && this.#mayBeUsedUp(stored, lastDeliverySeq)) return null;
     const amount = stored.length;
     const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;
     if (performance.now() - (this.#idleSinceMs ?? Infinity) <= FINAL_AFTER_MS)
@@ -232,13 +243,8 @@ export class TestedConsumer implements Client, Changeable {
       return { symptom: 'behind', amount: absent.length, text };
     }
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
-      const [keys = []] = [this.#changes, this.#unanswered ?? this.#changes]
-        .map((changes) => {
-          const wanted = { ...this.answer, ...changes };
-          return Object.keys({ ...this.sent, ...changes }).filter((key) =>
-            differs(config[key], wanted[key]),
-          );
-        })
+      const [keys = []] = this.#changes
+        .map((changes) => changedSettings(config, { ...this.answer, ...changes }, this.sent))
         .sort((one, other) => one.length - other.length);
       const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
       if (keys.length > 0) return { symptom: 'outdated', text };

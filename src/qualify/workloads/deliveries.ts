@@ -3,7 +3,7 @@
  * own sequence, and never again once its acknowledgement is confirmed. A delivery that may have
  * been under way by then proves nothing. Times are milliseconds since 1970.
  */
-import { getOrInsert, maxOf, sumOf } from '../../base/collections.js';
+import { getOrInsert } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
@@ -12,12 +12,24 @@ import { proven, type Obstacle } from '../symptoms.js';
 interface Fate {
   readonly seqs: Set<number>;
   deliveries: number;
+  deliveredMs: number;
   /** When the first acknowledgement was sent. */
   ackedMs: number;
-  /** When the one that was confirmed first was sent, and when that answer came. */
-  confirmed: { readonly sentMs: number; readonly atMs: number } | null;
-  /** When it first came again in spite of that. */
-  repeatedMs: number | null;
+  /** When each confirmed one was sent, and when its answer came. */
+  readonly confirmations: { readonly sentMs: number; readonly atMs: number }[];
+  /** The deliveries in spite of that. `mayBeLate`: a later push has overtaken it. */
+  readonly repeats: {
+    readonly ackedMs: number;
+    readonly atMs: number;
+    readonly mayBeLate: boolean;
+  }[];
+}
+
+/** What the faults excuse between two times. */
+export interface Excuses {
+  /** The consumer can have lost its latest state. */
+  readonly mayForget: (fromMs: number, untilMs: number) => boolean;
+  readonly isUpset: (fromMs: number, untilMs: number) => boolean;
 }
 
 export class Deliveries {
@@ -29,7 +41,6 @@ export class Deliveries {
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   readonly #fates = new Map<Published, Fate>();
-  readonly #deliverySeqs = new Set<number>();
   readonly #keepsSequences: boolean;
 
   /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
@@ -53,17 +64,20 @@ export class Deliveries {
         seqs: new Set<number>(),
         deliveries: 0,
         ackedMs: Infinity,
-        confirmed: null,
-        repeatedMs: null,
+        deliveredMs: 0,
+        confirmations: [],
+        repeats: [],
       };
     });
     this.total++;
     fate.deliveries++;
-    this.#deliverySeqs.add(deliverySeq);
+    fate.deliveredMs = atMs;
     // A push follows the messages that were pushed before it, and so the time when they were sent.
-    const sinceMs = pulledMs ?? (this.newest.deliverySeq < deliverySeq ? this.newest.sentMs : 0);
-    if (fate.seqs.has(seq) && (fate.confirmed?.atMs ?? Infinity) < sinceMs)
-      fate.repeatedMs ??= atMs;
+    const sinceMs = pulledMs ?? this.newest.sentMs;
+    const mayBeLate = pulledMs === null && deliverySeq <= this.newest.deliverySeq;
+    const confirmed = fate.confirmations.findLast((each) => each.atMs < sinceMs);
+    if (fate.seqs.has(seq) && confirmed !== undefined)
+      fate.repeats.push({ ackedMs: confirmed.sentMs, atMs, mayBeLate });
     fate.seqs.add(seq);
     if (message.sentMs > this.newest.sentMs) this.newest = { sentMs: message.sentMs, deliverySeq };
     return isFirst;
@@ -74,13 +88,13 @@ export class Deliveries {
     const fate = this.#fates.get(message)!;
     fate.ackedMs = Math.min(fate.ackedMs, sentMs);
     return (atMs) => {
-      if (fate.confirmed === null) this.confirmed++;
-      fate.confirmed ??= { sentMs, atMs };
+      if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
     };
   }
 
-  has(message: Published): boolean {
-    return this.#fates.has(message);
+  /** When it came last. 0: never. */
+  deliveredMs(message: Published): number {
+    return this.#fates.get(message)?.deliveredMs ?? 0;
   }
 
   /** Infinite: it was not acknowledged. */
@@ -88,24 +102,12 @@ export class Deliveries {
     return this.#fates.get(message)?.ackedMs ?? Infinity;
   }
 
-  /**
-   * Whether all these messages can have used up their deliveries. Only a delivery that the worker
-   * got counts, or one that the consumer has numbered and a fault has lost.
-   *
-   * @param reported  the number of its last delivery, if the consumer was asked
-   */
-  mayBeUsedUp(messages: readonly Published[], maxDeliver: number, reported = 0): boolean {
-    const unseen = maxOf([reported, ...this.#deliverySeqs]) - this.#deliverySeqs.size;
-    return sumOf(messages, (message) => this.left(message, maxDeliver)) <= unseen;
-  }
-
   /** How many more deliveries of a message the worker may get. */
   left(message: Published, maxDeliver: number): number {
     return Math.max(0, maxDeliver - (this.#fates.get(message)?.deliveries ?? 0));
   }
 
-  /** @param mayForget  whether the consumer can have lost its latest state between two times */
-  audit(title: string, mayForget: (fromMs: number, untilMs: number) => boolean): Obstacle[] {
+  audit(title: string, { mayForget, isUpset }: Excuses): Obstacle[] {
     const fates = [...this.#fates];
     const moved = fates.flatMap(([message, { seqs }]) => {
       const acknowledged = this.#keepsSequences ? message.seq : null;
@@ -115,8 +117,10 @@ export class Deliveries {
     const movedText = (how: string) => (first: (typeof moved)[0], amount: number) =>
       `${title} delivered ${counted(amount, 'message')} ${how}: ` +
       `the first is message ${grouped(first.own)} as ${grouped(first.other)}`;
-    const repeated = fates.flatMap(([, { seqs, confirmed, repeatedMs }]) =>
-      repeatedMs === null || mayForget(confirmed!.sentMs, repeatedMs) ? [] : [...seqs][0]!,
+    const isExcused = ({ ackedMs, atMs, mayBeLate }: Fate['repeats'][0]): boolean =>
+      mayForget(ackedMs, atMs) || (mayBeLate && isUpset(atMs, atMs));
+    const repeated = fates.flatMap(([, { seqs, repeats }]) =>
+      repeats.every(isExcused) ? [] : [...seqs][0]!,
     );
     const foreign = `${counted(this.foreign, 'message')} that nobody published for it`;
     const changed = { symptom: 'changed', amount: this.foreign, isFinal: true } as const;

@@ -52,11 +52,8 @@ class Lifecycle implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const { prng, consumers } = this.#context;
-    const read = consumers().filter(({ isChangeable }) => isChangeable);
-    const changes = read.length > 0 && prng.chance('read', 1, 3);
     try {
-      await (changes ? prng.pick('consumer', read).change() : this.#changeAsset());
+      await (this.#context.disturbances.areOn ? this.#changeOne() : this.#changeEach());
     } catch (error) {
       return toErrorData(error).message;
     }
@@ -64,23 +61,43 @@ class Lifecycle implements Client {
     return null;
   }
 
-  async #changeAsset(): Promise<void> {
-    const { prng } = this.#context;
+  async #changeOne(): Promise<void> {
+    const { prng, consumers } = this.#context;
+    if (consumers().length > 0 && prng.chance('read', 1, 3))
+      return await prng.pick('consumer', consumers()).change();
     const living = this.#assets.filter(({ states }) => states.length === 1 && states[0] !== null);
-    const creates = living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2));
-    const asset = creates ? this.#add() : prng.pick('asset', living);
-    const state = creates || prng.chance('update', 1, 2) ? `step ${this.confirmed}` : null;
-    asset.states.push(state);
-    await this.#request(asset, state, creates);
-    asset.states = [state];
+    if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
+      const kind = prng.chance('consumer', 2, 3) ? this.#kinds.at(-1)! : 'stream';
+      return await this.#set(this.#add(kind), 'created');
+    }
+    const state = prng.chance('update', 1, 2) ? `step ${this.confirmed}` : null;
+    await this.#set(prng.pick('asset', living), state);
   }
 
-  #add(): Asset {
-    const { configs, prng, stream } = this.#context;
-    const isConsumer = prng.chance('consumer', 2, 3) && configs().every(takesAnyConsumer);
-    const name = `${isConsumer ? '' : `${stream}-`}lockstep-${this.#assets.length}`;
-    this.#assets.push({ kind: isConsumer ? 'consumer' : 'stream', name, states: [null] });
+  /** After the faults, every kind of request has to succeed. */
+  async #changeEach(): Promise<void> {
+    for (const consumer of this.#context.consumers()) await consumer.change();
+    for (const kind of this.#kinds) {
+      const asset = this.#add(kind);
+      for (const state of ['created', 'updated', null]) await this.#set(asset, state);
+    }
+  }
+
+  get #kinds(): Asset['kind'][] {
+    return this.#context.configs().every(takesAnyConsumer) ? ['stream', 'consumer'] : ['stream'];
+  }
+
+  #add(kind: Asset['kind']): Asset {
+    const prefix = kind === 'stream' ? `${this.#context.stream}-` : '';
+    this.#assets.push({ kind, name: `${prefix}lockstep-${this.#assets.length}`, states: [null] });
     return this.#assets.at(-1)!;
+  }
+
+  async #set(asset: Asset, state: string | null): Promise<void> {
+    const isNew = asset.states[0] === null;
+    asset.states.push(state);
+    await this.#request(asset, state, isNew);
+    asset.states = [state];
   }
 
   async #request({ kind, name }: Asset, description: string | null, isNew: boolean): Promise<void> {
@@ -119,14 +136,16 @@ function obstaclesOf(
   replicas: number,
 ): Obstacle[] {
   const title = `the ${kind} ${name}`;
+  const isIntact = (config: Json): boolean =>
+    kind === 'stream' || config['ack_policy'] === 'explicit';
   const wrong = [...copies]
-    .filter(([, { description }]) => !states.includes(textOf(description)))
+    .filter(([, config]) => !states.includes(textOf(config['description'])) || !isIntact(config))
     .map(([server]) => server);
   if (wrong.length > 0) {
     const [amount, where] = [wrong.length, listed(wrong)];
     return states.every((state) => state === null)
       ? [{ symptom: 'revived', amount, text: `${title} was deleted, and is on ${where}` }]
-      : [{ symptom: 'outdated', amount, text: `${title} lacks a confirmed update on ${where}` }];
+      : [{ symptom: 'outdated', amount, text: `${title} lacks confirmed settings on ${where}` }];
   }
   if (states.includes(null) || copies.size >= replicas) return [];
   if (copies.size === 0)

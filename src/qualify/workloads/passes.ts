@@ -2,34 +2,60 @@
  * Finds the messages that a consumer has skipped, also if a limit has removed them since. A consumer
  * repeats a lost delivery after 2 s at most, before any new message. So a message is skipped if it
  * is still stored, and has not come, after a later one and a long series of deliveries without a gap.
+ * The gaps in the numbers of the deliveries also show how many of them were lost.
  */
+import { sumOf } from '../../base/collections.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 
 /** The length of such a series. A pause in it counts only in part, because it may be an election. */
-export const SERIES_MS = 10_000;
+const SERIES_MS = 10_000;
 const PAUSE_MS_MAX = 1_000;
+
+interface Gap {
+  readonly count: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
 
 export class Passes {
   /** The deliveries of the present series, each with the time that has counted up to it. */
-  #series: { readonly seq: number; readonly countedMs: number }[] = [];
-  #last = { deliverySeq: NaN, atMs: 0 };
-  /** By each of these times, every message before that sequence had to have come. Both rise. */
-  readonly #marks: { readonly atMs: number; readonly seq: number }[] = [];
+  #series: { readonly seq: number; readonly atMs: number; readonly countedMs: number }[] = [];
+  #last = { deliverySeq: 0, atMs: 0 };
+  /** In each of these periods, every open message before that sequence had to come. All rise. */
+  readonly #marks: { readonly fromMs: number; readonly atMs: number; readonly seq: number }[] = [];
+  readonly #gaps: Gap[] = [];
 
   add({ seq, deliverySeq }: Pick<Delivery, 'seq' | 'deliverySeq'>, atMs: number): void {
     if (deliverySeq !== this.#last.deliverySeq + 1) this.#series = [];
+    const gap = this.#gapBefore(deliverySeq, atMs);
+    if (gap.count > 0) this.#gaps.push(gap);
     const pauseMs = Math.min(PAUSE_MS_MAX, atMs - this.#last.atMs);
     const countedMs = (this.#series.at(-1)?.countedMs ?? 0) + pauseMs;
     this.#last = { deliverySeq, atMs };
-    this.#series.push({ seq, countedMs });
+    this.#series.push({ seq, atMs, countedMs });
     while (countedMs - this.#series[0]!.countedMs >= SERIES_MS) {
-      const passed = this.#series.shift()!.seq;
-      if (passed > (this.#marks.at(-1)?.seq ?? 0)) this.#marks.push({ atMs, seq: passed });
+      const { seq: passed, atMs: fromMs } = this.#series.shift()!;
+      if (passed > (this.#marks.at(-1)?.seq ?? 0)) this.#marks.push({ fromMs, atMs, seq: passed });
     }
   }
 
-  /** When a message had to have come. Infinite: not yet. */
-  dueMs(seq: number): number {
-    return this.#marks.find((mark) => mark.seq > seq)?.atMs ?? Infinity;
+  /** When a message had to have come, or come again after `sinceMs`. Infinite: not yet. */
+  dueMs(seq: number, sinceMs: number): number {
+    return this.#marks.find((mark) => mark.seq > seq && mark.fromMs >= sinceMs)?.atMs ?? Infinity;
+  }
+
+  /**
+   * How many deliveries a fault can have lost.
+   *
+   * @param reported  the number of the last delivery, if the consumer was asked
+   */
+  lost(isUpset: (fromMs: number, untilMs: number) => boolean, reported = 0): number {
+    const gaps = [...this.#gaps, this.#gapBefore(reported + 1, Infinity)];
+    return sumOf(gaps, ({ count, fromMs, untilMs }) => (isUpset(fromMs, untilMs) ? count : 0));
+  }
+
+  #gapBefore(deliverySeq: number, untilMs: number): Gap {
+    const count = Math.max(0, deliverySeq - this.#last.deliverySeq - 1);
+    return { count, fromMs: this.#last.atMs, untilMs };
   }
 }

@@ -44,8 +44,6 @@ export interface Context {
 }
 
 export interface Changeable {
-  /** False: an update got no answer, and may still happen. */
-  readonly isChangeable: boolean;
   /** Updates drawn settings. Errors: timeout, originRefused. */
   change(): Promise<void>;
 }

@@ -130,7 +130,7 @@ describe('not tested', () => {
 
   it.each([
     [{ ...A, consumers: ['books'] }, 'skips by consumers of A (of messages that were soon removed'],
-    [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses of A'],
+    [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses and extra messages of A'],
   ])('is what removals can hide: %j', (stream, text) => {
     const lineOf = (removed: number): string =>
       untestedTexts(untested([B, stream], [], removed)).join('; ');

@@ -5,6 +5,7 @@ import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
+import { recordBytesIn, SourceCounts } from '../../../src/qualify/source-counts.js';
 import { checkSources } from '../../../src/qualify/sources.js';
 
 type Stored = readonly (Published | null)[];
@@ -56,7 +57,7 @@ function symptomsOf(seed: number, damages: readonly [Damage, Damage], removed = 
   const periods = [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 100 }];
   const subjectOf = ({ subject }: Published): string => subject;
   const { differences } = checkSources(
-    { sources, periods, subjectOf, sightings: new Map(), dueMs: 100 },
+    { sources, periods, subjectOf, sightings: new Map(), hasMarkers: false, dueMs: 100 },
     copies,
   );
   return differences.map(({ symptom }) => symptom);
@@ -111,6 +112,7 @@ function hiddenSymptomsOf(limits: Json, harm: Harm): string[] {
     periods: [{ facts, fromMs: 0, untilMs: 90_000 }],
     subjectOf: ({ subject }: Published) => subject,
     sightings: new Map([['n1', own]]),
+    hasMarkers: false,
     dueMs: 85_000,
   };
   const { differences } = checkSources(expectation, [{ server: 'n1', held, upTo: Infinity }]);
@@ -125,6 +127,24 @@ it.each([{ max_msgs: 30 }, { max_bytes: 40_000 }, { max_age: 30e9 }, { max_msgs_
       expect(hiddenSymptomsOf(limits, harm), harm).toEqual(['lost']);
   },
 );
+
+it('a long subject after a transform takes its room', () => {
+  const sources = [{ name: 'A', subject_transforms: [{ src: 'A.a', dest: 'x'.repeat(200) }] }];
+  const period = { facts: factsOfConfig({ name: 'ALL', sources }), fromMs: 0, untilMs: 0 };
+  const message = { id: 0, subject: 'A.a', size: 16, sentMs: 0, seq: 1 };
+  expect(recordBytesIn(period, () => 'x'.repeat(200))(message)).toBeGreaterThan(16 + 100 + 2 * 200);
+});
+
+it('two limits do not remove the same message twice', () => {
+  const selected = Array.from({ length: 90 }, (_, id): Published => {
+    return { id, subject: 'A.a', size: 16, sentMs: id, seq: id + 1 };
+  });
+  const facts = factsOfConfig({ name: 'ALL', max_msgs: 30, max_msgs_per_subject: 30 });
+  const counts = new SourceCounts(selected, [{ facts, fromMs: 0, untilMs: 99 }], () => 'A.a');
+  const goneWith = (messages: number): number =>
+    counts.goneEarly([95, 96].map((atMs) => ({ first: 91 - messages, last: 90, messages, atMs })));
+  expect([goneWith(30), goneWith(20)]).toEqual([0, 10]);
+});
 
 it('what a source can have removed may be missing, but not from one replica only', () => {
   const withoutA: Damage = (stored) => stored.filter((each) => !each!.subject.startsWith('A'));

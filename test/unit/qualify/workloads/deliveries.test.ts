@@ -1,5 +1,6 @@
 /** Which deliveries speak against a consumer. */
 import { expect, it } from 'vitest';
+import { Disturbances } from '../../../../src/qualify/disturbances.js';
 import { Deliveries } from '../../../../src/qualify/workloads/deliveries.js';
 
 const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
@@ -12,8 +13,10 @@ function confirmed(): Deliveries {
   return deliveries;
 }
 
-function symptomsOf(deliveries: Deliveries, mayForget = false): string[] {
-  return deliveries.audit('it', () => mayForget).map(({ symptom }) => symptom);
+function symptomsOf(deliveries: Deliveries, mayForget = false, isUpset = true): string[] {
+  return deliveries
+    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset })
+    .map(({ symptom }) => symptom);
 }
 
 it.each([
@@ -36,12 +39,19 @@ it.each([
   deliveries.add({ ...MESSAGE, sentMs, seq: 2 }, { seq: 2, deliverySeq: 3, pulledMs: null }, 50);
   deliveries.add(MESSAGE, { seq: 1, deliverySeq, pulledMs: null }, 99);
   expect(symptomsOf(deliveries)).toEqual(symptoms);
+  // Without a fault no push overtakes another.
+  expect(symptomsOf(deliveries, false, false)).toEqual(sentMs > 20 ? ['redelivered'] : []);
 });
 
-it.each([
-  ['no delivery is missing', 1, false],
-  ['too few are missing', 2, false],
-  ['the rest of its deliveries are missing', 3, true],
-])('a message came once of three times, and %s', (_, reported, isUsedUp) => {
-  expect(confirmed().mayBeUsedUp([MESSAGE], 3, reported)).toBe(isUsedUp);
+it('a restart excuses only the acknowledgements from before it', () => {
+  const disturbances = new Disturbances();
+  disturbances.exit('n1', 30);
+  disturbances.restart('n1', 40);
+  const excuses = { isUpset: () => true, mayForget: disturbances.hasExit.bind(disturbances) };
+  const deliveries = confirmed();
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 45 }, 50);
+  deliveries.ack(MESSAGE, 50)(60);
+  expect(deliveries.audit('it', excuses)).toEqual([]);
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 2, pulledMs: 70 }, 80);
+  expect(deliveries.audit('it', excuses)).toMatchObject([{ symptom: 'redelivered' }]);
 });

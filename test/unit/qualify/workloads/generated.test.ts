@@ -66,10 +66,13 @@ async function run(
   setFaults(false);
   for (const consumer of consumers) await consumer.create();
   await publisher.mark();
+  let failures: (string | null)[] = [];
   for (let round = 1; round <= ROUNDS; round++) {
     setFaults(round < ROUNDS);
     await publisher.publish(publisher.nextSubject(), 16);
-    await Promise.all(loads.flatMap(({ atOnce, step }) => Array.from({ length: atOnce }, step)));
+    failures = await Promise.all(
+      loads.flatMap(({ atOnce, step }) => Array.from({ length: atOnce }, step)),
+    );
     await tick();
     nowMs += pauseMs;
   }
@@ -96,6 +99,7 @@ async function run(
   );
   const symptoms = [
     ...[...checked.differences, ...audits.flat()].map(({ symptom }) => symptom),
+    ...(failures.includes('no') ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
     ...checked.foreign.map(() => 'foreign'),
   ];
@@ -140,6 +144,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['loses its last message', 'lost', { workloads: ['deletes', 'rollups'] }],
   ['ignores creations', 'vanished', { workloads: ['lifecycle'] }],
   ['ignores updates', 'outdated', { workloads: ['lifecycle'] }],
+  ['refuses deletions', 'unavailable', { workloads: ['lifecycle'] }],
+  ['adds a setting', 'outdated', { consumers: [PUSH], workloads: ['lifecycle'] }],
   ['ignores deletions', 'revived', { workloads: ['lifecycle'] }],
 ];
 

@@ -121,6 +121,7 @@ export class Model {
   }
 
   deleteExisting(stream: string, consumer: string | null): Promise<unknown> {
+    if (this.#has('refuses deletions')) return Promise.reject(new LockstepError('timeout', 'no'));
     const all = consumer === null ? this.#streams : this.#consumers;
     return this.#ask(() => this.#has('ignores deletions') || all.delete(consumer ?? stream));
   }
@@ -128,7 +129,12 @@ export class Model {
   #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
     return this.#ask(() => {
       if (!this.#has(all.has(name) ? 'ignores updates' : 'ignores creations'))
-        all.set(name, config);
+        all.set(
+          name,
+          all.has(name) && this.#has('adds a setting')
+            ? { ...config, inactive_threshold: 1 }
+            : config,
+        );
       return { config };
     });
   }
