@@ -43,6 +43,7 @@ export function interrupted(): LockstepError {
 
 /** Waits for the given time. False: the signal came first. */
 export function passes(ms: number, signal: AbortSignal | undefined): Promise<boolean> {
+  if (signal !== undefined) setMaxListeners(0, signal);
   return sleep(ms, true, { signal }).catch(() => false);
 }
 

@@ -4,13 +4,13 @@
  */
 import { maxOf } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
-import { objectOf, textOf, type Json } from '../base/json.js';
+import { numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import type { JetStreamApi } from '../nats/jetstream/api.js';
 import { isSet, originsOf, replicasOf, withoutCluster, withoutKeys } from './config.js';
 import { planStreams, STREAMS_MAX } from './plan.js';
-import type { StreamsScenario, StreamText } from './schema.js';
-import { CONSUMERS_MAX } from './workloads/consumer-config.js';
+import { LEFT_OUT_MAX, type StreamsScenario, type StreamText } from './schema.js';
+import { consumerNameOf, CONSUMERS_MAX, INACTIVE_NS_MIN } from './workloads/consumer-config.js';
 
 /** Free text, which changes no behaviour and may be private. */
 const PRIVATE = ['description', 'metadata'];
@@ -23,31 +23,33 @@ export interface LiveScenario {
   readonly leftOut: readonly string[];
 }
 
-type Stream = StreamText & { readonly config: Json };
+type Stream = StreamText & { readonly config: Json; readonly consumers?: { config: Json }[] };
 
 /**
  * Errors: timeout, originRefused.
  *
- * @param names  empty: all streams of the account
+ * @param names  empty: all streams of the account. The origins of a copy come with it.
  */
 export async function describeLive(
   api: Descriptions,
   names: readonly string[],
 ): Promise<LiveScenario> {
-  const all = names.length === 0 ? (await api.streamNames()).sort() : [...new Set(names)];
-  const leftOut = all.slice(STREAMS_MAX).map((name) => `${plain(name)}: name it to test it`);
+  const existing = (await api.streamNames()).sort();
+  const wanted = new Set(names.length === 0 ? existing : names);
+  /** The reasons, by the name of a stream or consumer. */
+  const leftOut = new Map<string, string>();
   const found: Stream[] = [];
-  for (const name of all.slice(0, STREAMS_MAX)) {
+  for (const name of wanted) {
+    if (found.length === STREAMS_MAX) {
+      leftOut.set(name, 'name it to test it');
+      continue;
+    }
     const config = shortened(withoutCluster(objectOf((await api.streamInfo(name))['config'])));
-    const durables = (await api.consumers(name))
-      .map((info) => shortened(objectOf(info['config'])))
-      .filter((each) => 'durable_name' in each);
-    for (const { durable_name: extra } of durables.slice(CONSUMERS_MAX))
-      leftOut.push(
-        `${plain(textOf(extra))} of ${plain(name)}: a stream has at most ${CONSUMERS_MAX} consumers`,
-      );
-    const consumers = durables.slice(0, CONSUMERS_MAX).map((each) => ({ config: each }));
-    found.push({ config, ...(consumers.length > 0 && { consumers }), workloads: 'all' });
+    for (const origin of originsOf(config)) if (existing.includes(origin)) wanted.add(origin);
+    const consumers = (await api.consumers(name))
+      .map((info) => ({ config: shortened(objectOf(info['config'])) }))
+      .filter((each) => isLasting(each.config));
+    found.push({ config, consumers, workloads: 'all' });
   }
   const servers = maxOf(found.map(({ config }) => replicasOf(config))) > 3 ? 5 : 3;
   const scenarioOf = (streams: Stream[]): StreamsScenario => {
@@ -63,13 +65,41 @@ export async function describeLive(
     ]);
   const streams: Stream[] = [];
   for (const stream of found.toSorted((one, other) => depthOf(one) - depthOf(other))) {
-    const refusal = refusalOf(
-      scenarioOf([...streams.filter((each) => isRelated(each, stream)), stream]),
-    );
-    if (refusal === null) streams.push(stream);
-    else leftOut.push(`${plain(textOf(stream.config['name']))}: ${refusal}`);
+    const name = textOf(stream.config['name']);
+    const related = streams.filter((each) => isRelated(each, stream));
+    const refusalWith = (consumers: { config: Json }[]): string | null =>
+      refusalOf(scenarioOf([...related, withConsumers(stream, consumers)]));
+    const refusal = refusalWith([]);
+    if (refusal !== null) {
+      leftOut.set(name, refusal);
+      continue;
+    }
+    const kept: { config: Json }[] = [];
+    for (const consumer of stream.consumers ?? []) {
+      const reason =
+        kept.length === CONSUMERS_MAX
+          ? `a stream has at most ${CONSUMERS_MAX} consumers`
+          : refusalWith([...kept, consumer]);
+      if (reason === null) kept.push(consumer);
+      else leftOut.set(`${consumerNameOf(consumer)} of ${name}`, reason);
+    }
+    streams.push(withConsumers(stream, kept));
   }
-  return { scenario: scenarioOf(streams), leftOut };
+  const named = [...leftOut.keys()].slice(0, LEFT_OUT_MAX).map(plain);
+  return {
+    scenario: { ...scenarioOf(streams), ...(named.length > 0 && { leftOut: named }) },
+    leftOut: [...leftOut].map(([name, reason]) => `${plain(name)}: ${reason}`),
+  };
+}
+
+/** Servers keep consumers of their own for mirrors and sources. */
+function isLasting(config: Json): boolean {
+  if (config['direct'] === true || config['sourcing'] === true) return false;
+  return 'durable_name' in config || numberOf(config['inactive_threshold']) >= INACTIVE_NS_MIN;
+}
+
+function withConsumers({ config }: Stream, consumers: { config: Json }[]): Stream {
+  return { config, ...(consumers.length > 0 && { consumers }), workloads: 'all' };
 }
 
 /** Without the keys that are off. A consumer that acknowledges nothing has to say so. */
@@ -90,6 +120,6 @@ function refusalOf(raw: StreamsScenario): string | null {
   } catch (error) {
     const { code, message } = toErrorData(error);
     if (code !== 'usage') throw error;
-    return message.replace(/^.*?streams\[\d+\]\.(config\.)?/, '');
+    return message.replace(/^.*?streams\[\d+\]\.(config\.|consumers\[\d+\]: )?/, '');
   }
 }

@@ -2,7 +2,7 @@
  * Waits after the faults until a stream takes its load again and all its replicas have the last
  * one. Each step forward starts the limit on progress again.
  */
-import { minOf, sumOf } from '../base/collections.js';
+import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
@@ -27,6 +27,8 @@ export interface RecoveryOptions {
   readonly monitor: ClusterMonitor;
   readonly stallAtMostMs: StallLimits;
   readonly signal: AbortSignal;
+  /** Called with what a stream is waiting for; null: that wait is over. */
+  readonly onWait?: (stream: string, seen: string | null) => void;
 }
 
 /** More than a store adds to the payload of a message, with its subject. */
@@ -177,13 +179,21 @@ export class Recovery {
   }
 
   /** Waits until the stream has removed what it must not keep, on every replica. */
-  async cleanUp({ held }: Seen): Promise<Obstacle | null> {
+  async cleanUp({ held, copies }: Seen): Promise<Obstacle | null> {
     const { admin, monitor, stallAtMostMs } = this.#options;
     const { name, clients } = this.#stream;
     if (!clients.some((client) => 'isSpent' in client)) return null;
-    const spent = [...held].flatMap(([seq, message]) =>
-      message && clients.some((client) => client.isSpent?.(seq, message)) ? seq : [],
-    );
+    const spentOf = (own: Copy['held']): number[] =>
+      [...own].flatMap(([seq, message]) =>
+        message && clients.some((client) => client.isSpent?.(seq, message)) ? seq : [],
+      );
+    const spent = spentOf(held);
+    // Each replica applies new limits at its own time, so only its own reading tells what it may keep.
+    const keepsTooMany = (copy: Copy): boolean => {
+      const { last = 0, messages = 0 } = monitor.copiesOf(name).get(copy.server) ?? {};
+      const newer = last - maxOf([0, ...copy.held.keys()]);
+      return messages > copy.held.size - spentOf(copy.held).length + newer;
+    };
     const counts = (): [string, number][] =>
       this.servers!.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
     const attempt = async (): Promise<Obstacle | null> => {
@@ -192,7 +202,8 @@ export class Recovery {
         const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
         return { symptom: 'lingering', text };
       }
-      if (new Set(counts().map(([, count]) => count)).size === 1) return null;
+      const areEqual = new Set(counts().map(([, count]) => count)).size === 1;
+      if (areEqual || (this.#stream.hasChangedLimits && !copies.some(keepsTooMany))) return null;
       const each = counts().map(([server, count]) => `${grouped(count)} on ${server}`);
       const text = `its replicas keep different numbers of messages: ${listed(each)}`;
       return { symptom: 'lingering', text };
@@ -328,7 +339,7 @@ export class Recovery {
     progressOf = this.#stored,
     timerMs?: number,
   ): Promise<Obstacle | null> {
-    const { monitor, signal, stallAtMostMs: limits } = this.#options;
+    const { monitor, signal, onWait, stallAtMostMs: limits } = this.#options;
     const stream = this.#stream;
     const stallAtMostMs = timerMs ?? (stream.origin === null ? limits.others : limits.copies);
     const now = (): number => performance.now() - monitor.lateMs;
@@ -338,14 +349,17 @@ export class Recovery {
       const startedMs = now();
       longestMs = Math.max(longestMs, startedMs - best.atMs);
       const obstacle = await attempt();
+      onWait?.(stream.name, obstacle?.text ?? null);
       if (obstacle === null) {
         if (timerMs === undefined) stream.stallMs = Math.max(stream.stallMs, longestMs);
         return null;
       }
       const progress = progressOf();
       if (progress > best.progress) best = { progress, atMs: now() };
-      if (startedMs > best.atMs + stallAtMostMs)
+      if (startedMs > best.atMs + stallAtMostMs) {
+        onWait?.(stream.name, null);
         return { ...obstacle, text: `after ${duration(stallAtMostMs)} ${obstacle.text}` };
+      }
       await passes(POLL_MS, signal);
       refuseIfEnded(signal);
     }

@@ -2,7 +2,6 @@
  * One run of a scenario with `streams`: starts the servers, publishes through the faults, and then
  * gives each stream its own verdict.
  */
-import { setMaxListeners } from 'node:events';
 import { minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { createPrng } from '../base/prng.js';
@@ -74,6 +73,8 @@ export interface RunOptions {
   readonly setup: ServerSetup;
   readonly signal: AbortSignal;
   readonly onPhase?: (phase: RunPhase) => void;
+  /** Called with what the check has waited for longest; null: nothing. */
+  readonly onWait?: (seen: string | null) => void;
   /** Called when the servers are ready, before they get the streams. */
   readonly onServers?: (bed: Testbed) => void;
 }
@@ -148,6 +149,8 @@ class Runner {
   faults: readonly FaultOutcome[] = [];
   streams: readonly StreamResult[] = [];
   readonly #disturbances = new Disturbances();
+  /** By stream: what its check is waiting for. */
+  readonly #waits = new Map<string, string>();
   readonly #plan: StreamsPlan;
   readonly #options: RunOptions;
   /** Its reason is the error that ends the run early. */
@@ -157,7 +160,6 @@ class Runner {
   constructor(plan: StreamsPlan, options: RunOptions) {
     this.#plan = plan;
     this.#options = options;
-    setMaxListeners(0, this.#signal, options.signal);
   }
 
   /** Errors: usage. */
@@ -251,6 +253,7 @@ class Runner {
       monitor,
       disturbances,
       stallAtMostMs: plan.stallAtMostMs,
+      onWait: this.#noteWait,
       signal,
     };
     const results = await unlessAborted(judgeStreams([...streams.values()], judging), signal);
@@ -304,7 +307,6 @@ class Runner {
   async #publishThrough(schedule: FaultSchedule, streams: readonly TestedStream[]): Promise<void> {
     const signal = this.#signal;
     const stop = new AbortController();
-    setMaxListeners(0, stop.signal);
     const origins = streams.filter(({ origin }) => origin === null);
     const publishing = streams.flatMap(({ clients }) =>
       clients.map((each) => runLoad(each, stop.signal)),
@@ -332,6 +334,12 @@ class Runner {
       .map(({ name }) => name);
   }
 
+  readonly #noteWait = (stream: string, seen: string | null): void => {
+    if (seen === null) this.#waits.delete(stream);
+    else this.#waits.set(stream, `${stream}: ${seen}`);
+    this.#options.onWait?.([...this.#waits.values()][0] ?? null);
+  };
+
   #noteCrashes({ crashes }: Testbed): void {
     for (const { server, blame, text } of crashes) {
       const verdict = blame === 'cluster' ? 'violated' : 'harness';
@@ -355,6 +363,9 @@ class Runner {
   }
 
   #fail(code: 'timeout' | 'interrupted', text: string): void {
-    this.#end.abort(new LockstepError(code, text));
+    const [seen] = this.#waits.values();
+    this.#end.abort(
+      new LockstepError(code, seen === undefined ? text : `${text}; last seen: ${seen}`),
+    );
   }
 }

@@ -4,6 +4,8 @@ import { count, duration, line, streamConfig, text } from '../scenario/fields.js
 import { streamFaultSchema } from '../scenario/schema.js';
 import { WORKLOAD_NAMES } from './workloads/list.js';
 
+export const LEFT_OUT_MAX = 1_000;
+
 const size = z.union([z.number(), line], 'a size in bytes, such as 128 or 64KiB');
 
 const publish = z
@@ -62,6 +64,11 @@ export const streamsScenarioSchema = z.strictObject({
   seed: count.optional().describe('the seed for messages, targets and time ranges; default 1'),
   servers: count.optional().describe('the cluster size: 1, 3 or 5; default 3'),
   streams: z.array(stream).min(1).describe('the streams and mirrors, up to 200'),
+  leftOut: z
+    .array(text)
+    .max(LEFT_OUT_MAX)
+    .optional()
+    .describe('your streams and consumers that this scenario lacks; a pass names them'),
   faults: z
     .union([z.array(streamFaultSchema), z.literal('generated')])
     .optional()

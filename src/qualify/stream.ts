@@ -169,6 +169,12 @@ export class TestedStream {
     return [this, ...this.origins].some((stream) => stream.periods(0).some(writesMarkers));
   }
 
+  get hasChangedLimits(): boolean {
+    const { config: first } = this.#history[0]!;
+    const isLimit = (key: string): boolean => key !== 'description';
+    return this.#history.some(({ config }) => changedKeys(config, first).some(isLimit));
+  }
+
   get fewestReplicas(): number {
     return minOf(this.#history.map(({ config }) => replicasOf(config)));
   }

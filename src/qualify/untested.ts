@@ -1,5 +1,6 @@
 /** What runs with `streams` did not test, for the last line of a pass. */
 import { getOrInsert } from '../base/collections.js';
+import { plain } from '../base/one-line.js';
 import { counted, grouped, listed } from '../base/text.js';
 import {
   hasSources,
@@ -38,8 +39,10 @@ const SKIPPED = 'skips by consumers';
 const EARLY_LOSS = 'early losses and extra messages';
 const MARKERS = 'markers';
 const REPLACED = 'earlier steps of lifecycle';
+const LEFT_OUT = 'anything';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
+  [LEFT_OUT, ' (left out of the scenario)'],
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (of messages that were soon removed)'],
@@ -83,7 +86,11 @@ export function untestedOf(
     ];
     return [name, topics.filter((topic) => topic !== false)];
   });
-  return new Map(entries);
+  const { leftOut = [] } = plan.scenario;
+  return new Map([
+    ...leftOut.map((name): [string, string[]] => [plain(name), [LEFT_OUT]]),
+    ...entries,
+  ]);
 }
 
 /** What none of the runs tested. Streams of the same name count as one. */
@@ -110,9 +117,10 @@ export function untestedTexts(untested: Untested): string[] {
       topic,
     );
   }
+  const tested = untested.size - (streamsOf.get(LEFT_OUT)?.length ?? 0);
   return [...groups.values()].map(
     ({ topics, streams }) =>
-      `${listed(topics)} of ${namesText(streams, untested.size)}${REMARKS.get(topics[0]!) ?? ''}`,
+      `${listed(topics)} of ${namesText(streams, topics[0] === LEFT_OUT ? 0 : tested)}${REMARKS.get(topics[0]!) ?? ''}`,
   );
 }
 
@@ -140,7 +148,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
   for (const each of workloads) left.delete(WORKLOADS[each]);
   return [
     unread > 0 ? counted(unread, 'real consumer') : consumers.length === 0 && 'consumers',
-    ...consumers.flatMap((each) => each.replaced.map((key) => `${key} of ${each.name}`)),
+    ...new Set(consumers.flatMap((each) => each.replaced.map((key) => `the consumers' ${key}`))),
     described.retention !== 'limits' &&
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,

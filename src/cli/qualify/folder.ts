@@ -22,8 +22,11 @@ export function descriptionsIn(folder: string): Descriptions {
     else if (name === '' || 'ack_policy' in config)
       throw ruleError(FLAG, `${shownPath(path)} names no stream; ${SAVE}`);
     else if (streams.has(name))
-      throw ruleError(FLAG, `${shownPath(path)} describes the same stream as another file`);
-    else streams.set(name, { config });
+      throw ruleError(
+        FLAG,
+        `${shownPath(path)} describes the same stream as ${shownPath(textOf(streams.get(name)!['path']))}`,
+      );
+    else streams.set(name, { config, path });
   }
   const stray = consumers.find(({ stream }) => !streams.has(stream));
   if (stray !== undefined)

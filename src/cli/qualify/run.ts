@@ -1,6 +1,6 @@
 /** `lockstep run --on nats` for a scenario with `streams`. */
 import { objectOf } from '../../base/json.js';
-import { jsonLine } from '../../base/text.js';
+import { jsonLine, printable } from '../../base/text.js';
 import { parseCount, parsePositiveDuration } from '../../base/units.js';
 import { listing } from '../../io/input-file.js';
 import { commandLine } from '../../io/program.js';
@@ -35,11 +35,13 @@ export async function runWithStreams(
   using signals = new Signals();
   const runOnce = async (): Promise<StreamsRun> => {
     let phase: RunPhase = 'starting';
-    using _ = new Progress(flags, () => [phase]);
+    let awaited: string[] = [];
+    using _ = new Progress(flags, () => [phase, ...awaited]);
     return await runStreams(plan, {
       setup,
       signal: signals.asked,
       onPhase: (now) => (phase = now),
+      onWait: (seen) => (awaited = seen === null ? [] : [printable(seen)]),
     });
   };
   const run = await runOnce();

@@ -9,7 +9,9 @@ import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
 import type { FaultOutcome } from '../faults.js';
+import { findingsOf, subjectOf } from '../findings.js';
 import type { StreamResult } from '../judge.js';
+import { knownBugOf } from '../known.js';
 import type { StreamsSummary } from '../run.js';
 
 /** How many lines each part shows without `--details`. */
@@ -41,13 +43,21 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
   const passed = `${grouped(streams.length - failed.length)} of ${grouped(streams.length)} passed`;
   const problems = (options.details ? streams : failed).flatMap(streamLines);
   const health = Object.entries(unhealthy).map(([server, error]) => `${server}: ${error}`);
+  const inOrder = faults.toSorted(
+    (one, other) => (one.atMs ?? Number.MAX_VALUE) - (other.atMs ?? Number.MAX_VALUE),
+  );
+  const known = findingsOf(summary).flatMap((finding) => {
+    const title = knownBugOf(finding, summary.version);
+    return title === null ? [] : `${subjectOf(finding)}: it looks like "${title}"`;
+  });
   const lines = [
     ...section('scenario', [`${summary.name}, seed ${seed}, ${duration(elapsedMs)}`]),
     ...section('servers', [`${summary.servers} of ${serverText(summary)}`]),
     ...section('config', changeLines(summary.config)),
-    ...section('faults', few(faults.map(faultText))),
+    ...section('faults', few(inOrder.map(faultText))),
     ...section('problems', few(reasons.filter((each) => each !== reason).map(({ text }) => text))),
     ...section('streams', streams.length === 0 ? [] : [passed, ...few(problems)]),
+    ...section('known', few([...new Set(known)])),
     ...section('messages', streams.length === 0 ? [] : messageLines(streams)),
     ...section('consumers', few(streams.flatMap(consumerLines))),
     ...section('workloads', few(streams.flatMap(workloadLines))),

@@ -36,7 +36,7 @@ const WAIT_NS_MAX = 2e9;
 /** Older servers take a backoff only together with a limit. */
 const DELIVERIES_UNREACHED = 1_000_000;
 /** No run lets a consumer idle for this long. */
-const INACTIVE_NS_MIN = 3_600e9;
+export const INACTIVE_NS_MIN = 3_600e9;
 /** By key: the values that are tested. Any other one is left out. */
 const TESTED: Readonly<Record<string, readonly unknown[]>> = {
   ack_policy: ['explicit'],

@@ -140,7 +140,12 @@ it.each([
   ]);
   const monitor = { lateMs: 0, copiesOf: () => copies } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
-  const recovery = new Recovery(mirror, { admin, monitor, stallAtMostMs: { copies: 0, others: 0 }, signal });
+  const recovery = new Recovery(mirror, {
+    admin,
+    monitor,
+    stallAtMostMs: { copies: 0, others: 0 },
+    signal,
+  });
   expect((await recovery.catchUp())?.symptom).toBe(symptom);
 });
 
@@ -177,6 +182,25 @@ describe('a series after the faults', () => {
     },
     60_000,
   );
+});
+
+it.concurrent.each<[string, Json, number, string | undefined]>([
+  ['its limits never changed', { description: 'new' }, 2, 'lingering'],
+  ['its limits have changed', { max_msgs: -1 }, 2, undefined],
+  ['one keeps more than was read', { max_msgs: -1 }, 3, 'lingering'],
+])('replicas with different numbers of messages, if %s', async (_, changes, messages, symptom) => {
+  const { stream, recovery, monitor } = await afterFaults({ retention: 'interest', max_msgs: 1 });
+  await stream.update(changes, monitor);
+  vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(Infinity);
+  const held = new Map([2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
+  const counts = [
+    ['n1', { last: 3, messages }],
+    ['n2', { last: 3, messages: 1 }],
+  ] as const;
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
+  recovery.servers = ['n1', 'n2'];
+  const seen = { held, copies: [{ server: 'n1', held }] } as unknown as Seen;
+  expect((await recovery.cleanUp(seen))?.symptom).toBe(symptom);
 });
 
 describe('a consumer whose stream has expired', () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseSource } from '../../../src/io/source.js';
 import { planStreams } from '../../../src/qualify/plan.js';
+import { untestedOf, untestedTexts } from '../../../src/qualify/untested.js';
 import { lockstepHere } from '../../support/cli.js';
 
 const JOBS = { config: { name: 'JOBS', subjects: ['jobs.*'], description: 'private' } };
@@ -41,11 +42,32 @@ it('gives each stream its consumers and workloads, and names what it leaves out'
   expect(stdout).not.toContain('private');
 });
 
+it('takes the origin of a named copy and each lasting consumer, and a pass names the rest', async () => {
+  const consumers = [
+    { name: 'daily', inactive_threshold: 86_400e9 },
+    { name: 'brief', inactive_threshold: 5e9 },
+    { durable_name: 'JS_SRC_1', sourcing: true },
+    { durable_name: 'idle', filter_subject: 'other' },
+  ].map((config) => ({ stream_name: 'JOBS', config }));
+  const copy = { config: { name: 'COPY', mirror: { name: 'JOBS' } } };
+  const { stdout } = await describing([JOBS, copy, ...consumers], 'COPY');
+  const plan = planStreams(parseSource(stdout, 'ours.yaml'), {
+    readFile: () => '',
+    canUpgrade: false,
+  });
+  expect(plan.streams).toMatchObject([
+    { config: { subjects: ['jobs.*'] }, consumers: [{ name: 'daily' }] },
+    { config: { name: 'COPY' } },
+  ]);
+  const texts = untestedTexts(untestedOf(plan, { faults: [], streams: [], blocks: {} }, []));
+  expect(texts[0]).toBe('anything of idle of JOBS (left out of the scenario)');
+});
+
 it.each<[object[], string[], string]>([
   [[], [], 'has no .json file; save the output of nats stream info'],
   [[{}], [], '0.json names no stream'],
   [[MAIL], [], 'no file describes the stream of'],
-  [[JOBS, JOBS], [], 'the same stream as another file'],
+  [[JOBS, JOBS], [], '1.json describes the same stream as '],
   [[JOBS], ['NONE'], 'a stream of the folder'],
   [[JOBS], ['--context', 'prod'], 'not with --folder'],
 ])('%j with %j is refused', async (files, words, text) => {
