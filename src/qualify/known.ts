@@ -37,6 +37,10 @@ const KNOWN: readonly KnownBug[] = [
       symptom === 'lost' && /(replicated|scaled), delete markers$/.test(traits),
   },
   {
+    title: 'An interest stream drops a message while it scales down',
+    isLike: ({ symptom, traits }) => symptom === 'lost' && traits === 'interest stream, scaled',
+  },
+  {
     title: 'An update and a restart delete consumers',
     since: [2, 12, 5],
     before: [2, 12, 6],
