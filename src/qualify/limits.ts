@@ -41,7 +41,7 @@ export interface Removal {
   inAnyOrderMs: number;
 }
 
-export function removesMessages({ facts }: LimitPeriod): boolean {
+export function removesMessages({ facts }: Pick<LimitPeriod, 'facts'>): boolean {
   return discardsOld(facts) || facts.maxPerSubject > 0 || facts.maxAgeMs > 0;
 }
 

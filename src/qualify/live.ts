@@ -3,7 +3,7 @@
  * configurations, and reads no message.
  */
 import { maxOf } from '../base/collections.js';
-import { toErrorData } from '../base/errors.js';
+import { ruleError, toErrorData } from '../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import type { JetStreamApi } from '../nats/jetstream/api.js';
@@ -26,7 +26,7 @@ export interface LiveScenario {
 type Stream = StreamText & { readonly config: Json; readonly consumers?: { config: Json }[] };
 
 /**
- * Errors: timeout, originRefused.
+ * Errors: timeout, originRefused; usage, if a named stream cannot be tested.
  *
  * @param names  empty: all streams of the account. The origins of a copy come with it.
  */
@@ -71,6 +71,7 @@ export async function describeLive(
       refusalOf(scenarioOf([...related, withConsumers(stream, consumers)]));
     const refusal = refusalWith([]);
     if (refusal !== null) {
+      if (names.includes(name)) throw ruleError(plain(name), `lockstep cannot test it: ${refusal}`);
       leftOut.set(name, refusal);
       continue;
     }
@@ -78,7 +79,7 @@ export async function describeLive(
     for (const consumer of stream.consumers ?? []) {
       const reason =
         kept.length === CONSUMERS_MAX
-          ? `a stream has at most ${CONSUMERS_MAX} consumers`
+          ? `lockstep reads at most ${CONSUMERS_MAX} consumers of a stream`
           : refusalWith([...kept, consumer]);
       if (reason === null) kept.push(consumer);
       else leftOut.set(`${consumerNameOf(consumer)} of ${name}`, reason);

@@ -252,13 +252,14 @@ function planStream(
 }
 
 function checkOrigins(where: string, config: Json, origins: readonly StreamConfig[]): void {
-  if (new Set(origins).size < origins.length) throw ruleError(where, 'name each stream only once');
+  if (new Set(origins).size < origins.length)
+    throw ruleError(where, 'lockstep tests each source only once; leave out the others');
   for (const origin of origins) {
     const name = plain(origin.name);
     if (originsOf(origin).length > 0)
       throw ruleError(where, `${name} is a copy itself; name a stream that takes messages`);
     if (isQueue(config) || isQueue(origin))
-      throw ruleError(where, `this stream and ${name} need retention: limits`);
+      throw ruleError(where, `lockstep tests a copy only if it and ${name} have retention: limits`);
   }
 }
 

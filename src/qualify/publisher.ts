@@ -31,7 +31,7 @@ export interface Sent {
   /** Why it was neither stored nor called a duplicate; null: it was. */
   readonly failure: string | null;
   readonly apiError: number | null;
-  /** The sequence of the message whose id it repeats; 0: the answer named none. */
+  /** The sequence of the message whose id it repeats; 0: it repeats none. */
   readonly duplicateOf: number;
 }
 
@@ -169,6 +169,8 @@ export class Publisher {
         text,
         ANSWER_WITHIN_MS,
       );
+      // A server may answer so while the original is not stored yet.
+      if (isDuplicate && seq === 0) return { ...sent, failure: 'a duplicate without a sequence' };
       if (isDuplicate) return { ...sent, duplicateOf: seq };
       this.#ledger.acknowledge(message, seq);
       return sent;

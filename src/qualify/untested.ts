@@ -3,6 +3,7 @@ import { getOrInsert } from '../base/collections.js';
 import { plain } from '../base/one-line.js';
 import { counted, grouped, listed } from '../base/text.js';
 import {
+  factsOfConfig,
   hasSources,
   isInMemory,
   isQueue,
@@ -11,6 +12,7 @@ import {
   retentionOf,
   type StreamConfig,
 } from './config.js';
+import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
 import { WORKLOADS } from './workloads/list.js';
@@ -39,14 +41,17 @@ const SKIPPED = 'skips by consumers';
 const EARLY_LOSS = 'early losses and extra messages';
 const MARKERS = 'markers';
 const REPLACED = 'earlier steps of lifecycle';
-const LEFT_OUT = 'anything';
+const PURGED = 'earlier removals by clients';
+const SPENT = 'removals by acknowledgement or TTL';
+const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
-  [LEFT_OUT, ' (left out of the scenario)'],
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (of messages that were soon removed)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
+  [PURGED, ' (where a later purge covers them)'],
+  [SPENT, ' (a limit can have done them)'],
   [MARKERS, ' (whether they were due)'],
   [REPLACED, ' (only the last state of each stream and consumer is checked)'],
 ]);
@@ -118,9 +123,10 @@ export function untestedTexts(untested: Untested): string[] {
     );
   }
   const tested = untested.size - (streamsOf.get(LEFT_OUT)?.length ?? 0);
-  return [...groups.values()].map(
-    ({ topics, streams }) =>
-      `${listed(topics)} of ${namesText(streams, topics[0] === LEFT_OUT ? 0 : tested)}${REMARKS.get(topics[0]!) ?? ''}`,
+  return [...groups.values()].map(({ topics, streams }) =>
+    topics[0] === LEFT_OUT
+      ? `${streams.join(', ')} (${LEFT_OUT})`
+      : `${listed(topics)} of ${namesText(streams, tested)}${REMARKS.get(topics[0]!) ?? ''}`,
   );
 }
 
@@ -140,6 +146,7 @@ function topicsOf({ action }: StreamFaultPlan, config: StreamConfig): string[] {
 function featuresOf(stream: StreamPlan): (string | false)[] {
   const { config, consumers, described, workloads, unused } = stream;
   const { name } = config;
+  const removes = removesMessages({ facts: factsOfConfig(config) });
   const unread = described.consumers - consumers.filter(({ isNamedOnly }) => !isNamedOnly).length;
   const allowed = Object.values(WORKLOADS).filter(({ needs }) =>
     Object.keys(needs).some((key) => config[key] === true),
@@ -154,6 +161,8 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
     workloads.includes('lifecycle') && REPLACED,
+    workloads.includes('deletes') && config['deny_purge'] !== true && PURGED,
+    (isQueue(config) || workloads.includes('timeToLive')) && removes && SPENT,
     isSet(config['subject_delete_marker_ttl']) && MARKERS,
     name.startsWith('KV_') && 'direct reads',
     name.startsWith('KV_') && 'watchers',

@@ -36,12 +36,18 @@ export function drawConsumerChanges(prng: Prng, sent: Json, answer: Json): Json 
     { sample_freq: prng.pick('samples', ['10%', '100%']) },
     // The first backoff takes the place of `ack_wait`.
     !('backoff' in sent) && { ack_wait: prng.pick('wait', [1e9, 2e9]) },
-    // The limits of its stream or account may forbid more than it has.
-    pending > 0 && { max_ack_pending: Math.min(pending, prng.pick('pending', [5, 100, pending])) },
     // Only a server that knows metadata reports it.
     'metadata' in answer && { metadata: { drawn: String(prng.below('metadata', 1_000)) } },
   ];
   const drawn = draws.filter((draw) => draw !== false).filter(() => prng.chance('setting', 1, 2));
   const description = `changed ${prng.below('description', 1_000)}`;
-  return { description, ...Object.fromEntries(drawn.flatMap((draw) => Object.entries(draw))) };
+  // The limits of its stream may forbid more than it has, and a change of them changes the default.
+  const most = pending > 0 && {
+    max_ack_pending: Math.min(pending, prng.pick('pending', [5, 100, pending, pending])),
+  };
+  return {
+    description,
+    ...most,
+    ...Object.fromEntries(drawn.flatMap((draw) => Object.entries(draw))),
+  };
 }

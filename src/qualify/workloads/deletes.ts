@@ -62,7 +62,8 @@ class Deletes implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const { ledger, prng, configs } = this.#context;
+    const { ledger, prng, configs, disturbances, mark } = this.#context;
+    if (!disturbances.areOn) await mark();
     // The messages of other workloads go only with a purge of all subjects.
     const known = ledger.messages.filter(
       ({ seq, headerBytes }) => (seq ?? 0) >= PURGE_SEQ_MIN && headerBytes === undefined,
@@ -72,6 +73,7 @@ class Deletes implements Client {
     const purges = !allows('deny_delete') || (allows('deny_purge') && prng.chance('purge', 1, 4));
     const target = prng.pick('message', known.slice(-LATEST));
     try {
+      if (!disturbances.areOn) return await this.#removeEach(known, allows);
       if (!purges) await this.#delete(target.seq!);
       else if (prng.chance('subject', 2, 3))
         await this.#purge(target.seq!, this.#context.subjectOf(target));
@@ -82,10 +84,25 @@ class Deletes implements Client {
     }
   }
 
-  async #delete(seq: number): Promise<void> {
+  /** After the faults, every kind of request that the stream allows has to succeed. */
+  async #removeEach(
+    known: readonly Published[],
+    allows: (key: string) => boolean,
+  ): Promise<string | null> {
+    const [oldest, newest] = [known[0]!, known.at(-1)!];
+    if (allows('deny_delete') && !(await this.#delete(newest.seq!)))
+      return 'its newest message is not found';
+    if (!allows('deny_purge')) return null;
+    await this.#purge(oldest.seq!, this.#context.subjectOf(oldest));
+    await this.#purge(oldest.seq!, null);
+    return null;
+  }
+
+  async #delete(seq: number): Promise<boolean> {
     const { admin, stream, prng } = this.#context;
     const removal = this.#note({ first: seq, last: seq, subject: null });
     if (await admin.deleteMessage(stream, seq, prng.chance('erase', 1, 3))) this.#confirm(removal);
+    return removal.isConfirmed;
   }
 
   async #purge(seq: number, subject: string | null): Promise<void> {

@@ -3,7 +3,7 @@
  * An id is stored once within the duplicate window, and an answer "duplicate" names its sequence.
  * Each attempt has its own payload, so that the stream shows which one it has stored.
  */
-import { minOf } from '../../base/collections.js';
+import { maxOf, minOf } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Published } from '../ledger.js';
@@ -47,9 +47,12 @@ class MessageIds implements Client {
   }
 
   audit(seen: Seen): Obstacle[] {
+    const last = maxOf(seen.held.keys());
     const twice = this.#ids.flatMap((id) => this.#storedTwice(id, seen));
+    const isBeyond = (seq: number): boolean =>
+      seen.held.size > 0 && seen.copies.every(({ upTo }) => upTo === Infinity) && seq > last;
     const absent = this.#ids.flatMap(({ attempts, named }) =>
-      [...named].filter((seq) => excludes(seen, seq, attempts)),
+      [...named].filter((seq) => isBeyond(seq) || excludes(seen, seq, attempts)),
     );
     return [
       ...proven('duplicated', twice, ([first, second], amount) => {

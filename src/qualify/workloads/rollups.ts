@@ -1,14 +1,16 @@
 /**
- * Publishes on one subject, and every third message with `Nats-Rollup: sub`. A rollup removes the
- * earlier messages of its subject from every replica, and nothing else.
+ * Publishes every third message with `Nats-Rollup: sub`. A rollup removes the earlier messages of
+ * its subject from every replica, and nothing else. It would also hide an earlier rollup that did
+ * not, so the subject changes often.
  */
-import { maxOf } from '../../base/collections.js';
+import { getOrInsert, maxOf } from '../../base/collections.js';
 import type { Published } from '../ledger.js';
 import type { Obstacle } from '../symptoms.js';
 import { ownSubject, revivedIn, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const PLAIN_MESSAGES = 2;
+const ROLLUPS_PER_SUBJECT = 2;
 
 export const rollups: Workload = {
   topic: 'rollups',
@@ -22,43 +24,42 @@ class Rollups implements Client {
   confirmed = 0;
   readonly load = { everyMs: 700, atOnce: 1, step: () => this.#step() };
   readonly #context: Context;
-  readonly #subject: string;
-  readonly #rollups: Published[] = [];
+  /** By subject. */
+  readonly #rollups = new Map<string, Published[]>();
 
   constructor(context: Context) {
     this.#context = context;
-    this.#subject = ownSubject(context.configs()[0]!, 'rollup')!;
   }
 
   releasedMs(seq: number, message: Published | null): number {
-    if (message?.subject !== this.#subject) return Infinity;
+    if (message === null) return Infinity;
     const { passedUntilMs } = this.#context.disturbances;
     const mayFollow = (rollup: Published): boolean =>
       rollup.seq === null
         ? rollup !== message && passedUntilMs(rollup.sentMs) >= message.sentMs
         : rollup.seq > seq;
-    return this.#rollups.find(mayFollow)?.sentMs ?? Infinity;
+    return this.#rollups.get(message.subject)?.find(mayFollow)?.sentMs ?? Infinity;
   }
 
   audit(seen: Seen): Obstacle[] {
-    const last = maxOf(this.#rollups.map((rollup) => seen.seqOf(rollup) ?? 0));
+    const lastOn = (subject: string): number =>
+      maxOf([0, ...(this.#rollups.get(subject) ?? []).map((rollup) => seen.seqOf(rollup) ?? 0)]);
+    const last = maxOf([...this.#rollups.keys()].map(lastOn));
     // A copy that is behind has not come to the rollup yet.
     const copies = seen.copies.filter(({ upTo }) => upTo >= last);
-    return revivedIn(
-      { ...seen, copies },
-      'a rollup',
-      (seq, { subject }) => subject === this.#subject && seq < last,
-    );
+    return revivedIn({ ...seen, copies }, 'a rollup', (seq, { subject }) => seq < lastOn(subject));
   }
 
   async #step(): Promise<string | null> {
-    const { publisher } = this.#context;
+    const { publisher, configs } = this.#context;
+    const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT);
+    const subject = ownSubject(configs()[0]!, `rollup${nth}`)!;
     for (let left = PLAIN_MESSAGES; left > 0; left--) {
-      const { failure } = await publisher.send(this.#subject, {});
+      const { failure } = await publisher.send(subject, {});
       if (failure !== null) return failure;
     }
-    const { message, failure } = await publisher.send(this.#subject, { 'Nats-Rollup': 'sub' });
-    this.#rollups.push(message);
+    const { message, failure } = await publisher.send(subject, { 'Nats-Rollup': 'sub' });
+    getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
     return failure;
   }

@@ -60,7 +60,7 @@ it('takes the origin of a named copy and each lasting consumer, and a pass names
     { config: { name: 'COPY' } },
   ]);
   const texts = untestedTexts(untestedOf(plan, { faults: [], streams: [], blocks: {} }, []));
-  expect(texts[0]).toBe('anything of idle of JOBS (left out of the scenario)');
+  expect(texts[0]).toBe('idle of JOBS (left out of the scenario)');
 });
 
 it.each<[object[], string[], string]>([
@@ -68,6 +68,11 @@ it.each<[object[], string[], string]>([
   [[{}], [], '0.json names no stream'],
   [[MAIL], [], 'no file describes the stream of'],
   [[JOBS, JOBS], [], '1.json describes the same stream as '],
+  [
+    [JOBS, { config: { name: 'HITS', sealed: true } }],
+    ['JOBS', 'HITS'],
+    'HITS: lockstep cannot test it',
+  ],
   [[JOBS], ['NONE'], 'a stream of the folder'],
   [[JOBS], ['--context', 'prod'], 'not with --folder'],
 ])('%j with %j is refused', async (files, words, text) => {

@@ -104,6 +104,7 @@ export class Model {
   }
 
   purge(_: string, { seq: below, filter }: { seq: number; filter?: string }): Promise<void> {
+    if (this.#has('refuses purges')) return Promise.reject(new LockstepError('timeout', 'no'));
     return this.#ask(() => {
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
@@ -145,6 +146,7 @@ export class Model {
     const [id, expected] = [header('Msg-Id'), header('Expected-Last-Subject-Sequence')];
     if (this.#ids.has(id) && !this.#has('forgets ids'))
       return { seq: this.#ids.get(id), duplicate: true };
+    if (id !== '' && this.#has('names a later sequence')) return { seq: 999_999, duplicate: true };
     if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
       return { seq: this.#last, duplicate: true };
     const earlier = this.#on(message.subject);
@@ -153,7 +155,11 @@ export class Model {
       if (this.#has('stores what it refuses')) this.#store(message);
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     }
-    if (header('Rollup') !== '' && !this.#has('ignores rollups'))
+    if (
+      header('Rollup') !== '' &&
+      !this.#has('ignores rollups') &&
+      !(this.#last < 40 && this.#has('ignores early rollups'))
+    )
       for (const { seq } of earlier) this.messages.delete(seq);
     const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
