@@ -58,14 +58,18 @@ export class SourceCounts {
     return Math.max(0, last - this.#start + 1);
   }
 
-  /** The most messages that a copy lacked too early, in two reports in a row and for good. */
-  goneEarly(own: readonly Sighting[]): number {
+  /**
+   * The most messages that a copy lacked too early, in two reports in a row and for good.
+   *
+   * @param hasPeers  a copy that catches up skips what its leader has removed
+   */
+  goneEarly(own: readonly Sighting[], hasPeers: boolean): number {
     let [gone, later, most] = [Infinity, 0, 0];
     for (const seen of own.toReversed()) {
       // A store that is being rebuilt fills again.
       gone = Math.min(gone, this.stored(seen) - seen.messages);
       const holes = seen.messages === 0 ? 0 : seen.last - seen.first + 1 - seen.messages;
-      const { oldest, anywhere } = this.#removable(seen);
+      const { oldest, anywhere } = this.#removable(seen, hasPeers);
       const excess = Math.max(gone - oldest, Math.min(gone, holes)) - anywhere;
       most = Math.max(most, Math.min(excess, later));
       later = excess;
@@ -74,14 +78,17 @@ export class SourceCounts {
   }
 
   /** How many messages the limits can have removed by then: from the start, and from anywhere. */
-  #removable(seen: Sighting): { oldest: number; anywhere: number } {
+  #removable(seen: Sighting, hasPeers: boolean): { oldest: number; anywhere: number } {
     const stored = this.stored(seen);
     const repeated = Math.max(0, stored - countBelow(this.#sentMs, seen.atMs + 1));
     const counts = this.#periods
       .filter(({ fromMs }) => fromMs <= seen.atMs)
       .map(({ facts, untilMs }) => {
         const atMs = Math.min(seen.atMs, untilMs) + CLOCK_SLACK_MS;
-        const got = Math.min(stored, countBelow(this.#sentMs, atMs) + repeated);
+        const got = Math.min(
+          hasPeers ? Infinity : stored,
+          countBelow(this.#sentMs, atMs) + repeated,
+        );
         const fits = [facts.maxMessages, facts.maxBytes / this.#largest].filter((room) => room > 0);
         const replaced = (own: readonly number[]): number =>
           Math.max(0, countBelow(own, atMs) - facts.maxPerSubject);

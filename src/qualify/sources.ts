@@ -98,7 +98,10 @@ function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Differ
     const never = upTo < Infinity ? 0 : due.length + later.length - counts.stored({ last });
     const losses = [
       [never, 'of its sources that it never stored'],
-      [hasMarkers ? 0 : counts.goneEarly(own), 'that no limit could remove at the time'],
+      [
+        hasMarkers ? 0 : counts.goneEarly(own, sightings.size > 1),
+        'that no limit could remove at the time',
+      ],
     ] as const;
     return losses
       .filter(([amount]) => amount > 0)

@@ -335,8 +335,10 @@ export class TestedStream {
   }
 
   async #update(changes: Json): Promise<string | null> {
-    const config = { ...this.#config, ...changes, name: this.name };
-    const isRetry = isDeepStrictEqual(this.#history.at(-1)!.config, config);
+    // An update without an answer may have happened, and some keys cannot be set back.
+    const { config: sent } = this.#history.at(-1)!;
+    const config = { ...sent, ...changes, name: this.name };
+    const isRetry = isDeepStrictEqual(sent, config);
     if (!isRetry)
       this.#history.push({ config, fromMs: Date.now(), isReplaced: false, untilMs: null });
     let answer: Json;

@@ -4,6 +4,7 @@
  * hides no other.
  */
 import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
+import { toErrorData } from '../base/errors.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import type { ServerSetup } from '../testbed/testbed.js';
@@ -85,7 +86,7 @@ export class StreamsSweep {
   }
 
   async #search(): Promise<void> {
-    const { setup, planOf, first, seeds, timeLimitMs, clusters } = this.#options;
+    const { planOf, first, seeds, timeLimitMs, clusters } = this.#options;
     const refused = new AbortController();
     const signal = AbortSignal.any([this.#options.signal, refused.signal]);
     const deadlineMs = performance.now() + (timeLimitMs ?? Infinity);
@@ -94,7 +95,7 @@ export class StreamsSweep {
     const runNext = async (): Promise<boolean> => {
       const isOver = next - first >= (seeds ?? Infinity) || performance.now() >= deadlineMs;
       if (isOver || signal.aborted) return false;
-      this.#record(await runStreams(planOf(next++), { setup, signal }), signal);
+      await this.#runSeed(planOf(next++), signal);
       return true;
     };
     const work = async (): Promise<void> => {
@@ -107,8 +108,21 @@ export class StreamsSweep {
     refused.signal.throwIfAborted();
   }
 
-  #record(run: StreamsRun, { aborted }: AbortSignal): void {
-    if (aborted) return;
+  /** If the servers refuse what lockstep has drawn, that costs one seed and not the sweep. */
+  async #runSeed(plan: StreamsPlan, signal: AbortSignal): Promise<void> {
+    try {
+      const run = await runStreams(plan, { setup: this.#options.setup, signal });
+      if (!signal.aborted) this.#record(run);
+    } catch (error) {
+      const { code, message: gap } = toErrorData(error);
+      if (code !== 'usage' || !plan.isGenerated || !gap.startsWith(plan.scenario.name)) throw error;
+      const counts = { streams: plan.streams.length, heldStreams: 0, faults: 0 };
+      const stallMs = { copies: 0, others: 0 };
+      this.results.push({ seed: plan.seed, verdict: 'harness', gap, ...counts, stallMs });
+    }
+  }
+
+  #record(run: StreamsRun): void {
     const { seed, verdict, streams, faults } = run.summary;
     // One fault of a stream has several symptoms, so only the gravest one forms a group.
     const findings = findingsOf(run.summary).filter(

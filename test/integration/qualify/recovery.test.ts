@@ -184,6 +184,14 @@ describe('a series after the faults', () => {
   );
 });
 
+it('an update keeps the changes of an earlier one that got no answer', async () => {
+  const { stream, monitor, admin } = await afterFaults({});
+  const update = vi.spyOn(admin, 'updateStream').mockRejectedValueOnce(new Error('no answer'));
+  await stream.update({ allow_msg_ttl: true }, monitor);
+  await stream.update({ description: 'later' }, monitor);
+  expect(update.mock.lastCall).toMatchObject([{ allow_msg_ttl: true, description: 'later' }]);
+});
+
 it.concurrent.each<[string, Json, number, string | undefined]>([
   ['its limits never changed', { description: 'new' }, 2, 'lingering'],
   ['its limits have changed', { max_msgs: -1 }, 2, undefined],

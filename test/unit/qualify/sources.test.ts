@@ -142,8 +142,21 @@ it('two limits do not remove the same message twice', () => {
   const facts = factsOfConfig({ name: 'ALL', max_msgs: 30, max_msgs_per_subject: 30 });
   const counts = new SourceCounts(selected, [{ facts, fromMs: 0, untilMs: 99 }], () => 'A.a');
   const goneWith = (messages: number): number =>
-    counts.goneEarly([95, 96].map((atMs) => ({ first: 91 - messages, last: 90, messages, atMs })));
+    counts.goneEarly(
+      [95, 96].map((atMs) => ({ first: 91 - messages, last: 90, messages, atMs })),
+      false,
+    );
   expect([goneWith(30), goneWith(20)]).toEqual([0, 10]);
+});
+
+it('a follower that catches up may begin where its leader does', () => {
+  const selected = Array.from({ length: 90 }, (_, id): Published => {
+    return { id, subject: 'A.a', size: 16, sentMs: id, seq: id + 1 };
+  });
+  const facts = factsOfConfig({ name: 'ALL', max_msgs: 30 });
+  const counts = new SourceCounts(selected, [{ facts, fromMs: 0, untilMs: 99 }], () => 'A.a');
+  const own = [95, 96].map((atMs) => ({ first: 61, last: 70, messages: 10, atMs }));
+  expect([counts.goneEarly(own, true), counts.goneEarly(own, false)]).toEqual([0, 20]);
 });
 
 it('what a source can have removed may be missing, but not from one replica only', () => {
