@@ -28,6 +28,10 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'stuck' && traits.startsWith('mirror, scaled'),
   },
   {
+    title: 'The followers of a mirror miss what its leader skips',
+    isLike: ({ symptom, traits }) => symptom === 'behind' && traits === 'mirror, replicated',
+  },
+  {
     title: 'A refused compare-and-set is stored',
     isLike: ({ symptom, traits }) => symptom === 'misreported' && !traits.includes('1 replica'),
   },

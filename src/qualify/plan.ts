@@ -53,9 +53,10 @@ const SIZE = { default: 128, max: 1_048_576 };
 const DURATION_DEFAULT = '5s';
 /**
  * After an outage a mirror may take 20 s to miss its consumer, 30 s to give up on a request, and
- * 10 s more for each failure before it retries. Upstream: stream.go, calculateRetryBackoff.
+ * 10 s more for each failure before it retries. Upstream: stream.go, calculateRetryBackoff. Other streams
+ * wait only for elections. results/server-sweeps.md has the pauses of healthy servers.
  */
-const STALL_DEFAULT_MS = { copies: 90_000, others: 90_000 };
+const STALL_DEFAULT_MS = { copies: 90_000, others: 40_000 };
 
 export interface Load {
   /** Messages a second. */

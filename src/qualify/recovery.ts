@@ -289,7 +289,8 @@ export class Recovery {
   #serversOf(info: Json): string[] {
     const { leader, followers } = placementOf(info);
     const first = leader ?? this.#options.monitor.leaderOf(this.#stream.name);
-    return [first, ...followers.map(({ server }) => server)]
+    // Without a leader, the followers may name every server.
+    return [...new Set([first, ...followers.map(({ server }) => server)])]
       .filter((server) => server !== null)
       .sort();
   }

@@ -86,7 +86,9 @@ export const streamsScenarioSchema = z.strictObject({
     .strictObject({
       stallAtMost: duration
         .optional()
-        .describe('the longest time without progress after the faults; default 90s'),
+        .describe(
+          'the longest time without progress after the faults; default 40s, for mirrors and sources 90s',
+        ),
     })
     .optional(),
 });

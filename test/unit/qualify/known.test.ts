@@ -15,6 +15,7 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['lost', 'stream, replicated, delete markers', null, '2.15.3', true],
   ['lost', 'stream, replicated', null, '2.15.3', false],
   ['lost', 'interest stream, scaled', null, '2.15.3', true],
+  ['behind', 'mirror, replicated', null, '2.15.3', true],
   ['misreported', 'stream, replicated', null, '2.15.2', true],
   ['vanished', 'work queue, replicated', 'c1', '2.12.5', true],
   ['vanished', 'work queue, replicated', 'c1', '2.12.4', false],
