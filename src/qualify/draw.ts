@@ -36,11 +36,13 @@ const CHANGEABLE: readonly Draw[] = [
   // Below every `max_age` that is drawn.
   (prng) => ({ duplicate_window: prng.between('window', 20, 30) * NS_PER_SECOND }),
   (prng) => ({ metadata: { drawn: String(prng.below('metadata', 1_000)) } }),
-  () => ({ consumer_limits: { max_ack_pending: 1_000 } }),
 ];
 
-/** Older versions fix these when a stream is created. */
-const CHANGEABLE_SINCE_14: readonly Draw[] = [
+const consumerLimits: Draw = () => ({ consumer_limits: { max_ack_pending: 1_000 } });
+
+/** Older versions refuse to change these, at least for some streams. */
+const CHANGEABLE_SINCE_15: readonly Draw[] = [
+  consumerLimits,
   () => ({ allow_atomic: true }),
   () => ({ allow_batched: true }),
   () => ({ allow_msg_ttl: true }),
@@ -49,6 +51,7 @@ const CHANGEABLE_SINCE_14: readonly Draw[] = [
 
 const OF_STREAMS: readonly Draw[] = [
   ...CHANGEABLE,
+  consumerLimits,
   () => ({ allow_batched: true }),
   (prng) => ({ [prng.pick('denied', ['deny_delete', 'deny_purge'])]: true }),
   (prng) => ({ first_seq: prng.between('first', 2, 100_000) }),
@@ -100,9 +103,9 @@ export function drawSettings(prng: Prng, name: string, version: string): Json {
 
 export function drawChanges(prng: Prng, version: string): Json {
   const description = `changed ${prng.below('description', 1_000)}`;
-  const later = someOf(prng, '', CHANGEABLE_SINCE_14, 4);
+  const later = someOf(prng, '', CHANGEABLE_SINCE_15, 4);
   const changes = { description, ...someOf(prng, '', CHANGEABLE, 2) };
-  return knownTo(version, { ...changes, ...(isAtLeast(version, [2, 14]) && later) });
+  return knownTo(version, { ...changes, ...(isAtLeast(version, [2, 15]) && later) });
 }
 
 /** One or two consumers. Those of a work queue must not share a subject. */

@@ -58,6 +58,8 @@ interface Revision {
   readonly fromMs: number;
   /** The same as the servers confirmed it, with their defaults. Unset: no response came. */
   answer?: Json;
+  /** They have answered with an error, and have not confirmed it since. */
+  isRefused?: boolean;
   /** The servers have confirmed a later one. */
   isReplaced: boolean;
   /** When the last server was seen to apply a later one; null: one may still apply this one. */
@@ -336,9 +338,9 @@ export class TestedStream {
 
   async #update(changes: Json): Promise<string | null> {
     // An update without an answer may have happened, and some keys cannot be set back.
-    const { config: sent } = this.#history.at(-1)!;
+    const { config: sent } = this.#history.findLast(({ isRefused }) => isRefused !== true)!;
     const config = { ...sent, ...changes, name: this.name };
-    const isRetry = isDeepStrictEqual(sent, config);
+    const isRetry = isDeepStrictEqual(this.#history.at(-1)!.config, config);
     if (!isRetry)
       this.#history.push({ config, fromMs: Date.now(), isReplaced: false, untilMs: null });
     let answer: Json;
@@ -346,8 +348,11 @@ export class TestedStream {
       answer = await this.#admin.updateStream(forServer(config));
     } catch (error) {
       if (REJECTED.includes(apiErrorOf(error))) throw this.#refusal(error);
+      const latest = this.#history.at(-1)!;
+      if (!isRetry) latest.isRefused = apiErrorOf(error) !== null && !isTransient(error);
       return toErrorData(error).message;
     }
+    this.#history.at(-1)!.isRefused = false;
     this.#confirm(changes, objectOf(answer['config']));
     this.#config = config;
     for (const earlier of this.#history.slice(0, -1)) earlier.isReplaced = true;

@@ -1,6 +1,7 @@
 /** The steps after the faults, on one simulated server. */
 import { headers, type Msg } from 'nats';
 import { describe, expect, it, vi } from 'vitest';
+import { LockstepError } from '../../../src/base/errors.js';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
@@ -182,6 +183,15 @@ describe('a series after the faults', () => {
     },
     60_000,
   );
+});
+
+it('an update leaves out the changes of an earlier one that was refused', async () => {
+  const { stream, monitor, admin } = await afterFaults({});
+  const refusal = new LockstepError('originRefused', 'no', { apiError: 10_051 });
+  const update = vi.spyOn(admin, 'updateStream').mockRejectedValueOnce(refusal);
+  await stream.update({ allow_msg_ttl: true }, monitor);
+  await stream.update({ description: 'later' }, monitor);
+  expect(update.mock.lastCall).toEqual([{ name: 'S', description: 'later' }]);
 });
 
 it('an update keeps the changes of an earlier one that got no answer', async () => {
