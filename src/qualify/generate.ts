@@ -6,7 +6,14 @@
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
-import { isInMemory, originsOf, replicasOf, writesLate, type StreamConfig } from './config.js';
+import {
+  isInMemory,
+  isQueue,
+  originsOf,
+  replicasOf,
+  writesLate,
+  type StreamConfig,
+} from './config.js';
 import { drawChanges, drawConsumers, drawSettings, NS_PER_SECOND } from './draw.js';
 import type { ExplicitScenario, ListedStream } from './plan.js';
 import type { StreamFault } from './schema.js';
@@ -79,11 +86,14 @@ const partition: Generator = (cluster) => ({
 });
 
 /** It outlasts most elections, and ends before a leader that was cut off gives up. */
-const unevenPartition: Generator = (cluster) => ({
-  ...partition(cluster),
-  for: `${cluster.prng.between('lasts', 7_000, 10_000)}ms`,
-  systemDelay: `${cluster.prng.between('system', 500, 2_000)}ms`,
-});
+function unevenPartition(prng: Prng, streams: readonly string[]): StreamFault {
+  return {
+    partition: 'isolate:leader',
+    stream: prng.pick('stream', streams),
+    for: `${prng.between('lasts', 7_000, 10_000)}ms`,
+    systemDelay: `${prng.between('system', 1_000, 2_000)}ms`,
+  };
+}
 
 const stepDown: Generator = ({ prng, replicated }) => ({
   stepDown: 'leader',
@@ -122,6 +132,14 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
     { ...change(), at: `${BEGINS_MS.min}ms` },
     ...faultsOf({ prng, servers, names, replicated, scalable }, used, change),
   ];
+  const written = drafts.flatMap((draft) =>
+    used.includes(draft.name) && replicated.includes(draft.name) && !isQueue(draft)
+      ? draft.name
+      : [],
+  );
+  // Two leaders at once need servers that are otherwise well, so this comes after the other faults.
+  if (written.length > 0 && prng.chance('two leaders', 1, 3))
+    faults.push({ ...unevenPartition(prng, written), at: `${BEGINS_MS.max + LASTS_MS.max}ms` });
   // A stream in memory survives only as long as most of its replicas do.
   const crashes = faults.filter((fault) => 'restartAfter' in fault);
   const survives = (name: string): boolean =>
@@ -263,9 +281,7 @@ function faultsOf(cluster: Cluster, used: readonly string[], change: Generator):
   const generators = [
     ...CRASHES,
     freeze,
-    ...(servers === 1
-      ? []
-      : [partition, unevenPartition, (): StreamFault => ({ metaStepDown: true })]),
+    ...(servers === 1 ? [] : [partition, (): StreamFault => ({ metaStepDown: true })]),
     ...(replicated.length === 0 ? [] : [stepDown]),
     ...(consumed.length === 0
       ? []

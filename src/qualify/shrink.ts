@@ -105,6 +105,7 @@ function aloneOf({ plan, summary }: StreamsRun, name: string): ExplicitScenario 
         ...unnamed,
         stream: own.filter((each) => hasConsumer(each, fault.consumerStepDown)),
       };
+    if (kind === 'partition' && named !== undefined) return { ...unnamed, stream: own };
     const held =
       kept.find((each) => roles[each] === 'leader') ?? kept.find((each) => each in roles);
     if (!isMemberKind(kind) || held === undefined) return unnamed;

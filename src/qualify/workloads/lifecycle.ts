@@ -9,7 +9,7 @@ import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { listed } from '../../base/text.js';
 import { isQueue, replicasOf } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
-import type { Client, Context, Workload } from './workload.js';
+import type { Changeable, Client, Context, Workload } from './workload.js';
 
 /** With this many streams and consumers, one is deleted before another is created. */
 const LIVING_MAX = 4;
@@ -34,6 +34,8 @@ class Lifecycle implements Client {
   readonly #context: Context;
   readonly #assets: Asset[] = [];
   readonly #replicas: number;
+  /** The consumers that it updates during the faults. */
+  #changed: readonly Changeable[] | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -63,15 +65,18 @@ class Lifecycle implements Client {
 
   async #changeOne(): Promise<void> {
     const { prng, consumers } = this.#context;
-    if (consumers().length > 0 && prng.chance('read', 1, 3))
-      return await prng.pick('consumer', consumers()).change();
+    // An update writes a consumer anew, which could repair it. So some are left alone.
+    const changed = (this.#changed ??= consumers().filter(() => prng.chance('changed', 1, 3)));
     const living = this.#assets.filter(({ states }) => states.length === 1 && states[0] !== null);
-    if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
+    if (changed.length > 0 && prng.chance('read', 1, 3)) {
+      await prng.pick('consumer', changed).change();
+    } else if (living.length === 0 || (living.length < LIVING_MAX && prng.chance('new', 1, 2))) {
       const kind = prng.chance('consumer', 2, 3) ? this.#kinds.at(-1)! : 'stream';
-      return await this.#set(this.#add(kind), 'created');
+      await this.#set(this.#add(kind), 'created');
+    } else {
+      const state = prng.chance('update', 1, 2) ? `step ${this.confirmed}` : null;
+      await this.#set(prng.pick('asset', living), state);
     }
-    const state = prng.chance('update', 1, 2) ? `step ${this.confirmed}` : null;
-    await this.#set(prng.pick('asset', living), state);
   }
 
   /** After the faults, every kind of request has to succeed. */
