@@ -86,7 +86,10 @@ export async function natsCompare(
   return CODES[comparison.result];
 }
 
-/** Without words: the recipes, apart from those that go beyond what servers promise. */
+/**
+ * Without words: the recipes, apart from those that go beyond what servers promise, and a race that
+ * every version loses by random amounts.
+ */
 function scenariosOf(words: readonly string[], reads: string[]): ComparedScenario[] {
   const recipes = recipeNames();
   const scenarios = [...new Set(words.length === 0 ? recipes : words)].map((name) => ({
@@ -99,7 +102,7 @@ function scenariosOf(words: readonly string[], reads: string[]): ComparedScenari
     runsBoth: words.length > 0,
     isUpgraded: !recipes.includes(name),
   }));
-  const truncates = ({ planOf }: ComparedScenario): boolean =>
-    planOf(1).faults.some(({ action }) => action.kind === 'truncate');
-  return words.length === 0 ? scenarios.filter((scenario) => !truncates(scenario)) : scenarios;
+  const isApart = ({ planOf }: ComparedScenario): boolean =>
+    planOf(1).faults.some(({ action }) => action.kind === 'truncate' || 'systemDelayMs' in action);
+  return words.length === 0 ? scenarios.filter((scenario) => !isApart(scenario)) : scenarios;
 }
