@@ -6,7 +6,14 @@ import { subjectOf } from './findings.js';
 import { planExplicit, type StreamsPlan } from './plan.js';
 import type { StreamsRun } from './run.js';
 import type { StreamFault } from './schema.js';
-import { assess, hasFailed, type Assessment, type Outcome, type Pair } from './significance.js';
+import {
+  assess,
+  hasFailed,
+  PAIRS_AFTER_FAILURE,
+  type Assessment,
+  type Outcome,
+  type Pair,
+} from './significance.js';
 import type { Rules } from './significance.js';
 
 export type RowResult = Assessment['result'] | 'fails' | 'holds';
@@ -89,8 +96,12 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
     let { seeds } = options;
     if (!runsBoth) {
       await add(next, seeds);
-      if (!next.runs.map(outcomeOf).some(hasFailed)) return;
-      await add(old, seeds);
+      const failed = next.runs.map(outcomeOf).filter(hasFailed);
+      if (failed.length === 0) return;
+      // These pairs are needed in any case, so they do not wait for the first ones.
+      const length = Math.min(maxRuns, PAIRS_AFTER_FAILURE) - seeds.length;
+      const more = Array.from({ length }, (_, at) => failed[at % failed.length]!.seed);
+      await Promise.all([add(old, [...seeds, ...more]), add(next, more)]);
       seeds = assessRow(row, { rows: rows.length, maxRuns }).more;
     }
     while (seeds.length > 0 && !signal.aborted) {

@@ -21,7 +21,7 @@ const BETS = [
   { part: 0.25, share: 0.4 },
 ];
 /** A row with a failure gets this many pairs. They are the fewest that can be significant. */
-const PAIRS_AFTER_FAILURE = 5;
+export const PAIRS_AFTER_FAILURE = 5;
 /** From this many pairs on, a row passes if the new version was no more often worse than better. */
 const PAIRS_TO_LEVEL = 10;
 const PAIRS_AT_ONCE = 2;

@@ -68,6 +68,8 @@ const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
  * ports to outgoing connections, or one of those could take them while the server is down.
  */
 const PORTS = { min: 10_000, below: 32_768 };
+const PORTS_REMEMBERED = 10_000;
+const givenPorts = new Set<number>();
 const PORT_TRIES = 20;
 const PORT_TAKEN = 'address already in use';
 
@@ -410,7 +412,7 @@ export class NatsServer implements AsyncDisposable {
 }
 
 function randomPorts(): Ports {
-  const pick = (): number => randomInt(PORTS.min, PORTS.below);
+  const pick = (): number => freshPort();
   return { client: pick(), monitor: pick(), route: null };
 }
 
@@ -453,4 +455,14 @@ function lastWordsIn(log: string): string {
 /** The end of a text, in one line. */
 function endOf(text: string): string {
   return text.slice(-LOG_SHOWN).replaceAll(/\s*\n/g, ' | ');
+}
+
+/** A server that is down has to find its ports free again, so this process avoids the latest ones. */
+function freshPort(): number {
+  let port: number;
+  do port = randomInt(PORTS.min, PORTS.below);
+  while (givenPorts.has(port));
+  givenPorts.add(port);
+  if (givenPorts.size > PORTS_REMEMBERED) givenPorts.delete(givenPorts.values().next().value!);
+  return port;
 }
