@@ -412,8 +412,7 @@ export class NatsServer implements AsyncDisposable {
 }
 
 function randomPorts(): Ports {
-  const pick = (): number => freshPort();
-  return { client: pick(), monitor: pick(), route: null };
+  return { client: freshPort(), monitor: freshPort(), route: null };
 }
 
 /** The file is named after the program and its process id. Upstream: server.go, logPorts. */

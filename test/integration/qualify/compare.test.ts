@@ -108,7 +108,7 @@ describe('versions that fail alike are called worse at most once in 20', () => {
     expect((await sharesOf(alike, 600)).worse).toBeLessThanOrEqual(0.05);
     expect((await sharesOf({ ...alike, mixed: version }, 200)).worse).toBeLessThanOrEqual(0.05);
     expect(
-      (await sharesOf({ ...alike, scenarios: 10, runsBoth: false }, 100)).worse,
+      (await sharesOf({ ...alike, scenarios: 10, runsBoth: false }, 300)).worse,
     ).toBeLessThanOrEqual(0.05);
     expect((await sharesOf({ ...alike, scenarios: 10 }, 100)).worse).toBeLessThanOrEqual(0.05);
   });
