@@ -59,7 +59,7 @@ export class SourceCounts {
   }
 
   /**
-   * The most messages that a copy lacked too early, in two reports in a row and for good.
+   * How many messages a copy lost before a limit could remove them. Two reports in a row must show it.
    *
    * @param hasPeers  a copy that catches up skips what its leader has removed
    */

@@ -80,7 +80,7 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
   };
 }
 
-/** What a copy has lost, or never got, of the messages that a limit can have removed by the end. */
+/** Finds the losses that a limit would hide in the last reading. */
 function hiddenLossesOf(expectation: SourcesExpectation): (copy: Copy) => Difference[] {
   const { sources, periods, subjectOf, sightings, hasMarkers, dueMs } = expectation;
   const all = sources.flatMap(({ selected }) => selected);

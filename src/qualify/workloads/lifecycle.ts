@@ -65,7 +65,7 @@ class Lifecycle implements Client {
 
   async #changeOne(): Promise<void> {
     const { prng, consumers } = this.#context;
-    // An update writes a consumer anew, which could repair it. So some are left alone.
+    // An update could repair a damaged consumer, so only some consumers are updated.
     const changed = (this.#changed ??= consumers().filter(() => prng.chance('changed', 1, 3)));
     const living = this.#assets.filter(({ states }) => states.length === 1 && states[0] !== null);
     if (changed.length > 0 && prng.chance('read', 1, 3)) {

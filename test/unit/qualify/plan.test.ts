@@ -272,7 +272,7 @@ describe('generated scenarios', () => {
         'subject_transform',
         'subjects',
       ],
-      'it is for good, and ends workloads': ['deny_delete', 'deny_purge'],
+      'it cannot be undone, and stops workloads': ['deny_delete', 'deny_purge'],
       'servers refuse it for a stream with deny_purge': [
         'allow_rollup_hdrs',
         'subject_delete_marker_ttl',
