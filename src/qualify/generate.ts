@@ -6,6 +6,7 @@
 import type { Json } from '../base/json.js';
 import { slotsOf } from '../base/member.js';
 import { createPrng, type Prng } from '../base/prng.js';
+import { isAtLeast } from '../nats/version.js';
 import {
   isInMemory,
   isQueue,
@@ -138,7 +139,7 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
       : [],
   );
   // Two leaders at once need servers that are otherwise well, so this comes after the other faults.
-  if (written.length > 0 && prng.chance('two leaders', 1, 3))
+  if (written.length > 0 && prng.chance('two leaders', 1, 3) && isAtLeast(version, [2, 10]))
     faults.push({ ...unevenPartition(prng, written), at: `${BEGINS_MS.max + LASTS_MS.max}ms` });
   // A stream in memory survives only as long as most of its replicas do.
   const crashes = faults.filter((fault) => 'restartAfter' in fault);

@@ -12,6 +12,7 @@ import { passes, refuseIfEnded, unlessAborted } from '../io/waits.js';
 import { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { versionOf } from '../nats/servers/binary.js';
 import { complaintOf } from '../nats/servers/monitor.js';
+import { isAtLeast } from '../nats/version.js';
 import { decide, examined } from '../run/decide.js';
 import type { TimedEvent } from '../run/events.js';
 import type { Reason, Verdict } from '../run/types.js';
@@ -88,6 +89,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     version: await versionOf(binary),
     upgradeTo: upgrades ? await versionOf(upgradeTo!) : null,
   };
+  checkSystemRoutes(plan, versions.version);
   const runner = new Runner(plan, options);
   await runner.run();
   const { reasons, faults, streams, blocks, endedOn, unhealthy, serverFiles } = runner;
@@ -120,6 +122,14 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     endMs: runner.events.nowMs,
     serverFiles: verdict === 'held' ? new Map() : serverFiles,
   };
+}
+
+/** Errors: usage, if a partition is to delay routes that this version does not have. */
+function checkSystemRoutes({ faults, placeOf }: StreamsPlan, version: string): void {
+  const fault = faults.find(({ action }) => 'systemDelayMs' in action);
+  if (fault === undefined || isAtLeast(version, [2, 10])) return;
+  const text = `nats-server ${version} has no routes of its own for the system account; leave it out`;
+  throw new LockstepError('usage', `${placeOf(fault.where)}: ${fault.where}.systemDelay: ${text}`);
 }
 
 /** Why a run proves less than it should, apart from its findings; null: it does not. */

@@ -293,7 +293,9 @@ describe('generated scenarios', () => {
     const texts = Array.from({ length: 20 }, (_, at) =>
       JSON.stringify(generateScenario(at, '2.9.10')),
     );
-    expect(texts.join()).not.toMatch(/compression|metadata|filter_subjects|allow_atomic|_ttl/);
+    expect(texts.join()).not.toMatch(
+      /compression|metadata|filter_subjects|allow_atomic|_ttl|systemDelay/,
+    );
   });
 
   it('are the same for the same seed, also after they were written to a file', () => {
