@@ -11,9 +11,18 @@ export interface Store extends AsyncDisposable {
   readonly keys: readonly string[];
 }
 
-export async function openStore(): Promise<Store> {
+export function openStore(): Promise<Store> {
+  return listen(serve);
+}
+
+/** It sends a new connection one byte, and that late. */
+export function openSlowStore(delayMs: number): Promise<Store> {
+  return listen((socket) => void setTimeout(() => socket.write('.'), delayMs));
+}
+
+async function listen(accept: (socket: Socket, keys: string[]) => void): Promise<Store> {
   const keys: string[] = [];
-  const listener = await Listener.open(createServer((socket) => serve(socket, keys)));
+  const listener = await Listener.open(createServer((socket) => accept(socket, keys)));
   return {
     url: `store://shop:hunter22@127.0.0.1:${listener.port}/orders`,
     keys,

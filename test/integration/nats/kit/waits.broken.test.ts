@@ -1,8 +1,6 @@
 /** The waits of the service kit, and comparisons with real streams, against broken systems. */
-import { createServer, type Socket } from 'node:net';
 import { AckPolicy, DeliverPolicy, type ConsumerConfig, type JsMsg } from 'nats';
 import { describe } from 'vitest';
-import { Listener } from '../../../../src/kit/service/outside/listener.js';
 import {
   expect,
   test,
@@ -26,6 +24,7 @@ import {
   startReader,
   startWorker,
 } from '../../../support/nats/services.js';
+import { openSlowStore } from '../../../support/nats/store.js';
 
 /** For waits that must never end. A slow machine cannot make them pass. */
 const BRIEFLY = { within: '300ms' };
@@ -392,11 +391,8 @@ describe('on one server', () => {
           return outcomeOfWait(nats.settled());
         },
         'a service waits for a slow dependency': async ({ nats }) => {
-          const respond = (socket: Socket): void => void setTimeout(() => socket.write('.'), 1_500);
-          await using slow = await Listener.open(createServer(respond));
-          return await settledAfterSilence(nats, {
-            DB: await nats.dependency(`db://127.0.0.1:${slow.port}`),
-          });
+          await using slow = await openSlowStore(1_500);
+          return await settledAfterSilence(nats, { DB: await nats.dependency(slow.url) });
         },
         ...(process.platform === 'linux' && {
           'a service computes': ({ nats }: { nats: NatsFixture }) => settledAfterSilence(nats, {}),
