@@ -11,6 +11,7 @@ import type { SealedConfig } from '../config/seal.js';
 import { settingsFor } from '../connect/settings.js';
 import { untilPlaceable } from '../jetstream/placement.js';
 import { versionOf } from './binary.js';
+import { hasRivals, isReady, notReady, viewOf, type View } from './readiness.js';
 import { RouteProxy, type Routes } from './route-proxy.js';
 import { NatsServer } from './server.js';
 
@@ -35,6 +36,11 @@ export interface ClusterOptions {
 }
 
 const READY = { withinMs: 60_000, everyMs: 50 };
+/**
+ * A server of 2.9 counts votes of earlier terms. So one new cluster in a hundred elects two meta
+ * leaders in one term, and neither ever yields. It holds nothing yet, and is started anew.
+ */
+const STARTS_MAX = 3;
 
 export class NatsCluster implements AsyncDisposable {
   /** n1, n2, …, including killed servers. */
@@ -62,7 +68,11 @@ export class NatsCluster implements AsyncDisposable {
    * Errors: harness, with the last state seen, and the servers' folders are kept; usage, if the
    * servers refuse the user's file; interrupted.
    */
-  static async start(options: ClusterOptions): Promise<NatsCluster> {
+  static start(options: ClusterOptions): Promise<NatsCluster> {
+    return NatsCluster.#start(options, STARTS_MAX);
+  }
+
+  static async #start(options: ClusterOptions, startsLeft: number): Promise<NatsCluster> {
     const { binary, config = '', sealed, tagOf, noAdvertise = false, signal } = options;
     const version = await versionOf(binary, signal);
     const names = Array.from({ length: options.servers }, (_, at) => `n${at + 1}`);
@@ -84,17 +94,20 @@ export class NatsCluster implements AsyncDisposable {
     const whole = new NatsCluster(servers, version, proxies);
     try {
       for (const each of started) if (each.status === 'rejected') throw each.reason;
-      await whole.ready(signal);
-      const admitsAnybody = options.config === undefined && sealed === undefined;
-      if (admitsAnybody && options.servers > 1) {
-        await untilPlaceable(settingsFor(whole.urls), options.servers, signal);
+      if (await whole.#untilReady(signal, (views) => startsLeft > 1 && hasRivals(views))) {
+        const admitsAnybody = options.config === undefined && sealed === undefined;
+        if (admitsAnybody && options.servers > 1) {
+          await untilPlaceable(settingsFor(whole.urls), options.servers, signal);
+        }
+        return whole;
       }
     } catch (error) {
       if (toErrorData(error).code === 'harness') whole.keep();
       await whole[Symbol.asyncDispose]();
       throw error;
     }
-    return whole;
+    await whole[Symbol.asyncDispose]();
+    return NatsCluster.#start(options, startsLeft - 1);
   }
 
   /** Client URLs of all servers. */
@@ -117,16 +130,7 @@ export class NatsCluster implements AsyncDisposable {
    * Errors: harness, with the last answer of each server, or the reason why one ended; interrupted.
    */
   async ready(signal?: AbortSignal): Promise<void> {
-    const look = async (): Promise<View[]> => {
-      const up = this.servers.filter(({ isUp }) => isUp);
-      const views = await Promise.all(up.map((server) => viewOf(server, signal)));
-      refuseIfEnded(signal);
-      const dead = this.servers.find(({ died }) => died !== null);
-      if (dead === undefined) return views;
-      throw new LockstepError('harness', `nats-server ${dead.name} ${dead.died ?? ''}`);
-    };
-    const views = await poll(READY, look, (seen) => isReady(seen, this.servers.length));
-    if (!isReady(views, this.servers.length)) throw notReady(views, this.version, READY.withinMs);
+    await this.#untilReady(signal, () => false);
   }
 
   /**
@@ -175,6 +179,26 @@ export class NatsCluster implements AsyncDisposable {
     await disposeAll(this.#proxies.values());
   }
 
+  /** False: `givesUp` ended the wait. */
+  async #untilReady(
+    signal: AbortSignal | undefined,
+    givesUp: (views: readonly View[]) => boolean,
+  ): Promise<boolean> {
+    const look = async (): Promise<View[]> => {
+      const up = this.servers.filter(({ isUp }) => isUp);
+      const views = await Promise.all(up.map((server) => viewOf(server, signal)));
+      refuseIfEnded(signal);
+      const dead = this.servers.find(({ died }) => died !== null);
+      if (dead === undefined) return views;
+      throw new LockstepError('harness', `nats-server ${dead.name} ${dead.died ?? ''}`);
+    };
+    const size = this.servers.length;
+    const views = await poll(READY, look, (seen) => isReady(seen, size) || givesUp(seen));
+    if (isReady(views, size)) return true;
+    if (givesUp(views)) return false;
+    throw notReady(views, this.version, READY.withinMs);
+  }
+
   #proxy(from: string, to: string): RouteProxy {
     const proxy = this.#proxies.get(`${from}>${to}`);
     if (proxy !== undefined) return proxy;
@@ -197,66 +221,4 @@ async function openProxies(
     }
   }
   return proxies;
-}
-
-interface Peer {
-  readonly name: string;
-  readonly current: boolean;
-  /** The leader has not heard from it yet. No stream is placed there, even if it is current. */
-  readonly offline?: boolean;
-}
-
-/** The monitor's page about JetStream. */
-interface Jsz {
-  readonly disabled?: boolean;
-  readonly meta_cluster?: {
-    readonly leader?: string;
-    readonly cluster_size?: number;
-    /** Reported only by the leader. */
-    readonly replicas?: readonly Peer[];
-  };
-}
-
-interface View {
-  readonly name: string;
-  /** Null: the server does not answer. */
-  readonly jsz: Jsz | null;
-}
-
-async function viewOf(server: NatsServer, signal: AbortSignal | undefined): Promise<View> {
-  return { name: server.name, jsz: await server.monitor<Jsz>('jsz', signal).catch(() => null) };
-}
-
-function isReady(views: readonly View[], size: number): boolean {
-  if (views.some(({ jsz }) => jsz === null || jsz.disabled === true)) return false;
-  if (size === 1) return views.length === 1;
-  const leaders = new Set(views.map(({ jsz }) => jsz?.meta_cluster?.leader ?? ''));
-  const [leader] = leaders;
-  if (leaders.size !== 1 || leader === undefined || leader === '') return false;
-  const meta = views.find(({ name }) => name === leader)?.jsz?.meta_cluster;
-  const isCurrent = (name: string): boolean =>
-    meta?.replicas?.some((peer) => peer.name === name && isPresent(peer)) === true;
-  return (
-    meta?.cluster_size === size && views.every(({ name }) => name === leader || isCurrent(name))
-  );
-}
-
-function isPresent({ current, offline }: Peer): boolean {
-  return current && offline !== true;
-}
-
-function notReady(views: readonly View[], version: string, waitedMs: number): LockstepError {
-  const said = views.map(({ name, jsz }) => `${name}: ${describeJetStream(jsz)}`).join('; ');
-  const text = `nats-server ${version}: JetStream is not ready after ${waitedMs} ms: ${said}`;
-  return new LockstepError('harness', text);
-}
-
-function describeJetStream(jsz: Jsz | null): string {
-  if (jsz === null) return 'no answer';
-  if (jsz.disabled === true) return 'JetStream is disabled';
-  const { leader = '', cluster_size = 0, replicas = [] } = jsz.meta_cluster ?? {};
-  const behind = replicas.filter((peer) => !isPresent(peer)).map(({ name }) => name);
-  const led = leader === '' ? 'no meta leader' : `meta leader ${leader}`;
-  const missing = behind.length === 0 ? '' : `, not current: ${behind.join(', ')}`;
-  return `${led} of ${cluster_size}${missing}`;
 }

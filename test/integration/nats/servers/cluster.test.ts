@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { NatsCluster, type ClusterOptions } from '../../../../src/nats/servers/cluster.js';
-import type { NatsServer } from '../../../../src/nats/servers/server.js';
+import { NatsServer } from '../../../../src/nats/servers/server.js';
 import { findServer, versionOf } from '../../../../src/nats/servers/binary.js';
 import { onServer } from '../../../support/nats/server.js';
 
@@ -24,6 +24,18 @@ async function leaderSeenBy(server: NatsServer): Promise<string | undefined> {
 }
 
 onServer('cluster: three servers', () => {
+  it('one that elects two meta leaders at its start is started anew', async () => {
+    const split = new Set<NatsServer>();
+    const monitor = vi.spyOn(NatsServer.prototype, 'monitor');
+    monitor.mockImplementation(function (this: NatsServer) {
+      if (split.add(this).size === 3) monitor.mockRestore();
+      return Promise.resolve({ meta_cluster: { leader: this.name } });
+    });
+    await using cluster = await startCluster();
+    expect([...split].map(({ dir }) => existsSync(dir))).toEqual([false, false, false]);
+    expect(new Set(await Promise.all(cluster.servers.map(leaderSeenBy))).size).toBe(1);
+  });
+
   it('killed, restarted, frozen, reloaded: the others continue, and the server comes back', async () => {
     const cluster = await startCluster();
     const { servers, urls } = cluster;
