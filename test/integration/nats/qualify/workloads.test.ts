@@ -22,10 +22,12 @@ function streamOf(name: string, config: object, clients: object = {}): object {
 onServers('workloads', () => {
   it('all of them pass a restart, and so do queues and a stream with sources', async () => {
     const filtered = { config: { durable_name: 'pull', filter_subject: 'QUEUE.a' } };
+    // A wider one can meet "A purge of one subject makes a consumer forget a message".
+    const narrow = { config: { ...PUSH.config, filter_subject: 'ALL.a' } };
     const { summary } = await runHarmed({
       servers: 1,
       streams: [
-        streamOf('ALL', ALLOWED, { workloads: 'all', consumers: [PUSH] }),
+        streamOf('ALL', ALLOWED, { workloads: 'all', consumers: [narrow] }),
         streamOf('QUEUE', { retention: 'workqueue' }, { consumers: [filtered] }),
         streamOf('EVENTS', { retention: 'interest' }, { consumers: ['pull', PUSH] }),
         { config: { name: 'BOTH', sources: [{ name: 'A' }, { name: 'B' }] }, consumers: ['pull'] },
