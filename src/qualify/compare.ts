@@ -137,6 +137,7 @@ export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {
   for (const finding of findings) {
     const key = `${finding.symptom} on ${subjectOf(finding)}`;
     amounts.set(key, (amounts.get(key) ?? 0) + finding.amount);
+    for (const part of finding.parts ?? []) amounts.set(`${key} (${part})`, 1);
   }
   return { seed, amounts, hasGap: gap !== null };
 }

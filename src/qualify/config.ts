@@ -248,6 +248,19 @@ export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
   return limits;
 }
 
+/** How many messages of at most this size a stream holds before it may refuse another. */
+export function roomIn(config: Json, bytes: number): number {
+  const limitOf = (key: string): number => Math.max(0, numberOf(config[key])) || Infinity;
+  const byBytes = Math.floor(limitOf('max_bytes') / bytes);
+  if (config['discard'] !== 'new') return byBytes === 0 ? 0 : Infinity;
+  const isPerSubject = config['discard_new_per_subject'] === true;
+  return Math.min(
+    byBytes,
+    limitOf('max_msgs'),
+    isPerSubject ? limitOf('max_msgs_per_subject') : Infinity,
+  );
+}
+
 /**
  * The first key that was set and that the server's answer lacks. Servers before 2.12 ignore keys
  * that they do not know.

@@ -12,11 +12,15 @@ const DRAINED_WITHIN_MS = 10_000;
 const EXIT_SLACK_MS = 5_000;
 
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
-const UNSETTLED_MS = { before: 15_000, after: 20_000 };
+export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
 
 interface Span {
   readonly fromMs: number;
   untilMs: number;
+}
+
+export interface Exit extends Span {
+  readonly server: string;
 }
 
 export class Disturbances {
@@ -25,7 +29,7 @@ export class Disturbances {
   /** When they were over. */
   overMs = 0;
   /** When servers ended, and when they ran again. */
-  readonly #exits: (Span & { readonly server: string })[] = [];
+  readonly #exits: Exit[] = [];
   /** Both by fault. */
   readonly #holds = new Map<string, Span>();
   readonly #upsets = new Map<string, Span>();
@@ -56,9 +60,9 @@ export class Disturbances {
     if (exit !== undefined) exit.untilMs = atMs;
   }
 
-  /** Whether what arrived at `fromMs` can have come from a server that ended by `untilMs`. */
-  hasExit(fromMs: number, untilMs: number): boolean {
-    return this.#exits.some((exit) => {
+  /** The exits by `untilMs` of servers from which what arrived at `fromMs` can have come. */
+  exitsBetween(fromMs: number, untilMs: number): Exit[] {
+    return this.#exits.filter((exit) => {
       const held = [...this.#holds.values()].filter((hold) => hold.fromMs <= exit.fromMs);
       const lastMs = Math.min(exit.fromMs + EXIT_SLACK_MS, exit.untilMs);
       return (

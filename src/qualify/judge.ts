@@ -37,6 +37,8 @@ export interface SymptomResult {
   readonly consumer: string | null;
   /** Messages, summed over the copies. For `behind` and `outdated`: replicas. Otherwise 1. */
   readonly amount: number;
+  /** What exactly fails, for `unavailable` and `outdated`. */
+  readonly parts?: readonly string[];
   /** The first of its reasons. */
   readonly text: string;
 }
@@ -222,10 +224,10 @@ class StreamJudge {
   /** Waits for its clients, and gives the verdict. */
   async judge(reading: Reading): Promise<Judgement> {
     const { checked, copies, failures } = reading;
-    const seen = seenIn(copies, checked, this.stream.watch.strays);
+    const seen = seenIn(copies, checked, this.stream);
     if (this.#isOpen && seen !== null) {
       pushAll(this.#obstacles, await this.#recovery.audit(seen));
-      if (this.#obstacles.length === 0) this.#passed(await this.#recovery.cleanUp(seen));
+      this.#passed(await this.#recovery.cleanUp(seen));
     }
     const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
     // No further reading follows, and one symptom must not hide another.
@@ -239,7 +241,7 @@ class StreamJudge {
         this.#recovery.servers === null ? null : this.#toRead().length,
       ),
       examined('stored messages', this.#compared(checked), 1),
-      ...this.stream.consumers.map(({ result }) => examined('deliveries', result.delivered, 1)),
+      ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     return { result, isSound };
@@ -272,10 +274,17 @@ class StreamJudge {
         verdict: 'violated',
         consumer: null,
       })),
-      ...this.#obstacles.map(({ symptom, text, amount = 1, consumer = null }): Reason => {
+      ...this.#obstacles.map(({ symptom, text, amount = 1, consumer = null, parts }): Reason => {
         if (!monitor.answersEverywhere)
           return undecided(`${text}, and a server does not answer at all`);
-        return { symptom, verdict: VERDICTS[symptom], consumer, amount, text };
+        return {
+          symptom,
+          verdict: VERDICTS[symptom],
+          consumer,
+          amount,
+          ...(parts && { parts }),
+          text,
+        };
       }),
     ];
     const doubts =
@@ -305,7 +314,7 @@ class StreamJudge {
   /** The messages of a queue are compared when they are delivered. */
   #compared({ matched }: Checked): number {
     const { config, consumers } = this.stream;
-    return matched + (isQueue(config) ? sumOf(consumers, ({ result }) => result.delivered) : 0);
+    return matched + (isQueue(config) ? sumOf(consumers, ({ delivered }) => delivered) : 0);
   }
 
   /** Of a queue, only the leader can be read. */
@@ -432,7 +441,7 @@ class StreamJudge {
       removedByLimits: reading?.checked.removed ?? 0,
       removedByOrigin: reading?.checked.overtaken ?? 0,
       stallMs: Math.round(this.stream.stallMs),
-      consumers: this.stream.consumers.map(({ result }) => result),
+      consumers: this.stream.consumers.map((consumer) => consumer.resultOf(selected)),
       workloads: [...this.stream.workloads].map(([each, { confirmed }]) => ({
         name: each,
         confirmed,
@@ -449,7 +458,9 @@ function symptomsOf(reasons: readonly Reason[]): SymptomResult[] {
       getOrInsert(groups, `${reason.symptom} ${reason.consumer ?? ''}`, () => []).push(reason);
   }
   return [...groups.values()].map((group) => {
-    return { ...group[0]!, amount: sumOf(group, ({ amount }) => amount) };
+    const parts = [...new Set(group.flatMap((each) => each.parts ?? []))];
+    const amount = sumOf(group, (each) => each.amount);
+    return { ...group[0]!, amount, ...(parts.length > 0 && { parts }) };
   });
 }
 

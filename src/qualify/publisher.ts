@@ -58,6 +58,11 @@ export class Publisher {
     this.#prng = prng;
   }
 
+  /** The sizes of the load of which a message was acknowledged. */
+  get acceptedSizes(): number[] {
+    return [...new Set(this.#load.sizes)].filter((size) => this.#accepted.has(size));
+  }
+
   /** The sizes of the load that the servers have refused from the start, with their reason. */
   get neverAccepted(): [size: number, reason: string][] {
     return [...this.#refusals].filter(([size]) => !this.#accepted.has(size));

@@ -41,12 +41,16 @@ export async function readCopy(
 export function seenIn(
   copies: readonly Copy[],
   { found, removedMs, expiredMs }: Checked,
-  strays: ReadonlyMap<number, Published | null>,
+  { ledger, watch, consumers }: TestedStream,
 ): Seen | null {
   const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
   if (fullest === undefined) return null;
-  const earlier = new Map([...strays].map(([seq, message]) => [message, seq]));
+  const earlier = new Map([
+    ...consumers.flatMap((consumer) => [...consumer.deliveredSeqs]),
+    ...[...watch.strays].map(([seq, message]) => [message, seq] as const),
+  ]);
   const seqOf = (message: Published): number | null =>
     message.seq ?? found.get(message) ?? earlier.get(message) ?? null;
-  return { copies, held: fullest.held, seqOf, removedMs, expiredMs };
+  const isAcknowledged = (seq: number): boolean => ledger.acknowledged.has(seq);
+  return { copies, held: fullest.held, seqOf, isAcknowledged, removedMs, expiredMs };
 }

@@ -4,7 +4,7 @@
  */
 import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { numberOf, type Json } from '../base/json.js';
+import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
@@ -15,6 +15,7 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
+import { replicasOf, roomIn } from './config.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { StallLimits } from './plan.js';
@@ -65,11 +66,37 @@ export class Recovery {
         (error: unknown) => this.#unavailable(toErrorData(error).message),
       ),
     );
-    if (damage !== null) return damage;
+    const obstacle = damage ?? (await this.#untilTakenWithinLimits());
+    if (obstacle !== null) return obstacle;
     return await this.#until(async () => {
       const failure = await this.#stream.update(lifts, this.#options.monitor);
       return failure === null ? null : this.#unavailable(`it takes no update (${failure})`);
     });
+  }
+
+  /** Without its limits it may take what it has wrongly refused, so each size that fits comes first. */
+  async #untilTakenWithinLimits(): Promise<Obstacle | null> {
+    const { name, origin, ledger, publisher, possibleConfigs } = this.#stream;
+    const bytes = maxOf(ledger.messages.map(({ size }) => size)) + RECORD_BYTES_MAX;
+    const room = minOf(possibleConfigs.map((config) => roomIn(config, bytes)));
+    const fits = (size: number): boolean =>
+      possibleConfigs.every(
+        (config) => size <= (Math.max(0, numberOf(config['max_msg_size'])) || Infinity),
+      );
+    const attempt = async (): Promise<Obstacle | null> => {
+      for (const size of origin === null ? publisher.acceptedSizes.filter(fits) : []) {
+        const { state } = await this.#options.admin.streamInfo(name);
+        if (numberOf(objectOf(state)['messages']) >= room) return null;
+        if ((await publisher.publish(publisher.nextSubject(), size)).seq !== null) continue;
+        const what = `a message of ${counted(size, 'byte')} within its limits`;
+        return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
+      }
+      return null;
+    };
+    return await this.#until(
+      () => this.#orUnavailable(attempt()),
+      () => 0,
+    );
   }
 
   /** Its settings that had changed, until they were set again. */
@@ -133,29 +160,28 @@ export class Recovery {
       const text = `it gets no new message from ${listed(missing.map((each) => each.name))}`;
       return { symptom: 'stuck', text };
     };
-    return await this.#until(() =>
-      attempt().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
-    );
+    return await this.#until(() => this.#orUnavailable(attempt()));
   }
 
   catchUp(): Promise<Obstacle | null> {
-    return this.#until(() =>
-      this.#lag().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
-    );
+    return this.#until(() => this.#orUnavailable(this.#lag()));
   }
 
   /** Waits until one more step of each workload succeeds. */
   async steps(): Promise<Obstacle[]> {
-    const obstacles = [...this.#stream.workloads].map(([name, { load }]) =>
-      this.#until(
-        async () => {
-          const failure = (await load?.step()) ?? null;
-          return failure === null ? null : this.#unavailable(`${name} fails (${failure})`);
-        },
+    const obstacles = [...this.#stream.workloads].map(async ([name, { load }]) => {
+      const inspect = async (): Promise<Obstacle | null> => (await load?.inspect?.()) ?? null;
+      const step = async (): Promise<Obstacle | null> => {
+        const failure = (await load?.step()) ?? null;
+        return failure === null ? null : this.#unavailable(`${name} fails (${failure})`, [name]);
+      };
+      const damage = await this.#until(
+        () => this.#orUnavailable(inspect()),
         () => 0,
-      ),
-    );
-    return (await Promise.all(obstacles)).filter((each) => each !== null);
+      );
+      return [damage, await this.#until(step, () => 0)];
+    });
+    return (await Promise.all(obstacles)).flat().filter((each) => each !== null);
   }
 
   /** Waits until only final obstacles are left of what its clients find. */
@@ -182,7 +208,8 @@ export class Recovery {
   async cleanUp({ held, copies }: Seen): Promise<Obstacle | null> {
     const { admin, monitor, stallAtMostMs } = this.#options;
     const { name, clients } = this.#stream;
-    if (!clients.some((client) => 'isSpent' in client)) return null;
+    const { servers } = this;
+    if (servers === null || !clients.some((client) => 'isSpent' in client)) return null;
     const spentOf = (own: Copy['held']): number[] =>
       [...own].flatMap(([seq, message]) =>
         message && clients.some((client) => client.isSpent?.(seq, message)) ? seq : [],
@@ -195,7 +222,7 @@ export class Recovery {
       return messages > copy.held.size - spentOf(copy.held).length + newer;
     };
     const counts = (): [string, number][] =>
-      this.servers!.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
+      servers.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
     const attempt = async (): Promise<Obstacle | null> => {
       const seq = await admin.firstStored(name, spent);
       if (seq !== null) {
@@ -209,7 +236,7 @@ export class Recovery {
       return { symptom: 'lingering', text };
     };
     return await this.#until(
-      () => attempt().catch((error: unknown) => this.#unavailable(toErrorData(error).message)),
+      () => this.#orUnavailable(attempt()),
       () => -sumOf(counts(), ([, count]) => count),
       CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
@@ -223,7 +250,7 @@ export class Recovery {
       const refused = await publish(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
       if (refused === null) return null;
       const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
-      return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
+      return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`, ['load']);
     };
     return this.#until(attempt, () => 0);
   }
@@ -296,7 +323,7 @@ export class Recovery {
   }
 
   #miscounted(servers: readonly string[]): Obstacle | null {
-    const { replicas } = this.#stream;
+    const replicas = this.#stream.possibleConfigs.map(replicasOf);
     if (replicas.includes(servers.length)) return null;
     const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
     return { symptom: 'behind', text };
@@ -317,12 +344,21 @@ export class Recovery {
     return outdatedOf(new Map(keys.filter(([, own]) => own.length > 0)), 'has');
   }
 
-  async #unavailable(text: string): Promise<Obstacle> {
+  #orUnavailable(attempt: Promise<Obstacle | null>): Promise<Obstacle | null> {
+    return attempt.catch((error: unknown) => this.#unavailable(toErrorData(error).message));
+  }
+
+  /** @param parts  by default all, because no later step can succeed */
+  async #unavailable(
+    text: string,
+    parts = ['requests', 'load', ...this.#stream.workloads.keys()],
+  ): Promise<Obstacle> {
     const { admin, monitor } = this.#options;
     const { name } = this.#stream;
     const error = await admin.streamInfo(name).then(() => null, apiErrorOf);
     const hasNoCopy = monitor.answersEverywhere && monitor.copiesOf(name).size === 0;
-    if (error !== API_ERROR.streamNotFound && !hasNoCopy) return { symptom: 'unavailable', text };
+    if (error !== API_ERROR.streamNotFound && !hasNoCopy)
+      return { symptom: 'unavailable', parts, text };
     const last = grouped(monitor.furthest(name).last);
     return { symptom: 'vanished', text: `no server has it; it had reached ${last}` };
   }
@@ -370,7 +406,8 @@ export class Recovery {
 /** @param keys  by server */
 function outdatedOf(keys: ReadonlyMap<string, readonly string[]>, verb: string): Obstacle | null {
   if (keys.size === 0) return null;
-  const names = listed([...new Set([...keys.values()].flat())].map(plain));
+  const parts = [...new Set([...keys.values()].flat())].map(plain);
+  const names = listed(parts);
   const text = `its copy on ${listed([...keys.keys()])} ${verb} other settings than were set: ${names}`;
-  return { symptom: 'outdated', amount: keys.size, text };
+  return { symptom: 'outdated', amount: keys.size, parts, text };
 }

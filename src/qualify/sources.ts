@@ -1,7 +1,7 @@
 /**
  * Compares the copies of a stream that has sources with the ledgers of its origins. It gives the
  * messages sequences of its own, so only its replicas can be compared by sequence. Each
- * acknowledged message arrives once, unless a limit or a client can have removed it.
+ * acknowledged message arrives once and in order, unless a limit or a client can have removed it.
  */
 import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
@@ -61,7 +61,8 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
       differences.push({ symptom: 'lost', amount: lost.length, text });
     }
     if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
-    for (const each of wrongIn(copy, copies[0]!)) differences.push(each);
+    pushAll(differences, wrongIn(copy, copies[0]!));
+    for (const source of expectation.sources) pushAll(differences, reorderedIn(copy, source));
   }
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
@@ -135,6 +136,16 @@ function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
     const text = `${server} holds ${counted(amount, 'message')} ${how[symptom]}, the first is ${grouped(first)}`;
     return { symptom, amount, text };
   });
+}
+
+function reorderedIn({ server, held }: Copy, { name, selected }: Source): Difference[] {
+  const own = new Set<Published | null>(selected);
+  const seqs = [...new Set(held.values())].flatMap((each) => (own.has(each) && each!.seq) || []);
+  const { length: amount, 0: first } = seqs.filter((seq, at) => seq < (seqs[at - 1] ?? 0));
+  if (first === undefined) return [];
+  const what = `${counted(amount, 'message')} of ${name} after a later one`;
+  const text = `${server} holds ${what}, the first is ${grouped(first)} there`;
+  return [{ symptom: 'shifted', amount, text }];
 }
 
 /**

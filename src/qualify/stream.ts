@@ -30,6 +30,7 @@ import {
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
+import { UNSETTLED_MS, type Exit } from './disturbances.js';
 import { Ledger, MARKER_HEADER, type Identify, type Published } from './ledger.js';
 import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
@@ -134,6 +135,10 @@ export class TestedStream {
       identify: this.#identify,
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
+      mayForget: (fromMs, untilMs) =>
+        shared.disturbances
+          .exitsBetween(fromMs, untilMs)
+          .some((exit) => this.#wasAloneOn(exit, fromMs)),
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
     this.workloads = new Map(
@@ -152,6 +157,16 @@ export class TestedStream {
     return this.origin === null ? [this] : this.origins;
   }
 
+  /** Whether a server that ended can have had its only copy, at some time from `sinceMs` on. */
+  #wasAloneOn({ server, fromMs: exitMs }: Exit, sinceMs: number): boolean {
+    // New replicas of its consumers take a while to catch up.
+    const wasAlone = ({ config, fromMs, untilMs }: Revision): boolean =>
+      replicasOf(config) === 1 &&
+      fromMs <= exitMs &&
+      sinceMs <= (untilMs ?? Infinity) + UNSETTLED_MS.after;
+    return this.watch.sightings.has(server) && this.#history.some(wasAlone);
+  }
+
   readonly releasedMs = (seq: number, message: Published | null): number =>
     minOf(this.clients.map((client) => client.releasedMs?.(seq, message) ?? Infinity));
 
@@ -160,10 +175,9 @@ export class TestedStream {
     return this.#config;
   }
 
-  /** The numbers of replicas that it may have: several, after an update without a response. */
-  get replicas(): number[] {
-    const open = this.#history.filter(({ isReplaced }) => !isReplaced);
-    return open.map(({ config }) => replicasOf(config));
+  /** The configurations that it may have: several, after an update without a response. */
+  get possibleConfigs(): StreamConfig[] {
+    return this.#history.filter(({ isReplaced }) => !isReplaced).map(({ config }) => config);
   }
 
   /** Whether it, or a stream that it copies, writes delete markers. */
@@ -306,8 +320,7 @@ export class TestedStream {
 
   /** The changes that lift the limits at which it refuses messages; null: it has no such limit. */
   get lifts(): Json | null {
-    const open = this.#history.filter(({ isReplaced }) => !isReplaced);
-    const lifts = open.flatMap(({ config }) => [...refusingLimits(config).values()]);
+    const lifts = this.possibleConfigs.flatMap((config) => [...refusingLimits(config).values()]);
     if (lifts.length === 0) return null;
     return Object.fromEntries(lifts.flatMap((lift) => Object.entries(lift)));
   }

@@ -31,6 +31,8 @@ export interface Obstacle {
   readonly amount?: number;
   /** The consumer that it concerns. Default: the stream itself. */
   readonly consumer?: string;
+  /** What exactly fails, where the same symptom can be slight or grave: `lifecycle`, `max_age`. */
+  readonly parts?: readonly string[];
   /** True: no wait can remove it. */
   readonly isFinal?: boolean;
   readonly text: string;

@@ -8,6 +8,7 @@ import {
   isInMemory,
   isQueue,
   isSet,
+  refusingLimits,
   replicasOf,
   retentionOf,
   type StreamConfig,
@@ -43,12 +44,18 @@ const MARKERS = 'markers';
 const REPLACED = 'earlier steps of lifecycle';
 const PURGED = 'earlier removals by clients';
 const SPENT = 'removals by acknowledgement or TTL';
+const REPEATED = 'redeliveries';
+const SETTINGS = 'settings of consumers';
+const LIMITS = 'limits';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
-  [SKIPPED, ' (of messages that were soon removed)'],
+  [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
+  [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
+  [SETTINGS, ' (during the faults)'],
+  [LIMITS, ' (whether they are enforced)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
   [PURGED, ' (where a later purge covers them)'],
   [SPENT, ' (a limit can have done them)'],
@@ -76,6 +83,7 @@ export function untestedOf(
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
+    const read = result?.consumers ?? [];
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault) && !(isAlone && fault === 'stepDown')),
       isAlone && SINGLE_REPLICA,
@@ -84,7 +92,8 @@ export function untestedOf(
       (result?.servers.length ?? 0) === 0 && 'the content',
       isQueue(config) && replicasOf(config) > 1 && 'the content of the followers',
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
-      hasRemoved && consumers.length > 0 && !isQueue(config) && SKIPPED,
+      read.some(({ missed }) => missed > 0) && SKIPPED,
+      read.some(({ repeated }) => repeated > 0) && REPEATED,
       hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
@@ -130,7 +139,9 @@ export function untestedTexts(untested: Untested): string[] {
   );
 }
 
-function topicsOf({ action }: StreamFaultPlan, config: StreamConfig): string[] {
+function topicsOf({ action, streams }: StreamFaultPlan, config: StreamConfig): string[] {
+  const isCut = streams.includes(config.name) && !isInMemory(config);
+  if (action.kind === 'truncate' && !isCut) return ['kill'];
   if (action.kind === 'killAll') return ['killAll', 'kill'];
   if (action.kind === 'upgrade') return ['upgrade', 'lame duck'];
   if (action.kind === 'stop' && action.isLameDuck) return ['lame duck'];
@@ -160,6 +171,10 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
+    'headers',
+    'timestamps',
+    (removes || refusingLimits(config).size > 0) && LIMITS,
+    consumers.length > 0 && SETTINGS,
     workloads.includes('lifecycle') && REPLACED,
     workloads.includes('deletes') && config['deny_purge'] !== true && PURGED,
     (isQueue(config) || workloads.includes('timeToLive')) && removes && SPENT,

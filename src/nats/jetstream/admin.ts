@@ -21,8 +21,8 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
   }
 
   /** @param config  a stream configuration in the server's own format, including the name */
-  async createStream(config: Json & { readonly name: string }): Promise<void> {
-    await this.request(`STREAM.CREATE.${config.name}`, config);
+  createStream(config: Json & { readonly name: string }): Promise<Json> {
+    return this.request(`STREAM.CREATE.${config.name}`, config);
   }
 
   /** @param config  the whole new configuration */

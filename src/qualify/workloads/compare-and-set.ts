@@ -46,6 +46,9 @@ class CompareAndSet implements Client {
   /** By key: the latest revision that was read or written. */
   readonly #revisions = new Map<string, number>();
 
+  /** The keys that have taken no write since the faults. */
+  readonly #unproved = new Set(KEYS);
+
   constructor(context: Context) {
     this.#context = context;
   }
@@ -86,8 +89,19 @@ class CompareAndSet implements Client {
   }
 
   async #step(): Promise<string | null> {
+    const { prng, disturbances } = this.#context;
+    if (disturbances.areOn) return await this.#write(prng.pick('key', KEYS));
+    for (const name of this.#unproved) {
+      const failure = await this.#write(name);
+      if (failure !== null) return failure;
+      this.#unproved.delete(name);
+    }
+    return null;
+  }
+
+  async #write(name: string): Promise<string | null> {
     const { configs, prng, publisher } = this.#context;
-    const key = ownSubject(configs()[0]!, prng.pick('key', KEYS))!;
+    const key = ownSubject(configs()[0]!, name)!;
     try {
       // A writer that remembers a revision also writes while no leader answers a read.
       if (!this.#revisions.has(key) || prng.chance('read', 2, 3)) await this.#readKey(key);

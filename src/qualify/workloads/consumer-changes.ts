@@ -6,14 +6,27 @@ import { differs } from '../config.js';
 /** Servers leave these out while they are off. */
 const OPTIONAL = [
   'backoff',
+  'deliver_group',
   'deliver_subject',
   'description',
   'filter_subject',
   'filter_subjects',
+  'flow_control',
   'headers_only',
+  'idle_heartbeat',
   'inactive_threshold',
+  'max_batch',
+  'max_bytes',
+  'max_expires',
   'mem_storage',
   'metadata',
+  'opt_start_seq',
+  'opt_start_time',
+  'pause_until',
+  'priority_groups',
+  'priority_policy',
+  'priority_timeout',
+  'rate_limit_bps',
   'sample_freq',
 ];
 

@@ -1,10 +1,10 @@
 /**
  * A durable consumer, and a worker that acknowledges, refuses and ignores its messages. After the
- * faults every replica has the consumer. It delivers each acknowledged message of its stream until
+ * faults every replica has the consumer. It delivers each message of its stream until
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { minOf, sumOf } from '../../base/collections.js';
+import { sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -15,7 +15,7 @@ import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { hasSources, originsOf, replicasOf } from '../config.js';
+import { hasSources, originsOf } from '../config.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
@@ -36,6 +36,10 @@ export interface ConsumerResult {
   readonly redelivered: number;
   /** Messages whose acknowledgement the servers confirmed. */
   readonly confirmed: number;
+  /** Those of them that came again. In a pass, a fault explains that. */
+  readonly repeated: number;
+  /** Messages that the worker never acknowledged. In a pass, they were removed or used up. */
+  readonly missed: number;
 }
 
 export class TestedConsumer implements Client, Changeable {
@@ -72,9 +76,22 @@ export class TestedConsumer implements Client, Changeable {
     return this.#deliveries.confirmed;
   }
 
-  get result(): ConsumerResult {
-    const { messages: delivered, total, confirmed } = this.#deliveries;
-    return { name: this.name, delivered, redelivered: total - delivered, confirmed };
+  get delivered(): number {
+    return this.#deliveries.messages;
+  }
+
+  get deliveredSeqs(): ReadonlyMap<Published, number> {
+    return this.#deliveries.seqs;
+  }
+
+  /** @param published  to its stream, or to the streams that it copies */
+  resultOf(published: readonly Published[]): ConsumerResult {
+    const { messages: delivered, total, confirmed, repeated, newest } = this.#deliveries;
+    const { length: missed } = published.filter(
+      (message) => message.seq !== null && message.sentMs < newest.sentMs && this.#isOpen(message),
+    );
+    const { name } = this;
+    return { name, delivered, redelivered: total - delivered, confirmed, repeated, missed };
   }
 
   /** Errors: timeout, originRefused. */
@@ -129,16 +146,12 @@ export class TestedConsumer implements Client, Changeable {
     return this.#deliveries.ackedMs(message);
   }
 
-  async audit(seen: Pick<Seen, 'held' | 'removedMs'>): Promise<Obstacle[]> {
-    const { held } = seen;
-    const { configs, disturbances } = this.#context;
-    const open = await this.#open(held).catch((error: unknown) => this.#failure(error));
+  async audit(seen: Seen): Promise<Obstacle[]> {
+    const { mayForget, disturbances } = this.#context;
+    const open = await this.#open(seen.held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
-    const isAlone = minOf(configs().map(replicasOf)) === 1;
-    const wrong = this.#deliveries.audit(this.#title, {
-      mayForget: (fromMs, untilMs) => isAlone && disturbances.hasExit(fromMs, untilMs),
-      isUpset: disturbances.isUpset,
-    });
+    const excuses = { mayForget, isUpset: disturbances.isUpset };
+    const wrong = this.#deliveries.audit(this.#title, excuses, seen);
     return [...wrong, ...this.#passedOver(seen), ...(open === null ? [] : [open])].map((each) => {
       return { ...each, consumer: this.name };
     });
@@ -150,11 +163,12 @@ export class TestedConsumer implements Client, Changeable {
     if (originsOf(configs()[0]!).length > 0) return [];
     const missed = ledger.messages.filter(
       (message) =>
+        message.seq !== null &&
         this.#isOwed(message) &&
-        !held.has(message.seq!) &&
-        removedMs(message.seq!) < Infinity &&
-        this.#passes.dueMs(message.seq!, this.#deliveries.deliveredMs(message)) <
-          removedMs(message.seq!),
+        !held.has(message.seq) &&
+        removedMs(message.seq) < Infinity &&
+        this.#passes.dueMs(message.seq, this.#deliveries.deliveredMs(message)) <
+          removedMs(message.seq),
     );
     if (this.#mayBeUsedUp(missed)) return [];
     return proven('skipped', missed, ({ seq }, amount) => {
@@ -163,9 +177,12 @@ export class TestedConsumer implements Client, Changeable {
     });
   }
 
+  #isOpen(message: Published): boolean {
+    return this.ackedMs(message) === Infinity && this.selects(message);
+  }
+
   #isOwed(message: Published): boolean {
-    const isOpen = message.seq !== null && this.ackedMs(message) === Infinity;
-    return isOpen && this.selects(message) && this.#left(message) > 0;
+    return this.#isOpen(message) && this.#left(message) > 0;
   }
 
   /** How many more deliveries `max_deliver` allows, if the worker got all so far. */
@@ -197,7 +214,12 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has delivered nothing since the faults`;
       return { symptom: 'undelivered', text };
     }
-    if (isIdle) return await this.#unequal(info);
+    if (this.#deliveries.confirmedMs < disturbances.overMs) {
+      await mark();
+      const text = `${this.#title} has confirmed no acknowledgement since the faults`;
+      return { symptom: 'unavailable', parts: ['acknowledgements'], text };
+    }
+    if (isIdle) return (await this.#behind(info)) ?? (await this.outdated());
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
     return { symptom: 'undelivered', amount: waiting + unacked, text };
@@ -231,23 +253,26 @@ export class TestedConsumer implements Client, Changeable {
     return [...(await inventory.copiesOf(stream)).keys()].filter((server) => !copies.has(server));
   }
 
-  async #unequal(info: Json): Promise<Obstacle | null> {
-    const { inventory, stream } = this.#context;
+  async #behind(info: Json): Promise<Obstacle | null> {
     // A server that has forgotten a consumer still lists its files for a while.
     const silent = placementOf(info).followers.filter(({ isCurrent }) => !isCurrent);
     const absent = [
       ...new Set([...silent.map(({ server }) => server), ...(await this.absentFrom())]),
     ];
-    if (absent.length > 0) {
-      const text = `${this.#title} is missing or behind on ${listed(absent)}`;
-      return { symptom: 'behind', amount: absent.length, text };
-    }
+    if (absent.length === 0) return null;
+    const text = `${this.#title} is missing or behind on ${listed(absent)}`;
+    return { symptom: 'behind', amount: absent.length, text };
+  }
+
+  async outdated(): Promise<Obstacle | null> {
+    const { inventory, stream } = this.#context;
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
       const [keys = []] = this.#changes
         .map((changes) => changedSettings(config, { ...this.answer, ...changes }, this.sent))
         .sort((one, other) => one.length - other.length);
       const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
-      if (keys.length > 0) return { symptom: 'outdated', text };
+      if (keys.length > 0)
+        return { symptom: 'outdated', consumer: this.name, parts: keys.map(plain), text };
     }
     return null;
   }
@@ -256,6 +281,6 @@ export class TestedConsumer implements Client, Changeable {
     if (apiErrorOf(error) === API_ERROR.consumerNotFound)
       return { symptom: 'vanished', text: `${this.#title} does not exist` };
     const text = `${this.#title} does not answer (${toErrorData(error).message})`;
-    return { symptom: 'unavailable', text };
+    return { symptom: 'unavailable', parts: ['acknowledgements', 'requests'], text };
   }
 }

@@ -8,6 +8,7 @@ import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
+import type { Seen } from './workload.js';
 
 interface Fate {
   readonly seqs: Set<number>;
@@ -38,6 +39,8 @@ export class Deliveries {
   foreign = 0;
   /** Different messages whose acknowledgement was confirmed. */
   confirmed = 0;
+  /** When the latest of those acknowledgements was sent. */
+  confirmedMs = 0;
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   readonly #fates = new Map<Published, Fate>();
@@ -50,6 +53,16 @@ export class Deliveries {
 
   get messages(): number {
     return this.#fates.size;
+  }
+
+  /** The sequence under which each message came first. */
+  get seqs(): Map<Published, number> {
+    return new Map([...this.#fates].map(([message, { seqs }]) => [message, [...seqs][0]!]));
+  }
+
+  /** The messages that came again after a confirmed acknowledgement, with or without an excuse. */
+  get repeated(): number {
+    return [...this.#fates.values()].filter(({ repeats }) => repeats.length > 0).length;
   }
 
   /** Returns whether this is the first delivery of the message. */
@@ -89,6 +102,7 @@ export class Deliveries {
     fate.ackedMs = Math.min(fate.ackedMs, sentMs);
     return (atMs) => {
       if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
+      this.confirmedMs = Math.max(this.confirmedMs, sentMs);
     };
   }
 
@@ -107,7 +121,11 @@ export class Deliveries {
     return Math.max(0, maxDeliver - (this.#fates.get(message)?.deliveries ?? 0));
   }
 
-  audit(title: string, { mayForget, isUpset }: Excuses): Obstacle[] {
+  audit(
+    title: string,
+    { mayForget, isUpset }: Excuses,
+    { held, isAcknowledged }: Pick<Seen, 'held' | 'isAcknowledged'>,
+  ): Obstacle[] {
     const fates = [...this.#fates];
     const moved = fates.flatMap(([message, { seqs }]) => {
       const acknowledged = this.#keepsSequences ? message.seq : null;
@@ -122,10 +140,21 @@ export class Deliveries {
     const repeated = fates.flatMap(([, { seqs, repeats }]) =>
       repeats.every(isExcused) ? [] : [...seqs][0]!,
     );
+    // No acknowledgement gives the sequences of these, so only another message there refutes one.
+    const misplaced = fates.flatMap(([message, { seqs, deliveredMs }]) => {
+      const hasSequence = this.#keepsSequences && message.seq !== null;
+      const isTaken = (seq: number): boolean =>
+        held.has(seq) ? held.get(seq) !== message : this.#keepsSequences && isAcknowledged(seq);
+      return hasSequence || mayForget(deliveredMs, Infinity) ? [] : ([...seqs].find(isTaken) ?? []);
+    });
     const foreign = `${counted(this.foreign, 'message')} that nobody published for it`;
     const changed = { symptom: 'changed', amount: this.foreign, isFinal: true } as const;
     return [
       ...(this.foreign === 0 ? [] : [{ ...changed, text: `${title} delivered ${foreign}` }]),
+      ...proven('changed', misplaced, (seq, amount) => {
+        const what = `${counted(amount, 'message')} under the sequence of another`;
+        return `${title} delivered ${what}, the first is ${grouped(seq)}`;
+      }),
       ...proven(
         'shifted',
         moved.filter(({ isTwice }) => !isTwice),

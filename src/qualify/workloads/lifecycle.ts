@@ -7,8 +7,9 @@
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, textOf, type Json } from '../../base/json.js';
 import { listed } from '../../base/text.js';
-import { isQueue, replicasOf } from '../config.js';
+import { changedKeys, differs, isQueue, replicasOf } from '../config.js';
 import type { Obstacle } from '../symptoms.js';
+import { changedSettings } from './consumer-changes.js';
 import type { Changeable, Client, Context, Workload } from './workload.js';
 
 /** With this many streams and consumers, one is deleted before another is created. */
@@ -24,13 +25,22 @@ export const lifecycle: Workload = {
 interface Asset {
   readonly kind: 'stream' | 'consumer';
   readonly name: string;
+  /** Its configuration without the description, as it is sent. */
+  readonly sent: Json;
+  /** The same as the servers confirmed it, with their defaults. */
+  answer?: Json;
   /** The descriptions that it may have, the confirmed one first. Null: it does not exist. */
   states: (string | null)[];
 }
 
 class Lifecycle implements Client {
   confirmed = 0;
-  readonly load = { everyMs: 1_000, atOnce: 1, step: () => this.#step() };
+  readonly load = {
+    everyMs: 1_000,
+    atOnce: 1,
+    inspect: () => this.#inspect(),
+    step: () => this.#step(),
+  };
   readonly #context: Context;
   readonly #assets: Asset[] = [];
   readonly #replicas: number;
@@ -51,6 +61,11 @@ class Lifecycle implements Client {
         : obstaclesOf(asset, await inventory.copiesOf(stream, asset.name), holders),
     );
     return (await Promise.all(obstacles)).flat();
+  }
+
+  async #inspect(): Promise<Obstacle | null> {
+    const all = await Promise.all(this.#context.consumers().map((each) => each.outdated()));
+    return all.find((obstacle) => obstacle !== null) ?? null;
   }
 
   async #step(): Promise<string | null> {
@@ -83,8 +98,11 @@ class Lifecycle implements Client {
   async #changeEach(): Promise<void> {
     for (const consumer of this.#context.consumers()) await consumer.change();
     for (const kind of this.#kinds) {
-      const asset = this.#add(kind);
-      for (const state of ['created', 'updated', null]) await this.#set(asset, state);
+      for (const state of ['updated', null]) {
+        const asset = this.#add(kind);
+        await this.#set(asset, 'created');
+        await this.#set(asset, state);
+      }
     }
   }
 
@@ -94,38 +112,37 @@ class Lifecycle implements Client {
 
   #add(kind: Asset['kind']): Asset {
     const prefix = kind === 'stream' ? `${this.#context.stream}-` : '';
-    this.#assets.push({ kind, name: `${prefix}lockstep-${this.#assets.length}`, states: [null] });
+    const name = `${prefix}lockstep-${this.#assets.length}`;
+    const subjects = [`$LOCKSTEP.lifecycle.${name}`];
+    const sent =
+      kind === 'stream'
+        ? { subjects, storage: 'file', num_replicas: this.#replicas }
+        : { ack_policy: 'explicit' };
+    this.#assets.push({ kind, name, sent, states: [null] });
     return this.#assets.at(-1)!;
   }
 
   async #set(asset: Asset, state: string | null): Promise<void> {
     const isNew = asset.states[0] === null;
     asset.states.push(state);
-    await this.#request(asset, state, isNew);
+    if (state === null) await this.#delete(asset);
+    else asset.answer = objectOf((await this.#put(asset, state, isNew))['config']);
     asset.states = [state];
   }
 
-  async #request({ kind, name }: Asset, description: string | null, isNew: boolean): Promise<void> {
+  #put({ kind, name, sent }: Asset, description: string, isNew: boolean): Promise<Json> {
     const { admin, stream } = this.#context;
-    if (description === null) {
-      await (kind === 'stream'
-        ? admin.deleteExisting(name, null)
-        : admin.deleteExisting(stream, name));
-    } else if (kind === 'consumer') {
-      await admin.createDurable(
-        stream,
-        {
-          durable_name: name,
-          ack_policy: 'explicit',
-          description,
-        },
-        !isNew,
-      );
-    } else {
-      const subjects = [`$LOCKSTEP.lifecycle.${name}`];
-      const config = { name, subjects, num_replicas: this.#replicas, description };
-      await (isNew ? admin.createStream(config) : admin.updateStream(config));
-    }
+    if (kind === 'consumer')
+      return admin.createDurable(stream, { ...sent, durable_name: name, description }, !isNew);
+    const config = { ...sent, name, description };
+    return isNew ? admin.createStream(config) : admin.updateStream(config);
+  }
+
+  #delete({ kind, name }: Asset): Promise<unknown> {
+    const { admin, stream } = this.#context;
+    return kind === 'stream'
+      ? admin.deleteExisting(name, null)
+      : admin.deleteExisting(stream, name);
   }
 }
 
@@ -134,17 +151,31 @@ function takesAnyConsumer(config: Json): boolean {
   return !isQueue(config) && !expires && numberOf(config['max_consumers']) <= 0;
 }
 
+/** Whether a copy has the settings of an asset, apart from its description. */
+function isIntact({ kind, sent, answer }: Asset, copy: Json): boolean {
+  const own = { ...sent, description: copy['description'] };
+  if (answer === undefined)
+    return Object.keys(sent).every(
+      (key) => key === 'num_replicas' || !differs(copy[key], sent[key]),
+    );
+  const wanted = { ...answer, ...own };
+  const keys =
+    kind === 'stream' ? changedKeys(copy, own, wanted) : changedSettings(copy, wanted, own);
+  return keys.length === 0;
+}
+
 /** @param copies  by server */
 function obstaclesOf(
-  { kind, name, states }: Asset,
+  asset: Asset,
   copies: ReadonlyMap<string, Json>,
   replicas: number,
 ): Obstacle[] {
+  const { kind, name, states } = asset;
   const title = `the ${kind} ${name}`;
-  const isIntact = (config: Json): boolean =>
-    kind === 'stream' || config['ack_policy'] === 'explicit';
   const wrong = [...copies]
-    .filter(([, config]) => !states.includes(textOf(config['description'])) || !isIntact(config))
+    .filter(
+      ([, config]) => !states.includes(textOf(config['description'])) || !isIntact(asset, config),
+    )
     .map(([server]) => server);
   if (wrong.length > 0) {
     const [amount, where] = [wrong.length, listed(wrong)];

@@ -67,7 +67,15 @@ class MessageIds implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const id = this.#unanswered ?? this.#next();
+    if (this.#context.disturbances.areOn) return await this.#send(this.#unanswered ?? this.#next());
+    // After the faults, an open id, a new one and its repetition have to succeed.
+    const failure = this.#unanswered === null ? null : await this.#send(this.#unanswered);
+    if (failure !== null) return failure;
+    const id = this.#add();
+    return (await this.#send(id)) ?? (await this.#send(id));
+  }
+
+  async #send(id: Id): Promise<string | null> {
     const sent = await this.#context.publisher.send(id.subject, { 'Nats-Msg-Id': id.name });
     id.attempts.push(sent.message);
     if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
@@ -77,11 +85,13 @@ class MessageIds implements Client {
   }
 
   #next(): Id {
-    const { prng, publisher } = this.#context;
-    const ids = this.#ids;
-    if (ids.length > 0 && prng.chance('repeat', 1, 2))
-      return prng.pick('id', ids.slice(-REPEATED_IDS));
-    const subject = publisher.nextSubject();
+    const { prng } = this.#context;
+    const repeats = this.#ids.length > 0 && prng.chance('repeat', 1, 2);
+    return repeats ? prng.pick('id', this.#ids.slice(-REPEATED_IDS)) : this.#add();
+  }
+
+  #add(): Id {
+    const [ids, subject] = [this.#ids, this.#context.publisher.nextSubject()];
     ids.push({ name: `id-${ids.length}`, subject, attempts: [], named: new Set() });
     return ids.at(-1)!;
   }

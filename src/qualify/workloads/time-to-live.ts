@@ -50,8 +50,14 @@ class TimeToLive implements Client {
   }
 
   async #step(): Promise<string | null> {
-    const { configs, prng, publisher } = this.#context;
-    const seconds = prng.pick('seconds', [...SECONDS, LONG_SECONDS]);
+    const { prng, disturbances } = this.#context;
+    if (disturbances.areOn)
+      return await this.#send(prng.pick('seconds', [...SECONDS, LONG_SECONDS]));
+    return (await this.#send(SECONDS[0]!)) ?? (await this.#send(LONG_SECONDS));
+  }
+
+  async #send(seconds: number): Promise<string | null> {
+    const { configs, publisher } = this.#context;
     const subject = ownSubject(configs()[0]!, `ttl${seconds}`)!;
     const { message, failure } = await publisher.send(subject, { 'Nats-TTL': `${seconds}s` });
     if (seconds !== LONG_SECONDS) this.#shortLived.set(message, seconds);

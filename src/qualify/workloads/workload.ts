@@ -41,11 +41,15 @@ export interface Context {
   readonly subjectOf: (message: Published) => string | null;
   /** Those that the run reads. */
   readonly consumers: () => readonly Changeable[];
+  /** Whether the only copy of the stream can have lost its latest state between these times. */
+  readonly mayForget: (fromMs: number, untilMs: number) => boolean;
 }
 
 export interface Changeable {
   /** Updates drawn settings. Errors: timeout, originRefused. */
   change(): Promise<void>;
+  /** Null: every replica has the confirmed settings. Errors: timeout. */
+  outdated(): Promise<Obstacle | null>;
 }
 
 export interface Client {
@@ -56,6 +60,8 @@ export interface Client {
     readonly everyMs: number;
     /** How many steps may be under way. */
     readonly atOnce: number;
+    /** Called before that last step, which would repair what this finds. Errors: timeout. */
+    readonly inspect?: () => Promise<Obstacle | null>;
     /** Returns why it did not succeed; null: it did. */
     readonly step: () => Promise<string | null>;
   };
@@ -76,8 +82,10 @@ export interface Seen {
   readonly copies: readonly Copy[];
   /** The messages of the fullest copy. */
   readonly held: Copy['held'];
-  /** The sequence under which a message was acknowledged or found; null: there is none. */
+  /** The sequence under which a message was acknowledged, found or delivered; null: there is none. */
   readonly seqOf: (message: Published) => number | null;
+  /** Whether an acknowledgement has named a sequence. */
+  readonly isAcknowledged: (seq: number) => boolean;
   /** The earliest time at which a sequence can be gone, unless its subject got newer messages. */
   readonly expiredMs: (seq: number) => number;
   /** The earliest time at which it can be gone for any reason. */

@@ -23,6 +23,8 @@ const SHARED = {
 };
 SHARED.disturbances.overMs = 1;
 
+const NOTHING = { held: new Map(), isAcknowledged: () => false } as unknown as Seen;
+
 interface Tested {
   readonly stream: TestedStream;
   readonly recovery: Recovery;
@@ -31,7 +33,12 @@ interface Tested {
 }
 
 /** @param damage  what the faults do to the configuration */
-async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Promise<Tested> {
+async function afterFaults(
+  own: Json,
+  damage: Json = {},
+  stallAtMostMs = 0,
+  disturbances = SHARED.disturbances,
+): Promise<Tested> {
   const streams = [{ config: { name: 'S', ...own }, consumers: ['books'] }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   let config: Json = {};
@@ -51,7 +58,14 @@ async function afterFaults(own: Json, damage: Json = {}, stallAtMostMs = 0): Pro
     copiesOf: () => new Map([['n1', { config, last: 0 }]]),
   } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
-  const stream = new TestedStream({ plan: plan!, position: 0, origins: [], admin, ...SHARED });
+  const stream = new TestedStream({
+    plan: plan!,
+    position: 0,
+    origins: [],
+    admin,
+    ...SHARED,
+    disturbances,
+  });
   await stream.create(signal);
   config = JSON.parse(JSON.stringify({ ...config, ...damage })) as Json;
   const options = {
@@ -107,6 +121,47 @@ it.each([
     stream.observe(monitor);
   }
   expect(recovery.overwritten?.text).toBe(text);
+});
+
+it.concurrent.each<[Json, number, string | undefined]>([
+  [{ discard: 'new', max_msgs: 10 }, 9, 'unavailable'],
+  [{ discard: 'new', max_msgs: 10 }, 10, undefined],
+  [{ discard: 'new', max_bytes: 1e6 }, 10, 'unavailable'],
+  [{ discard: 'new', max_bytes: 1e6 }, 1_000, undefined],
+  [{ max_msg_size: 1e6 }, 1_000, 'unavailable'],
+  [{ max_msg_size: 20 }, 0, undefined],
+])('a refusal under %j, with %i messages, is %s', async (limits, messages, symptom) => {
+  const { stream, recovery, admin } = await afterFaults(limits);
+  const { ledger, publisher } = stream;
+  const info = { ...(await admin.streamInfo('S')), state: { messages } };
+  const message = ledger.add('S', 100, 0);
+  admin.streamInfo = () => Promise.resolve(info);
+  vi.spyOn(publisher, 'acceptedSizes', 'get').mockReturnValue([message.size]);
+  vi.spyOn(publisher, 'publish').mockResolvedValue(message);
+  expect((await recovery.lift())?.symptom).toBe(symptom);
+});
+
+it.each([
+  ['its only server', 1, 'n1', []],
+  ['another server', 1, 'n2', ['redelivered']],
+  ['one of its three servers, before it is scaled down', 3, 'n1', ['redelivered']],
+])('an acknowledged message comes again after a stop of %s', async (_, size, server, symptoms) => {
+  const disturbances = new Disturbances();
+  const { stream, monitor } = await afterFaults({ num_replicas: size }, {}, 0, disturbances);
+  const { ledger, consumers } = stream;
+  const data = ledger.payloadOf(ledger.add('S', 16, 0));
+  const fields = { subject: 'S', data, headers: undefined, seq: 1, deliverySeq: 1, nak: vi.fn() };
+  const delivery = { ...fields, pulledMs: Infinity, ack: () => Promise.resolve(true) };
+  stream.observe(monitor);
+  consumers[0]!.take(delivery);
+  await expect.poll(() => consumers[0]!.confirmed).toBe(1);
+  const exitMs = Date.now();
+  disturbances.exit(server, exitMs);
+  await expect.poll(() => Date.now()).toBeGreaterThan(exitMs);
+  await stream.update({ num_replicas: 1 }, monitor);
+  consumers[0]!.take(delivery);
+  const found = await consumers[0]!.audit(NOTHING);
+  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
 it('a stream without limits is asked for a message that no acknowledgement names', async () => {
@@ -264,8 +319,6 @@ describe('a consumer whose stream has expired', () => {
     };
     for (const delivery of [old!, ...deliveriesOf(fresh!)])
       consumers[0]!.take({ headers: undefined, ...rest, ...delivery });
-    expect(
-      (await recovery.audit({ held: new Map() } as unknown as Seen)).map(({ symptom }) => symptom),
-    ).toEqual(symptoms);
+    expect((await recovery.audit(NOTHING)).map(({ symptom }) => symptom)).toEqual(symptoms);
   });
 });

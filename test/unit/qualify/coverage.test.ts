@@ -82,14 +82,15 @@ it('not every stream that lockstep generated has to meet a fault', () => {
 });
 
 describe('not tested', () => {
-  function untested(streams: object[], met: readonly Met[], removedByLimits = 0): Untested {
+  function untested(streams: object[], met: readonly Met[], count = 0): Untested {
     const [plan, faults] = runOf(streams, met);
     const results = plan.streams.map(({ config: { name } }) => {
       return {
         name,
         servers: ['n1'],
         removedByOrigin: 0,
-        removedByLimits,
+        removedByLimits: count,
+        consumers: [{ missed: count, repeated: count }],
       } as unknown as StreamResult;
     });
     return untestedOf(plan, { faults, streams: results, blocks: { A: 3 } }, []);
@@ -103,7 +104,8 @@ describe('not tested', () => {
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
       'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
       'stepDown and consumerStepDown of A',
-      'message ids, removals by clients and changes of consumers of any stream',
+      'message ids, removals by clients, changes of consumers, headers and timestamps of any stream',
+      'settings of consumers of A (during the faults)',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
@@ -113,6 +115,11 @@ describe('not tested', () => {
   it('is scaling, if an update left the replicas as they were', () => {
     const topics = untested([A, B], [[{ update: { num_replicas: 3, max_msgs: 5 } }, 'A', 'B']]);
     expect(['A', 'B'].filter((name) => topics.get(name)!.includes('scaling'))).toEqual(['A']);
+  });
+
+  it('is a truncation that cut only another stream', () => {
+    const topics = untested([A, B], [[{ truncate: 'r1', stream: 'A' }, 'A', 'B']]);
+    expect(['A', 'B'].filter((name) => topics.get(name)!.includes('truncate'))).toEqual(['B']);
   });
 
   it('is a step-down that only one of two consumers met', () => {
@@ -129,7 +136,8 @@ describe('not tested', () => {
   });
 
   it.each([
-    [{ ...A, consumers: ['books'] }, 'skips by consumers of A (of messages that were soon removed'],
+    [{ ...A, consumers: ['books'] }, 'skips by consumers of any stream'],
+    [{ ...A, consumers: ['books'] }, 'redeliveries of any stream'],
     [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses and extra messages of A'],
   ])('is what removals can hide: %j', (stream, text) => {
     const lineOf = (removed: number): string =>

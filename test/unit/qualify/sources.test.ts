@@ -75,6 +75,11 @@ it.each(Object.entries(DAMAGES))('%s on one replica is found', (symptom, damage)
     expect(symptomsOf(seed, [intact, damage]), `seed ${seed}`).toContain(symptom);
 });
 
+it('an order that is wrong on every replica is found', () => {
+  const reversed: Damage = (stored) => stored.toReversed();
+  for (const seed of SEEDS) expect(symptomsOf(seed, [reversed, reversed])).toContain('shifted');
+});
+
 type Harm = 'none' | 'a hole' | 'a purge' | 'a skip';
 
 /** One message arrives each second, and the harm comes at the tenth. The limit hides it by the end. */

@@ -5,6 +5,8 @@ import { Deliveries } from '../../../../src/qualify/workloads/deliveries.js';
 
 const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
 
+const EMPTY = { held: new Map(), isAcknowledged: () => false };
+
 /** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
 function confirmed(): Deliveries {
   const deliveries = new Deliveries(true);
@@ -15,7 +17,7 @@ function confirmed(): Deliveries {
 
 function symptomsOf(deliveries: Deliveries, mayForget = false, isUpset = true): string[] {
   return deliveries
-    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset })
+    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset }, EMPTY)
     .map(({ symptom }) => symptom);
 }
 
@@ -47,11 +49,30 @@ it('a restart excuses only the acknowledgements from before it', () => {
   const disturbances = new Disturbances();
   disturbances.exit('n1', 30);
   disturbances.restart('n1', 40);
-  const excuses = { isUpset: () => true, mayForget: disturbances.hasExit.bind(disturbances) };
+  const mayForget = (fromMs: number, untilMs: number): boolean =>
+    disturbances.exitsBetween(fromMs, untilMs).length > 0;
+  const excuses = { isUpset: () => true, mayForget };
   const deliveries = confirmed();
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 45 }, 50);
   deliveries.ack(MESSAGE, 50)(60);
-  expect(deliveries.audit('it', excuses)).toEqual([]);
+  expect(deliveries.audit('it', excuses, EMPTY)).toEqual([]);
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 2, pulledMs: 70 }, 80);
-  expect(deliveries.audit('it', excuses)).toMatchObject([{ symptom: 'redelivered' }]);
+  expect(deliveries.audit('it', excuses, EMPTY)).toMatchObject([{ symptom: 'redelivered' }]);
+});
+
+const UNANSWERED = { ...MESSAGE, id: 1, seq: null };
+
+it.each([
+  ['holds it', [UNANSWERED], false, false, []],
+  ['holds another', [MESSAGE], true, false, ['changed']],
+  ['has removed another', [], true, false, ['changed']],
+  ['holds another after a crash of its only server', [MESSAGE], true, true, []],
+  ['has removed a message', [], false, false, []],
+])('an unanswered message comes, where the stream %s', (_, stored, isTaken, forgets, symptoms) => {
+  const deliveries = new Deliveries(true);
+  deliveries.add(UNANSWERED, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
+  const held = new Map(stored.map((message) => [1, message]));
+  const excuses = { mayForget: () => forgets, isUpset: () => true };
+  const found = deliveries.audit('it', excuses, { held, isAcknowledged: () => isTaken });
+  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });

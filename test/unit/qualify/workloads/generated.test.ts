@@ -11,8 +11,9 @@ import { Inventory } from '../../../../src/qualify/inventory.js';
 import { planExplicit, type ListedStream } from '../../../../src/qualify/plan.js';
 import { seenIn } from '../../../../src/qualify/reading.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
+import type { Obstacle } from '../../../../src/qualify/symptoms.js';
 import { WORKLOAD_NAMES } from '../../../../src/qualify/workloads/list.js';
-import { Model } from './model.js';
+import { Model, REFUSAL } from './model.js';
 
 const ROUNDS = 25;
 const ALLOWED = { allow_rollup_hdrs: true, allow_msg_ttl: true, allow_atomic: true };
@@ -33,8 +34,10 @@ async function run(
   bug: string | null,
   seed: number,
 ): Promise<[string[], boolean]> {
-  let nowMs = 1e12;
+  let [nowMs, lookedMs] = [1e12, 0];
   vi.spyOn(Date, 'now').mockImplementation(() => ++nowMs);
+  // No look at the servers is shared with a later one.
+  vi.spyOn(performance, 'now').mockImplementation(() => (lookedMs += 1_000));
   const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
   const { pauseMs = 0, ...listed } = clients;
   const streams = [{ ...listed, config }];
@@ -66,9 +69,15 @@ async function run(
   setFaults(false);
   for (const consumer of consumers) await consumer.create();
   await publisher.mark();
+  const inspected: (Obstacle | null)[] = [];
   let failures: (string | null)[] = [];
   for (let round = 1; round <= ROUNDS; round++) {
     setFaults(round < ROUNDS);
+    if (round === ROUNDS) {
+      disturbances.overMs = Date.now();
+      model.endFaults();
+      for (const { inspect } of loads) inspected.push((await inspect?.()) ?? null);
+    }
     await publisher.publish(publisher.nextSubject(), 16);
     failures = await Promise.all(
       loads.flatMap(({ atOnce, step }) => Array.from({ length: atOnce }, step)),
@@ -92,14 +101,16 @@ async function run(
     { ...history, published: ledger.messages, subjectOf, passedUntilMs },
     copies,
   );
-  const seen = seenIn(copies, checked, watch.strays)!;
+  const seen = seenIn(copies, checked, stream)!;
   const audits = await Promise.all(stream.clients.map(async (client) => await client.audit(seen)));
   const lingers = [...held].some(([seq, message]) =>
     stream.clients.some((client) => client.isSpent?.(seq, message!)),
   );
   const symptoms = [
-    ...[...checked.differences, ...audits.flat()].map(({ symptom }) => symptom),
-    ...(failures.includes('no') ? ['unavailable'] : []),
+    ...[...checked.differences, ...inspected.filter((each) => each !== null), ...audits.flat()].map(
+      ({ symptom }) => symptom,
+    ),
+    ...(failures.some((text) => text?.includes(REFUSAL)) ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
     ...checked.foreign.map(() => 'foreign'),
   ];
@@ -149,6 +160,18 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['ignores updates', 'outdated', { workloads: ['lifecycle'] }],
   ['refuses deletions', 'unavailable', { workloads: ['lifecycle'] }],
   ['adds a setting', 'outdated', { consumers: [PUSH], workloads: ['lifecycle'] }],
+  ['changes subjects', 'outdated', { workloads: ['lifecycle'] }],
+  ['changes consumers', 'outdated', { consumers: [PUSH], workloads: ['lifecycle'] }],
+  ['confirms no more acks', 'unavailable', { consumers: [PULL] }],
+  [
+    'skips what it has not answered',
+    'undelivered',
+    { consumers: [PUSH], workloads: ['compareAndSet'] },
+  ],
+  ['names a removed sequence', 'lost', { config: { max_msgs: 15 }, workloads: ['messageIds'] }],
+  ['refuses new ids', 'unavailable', { workloads: ['messageIds'] }],
+  ['refuses two keys', 'unavailable', { workloads: ['compareAndSet'] }],
+  ['refuses a short TTL', 'unavailable', { workloads: ['timeToLive'] }],
   ['ignores deletions', 'revived', { workloads: ['lifecycle'] }],
 ];
 

@@ -16,6 +16,9 @@ export interface Stored {
 
 type Message = Pick<Stored, 'subject' | 'payload'> & { readonly headers?: MsgHdrs | undefined };
 
+export const REFUSAL = 'it is refused for good';
+const REFUSED = { error: { code: 400, description: REFUSAL } };
+
 export class Model {
   readonly messages = new Map<number, Stored>();
   /** Whether its bug has acted. */
@@ -25,6 +28,7 @@ export class Model {
   readonly connection = {
     request: (subject: string, payload: Uint8Array, { headers }: Pick<Message, 'headers'>) =>
       this.#ask(() => this.#take({ subject, payload, headers })).then((answer) => {
+        this.#unanswered.delete(numberOf(answer['seq']));
         return { json: () => answer };
       }),
     publish: (subject: string, payload: Uint8Array, { headers }: Pick<Message, 'headers'>) => {
@@ -42,6 +46,7 @@ export class Model {
   readonly #consumers = new Map<string, Json>();
   /** `books 17`, for each acknowledgement. */
   readonly #acked = new Set<string>();
+  readonly #unanswered = new Set<number>();
   #last = 0;
   #deliveries = 0;
 
@@ -64,14 +69,24 @@ export class Model {
         const isOpen = open.includes(consumer);
         if (isOpen ? seq === 7 && this.#has('skips a message') : !this.#has('forgets acks'))
           continue;
+        if (this.#unanswered.has(seq) && this.#has('skips what it has not answered')) continue;
         if (this.#loses()) continue;
         const ack = (): Promise<boolean> =>
-          this.#ask(() => this.#acked.add(`${consumer.name} ${seq}`)).then(Boolean, () => false);
+          this.#ask(() => this.#acked.add(`${consumer.name} ${seq}`)).then(
+            () => seq === 1 || !this.#has('confirms no more acks'),
+            () => false,
+          );
         const fields = { seq, deliverySeq: ++this.#deliveries, headers: undefined };
         const pulledMs = 'deliver_subject' in consumer.sent ? null : Date.now();
         consumer.take({ subject, data, ...fields, pulledMs, ack, nak: () => undefined });
       }
     }
+  }
+
+  /** The faults have changed every consumer. */
+  endFaults(): void {
+    for (const [name, config] of this.#has('changes consumers') ? this.#consumers : [])
+      this.#consumers.set(name, { ...config, ...('ack_wait' in config && { ack_wait: 9 }) });
   }
 
   monitor(): Promise<Json> {
@@ -104,7 +119,7 @@ export class Model {
   }
 
   purge(_: string, { seq: below, filter }: { seq: number; filter?: string }): Promise<void> {
-    if (this.#has('refuses purges')) return Promise.reject(new LockstepError('timeout', 'no'));
+    if (this.#has('refuses purges')) return Promise.reject(new LockstepError('timeout', REFUSAL));
     return this.#ask(() => {
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
@@ -122,20 +137,19 @@ export class Model {
   }
 
   deleteExisting(stream: string, consumer: string | null): Promise<unknown> {
-    if (this.#has('refuses deletions')) return Promise.reject(new LockstepError('timeout', 'no'));
+    if (this.#has('refuses deletions'))
+      return Promise.reject(new LockstepError('timeout', REFUSAL));
     const all = consumer === null ? this.#streams : this.#consumers;
     return this.#ask(() => this.#has('ignores deletions') || all.delete(consumer ?? stream));
   }
 
   #put(all: Map<string, Json>, name: string, config: Json): Promise<Json> {
     return this.#ask(() => {
-      if (!this.#has(all.has(name) ? 'ignores updates' : 'ignores creations'))
-        all.set(
-          name,
-          all.has(name) && this.#has('adds a setting')
-            ? { ...config, inactive_threshold: 1 }
-            : config,
-        );
+      const isUpdate = all.has(name);
+      const added = isUpdate && this.#has('adds a setting') && { max_expires: 1 };
+      const moved = 'subjects' in config && this.#has('changes subjects') && { subjects: ['x'] };
+      if (!this.#has(isUpdate ? 'ignores updates' : 'ignores creations'))
+        all.set(name, { ...config, ...added, ...moved });
       return { config };
     });
   }
@@ -149,6 +163,11 @@ export class Model {
     if (id !== '' && this.#has('names a later sequence')) return { seq: 999_999, duplicate: true };
     if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
       return { seq: this.#last, duplicate: true };
+    if (id !== '' && this.#last > 20 && this.#has('names a removed sequence'))
+      return { seq: 1, duplicate: true };
+    if (id !== '' && this.#last > 5 && this.#has('refuses new ids')) return REFUSED;
+    if (/key[12]$/.test(message.subject) && this.#has('refuses two keys')) return REFUSED;
+    if (header('TTL') === '1s' && this.#has('refuses a short TTL')) return REFUSED;
     const earlier = this.#on(message.subject);
     const isStale = expected !== '' && Number(expected) !== (earlier.at(-1)?.seq ?? 0);
     if (isStale && !this.#has('ignores revisions')) {
@@ -180,6 +199,7 @@ export class Model {
 
   #store({ subject, payload }: Message, ttlMs = Infinity): number {
     const seq = ++this.#last;
+    this.#unanswered.add(seq);
     this.messages.set(seq, { seq, subject, payload, expiresMs: Date.now() + ttlMs });
     const trim = (all: readonly Stored[], key: string): void => {
       for (const each of all.slice(0, -(numberOf(this.#config[key]) || Infinity)))
