@@ -66,7 +66,7 @@ export async function createOn(
   deployment: Deployment,
   name: string,
   signal: AbortSignal | undefined,
-  create: () => Promise<void>,
+  create: () => Promise<unknown>,
 ): Promise<void> {
   try {
     // Our own servers have just met, so retry. A refusal by a user's servers is final.

@@ -22,12 +22,12 @@ const PLACED_WITHIN_MS = 20_000;
  *
  * Errors: those of the last request; interrupted.
  */
-export function placed(make: () => Promise<void>, signal?: AbortSignal): Promise<void> {
-  const ask = (): Promise<void> => {
+export async function placed(make: () => Promise<unknown>, signal?: AbortSignal): Promise<void> {
+  const ask = (): Promise<unknown> => {
     refuseIfEnded(signal);
     return make();
   };
-  return withRetries(ask, PLACED_WITHIN_MS, mayBePlacedYet);
+  await withRetries(ask, PLACED_WITHIN_MS, mayBePlacedYet);
 }
 
 /**
