@@ -125,8 +125,10 @@ export class NatsFixture implements AsyncDisposable {
         if (position === 'single') traffic.sentSingly++;
         await this.#armed?.beforeSend(position);
       },
-      // NATS clients give up a publish after 5 s by default, and some services after 30 s.
-      requestTimeout: () => (this.#armed?.needsPatience === true ? '32s' : '1s'),
+      requestTimeout: () => {
+        const ms = this.#armed?.patienceMs ?? null;
+        return ms === null ? '1s' : `${ms}ms`;
+      },
       // With its defaults, the Java client needs up to 90 s to pull again.
       defaultWithin: () => (this.#armed?.isOutage === true ? '2m' : '60s'),
       faultMs: () => this.#armed?.lengthMs ?? 0,

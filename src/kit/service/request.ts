@@ -13,7 +13,7 @@ import type { TestParts } from './test-parts.js';
 export interface RequestOptions extends Within {
   /** The NATS headers of the request. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** How long each attempt waits for the reply. Default 1s, and 32s while a fault withholds a publish. */
+  /** How long each attempt waits for the reply. Default 1s, and longer with a fault of a publish or a dependency. */
   readonly timeout?: string;
   /**
    * False: an attempt that times out is an error. A request that had no responders is still sent

@@ -24,10 +24,13 @@ const STATUSES: Readonly<Record<Failure, number>> = { refused: 503, broken: 502,
 export const BODY_MAX_BYTES = 64 * 1_048_576;
 /** They describe one connection, and the body is passed on whole. */
 const HOP_HEADERS = /^(connection|keep-alive|transfer-encoding|upgrade|expect)$/i;
+const STREAMED_AFTER_MS = 10;
 
 interface Whole {
   readonly head: IncomingMessage;
   readonly body: Buffer;
+  /** The time from its head to its end. */
+  readonly lengthMs: number;
 }
 
 /** @param observerOf  that of the service on the port; null: none has been started */
@@ -83,11 +86,14 @@ async function forward(
   const response = await head;
   if (process.isEnded) return 'broken';
   const isServed = typeof response !== 'string' && response.head.statusCode! < 500;
-  const passes = observer.finish({ ...step, kind: isServed ? 'reply' : 'error' }, { isOpen: true });
+  const streamed = isServed && response.lengthMs > STREAMED_AFTER_MS && { isStreamed: true };
+  const kind = isServed ? 'reply' : 'error';
+  const passes = observer.finish({ ...step, ...streamed, kind }, { isOpen: true });
   return passes ? response : 'broken';
 }
 
 async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {
+  const fromMs = performance.now();
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {
@@ -99,7 +105,7 @@ async function readWhole(head: IncomingMessage): Promise<Whole | Failure> {
   } catch {
     return 'broken';
   }
-  return { head, body: Buffer.concat(chunks) };
+  return { head, body: Buffer.concat(chunks), lengthMs: performance.now() - fromMs };
 }
 
 function respond(out: ServerResponse, result: Whole | Failure): void {

@@ -49,6 +49,8 @@ export interface Step {
   readonly attempt?: number;
   /** Of a delivery: lockstep has asked for it before the end of the ack wait. */
   readonly isEarly?: boolean;
+  /** Of an HTTP response: its status came well before its end. */
+  readonly isStreamed?: boolean;
   /** Of a step that finishes a message. */
   readonly handling?: Handling;
 }

@@ -13,6 +13,7 @@ import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { identityOf } from './consumers.js';
 import { redeliverEarly } from './early-redelivery.js';
+import { outageMsOf } from './effects/dependency.js';
 import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers, type SearchFault } from './faults.js';
@@ -26,6 +27,10 @@ import { Trigger } from './trigger.js';
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
+/** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
+const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
+/** For this time after its restart, a service with `AckAll` can take later work first. */
+const OVERTAKEN_WITHIN_MS = 5_000;
 const AWAIT_IT = 'await nats.settled() before the checks';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
@@ -133,9 +138,12 @@ export class ArmedFault {
     return this.#error;
   }
 
-  /** Whether the test's requests must outwait the service, because a retry would repair the damage. */
-  get needsPatience(): boolean {
-    return this.#fault.hits === 'publish' && this.#trigger.kind === 'publish';
+  /** How long the test's requests must wait, because a retry would repair the damage; null: as usual. */
+  get patienceMs(): number | null {
+    const { hits } = this.#fault;
+    if (hits === 'publish') return this.#trigger.kind === 'publish' ? GIVES_UP_MS.publish : null;
+    if (hits === 'dependency') return outageMsOf(this.#options) + GIVES_UP_MS.exchange;
+    return hits === 'exchange' ? GIVES_UP_MS.exchange : null;
   }
 
   /** Whether the fault made its situation. */
@@ -283,6 +291,7 @@ export class ArmedFault {
     void redeliverEarly(this.#target, {
       slowestHandlerMs: this.#expected?.slowestHandlerMs ?? null,
       isOnItsOwn: (stream, isCumulative) => {
+        if (isCumulative && this.#letsLaterWorkPass) return true;
         if (this.#limitMs === 0) return this.#endedMs === Infinity && !isCumulative;
         const { workedMs, idleSources } = this.recovery;
         const isDue = workedMs === null || idleSources.includes(stream);
@@ -290,6 +299,13 @@ export class ArmedFault {
       },
       onWait: redelivery === 'early' ? null : (reason) => void (this.circumstances.remark = reason),
     });
+  }
+
+  /** Without help, the ack of a later message covers those that a crash has left. One fault shows that. */
+  get #letsLaterWorkPass(): boolean {
+    const untilMs = this.#endedMs + OVERTAKEN_WITHIN_MS + (this.#expected?.slowestHandlerMs ?? 0);
+    const isDue = this.recovery.workedMs === null && Date.now() < untilMs;
+    return this.#point.fault === 'killAfterAck' && isDue;
   }
 
   #configOf({ stream, consumer }: Step): Json {

@@ -18,6 +18,19 @@ export function unmetMessages({ services }: Baseline): string[] {
   ];
 }
 
+/** The moments at which no search has a point, in words. */
+export function unmetMoments({ services }: Baseline): string[] {
+  const streaming = services.filter(({ steps }) => steps.some(({ isStreamed }) => isStreamed));
+  return [
+    'a fault while a service starts, reads or calls the API of JetStream, or awaits the response to an ack',
+    'a signal in work outside handlers',
+    'work that begins after settled()',
+    ...streaming.map(
+      ({ name }) => `a fault of ${name} between an HTTP status and the end of its body`,
+    ),
+  ];
+}
+
 /** The sites that merge subjects or consumers, in words. */
 export function mergedSites({ services, streams }: Baseline): string[] {
   return services.flatMap(({ steps }) => {

@@ -1,10 +1,11 @@
 /** What the trials of a search have proved, what they had to prove, and what they left untested. */
-import { getOrInsert } from '../../../base/collections.js';
+import { getOrInsert, maxOf } from '../../../base/collections.js';
 import { decideOn, type Decision } from '../../../base/decision.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
+import { parsePositiveDuration } from '../../../base/units.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
-import { kindsMissingIn, mergedSites, unmetMessages } from './blind-spots.js';
+import { kindsMissingIn, mergedSites, unmetMessages, unmetMoments } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
@@ -13,7 +14,7 @@ import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import { mixedPublishes } from './publish-sites.js';
 import type { OmittedFault, Trial } from './report.js';
-import { siteText } from './sites.js';
+import { groupBy, siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
 import { sourcesLeftOut } from './work-points.js';
 
@@ -119,7 +120,8 @@ export class Coverage {
     const all = [
       ...this.#failingHandlers(),
       ...unmetMessages(this.#baseline),
-      'a fault while a service starts',
+      ...unmetMoments(this.#baseline),
+      ...this.#betweenKills(),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
@@ -190,6 +192,26 @@ export class Coverage {
       ),
       ...exchangesLeftOut(this.#baseline!),
     ];
+  }
+
+  /** Two writes that are closer together can both lie between two kills. */
+  #betweenKills(): string[] {
+    const kills = this.#results.filter(
+      ({ trial, goal }) =>
+        trial.point?.fault === 'randomKill' && trial.outcome === 'passed' && goal!.handler,
+    );
+    const gapsMs = [...groupBy(kills, ({ goal }) => goal!.handler!.of).values()].map((own) => {
+      const delaysMs = own.map(({ trial }) =>
+        parsePositiveDuration('delay', trial.point!.delay ?? '1ms'),
+      );
+      const all = [...delaysMs, maxOf(own.map(({ goal }) => goal!.handler!.lengthMs))];
+      return maxOf(all.sort((one, other) => one - other).map((ms, at) => ms - (all[at - 1] ?? 0)));
+    });
+    return gapsMs.length === 0
+      ? []
+      : [
+          `a kill between two writes of a handler that are less than ${duration(Math.ceil(maxOf(gapsMs)))} apart`,
+        ];
   }
 
   #servicesWithoutFault(): string[] {

@@ -9,8 +9,8 @@ export type Point = Omit<FaultPoint, 'fault'>;
 /** Points that test the same situation, so that the proof of one is enough. */
 export interface Goal {
   readonly points: readonly Point[];
-  /** Of points in a handler: what it handles, and whether it was too quick for a signal at first sight. */
-  readonly handler?: { readonly of: string; readonly isQuick: boolean };
+  /** Of points in a handler: what it handles, how long it took, and whether that is too quick for a signal. */
+  readonly handler?: { readonly of: string; readonly lengthMs: number; readonly isQuick: boolean };
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;
   /** Whether that exchange belongs to no message, so that another trial may not have it. */

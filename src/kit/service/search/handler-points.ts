@@ -78,13 +78,15 @@ function handlerGoals(
         nth: point.nth ?? workNth(round),
         delay: delayText(ms),
       })),
-      handler: { of, isQuick: false },
+      handler: { of, lengthMs: handlerMs, isQuick: false },
     }));
   const nth = site.places[site.steps.findIndex(({ label }) => label === quickest.label)]!;
   const overlapping = mayOverlap ? goalsAt({ ...where, nth }, heldMsOf(quickest)) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
   const point = { ...where, at: 'work', nth: workNth(0) } as const;
-  return mayOverlap ? overlapping : [{ points: [point], handler: { of, isQuick: true } }];
+  return mayOverlap
+    ? overlapping
+    : [{ points: [point], handler: { of, lengthMs: workMs, isQuick: true } }];
 }
 
 /** The end of the handler cannot be seen, so the pace of the service has to do. */

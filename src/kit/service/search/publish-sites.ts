@@ -1,5 +1,5 @@
 /** One kind of subject may be published from several places in a service's code. Each gets a point. */
-import { maxOf, minOf } from '../../../base/collections.js';
+import { maxOf, minOf, sumOf } from '../../../base/collections.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn } from './goal.js';
@@ -8,7 +8,7 @@ import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
 /** For one handler. */
 const PUBLISHES_MAX = 4;
 
-/** Splits a site by the kind of message that the service finished next. */
+/** Leaves out the start of the service, and splits a site by the kind of message that it finished next. */
 export function byHandler(
   site: Site<TimedStep>,
   steps: readonly TimedStep[],
@@ -19,10 +19,12 @@ export function byHandler(
   const ends = endsAfter(steps);
   const handlerOf = (at: number): string =>
     `${kinds.findIndex(({ where }) => isAt(where, ends.get(site.steps[at]!)!))}`;
-  const inHandlers = [...site.steps.keys()].filter((at) => ends.has(site.steps[at]!));
+  const later = new Set(afterStart(site.steps, steps));
+  const all = [...site.steps.keys()].filter((at) => later.has(site.steps[at]!));
+  const inHandlers = all.filter((at) => ends.has(site.steps[at]!));
   const groups = [...groupBy(inHandlers, handlerOf).values()];
-  if (groups.length < 2) return [site];
-  return groups.map((own) => ({
+  if (all.length === 0) return [site];
+  return (groups.length < 2 ? [all] : groups).map((own) => ({
     where: site.where,
     steps: own.map((at) => site.steps[at]!),
     places: own.map((at) => site.places[at]!),
@@ -40,6 +42,9 @@ export function offsetsIn(
 ): number[] {
   if (!isPublishing(own)) return [0];
   const inputs = inputsIn(steps);
+  const ends = endsAfter(steps);
+  if (2 * own.filter((step) => ends.has(step)).length < own.length)
+    return withoutEnds(own.length, sitesIn(inputs, streams));
   const untilMs = steps.findLast(({ handling }) => handling !== undefined)?.atMs ?? 0;
   const members = new Set(
     own.filter(({ atMs }) => atMs >= (inputs[0]?.atMs ?? 0) && atMs <= untilMs),
@@ -65,6 +70,22 @@ export function offsetsIn(
   ];
 }
 
+/**
+ * No ack follows the publishes of an ordered consumer or of a relay. If they are as many as the messages
+ * of a kind or of all, or a multiple of that, the kinds may take turns or come one after the other.
+ */
+function withoutEnds(count: number, kinds: readonly Site<TimedStep>[]): number[] {
+  const sizes = kinds.map(({ steps }) => steps.length);
+  const messages = [sumOf(sizes, (size) => size), ...sizes].find((size) => count % size === 0);
+  if (messages === undefined) return [0];
+  const each = Math.min(PUBLISHES_MAX, count / messages);
+  const shared = sizes.includes(messages) ? 1 : Math.min(PUBLISHES_MAX, kinds.length);
+  const run = (from: number, length: number): number[] =>
+    Array.from({ length }, (_, at) => from + at);
+  const later = run(1, shared - 1).flatMap((nth) => run(Math.floor((nth * count) / shared), each));
+  return [...new Set([...run(0, Math.min(PUBLISHES_MAX, each * shared)), ...later])];
+}
+
 /** The sites whose publishes cannot all be told apart, in words. */
 export function mixedPublishes({ services, streams }: Baseline): string[] {
   return services.flatMap(({ steps }) => {
@@ -72,7 +93,8 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
     const kinds = sitesIn(inputs, streams).length;
     const publishes = steps.filter(({ kind }) => kind === 'publish');
     const ends = endsAfter(steps);
-    return sitesIn(publishes, streams).flatMap(({ where, steps: own }) => {
+    return sitesIn(publishes, streams).flatMap(({ where, steps: all }) => {
+      const own = afterStart(all, steps);
       const inHandlers = own.filter((step) => ends.has(step));
       const perEnd = groupBy(
         inHandlers,
@@ -82,16 +104,23 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       const mayDiffer = kinds > 1 || inHandlers.length > inputs.length;
       // If handlers take turns, publishes come before each end.
       const isMixed = most > PUBLISHES_MAX || (most > 1 && perEnd.size < inputs.length);
-      return [
-        ...(isMixed && mayDiffer
-          ? [`each publish of a handler on ${siteText(where)}, because they are many or overlap`]
-          : []),
-        ...(inHandlers.length > 0 && inHandlers.length < own.length
-          ? [`the publishes on ${siteText(where)} outside a handler`]
-          : []),
-      ];
+      const isLoose =
+        inHandlers.length === 0
+          ? inputs.length > 0 && own.length > 1 && (kinds > 1 || own.length !== inputs.length)
+          : inHandlers.length < own.length;
+      if (isLoose)
+        return `each publish on ${siteText(where)}, because no ack shows whose some of them are`;
+      return isMixed && mayDiffer
+        ? `each publish of a handler on ${siteText(where)}, because they are many or overlap`
+        : [];
     });
   });
+}
+
+/** Those from the first message on that the service received, if it received any. */
+function afterStart(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedStep[] {
+  const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
+  return own.filter(({ atMs }) => atMs >= fromMs);
 }
 
 /** For each step at which its instance had a message in hand, the next step that finished one. */

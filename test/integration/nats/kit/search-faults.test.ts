@@ -45,7 +45,10 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'counts again', says: 'which lockstep asked for early' },
     { mistake: 'counts again', consumer: { ack_policy: 'all' }, says: LOST },
   ],
-  killAfterAck: [{ mistake: 'confirms first', says: LOST }],
+  killAfterAck: [
+    { mistake: 'confirms first', says: LOST },
+    { mistake: 'acknowledges all', consumer: { ack_policy: 'all' }, says: LOST },
+  ],
   killBeforeTerm: [{ mistake: 'terminates last', says: LOST }],
   killAfterTerm: [{ mistake: 'terminates first', says: LOST }],
   killBeforePublish: [{ mistake: 'marks first', checks: 'results', says: LOST }],

@@ -15,13 +15,18 @@ afterAll(() => searches[Symbol.dispose]());
 const IDS = ['a', 'b', 'c', 'd'];
 const PROGRAM = ['node', 'stored.mjs'];
 
-type Client = 'stream' | 'door' | 'plain fetch';
+type Client = 'stream' | 'request' | 'door' | 'plain fetch';
 
 async function send(nats: NatsFixture, client: Client, env: object): Promise<void> {
   if (client === 'stream') {
     const jobs = await nats.stream(JOBS);
     await nats.service(PROGRAM, { ...IN_FIXTURES, env: { ...env } });
     return jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
+  }
+  if (client === 'request') {
+    await nats.service(PROGRAM, { ...IN_FIXTURES, env: { ...env } });
+    for (const id of IDS) await nats.request('add', id);
+    return;
   }
   const api = await nats.http();
   await nats.service(PROGRAM, { cwd: IN_FIXTURES.cwd, env: { ...env, PORT: api.port } });
@@ -68,6 +73,7 @@ onServers('the search outside NATS', () => {
         'outside a known message',
       ],
       ['dependencyOutage', 'stream', 'has three deliveries', 'outage of store'],
+      ['loseDependencyRequest', 'request', 'gives up and confirms', 'replied to it'],
       ['killAfterReply', 'door', 'responds first', "subject: 'http.>'"],
     ] as const)('%s finds a service behind a %s that %s', async (fault, client, mistake, says) => {
       const { outDir } = searches.onOneServer();

@@ -3,6 +3,7 @@ import { counted, duration, listed } from '../../../../base/text.js';
 import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
+import type { ArmOptions } from '../fault-point.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
 /** Longer than the quick retries of most frameworks. */
@@ -13,6 +14,10 @@ interface Outage extends Observed {
   readonly lengthMs: number;
   readonly broken: number;
   readonly refused: number;
+}
+
+export function outageMsOf({ outageFor = OUTAGE }: ArmOptions): number {
+  return parsePositiveDuration('outageFor', outageFor);
 }
 
 /**
@@ -48,7 +53,7 @@ export async function takeAway(on: Injection): Promise<Outage> {
   const { dependencies, exchange, point, options, gate, parts } = on;
   const wanted = exchange?.dependency ?? point.dependency;
   const own = dependencies.filter(({ name }) => name === (wanted ?? name));
-  const lengthMs = parsePositiveDuration('outageFor', options.outageFor ?? OUTAGE);
+  const lengthMs = outageMsOf(options);
   const ends = own.map((dependency) => dependency.takeAway());
   const healed = own.map(({ name }) =>
     parts.faults.add({ fault: 'outage', on: name }, parts.traffic.lastAcked),

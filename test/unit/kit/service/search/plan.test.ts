@@ -177,6 +177,40 @@ it('each handler that publishes on one subject gets a point there', () => {
   ).toEqual([2, 7]);
 });
 
+const PUBLISH = { service: 'shop', kind: 'publish', subject: 'out', isLost: false } as const;
+
+/** The labels of the publishes that get a point. */
+function struck(
+  messages: Handled[],
+  publishes: readonly { label: string; atMs: number }[],
+): Set<string> {
+  const own = publishes.map((each) => ({ ...PUBLISH, ...each }));
+  const steps = [...stepsOf(messages), ...own].sort((one, other) => one.atMs - other.atMs);
+  const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
+  return new Set(points.map(({ nth }) => own[nth! - 1]!.label));
+}
+
+it('publishes in the start of a service do not take the points of its handler', () => {
+  const messages = work([40, 40], 'serial', () => 0);
+  const start = [-5, -4, -3, -2, -1].map((atMs) => ({ label: 'start', atMs }));
+  const later = messages.map(({ beganMs }) => ({ label: 'handler', atMs: beganMs + 1 }));
+  expect(struck(messages, [...start, ...later])).toEqual(new Set(['handler']));
+});
+
+it('each publish of a relay gets a point, for drawn kinds and orders', () => {
+  for (let seed = 1; seed <= 30; seed++) {
+    const prng = createPrng(seed);
+    const kindOf = prng.pick('kinds', [() => 0, (at: number) => at % 2, undefined]);
+    const messages = work([2, 2], 'serial', kindOf);
+    const length = prng.between('publishes', 1, kindOf?.(1) === 0 ? 4 : 2);
+    const labels = messages.flatMap(({ subject }) =>
+      Array.from({ length }, (_, nth) => `${subject} ${nth}`),
+    );
+    const publishes = labels.map((label, at) => ({ label, atMs: 500 + at }));
+    expect(struck(messages, publishes), `seed ${seed}`).toEqual(new Set(labels));
+  }
+});
+
 it('a partition meets the work on each source, and comes once before all work', () => {
   const asked = {
     service: 'shop',
@@ -257,12 +291,21 @@ describe('the result', () => {
     const steps = [...stepsOf(messages), ...publishes, ...requests].sort(
       (one, other) => one.atMs - other.atMs,
     );
-    const { last } = resultOf(baselineOf(messages, { steps }), optionsOf('partition'), () =>
+    const lastOf = (own: typeof steps): string | undefined =>
+      resultOf(baselineOf(messages, { steps: own }), optionsOf('partition'), () => proved('')).last;
+    expect(lastOf(steps)).toMatch(/each publish on out, because no ack.*during the work on three/);
+    expect(lastOf(steps.filter(({ atMs }) => atMs !== 900))).toContain(
+      'each publish of a handler on out',
+    );
+  });
+
+  it('names how far apart its kills were, and a response that comes in parts', () => {
+    const messages = work([400, 400], 'serial');
+    const steps = stepsOf(messages).map((step) => ({ ...step, isStreamed: true }));
+    const { last } = resultOf(baselineOf(messages, { steps }), optionsOf('randomKill'), () =>
       proved(''),
     );
-    expect(last).toMatch(
-      /each publish of a handler on out.*on out outside a handler.*during the work on three/,
-    );
+    expect(last).toMatch(/between an HTTP status and the end.*less than 10[01] ms apart/);
   });
 
   it('needs one proof for each kind of message', () => {
