@@ -140,7 +140,9 @@ function wrongIn({ server, held }: Copy, other: Copy): Difference[] {
 
 function reorderedIn({ server, held }: Copy, { name, selected }: Source): Difference[] {
   const own = new Set<Published | null>(selected);
-  const seqs = [...new Set(held.values())].flatMap((each) => (own.has(each) && each!.seq) || []);
+  const seqs = [...new Set(held.values())].flatMap((each) =>
+    own.has(each) ? (each!.seq ?? []) : [],
+  );
   const { length: amount, 0: first } = seqs.filter((seq, at) => seq < (seqs[at - 1] ?? 0));
   if (first === undefined) return [];
   const what = `${counted(amount, 'message')} of ${name} after a later one`;
