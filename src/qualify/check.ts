@@ -18,6 +18,9 @@ import { Losses, type Copy, type History, type Placed } from './losses.js';
 const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
 type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 
+/** The part of a loss that no replica can make good. */
+export const EVERYWHERE = 'every replica';
+
 const RANGES_SHOWN = 3;
 const EARLIER = 'during the run, its leader';
 /** More than the subject and the headers of a delete marker take. */
@@ -35,6 +38,7 @@ export interface Difference {
   readonly symptom: DataSymptom;
   /** How many messages it concerns. */
   readonly amount: number;
+  readonly parts?: readonly string[];
   readonly text: string;
 }
 
@@ -77,6 +81,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
       if (fate !== null) counts[fate]++;
       if (fate !== 'lost') continue;
       const { seq, message } = entries[at]!;
+      differences.isLostEverywhere ||= copies.every(({ held }) => held.get(seq) !== message);
       differences.add(
         message!.seq === null ? 'diverged' : 'lost',
         copy.server,
@@ -220,6 +225,7 @@ class Differences {
   >();
   readonly #unnamed: Difference[] = [];
   count = 0;
+  isLostEverywhere = false;
 
   readonly add: Report = (symptom, server, seq, example) => {
     this.count++;
@@ -240,7 +246,8 @@ class Differences {
       const which = example === undefined ? shown : `the first is ${example}`;
       const more = example === undefined && ranges.length > RANGES_SHOWN ? ', …' : '';
       const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}`;
-      return { symptom, amount: seqs.length, text };
+      const parts = symptom === 'lost' && this.isLostEverywhere && { parts: [EVERYWHERE] };
+      return { symptom, amount: seqs.length, ...parts, text };
     });
     const rank = ({ symptom }: Difference): number => DATA_SYMPTOMS.indexOf(symptom);
     return [...listed, ...this.#unnamed].sort((one, other) => rank(one) - rank(other));

@@ -248,16 +248,25 @@ export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
   return limits;
 }
 
-/** How many messages of at most this size a stream holds before it may refuse another. */
-export function roomIn(config: Json, bytes: number): number {
-  const limitOf = (key: string): number => Math.max(0, numberOf(config[key])) || Infinity;
-  const byBytes = Math.floor(limitOf('max_bytes') / bytes);
-  if (config['discard'] !== 'new') return byBytes === 0 ? 0 : Infinity;
+/** What a stream holds with one more message, and what that message and its subject then take. */
+interface Usage {
+  readonly messages: number;
+  readonly bytes: number;
+  readonly ofSubject: number;
+  readonly ofMessage: number;
+}
+
+/** Whether the limits of a stream let it refuse a message. */
+export function mayRefuse(config: Json, { messages, bytes, ofSubject, ofMessage }: Usage): boolean {
+  const exceeds = (used: number, key: string): boolean =>
+    used > (Math.max(0, numberOf(config[key])) || Infinity);
+  if (exceeds(ofMessage, 'max_bytes')) return true;
+  if (config['discard'] !== 'new') return false;
   const isPerSubject = config['discard_new_per_subject'] === true;
-  return Math.min(
-    byBytes,
-    limitOf('max_msgs'),
-    isPerSubject ? limitOf('max_msgs_per_subject') : Infinity,
+  return (
+    exceeds(messages, 'max_msgs') ||
+    exceeds(bytes, 'max_bytes') ||
+    (isPerSubject && exceeds(ofSubject, 'max_msgs_per_subject'))
   );
 }
 

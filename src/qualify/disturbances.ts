@@ -14,7 +14,7 @@ const EXIT_SLACK_MS = 5_000;
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
 export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
 
-interface Span {
+export interface Span {
   readonly fromMs: number;
   untilMs: number;
 }
@@ -26,7 +26,8 @@ export interface Exit extends Span {
 export class Disturbances {
   /** Whether the faults have begun and are not over. */
   areOn = false;
-  /** When they were over. */
+  /** When the load began, and when they were over. */
+  beganMs = Infinity;
   overMs = 0;
   /** When servers ended, and when they ran again. */
   readonly #exits: Exit[] = [];
@@ -78,6 +79,18 @@ export class Disturbances {
         upset.fromMs - UNSETTLED_MS.before <= untilMs &&
         fromMs <= upset.untilMs + UNSETTLED_MS.after,
     );
+
+  /** The longest part of a span in which the load ran and no fault was in effect. */
+  calmMs({ fromMs, untilMs }: Span): number {
+    const endMs = Math.min(untilMs, this.overMs);
+    const upsets = [...this.#upsets.values(), { fromMs: endMs, untilMs: endMs }];
+    let [sinceMs, longestMs] = [Math.max(fromMs, this.beganMs), 0];
+    for (const upset of upsets.sort((one, other) => one.fromMs - other.fromMs)) {
+      longestMs = Math.max(longestMs, Math.min(upset.fromMs, endMs) - sinceMs);
+      sinceMs = Math.max(sinceMs, upset.untilMs);
+    }
+    return longestMs;
+  }
 
   /** What is sent after the returned time reaches a stream later than what was sent at `sentMs`. */
   readonly passedUntilMs = (sentMs: number): number => {

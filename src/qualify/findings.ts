@@ -7,6 +7,8 @@ export interface Finding extends SymptomResult {
   readonly traits: string;
   /** Null: it concerns a server. */
   readonly stream: string | null;
+  /** Those of its stream. */
+  readonly workloads?: readonly string[];
 }
 
 /** Every symptom of every stream. The gravest one of a stream comes first. */
@@ -15,9 +17,14 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
   const crashes = reasons
     .filter(({ verdict }) => verdict === 'violated')
     .map(({ text }): Finding => ({ ...crash, stream: null, consumer: null, text }));
-  const ofStreams = streams.flatMap(({ name, traits, symptom: gravest, symptoms }) =>
+  const ofStreams = streams.flatMap(({ name, traits, symptom: gravest, symptoms, workloads }) =>
     symptoms
-      .map((each): Finding => ({ ...each, traits, stream: name }))
+      .map((each): Finding => ({
+        ...each,
+        traits,
+        stream: name,
+        workloads: workloads.map((one) => one.name),
+      }))
       .sort((one, other) => Number(other.symptom === gravest) - Number(one.symptom === gravest)),
   );
   return [...crashes, ...ofStreams];

@@ -13,6 +13,7 @@ import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
+import { pausesOf } from './pauses.js';
 import { readCopy, seenIn } from './reading.js';
 import { Recovery, type RecoveryOptions } from './recovery.js';
 import { checkSources } from './sources.js';
@@ -37,7 +38,7 @@ export interface SymptomResult {
   readonly consumer: string | null;
   /** Messages, summed over the copies. For `behind` and `outdated`: replicas. Otherwise 1. */
   readonly amount: number;
-  /** What exactly fails, for `unavailable` and `outdated`. */
+  /** What exactly fails, where the symptom can be slight or grave. */
   readonly parts?: readonly string[];
   /** The first of its reasons. */
   readonly text: string;
@@ -229,6 +230,7 @@ class StreamJudge {
       pushAll(this.#obstacles, await this.#recovery.audit(seen));
       this.#passed(await this.#recovery.cleanUp(seen));
     }
+    pushAll(this.#obstacles, this.#pauses());
     const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
     // No further reading follows, and one symptom must not hide another.
     if (!isSound && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
@@ -250,6 +252,12 @@ class StreamJudge {
   unjudged(origin: string): StreamResult {
     const text = `it was not checked, because its origin ${origin} did not pass`;
     return this.#result('inconclusive', [undecided(text)], null);
+  }
+
+  #pauses(): Obstacle[] {
+    const { disturbances, monitor, stallAtMostMs } = this.#options;
+    const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
+    return pausesOf(this.stream, disturbances, limitMs + monitor.lateMs);
   }
 
   #catchUp(): Promise<Obstacle | null> {

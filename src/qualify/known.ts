@@ -2,7 +2,7 @@
 import { isAtLeast } from '../nats/version.js';
 import type { Finding } from './findings.js';
 
-type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer'>;
+type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads'>;
 
 interface KnownBug {
   readonly title: string;
@@ -36,6 +36,18 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'misreported' && !traits.includes('1 replica'),
   },
   {
+    title: 'A purge of one subject makes a consumer forget a message',
+    isLike: (finding) =>
+      finding.symptom === 'skipped' &&
+      finding.parts?.includes('redeliveries') === true &&
+      purges(finding),
+  },
+  {
+    title: 'An erased message makes a stream forget its message ids',
+    isLike: ({ parts = [], workloads = [] }) =>
+      parts.includes('message ids') && workloads.includes('deletes'),
+  },
+  {
     title: 'A delete marker removes a newer message',
     isLike: ({ symptom, traits }) =>
       symptom === 'lost' && /(replicated|scaled), delete markers$/.test(traits),
@@ -58,6 +70,10 @@ export function knownBugOf(finding: Likeness, version: string): string | null {
   const isIn = ({ since = [0, 0], before }: KnownBug): boolean =>
     isAtLeast(version, since) && !(before !== undefined && isAtLeast(version, before));
   return KNOWN.find((bug) => isIn(bug) && bug.isLike(finding))?.title ?? null;
+}
+
+function purges({ workloads = [] }: Likeness): boolean {
+  return workloads.includes('deletes') || workloads.includes('rollups');
 }
 
 /** A mirror that was scaled had one replica for a time. */

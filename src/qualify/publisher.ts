@@ -16,7 +16,7 @@ const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
 /** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
-const SAMPLE_MAX = 20;
+export const SAMPLE_MAX = 20;
 /** A series has this pause between its rounds, so that it also meets refusals that come and go. */
 const ROUND_PAUSE_MS = 100;
 /** After this many bytes, a series goes on with the smallest size. */
@@ -56,6 +56,11 @@ export class Publisher {
     this.#ledger = ledger;
     this.#load = load;
     this.#prng = prng;
+  }
+
+  /** Whether `nextSubject` can make one that no message has had. */
+  get hasUniqueSubjects(): boolean {
+    return this.#load.wildcards.length > 0;
   }
 
   /** The sizes of the load of which a message was acknowledged. */

@@ -15,10 +15,11 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
-import { replicasOf, roomIn } from './config.js';
+import { mayRefuse, replicasOf } from './config.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { StallLimits } from './plan.js';
+import { SAMPLE_MAX } from './publisher.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
@@ -74,20 +75,29 @@ export class Recovery {
     });
   }
 
-  /** Without its limits it may take what it has wrongly refused, so each size that fits comes first. */
+  /** Without its limits it may take what it has wrongly refused, so a sample that fits comes first. */
   async #untilTakenWithinLimits(): Promise<Obstacle | null> {
     const { name, origin, ledger, publisher, possibleConfigs } = this.#stream;
-    const bytes = maxOf(ledger.messages.map(({ size }) => size)) + RECORD_BYTES_MAX;
-    const room = minOf(possibleConfigs.map((config) => roomIn(config, bytes)));
+    const largest = maxOf(ledger.messages.map(({ size }) => size)) + RECORD_BYTES_MAX;
     const fits = (size: number): boolean =>
       possibleConfigs.every(
         (config) => size <= (Math.max(0, numberOf(config['max_msg_size'])) || Infinity),
       );
+    const sizes = origin === null ? publisher.acceptedSizes.filter(fits) : [];
+    const isFull = async (size: number): Promise<boolean> => {
+      const state = objectOf((await this.#options.admin.streamInfo(name))['state']);
+      const [held, ofMessage] = [numberOf(state['messages']), size + RECORD_BYTES_MAX];
+      // A server that refuses too soon may count its bytes wrongly.
+      const bytes = Math.min(numberOf(state['bytes']), held * largest) + ofMessage;
+      const ofSubject = publisher.hasUniqueSubjects ? 1 : held + 1;
+      const usage = { messages: held + 1, bytes, ofSubject, ofMessage };
+      return possibleConfigs.some((config) => mayRefuse(config, usage));
+    };
     const attempt = async (): Promise<Obstacle | null> => {
-      for (const size of origin === null ? publisher.acceptedSizes.filter(fits) : []) {
-        const { state } = await this.#options.admin.streamInfo(name);
-        if (numberOf(objectOf(state)['messages']) >= room) return null;
-        if ((await publisher.publish(publisher.nextSubject(), size)).seq !== null) continue;
+      for (let at = 0; sizes.length > 0 && at < Math.max(sizes.length, SAMPLE_MAX); at++) {
+        const size = sizes[at % sizes.length]!;
+        if (await isFull(size)) continue;
+        if ((await publisher.publish(publisher.nextSubject(true), size)).seq !== null) continue;
         const what = `a message of ${counted(size, 'byte')} within its limits`;
         return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
       }
@@ -227,13 +237,15 @@ export class Recovery {
       const seq = await admin.firstStored(name, spent);
       if (seq !== null) {
         const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
-        return { symptom: 'lingering', text };
+        return { symptom: 'lingering', amount: spent.length - spent.indexOf(seq), text };
       }
-      const areEqual = new Set(counts().map(([, count]) => count)).size === 1;
-      if (areEqual || (this.#stream.hasChangedLimits && !copies.some(keepsTooMany))) return null;
+      const all = counts().map(([, count]) => count);
+      const amount = sumOf(all, (count) => count - minOf(all));
+      if (amount === 0 || (this.#stream.hasChangedLimits && !copies.some(keepsTooMany)))
+        return null;
       const each = counts().map(([server, count]) => `${grouped(count)} on ${server}`);
       const text = `its replicas keep different numbers of messages: ${listed(each)}`;
-      return { symptom: 'lingering', text };
+      return { symptom: 'lingering', amount, text };
     };
     return await this.#until(
       () => this.#orUnavailable(attempt()),

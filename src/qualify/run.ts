@@ -321,7 +321,7 @@ class Runner {
     const publishing = streams.flatMap(({ clients }) =>
       clients.map((each) => runLoad(each, stop.signal)),
     );
-    this.#disturbances.areOn = true;
+    Object.assign(this.#disturbances, { areOn: true, beganMs: Date.now() });
     const started = origins.map(
       ({ publisher }) =>
         new Promise<void>((resolve) => publishing.push(publisher.run(stop.signal, resolve))),

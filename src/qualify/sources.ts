@@ -7,7 +7,7 @@ import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
 import { discardsOld } from '../verify/retention.js';
-import type { Checked, Difference } from './check.js';
+import { EVERYWHERE, type Checked, type Difference } from './check.js';
 import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -58,7 +58,8 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
       if (lost.length === 0) continue;
       const what = `${counted(lost.length, 'acknowledged message')} of ${name}`;
       const text = `${server} lacks ${what}, the first is ${grouped(lost[0]!.seq!)} there`;
-      differences.push({ symptom: 'lost', amount: lost.length, text });
+      const parts = lost.some((each) => !anywhere.has(each)) ? [EVERYWHERE] : [];
+      differences.push({ symptom: 'lost', amount: lost.length, parts, text });
     }
     if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
     pushAll(differences, wrongIn(copy, copies[0]!));

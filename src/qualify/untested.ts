@@ -16,7 +16,7 @@ import {
 import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
-import { WORKLOADS } from './workloads/list.js';
+import { WORKLOADS, type WorkloadName } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
 
@@ -36,6 +36,7 @@ const FAULTS: readonly string[] = [
   'reload',
   'truncate',
 ];
+const REMOVING: readonly WorkloadName[] = ['timeToLive', 'rollups', 'deletes'];
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
@@ -43,10 +44,12 @@ const EARLY_LOSS = 'early losses and extra messages';
 const MARKERS = 'markers';
 const REPLACED = 'earlier steps of lifecycle';
 const PURGED = 'earlier removals by clients';
-const SPENT = 'removals by acknowledgement or TTL';
+const SPENT = 'removals by acknowledgement, TTL or request';
 const REPEATED = 'redeliveries';
 const SETTINGS = 'settings of consumers';
 const LIMITS = 'limits';
+const REMOVED = 'the content of removed messages';
+const REVERTED = 'earlier settings';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -54,8 +57,9 @@ const REMARKS = new Map([
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
-  [SETTINGS, ' (during the faults)'],
-  [LIMITS, ' (whether they are enforced)'],
+  [SETTINGS, ' (during the faults, and whether their limits are enforced)'],
+  [REVERTED, ' (whether they came back for a time)'],
+  [LIMITS, ' (whether they are enforced, or refuse too soon)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
   [PURGED, ' (where a later purge covers them)'],
   [SPENT, ' (a limit can have done them)'],
@@ -94,6 +98,8 @@ export function untestedOf(
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       read.some(({ missed }) => missed > 0) && SKIPPED,
       read.some(({ repeated }) => repeated > 0) && REPEATED,
+      hasRemoved && !isQueue(config) && REMOVED,
+      met.has('update') && REVERTED,
       hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
@@ -177,7 +183,11 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
     consumers.length > 0 && SETTINGS,
     workloads.includes('lifecycle') && REPLACED,
     workloads.includes('deletes') && config['deny_purge'] !== true && PURGED,
-    (isQueue(config) || workloads.includes('timeToLive')) && removes && SPENT,
+    (isQueue(config) || workloads.some((each) => REMOVING.includes(each))) && removes && SPENT,
+    consumers.length > 0 &&
+      workloads.some((each) => REMOVING.includes(each)) &&
+      'deliveries after a removal',
+    refusingLimits(config).size > 0 && 'pauses between faults',
     isSet(config['subject_delete_marker_ttl']) && MARKERS,
     name.startsWith('KV_') && 'direct reads',
     name.startsWith('KV_') && 'watchers',

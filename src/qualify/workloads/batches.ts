@@ -54,8 +54,8 @@ class Batches implements Client {
   }
 
   async #step(): Promise<string | null> {
-    if (this.#context.prng.chance('abandon', 1, 8)) this.#begin(false);
-    const { publisher, ledger } = this.#context;
+    const { publisher, ledger, prng, disturbances } = this.#context;
+    if (!disturbances.areOn || prng.chance('abandon', 1, 8)) this.#begin(false);
     const { messages, headers } = this.#begin(true);
     const commit = { ...headers, 'Nats-Batch-Commit': '1' };
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);

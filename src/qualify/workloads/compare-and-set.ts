@@ -92,15 +92,25 @@ class CompareAndSet implements Client {
     const { prng, disturbances } = this.#context;
     if (disturbances.areOn) return await this.#write(prng.pick('key', KEYS));
     for (const name of this.#unproved) {
-      const failure = await this.#write(name);
+      const failure = (await this.#write(name)) ?? (await this.#writeStale(name));
       if (failure !== null) return failure;
       this.#unproved.delete(name);
     }
     return null;
   }
 
+  /** Writes with revisions that are out of date. The audit finds one that is stored. */
+  async #writeStale(name: string): Promise<string | null> {
+    const key = ownSubject(this.#context.configs()[0]!, name)!;
+    for (const expected of new Set([0, this.#revisions.get(key)! - 1])) {
+      const { failure, isRefused } = await this.#send(key, expected);
+      if (failure !== null && !isRefused) return failure;
+    }
+    return null;
+  }
+
   async #write(name: string): Promise<string | null> {
-    const { configs, prng, publisher } = this.#context;
+    const { configs, prng } = this.#context;
     const key = ownSubject(configs()[0]!, name)!;
     try {
       // A writer that remembers a revision also writes while no leader answers a read.
@@ -108,14 +118,22 @@ class CompareAndSet implements Client {
     } catch (error) {
       return toErrorData(error).message;
     }
-    const expected = this.#revisions.get(key)!;
+    return (await this.#send(key, this.#revisions.get(key)!)).failure;
+  }
+
+  async #send(
+    key: string,
+    expected: number,
+  ): Promise<{ failure: string | null; isRefused: boolean }> {
     const headers = { 'Nats-Expected-Last-Subject-Sequence': String(expected) };
-    const { message, failure, apiError } = await publisher.send(key, headers);
-    this.#writes.push({ message, expected, isRefused: CONFLICTS.includes(apiError) });
-    if (message.seq === null) return failure;
-    this.#revisions.set(key, message.seq);
-    this.confirmed++;
-    return null;
+    const { message, failure, apiError } = await this.#context.publisher.send(key, headers);
+    const isRefused = CONFLICTS.includes(apiError);
+    this.#writes.push({ message, expected, isRefused });
+    if (message.seq !== null) {
+      this.#revisions.set(key, message.seq);
+      this.confirmed++;
+    }
+    return { failure, isRefused };
   }
 
   async #readKey(key: string): Promise<void> {

@@ -16,6 +16,7 @@ import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, originsOf } from '../config.js';
+import type { Span } from '../disturbances.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
@@ -28,6 +29,8 @@ import type { Changeable, Client, Context, Seen } from './workload.js';
 const FINAL_AFTER_MS = 3_000;
 /** Of this many first deliveries during the faults, one is ignored and one is refused. */
 const CARELESS_ONE_IN = 20;
+/** An election loses confirmations in a row. After the faults, this many lapses are no chance. */
+const LAPSES_MAX = 10;
 
 export interface ConsumerResult {
   readonly name: string;
@@ -78,6 +81,10 @@ export class TestedConsumer implements Client, Changeable {
 
   get delivered(): number {
     return this.#deliveries.messages;
+  }
+
+  get waits(): readonly Span[] {
+    return this.#deliveries.waits;
   }
 
   get deliveredSeqs(): ReadonlyMap<Published, number> {
@@ -174,7 +181,14 @@ export class TestedConsumer implements Client, Changeable {
     return proven('skipped', missed, ({ seq }, amount) => {
       const what = `${counted(amount, 'message')} that its stream then held, from ${grouped(seq!)}`;
       return `${this.#title} went on without ${what}`;
-    });
+    }).map((each) => ({ ...each, parts: this.#partsOf(missed) }));
+  }
+
+  #partsOf(skipped: readonly Published[]): string[] {
+    const hasCome = (message: Published): boolean => this.#deliveries.deliveredMs(message) > 0;
+    return [
+      ...new Set(skipped.map((each) => (hasCome(each) ? 'redeliveries' : 'first deliveries'))),
+    ];
   }
 
   #isOpen(message: Published): boolean {
@@ -214,9 +228,11 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has delivered nothing since the faults`;
       return { symptom: 'undelivered', text };
     }
-    if (this.#deliveries.confirmedMs < disturbances.overMs) {
-      await mark();
-      const text = `${this.#title} has confirmed no acknowledgement since the faults`;
+    const { hasAny, lapses } = this.#deliveries.confirmationsSince(disturbances.overMs);
+    if (!hasAny) await mark();
+    if (!hasAny || lapses >= LAPSES_MAX) {
+      const which = hasAny ? 'only some acknowledgements' : 'no acknowledgement';
+      const text = `${this.#title} has confirmed ${which} since the faults`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }
     if (isIdle) return (await this.#behind(info)) ?? (await this.outdated());
@@ -243,7 +259,7 @@ export class TestedConsumer implements Client, Changeable {
       return { symptom: 'undelivered', amount, text: `${this.#title} has not delivered ${lacks}` };
     // No wait can bring a skipped message, but a limit could remove it and so hide the loss.
     const text = `${this.#title} has no work left, and its worker never acknowledged ${lacks}`;
-    return { symptom: 'skipped', amount, isFinal: true, text };
+    return { symptom: 'skipped', amount, parts: this.#partsOf(stored), isFinal: true, text };
   }
 
   /** The servers of its stream that do not have it. Errors: timeout. */

@@ -4,7 +4,7 @@
  * request may have happened or not.
  */
 import { toErrorData } from '../../base/errors.js';
-import type { Published } from '../ledger.js';
+import { SIZE_MIN, type Published } from '../ledger.js';
 import type { Obstacle } from '../symptoms.js';
 import { asQueue, revivedIn } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
@@ -74,7 +74,7 @@ class Deletes implements Client {
     const target = prng.pick('message', known.slice(-LATEST));
     try {
       if (!disturbances.areOn) return await this.#removeEach(known, allows);
-      if (!purges) await this.#delete(target.seq!);
+      if (!purges) await this.#delete(target.seq!, prng.chance('erase', 1, 3));
       else if (prng.chance('subject', 2, 3))
         await this.#purge(target.seq!, this.#context.subjectOf(target));
       else await this.#purge(known[prng.below('start', known.length / 2)]!.seq!, null);
@@ -89,19 +89,24 @@ class Deletes implements Client {
     known: readonly Published[],
     allows: (key: string) => boolean,
   ): Promise<string | null> {
-    const [oldest, newest] = [known[0]!, known.at(-1)!];
-    if (allows('deny_delete') && !(await this.#delete(newest.seq!)))
-      return 'its newest message is not found';
+    const oldest = known[0]!;
+    for (const erases of allows('deny_delete') ? [false, true] : []) {
+      const { publisher } = this.#context;
+      // With a limit, only the newest message is sure to be there.
+      const { seq } = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
+      if (seq === null) return publisher.lastError;
+      if (!(await this.#delete(seq, erases))) return 'its newest message is not found';
+    }
     if (!allows('deny_purge')) return null;
     await this.#purge(oldest.seq!, this.#context.subjectOf(oldest));
     await this.#purge(oldest.seq!, null);
     return null;
   }
 
-  async #delete(seq: number): Promise<boolean> {
-    const { admin, stream, prng } = this.#context;
+  async #delete(seq: number, erases: boolean): Promise<boolean> {
+    const { admin, stream } = this.#context;
     const removal = this.#note({ first: seq, last: seq, subject: null });
-    if (await admin.deleteMessage(stream, seq, prng.chance('erase', 1, 3))) this.#confirm(removal);
+    if (await admin.deleteMessage(stream, seq, erases)) this.#confirm(removal);
     return removal.isConfirmed;
   }
 

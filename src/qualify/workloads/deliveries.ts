@@ -6,9 +6,13 @@
 import { getOrInsert } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
+import type { Span } from '../disturbances.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import type { Seen } from './workload.js';
+
+/** Shorter times without a delivery are not kept. */
+const SILENCE_MIN_MS = 3_000;
 
 interface Fate {
   readonly seqs: Set<number>;
@@ -39,12 +43,15 @@ export class Deliveries {
   foreign = 0;
   /** Different messages whose acknowledgement was confirmed. */
   confirmed = 0;
-  /** When the latest of those acknowledgements was sent. */
-  confirmedMs = 0;
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
   readonly #fates = new Map<Published, Fate>();
+  /** In the order in which they were sent. */
+  readonly #acks: { readonly sentMs: number; isConfirmed: boolean }[] = [];
   readonly #keepsSequences: boolean;
+  /** The times without a delivery, each with the earliest acknowledgement of a message that came later. */
+  readonly #silences: (Span & { dueMs: number })[] = [];
+  #lastMs = 0;
 
   /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
   constructor(keepsSequences: boolean) {
@@ -53,6 +60,13 @@ export class Deliveries {
 
   get messages(): number {
     return this.#fates.size;
+  }
+
+  /** The times without a delivery in which an acknowledged message waited for its first one. */
+  get waits(): Span[] {
+    return this.#silences.flatMap(({ fromMs, untilMs, dueMs }) =>
+      dueMs < untilMs ? { fromMs: Math.max(fromMs, dueMs), untilMs } : [],
+    );
   }
 
   /** The sequence under which each message came first. */
@@ -82,6 +96,7 @@ export class Deliveries {
         repeats: [],
       };
     });
+    this.#noteSilence(atMs, isFirst ? message.acknowledgedMs : undefined);
     this.total++;
     fate.deliveries++;
     fate.deliveredMs = atMs;
@@ -96,14 +111,33 @@ export class Deliveries {
     return isFirst;
   }
 
+  #noteSilence(atMs: number, dueMs = Infinity): void {
+    if (atMs - this.#lastMs >= SILENCE_MIN_MS)
+      this.#silences.push({ fromMs: this.#lastMs, untilMs: atMs, dueMs });
+    this.#lastMs = atMs;
+    const latest = this.#silences.at(-1);
+    if (latest !== undefined) latest.dueMs = Math.min(latest.dueMs, dueMs);
+  }
+
   /** Notes that an acknowledgement is sent. Returns the function that notes its confirmation. */
   ack(message: Published, sentMs: number): (atMs: number) => void {
     const fate = this.#fates.get(message)!;
     fate.ackedMs = Math.min(fate.ackedMs, sentMs);
+    const own = { sentMs, isConfirmed: false };
+    this.#acks.push(own);
     return (atMs) => {
+      own.isConfirmed = true;
       if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
-      this.confirmedMs = Math.max(this.confirmedMs, sentMs);
     };
+  }
+
+  /** Of the acknowledgements since then: whether one was confirmed, and how often that stopped. */
+  confirmationsSince(fromMs: number): { readonly hasAny: boolean; readonly lapses: number } {
+    const own = this.#acks.filter(({ sentMs }) => sentMs >= fromMs).map((each) => each.isConfirmed);
+    const { length: lapses } = own.filter(
+      (isConfirmed, at) => !isConfirmed && own[at - 1] === true,
+    );
+    return { hasAny: own.includes(true), lapses };
   }
 
   /** When it came last. 0: never. */
@@ -141,11 +175,11 @@ export class Deliveries {
       repeats.every(isExcused) ? [] : [...seqs][0]!,
     );
     // No acknowledgement gives the sequences of these, so only another message there refutes one.
-    const misplaced = fates.flatMap(([message, { seqs, deliveredMs }]) => {
+    const misplaced = fates.flatMap(([message, { seqs }]) => {
       const hasSequence = this.#keepsSequences && message.seq !== null;
       const isTaken = (seq: number): boolean =>
         held.has(seq) ? held.get(seq) !== message : this.#keepsSequences && isAcknowledged(seq);
-      return hasSequence || mayForget(deliveredMs, Infinity) ? [] : ([...seqs].find(isTaken) ?? []);
+      return hasSequence ? [] : ([...seqs].find(isTaken) ?? []);
     });
     const foreign = `${counted(this.foreign, 'message')} that nobody published for it`;
     const changed = { symptom: 'changed', amount: this.foreign, isFinal: true } as const;

@@ -58,7 +58,7 @@ class MessageIds implements Client {
       ...proven('duplicated', twice, ([first, second], amount) => {
         const example = `the first is ${grouped(first)} as ${grouped(second)}`;
         return `it has stored ${counted(amount, 'message id')} twice within its window: ${example}`;
-      }),
+      }).map((each) => ({ ...each, parts: ['message ids'] })),
       ...proven('lost', absent, (seq, amount) => {
         const example = `the first as ${grouped(seq)}`;
         return `it lacks ${counted(amount, 'message')} that it called a duplicate, ${example}`;
@@ -96,7 +96,7 @@ class MessageIds implements Client {
     return ids.at(-1)!;
   }
 
-  /** A server that restarts knows only the ids of the messages that it still holds. */
+  /** A server that restarts or catches up knows only the ids of the messages that it still holds. */
   #storedTwice({ attempts }: Id, { seqOf, removedMs }: Seen): [number, number][] {
     const { configs, disturbances } = this.#context;
     const windowMs = minOf(configs().map(windowMsOf));
@@ -106,7 +106,12 @@ class MessageIds implements Client {
     return stored.slice(1).flatMap((second, at): [number, number][] => {
       const first = stored[at]!;
       const arrivedMs = second.acknowledgedMs ?? disturbances.passedUntilMs(second.sentMs);
-      const forgottenMs = Math.min(first.sentMs + windowMs, removedMs(first.seq));
+      const isUpset =
+        first.sentMs <= disturbances.overMs && disturbances.isUpset(first.sentMs, arrivedMs);
+      const forgottenMs = Math.min(
+        first.sentMs + windowMs,
+        isUpset ? removedMs(first.seq) : Infinity,
+      );
       return arrivedMs < forgottenMs ? [[first.seq, second.seq]] : [];
     });
   }

@@ -23,6 +23,7 @@ const SHARED = {
 };
 SHARED.disturbances.overMs = 1;
 
+const PER_SUBJECT = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 5 };
 const NOTHING = { held: new Map(), isAcknowledged: () => false } as unknown as Seen;
 
 interface Tested {
@@ -127,13 +128,16 @@ it.concurrent.each<[Json, number, string | undefined]>([
   [{ discard: 'new', max_msgs: 10 }, 9, 'unavailable'],
   [{ discard: 'new', max_msgs: 10 }, 10, undefined],
   [{ discard: 'new', max_bytes: 1e6 }, 10, 'unavailable'],
-  [{ discard: 'new', max_bytes: 1e6 }, 1_000, undefined],
+  [{ discard: 'new', max_bytes: 1e6 }, 1_000, 'unavailable'],
+  [{ discard: 'new', max_bytes: 1e6 }, 6_666, undefined],
+  [{ ...PER_SUBJECT, subjects: ['s.*'] }, 10, 'unavailable'],
+  [PER_SUBJECT, 10, undefined],
   [{ max_msg_size: 1e6 }, 1_000, 'unavailable'],
   [{ max_msg_size: 20 }, 0, undefined],
 ])('a refusal under %j, with %i messages, is %s', async (limits, messages, symptom) => {
   const { stream, recovery, admin } = await afterFaults(limits);
   const { ledger, publisher } = stream;
-  const info = { ...(await admin.streamInfo('S')), state: { messages } };
+  const info = { ...(await admin.streamInfo('S')), state: { messages, bytes: 150 * messages } };
   const message = ledger.add('S', 100, 0);
   admin.streamInfo = () => Promise.resolve(info);
   vi.spyOn(publisher, 'acceptedSizes', 'get').mockReturnValue([message.size]);

@@ -105,7 +105,7 @@ describe('not tested', () => {
       'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
       'stepDown and consumerStepDown of A',
       'message ids, removals by clients, changes of consumers, headers and timestamps of any stream',
-      'settings of consumers of A (during the faults)',
+      'settings of consumers of A (during the faults, and whether their limits are enforced)',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
@@ -137,6 +137,7 @@ describe('not tested', () => {
 
   it.each([
     [{ ...A, consumers: ['books'] }, 'skips by consumers of any stream'],
+    [A, 'the content of removed messages'],
     [{ ...A, consumers: ['books'] }, 'redeliveries of any stream'],
     [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses and extra messages of A'],
   ])('is what removals can hide: %j', (stream, text) => {

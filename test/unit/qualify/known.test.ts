@@ -24,3 +24,15 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   const title = knownBugOf({ symptom, traits, consumer }, version);
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
+
+it.each<[Symptom, string, string[], boolean]>([
+  ['skipped', 'redeliveries', ['rollups'], true],
+  ['skipped', 'redeliveries', ['batches'], false],
+  ['skipped', 'first deliveries', ['deletes'], false],
+  ['duplicated', 'message ids', ['messageIds', 'deletes'], true],
+  ['duplicated', 'message ids', ['messageIds'], false],
+])('%s %s with the workloads %j are a bug of the manual: %s', (symptom, part, workloads, is) => {
+  const finding = { symptom, traits: 'stream', consumer: null, parts: [part], workloads };
+  const title = knownBugOf(finding, '2.15.3');
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});

@@ -34,7 +34,13 @@ function runOf(
     kind: action.kind,
     roles: { M: 'leader' },
   }));
-  const lost = { name: 'M', verdict, symptom: 'lost', symptoms: [{ symptom: 'lost', verdict }] };
+  const lost = {
+    name: 'M',
+    verdict,
+    symptom: 'lost',
+    symptoms: [{ symptom: 'lost', verdict }],
+    workloads: [],
+  };
   const streams = fails(faults.map(({ kind }) => kind)) ? [lost] : [];
   const summary = { reasons: [], faults, streams } as unknown as StreamsSummary;
   return { plan, summary, untested: new Map(), events: [], endMs: 0, serverFiles: new Map() };

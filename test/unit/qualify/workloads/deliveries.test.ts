@@ -66,7 +66,7 @@ it.each([
   ['holds it', [UNANSWERED], false, false, []],
   ['holds another', [MESSAGE], true, false, ['changed']],
   ['has removed another', [], true, false, ['changed']],
-  ['holds another after a crash of its only server', [MESSAGE], true, true, []],
+  ['holds another after a crash of its only server', [MESSAGE], true, true, ['changed']],
   ['has removed a message', [], false, false, []],
 ])('an unanswered message comes, where the stream %s', (_, stored, isTaken, forgets, symptoms) => {
   const deliveries = new Deliveries(true);
@@ -75,4 +75,18 @@ it.each([
   const excuses = { mayForget: () => forgets, isUpset: () => true };
   const found = deliveries.audit('it', excuses, { held, isAcknowledged: () => isTaken });
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it.each([
+  ['all', () => true, { hasAny: true, lapses: 0 }],
+  ['none', () => false, { hasAny: false, lapses: 0 }],
+  ['all but a row of them', (nth: number) => nth < 5 || nth > 25, { hasAny: true, lapses: 1 }],
+  ['every second one', (nth: number) => nth % 2 === 0, { hasAny: true, lapses: 15 }],
+])('of 30 acknowledgements, %s are confirmed', (_, isConfirmed, expected) => {
+  const deliveries = confirmed();
+  for (let nth = 0; nth < 30; nth++) {
+    const confirm = deliveries.ack(MESSAGE, 100);
+    if (isConfirmed(nth)) confirm(101);
+  }
+  expect(deliveries.confirmationsSince(100)).toEqual(expected);
 });

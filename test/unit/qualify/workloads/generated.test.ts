@@ -80,7 +80,9 @@ async function run(
     }
     await publisher.publish(publisher.nextSubject(), 16);
     failures = await Promise.all(
-      loads.flatMap(({ atOnce, step }) => Array.from({ length: atOnce }, step)),
+      loads.flatMap(({ atOnce, step }) =>
+        Array.from({ length: round < ROUNDS ? atOnce : 1 }, step),
+      ),
     );
     await tick();
     nowMs += pauseMs;
@@ -172,6 +174,10 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['refuses new ids', 'unavailable', { workloads: ['messageIds'] }],
   ['refuses two keys', 'unavailable', { workloads: ['compareAndSet'] }],
   ['refuses a short TTL', 'unavailable', { workloads: ['timeToLive'] }],
+  ['refuses to erase', 'unavailable', { workloads: ['deletes'] }],
+  ['only erases', 'unavailable', { workloads: ['deletes'] }],
+  ['ignores revisions after the faults', 'overwritten', { workloads: ['compareAndSet'] }],
+  ['forgets ids', 'duplicated', { config: { max_msgs_per_subject: 1 }, workloads: ['messageIds'] }],
   ['ignores deletions', 'revived', { workloads: ['lifecycle'] }],
 ];
 

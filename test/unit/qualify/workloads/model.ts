@@ -112,7 +112,9 @@ export class Model {
     return this.#ask(() => this.#on(subject).at(-1) ?? null);
   }
 
-  deleteMessage(_: string, seq: number): Promise<boolean> {
+  deleteMessage(_: string, seq: number, erases: boolean): Promise<boolean> {
+    if (this.#has(erases ? 'refuses to erase' : 'only erases'))
+      return Promise.reject(new LockstepError('timeout', REFUSAL));
     return this.#ask(
       () => this.messages.has(seq) && (this.#has('ignores removals') || this.messages.delete(seq)),
     );
@@ -170,7 +172,8 @@ export class Model {
     if (header('TTL') === '1s' && this.#has('refuses a short TTL')) return REFUSED;
     const earlier = this.#on(message.subject);
     const isStale = expected !== '' && Number(expected) !== (earlier.at(-1)?.seq ?? 0);
-    if (isStale && !this.#has('ignores revisions')) {
+    const isLax = (): boolean => !this.isLossy && this.#has('ignores revisions after the faults');
+    if (isStale && !this.#has('ignores revisions') && !isLax()) {
       if (this.#has('stores what it refuses')) this.#store(message);
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     }
