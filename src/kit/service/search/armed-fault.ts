@@ -141,7 +141,7 @@ export class ArmedFault {
   /** How long the test's requests must wait, because a retry would repair the damage; null: as usual. */
   get patienceMs(): number | null {
     const { hits } = this.#fault;
-    if (hits === 'publish') return this.#trigger.kind === 'publish' ? GIVES_UP_MS.publish : null;
+    if (hits === 'publish') return GIVES_UP_MS.publish;
     if (hits === 'dependency') return outageMsOf(this.#options) + GIVES_UP_MS.exchange;
     return hits === 'exchange' ? GIVES_UP_MS.exchange : null;
   }
@@ -301,11 +301,11 @@ export class ArmedFault {
     });
   }
 
-  /** Without help, the ack of a later message covers those that a crash has left. One fault shows that. */
+  /** Without help, the ack of a later message covers those that a crash has left. `killBeforeAck` needs the redelivery. */
   get #letsLaterWorkPass(): boolean {
     const untilMs = this.#endedMs + OVERTAKEN_WITHIN_MS + (this.#expected?.slowestHandlerMs ?? 0);
     const isDue = this.recovery.workedMs === null && Date.now() < untilMs;
-    return this.#point.fault === 'killAfterAck' && isDue;
+    return this.#fault.hits === 'process' && this.#point.fault !== 'killBeforeAck' && isDue;
   }
 
   #configOf({ stream, consumer }: Step): Json {

@@ -78,22 +78,28 @@ export async function redeliverEarly(
   }
 }
 
-/** A stream would drop the repeated publish of an early redelivery, but not that of a real one. */
+/**
+ * A stream would drop the repeated publish of an early redelivery, but not that of a real one. And a
+ * message may expire before a real one.
+ */
 async function whyWait(
-  { name, info }: ListedConsumer,
+  { stream: own, name, info }: ListedConsumer,
   withIds: readonly string[],
   admin: JetStreamAdmin,
 ): Promise<string | null> {
   const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
+  const outlasts = (what: string, ms: number): string =>
+    `the ack wait of ${name} (${duration(ackWaitMs)}) outlasts ${what} (${duration(ms)}), ` +
+    "so it was not shortened; { redelivery: 'early' } does that";
+  const ageMs = numberOf(objectOf((await admin.streamInfo(own))['config'])['max_age']) / 1e6;
+  if (ageMs > 0 && ageMs <= ackWaitMs) return outlasts(`the max_age of ${own}`, ageMs);
   for (const stream of withIds.length === 0 ? [] : await admin.streamNames()) {
     const config = objectOf((await admin.streamInfo(stream))['config']);
     const { subjects = [] } = config as { subjects?: string[] };
     const windowMs = numberOf(config['duplicate_window']) / 1e6;
     const isUsed = subjects.some((pattern) => withIds.some((each) => matches(pattern, each)));
-    if (!isUsed || ackWaitMs < windowMs) continue;
-    const ackWait = `the ack wait of ${name} (${duration(ackWaitMs)})`;
-    const window = `the duplicate window of ${stream} (${duration(windowMs)})`;
-    return `${ackWait} outlasts ${window}, so it was not shortened; { redelivery: 'early' } does that`;
+    if (isUsed && ackWaitMs >= windowMs)
+      return outlasts(`the duplicate window of ${stream}`, windowMs);
   }
   return null;
 }

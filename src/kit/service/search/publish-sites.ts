@@ -1,5 +1,5 @@
 /** One kind of subject may be published from several places in a service's code. Each gets a point. */
-import { maxOf, minOf, sumOf } from '../../../base/collections.js';
+import { getOrInsert, maxOf, minOf, sumOf } from '../../../base/collections.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn } from './goal.js';
@@ -31,59 +31,53 @@ export function byHandler(
   }));
 }
 
-/**
- * A handler may publish several times at one site, each time with other code. These distances from the
- * first point meet each of them, whether the handlers take turns or run side by side.
- */
+/** A handler may publish several times at one site, each time with other code. These distances from the first point meet each. */
 export function offsetsIn(
   { steps: own }: Site<TimedStep>,
   steps: readonly TimedStep[],
-  { streams }: Baseline,
+  { streams, sentByTest }: Baseline,
 ): number[] {
   if (!isPublishing(own)) return [0];
-  const inputs = inputsIn(steps);
-  const ends = endsAfter(steps);
-  if (2 * own.filter((step) => ends.has(step)).length < own.length)
-    return withoutEnds(own.length, sitesIn(inputs, streams));
-  const untilMs = steps.findLast(({ handling }) => handling !== undefined)?.atMs ?? 0;
-  const members = new Set(
-    own.filter(({ atMs }) => atMs >= (inputs[0]?.atMs ?? 0) && atMs <= untilMs),
-  );
-  const runs: TimedStep[][] = [[]];
-  for (const step of steps) {
-    if (members.has(step)) runs.at(-1)!.push(step);
-    else if (step.handling !== undefined) runs.push([]);
-  }
-  const longest = runs.reduce((one, other) => (other.length > one.length ? other : one));
-  const fewestInputs = minOf(sitesIn(inputs, streams).map(({ places }) => places.length));
-  const each =
-    Math.min(PUBLISHES_MAX, longest.length, Math.round(members.size / fewestInputs)) || 1;
-  const share = Math.floor(own.length / each);
-  const stride = share - ((share - 1) % each);
-  // Only some messages need these.
-  const occasional =
-    members.size % fewestInputs === 0 || longest.length > PUBLISHES_MAX ? [] : longest.slice(each);
+  const sizes = sitesIn(inputsIn(steps), streams).map((site) => site.steps.length);
+  const runs = runsOf(own, steps);
+  const inHandlers = sumOf(runs, ({ length }) => length);
+  if (2 * inHandlers < own.length) return withoutEnds(own.length, sizes, sentByTest);
+  const lengths = runs.map(({ length }) => length);
+  if (maxOf(lengths) > PUBLISHES_MAX) return overlapping(own.length, inHandlers / minOf(sizes));
   const first = placeIn(own.length, 0) - 1;
-  return [
-    ...Array.from({ length: each }, (_, nth) => nth * stride),
-    ...occasional.map((step) => (own.indexOf(step) - first + own.length) % own.length),
-  ];
+  return [...new Set([minOf(lengths), maxOf(lengths)])].flatMap((length) => {
+    const alike = runs.filter((run) => run.length === length);
+    const run = alike.find((each) => own.indexOf(each.at(-1)!) >= first) ?? alike[0]!;
+    return run.map((step) => (own.indexOf(step) - first + own.length) % own.length);
+  });
+}
+
+/** Handlers that run side by side may take turns, or all come to the same publish together. */
+function overlapping(count: number, perMessage: number): number[] {
+  const each = Math.min(PUBLISHES_MAX, Math.round(perMessage)) || 1;
+  const share = Math.floor(count / each);
+  const stride = share - ((share - 1) % each);
+  return rangeOf(0, each).map((nth) => nth * stride);
 }
 
 /**
- * No ack follows the publishes of an ordered consumer or of a relay. If they are as many as the messages
- * of a kind or of all, or a multiple of that, the kinds may take turns or come one after the other.
+ * No ack follows the publishes of an ordered consumer or of a relay. They may belong to the messages of
+ * one kind or of all, and the kinds may take turns or come one after the other.
+ *
+ * @param sizes  how many messages of each kind the service received
  */
-function withoutEnds(count: number, kinds: readonly Site<TimedStep>[]): number[] {
-  const sizes = kinds.map(({ steps }) => steps.length);
-  const messages = [sumOf(sizes, (size) => size), ...sizes].find((size) => count % size === 0);
-  if (messages === undefined) return [0];
-  const each = Math.min(PUBLISHES_MAX, count / messages);
-  const shared = sizes.includes(messages) ? 1 : Math.min(PUBLISHES_MAX, kinds.length);
-  const run = (from: number, length: number): number[] =>
-    Array.from({ length }, (_, at) => from + at);
-  const later = run(1, shared - 1).flatMap((nth) => run(Math.floor((nth * count) / shared), each));
-  return [...new Set([...run(0, Math.min(PUBLISHES_MAX, each * shared)), ...later])];
+function withoutEnds(count: number, sizes: readonly number[], sentByTest: number): number[] {
+  const all = sumOf(sizes, (size) => size) || sentByTest;
+  const messages = [all, ...sizes].find((size) => count % size === 0);
+  if (messages === undefined && (all === 0 || count < all)) return [0];
+  const each = Math.min(PUBLISHES_MAX, Math.round(count / (messages ?? all)));
+  // Publishes that are left over may be those of the start.
+  const kinds = messages === undefined ? 2 : sizes.includes(messages) ? 1 : sizes.length || 1;
+  const shared = Math.min(PUBLISHES_MAX, kinds);
+  const later = rangeOf(1, shared - 1).flatMap((nth) =>
+    rangeOf(Math.floor((nth * count) / shared), each),
+  );
+  return [...new Set([...rangeOf(0, Math.min(PUBLISHES_MAX, each * shared)), ...later])];
 }
 
 /** The sites whose publishes cannot all be told apart, in words. */
@@ -92,29 +86,36 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
     const inputs = inputsIn(steps);
     const kinds = sitesIn(inputs, streams).length;
     const publishes = steps.filter(({ kind }) => kind === 'publish');
-    const ends = endsAfter(steps);
     return sitesIn(publishes, streams).flatMap(({ where, steps: all }) => {
       const own = afterStart(all, steps);
-      const inHandlers = own.filter((step) => ends.has(step));
-      const perEnd = groupBy(
-        inHandlers,
-        (step) => `${ends.get(step)!.service} ${ends.get(step)!.atMs}`,
-      );
-      const most = maxOf(Array.from(perEnd.values(), ({ length }) => length));
-      const mayDiffer = kinds > 1 || inHandlers.length > inputs.length;
-      // If handlers take turns, publishes come before each end.
-      const isMixed = most > PUBLISHES_MAX || (most > 1 && perEnd.size < inputs.length);
+      const lengths = runsOf(own, steps).map(({ length }) => length);
+      const inHandlers = sumOf(lengths, (length) => length);
       const isLoose =
-        inHandlers.length === 0
-          ? inputs.length > 0 && own.length > 1 && (kinds > 1 || own.length !== inputs.length)
-          : inHandlers.length < own.length;
+        inHandlers === 0
+          ? own.length > 1 && (kinds > 1 || own.length !== inputs.length)
+          : inHandlers < own.length;
       if (isLoose)
         return `each publish on ${siteText(where)}, because no ack shows whose some of them are`;
-      return isMixed && mayDiffer
+      // If handlers take turns, publishes come before each end.
+      const mayOverlap = maxOf(lengths) > 1 && lengths.length < inputs.length;
+      return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
         ? `each publish of a handler on ${siteText(where)}, because they are many or overlap`
         : [];
     });
   });
+}
+
+/** The publishes that come before the same end of a handler. */
+function runsOf(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedStep[][] {
+  const ends = endsAfter(steps);
+  const runs = new Map<TimedStep, TimedStep[]>();
+  for (const step of own)
+    if (ends.has(step)) getOrInsert(runs, ends.get(step)!, () => []).push(step);
+  return [...runs.values()];
+}
+
+function rangeOf(from: number, length: number): number[] {
+  return Array.from({ length }, (_, at) => from + at);
 }
 
 /** Those from the first message on that the service received, if it received any. */

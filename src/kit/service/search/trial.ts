@@ -5,7 +5,7 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { refuseIfEnded, settlesWithin, unlessAborted } from '../../../io/waits.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import { unlessDebugging } from '../patience.js';
-import { inputsIn } from '../proxy/traffic.js';
+import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { SharedServers } from '../shared-servers.js';
 import { captureTimeline, type Timeline } from '../timeline.js';
 import type { Expected } from './armed-fault.js';
@@ -163,11 +163,27 @@ function proofOf(
     );
     if (isOutsideHandlers(point) && expected.shape === null)
       unseen.push(`an exchange with ${point.dependency!} whose size differs in each trial`);
+    if (
+      isRepeatedEarly(parts.traffic.steps) &&
+      ['exchange', 'dependency'].includes(FAULTS[point.fault].hits)
+    )
+      unseen.push('a reply that comes after the test has repeated its request');
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
     return { ...proof, notTested: [...proof.notTested, ...unseen], ...(needsWork && { later }) };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);
+}
+
+/** Whether a request came a second time before its reply. */
+function isRepeatedEarly(steps: readonly Step[]): boolean {
+  const open = new Set<string>();
+  for (const { kind, label } of steps) {
+    if (kind === 'request' && open.has(label)) return true;
+    if (kind === 'request') open.add(label);
+    if (kind === 'reply' || kind === 'error') open.delete(label);
+  }
+  return false;
 }
 
 function crashIn({ crashed: [text] }: NatsFixture): LockstepError | null {

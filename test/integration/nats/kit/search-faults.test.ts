@@ -30,6 +30,7 @@ interface Case extends SearchOptions {
   readonly sends?: 'requests';
   readonly checks?: 'results';
   readonly consumer?: object;
+  readonly jobs?: object;
   readonly results?: object;
 }
 
@@ -121,7 +122,7 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
   let trials = 0;
   return async ({ nats }) => {
     const isFirst = trials++ === 0 && given.isPinned !== true;
-    const jobs = await nats.stream(JOBS);
+    const jobs = await nats.stream({ ...JOBS, ...given.jobs });
     const results = await nats.stream({ name: 'RESULTS', subjects: ['results'], ...config });
     const env = {
       MISTAKE: mistake,
@@ -193,6 +194,12 @@ onServers('the faults of the search', () => {
         consumer: { ack_wait: 12e9 },
         results: { duplicate_window: 10e9 },
         says: 'outlasts the duplicate window of RESULTS',
+      },
+      {
+        mistake: 'lets jobs expire',
+        consumer: { ack_wait: 14e9 },
+        jobs: { max_age: 12e9 },
+        says: 'outlasts the max_age of JOBS',
       },
     ])('neither help nor a heartbeat hides a service that $mistake', async (given) => {
       const { verdict, lines } = await search('killBeforeAck', given);

@@ -155,7 +155,7 @@ it('so does a second publish that only some messages need', () => {
   );
   const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
   const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
-  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(['1', '30']);
+  expect(points.map(({ nth }) => publishes[nth! - 1]!.label)).toEqual(['1', '1', '30']);
 });
 
 it('each handler that publishes on one subject gets a point there', () => {
@@ -195,6 +195,35 @@ it('publishes in the start of a service do not take the points of its handler', 
   const start = [-5, -4, -3, -2, -1].map((atMs) => ({ label: 'start', atMs }));
   const later = messages.map(({ beganMs }) => ({ label: 'handler', atMs: beganMs + 1 }));
   expect(struck(messages, [...start, ...later])).toEqual(new Set(['handler']));
+});
+
+it('each publish of handlers that take turns gets a point, on drawn paths', () => {
+  const messages = work([40, 40], 'serial', () => 0);
+  for (let seed = 1; seed <= 50; seed++) {
+    const prng = createPrng(seed);
+    const lengths = [prng.between('usual', 0, 3), prng.between('rare', 1, 4)];
+    const every = prng.between('every', 2, 5);
+    const publishes = messages.flatMap(({ beganMs }, at) => {
+      const length = lengths[Number(at % every === 0)]!;
+      return Array.from({ length }, (_, nth) => ({
+        label: `${nth} of ${length}`,
+        atMs: beganMs + 1 + nth,
+      }));
+    });
+    const labels = new Set(publishes.map(({ label }) => label));
+    expect(struck(messages, publishes), `seed ${seed}`).toEqual(labels);
+  }
+});
+
+it.each([0, 5])('so does each of a relay without input, after %i at its start', (start) => {
+  const labels = Array.from({ length: start + 30 }, (_, at) =>
+    at < start ? 'start' : `${(at - start) % 3}`,
+  );
+  const steps = labels.map((label, atMs) => ({ ...PUBLISH, label, atMs }));
+  const points = pointsOf({ ...baselineOf([], { steps }), sentByTest: 10 }, 'killBeforePublish');
+  expect(points.map(({ nth }) => labels[nth! - 1])).toEqual(
+    expect.arrayContaining(['0', '1', '2']),
+  );
 });
 
 it('each publish of a relay gets a point, for drawn kinds and orders', () => {
