@@ -80,16 +80,16 @@ export class Disturbances {
         fromMs <= upset.untilMs + UNSETTLED_MS.after,
     );
 
-  /** The longest part of a span in which the load ran and no fault was in effect. */
-  calmMs({ fromMs, untilMs }: Span): number {
-    const endMs = Math.min(untilMs, this.overMs);
-    const upsets = [...this.#upsets.values(), { fromMs: endMs, untilMs: endMs }];
-    let [sinceMs, longestMs] = [Math.max(fromMs, this.beganMs), 0];
-    for (const upset of upsets.sort((one, other) => one.fromMs - other.fromMs)) {
-      longestMs = Math.max(longestMs, Math.min(upset.fromMs, endMs) - sinceMs);
-      sinceMs = Math.max(sinceMs, upset.untilMs);
-    }
-    return longestMs;
+  /** The times in which the load ran and no fault was in effect. */
+  get calms(): Span[] {
+    const end = { fromMs: this.overMs, untilMs: Infinity };
+    const upsets = [...this.#upsets.values(), end].sort((one, other) => one.fromMs - other.fromMs);
+    let sinceMs = this.beganMs;
+    return upsets.flatMap(({ fromMs, untilMs }) => {
+      const calm = { fromMs: sinceMs, untilMs: fromMs };
+      sinceMs = Math.max(sinceMs, untilMs);
+      return calm.fromMs < calm.untilMs ? calm : [];
+    });
   }
 
   /** What is sent after the returned time reaches a stream later than what was sent at `sentMs`. */

@@ -36,7 +36,7 @@ export interface SymptomResult {
   readonly verdict: 'violated' | 'stalled';
   /** Null: it concerns the stream itself. */
   readonly consumer: string | null;
-  /** Messages, summed over the copies. For `behind` and `outdated`: replicas. Otherwise 1. */
+  /** Messages, summed over the copies. For `behind` and `outdated`: replicas. For a pause: seconds. Otherwise 1. */
   readonly amount: number;
   /** What exactly fails, where the symptom can be slight or grave. */
   readonly parts?: readonly string[];
@@ -257,7 +257,8 @@ class StreamJudge {
   #pauses(): Obstacle[] {
     const { disturbances, monitor, stallAtMostMs } = this.#options;
     const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
-    return pausesOf(this.stream, disturbances, limitMs + monitor.lateMs);
+    const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
+    return pausesOf(this.stream, { calms: disturbances.calms, limitMs, lateMsAt });
   }
 
   #catchUp(): Promise<Obstacle | null> {

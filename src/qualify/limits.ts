@@ -9,6 +9,8 @@ import type { StreamFacts } from '../verify/stream-facts.js';
 
 /** The servers share lockstep's clock, which may be adjusted during a run. */
 export const CLOCK_SLACK_MS = 250;
+/** More than a store adds to the payload of a message, with its subject. */
+export const RECORD_BYTES_MAX = 1_024;
 /** Bytes that a store adds to a message without headers. Upstream: fileStoreMsgSize, memStoreMsgSize. */
 const RECORD_BYTES = { file: 30, memory: 16 };
 

@@ -1,43 +1,135 @@
-/** Finds the stalls between two faults. The second one may end a stall, as a restart often does. */
-import { maxOf } from '../base/collections.js';
-import { duration } from '../base/text.js';
-import { refusingLimits } from './config.js';
-import type { Disturbances, Span } from './disturbances.js';
+/**
+ * Finds the stalls between two faults. The second one may end a stall, as a restart often does. A
+ * stall is a row of failed attempts, so a stream that has nothing to do has none.
+ */
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
+import { numberOf, type Json } from '../base/json.js';
+import { counted, duration } from '../base/text.js';
+import { FULL, refusingLimits } from './config.js';
+import type { Span } from './disturbances.js';
+import type { Published } from './ledger.js';
+import { RECORD_BYTES_MAX } from './limits.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import type { Attempt } from './workloads/workload.js';
 
-/** @param limitMs  the longest time without progress that is no stall */
-export function pausesOf(
-  stream: TestedStream,
-  disturbances: Disturbances,
-  limitMs: number,
-): Obstacle[] {
-  const { origin, origins, ledger, watch, consumers } = stream;
-  const stalled = (spans: readonly Span[], what: Obstacle): Obstacle[] => {
-    const longestMs = maxOf(spans.map((span) => disturbances.calmMs(span)));
-    const text = `for ${duration(longestMs)} without a fault ${what.text}`;
-    return longestMs > limitMs ? [{ ...what, isFinal: true, text }] : [];
-  };
-  const hasRefusingLimit = [stream, ...origins]
-    .flatMap((each) => each.periods(0))
-    .some(({ facts }) => refusingLimits(facts.config).size > 0);
-  const storedMs =
-    origin === null
-      ? ledger.messages.flatMap(({ acknowledgedMs }) => acknowledgedMs ?? [])
-      : advancesIn(watch.sightings);
-  const symptom = origin === null ? 'unavailable' : 'stuck';
-  const own = stalled(hasRefusingLimit ? [] : spansBetween(storedMs), {
-    symptom,
-    parts: ['pauses'],
-    text: 'it stored no message',
+/** Fewer messages can all have been removed before their turn. */
+const FAILURES_MIN = 10;
+
+export interface PauseRules {
+  readonly calms: readonly Span[];
+  /** The longest time without progress that is no stall. */
+  readonly limitMs: number;
+  /** By how much lockstep itself had been late until a time. */
+  readonly lateMsAt: (atMs: number) => number;
+}
+
+/** What a stream has to go on with, and what it is called if it does not. */
+interface Duty extends Obstacle {
+  readonly attempts: readonly Attempt[];
+}
+
+export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
+  const stalled = (duties: readonly Duty[]): Obstacle[] =>
+    duties.flatMap(({ attempts, text, ...rest }) => {
+      const ms = maxOf(rules.calms.map((calm) => longestRowMs(attempts, calm, rules)));
+      const amount = Math.round(ms / 1_000);
+      const found = { ...rest, amount, text: `for ${duration(ms)} without a fault ${text}` };
+      return ms > rules.limitMs ? { ...found, isFinal: true } : [];
+    });
+  const inputs = stream.origin === null ? [stream] : stream.origins;
+  const selected = inputs
+    .flatMap(({ ledger }) => ledger.messages)
+    .filter((message) => stream.subjectOf(message) !== null);
+  const room = minOf([stream, ...inputs].map(roomOf));
+  const fitting = selected.filter(({ size }) => size <= room);
+  const due = fitting.filter(({ seq }) => seq !== null);
+  const mayBeFull = configsOf(stream).some((config) => refusingLimits(config).has(FULL));
+  if (stream.origin === null) {
+    // Its parts stall together with its load, so only the first is reported.
+    const load = mayBeFull ? [] : stalled(loadOf(stream, fitting)).slice(0, 1);
+    const workloads = mayBeFull || room < RECORD_BYTES_MAX ? [] : stalled(workloadsOf(stream));
+    return [...load, ...workloads, ...stalled(consumersOf(stream, due))];
+  }
+  // A copy does not get past a message that it refuses, and its consumers wait with it.
+  if (mayBeFull || selected.some(({ size }) => size > roomOf(stream))) return [];
+  const attempts = owed(due, advancesIn(stream.watch.sightings));
+  const own = stalled([
+    { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
+  ]);
+  return own.length > 0 ? own : stalled(consumersOf(stream, due));
+}
+
+function configsOf(stream: TestedStream): Json[] {
+  return stream.periods(0).map(({ facts }) => facts.config);
+}
+
+/** The largest payload that every configuration of a stream is sure to take and to keep. */
+function roomOf(stream: TestedStream): number {
+  const limits = configsOf(stream).flatMap((config) => [
+    config['max_bytes'],
+    config['max_msg_size'],
+  ]);
+  return minOf(limits.map(numberOf).filter((limit) => limit > 0)) - RECORD_BYTES_MAX;
+}
+
+/** The whole load, and each of its subjects and sizes. */
+function loadOf({ publisher }: TestedStream, fitting: readonly Published[]): Duty[] {
+  const sizes = new Set(publisher.acceptedSizes);
+  const parts = new Map<string, Attempt[]>();
+  for (const { subject, size, sentMs, seq, headerBytes } of fitting) {
+    if (headerBytes !== undefined || !sizes.has(size)) continue;
+    for (const part of ['of its load', `on ${subject}`, `of ${counted(size, 'byte')}`])
+      getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed: seq === null });
+  }
+  return [...parts]
+    .filter(([, { length }]) => length >= FAILURES_MIN)
+    .map(([part, attempts]) => {
+      return {
+        symptom: 'unavailable',
+        parts: ['pauses'],
+        text: `it took no message ${part}`,
+        attempts,
+      };
+    });
+}
+
+function workloadsOf({ workloads, steps }: TestedStream): Duty[] {
+  return Array.from(workloads, ([name, client]) => {
+    const [parts, attempts] = [[`pauses of ${name}`], steps.get(client) ?? []];
+    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
   });
-  // The consumers of a copy also wait for that copy.
-  if (own.length > 0 || (hasRefusingLimit && origin !== null)) return own;
-  return consumers.flatMap(({ name, waits }) => {
-    const text = `its consumer ${name} delivered none of the messages that waited`;
-    return stalled(waits, { symptom: 'undelivered', consumer: name, parts: ['pauses'], text });
+}
+
+function consumersOf({ consumers }: TestedStream, due: readonly Published[]): Duty[] {
+  return consumers.flatMap((consumer): Duty[] => {
+    const { name, firstDeliveriesMs, acknowledgements } = consumer;
+    const about = { consumer: name, parts: ['pauses'] };
+    const own = due.filter((message) => consumer.selects(message));
+    return [
+      {
+        ...about,
+        symptom: 'undelivered',
+        text: `its consumer ${name} delivered nothing new`,
+        attempts: owed(own, firstDeliveriesMs),
+      },
+      {
+        ...about,
+        symptom: 'unavailable',
+        text: `its consumer ${name} confirmed no acknowledgement`,
+        attempts: acknowledgements,
+      },
+    ];
   });
+}
+
+/** Each message counts as a failure until there is progress. */
+function owed(messages: readonly Published[], progressMs: readonly number[]): Attempt[] {
+  return [
+    ...messages.map(({ sentMs }) => ({ atMs: sentMs, hasFailed: true })),
+    ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
+  ];
 }
 
 /** When any copy was first seen with a later message. */
@@ -52,7 +144,16 @@ function advancesIn(sightings: Sightings): number[] {
   return timesMs;
 }
 
-function spansBetween(timesMs: readonly number[]): Span[] {
-  const sorted = timesMs.toSorted((one, other) => one - other);
-  return sorted.slice(1).map((untilMs, at) => ({ fromMs: sorted[at]!, untilMs }));
+function longestRowMs(attempts: readonly Attempt[], calm: Span, { lateMsAt }: PauseRules): number {
+  const rows: number[][] = [[]];
+  const own = attempts.filter(({ atMs }) => atMs >= calm.fromMs && atMs < calm.untilMs);
+  for (const { atMs, hasFailed } of own.sort((one, other) => one.atMs - other.atMs)) {
+    if (hasFailed) rows.at(-1)!.push(atMs);
+    else if (rows.at(-1)!.length > 0) rows.push([]);
+  }
+  const lengthOf = (row: readonly number[]): number => {
+    const [fromMs, untilMs] = [row[0]!, row.at(-1)!];
+    return untilMs - fromMs - (lateMsAt(untilMs) - lateMsAt(fromMs));
+  };
+  return maxOf([0, ...rows.filter(({ length }) => length >= FAILURES_MIN).map(lengthOf)]);
 }

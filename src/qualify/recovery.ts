@@ -17,6 +17,7 @@ import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
 import { mayRefuse, replicasOf } from './config.js';
 import type { Published } from './ledger.js';
+import { RECORD_BYTES_MAX } from './limits.js';
 import type { Copy } from './losses.js';
 import type { StallLimits } from './plan.js';
 import { SAMPLE_MAX } from './publisher.js';
@@ -33,8 +34,6 @@ export interface RecoveryOptions {
   readonly onWait?: (stream: string, seen: string | null) => void;
 }
 
-/** More than a store adds to the payload of a message, with its subject. */
-const RECORD_BYTES_MAX = 1_024;
 /**
  * Messages in a row. A stream that refuses one in 20 takes the first number once in four million
  * attempts. One that refuses one in 100 takes the second once in 20,000.

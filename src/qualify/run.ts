@@ -318,8 +318,8 @@ class Runner {
     const signal = this.#signal;
     const stop = new AbortController();
     const origins = streams.filter(({ origin }) => origin === null);
-    const publishing = streams.flatMap(({ clients }) =>
-      clients.map((each) => runLoad(each, stop.signal)),
+    const publishing: Promise<void>[] = streams.flatMap(({ clients, steps }) =>
+      clients.map(async (each) => void steps.set(each, await runLoad(each, stop.signal))),
     );
     Object.assign(this.#disturbances, { areOn: true, beganMs: Date.now() });
     const started = origins.map(

@@ -39,7 +39,7 @@ import { StreamWatch } from './watch.js';
 import { TestedConsumer } from './workloads/consumer.js';
 import { WORKLOADS, type WorkloadName } from './workloads/list.js';
 import { Retention } from './workloads/retention.js';
-import type { Client, Context } from './workloads/workload.js';
+import type { Attempt, Client, Context } from './workloads/workload.js';
 
 /** Errors with which a server rejects the content of an update, in whatever state it is. */
 const REJECTED: readonly (number | null)[] = [
@@ -89,6 +89,8 @@ export class TestedStream {
   readonly workloads: ReadonlyMap<WorkloadName, Client>;
   /** Its consumers, its workloads, and the rule of its retention. */
   readonly clients: readonly Client[];
+  /** Those of each client during the faults. */
+  readonly steps = new Map<Client, readonly Attempt[]>();
   readonly watch: StreamWatch;
   readonly fillBlocks: number;
   /** Its longest wait without progress after the faults, of those that ended well. */

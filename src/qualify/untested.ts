@@ -50,6 +50,7 @@ const SETTINGS = 'settings of consumers';
 const LIMITS = 'limits';
 const REMOVED = 'the content of removed messages';
 const REVERTED = 'earlier settings';
+const PAUSES = 'stalls';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -58,6 +59,10 @@ const REMARKS = new Map([
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [SETTINGS, ' (during the faults, and whether their limits are enforced)'],
+  [
+    PAUSES,
+    ' (during any fault; between faults, of a follower, one source, a share of the load, a TTL, or near a limit)',
+  ],
   [REVERTED, ' (whether they came back for a time)'],
   [LIMITS, ' (whether they are enforced, or refuse too soon)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
@@ -100,6 +105,7 @@ export function untestedOf(
       read.some(({ repeated }) => repeated > 0) && REPEATED,
       hasRemoved && !isQueue(config) && REMOVED,
       met.has('update') && REVERTED,
+      summary.faults.length > 0 && PAUSES,
       hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
@@ -187,7 +193,6 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
     consumers.length > 0 &&
       workloads.some((each) => REMOVING.includes(each)) &&
       'deliveries after a removal',
-    refusingLimits(config).size > 0 && 'pauses between faults',
     isSet(config['subject_delete_marker_ttl']) && MARKERS,
     name.startsWith('KV_') && 'direct reads',
     name.startsWith('KV_') && 'watchers',

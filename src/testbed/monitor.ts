@@ -36,6 +36,8 @@ export class ClusterMonitor {
   };
   /** The total time by which this thread was late. The routes between the servers wait for it. */
   lateMs = 0;
+  /** The same after each poll, with the milliseconds since 1970. */
+  readonly #lateness: { readonly atMs: number; readonly lateMs: number }[] = [];
 
   constructor(servers: readonly NatsServer[], account: string | null = ACCOUNT) {
     this.account = account;
@@ -54,7 +56,13 @@ export class ClusterMonitor {
       const dueMs = performance.now() + POLL_MS;
       if (!(await passes(POLL_MS, signal))) return;
       this.lateMs += Math.max(0, performance.now() - dueMs);
+      this.#lateness.push({ atMs: Date.now(), lateMs: this.lateMs });
     }
+  }
+
+  /** `lateMs` as it was at that time. */
+  lateMsAt(atMs: number): number {
+    return this.#lateness.findLast((each) => each.atMs <= atMs)?.lateMs ?? 0;
   }
 
   async refresh(): Promise<void> {

@@ -16,14 +16,13 @@ import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, originsOf } from '../config.js';
-import type { Span } from '../disturbances.js';
 import { MARKER_HEADER, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges } from './consumer-changes.js';
 import { Deliveries } from './deliveries.js';
 import { Passes } from './passes.js';
-import type { Changeable, Client, Context, Seen } from './workload.js';
+import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
 const FINAL_AFTER_MS = 3_000;
@@ -83,8 +82,12 @@ export class TestedConsumer implements Client, Changeable {
     return this.#deliveries.messages;
   }
 
-  get waits(): readonly Span[] {
-    return this.#deliveries.waits;
+  get firstDeliveriesMs(): readonly number[] {
+    return this.#deliveries.firstsMs;
+  }
+
+  get acknowledgements(): readonly Attempt[] {
+    return this.#deliveries.acks;
   }
 
   get deliveredSeqs(): ReadonlyMap<Published, number> {

@@ -6,13 +6,9 @@
 import { getOrInsert } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
-import type { Span } from '../disturbances.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
-import type { Seen } from './workload.js';
-
-/** Shorter times without a delivery are not kept. */
-const SILENCE_MIN_MS = 3_000;
+import type { Attempt, Seen } from './workload.js';
 
 interface Fate {
   readonly seqs: Set<number>;
@@ -45,13 +41,12 @@ export class Deliveries {
   confirmed = 0;
   /** The delivered message that was sent last. */
   newest = { sentMs: 0, deliverySeq: 0 };
+  /** When each message came first. */
+  readonly firstsMs: number[] = [];
+  /** In the order in which they were sent. One has failed until it is confirmed. */
+  readonly acks: Attempt[] = [];
   readonly #fates = new Map<Published, Fate>();
-  /** In the order in which they were sent. */
-  readonly #acks: { readonly sentMs: number; isConfirmed: boolean }[] = [];
   readonly #keepsSequences: boolean;
-  /** The times without a delivery, each with the earliest acknowledgement of a message that came later. */
-  readonly #silences: (Span & { dueMs: number })[] = [];
-  #lastMs = 0;
 
   /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
   constructor(keepsSequences: boolean) {
@@ -60,13 +55,6 @@ export class Deliveries {
 
   get messages(): number {
     return this.#fates.size;
-  }
-
-  /** The times without a delivery in which an acknowledged message waited for its first one. */
-  get waits(): Span[] {
-    return this.#silences.flatMap(({ fromMs, untilMs, dueMs }) =>
-      dueMs < untilMs ? { fromMs: Math.max(fromMs, dueMs), untilMs } : [],
-    );
   }
 
   /** The sequence under which each message came first. */
@@ -96,7 +84,7 @@ export class Deliveries {
         repeats: [],
       };
     });
-    this.#noteSilence(atMs, isFirst ? message.acknowledgedMs : undefined);
+    if (isFirst) this.firstsMs.push(atMs);
     this.total++;
     fate.deliveries++;
     fate.deliveredMs = atMs;
@@ -111,29 +99,21 @@ export class Deliveries {
     return isFirst;
   }
 
-  #noteSilence(atMs: number, dueMs = Infinity): void {
-    if (atMs - this.#lastMs >= SILENCE_MIN_MS)
-      this.#silences.push({ fromMs: this.#lastMs, untilMs: atMs, dueMs });
-    this.#lastMs = atMs;
-    const latest = this.#silences.at(-1);
-    if (latest !== undefined) latest.dueMs = Math.min(latest.dueMs, dueMs);
-  }
-
   /** Notes that an acknowledgement is sent. Returns the function that notes its confirmation. */
   ack(message: Published, sentMs: number): (atMs: number) => void {
     const fate = this.#fates.get(message)!;
     fate.ackedMs = Math.min(fate.ackedMs, sentMs);
-    const own = { sentMs, isConfirmed: false };
-    this.#acks.push(own);
+    const own = { atMs: sentMs, hasFailed: true };
+    this.acks.push(own);
     return (atMs) => {
-      own.isConfirmed = true;
+      own.hasFailed = false;
       if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
     };
   }
 
   /** Of the acknowledgements since then: whether one was confirmed, and how often that stopped. */
   confirmationsSince(fromMs: number): { readonly hasAny: boolean; readonly lapses: number } {
-    const own = this.#acks.filter(({ sentMs }) => sentMs >= fromMs).map((each) => each.isConfirmed);
+    const own = this.acks.filter(({ atMs }) => atMs >= fromMs).map(({ hasFailed }) => !hasFailed);
     const { length: lapses } = own.filter(
       (isConfirmed, at) => !isConfirmed && own[at - 1] === true,
     );

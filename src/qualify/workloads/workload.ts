@@ -77,6 +77,11 @@ export interface Client {
   audit(seen: Seen): Obstacle[] | Promise<Obstacle[]>;
 }
 
+export interface Attempt {
+  readonly atMs: number;
+  readonly hasFailed: boolean;
+}
+
 /** What a reading of the stream has shown. */
 export interface Seen {
   readonly copies: readonly Copy[];

@@ -104,6 +104,7 @@ describe('not tested', () => {
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
       'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
       'stepDown and consumerStepDown of A',
+      expect.stringMatching(/^stalls of any stream \(during any fault;/),
       'message ids, removals by clients, changes of consumers, headers and timestamps of any stream',
       'settings of consumers of A (during the faults, and whether their limits are enforced)',
       'freeze of B',

@@ -1,51 +1,90 @@
-/** Stalls between faults. One message is due each second, and a server is down from 60 s to 70 s. */
+/** Stalls between faults. One message is sent each second, and a server is down from 60 s to 70 s. */
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
+import type { Published } from '../../../src/qualify/ledger.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
-import { Deliveries } from '../../../src/qualify/workloads/deliveries.js';
 
-type Who = 'stream' | 'mirror' | 'consumer';
+type Part = 'load' | 'subject' | 'size' | 'workload' | 'delivery' | 'confirmation' | 'mirror';
 
-function symptomsOf(who: Who, [from, until]: readonly [number, number], limits: Json): string[] {
+interface Given {
+  /** The seconds in which the part fails. */
+  readonly pause?: readonly [number, number];
+  readonly limits?: Json;
+  /** A copy selects one message in this many. */
+  readonly oneIn?: number;
+  readonly lateMsAt?: (atMs: number) => number;
+}
+
+function symptomsOf(part: Part, given: Given): string[] {
+  const { pause: [from, until] = [10, 70], limits, oneIn = 1, lateMsAt = () => 0 } = given;
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
   disturbances.upset('kill', 60_000, true);
   disturbances.release('kill', 70_000);
-  const deliveries = new Deliveries(true);
-  const first = { id: 0, subject: 's', size: 16, sentMs: 0, seq: 1 };
-  deliveries.add(first, { seq: 1, deliverySeq: 0, pulledMs: null }, 0);
-  const messages = Array.from({ length: 150 }, (_, id) => {
-    const [sentMs, seq] = [1_000 * id, id + 1];
-    const atMs = 1_000 * (id > from && id < until ? until : id);
-    const acknowledgedMs = who === 'stream' ? atMs : sentMs;
-    const message = { id, subject: 's', size: 16, sentMs, seq, acknowledgedMs };
-    // A redelivery ends the pause.
-    if (id === from + 1) deliveries.add(first, { seq: 1, deliverySeq: 0, pulledMs: null }, atMs);
-    deliveries.add(message, { seq, deliverySeq: seq, pulledMs: null }, atMs);
-    return { ...message, last: seq, atMs };
+  const fails = (own: Part, id: number): boolean => own === part && id > from && id < until;
+  const messages = Array.from({ length: 150 }, (_, id): Published => {
+    const [subject, size] = [id % 2 === 0 ? 'a' : 'b', id % 3 === 0 ? 2_000 : 16];
+    const isRefused =
+      fails('load', id) ||
+      (subject === 'a' && fails('subject', id)) ||
+      (size > 16 && fails('size', id));
+    return { id, subject, size, sentMs: 1_000 * id, seq: isRefused ? null : id + 1 };
   });
+  const selects = ({ id }: Published): boolean => id % oneIn === 0;
+  const arrivals = (own: Part) =>
+    messages
+      .filter((each) => selects(each) && !fails(own, each.id))
+      .map(({ id, sentMs }) => ({ last: id + 1, atMs: sentMs + 1 }));
+  const attempts = (own: Part) =>
+    messages.map(({ id, sentMs }) => ({ atMs: sentMs, hasFailed: fails(own, id) }));
+  const periodsOf = (own?: Json) => () => [{ facts: factsOfConfig({ name: 'S', ...own }) }];
+  const origin = { ledger: { messages }, periods: periodsOf() };
+  const firstDeliveriesMs = arrivals('delivery').map(({ atMs }) => atMs);
   const stream = {
-    origin: who === 'mirror' ? {} : null,
-    origins: [],
-    ledger: { messages },
-    watch: { sightings: new Map([['n1', messages]]) },
-    consumers: [{ name: 'books', waits: deliveries.waits }],
-    periods: () => [{ facts: factsOfConfig({ name: 'S', ...limits }) }],
+    ...origin,
+    periods: periodsOf(limits),
+    origin: part === 'mirror' ? origin : null,
+    origins: [origin],
+    subjectOf: (message: Published) => (selects(message) ? message.subject : null),
+    publisher: { acceptedSizes: [16, 2_000] },
+    watch: { sightings: new Map([['n1', arrivals('mirror')]]) },
+    workloads: new Map([['deletes', origin]]),
+    steps: new Map([[origin, attempts('workload')]]),
+    consumers: [
+      { name: 'books', selects, firstDeliveriesMs, acknowledgements: attempts('confirmation') },
+    ],
   } as unknown as TestedStream;
-  return pausesOf(stream, disturbances, 40_000).map(({ symptom }) => symptom);
+  const rules = { calms: disturbances.calms, limitMs: 40_000, lateMsAt };
+  return pausesOf(stream, rules).map(({ symptom }) => symptom);
 }
 
-it.each<[Who, [number, number], Json, string[]]>([
-  ['stream', [10, 70], {}, ['unavailable']],
-  ['mirror', [10, 70], {}, ['stuck']],
-  ['consumer', [10, 70], {}, ['undelivered']],
-  ['stream', [65, 120], {}, ['unavailable']],
-  ['stream', [30, 100], {}, []],
-  ['consumer', [30, 100], {}, []],
-  ['stream', [10, 70], { discard: 'new', max_msgs: 10 }, []],
-  ['consumer', [10, 70], { discard: 'new', max_msgs: 10 }, ['undelivered']],
-])('a %s that pauses in the seconds %j, with the limits %j', (who, pause, limits, symptoms) => {
-  expect(symptomsOf(who, pause, limits)).toEqual(symptoms);
+const SYMPTOMS = Object.entries({
+  load: 'unavailable',
+  subject: 'unavailable',
+  size: 'unavailable',
+  workload: 'unavailable',
+  delivery: 'undelivered',
+  confirmation: 'unavailable',
+  mirror: 'stuck',
+}) as [Part, string][];
+
+it.each(SYMPTOMS)('a long pause of the %s is %s, unless a fault splits it', (part, symptom) => {
+  expect(symptomsOf(part, {})).toEqual([symptom]);
+  expect(symptomsOf(part, { pause: [65, 120] })).toEqual([symptom]);
+  expect(symptomsOf(part, { pause: [30, 100] })).toEqual([]);
+});
+
+it.each<[Part, Given, string[]]>([
+  ['load', { limits: { discard: 'new', max_msgs: 10 } }, []],
+  ['delivery', { limits: { discard: 'new', max_msgs: 10 } }, ['undelivered']],
+  ['load', { limits: { max_msg_size: 1e6 } }, ['unavailable']],
+  ['size', { limits: { max_msg_size: 1_500 } }, []],
+  ['mirror', { limits: { max_msg_size: 1_500 } }, []],
+  ['mirror', { pause: [0, 0], oneIn: 55 }, []],
+  ['load', { lateMsAt: (atMs) => (atMs > 30_000 ? 20_000 : 0) }, []],
+  ['load', { lateMsAt: (atMs) => (atMs > 90_000 ? 20_000 : 0) }, ['unavailable']],
+])('a pause of the %s with %j', (part, given, symptoms) => {
+  expect(symptomsOf(part, given)).toEqual(symptoms);
 });
