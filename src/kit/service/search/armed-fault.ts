@@ -29,8 +29,8 @@ const IDLE_MS = 300;
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
-/** For this time after its restart, a service with `AckAll` can take later work first. */
-const OVERTAKEN_WITHIN_MS = 5_000;
+/** For this time after a fault, a service with `AckAll` can take later work first. */
+const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 const AWAIT_IT = 'await nats.settled() before the checks';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
@@ -301,11 +301,12 @@ export class ArmedFault {
     });
   }
 
-  /** Without help, the ack of a later message covers those that a crash has left. `killBeforeAck` needs the redelivery. */
+  /** Without help, the ack of a later message covers those that a fault has left. `killBeforeAck` needs the redelivery. */
   get #letsLaterWorkPass(): boolean {
-    const untilMs = this.#endedMs + OVERTAKEN_WITHIN_MS + (this.#expected?.slowestHandlerMs ?? 0);
-    const isDue = this.recovery.workedMs === null && Date.now() < untilMs;
-    return this.#fault.hits === 'process' && this.#point.fault !== 'killBeforeAck' && isDue;
+    const { fault } = this.#point;
+    const withinMs = OVERTAKEN_WITHIN_MS[isOutage(fault) ? 'outage' : 'other'];
+    const untilMs = this.#endedMs + withinMs + (this.#expected?.slowestHandlerMs ?? 0);
+    return fault !== 'killBeforeAck' && this.recovery.workedMs === null && Date.now() < untilMs;
   }
 
   #configOf({ stream, consumer }: Step): Json {

@@ -14,7 +14,7 @@ export function unmetMessages({ services }: Baseline): string[] {
   const all = received > 1 ? `the ${grouped(received)} messages` : 'the frames';
   return [
     `each fault at each of ${all} (it met only those in its rows)`,
-    'kinds of message that differ only in body, header or query',
+    'kinds of message that differ only in body, header, query or the state that they meet',
   ];
 }
 

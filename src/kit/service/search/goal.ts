@@ -9,7 +9,7 @@ export type Point = Omit<FaultPoint, 'fault'>;
 /** Points that test the same situation, so that the proof of one is enough. */
 export interface Goal {
   readonly points: readonly Point[];
-  /** Of points in a handler: what it handles, how long it took, and whether that is too quick for a signal. */
+  /** Of points in a handler: what it handles, how long it took at most, and whether it is mostly too quick for a signal. */
   readonly handler?: { readonly of: string; readonly lengthMs: number; readonly isQuick: boolean };
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;

@@ -61,7 +61,8 @@ function handlerGoals(
     (end) => labels.has(end.label) && end.consumer === site.steps[0]!.consumer,
   );
   if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
-  const workMs = medianOf(own.map(({ handling }) => handling!.workMs ?? 0));
+  const timesMs = own.map(({ handling }) => handling!.workMs ?? 0);
+  const [workMs, lengthMs] = [medianOf(timesMs), maxOf(timesMs)];
   const heldMs = medianOf(own.map(heldMsOf));
   // The message that was held for the shortest time has waited least in a queue.
   const quickest = own.reduce((one, other) => (heldMsOf(other) < heldMsOf(one) ? other : one));
@@ -78,15 +79,13 @@ function handlerGoals(
         nth: point.nth ?? workNth(round),
         delay: delayText(ms),
       })),
-      handler: { of, lengthMs: handlerMs, isQuick: false },
+      handler: { of, lengthMs: Math.max(handlerMs, lengthMs), isQuick: false },
     }));
   const nth = site.places[site.steps.findIndex(({ label }) => label === quickest.label)]!;
   const overlapping = mayOverlap ? goalsAt({ ...where, nth }, heldMsOf(quickest)) : [];
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
   const point = { ...where, at: 'work', nth: workNth(0) } as const;
-  return mayOverlap
-    ? overlapping
-    : [{ points: [point], handler: { of, lengthMs: workMs, isQuick: true } }];
+  return mayOverlap ? overlapping : [{ points: [point], handler: { of, lengthMs, isQuick: true } }];
 }
 
 /** The end of the handler cannot be seen, so the pace of the service has to do. */

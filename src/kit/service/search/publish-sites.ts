@@ -8,7 +8,7 @@ import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
 /** For one handler. */
 const PUBLISHES_MAX = 4;
 
-/** Leaves out the start of the service, and splits a site by the kind of message that it finished next. */
+/** Splits a site by the kind of message that the service finished next. What precedes all messages is a part too. */
 export function byHandler(
   site: Site<TimedStep>,
   steps: readonly TimedStep[],
@@ -19,16 +19,19 @@ export function byHandler(
   const ends = endsAfter(steps);
   const handlerOf = (at: number): string =>
     `${kinds.findIndex(({ where }) => isAt(where, ends.get(site.steps[at]!)!))}`;
-  const later = new Set(afterStart(site.steps, steps));
-  const all = [...site.steps.keys()].filter((at) => later.has(site.steps[at]!));
-  const inHandlers = all.filter((at) => ends.has(site.steps[at]!));
+  const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
+  const early = [...site.steps.keys()].filter((at) => site.steps[at]!.atMs < fromMs);
+  const later = [...site.steps.keys()].slice(early.length);
+  const inHandlers = later.filter((at) => ends.has(site.steps[at]!));
   const groups = [...groupBy(inHandlers, handlerOf).values()];
-  if (all.length === 0) return [site];
-  return (groups.length < 2 ? [all] : groups).map((own) => ({
-    where: site.where,
-    steps: own.map((at) => site.steps[at]!),
-    places: own.map((at) => site.places[at]!),
-  }));
+  const parts = [...(groups.length < 2 ? [later] : groups), early];
+  return parts
+    .filter(({ length }) => length > 0)
+    .map((own) => ({
+      where: site.where,
+      steps: own.map((at) => site.steps[at]!),
+      places: own.map((at) => site.places[at]!),
+    }));
 }
 
 /** A handler may publish several times at one site, each time with other code. These distances from the first point meet each. */
@@ -77,29 +80,25 @@ function withoutEnds(count: number, sizes: readonly number[], sentByTest: number
   const later = rangeOf(1, shared - 1).flatMap((nth) =>
     rangeOf(Math.floor((nth * count) / shared), each),
   );
-  return [...new Set([...rangeOf(0, Math.min(PUBLISHES_MAX, each * shared)), ...later])];
+  // Half of the messages may cause two publishes, and the others none.
+  const length = Math.min(PUBLISHES_MAX, count, Math.max(2, each * shared));
+  return [...new Set([...rangeOf(0, length), ...later])];
 }
 
 /** The sites whose publishes cannot all be told apart, in words. */
 export function mixedPublishes({ services, streams }: Baseline): string[] {
   return services.flatMap(({ steps }) => {
     const inputs = inputsIn(steps);
-    const kinds = sitesIn(inputs, streams).length;
     const publishes = steps.filter(({ kind }) => kind === 'publish');
-    return sitesIn(publishes, streams).flatMap(({ where, steps: all }) => {
-      const own = afterStart(all, steps);
+    return sitesIn(publishes, streams).flatMap(({ where, steps: own }) => {
       const lengths = runsOf(own, steps).map(({ length }) => length);
       const inHandlers = sumOf(lengths, (length) => length);
-      const isLoose =
-        inHandlers === 0
-          ? own.length > 1 && (kinds > 1 || own.length !== inputs.length)
-          : inHandlers < own.length;
-      if (isLoose)
+      if (own.length > 1 && inHandlers < own.length)
         return `each publish on ${siteText(where)}, because no ack shows whose some of them are`;
       // If handlers take turns, publishes come before each end.
       const mayOverlap = maxOf(lengths) > 1 && lengths.length < inputs.length;
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
-        ? `each publish of a handler on ${siteText(where)}, because they are many or overlap`
+        ? `each publish of a handler on ${siteText(where)}, because they are many, vary or overlap`
         : [];
     });
   });
@@ -116,12 +115,6 @@ function runsOf(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedSt
 
 function rangeOf(from: number, length: number): number[] {
   return Array.from({ length }, (_, at) => from + at);
-}
-
-/** Those from the first message on that the service received, if it received any. */
-function afterStart(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedStep[] {
-  const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
-  return own.filter(({ atMs }) => atMs >= fromMs);
 }
 
 /** For each step at which its instance had a message in hand, the next step that finished one. */

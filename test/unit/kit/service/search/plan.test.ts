@@ -194,7 +194,7 @@ it('publishes in the start of a service do not take the points of its handler', 
   const messages = work([40, 40], 'serial', () => 0);
   const start = [-5, -4, -3, -2, -1].map((atMs) => ({ label: 'start', atMs }));
   const later = messages.map(({ beganMs }) => ({ label: 'handler', atMs: beganMs + 1 }));
-  expect(struck(messages, [...start, ...later])).toEqual(new Set(['handler']));
+  expect(struck(messages, [...start, ...later])).toEqual(new Set(['start', 'handler']));
 });
 
 it('each publish of handlers that take turns gets a point, on drawn paths', () => {
@@ -224,6 +224,16 @@ it.each([0, 5])('so does each of a relay without input, after %i at its start', 
   expect(points.map(({ nth }) => labels[nth! - 1])).toEqual(
     expect.arrayContaining(['0', '1', '2']),
   );
+});
+
+it('a relay gets two points in a row, even with one publish for each message', () => {
+  const publishes = Array.from({ length: 10 }, (_, at) => ({ label: `${at % 2}`, atMs: 500 + at }));
+  expect(
+    struck(
+      work([2, 2], 'serial', () => 0),
+      publishes,
+    ),
+  ).toEqual(new Set(['0', '1']));
 });
 
 it('each publish of a relay gets a point, for drawn kinds and orders', () => {
@@ -335,6 +345,13 @@ describe('the result', () => {
       proved(''),
     );
     expect(last).toMatch(/between an HTTP status and the end.*less than 10[01] ms apart/);
+  });
+
+  it('counts the slowest handler for that distance', () => {
+    const messages = work([40, 40], 'serial', () => 0);
+    messages.at(-1)!.ackedMs += 500;
+    const { last } = resultOf(baselineOf(messages), optionsOf('randomKill'), () => proved(''));
+    expect(last).toMatch(/less than 50\d ms apart/);
   });
 
   it('needs one proof for each kind of message', () => {
