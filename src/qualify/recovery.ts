@@ -15,7 +15,7 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
-import { mayRefuse, replicasOf } from './config.js';
+import { isSet, mayRefuse, replicasOf } from './config.js';
 import type { Published } from './ledger.js';
 import { RECORD_BYTES_MAX } from './limits.js';
 import type { Copy } from './losses.js';
@@ -76,21 +76,22 @@ export class Recovery {
 
   /** Without its limits it may take what it has wrongly refused, so a sample that fits comes first. */
   async #untilTakenWithinLimits(): Promise<Obstacle | null> {
-    const { name, origin, ledger, publisher, possibleConfigs } = this.#stream;
+    const { name, origin, ledger, publisher, config, possibleConfigs } = this.#stream;
     const largest = maxOf(ledger.messages.map(({ size }) => size)) + RECORD_BYTES_MAX;
     const fits = (size: number): boolean =>
       possibleConfigs.every(
-        (config) => size <= (Math.max(0, numberOf(config['max_msg_size'])) || Infinity),
+        (each) => size <= (Math.max(0, numberOf(each['max_msg_size'])) || Infinity),
       );
     const sizes = origin === null ? publisher.acceptedSizes.filter(fits) : [];
+    // A transform may give all messages one subject.
+    const isUnique = publisher.hasUniqueSubjects && !isSet(config['subject_transform']);
     const isFull = async (size: number): Promise<boolean> => {
       const state = objectOf((await this.#options.admin.streamInfo(name))['state']);
       const [held, ofMessage] = [numberOf(state['messages']), size + RECORD_BYTES_MAX];
       // A server that refuses too soon may count its bytes wrongly.
       const bytes = Math.min(numberOf(state['bytes']), held * largest) + ofMessage;
-      const ofSubject = publisher.hasUniqueSubjects ? 1 : held + 1;
-      const usage = { messages: held + 1, bytes, ofSubject, ofMessage };
-      return possibleConfigs.some((config) => mayRefuse(config, usage));
+      const usage = { messages: held + 1, bytes, ofSubject: isUnique ? 1 : held + 1, ofMessage };
+      return possibleConfigs.some((each) => mayRefuse(each, usage));
     };
     const attempt = async (): Promise<Obstacle | null> => {
       for (let at = 0; sizes.length > 0 && at < Math.max(sizes.length, SAMPLE_MAX); at++) {

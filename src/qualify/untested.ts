@@ -41,16 +41,7 @@ const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
 const EARLY_LOSS = 'early losses and extra messages';
-const MARKERS = 'markers';
-const REPLACED = 'earlier steps of lifecycle';
-const PURGED = 'earlier removals by clients';
-const SPENT = 'removals by acknowledgement, TTL or request';
 const REPEATED = 'redeliveries';
-const SETTINGS = 'settings of consumers';
-const LIMITS = 'limits';
-const REMOVED = 'the content of removed messages';
-const REVERTED = 'earlier settings';
-const PAUSES = 'stalls';
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -58,19 +49,20 @@ const REMARKS = new Map([
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
-  [SETTINGS, ' (during the faults, and whether their limits are enforced)'],
-  [
-    PAUSES,
-    ' (during any fault; between faults, of a follower, one source, a share of the load, a TTL, or near a limit)',
-  ],
-  [REVERTED, ' (whether they came back for a time)'],
-  [LIMITS, ' (whether they are enforced, or refuse too soon)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
-  [PURGED, ' (where a later purge covers them)'],
-  [SPENT, ' (a limit can have done them)'],
-  [MARKERS, ' (whether they were due)'],
-  [REPLACED, ' (only the last state of each stream and consumer is checked)'],
 ]);
+/** What the checks miss in every stream that has such a feature. These come last, without names. */
+const UNSEEN = {
+  headers: 'headers and timestamps',
+  stalls: 'stalls during a fault, and partial ones between faults',
+  limits: 'whether limits are enforced, or refuse too soon',
+  settings: 'settings that are wrong for a time',
+  removed: 'the content of removed messages',
+  removals: 'a failed removal that a later one covers',
+  deliveries: 'deliveries after a removal',
+  lifecycle: 'the earlier steps of lifecycle',
+  markers: 'whether delete markers were due',
+};
 
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
@@ -103,14 +95,14 @@ export function untestedOf(
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       read.some(({ missed }) => missed > 0) && SKIPPED,
       read.some(({ repeated }) => repeated > 0) && REPEATED,
-      hasRemoved && !isQueue(config) && REMOVED,
-      met.has('update') && REVERTED,
-      summary.faults.length > 0 && PAUSES,
+      hasRemoved && !isQueue(config) && UNSEEN.removed,
+      met.has('update') && UNSEEN.settings,
+      summary.faults.length > 0 && UNSEEN.stalls,
       hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
     ];
-    return [name, topics.filter((topic) => topic !== false)];
+    return [name, [...new Set(topics)].filter((topic) => topic !== false)];
   });
   const { leftOut = [] } = plan.scenario;
   return new Map([
@@ -135,6 +127,7 @@ export function untestedTexts(untested: Untested): string[] {
   for (const [stream, topics] of untested) {
     for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
   }
+  const unseen = Object.values(UNSEEN).filter((topic) => streamsOf.delete(topic));
   const groups = new Map<string, { topics: string[]; streams: string[] }>();
   for (const [topic, streams] of streamsOf) {
     const isFault = FAULTS.includes(topic) || topic === 'consumerStepDown';
@@ -144,11 +137,12 @@ export function untestedTexts(untested: Untested): string[] {
     );
   }
   const tested = untested.size - (streamsOf.get(LEFT_OUT)?.length ?? 0);
-  return [...groups.values()].map(({ topics, streams }) =>
+  const texts = [...groups.values()].map(({ topics, streams }) =>
     topics[0] === LEFT_OUT
       ? `${streams.join(', ')} (${LEFT_OUT})`
       : `${listed(topics)} of ${namesText(streams, tested)}${REMARKS.get(topics[0]!) ?? ''}`,
   );
+  return [...texts, ...unseen];
 }
 
 function topicsOf({ action, streams }: StreamFaultPlan, config: StreamConfig): string[] {
@@ -170,6 +164,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
   const { config, consumers, described, workloads, unused } = stream;
   const { name } = config;
   const removes = removesMessages({ facts: factsOfConfig(config) });
+  const releases = workloads.some((each) => REMOVING.includes(each));
   const unread = described.consumers - consumers.filter(({ isNamedOnly }) => !isNamedOnly).length;
   const allowed = Object.values(WORKLOADS).filter(({ needs }) =>
     Object.keys(needs).some((key) => config[key] === true),
@@ -183,17 +178,14 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
-    'headers',
-    'timestamps',
-    (removes || refusingLimits(config).size > 0) && LIMITS,
-    consumers.length > 0 && SETTINGS,
-    workloads.includes('lifecycle') && REPLACED,
-    workloads.includes('deletes') && config['deny_purge'] !== true && PURGED,
-    (isQueue(config) || workloads.some((each) => REMOVING.includes(each))) && removes && SPENT,
-    consumers.length > 0 &&
-      workloads.some((each) => REMOVING.includes(each)) &&
-      'deliveries after a removal',
-    isSet(config['subject_delete_marker_ttl']) && MARKERS,
+    UNSEEN.headers,
+    (removes || refusingLimits(config).size > 0 || consumers.length > 0) && UNSEEN.limits,
+    consumers.length > 0 && UNSEEN.settings,
+    workloads.includes('lifecycle') && UNSEEN.lifecycle,
+    workloads.includes('deletes') && config['deny_purge'] !== true && UNSEEN.removals,
+    (isQueue(config) || releases) && removes && UNSEEN.removals,
+    consumers.length > 0 && releases && UNSEEN.deliveries,
+    isSet(config['subject_delete_marker_ttl']) && UNSEEN.markers,
     name.startsWith('KV_') && 'direct reads',
     name.startsWith('KV_') && 'watchers',
     hasSources(config) && isSet(config['subjects']) && 'direct publishes',

@@ -132,6 +132,11 @@ it.concurrent.each<[Json, number, string | undefined]>([
   [{ discard: 'new', max_bytes: 1e6 }, 6_666, undefined],
   [{ ...PER_SUBJECT, subjects: ['s.*'] }, 10, 'unavailable'],
   [PER_SUBJECT, 10, undefined],
+  [
+    { ...PER_SUBJECT, subjects: ['s.*'], subject_transform: { src: 's.*', dest: 's' } },
+    10,
+    undefined,
+  ],
   [{ max_msg_size: 1e6 }, 1_000, 'unavailable'],
   [{ max_msg_size: 20 }, 0, undefined],
 ])('a refusal under %j, with %i messages, is %s', async (limits, messages, symptom) => {

@@ -104,12 +104,14 @@ describe('not tested', () => {
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
       'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
       'stepDown and consumerStepDown of A',
-      expect.stringMatching(/^stalls of any stream \(during any fault;/),
-      'message ids, removals by clients, changes of consumers, headers and timestamps of any stream',
-      'settings of consumers of A (during the faults, and whether their limits are enforced)',
+      'message ids, removals by clients and changes of consumers of any stream',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
+      'headers and timestamps',
+      'stalls during a fault, and partial ones between faults',
+      'whether limits are enforced, or refuse too soon',
+      'settings that are wrong for a time',
     ]);
   });
 

@@ -8,7 +8,10 @@ import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
 /** For one handler. */
 const PUBLISHES_MAX = 4;
 
-/** Splits a site by the kind of message that the service finished next. What precedes all messages is a part too. */
+/**
+ * Splits a site by the kind of message that the service finished next. What precedes all messages is
+ * a part too.
+ */
 export function byHandler(
   site: Site<TimedStep>,
   steps: readonly TimedStep[],
@@ -34,7 +37,10 @@ export function byHandler(
     }));
 }
 
-/** A handler may publish several times at one site, each time with other code. These distances from the first point meet each. */
+/**
+ * A handler may publish several times at one site, each time with other code. These distances from the
+ * first point meet each of them.
+ */
 export function offsetsIn(
   { steps: own }: Site<TimedStep>,
   steps: readonly TimedStep[],
@@ -94,7 +100,7 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       const lengths = runsOf(own, steps).map(({ length }) => length);
       const inHandlers = sumOf(lengths, (length) => length);
       if (own.length > 1 && inHandlers < own.length)
-        return `each publish on ${siteText(where)}, because no ack shows whose some of them are`;
+        return `each publish on ${siteText(where)}, because some belong to no acknowledged message`;
       // If handlers take turns, publishes come before each end.
       const mayOverlap = maxOf(lengths) > 1 && lengths.length < inputs.length;
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap

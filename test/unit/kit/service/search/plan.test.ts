@@ -332,7 +332,7 @@ describe('the result', () => {
     );
     const lastOf = (own: typeof steps): string | undefined =>
       resultOf(baselineOf(messages, { steps: own }), optionsOf('partition'), () => proved('')).last;
-    expect(lastOf(steps)).toMatch(/each publish on out, because no ack.*during the work on three/);
+    expect(lastOf(steps)).toMatch(/each publish on out, because some.*during the work on three/);
     expect(lastOf(steps.filter(({ atMs }) => atMs !== 900))).toContain(
       'each publish of a handler on out',
     );
