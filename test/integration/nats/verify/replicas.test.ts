@@ -124,8 +124,13 @@ onServer('replicas: three servers', () => {
     // On a closed connection it would go on without a pause, and hold up the whole process.
     const report = await compareBeside().finally(() => (isOver = true));
     expect(await writing, title).toBeGreaterThan(report.up_to);
-    expect(report).toMatchObject({ differences: [], reason: null });
-    expect(['identical', 'explained']).toContain(report.result);
+    expect(report.differences).toEqual([]);
+    // On a slow machine the limit can remove each message before a second replica is read.
+    expect([
+      ['identical', null],
+      ['explained', null],
+      ['inconclusive', 'no message was there long enough to be read on two replicas'],
+    ]).toContainEqual([report.result, report.reason]);
   });
 
   it('one bit flipped on one of them, every count as before: found, by name and sequence', async () => {

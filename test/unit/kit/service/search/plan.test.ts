@@ -432,3 +432,11 @@ it('the exchange of a batch is tried by its size, then by its place, and then le
   const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
   expect(faults.map(({ value }) => value?.expected.shape)).toEqual([shape, null, undefined]);
 });
+
+it('an outage that no work followed comes before all work, if none can be held back', () => {
+  const point = { fault: 'partition', service: 'shop', at: 'publish', nth: 2 } as const;
+  const attempts = attemptsAt({ point, goal: { points: [point] } }, baselineOf([]), true);
+  const run = { failure: null, proof: missed('noLaterWork', ''), trial: { elapsedMs: 1 } } as never;
+  const faults = [attempts.next(), attempts.next(run), attempts.next(run)];
+  expect(faults.map(({ value }) => value?.point.at)).toEqual(['publish', 'ready', undefined]);
+});
