@@ -1,5 +1,5 @@
 /** Whether JetStream is ready in a cluster, by what the monitor of each server says. */
-import { LockstepError } from '../../base/errors.js';
+import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { NatsServer } from './server.js';
 
 interface Peer {
@@ -24,10 +24,16 @@ export interface View {
   readonly name: string;
   /** Null: the server does not answer. */
   readonly jsz: Jsz | null;
+  /** Why it does not. */
+  readonly failure?: string;
 }
 
 export async function viewOf(server: NatsServer, signal: AbortSignal | undefined): Promise<View> {
-  return { name: server.name, jsz: await server.monitor<Jsz>('jsz', signal).catch(() => null) };
+  const { name } = server;
+  return server.monitor<Jsz>('jsz', signal).then(
+    (jsz) => ({ name, jsz }),
+    (error: unknown) => ({ name, jsz: null, failure: toErrorData(error).message }),
+  );
 }
 
 export function isReady(views: readonly View[], size: number): boolean {
@@ -54,13 +60,16 @@ function isPresent({ current, offline }: Peer): boolean {
 }
 
 export function notReady(views: readonly View[], version: string, waitedMs: number): LockstepError {
-  const said = views.map(({ name, jsz }) => `${name}: ${describeJetStream(jsz)}`).join('; ');
+  const said = views.map(describeView).join('; ');
   const text = `nats-server ${version}: JetStream is not ready after ${waitedMs} ms: ${said}`;
   return new LockstepError('harness', text);
 }
 
-function describeJetStream(jsz: Jsz | null): string {
-  if (jsz === null) return 'no answer';
+function describeView({ name, jsz, failure }: View): string {
+  return jsz === null ? (failure ?? name) : `${name}: ${describeJetStream(jsz)}`;
+}
+
+function describeJetStream(jsz: Jsz): string {
   if (jsz.disabled === true) return 'JetStream is disabled';
   const { leader = '', cluster_size = 0, replicas = [] } = jsz.meta_cluster ?? {};
   const behind = replicas.filter((peer) => !isPresent(peer)).map(({ name }) => name);

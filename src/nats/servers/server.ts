@@ -2,14 +2,14 @@
  * One nats-server process on loopback, with free ports and its own folder, alone or in a cluster.
  * Its log is kept if it fails.
  */
-import { randomInt } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { ConfigChanges } from '../../base/config-changes.js';
-import { LockstepError } from '../../base/errors.js';
+import { LockstepError, toErrorData } from '../../base/errors.js';
 import type { Json } from '../../base/json.js';
 import { textIn } from '../../io/directory.js';
+import { reservePort } from '../../io/ports.js';
 import { poll, refuseIfEnded } from '../../io/waits.js';
 import { STORE_DIR, type Membership } from '../config/build.js';
 import { sealFile, type SealedConfig } from '../config/seal.js';
@@ -63,13 +63,7 @@ const LOG_SHOWN = 400;
 /** The first line of a crash, before its long stack trace. */
 const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
 
-/**
- * A server keeps its ports when it restarts. They lie below the range from which the system gives
- * ports to outgoing connections, or one of those could take them while the server is down.
- */
-const PORTS = { min: 10_000, below: 32_768 };
-const PORTS_REMEMBERED = 10_000;
-const givenPorts = new Set<number>();
+/** Another program may take a port between its reservation and the first start. */
 const PORT_TRIES = 20;
 const PORT_TAKEN = 'address already in use';
 
@@ -96,6 +90,7 @@ export class NatsServer implements AsyncDisposable {
   #confirmed: string | null = null;
   /** @deprecated Always true: the caller's settings of JetStream are kept. */
   keepsLimits = true;
+  readonly #reserved: Disposable[] = [];
   #portsTried = 0;
   #isKept = false;
   #isClosed = false;
@@ -283,8 +278,11 @@ export class NatsServer implements AsyncDisposable {
         signal: signal === undefined ? late : AbortSignal.any([late, signal]),
       });
       return (await answer.json()) as T;
-    } catch {
-      throw new LockstepError('timeout', `${this.name}: its monitor does not answer /${page}`);
+    } catch (error) {
+      // The message of `fetch` is the same for every failure.
+      const why = toErrorData((error as Error).cause ?? error).message;
+      const text = `${this.name}: its monitor does not answer /${page}: ${why}`;
+      throw new LockstepError('timeout', text);
     }
   }
 
@@ -292,6 +290,7 @@ export class NatsServer implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
     await this.#enqueue(() => this.#end('SIGTERM'));
+    for (const port of this.#reserved.splice(0)) port[Symbol.dispose]();
     if (this.#isKept) this.#config?.hideSecrets();
     else rmSync(this.dir, { recursive: true, force: true });
   }
@@ -319,7 +318,7 @@ export class NatsServer implements AsyncDisposable {
   async #start(signal?: AbortSignal): Promise<void> {
     if (this.#isClosed) throw new LockstepError('harness', `${this.name} was closed`);
     const { binary, dir } = this;
-    const config = this.#configure(this.#ports ?? randomPorts());
+    const config = this.#configure(this.#ports ?? (await this.#reservePorts()));
     if (this.#ports === null) {
       config.copyAccounts();
       await config.refuseMisspelt(binary);
@@ -346,6 +345,15 @@ export class NatsServer implements AsyncDisposable {
       await setTimeout(LOOK_EVERY_MS);
     }
     await this.#giveUp(server, signal);
+  }
+
+  async #reservePorts(): Promise<Ports> {
+    const next = async (): Promise<number> => {
+      const reserved = await reservePort();
+      this.#reserved.push(reserved);
+      return reserved.port;
+    };
+    return { client: await next(), monitor: await next(), route: null };
   }
 
   /** Errors: the reason why the server did not start. */
@@ -411,10 +419,6 @@ export class NatsServer implements AsyncDisposable {
   }
 }
 
-function randomPorts(): Ports {
-  return { client: freshPort(), monitor: freshPort(), route: null };
-}
-
 /** The file is named after the program and its process id. Upstream: server.go, logPorts. */
 function portsFilesIn(dir: string): string[] {
   return readdirSync(dir)
@@ -454,14 +458,4 @@ function lastWordsIn(log: string): string {
 /** The end of a text, in one line. */
 function endOf(text: string): string {
   return text.slice(-LOG_SHOWN).replaceAll(/\s*\n/g, ' | ');
-}
-
-/** A server that is down has to find its ports free again, so this process avoids the latest ones. */
-function freshPort(): number {
-  let port: number;
-  do port = randomInt(PORTS.min, PORTS.below);
-  while (givenPorts.has(port));
-  givenPorts.add(port);
-  if (givenPorts.size > PORTS_REMEMBERED) givenPorts.delete(givenPorts.values().next().value!);
-  return port;
 }

@@ -1,12 +1,12 @@
 /** The HTTP port of a service, and a client that repeats its requests through a fault. */
 import { LockstepError, ruleError } from '../../../base/errors.js';
 import { parsePositiveDuration } from '../../../base/units.js';
+import { LOOPBACK } from '../../../io/ports.js';
 import { checkKeys, refusal } from '../../../io/usage-errors.js';
 import type { Look, Within } from '../../../testbed/until.js';
 import { unlessDebugging } from '../patience.js';
 import { quietAfterTest, type TestParts } from '../test-parts.js';
 import { BODY_MAX_BYTES, FAILURE_HEADER } from './gateway.js';
-import { LOOPBACK } from './listener.js';
 
 /** The options of an HTTP request to a service. */
 export interface FetchOptions extends Within {

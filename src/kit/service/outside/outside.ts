@@ -2,6 +2,7 @@
 import { sumOf } from '../../../base/collections.js';
 import { ruleError } from '../../../base/errors.js';
 import { disposeAll } from '../../../io/closing.js';
+import { reservePort } from '../../../io/ports.js';
 import { checkKeys } from '../../../io/usage-errors.js';
 import type { ClientObserver } from '../proxy/client-observer.js';
 import { checkName, freeName } from '../service-options.js';
@@ -10,7 +11,7 @@ import { parseAddress, type Address } from './address.js';
 import { Dependency } from './dependency.js';
 import { FrontDoor } from './front-door.js';
 import { createGateway } from './gateway.js';
-import { acceptsConnections, Listener, portPattern, reservePort } from './listener.js';
+import { acceptsConnections, Listener, portPattern } from './listener.js';
 
 /** The options of `nats.dependency()`. */
 export interface DependencyOptions {
@@ -38,6 +39,7 @@ export class Outside implements AsyncDisposable {
   /** Each with the observer of the service that got its port. */
   readonly #doors = new Map<FrontDoor, ClientObserver | null>();
   readonly #gateways: Listener[] = [];
+  readonly #reserved: Disposable[] = [];
 
   constructor(parts: TestParts) {
     this.#parts = parts;
@@ -60,13 +62,15 @@ export class Outside implements AsyncDisposable {
   }
 
   async addFrontDoor(): Promise<FrontDoor> {
-    const port = await reservePort(this.#parts.signal);
+    const reserved = await reservePort();
+    const { port } = reserved;
+    this.#reserved.push(reserved);
     const owner = (): ClientObserver | null => this.#doors.get(door) ?? null;
     const gateway = await Listener.open(createGateway(port, owner));
     const door = new FrontDoor(port, gateway.port, this.#parts, () => owner() !== null);
     this.#gateways.push(gateway);
     this.#doors.set(door, null);
-    await this.#closeIfOver(gateway);
+    await this.#closeIfOver();
     return door;
   }
 
@@ -96,6 +100,7 @@ export class Outside implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await disposeAll([...this.#gateways, ...this.dependencies]);
+    for (const port of this.#reserved) port[Symbol.dispose]();
   }
 
   async #open(
@@ -108,15 +113,15 @@ export class Outside implements AsyncDisposable {
     const dependency = new Dependency(name, address);
     this.dependencies.push(dependency);
     await dependency.listen(null);
-    await this.#closeIfOver(dependency);
+    await this.#closeIfOver();
     if (await acceptsConnections(host, port)) return dependency;
     throw ruleError('dependency', `nothing listens at ${host}:${port}: start ${name} first`);
   }
 
-  /** If the test has ended in the meantime, nothing else closes it. Errors: usage. */
-  async #closeIfOver(opened: AsyncDisposable): Promise<void> {
+  /** If the test has ended in the meantime, nothing else closes what is new. Errors: usage. */
+  async #closeIfOver(): Promise<void> {
     if (!this.#parts.signal.aborted) return;
-    await opened[Symbol.asyncDispose]();
+    await this[Symbol.asyncDispose]();
     throw ruleError('nats', 'the test is over');
   }
 }

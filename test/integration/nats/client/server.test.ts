@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { reservePort } from '../../../../src/io/ports.js';
 import { sweep } from '../../../../src/nats/servers/folder.js';
 import { NatsServer } from '../../../../src/nats/servers/server.js';
 import { findServer } from '../../../../src/nats/servers/binary.js';
@@ -41,6 +42,19 @@ onServer('server: one process', () => {
     await using client = await Client.connect(server);
     expect(await client.lastOf('S')).toBe(3);
     rmSync(dir, { recursive: true });
+  });
+
+  it('its ports stay its own while it is down, until it is closed', async () => {
+    await using server = await startServer();
+    const ranges = [server.url, server.monitorUrl]
+      .map((url) => Number(new URL(url).port))
+      .map((port) => ({ min: port, below: port + 1 }));
+    await server.kill();
+    for (const range of ranges) await expect(reservePort(range)).rejects.toThrow('is free');
+    await expect(server.monitor('jsz')).rejects.toThrow(/does not answer \/jsz: \w/);
+    await server[Symbol.asyncDispose]();
+    using again = await reservePort(ranges[0]);
+    expect(again.port).toBe(server.port);
   });
 
   it('limits of JetStream are kept, its folder is not', async () => {
