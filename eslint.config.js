@@ -121,6 +121,8 @@ export default defineConfig(
       '@typescript-eslint/no-confusing-non-null-assertion': 'off',
       // `import { type A }` still loads its module, which the rules for imports would not see.
       '@typescript-eslint/no-import-type-side-effects': 'error',
+      // A quarter of the time of all rules, and `erasableSyntaxOnly` forbids enums of our own.
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       'no-warning-comments': 'error',
       eqeqeq: 'error',
     },

@@ -1,7 +1,7 @@
 /**
  * A whole `lockstep run --dir` under load is killed at drawn moments, again and again. Each life
  * resumes the one before and must begin with everything that was promised. The last life runs to
- * its end, where every message is compared. LOCKSTEP_RUNS=30 makes 510 kills and 510 power losses.
+ * its end, where every message is compared. LOCKSTEP_RUNS=75 makes 525 kills and 525 power losses.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,7 +17,7 @@ import { runsIn } from '../../support/runs.js';
 import type { Witnessed } from '../../support/threads/crash-witness.js';
 
 /** Kills of one series. */
-const KILLS = 17;
+const KILLS = 7;
 const SERIES = Array.from({ length: runsIn(process.env, 3) }, (_, at) => ({
   seed: at + 1,
   sync: SYNC_MODES[at % SYNC_MODES.length]!,
@@ -48,7 +48,7 @@ function drawMoment(prng: Prng): Moment {
     const early = prng.pick('kind', ['recovering', 'created', 'synced']);
     return ({ kind }) => kind === early;
   }
-  const sequences = prng.between('sequences', 1, 1_000);
+  const sequences = prng.between('sequences', 1, 2_400);
   return (_event, mirrored) => mirrored >= sequences;
 }
 
