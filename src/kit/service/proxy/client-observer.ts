@@ -91,6 +91,11 @@ export class ClientObserver implements ConnectionObserver {
     return this.#consumers.has(`${stream}.${consumer}`);
   }
 
+  /** Whether it has ever pulled or joined a queue group. */
+  get canShareWork(): boolean {
+    return this.#shares.size > 0;
+  }
+
   /** Whether both pull from one consumer or are in one queue group, so that a message goes to either. */
   sharesWorkWith(other: ClientObserver): boolean {
     return [...this.#shares.keys()].some((share) => other.#shares.has(share));

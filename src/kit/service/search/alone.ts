@@ -1,5 +1,6 @@
 /** Leaves the later work to the instance that was hit, because a second one would hide that it is dead. */
 import { poll } from '../../../io/waits.js';
+import type { Service } from '../service.js';
 import { awaitWork } from './await-work.js';
 import { siblingsOf, type Injection } from './injection.js';
 
@@ -13,7 +14,9 @@ const FOR_IDLE_SIBLINGS = { withinMs: 10_000, everyMs: 10 };
  */
 export async function leaveAlone(on: Injection): Promise<(() => Promise<void>) | null> {
   const { service, services, parts, recovery } = on;
-  const siblings = siblingsOf(service, services);
+  // Before its first pull, only the other instances show what it will read.
+  const isNew = !service.proxies.observer.canShareWork;
+  const siblings = isNew ? workingInstancesOf(service, services) : siblingsOf(service, services);
   if (siblings.length === 0) return null;
   const areIdle = (): boolean =>
     siblings.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
@@ -27,9 +30,15 @@ export async function leaveAlone(on: Injection): Promise<(() => Promise<void>) |
     const what = `${service.name} to work again without the other instances`;
     const isMet = (): boolean => recovery.workedMs !== null && recovery.idleSources.length === 0;
     try {
-      await awaitWork({ what, services: [service], isMet }, on);
+      await awaitWork({ what, services: isNew ? [service, ...siblings] : [service], isMet }, on);
     } finally {
       for (const end of ends) end();
     }
   };
+}
+
+function workingInstancesOf(service: Service, all: readonly Service[]): Service[] {
+  return all.filter(
+    ({ group, proxies }) => group === service.group && proxies.observer.canShareWork,
+  );
 }

@@ -208,10 +208,12 @@ export class ArmedFault {
     if (wasReached || !this.isReached || this.#trigger.kind !== 'ready') return;
     await this.#gate.pass(false);
     // A client may drop what it publishes before it has connected again, and nobody would see that work.
-    await poll(
-      FOR_A_CONNECTION,
-      () => service.server() !== null || this.#target.parts.signal.aborted,
-    );
+    await this.#untilConnected(service);
+  }
+
+  async #untilConnected(service: Service): Promise<void> {
+    const { signal } = this.#target.parts;
+    await poll(FOR_A_CONNECTION, () => service.server() !== null || signal.aborted);
   }
 
   get #limitMs(): number {
@@ -255,6 +257,8 @@ export class ArmedFault {
       // The wait for its siblings is not its own.
       this.#end(endedMs + Date.now() - fromMs);
       this.#state = 'alone';
+      // Until then the test has no work for it, because `onReady` holds the test back.
+      if (workAlone !== null && this.#trigger.kind === 'ready') await this.#untilConnected(service);
       await workAlone?.();
     } catch (error) {
       const { code, message } = toErrorData(error);

@@ -41,7 +41,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
         const point = withHold({ fault, ...where }, baseline);
         rounds.push({
           round: isSlow(fault) ? Number.MAX_SAFE_INTEGER : round,
-          point: needsAlone(point) ? { ...point, alone: true } : point,
+          point: needsAlone(point, round) ? { ...point, alone: true } : point,
           goal,
         });
       }
@@ -72,18 +72,22 @@ export function withHold(point: FaultPoint, { sentByTest, sentSingly }: Baseline
   return sentSingly < 2 ? point : { ...point, hold: sentByTest };
 }
 
-/** The instance that was hit has to work again after each outage, one restart and one broken publish. */
+/**
+ * The instance that was hit has to work again after each outage and after one restart. Each publish
+ * and each exchange has its own error handling, so it also has to after the first fault at each.
+ */
 function aloneRule(
   { services }: Baseline,
   { needsLaterWork, arm }: PlanOptions,
-): (point: FaultPoint) => boolean {
-  const shown = new Set<string>();
-  return ({ fault, service }) => {
+): (point: FaultPoint, round: number) => boolean {
+  const restarted = new Set<string | undefined>();
+  return ({ fault, service }, round) => {
     const own = services.filter(({ name }) => name === (service ?? name));
     if (!needsLaterWork || !own.some(({ hasSiblings }) => hasSiblings)) return false;
-    const key = `${service ?? ''} ${FAULTS[fault].hits}`;
-    const isFirst = !shown.has(key);
-    shown.add(key);
-    return isFirst || isOutage(fault) || arm.recoverWithin !== undefined;
+    if (isOutage(fault) || arm.recoverWithin !== undefined) return true;
+    if (FAULTS[fault].hits !== 'process') return round === 0;
+    const isFirst = !restarted.has(service);
+    restarted.add(service);
+    return isFirst;
   };
 }

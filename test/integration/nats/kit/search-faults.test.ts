@@ -56,7 +56,16 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
-  losePublish: [{ mistake: 'ignores errors', checks: 'results', says: LOST }],
+  losePublish: [
+    { mistake: 'ignores errors', checks: 'results', says: LOST },
+    {
+      mistake: 'stops at an error of its second publish',
+      instances: 2,
+      results: { subjects: ['results', 'audit'] },
+      stall: 'has not worked again',
+      says: 'audit',
+    },
+  ],
   losePublishAck: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   refusePublish: [
     { mistake: 'does not wait', checks: 'results', says: 'no stream responds' },
@@ -222,6 +231,18 @@ onServers('the faults of the search', () => {
       const options = { ...searches.onOneServer(), natsOptions: { servers: 3 } };
       await expect(withNats(pinned, options)).rejects.toThrow('no pull request waiting');
     });
+
+    it.for(['pulls late', 'reconnects late'])(
+      'after an outage before all work, that work is left to an instance that %s',
+      (mistake, { expect }) =>
+        withNats(async ({ nats }) => {
+          const point = { fault: 'partition', at: 'ready', nth: 2, alone: true } as const;
+          nats.arm(point, { partitionFor: '300ms' });
+          await testOf({ mistake, instances: 2 })({ nats });
+          const first = nats.parts.traffic.steps.find(({ kind }) => kind === 'ack');
+          expect(first?.service).toBe(nats.services[1]!.name);
+        }, searches.onOneServer()),
+    );
 
     it('a process keeps its messages when its connection breaks', async () => {
       const { verdict, notTested } = await search('losePublishAck', { mistake: 'holds a lease' });
