@@ -10,13 +10,17 @@ const FOR_IDLE_SIBLINGS = { withinMs: 10_000, everyMs: 10 };
  * Disconnects its siblings once they have nothing in hand. Returns a wait for its work, at the end
  * of which they may connect again; null: it has no siblings.
  *
+ * @param isMet  whether it has worked again
  * @internal
  */
-export async function leaveAlone(on: Injection): Promise<(() => Promise<void>) | null> {
-  const { service, services, parts, recovery } = on;
-  // Before its first pull, only the other instances show what it will read.
-  const isNew = !service.proxies.observer.canShareWork;
-  const siblings = isNew ? workingInstancesOf(service, services) : siblingsOf(service, services);
+export async function leaveAlone(
+  on: Injection,
+  isMet: () => boolean,
+): Promise<(() => Promise<void>) | null> {
+  const { service, services, parts, point } = on;
+  const siblings = service.proxies.observer.canShareWork
+    ? siblingsOf(service, services)
+    : workingInstancesOf(service, services);
   if (siblings.length === 0) return null;
   const areIdle = (): boolean =>
     siblings.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
@@ -28,15 +32,17 @@ export async function leaveAlone(on: Injection): Promise<(() => Promise<void>) |
   });
   return async () => {
     const what = `${service.name} to work again without the other instances`;
-    const isMet = (): boolean => recovery.workedMs !== null && recovery.idleSources.length === 0;
+    // Before any work, only the other instances may show what it will read.
+    const alike = siblings.filter(({ group }) => point.at === 'ready' && group === service.group);
     try {
-      await awaitWork({ what, services: isNew ? [service, ...siblings] : [service], isMet }, on);
+      await awaitWork({ what, services: [service, ...alike], isMet }, on);
     } finally {
       for (const end of ends) end();
     }
   };
 }
 
+/** They stand for its siblings until its first pull. */
 function workingInstancesOf(service: Service, all: readonly Service[]): Service[] {
   return all.filter(
     ({ group, proxies }) => group === service.group && proxies.observer.canShareWork,

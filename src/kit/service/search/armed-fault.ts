@@ -179,6 +179,14 @@ export class ArmedFault {
     return new LockstepError('checkFailed', `${text}; the limit is ${recoverWithin}`);
   }
 
+  /** The sources that gave no work after the fault. Before any work, only the trial without a fault says which there are. */
+  get idleSources(): string[] {
+    const { at, service } = this.#point;
+    const known = at === 'ready' ? (this.#expected?.services ?? []) : [];
+    const steps = known.flatMap(({ name, steps }) => (name === (service ?? name) ? steps : []));
+    return [...this.recovery.idleSources, ...this.recovery.unseenAmong(steps)];
+  }
+
   /** Whether the service worked again only after an early redelivery. */
   get isHelped(): boolean {
     const [first] = this.circumstances.earlyDeliveries;
@@ -253,7 +261,8 @@ export class ArmedFault {
         .finally(() => (this.#span.toMs = Date.now()));
       this.#proof = proof;
       const fromMs = Date.now();
-      const workAlone = alone ? await leaveAlone(on) : null;
+      const isBack = (): boolean => recovery.workedMs !== null && this.idleSources.length === 0;
+      const workAlone = alone ? await leaveAlone(on, isBack) : null;
       // The wait for its siblings is not its own.
       this.#end(endedMs + Date.now() - fromMs);
       this.#state = 'alone';

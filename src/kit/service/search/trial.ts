@@ -131,7 +131,7 @@ function proofOf(
   { armed, parts }: NatsFixture,
   setup: TrialSetup,
 ): Proof {
-  const { proof, recovery } = armed!;
+  const { proof, recovery, idleSources } = armed!;
   // An exchange outside the handlers may come after the test's last message.
   const needsWork =
     setup.needsLaterWork &&
@@ -139,14 +139,6 @@ function proofOf(
     !isOutsideHandlers(point) &&
     !parts.traffic.isOpaque;
   const { unfinishedSources, workedMs } = recovery;
-  // Before any work, only the trial without a fault says which sources there are.
-  const own = expected.services.filter(
-    ({ name }) => point.at === 'ready' && name === (point.service ?? name),
-  );
-  const idleSources = [
-    ...recovery.idleSources,
-    ...recovery.unseenAmong(own.flatMap(({ steps }) => steps)),
-  ];
   if (proof.miss !== null) return proof;
   // With a point on one source, other trials show the others. Nothing may ever change in a watch.
   const source =

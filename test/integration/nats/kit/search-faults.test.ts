@@ -27,7 +27,7 @@ interface Case extends SearchOptions {
   readonly isPinned?: boolean;
   readonly servers?: number;
   readonly instances?: number;
-  readonly sends?: 'requests';
+  readonly sends?: 'requests' | 'a request first';
   readonly checks?: 'results';
   readonly consumer?: object;
   readonly jobs?: object;
@@ -142,6 +142,7 @@ function testOf(given: Omit<Case, 'says'>): SearchedTest {
     };
     for (let each = 0; each < instances; each++)
       await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+    if (sends === 'a request first') await nats.request('ask', IDS[0]);
     if (sends === 'requests') for (const id of IDS) await nats.request('ask', id);
     else await jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
     await settle(nats, isFirst ? undefined : given.stall);
@@ -243,6 +244,17 @@ onServers('the faults of the search', () => {
           expect(first?.service).toBe(nats.services[1]!.name);
         }, searches.onOneServer()),
     );
+
+    it('a reply does not end the turn of an instance that has not read its stream yet', async () => {
+      const { verdict, lines } = await search('partition', {
+        mistake: 'pauses after an outage',
+        instances: 2,
+        sends: 'a request first',
+        partitionFor: '300ms',
+      });
+      expect(lines.join('\n')).toMatch(/ready 2\) .* worked again/);
+      expect(verdict).toBe('ok');
+    });
 
     it('a process keeps its messages when its connection breaks', async () => {
       const { verdict, notTested } = await search('losePublishAck', { mistake: 'holds a lease' });
