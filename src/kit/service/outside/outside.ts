@@ -80,7 +80,7 @@ export class Outside implements AsyncDisposable {
     for (const each of this.dependencies) {
       const caller = { service, dependency: each.name, exchanges };
       ports.set(each.port, await each.listen(() => ({ ...caller, process: observer.process })));
-      await this.#closeIfOver(each);
+      await this.#closeIfOver();
     }
     const rewrite = (text: string): string => {
       for (const [door, owner] of this.#doors)
