@@ -7,7 +7,7 @@ import { runsIn } from '../../support/runs.js';
 import { playUntilFallen } from '../../support/threads/runs.js';
 
 const RUNS = runsIn(process.env, 1);
-/** A rate makes small streams last long enough for a fault to fall into them. */
+/** At these rates the first half of a stream lasts about 40 ms. The second waits for the fault. */
 const STREAMS = { ORDERS: 8_000, TELEMETRY: 1_200, WIDE: 40, KV_SESSIONS: 20_000 };
 const FAULTS = {
   'stepDown to the best': { stepDown: 'leader' },
@@ -31,7 +31,8 @@ describe.each(Object.entries(STREAMS))('faults on %s', (stream, rate) => {
           seed,
           origin,
           mirror: { skip },
-          faults: [{ ...fault, when: { applied: 1 } }],
+          holdBack: 0.5,
+          faults: [{ ...fault, at: '20ms' }],
           expect: { covered: [kind] },
         });
         expect({ seed, reasons }).toEqual({ seed, reasons: [] });
