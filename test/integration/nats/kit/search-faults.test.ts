@@ -72,10 +72,10 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
   ],
   sigterm: [
-    { mistake: 'drops on stop', says: LOST },
-    { mistake: 'hangs when idle', says: 'was still running 5s after SIGTERM' },
+    { mistake: 'drops on stop', says: 'work 2' },
+    { mistake: 'hangs when idle', says: 'idle 2' },
   ],
-  randomKill: [{ mistake: 'claims first', says: LOST }],
+  randomKill: [{ mistake: 'claims first', says: 'work 2' }],
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
   consumerStepDown: [
     { mistake: 'pulls once', servers: 3, stall: 'not delivered', says: 'receive 2' },
@@ -86,7 +86,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
       mistake: 'lets it expire',
       consumer: { inactive_threshold: 3e9 },
       stall: 'which is gone',
-      says: 'which is gone',
+      says: 'idle 2',
     },
     {
       mistake: 'goes deaf',
