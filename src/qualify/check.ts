@@ -10,8 +10,8 @@ import { rangesOf } from '../core/stream/ranges.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
-import type { Published } from './ledger.js';
-import { writesMarkers } from './limits.js';
+import { headerSizeOf, type Published } from './ledger.js';
+import { HEADER_LENGTH_BYTES, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
@@ -22,7 +22,7 @@ type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 export const EVERYWHERE = 'every replica';
 
 const RANGES_SHOWN = 3;
-const EARLIER = 'during the run, its leader';
+export const EARLIER = 'during the run, a replica';
 /** More than the subject and the headers of a delete marker take. */
 const MARKER_BYTES = 512;
 
@@ -70,6 +70,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const { periods, origin } = expectation;
   const differences = new Differences();
   const found = placeMessages(expectation, copies, differences.add);
+  placeStrays(expectation, copies, found);
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
   const { entries, foreign } = entriesOf(expectation, found, hasMarkers);
   reportStrays(expectation, copies, found, differences.add);
@@ -133,7 +134,9 @@ function entriesOf(
   const unknown = hasMarkers ? Infinity : unplaced.length;
   const holes = holesIn(placed, unknown + 1);
   const bytesOf = (message: Published): number =>
-    message.size + (message.headerBytes ?? 0) + Buffer.byteLength(subjectOf(message) ?? '');
+    message.size +
+    (message.headerBytes ?? (headerSizeOf(message) && HEADER_LENGTH_BYTES)) +
+    Buffer.byteLength(subjectOf(message) ?? '');
   const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...unplaced.map(bytesOf)]);
   const candidates = new Set(unplaced.flatMap((message) => subjectOf(message) ?? []));
   const entries = [
@@ -172,9 +175,22 @@ function placeMessages(
   return found;
 }
 
-/** Reports the wrong messages that the leader held, and that are gone since. */
-function reportStrays(
+/** An unanswered message that was read during the run has to stay, unless a crash gave its sequence away. */
+function placeStrays(
   { watched, published }: Expectation,
+  copies: readonly Copy[],
+  found: Map<Published, number>,
+): void {
+  const taken = new Set([...published.map(({ seq }) => seq), ...found.values()]);
+  for (const [seq, message] of watched.strays) {
+    const isFree = !taken.has(seq) && !copies.some(({ held }) => held.has(seq));
+    if (isFree && message?.seq === null && !found.has(message)) found.set(message, seq);
+  }
+}
+
+/** Reports the wrong messages that a replica held, and that are gone since. */
+function reportStrays(
+  { watched, published, origin }: Expectation,
   copies: readonly Copy[],
   found: Checked['found'],
   report: Report,
@@ -190,8 +206,8 @@ function reportStrays(
     // A crash may drop an unanswered message, and give its sequence to another.
     if (message.seq === null && acknowledged.has(seq)) continue;
     const own = message.seq ?? getOrInsert(places, message, () => seq);
-    if (own !== seq)
-      report('duplicated', EARLIER, seq, `message ${grouped(own)} as ${grouped(seq)}`);
+    const symptom = origin === null ? 'duplicated' : 'shifted';
+    if (own !== seq) report(symptom, EARLIER, seq, `message ${grouped(own)} as ${grouped(seq)}`);
   }
 }
 
@@ -214,7 +230,7 @@ const TEXTS: Readonly<Record<DataSymptom, (count: number) => string>> = {
   lost: (count) => `lacks ${counted(count, 'acknowledged message')}`,
   changed: (count) => `holds ${counted(count, 'message')} that nobody published to it`,
   duplicated: (count) => `holds ${counted(count, 'message')} a second time`,
-  diverged: (count) => `lacks ${counted(count, 'unanswered message')} that another copy holds`,
+  diverged: (count) => `lacks ${counted(count, 'unanswered message')} that a copy has stored`,
 };
 
 /** Collects the sequences for each symptom and server. */

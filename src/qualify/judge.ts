@@ -11,8 +11,10 @@ import type { Verdict } from '../run/types.js';
 import { checkCopies, type Checked, type Expectation } from './check.js';
 import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import type { Disturbances } from './disturbances.js';
+import { excessIn } from './excess.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
+import { miscount, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { readCopy, seenIn } from './reading.js';
 import { Recovery, type RecoveryOptions } from './recovery.js';
@@ -96,6 +98,8 @@ interface Reading {
   readonly check: Check;
   readonly checked: Checked;
   readonly copies: readonly Copy[];
+  /** What else is wrong with the copies. */
+  readonly flaws: readonly Obstacle[];
   readonly failures: readonly string[];
 }
 
@@ -141,7 +145,7 @@ async function judgeFamily(
     const own = await judgeOnce(origin, streams.slice(1), reading, options);
     const isOpen = (stream: TestedStream): boolean => {
       const result = own[streams.indexOf(stream)]!;
-      return result.verdict === 'held' ? reading < SERIES_READING : hasExpired(stream, result);
+      return (result.verdict === 'held' && reading < SERIES_READING) || hasExpired(stream, result);
     };
     for (const [at, stream] of streams.entries())
       if (open.includes(stream) || !isOpen(stream)) results.set(stream, own[at]!);
@@ -206,6 +210,7 @@ class StreamJudge {
     const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
     this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
     if (nth === 1) pushAll(this.#obstacles, await this.#recovery.steps());
+    if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries());
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
@@ -214,7 +219,7 @@ class StreamJudge {
     const { signal } = this.#options;
     if (this.#isOpen) this.#passed(await this.#catchUp());
     let reading = await this.#read(origin);
-    if (reading.checked.differences.length + reading.failures.length > 0) {
+    if (reading.checked.differences.length + reading.flaws.length + reading.failures.length > 0) {
       await passes(CONFIRM_AFTER_MS, signal);
       reading = await this.#read(origin);
     }
@@ -224,13 +229,13 @@ class StreamJudge {
 
   /** Waits for its clients, and gives the verdict. */
   async judge(reading: Reading): Promise<Judgement> {
-    const { checked, copies, failures } = reading;
+    const { checked, copies, flaws, failures } = reading;
     const seen = seenIn(copies, checked, this.stream);
     if (this.#isOpen && seen !== null) {
       pushAll(this.#obstacles, await this.#recovery.audit(seen));
       this.#passed(await this.#recovery.cleanUp(seen));
     }
-    pushAll(this.#obstacles, this.#pauses());
+    pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
     const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
     // No further reading follows, and one symptom must not hide another.
     if (!isSound && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
@@ -320,10 +325,14 @@ class StreamJudge {
       );
   }
 
-  /** The messages of a queue are compared when they are delivered. */
+  /** The messages of a queue are compared when they are delivered, short-lived ones when they come. */
   #compared({ matched }: Checked): number {
-    const { config, consumers } = this.stream;
-    return matched + (isQueue(config) ? sumOf(consumers, ({ delivered }) => delivered) : 0);
+    const { config, consumers, watch } = this.stream;
+    if (isQueue(config)) return matched + sumOf(consumers, ({ delivered }) => delivered);
+    const { overMs } = this.#options.disturbances;
+    return (
+      matched + [...watch.strays.values()].filter((each) => each && each.sentMs > overMs).length
+    );
   }
 
   /** Of a queue, only the leader can be read. */
@@ -360,9 +369,13 @@ class StreamJudge {
   async #read(origin: Check | null): Promise<Reading> {
     const copies: Copy[] = [];
     const failures: string[] = [];
+    const miscounts: Obstacle[] = [];
+    const readMs = Date.now();
     for (const server of this.#toRead()) {
       try {
-        copies.push(await this.#copyOn(server));
+        const { messages, ...copy } = await this.#copyOn(server);
+        copies.push(copy);
+        pushAll(miscounts, miscount(copy, messages, this.stream.mayLackMessages));
       } catch (error) {
         failures.push(`${server} could not be read: ${toErrorData(error).message}`);
       }
@@ -371,7 +384,26 @@ class StreamJudge {
       hasSources(this.stream.config)
         ? this.#checkSources(copies)
         : checkCopies(this.#expectationOf(this.stream, origin?.() ?? null), copies);
-    return { check, checked: check(), copies, failures };
+    const checked = check();
+    const { origin: input, publisher } = this.stream;
+    const flaws = [
+      ...(input === null ? storedRefusals(publisher.refused, checked.found) : []),
+      // A replica that has not caught up may not know the limits, and is still changing.
+      ...(this.#recovery.servers === null ? [] : [...this.#excessIn(copies, readMs), ...miscounts]),
+    ];
+    return { check, checked, copies, flaws, failures };
+  }
+
+  #excessIn(copies: readonly Copy[], readMs: number): Obstacle[] {
+    const { origin, possibleConfigs: configs, subjectOf, alterations } = this.stream;
+    const periods = origin === null ? this.stream.periods(readMs) : [];
+    return excessIn(copies, {
+      configs,
+      periods,
+      subjectOf,
+      storedMs: alterations.storedMs,
+      readMs,
+    });
   }
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
@@ -384,8 +416,8 @@ class StreamJudge {
   #checkSources(copies: readonly Copy[]): Checked {
     const { origins, subjectOf, watch, hasMarkers } = this.stream;
     const sources = origins.map((origin) => {
-      const { removedMs } = checkCopies(this.#expectationOf(origin, null), []);
-      return { name: origin.name, selected: this.#selectedOf(origin), removedMs };
+      const { found, removedMs } = checkCopies(this.#expectationOf(origin, null), []);
+      return { name: origin.name, selected: this.#selectedOf(origin), found, removedMs };
     });
     const periods = this.stream.periods(Date.now());
     return checkSources(
@@ -394,6 +426,7 @@ class StreamJudge {
         periods,
         subjectOf,
         sightings: watch.sightings,
+        strays: watch.strays,
         hasMarkers,
         dueMs: this.#recovery.beganMs,
       },
@@ -402,12 +435,12 @@ class StreamJudge {
   }
 
   /** Errors: timeout, originRefused. */
-  async #copyOn(server: string): Promise<Copy> {
+  async #copyOn(server: string): Promise<Copy & { readonly messages: number }> {
     const { access, monitor } = this.#options;
-    const last = monitor.copiesOf(this.stream.name).get(server)?.last;
+    const { last, messages = 0 } = monitor.copiesOf(this.stream.name).get(server) ?? {};
     if (last === undefined) throw new Error('it does not report its copy');
     const held = await readCopy(access, this.stream, server, { first: 1, last });
-    return { server, held, upTo: this.#requiredUpTo(last) };
+    return { server, held, messages, upTo: this.#requiredUpTo(last) };
   }
 
   /**

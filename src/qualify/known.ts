@@ -33,7 +33,8 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'A refused compare-and-set is stored',
-    isLike: ({ symptom, traits }) => symptom === 'misreported' && !traits.includes('1 replica'),
+    isLike: ({ symptom, traits, parts = [] }) =>
+      symptom === 'misreported' && parts.length === 0 && !traits.includes('1 replica'),
   },
   {
     title: 'A purge of one subject makes a consumer forget a message',

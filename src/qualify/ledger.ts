@@ -1,18 +1,28 @@
 /** The record of what was published to one stream and what was acknowledged, outside the servers. */
+import type { StoredMessage } from '../core/stream/types.js';
+import { subjectOf } from '../nats/jetstream/batches.js';
+import type { Received } from '../nats/jetstream/consume.js';
+import { headerOf } from '../verify/record-compare.js';
 
 /** Room for the numbers of the stream and of the message. */
 export const SIZE_MIN = 16;
+/** Room for a header as well. */
+export const HEADER_FROM_SIZE = 64;
+export const ID_HEADER = 'Lockstep-Id';
 
 export interface Published {
   /** Its position in the ledger. */
   readonly id: number;
   readonly subject: string;
+  /** Of its payload and its `ID_HEADER`, as `max_msg_size` counts them. */
   readonly size: number;
   /** Milliseconds since 1970. */
   readonly sentMs: number;
   /** The sequence in its acknowledgement; null: none came, so it may be stored or not. */
   seq: number | null;
   acknowledgedMs?: number;
+  /** The time that it had when it was first read, in nanoseconds since 1970. */
+  timestamp?: bigint;
   /** Set for the messages of workloads: more than a store needs for their headers. */
   headerBytes?: number;
 }
@@ -20,13 +30,36 @@ export interface Published {
 /** The server sets it on the marker that it writes for a subject whose last message expired. */
 export const MARKER_HEADER = 'Nats-Marker-Reason';
 
-/** Null: such a message was never published to this stream. Undefined: the server wrote it. */
-export type Identify = (found: {
+/** A message that a replica or a consumer gave back. */
+export interface Found extends Pick<StoredMessage, 'seq' | 'timestamp' | 'payload'> {
   readonly subject: string;
-  readonly payload: Uint8Array;
-  /** Whether it has `MARKER_HEADER`. */
-  readonly isMarked: boolean;
-}) => Published | null | undefined;
+  readonly header: (name: string) => string | null;
+}
+
+/** Null: such a message was never published to this stream. Undefined: the server wrote it. */
+export type Identify = (found: Found) => Published | null | undefined;
+
+export function foundInStore(stored: StoredMessage): Found {
+  const header = (name: string): string | null => headerOf(stored.headers, name);
+  return { ...stored, subject: subjectOf(stored), header };
+}
+
+export function foundInDelivery({ seq, timestamp, subject, data, headers }: Received): Found {
+  const header = (name: string): string | null => (headers?.has(name) ? headers.get(name) : null);
+  return { seq, timestamp, subject, payload: data, header };
+}
+
+/** Every second message has a header, if there is room for it. So has each one of a workload. */
+export function idHeaderOf({ id, size, headerBytes }: Published): Record<string, string> {
+  const hasOne = headerBytes !== undefined || (size >= HEADER_FROM_SIZE && id % 2 === 1);
+  return hasOne ? { [ID_HEADER]: String(id) } : {};
+}
+
+/** The bytes of its size that its header takes. */
+export function headerSizeOf(message: Published): number {
+  const value = message.headerBytes === undefined ? idHeaderOf(message)[ID_HEADER] : undefined;
+  return value === undefined ? 0 : `NATS/1.0\r\n${ID_HEADER}: ${value}\r\n\r\n`.length;
+}
 
 export class Ledger {
   readonly messages: Published[] = [];
@@ -52,8 +85,8 @@ export class Ledger {
   }
 
   /** No two messages of a run have the same payload: `2.17 2.17 2.17…`. */
-  payloadOf({ id, size }: Published): Buffer {
-    return Buffer.alloc(size, `${this.#stream}.${id} `);
+  payloadOf(message: Published): Buffer {
+    return Buffer.alloc(message.size - headerSizeOf(message), `${this.#stream}.${message.id} `);
   }
 
   /** The message with exactly this payload; null: it was never published. */

@@ -9,10 +9,15 @@ import type { StreamFacts } from '../verify/stream-facts.js';
 
 /** The servers share lockstep's clock, which may be adjusted during a run. */
 export const CLOCK_SLACK_MS = 250;
+/** A server removes what has expired by a timer, and with delete markers only after a proposal. */
+export const EXPIRY_GRACE_MS = 10_000;
 /** More than a store adds to the payload of a message, with its subject. */
 export const RECORD_BYTES_MAX = 1_024;
 /** Bytes that a store adds to a message without headers. Upstream: fileStoreMsgSize, memStoreMsgSize. */
-const RECORD_BYTES = { file: 30, memory: 16 };
+export const RECORD_BYTES = { file: 30, memory: 16 };
+
+/** A file also has the length of a message's headers. */
+export const HEADER_LENGTH_BYTES = 4;
 
 /** A configuration, and when it may have been in force, in milliseconds since 1970. */
 export interface LimitPeriod {

@@ -3,10 +3,10 @@ import { attempt, toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { headersOf, publishOnce } from '../nats/jetstream/publish.js';
+import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { filled } from './config.js';
-import { SIZE_MIN, type Ledger, type Published } from './ledger.js';
+import { idHeaderOf, SIZE_MIN, type Ledger, type Published } from './ledger.js';
 import type { Load } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
@@ -21,8 +21,8 @@ export const SAMPLE_MAX = 20;
 const ROUND_PAUSE_MS = 100;
 /** After this many bytes, a series goes on with the smallest size. */
 const SERIES_BYTES_MAX = 16 * 2 ** 20;
-/** More than a store and a server add to the headers of a message. */
-const HEADER_BYTES_BESIDE = 128;
+/** More than the ledger, a store and a server add to the headers of a message. */
+const HEADER_BYTES_BESIDE = 160;
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -48,6 +48,8 @@ export class Publisher {
   readonly #accepted = new Set<number>();
   /** The sizes whose latest failure was a refusal that no retry changes, with its text. */
   readonly #refusals = new Map<number, string>();
+  /** The messages of the load that the servers have refused for good. */
+  readonly refused: Published[] = [];
   #published = 0;
   lastError = 'no response';
 
@@ -170,8 +172,7 @@ export class Publisher {
   /** Publishes a small message for a workload. */
   async send(subject: string, headers: Headers): Promise<Sent> {
     const message = this.#withHeaders(subject, headers);
-    const payload = this.#ledger.payloadOf(message);
-    const text = { subject, payload, ...(Object.keys(headers).length > 0 && { headers }) };
+    const text = this.#textOf(message, headers);
     const sent = { message, failure: null, apiError: null, duplicateOf: 0 };
     try {
       const { seq, isDuplicate } = await publishOnce(
@@ -192,11 +193,16 @@ export class Publisher {
   /** As `send`, but it asks for no answer. */
   post(subject: string, headers: Headers): Published {
     const message = this.#withHeaders(subject, headers);
-    const options = { headers: headersOf(Object.entries(headers)) };
-    attempt(() =>
-      this.#admin.connection.publish(subject, this.#ledger.payloadOf(message), options),
-    );
+    const { payload, headers: all = {} } = this.#textOf(message, headers);
+    const options = { headers: headersOf(Object.entries(all)) };
+    attempt(() => this.#admin.connection.publish(subject, payload, options));
     return message;
+  }
+
+  #textOf(message: Published, others: Headers = {}): PublishedText {
+    const headers = { ...others, ...idHeaderOf(message) };
+    const text = { subject: message.subject, payload: this.#ledger.payloadOf(message) };
+    return Object.keys(headers).length === 0 ? text : { ...text, headers };
   }
 
   #withHeaders(subject: string, headers: Headers): Published {
@@ -206,13 +212,14 @@ export class Publisher {
 
   async publish(subject: string, size: number): Promise<Published> {
     const message = this.#ledger.add(subject, size, Date.now());
-    const text = { subject, payload: this.#ledger.payloadOf(message) };
+    const text = this.#textOf(message);
     try {
       const { seq } = await publishOnce(this.#admin.connection, text, ANSWER_WITHIN_MS);
       this.#ledger.acknowledge(message, seq);
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
+      if (apiErrorOf(error) !== null && !isTransient(error)) this.refused.push(message);
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }

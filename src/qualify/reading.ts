@@ -6,7 +6,7 @@ import { withRetries } from '../nats/jetstream/retry.js';
 import { batchesOf, openReader } from '../nats/jetstream/stream-reader.js';
 import type { Checked } from './check.js';
 import { isQueue } from './config.js';
-import type { Published } from './ledger.js';
+import { foundInStore, type Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import type { Seen } from './workloads/workload.js';
@@ -27,7 +27,7 @@ export async function readCopy(
   const request = { stream, replica: server, from, to: last, bytesPerSecond: null, byRequests };
   for await (const batch of batchesOf(await openReader(access, request))) {
     for (const stored of messagesOf(batch)) {
-      const message = identify(stored);
+      const message = identify(foundInStore(stored));
       if (message !== undefined) held.set(stored.seq, message);
     }
   }

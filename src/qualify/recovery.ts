@@ -23,7 +23,7 @@ import type { StallLimits } from './plan.js';
 import { SAMPLE_MAX } from './publisher.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
-import type { Seen } from './workloads/workload.js';
+import type { Client, Seen } from './workloads/workload.js';
 
 export interface RecoveryOptions {
   readonly admin: JetStreamAdmin;
@@ -39,6 +39,8 @@ export interface RecoveryOptions {
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
 const SERIES = { first: 300, afterRefusal: 1_000 };
+/** The same for the steps of a workload. One that fails half of them passes once in a million. */
+const STEPS_IN_A_ROW = 20;
 /** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
 const CLEAN_UP_STALLS = 2;
 
@@ -181,17 +183,32 @@ export class Recovery {
   async steps(): Promise<Obstacle[]> {
     const obstacles = [...this.#stream.workloads].map(async ([name, { load }]) => {
       const inspect = async (): Promise<Obstacle | null> => (await load?.inspect?.()) ?? null;
-      const step = async (): Promise<Obstacle | null> => {
-        const failure = (await load?.step()) ?? null;
-        return failure === null ? null : this.#unavailable(`${name} fails (${failure})`, [name]);
-      };
       const damage = await this.#until(
         () => this.#orUnavailable(inspect()),
         () => 0,
       );
-      return [damage, await this.#until(step, () => 0)];
+      return [damage, await this.#untilStepped(name, load, 1)];
     });
     return (await Promise.all(obstacles)).flat().filter((each) => each !== null);
+  }
+
+  /** Waits until a series of steps of each workload succeeds. */
+  async stepSeries(): Promise<Obstacle[]> {
+    const obstacles = [...this.#stream.workloads]
+      .filter(([, { load }]) => load?.isCostly !== true)
+      .map(([name, { load }]) => this.#untilStepped(name, load, STEPS_IN_A_ROW));
+    return (await Promise.all(obstacles)).filter((each) => each !== null);
+  }
+
+  #untilStepped(name: string, load: Client['load'], count: number): Promise<Obstacle | null> {
+    const attempt = async (): Promise<Obstacle | null> => {
+      for (let done = 0; done < count; done++) {
+        const failure = (await load?.step()) ?? null;
+        if (failure !== null) return await this.#unavailable(`${name} fails (${failure})`, [name]);
+      }
+      return null;
+    };
+    return this.#until(attempt, () => 0);
   }
 
   /** Waits until only final obstacles are left of what its clients find. */
@@ -233,7 +250,16 @@ export class Recovery {
     };
     const counts = (): [string, number][] =>
       servers.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
+    const isOverdue = (seq: number): boolean =>
+      clients.some((client) => (client.overdueMs?.(held.get(seq)!) ?? Infinity) < Date.now());
+    let late = null as Obstacle | null;
     const attempt = async (): Promise<Obstacle | null> => {
+      const overdue = await admin.firstStored(name, spent.filter(isOverdue));
+      if (overdue !== null) {
+        const text = `it keeps message ${grouped(overdue)} long after its time to live`;
+        late = { symptom: 'lingering', parts: ['time to live'], text };
+        return null;
+      }
       const seq = await admin.firstStored(name, spent);
       if (seq !== null) {
         const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
@@ -247,11 +273,12 @@ export class Recovery {
       const text = `its replicas keep different numbers of messages: ${listed(each)}`;
       return { symptom: 'lingering', amount, text };
     };
-    return await this.#until(
+    const obstacle = await this.#until(
       () => this.#orUnavailable(attempt()),
       () => -sumOf(counts(), ([, count]) => count),
       CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
+    return obstacle ?? late;
   }
 
   /** A part of the load that it takes is no progress, since more would follow. */

@@ -224,8 +224,11 @@ class Runner {
     });
     // A connection of their own, so that deliveries never delay publishing.
     const consumers = [...streams.values()].flatMap((stream) => stream.consumers);
+    const tailed = [...streams.values()].filter(({ needsTail }) => needsTail);
     await using reader =
-      consumers.length === 0 ? null : await JetStreamAdmin.open(bed.settings, signal);
+      consumers.length + tailed.length === 0
+        ? null
+        : await JetStreamAdmin.open(bed.settings, signal);
     for (const consumer of consumers) void consumer.serve(reader!, signal);
     await unlessAborted(this.#untilStarted([...streams.values()], monitor), signal);
     await monitor.refresh();
@@ -241,6 +244,8 @@ class Runner {
       signal,
     });
     this.blocks = Object.fromEntries([...streams.keys()].map((name) => [name, blocksOf(name)]));
+    for (const { name, watch } of tailed)
+      void watch.tail(reader!, Math.max(1, monitor.furthest(name).last), signal);
     this.#options.onPhase?.('publishing');
     const onError = (error: LockstepError): void => this.#end.abort(error);
     const schedule = new FaultSchedule({

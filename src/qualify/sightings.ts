@@ -15,11 +15,11 @@ export type Sightings = ReadonlyMap<string, readonly Sighting[]>;
 
 export interface Watched {
   readonly sightings: Sightings;
-  /** Sequences that a leader reported to hold, between others that it did not. */
+  /** Sequences that were read during the run, or that a leader reported to hold beside its holes. */
   readonly held: ReadonlySet<number>;
   /** By server and sequence: when it was reported as deleted for the second time, and for good. */
   readonly holes: ReadonlyMap<string, ReadonlyMap<number, number>>;
-  /** Messages under sequences that had no acknowledgement yet. Null: it was never published. */
+  /** Messages that were read during the run. Null: it was never published. */
   readonly strays: ReadonlyMap<number, Published | null>;
 }
 

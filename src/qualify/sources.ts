@@ -7,26 +7,27 @@ import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
 import { discardsOld } from '../verify/retention.js';
-import { EVERYWHERE, type Checked, type Difference } from './check.js';
+import { EARLIER, EVERYWHERE, type Checked, type Difference } from './check.js';
 import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
-import type { Sightings } from './sightings.js';
+import type { Watched } from './sightings.js';
 import { recordBytesIn, SourceCounts } from './source-counts.js';
 
 export interface Source {
   readonly name: string;
   /** The messages that the stream selects from it. */
   readonly selected: readonly Published[];
+  /** The sequences of the unanswered messages that it was seen to store. */
+  readonly found: Checked['found'];
   /** The earliest time at which the source can have removed a sequence. */
   readonly removedMs: (seq: number) => number;
 }
 
-export interface SourcesExpectation {
+export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'> {
   readonly sources: readonly Source[];
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
-  readonly sightings: Sightings;
   /** Whether it or a source writes delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
   /** Messages that were acknowledged before this time must have arrived. */
@@ -39,32 +40,39 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
   const differences: Difference[] = [];
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
+  const arrived = new Set([...anywhere, ...expectation.strays.values()]);
   for (const copy of copies) {
     const { server, held, upTo } = copy;
     const own = new Set(held.values());
     const lostBefore = counts.lost;
-    for (const { name, selected, removedMs } of expectation.sources) {
+    for (const { name, selected, found, removedMs } of expectation.sources) {
       const isRemoved = mayRemove(selected.filter((message) => own.has(message)));
-      const lost: Published[] = [];
+      const lost = new Map<Published, number>();
       for (const message of selected) {
-        const { seq, acknowledgedMs = Infinity } = message;
+        const seq = message.seq ?? found.get(message) ?? null;
+        const { acknowledgedMs = message.sentMs } = message;
         if (own.has(message)) counts.matched++;
         else if (seq === null || upTo < Infinity || acknowledgedMs >= expectation.dueMs) continue;
-        else if (isRemoved(message)) counts.removed++;
-        else if (removedMs(seq) < Infinity && !anywhere.has(message)) counts.overtaken++;
-        else lost.push(message);
+        else if (isRemoved(message, seq)) counts.removed++;
+        else if (removedMs(seq) < Infinity && !arrived.has(message)) counts.overtaken++;
+        else lost.set(message, seq);
       }
-      counts.lost += lost.length;
-      if (lost.length === 0) continue;
-      const what = `${counted(lost.length, 'acknowledged message')} of ${name}`;
-      const text = `${server} lacks ${what}, the first is ${grouped(lost[0]!.seq!)} there`;
-      const parts = lost.some((each) => !anywhere.has(each)) ? [EVERYWHERE] : [];
-      differences.push({ symptom: 'lost', amount: lost.length, parts, text });
+      counts.lost += lost.size;
+      const [first] = lost.values();
+      if (first === undefined) continue;
+      const text = `${server} lacks ${counted(lost.size, 'stored message')} of ${name}, the first is ${grouped(first)} there`;
+      const parts = [...lost.keys()].some((each) => !anywhere.has(each)) ? [EVERYWHERE] : [];
+      differences.push({ symptom: 'lost', amount: lost.size, parts, text });
     }
     if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
     pushAll(differences, wrongIn(copy, copies[0]!));
     for (const source of expectation.sources) pushAll(differences, reorderedIn(copy, source));
   }
+  const gone = [...expectation.strays].filter(
+    ([seq, message]) => message === null && !copies.some(({ held }) => held.has(seq)),
+  );
+  const earlier = { server: EARLIER, held: new Map(gone), upTo: 0 };
+  pushAll(differences, wrongIn(earlier, earlier));
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
   const [examined, violations] = [matched + removed, sumOf(differences, ({ amount }) => amount)];
@@ -159,7 +167,9 @@ function removalOf({
   sources,
   periods,
   subjectOf,
-}: SourcesExpectation): (kept: readonly Published[]) => (message: Published) => boolean {
+}: SourcesExpectation): (
+  kept: readonly Published[],
+) => (message: Published, seq: number) => boolean {
   const all = sources.flatMap(({ selected }) => selected);
   const bytes = sumOf(all, recordBytesIn(periods[0]!, subjectOf));
   const perSubject = new Map<string | null, number>();
@@ -177,10 +187,9 @@ function removalOf({
     for (const each of kept)
       for (const key of [null, subjectOf(each)])
         oldest.set(key, Math.min(oldest.get(key) ?? Infinity, each.seq ?? Infinity));
-    return (message) => {
+    return (message, seq) => {
       const subject = subjectOf(message);
-      const isBefore = (key: string | null): boolean =>
-        message.seq! < (oldest.get(key) ?? Infinity);
+      const isBefore = (key: string | null): boolean => seq < (oldest.get(key) ?? Infinity);
       const isDue = ({ facts: { maxAgeMs, config }, untilMs }: LimitPeriod): boolean =>
         (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
         (isBefore(subject) &&

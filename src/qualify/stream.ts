@@ -2,19 +2,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
-import { objectOf, type Json } from '../base/json.js';
+import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
-import type { StoredMessage } from '../core/stream/types.js';
 import { poll } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
-import { subjectOf } from '../nats/jetstream/batches.js';
 import { placed } from '../nats/jetstream/placement.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { PATIENCE_MS, withRetries } from '../nats/jetstream/retry.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
-import { headerOf } from '../verify/record-compare.js';
 import type { Selection } from '../verify/selection.js';
+import { Alterations } from './alterations.js';
 import {
   changedKeys,
   factsOfConfig,
@@ -92,6 +90,7 @@ export class TestedStream {
   /** Those of each client during the faults. */
   readonly steps = new Map<Client, readonly Attempt[]>();
   readonly watch: StreamWatch;
+  readonly alterations: Alterations;
   readonly fillBlocks: number;
   /** Its longest wait without progress after the faults, of those that ended well. */
   stallMs = 0;
@@ -121,6 +120,7 @@ export class TestedStream {
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
     const ledger = origin === null ? this.ledger : null;
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
+    this.alterations = new Alterations(!hasSources(config));
     this.#admin = admin;
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
@@ -134,7 +134,7 @@ export class TestedStream {
       ledger: this.ledger,
       publisher: this.publisher,
       mark: () => Promise.all(this.#inputs.map(({ publisher }) => publisher.mark())),
-      identify: this.#identify,
+      identify: this.identify,
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
       mayForget: (fromMs, untilMs) =>
@@ -226,13 +226,25 @@ export class TestedStream {
     );
   }
 
+  /** Whether a limit or a client, also of a stream that it copies, can have removed a message. */
+  get mayLackMessages(): boolean {
+    return [this, ...this.origins].some(
+      (stream) =>
+        stream.periods(0).some(removesMessages) ||
+        stream.clients.some((client) => 'releasedMs' in client),
+    );
+  }
+
+  /** Whether its messages have to be read as they come, and it can take a consumer for that. */
+  get needsTail(): boolean {
+    const isFree = !isQueue(this.#config) && numberOf(this.#config['max_consumers']) <= 0;
+    return isFree && this.mayLackMessages;
+  }
+
   /** Call it after each poll. */
   observe(monitor: ClusterMonitor): void {
     this.watch.observe(monitor);
-    const periods = [this, this.origin].flatMap((stream) => stream?.periods(0) ?? []);
-    const clients = [this, this.origin].flatMap((stream) => stream?.clients ?? []);
-    const removes = periods.some(removesMessages) || clients.some((each) => 'releasedMs' in each);
-    void this.watch.ask(monitor, removes);
+    void this.watch.ask(monitor, this.mayLackMessages);
     this.#noteReverted(monitor);
     this.#endOldLimits(monitor);
   }
@@ -270,16 +282,16 @@ export class TestedStream {
     return selection.selects(subject) ? selection.rewritten(subject) : null;
   };
 
-  readonly identify = (stored: StoredMessage): ReturnType<Identify> => {
-    const isMarked = headerOf(stored.headers, MARKER_HEADER) !== null;
-    return this.#identify({ subject: subjectOf(stored), payload: stored.payload, isMarked });
-  };
-
-  readonly #identify: Identify = ({ subject, payload, isMarked }) => {
+  readonly identify: Identify = (found) => {
+    const { subject, payload, header } = found;
     const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
-    if (message !== undefined) return this.subjectOf(message) === subject ? message : null;
-    const isMarker = isMarked && payload.length === 0;
-    return isMarker && this.hasMarkers ? undefined : null;
+    if (message === undefined) {
+      const isMarker = header(MARKER_HEADER) !== null && payload.length === 0;
+      return isMarker && this.hasMarkers ? undefined : null;
+    }
+    if (this.subjectOf(message) !== subject) return null;
+    this.alterations.note(message, found);
+    return message;
   };
 
   /** Errors: usage, with the server's reason; timeout; interrupted. */

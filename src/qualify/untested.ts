@@ -8,15 +8,15 @@ import {
   isInMemory,
   isQueue,
   isSet,
-  refusingLimits,
   replicasOf,
   retentionOf,
   type StreamConfig,
 } from './config.js';
+import { HEADER_FROM_SIZE } from './ledger.js';
 import { removesMessages } from './limits.js';
 import type { StreamFaultPlan, StreamPlan, StreamsPlan } from './plan.js';
 import type { StreamsSummary } from './run.js';
-import { WORKLOADS, type WorkloadName } from './workloads/list.js';
+import { WORKLOADS } from './workloads/list.js';
 
 const NAMES_SHOWN = 3;
 
@@ -35,8 +35,8 @@ const FAULTS: readonly string[] = [
   'upgrade',
   'reload',
   'truncate',
+  'consumerStepDown',
 ];
-const REMOVING: readonly WorkloadName[] = ['timeToLive', 'rollups', 'deletes'];
 const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
@@ -51,18 +51,8 @@ const REMARKS = new Map([
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
-/** What the checks miss in every stream that has such a feature. These come last, without names. */
-const UNSEEN = {
-  headers: 'headers and timestamps',
-  stalls: 'stalls during a fault, and partial ones between faults',
-  limits: 'whether limits are enforced, or refuse too soon',
-  settings: 'settings that are wrong for a time',
-  removed: 'the content of removed messages',
-  removals: 'a failed removal that a later one covers',
-  deliveries: 'deliveries after a removal',
-  lifecycle: 'the earlier steps of lifecycle',
-  markers: 'whether delete markers were due',
-};
+/** The last text of every pass. That section has what no run tests. */
+const ALL_ELSE = 'all that is listed in docs/streams.md#what-is-not-tested';
 
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
@@ -81,23 +71,23 @@ export function untestedOf(
     const met = new Set(faults.flatMap(({ id }) => topicsOf(planned.get(id)!, config)));
     const isMoved = ({ name }: { name: string }): boolean =>
       faults.some(({ kind, consumer = name }) => kind === 'consumerStepDown' && consumer === name);
+    if (!consumers.every(isMoved)) met.delete('consumerStepDown');
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
     const read = result?.consumers ?? [];
     const topics = [
-      ...FAULTS.filter((fault) => !met.has(fault) && !(isAlone && fault === 'stepDown')),
+      ...FAULTS.filter((fault) => !met.has(fault)),
       isAlone && SINGLE_REPLICA,
-      !isAlone && !consumers.every(isMoved) && 'consumerStepDown',
       idle.includes(name) && 'writes during the faults',
       (result?.servers.length ?? 0) === 0 && 'the content',
-      isQueue(config) && replicasOf(config) > 1 && 'the content of the followers',
+      (isQueue(config) || result?.matched === 0) &&
+        replicasOf(config) > 1 &&
+        'the content of the followers',
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       read.some(({ missed }) => missed > 0) && SKIPPED,
       read.some(({ repeated }) => repeated > 0) && REPEATED,
-      hasRemoved && !isQueue(config) && UNSEEN.removed,
-      met.has('update') && UNSEEN.settings,
-      summary.faults.length > 0 && UNSEEN.stalls,
+      !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && 'the limits',
       hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
@@ -127,11 +117,9 @@ export function untestedTexts(untested: Untested): string[] {
   for (const [stream, topics] of untested) {
     for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
   }
-  const unseen = Object.values(UNSEEN).filter((topic) => streamsOf.delete(topic));
   const groups = new Map<string, { topics: string[]; streams: string[] }>();
   for (const [topic, streams] of streamsOf) {
-    const isFault = FAULTS.includes(topic) || topic === 'consumerStepDown';
-    const kind = REMARKS.has(topic) ? topic : String(isFault);
+    const kind = REMARKS.has(topic) ? topic : String(FAULTS.includes(topic));
     getOrInsert(groups, `${kind} ${streams.join()}`, () => ({ topics: [], streams })).topics.push(
       topic,
     );
@@ -140,9 +128,16 @@ export function untestedTexts(untested: Untested): string[] {
   const texts = [...groups.values()].map(({ topics, streams }) =>
     topics[0] === LEFT_OUT
       ? `${streams.join(', ')} (${LEFT_OUT})`
-      : `${listed(topics)} of ${namesText(streams, tested)}${REMARKS.get(topics[0]!) ?? ''}`,
+      : `${topicsText(topics, streams.length === tested)} of ${namesText(streams, tested)}${REMARKS.get(topics[0]!) ?? ''}`,
   );
-  return [...texts, ...unseen];
+  return [...texts, ALL_ELSE];
+}
+
+/** The faults that no stream met are most of all, so the others may make the shorter list. */
+function topicsText(topics: readonly string[], isOfAll: boolean): string {
+  const others = FAULTS.filter((fault) => !topics.includes(fault));
+  if (!isOfAll || others.length >= FAULTS.length / 2) return listed(topics);
+  return others.length === 0 ? 'faults' : `faults other than ${listed(others)}`;
 }
 
 function topicsOf({ action, streams }: StreamFaultPlan, config: StreamConfig): string[] {
@@ -161,10 +156,8 @@ function topicsOf({ action, streams }: StreamFaultPlan, config: StreamConfig): s
 
 /** What clients do with such a stream, and lockstep does not. */
 function featuresOf(stream: StreamPlan): (string | false)[] {
-  const { config, consumers, described, workloads, unused } = stream;
+  const { config, load, consumers, described, workloads, unused } = stream;
   const { name } = config;
-  const removes = removesMessages({ facts: factsOfConfig(config) });
-  const releases = workloads.some((each) => REMOVING.includes(each));
   const unread = described.consumers - consumers.filter(({ isNamedOnly }) => !isNamedOnly).length;
   const allowed = Object.values(WORKLOADS).filter(({ needs }) =>
     Object.keys(needs).some((key) => config[key] === true),
@@ -178,14 +171,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
     ...[...left].map(({ topic }) => topic),
-    UNSEEN.headers,
-    (removes || refusingLimits(config).size > 0 || consumers.length > 0) && UNSEEN.limits,
-    consumers.length > 0 && UNSEEN.settings,
-    workloads.includes('lifecycle') && UNSEEN.lifecycle,
-    workloads.includes('deletes') && config['deny_purge'] !== true && UNSEEN.removals,
-    (isQueue(config) || releases) && removes && UNSEEN.removals,
-    consumers.length > 0 && releases && UNSEEN.deliveries,
-    isSet(config['subject_delete_marker_ttl']) && UNSEEN.markers,
+    load?.sizes.every((size) => size < HEADER_FROM_SIZE) === true && 'headers',
     name.startsWith('KV_') && 'direct reads',
     name.startsWith('KV_') && 'watchers',
     hasSources(config) && isSet(config['subjects']) && 'direct publishes',

@@ -1,17 +1,20 @@
 /**
  * Watches a stream during the run, because the traces of damage may be gone by its end. The monitor
  * gives the range of every copy. The leader is asked which sequences within it are gone, and for
- * the messages that no acknowledgement names.
+ * the messages that no acknowledgement names. Where messages can be removed, each one is read as it
+ * is stored.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getOrInsert } from '../base/collections.js';
 import { objectOf } from '../base/json.js';
-import type { StoredMessage } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { placementOf } from '../nats/jetstream/descriptions.js';
+import { tailUntil } from '../nats/jetstream/tail.js';
+import type { Received } from '../nats/jetstream/consume.js';
 import { seenOf } from '../nats/servers/monitor.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
-import type { Ledger, Published } from './ledger.js';
+import { foundInDelivery, foundInStore } from './ledger.js';
+import type { Identify, Ledger, Published } from './ledger.js';
 import type { Sighting, Watched } from './sightings.js';
 
 /** A wider range of sequences is not asked for in detail. */
@@ -24,8 +27,7 @@ export interface WatchOptions {
   readonly admin: JetStreamAdmin;
   /** Null: it is a mirror, so nobody publishes to it. */
   readonly ledger: Ledger | null;
-  /** Null: it was never published to this stream. Undefined: the server wrote it. */
-  readonly identify: (stored: StoredMessage) => Published | null | undefined;
+  readonly identify: Identify;
 }
 
 export class StreamWatch implements Watched {
@@ -51,6 +53,17 @@ export class StreamWatch implements Watched {
       // Keeps a state twice, because a single report proves no loss.
       if (!isDeepStrictEqual({ ...own.at(-2), atMs }, now)) own.push(now);
     }
+  }
+
+  /** Reads from this sequence on. Resolves after the signal. */
+  tail(reader: JetStreamAdmin, from: number, signal: AbortSignal): Promise<void> {
+    const { name: stream, identify } = this.#options;
+    const take = (received: Received): void => {
+      const message = identify(foundInDelivery(received));
+      if (message !== undefined) this.strays.set(received.seq, message);
+      if (message) this.held.add(received.seq);
+    };
+    return tailUntil(reader, { stream, from }, take, signal);
   }
 
   /**
@@ -110,7 +123,7 @@ export class StreamWatch implements Watched {
       if (!ledger.acknowledged.has(seq)) {
         left--;
         const stored = await admin.messageAt(name, seq);
-        const message = stored === null ? undefined : identify(stored);
+        const message = stored === null ? undefined : identify(foundInStore(stored));
         if (message !== undefined) this.strays.set(seq, message);
       }
       this.#comparedUpTo = seq;

@@ -1,15 +1,20 @@
 /** Receives the messages of a durable consumer as a worker does, by pull or by push. */
-import { createInbox, type Msg, type Subscription } from 'nats';
+import { createInbox, type Msg, type NatsConnection, type Subscription } from 'nats';
 import { attempt } from '../../base/errors.js';
 import { numberOf, textOf, type Json } from '../../base/json.js';
 import { settlesWithin } from '../../io/waits.js';
 import type { JetStreamAdmin } from './admin.js';
 import { ReplySubject } from './reply-subject.js';
 
-export interface Delivery extends Pick<Msg, 'subject' | 'data'> {
+export interface Received extends Pick<Msg, 'subject' | 'data'> {
   readonly headers: Msg['headers'];
-  /** Its sequence in the stream, and the number of this delivery within the consumer. */
+  /** Its sequence in the stream, and when it was stored, in nanoseconds since 1970. */
   readonly seq: number;
+  readonly timestamp: bigint;
+}
+
+export interface Delivery extends Received {
+  /** The number of this delivery within the consumer. */
   readonly deliverySeq: number;
   /** When the pull that it answers was sent, in milliseconds since 1970; null: it was pushed. */
   readonly pulledMs: number | null;
@@ -44,20 +49,15 @@ export async function consumeUntil(
     const callback = (error: unknown, message: Msg): void => {
       if (error !== null) return;
       const { subject, data, headers, reply = '' } = message;
-      if (fields.read(Buffer.from(reply)) !== null) {
-        // A status. That of flow control, and a heartbeat that repeats it, want an answer.
-        const asker = reply || headers?.get('Nats-Consumer-Stalled');
-        if (asker) attempt(() => connection.publish(asker));
-        return;
-      }
+      if (fields.read(Buffer.from(reply)) !== null) return answerStatus(connection, message);
       const ack = (): Promise<boolean> =>
         connection.request(reply, '+ACK', { timeout: CONFIRM_WITHIN_MS }).then(
           (answer) => answer.headers?.hasError !== true,
           () => false,
         );
       const nak = (): void => void attempt(() => message.respond('-NAK'));
-      const { seq, deliverySeq } = fields;
-      onDelivery({ subject, data, headers, seq, deliverySeq, pulledMs, ack, nak });
+      const { seq, timestamp, deliverySeq } = fields;
+      onDelivery({ subject, data, headers, seq, timestamp, deliverySeq, pulledMs, ack, nak });
       onEach?.();
     };
     const queue = textOf(config['deliver_group']);
@@ -82,4 +82,10 @@ export async function consumeUntil(
     await settlesWithin(PULL_MS, untilFull);
   }
   for (const inbox of inboxes) inbox.unsubscribe();
+}
+
+/** The status of flow control, and a heartbeat that repeats it, want an answer. */
+export function answerStatus(connection: NatsConnection, { reply = '', headers }: Msg): void {
+  const asker = reply || headers?.get('Nats-Consumer-Stalled');
+  if (asker) attempt(() => connection.publish(asker));
 }

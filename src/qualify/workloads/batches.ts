@@ -29,6 +29,7 @@ class Batches implements Client {
   readonly load = { everyMs: EVERY_MS, atOnce: 1, step: () => this.#step() };
   readonly #context: Context;
   readonly #batches: Batch[] = [];
+  #stepsSinceFaults = 0;
 
   constructor(context: Context) {
     this.#context = context;
@@ -55,7 +56,8 @@ class Batches implements Client {
 
   async #step(): Promise<string | null> {
     const { publisher, ledger, prng, disturbances } = this.#context;
-    if (!disturbances.areOn || prng.chance('abandon', 1, 8)) this.#begin(false);
+    if (disturbances.areOn ? prng.chance('abandon', 1, 8) : this.#stepsSinceFaults++ === 0)
+      this.#begin(false);
     const { messages, headers } = this.#begin(true);
     const commit = { ...headers, 'Nats-Batch-Commit': '1' };
     const { message, failure } = await publisher.send(publisher.nextSubject(), commit);

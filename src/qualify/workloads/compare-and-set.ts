@@ -7,12 +7,14 @@ import { getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
 import { API_ERROR } from '../../nats/assumptions.js';
-import type { Published } from '../ledger.js';
+import { foundInStore, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { ownSubject, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const KEYS = ['key1', 'key2', 'key3'];
+/** No run stores so many messages. */
+const REVISION_UNUSED = 2 ** 40;
 const CONFLICTS: readonly (number | null)[] = [
   API_ERROR.wrongLastSequence,
   API_ERROR.wrongLastSequenceInFlight,
@@ -45,7 +47,8 @@ class CompareAndSet implements Client {
   readonly #read = new Map<Published, number>();
   /** By key: the latest revision that was read or written. */
   readonly #revisions = new Map<string, number>();
-
+  /** The revisions under which a read returned something that was never written to its key. */
+  readonly #misread: number[] = [];
   /** The keys that have taken no write since the faults. */
   readonly #unproved = new Set(KEYS);
 
@@ -61,7 +64,19 @@ class CompareAndSet implements Client {
       })
       .sort((one, other) => one.seq - other.seq);
     const refused = stored.filter(({ isRefused }) => isRefused);
+    const invented = stored.filter(
+      ({ message, expected }) =>
+        expected === REVISION_UNUSED || message.subject === this.#absentKey,
+    );
     return [
+      ...proven('changed', this.#misread, (seq, amount) => {
+        const what = `${counted(amount, 'read')} of a key with a value that it never had`;
+        return `it answered ${what}, the first as revision ${grouped(seq)}`;
+      }),
+      ...proven('overwritten', invented, ({ seq, expected }, amount) => {
+        const example = `${grouped(seq)} expected ${grouped(expected)}`;
+        return `it took ${counted(amount, 'compare-and-set')} with a revision that its key never had: ${example}`;
+      }),
       ...proven('overwritten', this.#overwritten(stored, seen), ([lost, by], amount) => {
         const example = `${grouped(by.seq)} expected ${grouped(by.expected)} and replaced ${grouped(lost.seq)}`;
         return `it took ${counted(amount, 'compare-and-set')} with an old revision: ${example}`;
@@ -71,6 +86,10 @@ class CompareAndSet implements Client {
         return `it has stored ${what}, the first as ${grouped(seq)}`;
       }),
     ];
+  }
+
+  get #absentKey(): string {
+    return ownSubject(this.#context.configs()[0]!, 'absent')!;
   }
 
   /** A key that has expired or was purged may be created again. */
@@ -90,19 +109,25 @@ class CompareAndSet implements Client {
 
   async #step(): Promise<string | null> {
     const { prng, disturbances } = this.#context;
-    if (disturbances.areOn) return await this.#write(prng.pick('key', KEYS));
+    if (disturbances.areOn || this.#unproved.size === 0)
+      return await this.#write(prng.pick('key', KEYS));
     for (const name of this.#unproved) {
-      const failure = (await this.#write(name)) ?? (await this.#writeStale(name));
+      const failure = (await this.#write(name)) ?? (await this.#writeWrong(name));
       if (failure !== null) return failure;
       this.#unproved.delete(name);
     }
     return null;
   }
 
-  /** Writes with revisions that are out of date. The audit finds one that is stored. */
-  async #writeStale(name: string): Promise<string | null> {
-    const key = ownSubject(this.#context.configs()[0]!, name)!;
-    for (const expected of new Set([0, this.#revisions.get(key)! - 1])) {
+  /** Writes with revisions that are wrong. The audit finds one that is stored. */
+  async #writeWrong(name: string): Promise<string | null> {
+    const own = ownSubject(this.#context.configs()[0]!, name)!;
+    const revision = this.#revisions.get(own)!;
+    const writes = [
+      ...[...new Set([0, revision - 1, REVISION_UNUSED])].map((each) => [own, each] as const),
+      [this.#absentKey, revision] as const,
+    ];
+    for (const [key, expected] of writes) {
       const { failure, isRefused } = await this.#send(key, expected);
       if (failure !== null && !isRefused) return failure;
     }
@@ -110,11 +135,13 @@ class CompareAndSet implements Client {
   }
 
   async #write(name: string): Promise<string | null> {
-    const { configs, prng } = this.#context;
+    const { configs, prng, disturbances } = this.#context;
     const key = ownSubject(configs()[0]!, name)!;
     try {
       // A writer that remembers a revision also writes while no leader answers a read.
-      if (!this.#revisions.has(key) || prng.chance('read', 2, 3)) await this.#readKey(key);
+      const remembers =
+        disturbances.areOn && this.#revisions.has(key) && prng.chance('remember', 1, 3);
+      if (!remembers) await this.#readKey(key);
     } catch (error) {
       return toErrorData(error).message;
     }
@@ -137,10 +164,13 @@ class CompareAndSet implements Client {
   }
 
   async #readKey(key: string): Promise<void> {
-    const { admin, stream, ledger } = this.#context;
+    const { admin, stream, identify } = this.#context;
     const last = await admin.lastMessage(stream, key);
     this.#revisions.set(key, last?.seq ?? 0);
-    const message = last && ledger.identify(last.payload);
-    if (message !== null) this.#read.set(message, last!.seq);
+    const message = last === null ? undefined : identify(foundInStore(last));
+    if (last === null || message === undefined) return;
+    if (message?.subject === key && (message.seq ?? last.seq) === last.seq)
+      this.#read.set(message, last.seq);
+    else this.#misread.push(last.seq);
   }
 }

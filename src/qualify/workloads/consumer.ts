@@ -16,7 +16,7 @@ import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, originsOf } from '../config.js';
-import { MARKER_HEADER, type Published } from '../ledger.js';
+import { foundInDelivery, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges } from './consumer-changes.js';
@@ -26,8 +26,8 @@ import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
 const FINAL_AFTER_MS = 3_000;
-/** Of this many first deliveries during the faults, one is ignored and one is refused. */
-const CARELESS_ONE_IN = 20;
+/** Of this many deliveries during the faults, one is ignored and one is refused. */
+const CARELESS_ONE_IN = { first: 20, again: 4 };
 /** An election loses confirmations in a row. After the faults, this many lapses are no chance. */
 const LAPSES_MAX = 10;
 
@@ -132,14 +132,15 @@ export class TestedConsumer implements Client, Changeable {
 
   take(delivery: Delivery): void {
     const { identify, prng, disturbances } = this.#context;
-    const { subject, data: payload, headers } = delivery;
     this.#passes.add(delivery, Date.now());
-    const found = identify({ subject, payload, isMarked: headers?.has(MARKER_HEADER) === true });
-    const message = selects(this.#plan, subject) ? found : null;
+    const found = identify(foundInDelivery(delivery));
+    const message = selects(this.#plan, delivery.subject) ? found : null;
     if (message === null) this.#deliveries.foreign++;
     if (message === null || message === undefined) return void delivery.ack();
     const isFirst = this.#deliveries.add(message, delivery, Date.now());
-    const mistake = isFirst && disturbances.areOn ? prng.below('mistake', CARELESS_ONE_IN) : null;
+    const oneIn = isFirst ? CARELESS_ONE_IN.first : CARELESS_ONE_IN.again;
+    const isOpen = isFirst || (this.#isOpen(message) && this.#left(message) > 0);
+    const mistake = isOpen && disturbances.areOn ? prng.below('mistake', oneIn) : null;
     if (mistake === 0) return;
     if (mistake === 1) return delivery.nak();
     const confirm = this.#deliveries.ack(message, Date.now());

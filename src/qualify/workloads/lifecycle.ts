@@ -38,6 +38,7 @@ class Lifecycle implements Client {
   readonly load = {
     everyMs: 1_000,
     atOnce: 1,
+    isCostly: true as const,
     inspect: () => this.#inspect(),
     step: () => this.#step(),
   };

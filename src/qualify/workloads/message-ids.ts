@@ -6,6 +6,7 @@
 import { maxOf, minOf } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
+import { EXPIRY_GRACE_MS } from '../limits.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { asCopied, asQueue, excludes } from './rules.js';
@@ -14,6 +15,8 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 /** Upstream: stream.go, StreamDefaultDuplicatesWindow. */
 const WINDOW_DEFAULT_MS = 120_000;
 const WINDOW_MIN_MS = 20_000;
+/** Time for a repetition to arrive. */
+const WINDOW_MARGIN_MS = 2_000;
 /** The latest ids are repeated, so that some repetitions reach another leader than the original. */
 const REPEATED_IDS = 40;
 
@@ -40,6 +43,8 @@ class MessageIds implements Client {
   readonly load = { everyMs: 200, atOnce: 1, step: () => this.#step() };
   readonly #context: Context;
   readonly #ids: Id[] = [];
+  /** The sequences that answers "duplicate" have named long after the window. */
+  readonly #outlived: number[] = [];
   #unanswered: Id | null = null;
 
   constructor(context: Context) {
@@ -59,6 +64,10 @@ class MessageIds implements Client {
         const example = `the first is ${grouped(first)} as ${grouped(second)}`;
         return `it has stored ${counted(amount, 'message id')} twice within its window: ${example}`;
       }).map((each) => ({ ...each, parts: ['message ids'] })),
+      ...proven('lost', this.#outlived, (seq, amount) => {
+        const example = `the first as ${grouped(seq)}`;
+        return `it called ${counted(amount, 'message')} a duplicate after its window, ${example}`;
+      }),
       ...proven('lost', absent, (seq, amount) => {
         const example = `the first as ${grouped(seq)}`;
         return `it lacks ${counted(amount, 'message')} that it called a duplicate, ${example}`;
@@ -68,17 +77,35 @@ class MessageIds implements Client {
 
   async #step(): Promise<string | null> {
     if (this.#context.disturbances.areOn) return await this.#send(this.#unanswered ?? this.#next());
-    // After the faults, an open id, a new one and its repetition have to succeed.
-    const failure = this.#unanswered === null ? null : await this.#send(this.#unanswered);
-    if (failure !== null) return failure;
-    const id = this.#add();
-    return (await this.#send(id)) ?? (await this.#send(id));
+    // After the faults, an open id, old ones, a new one and its repetition have to succeed.
+    const fresh = this.#add();
+    for (const id of [this.#unanswered ?? [], this.#aroundWindow(), fresh, fresh].flat()) {
+      const failure = await this.#send(id);
+      if (failure !== null) return failure;
+    }
+    return null;
+  }
+
+  /** The stored ids that are nearest to the end of the window, but clearly within and beyond it. */
+  #aroundWindow(): Id[] {
+    const endMs = Date.now() - minOf(this.#context.configs().map(windowMsOf));
+    const storedMs = ({ attempts }: Id): number | undefined =>
+      attempts.find(({ seq }) => seq !== null)?.acknowledgedMs;
+    return [
+      this.#ids.find((id) => (storedMs(id) ?? 0) >= endMs + WINDOW_MARGIN_MS),
+      this.#ids.findLast((id) => (storedMs(id) ?? Infinity) < endMs - EXPIRY_GRACE_MS),
+    ].filter((id) => id !== undefined);
   }
 
   async #send(id: Id): Promise<string | null> {
     const sent = await this.#context.publisher.send(id.subject, { 'Nats-Msg-Id': id.name });
     id.attempts.push(sent.message);
     if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
+    const { acknowledgedMs = Infinity } =
+      id.attempts.find(({ seq }) => seq === sent.duplicateOf) ?? {};
+    const windowMs = maxOf(this.#context.configs().map(windowMsOf));
+    if (sent.message.sentMs > acknowledgedMs + windowMs + EXPIRY_GRACE_MS)
+      this.#outlived.push(sent.duplicateOf);
     this.#unanswered = sent.failure === null ? null : id;
     if (sent.failure === null) this.confirmed++;
     return sent.failure;

@@ -2,9 +2,10 @@
  * Publishes with `Nats-TTL`. A message stays until its time is over, and then leaves every replica.
  * Some messages have a time that outlasts the run.
  */
+import { maxOf } from '../../base/collections.js';
 import { numberOf } from '../../base/json.js';
 import type { Published } from '../ledger.js';
-import { CLOCK_SLACK_MS } from '../limits.js';
+import { CLOCK_SLACK_MS, EXPIRY_GRACE_MS } from '../limits.js';
 import { ownSubject, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Workload } from './workload.js';
 
@@ -42,6 +43,17 @@ class TimeToLive implements Client {
 
   isSpent(_seq: number, message: Published): boolean {
     return this.#shortLived.has(message);
+  }
+
+  overdueMs(message: Published): number {
+    const { configs, disturbances } = this.#context;
+    const seconds =
+      message.sentMs < disturbances.overMs ? undefined : this.#shortLived.get(message);
+    const markerMs = maxOf(
+      configs().map((each) => numberOf(each['subject_delete_marker_ttl']) / 1e6),
+    );
+    const lifeMs = Math.max(1_000 * (seconds ?? Infinity), markerMs);
+    return (message.acknowledgedMs ?? Infinity) + lifeMs + EXPIRY_GRACE_MS;
   }
 
   /** The ledger shows a message that went too early, and `isSpent` one that stays. */

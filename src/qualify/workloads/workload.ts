@@ -55,12 +55,14 @@ export interface Changeable {
 export interface Client {
   /** How many of its operations the servers have confirmed. A pass needs one. */
   readonly confirmed: number;
-  /** Its load during the faults. Afterwards one more step has to succeed. */
+  /** Its load during the faults. Afterwards one more step has to succeed, and later a series. */
   readonly load?: {
     readonly everyMs: number;
     /** How many steps may be under way. */
     readonly atOnce: number;
-    /** Called before that last step, which would repair what this finds. Errors: timeout. */
+    /** True: a step is too much work for a series. */
+    readonly isCostly?: true;
+    /** Called before that step, which would repair what this finds. Errors: timeout. */
     readonly inspect?: () => Promise<Obstacle | null>;
     /** Returns why it did not succeed; null: it did. */
     readonly step: () => Promise<string | null>;
@@ -73,6 +75,8 @@ export interface Client {
   releasedMs?(seq: number, message: Published | null): number;
   /** Whether the stream has to remove a message by itself, sooner or later. */
   isSpent?(seq: number, message: Published): boolean;
+  /** When a spent message is late, because no fault can have delayed its removal. Infinite: one can. */
+  overdueMs?(message: Published): number;
   /** Called after each reading, and again while an obstacle is not final. */
   audit(seen: Seen): Obstacle[] | Promise<Obstacle[]>;
 }

@@ -276,9 +276,10 @@ describe('the upgrade and the rollback', () => {
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });
-  const line = 'not tested: consumers of A';
+  const texts = ['consumers of A', 'all that is listed in docs/streams.md#what-is-not-tested'];
+  const line = `not tested: ${texts.join('; ')}`;
   expect(runsOf(comparison)).toEqual([6]);
-  expect(comparison.notTested).toEqual(['consumers of A']);
+  expect(comparison.notTested).toEqual(texts);
   expect(renderComparison(comparison, null, false)).toMatch(
     new RegExp(`seeds: 1 to 3\n${line}\n$`),
   );

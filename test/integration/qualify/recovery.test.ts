@@ -160,7 +160,12 @@ it.each([
   const { ledger, consumers } = stream;
   const data = ledger.payloadOf(ledger.add('S', 16, 0));
   const fields = { subject: 'S', data, headers: undefined, seq: 1, deliverySeq: 1, nak: vi.fn() };
-  const delivery = { ...fields, pulledMs: Infinity, ack: () => Promise.resolve(true) };
+  const delivery = {
+    ...fields,
+    timestamp: 0n,
+    pulledMs: Infinity,
+    ack: () => Promise.resolve(true),
+  };
   stream.observe(monitor);
   consumers[0]!.take(delivery);
   await expect.poll(() => consumers[0]!.confirmed).toBe(1);
@@ -249,6 +254,29 @@ describe('a series after the faults', () => {
   );
 });
 
+it.concurrent.each([
+  [Infinity, []],
+  [10, ['unavailable']],
+])('a workload of which every %dth step fails after the faults', async (every, symptoms) => {
+  const { stream, recovery } = await afterFaults({});
+  let steps = 0;
+  const step = (): Promise<string | null> => Promise.resolve(++steps % every === 0 ? 'no' : null);
+  Object.assign(stream, { workloads: new Map([['batches', { load: { step } }]]) });
+  expect((await recovery.stepSeries()).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it('a message that outlives its time to live is not waited for', async () => {
+  const { stream, recovery, admin } = await afterFaults({}, {}, 600_000);
+  Object.assign(stream, { clients: [{ isSpent: () => true, overdueMs: () => 0 }] });
+  admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
+  recovery.servers = ['n1'];
+  const seen = { held: new Map([[1, stream.ledger.add('S', 16, 0)]]) } as unknown as Seen;
+  expect(await recovery.cleanUp(seen)).toMatchObject({
+    symptom: 'lingering',
+    parts: ['time to live'],
+  });
+});
+
 it('an update leaves out the changes of an earlier one that was refused', async () => {
   const { stream, monitor, admin } = await afterFaults({});
   const refusal = new LockstepError('originRefused', 'no', { apiError: 10_051 });
@@ -321,6 +349,7 @@ describe('a consumer whose stream has expired', () => {
     });
     const rest = {
       seq: 1,
+      timestamp: 0n,
       deliverySeq: 1,
       pulledMs: 0,
       ack: () => Promise.resolve(true),

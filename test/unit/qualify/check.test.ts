@@ -81,6 +81,14 @@ describe('a stream without limits', () => {
     expect(check(published, [whole, whole])).toMatchObject({ evidence, matched: 8 });
   });
 
+  it('has to keep an unanswered message that was read during the run', () => {
+    const unanswered = { ...second, seq: null };
+    const [all, end] = [[first, unanswered, third, fourth], [holding(published, [1, 3, 4])]];
+    expect(symptomsOf(check(all, end))).toEqual([]);
+    const watched = { ...seen(), strays: new Map([[2, unanswered]]) };
+    expect(symptomsOf(check(all, end, { watched }))).toEqual(['diverged']);
+  });
+
   it.each<[string, Held, string]>([
     ['the oldest message', holding(published, [2, 3, 4]), 'lost'],
     ['one in the middle', holding(published, [1, 3, 4]), 'lost'],

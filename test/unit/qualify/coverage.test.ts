@@ -102,16 +102,12 @@ describe('not tested', () => {
       [{ freeze: 'r3' }, 'A'],
     ];
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
-      'stop, lame duck, wipe, partition, metaStepDown, update, scaling, upgrade, reload and truncate of any stream',
-      'stepDown and consumerStepDown of A',
+      'faults other than kill, killAll and freeze of any stream',
       'message ids, removals by clients and changes of consumers of any stream',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
-      'headers and timestamps',
-      'stalls during a fault, and partial ones between faults',
-      'whether limits are enforced, or refuse too soon',
-      'settings that are wrong for a time',
+      'all that is listed in docs/streams.md#what-is-not-tested',
     ]);
   });
 
@@ -140,7 +136,6 @@ describe('not tested', () => {
 
   it.each([
     [{ ...A, consumers: ['books'] }, 'skips by consumers of any stream'],
-    [A, 'the content of removed messages'],
     [{ ...A, consumers: ['books'] }, 'redeliveries of any stream'],
     [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses and extra messages of A'],
   ])('is what removals can hide: %j', (stream, text) => {
@@ -148,6 +143,14 @@ describe('not tested', () => {
       untestedTexts(untested([B, stream], [], removed)).join('; ');
     expect(lineOf(1)).toContain(text);
     expect(lineOf(0)).not.toContain(text);
+  });
+
+  it('are limits that removed nothing, and headers if no message has room for one', () => {
+    const streams = [{ config: { name: 'A', max_msgs: 9 }, publish: { size: 16 } }];
+    expect(untested(streams, []).get('A')).toEqual(
+      expect.arrayContaining(['the limits', 'headers']),
+    );
+    expect(untested(streams, [], 1).get('A')).not.toContain('the limits');
   });
 
   it('by several runs is what none of them tested', () => {

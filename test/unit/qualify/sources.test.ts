@@ -6,7 +6,11 @@ import { factsOfConfig } from '../../../src/qualify/config.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
 import { recordBytesIn, SourceCounts } from '../../../src/qualify/source-counts.js';
-import { checkSources } from '../../../src/qualify/sources.js';
+import {
+  checkSources,
+  type Source,
+  type SourcesExpectation,
+} from '../../../src/qualify/sources.js';
 
 type Stored = readonly (Published | null)[];
 type Damage = (stored: Stored, at: number) => Stored;
@@ -29,6 +33,7 @@ function symptomsOf(seed: number, damages: readonly [Damage, Damage], removed = 
     return {
       name,
       selected,
+      found: new Map(),
       removedMs: (seq: number) => (nth === 0 && seq <= removed ? 0 : Infinity),
     };
   });
@@ -57,11 +62,22 @@ function symptomsOf(seed: number, damages: readonly [Damage, Damage], removed = 
   const periods = [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 100 }];
   const subjectOf = ({ subject }: Published): string => subject;
   const { differences } = checkSources(
-    { sources, periods, subjectOf, sightings: new Map(), hasMarkers: false, dueMs: 100 },
+    {
+      sources,
+      periods,
+      subjectOf,
+      sightings: new Map(),
+      strays: new Map(),
+      hasMarkers: false,
+      dueMs: 100,
+    },
     copies,
   );
   return differences.map(({ symptom }) => symptom);
 }
+
+const UNANSWERED: Published = { id: 0, subject: 'A.a', size: 16, sentMs: 0, seq: null };
+const REMOVED = { found: new Map([[UNANSWERED, 1]]), removedMs: () => 0 };
 
 const intact: Damage = (stored) => stored;
 const SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
@@ -78,6 +94,30 @@ it.each(Object.entries(DAMAGES))('%s on one replica is found', (symptom, damage)
 it('an order that is wrong on every replica is found', () => {
   const reversed: Damage = (stored) => stored.toReversed();
   for (const seed of SEEDS) expect(symptomsOf(seed, [reversed, reversed])).toContain('shifted');
+});
+
+it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[]]>([
+  ['an unanswered message', {}, new Map(), []],
+  ['one that its source has stored', { found: new Map([[UNANSWERED, 1]]) }, new Map(), ['lost']],
+  ['one that its source can have removed', REMOVED, new Map(), []],
+  ['the same, after it was read from the stream', REMOVED, new Map([[1, UNANSWERED]]), ['lost']],
+  ['a foreign message that was read from it', {}, new Map([[1, null]]), ['changed']],
+])('a stream lacks %s', (_, source, strays, symptoms) => {
+  const expectation = {
+    sources: [
+      { name: 'A', selected: [UNANSWERED], found: new Map(), removedMs: () => Infinity, ...source },
+    ],
+    periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 100 }],
+    subjectOf: ({ subject }: Published) => subject,
+    sightings: new Map(),
+    strays,
+    hasMarkers: false,
+    dueMs: 100,
+  };
+  const { differences } = checkSources(expectation, [
+    { server: 'n1', held: new Map(), upTo: Infinity },
+  ]);
+  expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
 type Harm = 'none' | 'a hole' | 'a purge' | 'a skip';
@@ -113,10 +153,11 @@ function hiddenSymptomsOf(limits: Json, harm: Harm): string[] {
     return { first: Math.min(...held.keys()), last, messages: held.size, atMs };
   });
   const expectation = {
-    sources: [{ name: 'A', selected, removedMs: () => Infinity }],
+    sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
     periods: [{ facts, fromMs: 0, untilMs: 90_000 }],
     subjectOf: ({ subject }: Published) => subject,
     sightings: new Map([['n1', own]]),
+    strays: new Map(),
     hasMarkers: false,
     dueMs: 85_000,
   };

@@ -1,6 +1,7 @@
 /** Workloads on a real server. A client outside the run plays the broken one. */
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { numberOf, objectOf } from '../../../../src/base/json.js';
 import { resolveSettings } from '../../../../src/nats/connect/settings.js';
 import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { consumeUntil } from '../../../../src/nats/jetstream/consume.js';
@@ -65,6 +66,24 @@ onServers('workloads', () => {
       null,
       'lost',
     ]);
+  });
+
+  it('messages are read as they are stored, where a limit can remove them', async () => {
+    const streams = [
+      streamOf('BRIEF', { max_age: 100e6 }),
+      { ...streamOf('LATEST', { max_msgs_per_subject: 1 }), publish: { rate: 200 } },
+      { config: { name: 'COPY', mirror: { name: 'LATEST' } } },
+    ];
+    const { summary } = await runHarmed({ servers: 1, streams }, async (admin) => {
+      const newest = async (): Promise<number> => {
+        const [reader] = await admin.consumers('COPY');
+        return numberOf(objectOf(reader?.['delivered'])['stream_seq']);
+      };
+      await expect.poll(newest, { timeout: 60_000 }).toBeGreaterThan(20);
+      await admin.deleteMessage('COPY', await newest());
+    });
+    const results = summary.streams.map(({ name, verdict, symptom }) => [name, symptom ?? verdict]);
+    expect(Object.fromEntries(results)).toEqual({ BRIEF: 'held', LATEST: 'held', COPY: 'lost' });
   });
 
   it('nats scenario describes a live server, and names what it leaves out', async () => {

@@ -109,9 +109,12 @@ async function run(
     stream.clients.some((client) => client.isSpent?.(seq, message!)),
   );
   const symptoms = [
-    ...[...checked.differences, ...inspected.filter((each) => each !== null), ...audits.flat()].map(
-      ({ symptom }) => symptom,
-    ),
+    ...[
+      ...checked.differences,
+      ...inspected.filter((each) => each !== null),
+      ...audits.flat(),
+      ...stream.alterations.obstacles,
+    ].map(({ symptom }) => symptom),
     ...(failures.some((text) => text?.includes(REFUSAL)) ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
     ...checked.foreign.map(() => 'foreign'),
@@ -179,6 +182,22 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['ignores revisions after the faults', 'overwritten', { workloads: ['compareAndSet'] }],
   ['forgets ids', 'duplicated', { config: { max_msgs_per_subject: 1 }, workloads: ['messageIds'] }],
   ['ignores deletions', 'revived', { workloads: ['lifecycle'] }],
+  ['reads a wrong value', 'changed', { workloads: ['compareAndSet'] }],
+  ['takes any revision of a missing key', 'overwritten', { workloads: ['compareAndSet'] }],
+  ['takes a future revision', 'overwritten', { workloads: ['compareAndSet'] }],
+  ['forgets its oldest id', 'duplicated', { workloads: ['messageIds'] }],
+  [
+    'keeps ids for ever',
+    'lost',
+    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 2_000 },
+  ],
+  ['drops headers', 'changed', { consumers: [PUSH], workloads: ['rollups'] }],
+  ['stamps another time', 'changed', { consumers: [PULL] }],
+  [
+    'delivers only twice',
+    'undelivered',
+    { consumers: [PULL], workloads: ['batches', 'rollups'], pauseMs: 1 },
+  ],
 ];
 
 it.each(BUGS)('a server that %s: %s, with %j', async (bug, symptom, clients) => {

@@ -1,8 +1,9 @@
 /** A stream on one server in memory. It loses drawn requests and answers, and may have one bug. */
-import type { MsgHdrs } from 'nats';
+import type { MsgHdrs, MsgHdrsImpl } from 'nats';
 import { LockstepError } from '../../../../src/base/errors.js';
 import { numberOf, textOf, type Json } from '../../../../src/base/json.js';
 import type { Prng } from '../../../../src/base/prng.js';
+import type { StoredMessage } from '../../../../src/core/stream/types.js';
 import { API_ERROR } from '../../../../src/nats/assumptions.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import type { TestedConsumer } from '../../../../src/qualify/workloads/consumer.js';
@@ -11,6 +12,8 @@ export interface Stored {
   readonly seq: number;
   readonly subject: string;
   readonly payload: Uint8Array;
+  readonly headers: MsgHdrs | undefined;
+  readonly timestamp: bigint;
   readonly expiresMs: number;
 }
 
@@ -39,13 +42,15 @@ export class Model {
   readonly #config: Json;
   readonly #bug: string | null;
   readonly #prng: Prng;
-  readonly #ids = new Map<string, number>();
+  readonly #ids = new Map<string, { readonly seq: number; readonly atMs: number }>();
   readonly #batches = new Map<string, Message[]>();
   /** By name. */
   readonly #streams = new Map<string, Json>();
   readonly #consumers = new Map<string, Json>();
   /** `books 17`, for each acknowledgement. */
   readonly #acked = new Set<string>();
+  /** The deliveries, by the same key. */
+  readonly #counts = new Map<string, number>();
   readonly #unanswered = new Set<number>();
   #last = 0;
   #deliveries = 0;
@@ -58,7 +63,7 @@ export class Model {
 
   /** Expires messages, and lets each consumer deliver what is open. */
   tick(consumers: readonly TestedConsumer[]): void {
-    for (const { seq, subject, payload: data, expiresMs } of this.messages.values()) {
+    for (const { seq, subject, payload: data, expiresMs, ...rest } of this.messages.values()) {
       const own = consumers.filter(({ sent }) => (sent['filter_subject'] ?? subject) === subject);
       const open = own.filter(({ name }) => !this.#acked.has(`${name} ${seq}`));
       const { retention } = this.#config;
@@ -70,13 +75,16 @@ export class Model {
         if (isOpen ? seq === 7 && this.#has('skips a message') : !this.#has('forgets acks'))
           continue;
         if (this.#unanswered.has(seq) && this.#has('skips what it has not answered')) continue;
+        const nth = (this.#counts.get(`${consumer.name} ${seq}`) ?? 0) + 1;
+        if (isOpen && nth > 2 && this.#has('delivers only twice')) continue;
         if (this.#loses()) continue;
+        this.#counts.set(`${consumer.name} ${seq}`, nth);
         const ack = (): Promise<boolean> =>
           this.#ask(() => this.#acked.add(`${consumer.name} ${seq}`)).then(
             () => seq === 1 || !this.#has('confirms no more acks'),
             () => false,
           );
-        const fields = { seq, deliverySeq: ++this.#deliveries, headers: undefined };
+        const fields = { seq, deliverySeq: ++this.#deliveries, ...rest };
         const pulledMs = 'deliver_subject' in consumer.sent ? null : Date.now();
         consumer.take({ subject, data, ...fields, pulledMs, ack, nak: () => undefined });
       }
@@ -108,8 +116,12 @@ export class Model {
     return Promise.resolve([...this.messages.values()].find(({ seq }) => seq >= from) ?? null);
   }
 
-  lastMessage(_: string, subject: string): Promise<Stored | null> {
-    return this.#ask(() => this.#on(subject).at(-1) ?? null);
+  async lastMessage(_: string, subject: string): Promise<StoredMessage | null> {
+    const last = await this.#ask(() => this.#on(subject).at(-1));
+    if (last === undefined) return null;
+    const payload = this.#has('reads a wrong value') ? Buffer.from('other') : last.payload;
+    const headers = Buffer.from((last.headers as MsgHdrsImpl).encode());
+    return { ...last, subject: Buffer.from(subject), headers, payload };
   }
 
   deleteMessage(_: string, seq: number, erases: boolean): Promise<boolean> {
@@ -160,8 +172,7 @@ export class Model {
     const header = (name: string): string => message.headers?.get(`Nats-${name}`) ?? '';
     if (header('Batch-Id') !== '') return this.#stage(message, header);
     const [id, expected] = [header('Msg-Id'), header('Expected-Last-Subject-Sequence')];
-    if (this.#ids.has(id) && !this.#has('forgets ids'))
-      return { seq: this.#ids.get(id), duplicate: true };
+    if (this.#knows(id)) return { seq: this.#ids.get(id)!.seq, duplicate: true };
     if (id !== '' && this.#has('names a later sequence')) return { seq: 999_999, duplicate: true };
     if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
       return { seq: this.#last, duplicate: true };
@@ -173,7 +184,11 @@ export class Model {
     const earlier = this.#on(message.subject);
     const isStale = expected !== '' && Number(expected) !== (earlier.at(-1)?.seq ?? 0);
     const isLax = (): boolean => !this.isLossy && this.#has('ignores revisions after the faults');
-    if (isStale && !this.#has('ignores revisions') && !isLax()) {
+    const isInvented = (): boolean =>
+      earlier.length === 0
+        ? this.#has('takes any revision of a missing key')
+        : Number(expected) > this.#last && this.#has('takes a future revision');
+    if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       if (this.#has('stores what it refuses')) this.#store(message);
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     }
@@ -186,8 +201,16 @@ export class Model {
     const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
-    if (id !== '') this.#ids.set(id, seq);
+    if (id !== '') this.#ids.set(id, { seq, atMs: Date.now() });
     return { seq };
+  }
+
+  #knows(id: string): boolean {
+    const known = this.#ids.get(id);
+    if (known === undefined || this.#has('forgets ids')) return false;
+    if (!this.isLossy && id === 'id-0' && this.#has('forgets its oldest id')) return false;
+    const windowMs = numberOf(this.#config['duplicate_window']) / 1e6 || 120_000;
+    return Date.now() < known.atMs + windowMs || this.#has('keeps ids for ever');
   }
 
   #stage(message: Message, header: (name: string) => string): Json {
@@ -200,10 +223,18 @@ export class Model {
     return { error: { code: 400 } };
   }
 
-  #store({ subject, payload }: Message, ttlMs = Infinity): number {
+  #store({ subject, payload, headers }: Message, ttlMs = Infinity): number {
     const seq = ++this.#last;
     this.#unanswered.add(seq);
-    this.messages.set(seq, { seq, subject, payload, expiresMs: Date.now() + ttlMs });
+    const storedMs = Date.now() + (this.#has('stamps another time') ? 60_000 : 0);
+    this.messages.set(seq, {
+      seq,
+      subject,
+      payload,
+      headers: headers !== undefined && this.#has('drops headers') ? undefined : headers,
+      timestamp: BigInt(storedMs) * 1_000_000n,
+      expiresMs: Date.now() + ttlMs,
+    });
     const trim = (all: readonly Stored[], key: string): void => {
       for (const each of all.slice(0, -(numberOf(this.#config[key]) || Infinity)))
         this.messages.delete(each.seq);

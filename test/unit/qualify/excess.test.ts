@@ -1,0 +1,82 @@
+/** The limits of a stream, against a store that applies drawn ones or overlooks one. */
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { createPrng } from '../../../src/base/prng.js';
+import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
+import { excessIn } from '../../../src/qualify/excess.js';
+import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+
+const LIMITS = {
+  max_msgs: 10,
+  max_msgs_per_subject: 3,
+  max_bytes: 1_500,
+  max_age: 20e9,
+  max_msg_size: 100,
+};
+type Key = keyof typeof LIMITS;
+const KEYS = Object.keys(LIMITS) as Key[];
+const LIFTED_MS = 60_000;
+const END_MS = 65_000;
+
+/** Stores a message each second, and returns the limits that the check calls exceeded. */
+function exceeded(seed: number, limits: Json, overlooked?: Key): string[] {
+  const prng = createPrng(seed);
+  const first = { name: 'S', ...limits };
+  const lifts = [...refusingLimits(first).values()];
+  const last = lifts.reduce<typeof first>((config, lift) => ({ ...config, ...lift }), first);
+  const ledger = new Ledger(0);
+  let held: Published[] = [];
+  for (let nowMs = 0; nowMs <= END_MS; nowMs += 1_000) {
+    const config: Json = nowMs < LIFTED_MS ? first : last;
+    const limit = (key: Key): number =>
+      key !== overlooked && Number(config[key]) > 0 ? Number(config[key]) : Infinity;
+    const isOver = (all: readonly Published[]): boolean =>
+      all.length > limit('max_msgs') ||
+      all.reduce((sum, { size }) => sum + size + 17, 0) > limit('max_bytes');
+    const message = ledger.add(
+      prng.pick('subject', ['a', 'b']),
+      prng.pick('size', [16, 200]),
+      nowMs,
+    );
+    held = held.filter(({ sentMs }) => nowMs - sentMs < limit('max_age') / 1e6);
+    const isFull = config['discard'] === 'new' && isOver([...held, message]);
+    if (isFull || message.size > limit('max_msg_size')) continue;
+    Object.assign(message, { seq: message.id + 1, acknowledgedMs: nowMs });
+    held.push(message);
+    const own = held.filter(({ subject }) => subject === message.subject);
+    if (own.length > limit('max_msgs_per_subject')) held = held.filter((each) => each !== own[0]);
+    while (isOver(held)) held.shift();
+  }
+  const periods = [first, ...(lifts.length > 0 ? [last] : [])].map((config, at) => {
+    return { facts: factsOfConfig(config), fromMs: at * LIFTED_MS, untilMs: END_MS };
+  });
+  const copy = {
+    server: 'n1',
+    held: new Map(held.map((each) => [each.seq!, each])),
+    upTo: Infinity,
+  };
+  return excessIn([copy], {
+    configs: [last],
+    periods,
+    subjectOf: ({ subject }) => subject,
+    storedMs: new Map(held.map((each) => [each, each.sentMs])),
+    readMs: END_MS,
+  }).flatMap(({ parts = [] }) => parts);
+}
+
+it('a store that applies its drawn limits passes', () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const prng = createPrng(seed).fork('limits');
+    const limits = Object.entries(LIMITS).filter(() => prng.chance('on', 1, 2));
+    const config = { ...Object.fromEntries(limits), discard: prng.pick('discard', ['old', 'new']) };
+    expect(exceeded(seed, config), `seed ${seed}`).toEqual([]);
+  }
+});
+
+it.each(KEYS.flatMap((key) => ['old', 'new'].map((discard) => [key, discard] as const)))(
+  'a store that overlooks %s, with discard: %s, is found',
+  (key, discard) => {
+    for (let seed = 1; seed <= 10; seed++)
+      expect(exceeded(seed, { [key]: LIMITS[key], discard }, key), `seed ${seed}`).toEqual([key]);
+  },
+);
