@@ -10,12 +10,19 @@ import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import type { Attempt, Seen } from './workload.js';
 
+/**
+ * A late worker gets two deliveries of a message together, and a server confirms only the second
+ * acknowledgement. A lost one brings the message again later. Upstream: consumer.go, addAckReply.
+ */
+const TOGETHER_MS = 1_000;
+
 interface Fate {
   readonly seqs: Set<number>;
   deliveries: number;
   deliveredMs: number;
   /** When the first acknowledgement was sent. */
   ackedMs: number;
+  readonly acks: { readonly atMs: number; hasFailed: boolean }[];
   /** When each confirmed one was sent, and when its answer came. */
   readonly confirmations: { readonly sentMs: number; readonly atMs: number }[];
   /** The deliveries in spite of that. `mayBeLate`: a later push has overtaken it. */
@@ -80,6 +87,7 @@ export class Deliveries {
         deliveries: 0,
         ackedMs: Infinity,
         deliveredMs: 0,
+        acks: [],
         confirmations: [],
         repeats: [],
       };
@@ -105,8 +113,10 @@ export class Deliveries {
     fate.ackedMs = Math.min(fate.ackedMs, sentMs);
     const own = { atMs: sentMs, hasFailed: true };
     this.acks.push(own);
+    fate.acks.push(own);
     return (atMs) => {
-      own.hasFailed = false;
+      for (const each of fate.acks)
+        if (each.atMs <= sentMs && each.atMs >= sentMs - TOGETHER_MS) each.hasFailed = false;
       if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
     };
   }

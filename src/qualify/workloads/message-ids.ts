@@ -51,6 +51,14 @@ class MessageIds implements Client {
     this.#context = context;
   }
 
+  /**
+   * A server that starts again forgets no id for a whole window, however old it is.
+   * Upstream: stream.go, storeMsgIdLocked.
+   */
+  get #lifeMs(): number {
+    return 2 * maxOf(this.#context.configs().map(windowMsOf)) + EXPIRY_GRACE_MS;
+  }
+
   audit(seen: Seen): Obstacle[] {
     const last = maxOf(seen.held.keys());
     const twice = this.#ids.flatMap((id) => this.#storedTwice(id, seen));
@@ -86,14 +94,14 @@ class MessageIds implements Client {
     return null;
   }
 
-  /** The stored ids that are nearest to the end of the window, but clearly within and beyond it. */
+  /** The oldest stored id that it has to know, and the latest that it has to have forgotten. */
   #aroundWindow(): Id[] {
-    const endMs = Date.now() - minOf(this.#context.configs().map(windowMsOf));
+    const knownFromMs = Date.now() - minOf(this.#context.configs().map(windowMsOf));
     const storedMs = ({ attempts }: Id): number | undefined =>
       attempts.find(({ seq }) => seq !== null)?.acknowledgedMs;
     return [
-      this.#ids.find((id) => (storedMs(id) ?? 0) >= endMs + WINDOW_MARGIN_MS),
-      this.#ids.findLast((id) => (storedMs(id) ?? Infinity) < endMs - EXPIRY_GRACE_MS),
+      this.#ids.find((id) => (storedMs(id) ?? 0) >= knownFromMs + WINDOW_MARGIN_MS),
+      this.#ids.findLast((id) => (storedMs(id) ?? Infinity) + this.#lifeMs < Date.now()),
     ].filter((id) => id !== undefined);
   }
 
@@ -103,9 +111,7 @@ class MessageIds implements Client {
     if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
     const { acknowledgedMs = Infinity } =
       id.attempts.find(({ seq }) => seq === sent.duplicateOf) ?? {};
-    const windowMs = maxOf(this.#context.configs().map(windowMsOf));
-    if (sent.message.sentMs > acknowledgedMs + windowMs + EXPIRY_GRACE_MS)
-      this.#outlived.push(sent.duplicateOf);
+    if (sent.message.sentMs > acknowledgedMs + this.#lifeMs) this.#outlived.push(sent.duplicateOf);
     this.#unanswered = sent.failure === null ? null : id;
     if (sent.failure === null) this.confirmed++;
     return sent.failure;

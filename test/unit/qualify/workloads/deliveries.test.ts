@@ -85,8 +85,20 @@ it.each([
 ])('of 30 acknowledgements, %s are confirmed', (_, isConfirmed, expected) => {
   const deliveries = confirmed();
   for (let nth = 0; nth < 30; nth++) {
-    const confirm = deliveries.ack(MESSAGE, 100);
+    const message = { ...MESSAGE };
+    deliveries.add(message, { seq: nth + 2, deliverySeq: nth + 2, pulledMs: 0 }, 100);
+    const confirm = deliveries.ack(message, 100);
     if (isConfirmed(nth)) confirm(101);
   }
   expect(deliveries.confirmationsSince(100)).toEqual(expected);
+});
+
+it.each([
+  [5, 0],
+  [2_000, 1],
+])('of two acknowledgements of a message, %i ms apart, the second is confirmed', (ms, lapses) => {
+  const deliveries = confirmed();
+  deliveries.ack(MESSAGE, 1_000);
+  deliveries.ack(MESSAGE, 1_000 + ms)(9_000);
+  expect(deliveries.confirmationsSince(0)).toEqual({ hasAny: true, lapses });
 });

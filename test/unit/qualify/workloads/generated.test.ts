@@ -189,7 +189,7 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   [
     'keeps ids for ever',
     'lost',
-    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 2_000 },
+    { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000 },
   ],
   ['drops headers', 'changed', { consumers: [PUSH], workloads: ['rollups'] }],
   ['stamps another time', 'changed', { consumers: [PULL] }],
