@@ -1,34 +1,20 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
-import { sumOf } from '../../../base/collections.js';
 import { plain } from '../../../base/one-line.js';
-import { grouped } from '../../../base/text.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { isAt, siteText, sitesIn, type Site } from './sites.js';
 
 const EXAMPLES = 2;
 
-/** What a sample of the messages leaves out, in words. */
-export function unmetMessages({ services }: Baseline): string[] {
-  const received = sumOf(services, ({ steps }) => inputsIn(steps).length);
-  const all = received > 1 ? `the ${grouped(received)} messages` : 'the frames';
-  return [
-    `each fault at each of ${all} (it met only those in its rows)`,
-    'kinds of message that differ only in body, header, query or the state that they meet',
-  ];
-}
+/** It stands for the limits that all searches share, which the manual lists. */
+export const ANYTHING_ELSE =
+  'any other moment, message or fault than in the rows above (docs/service.md#what-the-search-cannot-see)';
 
-/** The moments at which no search has a point, in words. */
-export function unmetMoments({ services }: Baseline): string[] {
-  const streaming = services.filter(({ steps }) => steps.some(({ isStreamed }) => isStreamed));
-  return [
-    'a fault while a service starts, reads or calls the API of JetStream, or awaits the response to an ack',
-    'a signal in work outside handlers',
-    'work that begins after settled()',
-    ...streaming.map(
-      ({ name }) => `a fault of ${name} between an HTTP status and the end of its body`,
-    ),
-  ];
+/** The gateway passes a response whole, though a service may send it in parts. */
+export function streamedResponses({ services }: Baseline): string[] {
+  return services
+    .filter(({ steps }) => steps.some(({ isStreamed }) => isStreamed))
+    .map(({ name }) => `a fault of ${name} between an HTTP status and the end of its body`);
 }
 
 /** The sites that merge subjects or consumers, in words. */

@@ -5,7 +5,7 @@ import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
-import { kindsMissingIn, mergedSites, unmetMessages, unmetMoments } from './blind-spots.js';
+import { ANYTHING_ELSE, kindsMissingIn, mergedSites, streamedResponses } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
@@ -119,8 +119,7 @@ export class Coverage {
     const early = this.#results.some(({ trial }) => trial.earlyRedeliveries > 0);
     const all = [
       ...this.#failingHandlers(),
-      ...unmetMessages(this.#baseline),
-      ...unmetMoments(this.#baseline),
+      ...streamedResponses(this.#baseline),
       ...this.#betweenKills(),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
@@ -132,7 +131,7 @@ export class Coverage {
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
       ...this.#expiries(),
-      ...this.#unproved.filter(isExcused).map(excuseOf),
+      ...excusesOf(this.#unproved.filter(isExcused)),
       ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
@@ -140,6 +139,7 @@ export class Coverage {
       ...(early ? ['the full ack wait'] : []),
       ...(isOpaque ? ['faults at frames and work after a fault, which TLS hides'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
+      ANYTHING_ELSE,
     ];
     return [...new Set(all)];
   }
@@ -174,19 +174,11 @@ export class Coverage {
     const points = this.#results.flatMap(({ trial }) =>
       trial.outcome === 'passed' ? (trial.point ?? []) : [],
     );
-    const met = dependencies.filter((name) => points.some(({ dependency }) => dependency === name));
-    const others = dependencies.filter((name) => !met.includes(name));
-    if (dependencies.length === 0)
-      return ['a handler that fails, as when its database is away (see nats.dependency)'];
+    const unmet = dependencies.filter((name) =>
+      points.every(({ dependency }) => dependency !== name),
+    );
     return [
-      ...(others.length === 0 ? [] : [`a handler that fails because of ${listed(others)}`]),
-      ...(met.length === 0
-        ? []
-        : [
-            `slow, partial and error responses of ${listed(met)}, and addresses that they hand out`,
-            'each of several exchanges that are alike in size, because one point stands for them',
-            'an exchange that only one message needed',
-          ]),
+      `a handler that fails because of ${listed([...unmet, 'anything not behind nats.dependency()'])}`,
       ...bypassed.map(
         (name) => `a client of ${name} whose address is not in a service's env or command`,
       ),
@@ -200,7 +192,7 @@ export class Coverage {
       ({ trial, goal }) =>
         trial.point?.fault === 'randomKill' && trial.outcome === 'passed' && goal!.handler,
     );
-    const gapsMs = [...groupBy(kills, ({ goal }) => goal!.handler!.of).values()].map((own) => {
+    const gapsMs = [...groupBy(kills, ({ goal }) => handlerKey(goal!)).values()].map((own) => {
       const delaysMs = own.map(({ trial }) =>
         parsePositiveDuration('delay', trial.point!.delay ?? '1ms'),
       );
@@ -306,8 +298,20 @@ function isExcused({ goal, proof, trial: { point } }: Result): boolean {
   return goal?.handler !== undefined && proof?.miss === 'handlerDone' && isEarliest;
 }
 
-function excuseOf({ goal, trial: { point } }: Result): string {
-  return goal!.handler === undefined
-    ? `an exchange of ${point!.service!} with ${point!.dependency!} that did not come again`
-    : `a signal in the handler of ${goal!.handler.of}, which is too quick`;
+function excusesOf(excused: readonly Result[]): string[] {
+  const quick = [...new Set(excused.flatMap(({ goal }) => goal!.handler?.of ?? []))];
+  return [
+    ...(quick.length === 0 ? [] : [`a signal in the handler of ${listed(quick)} (too quick)`]),
+    ...excused.flatMap(({ goal, trial: { point } }) =>
+      goal!.handler === undefined
+        ? `an exchange of ${point!.service!} with ${point!.dependency!} that did not come again`
+        : [],
+    ),
+  ];
+}
+
+/** The same for the goals whose delays count from the same moment of the same handler. */
+function handlerKey({ points: [point] }: Goal): string {
+  const { service, stream, consumer, subject, at } = point!;
+  return JSON.stringify([service, stream, consumer, subject, at]);
 }

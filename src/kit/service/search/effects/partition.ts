@@ -62,7 +62,7 @@ export function outlasted({ lengthMs, broken, attempts, expiry }: Partition): Pr
   if (broken === 0) return missed('noEffect', 'it had no connection');
   if (expiry === null) {
     const tries = counted(attempts, 'attempt');
-    return proved(`cut off for ${length} and ${tries} to connect`, ['a longer partition']);
+    return proved(`cut off for ${length} and ${tries} to connect`);
   }
   if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
   return expiry.left.length === 0

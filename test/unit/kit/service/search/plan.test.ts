@@ -354,6 +354,51 @@ describe('the result', () => {
     expect(last).toMatch(/less than 50\d ms apart/);
   });
 
+  it.each([
+    ['services', { service: 'audit' }],
+    ['consumers', { consumer: 'audit' }],
+  ])('keeps two %s on one stream apart for that distance', (_, other) => {
+    const messages = work([400, 400], 'serial', () => 0);
+    const quicker = stepsOf(work([330, 330], 'serial', () => 0)).map((step) => ({
+      ...step,
+      ...other,
+    }));
+    const baseline =
+      'service' in other
+        ? baselineOf(messages, {}, { name: 'audit', steps: quicker })
+        : baselineOf(messages, { steps: [...stepsOf(messages), ...quicker] });
+    const { last } = resultOf(baseline, optionsOf('randomKill'), () => proved(''));
+    expect(last).toMatch(/less than 10[01] ms apart/);
+  });
+
+  it('names the failures that it cannot cause, also if each dependency met a fault', () => {
+    const baseline = { ...baselineOf(slow), dependencies: ['db', 'mail'] };
+    const options = { ...optionsOf('loseDependencyRequest'), ignore: [] };
+    const coverage = new Coverage(baseline, null, options);
+    const firsts = baseline.dependencies.map((dependency) => {
+      const point = { fault: 'loseDependencyRequest', dependency } as const;
+      const trial = { point, outcome: 'passed' } as Trial;
+      coverage.add(
+        { trial, proof: proved(''), failure: null, baseline: null },
+        { points: [point] },
+      );
+      return coverage.notTested[0];
+    });
+    expect(firsts).toEqual([
+      'a handler that fails because of mail and anything not behind nats.dependency()',
+      'a handler that fails because of anything not behind nats.dependency()',
+    ]);
+  });
+
+  it('leaves the limits of all searches to one last statement', () => {
+    const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), () => proved(''));
+    expect(last!.split('; ')).toEqual([
+      'not tested: a handler that fails because of anything not behind nats.dependency()',
+      'any fault but killBeforeAck',
+      'any other moment, message or fault than in the rows above (docs/service.md#what-the-search-cannot-see)',
+    ]);
+  });
+
   it('needs one proof for each kind of message', () => {
     const options = optionsOf('killAfterAck');
     const lateAt = (isLate: (point: FaultPoint) => boolean): string =>
@@ -371,7 +416,7 @@ describe('the result', () => {
       resultOf(baselineOf(work([1, 1], 'serial')), optionsOf('killBeforeAck', 'sigterm'), proofOf),
     ).toMatchObject({
       outcome: 'passed',
-      last: expect.stringContaining('a signal in the handler of in.paid'),
+      last: expect.stringContaining('a signal in the handler of in.created and in.paid'),
     });
   });
 
