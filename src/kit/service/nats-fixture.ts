@@ -118,12 +118,12 @@ export class NatsFixture implements AsyncDisposable {
       waits: new Waits(),
       patience: new Patience(this.#over.signal),
       signal: this.#over.signal,
-      beforeSend: async (position) => {
+      beforeSend: async (position, destination) => {
         if (this.services.length === 0) return;
         await this.#pacer?.nextTurn();
         traffic.sentByTest++;
         if (position === 'single') traffic.sentSingly++;
-        await this.#armed?.beforeSend(position);
+        await this.#armed?.beforeSend(position, destination ?? null);
       },
       requestTimeout: () => {
         const ms = this.#armed?.patienceMs ?? null;

@@ -107,6 +107,8 @@ export class Service implements AsyncDisposable {
   /** `up` includes the pause before an automatic restart. */
   #state: 'up' | 'stopped' | 'died' = 'stopped';
   #restart: NodeJS.Timeout | undefined;
+  /** Whether an armed fault puts the restart off. */
+  #isKeptDown = false;
   #exits = 0;
   /** When and how a process last ended by itself. */
   #lastExit = { atMs: 0, text: '' };
@@ -337,17 +339,18 @@ export class Service implements AsyncDisposable {
   }
 
   /**
-   * Ends the process for an armed fault, waits until the next one is ready, and returns when the old
-   * one ended. The signal is sent at once, and after SIGKILL no further frame of the process passes.
+   * Ends the process for an armed fault, waits until the next one is ready, and returns from when
+   * it could start. The signal is sent at once, and after SIGKILL no further frame of the process passes.
    *
+   * @param whileDown  runs between the two processes
    * @internal
    */
-  async interrupt(signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
+  async interrupt(signal: 'SIGKILL' | 'SIGTERM', whileDown?: () => Promise<void>): Promise<number> {
     const running = this.#current!;
     const { stopWithin: within = STOP_WITHIN } = this.#options;
     const ending = signal === 'SIGKILL' ? this.#kill(running) : this.#stop(running, { within });
     if (signal === 'SIGKILL') this.proxies.observer.onKill();
-    await ending;
+    await (whileDown === undefined ? ending : this.#keepDown(running, ending.then(whileDown)));
     const endedMs = Date.now();
     if (this.#state === 'up') await this.ready();
     return endedMs;
@@ -411,6 +414,17 @@ export class Service implements AsyncDisposable {
     void running.gone.then(() => this.#onEnded(running));
   }
 
+  async #keepDown(running: Running, until: Promise<void>): Promise<void> {
+    this.#isKeptDown = true;
+    clearTimeout(this.#restart);
+    try {
+      await until;
+    } finally {
+      this.#isKeptDown = false;
+      if (this.#state === 'up' && running === this.#current) this.#launch();
+    }
+  }
+
   #onEnded(running: Running): void {
     const { isEndedByUs, ended } = running;
     this.#freezes.releaseAll();
@@ -421,6 +435,7 @@ export class Service implements AsyncDisposable {
       this.#state = 'died';
       return;
     }
+    if (this.#isKeptDown && isEndedByUs) return;
     const pauseMs = isEndedByUs ? 0 : RESTART_MIN_MS * 2 ** this.#exits++;
     this.#restart = setTimeout(() => this.#launch(), Math.min(pauseMs, RESTART_MAX_MS));
   }

@@ -167,7 +167,10 @@ export class Stream {
     try {
       let index = 0;
       for (const message of list) {
-        await this.#parts.beforeSend(positionIn(list, index++));
+        checkKeys('publish', message, ['subject', 'body', 'id', 'headers']);
+        const { subject } = message;
+        checkSubject('publish: subject', subject);
+        await this.#parts.beforeSend(positionIn(list, index++), { stream: this.name, subject });
         await this.#store(message, withinMs);
         if (pauseMs > 0) await sleep(pauseMs);
       }
@@ -177,9 +180,7 @@ export class Stream {
   }
 
   async #store(message: NewMessage, withinMs: number): Promise<void> {
-    checkKeys('publish', message, ['subject', 'body', 'id', 'headers']);
     const { subject, body = '', id = `${this.name}-${this.#sent + 1}`, headers = {} } = message;
-    checkSubject('publish: subject', subject);
     const { client, traffic } = this.#parts;
     this.#sent++;
     const payload = bytesOf(body);

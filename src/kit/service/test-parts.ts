@@ -9,6 +9,12 @@ import type { Traffic } from './proxy/traffic.js';
 /** Where a message of the test stands in its call: before others, after them, or alone. */
 export type Position = 'early' | 'last' | 'single';
 
+/** Where a message of the test is to be stored. */
+export interface Destination {
+  readonly stream: string;
+  readonly subject: string;
+}
+
 export interface TestParts {
   /** The names of the servers. */
   readonly servers: readonly string[];
@@ -20,8 +26,8 @@ export interface TestParts {
   readonly patience: Patience;
   /** Aborted when the test is over. */
   readonly signal: AbortSignal;
-  /** Awaited before the test sends a message, so that an armed fault can hold it back. */
-  readonly beforeSend: (position: Position) => Promise<void>;
+  /** Awaited before the test sends a message, so that an armed fault can hold it back. A request has no destination. */
+  readonly beforeSend: (position: Position, destination?: Destination) => Promise<void>;
   /** How long an attempt of `request` waits, unless the test says so. */
   readonly requestTimeout: () => string;
   /** The default time limit of a wait for the work of services. */

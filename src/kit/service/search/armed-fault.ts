@@ -7,7 +7,7 @@ import { passes, poll } from '../../../io/waits.js';
 import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
-import type { Position } from '../test-parts.js';
+import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
@@ -194,7 +194,7 @@ export class ArmedFault {
   }
 
   /** Keeps some of the test's messages until the fault is over, so that work follows the fault. */
-  async beforeSend(position: Position): Promise<void> {
+  async beforeSend(position: Position, destination: Destination | null): Promise<void> {
     const watched = this.#target.services.filter((each) => this.#trigger.isWatched(each));
     // A message that is held back would change the batch whose exchange is the point.
     if (watched.length === 0 || (isOutsideHandlers(this.#point) && !this.isReached)) return;
@@ -205,7 +205,10 @@ export class ArmedFault {
     else if (isHeld) await this.#trigger.untilIdle(watched, IDLE_MS);
     // Any other message is sent during the fault.
     if (isHeld || (position === 'single' && hold === undefined)) {
-      await this.#gate.pass(position !== 'last' && number !== this.#expected?.sentByTest);
+      await this.#gate.pass(
+        position !== 'last' && number !== this.#expected?.sentByTest,
+        destination,
+      );
     }
   }
 

@@ -5,6 +5,7 @@
 import type { ExchangePart } from '../outside/exchanges.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
+import { stopped, stopProcess } from './effects/downtime.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
@@ -171,11 +172,13 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'process',
     points: work.alsoWhenIdle(inHandlers(EARLY_AND_LATE)),
-    effect: (on) => ending.endProcess('SIGTERM', on),
-    proof: ending.stoppedAtWork,
-    happens: 'The service gets SIGTERM while it handles a message, and while it is idle.',
+    effect: stopProcess,
+    proof: stopped,
+    happens:
+      'The service gets SIGTERM while it handles a message, and while it is idle. ' +
+      'The idle one [stays down until a message is stored](#a-message-for-a-service-that-is-down).',
     shows: 'It had finished all earlier messages, but not this one.',
-    finds: 'It drops work, hangs or crashes in its shutdown.',
+    finds: 'It drops work, hangs, crashes or deletes its consumer in its shutdown.',
   }),
   randomKill: row({
     frame: null,

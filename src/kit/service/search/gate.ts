@@ -1,7 +1,10 @@
 /** Holds the test's messages back during a fault, so that work follows it. */
+import type { Destination } from '../test-parts.js';
 
 interface Waiter {
   readonly isSpare: boolean;
+  /** Null: it is for no stream. */
+  readonly destination: Destination | null;
   readonly pass: () => void;
 }
 
@@ -24,16 +27,17 @@ export class Gate {
   }
 
   /** @param isSpare  more messages follow, so the fault may use this one */
-  pass(isSpare: boolean): Promise<void> {
+  pass(isSpare: boolean, destination: Destination | null = null): Promise<void> {
     return new Promise((pass) => {
       if (this.#waiters === null) pass();
-      else this.#waiters.push({ isSpare, pass });
+      else this.#waiters.push({ isSpare, destination, pass });
     });
   }
 
-  /** False: no spare message waits. */
-  letOneThrough(): boolean {
-    const at = this.#waiters?.findIndex(({ isSpare }) => isSpare) ?? -1;
+  /** False: no spare message that fits is waiting. */
+  letOneThrough(fits: (destination: Destination | null) => boolean = () => true): boolean {
+    const at =
+      this.#waiters?.findIndex(({ isSpare, destination }) => isSpare && fits(destination)) ?? -1;
     if (at >= 0) this.#waiters!.splice(at, 1)[0]!.pass();
     return at >= 0;
   }

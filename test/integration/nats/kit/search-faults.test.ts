@@ -10,6 +10,7 @@ import {
   type SearchReport,
   type ServiceFault,
 } from '../../../../src/index.js';
+import type { Proof } from '../../../../src/kit/service/search/injection.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
 import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
@@ -231,6 +232,35 @@ onServers('the faults of the search', () => {
       };
       const options = { ...searches.onOneServer(), natsOptions: { servers: 3 } };
       await expect(withNats(pinned, options)).rejects.toThrow('no pull request waiting');
+    });
+
+    const whileDown = (given: Omit<Case, 'says'>): Promise<Proof> => {
+      let proof: Proof;
+      const test: SearchedTest = async ({ nats }) => {
+        nats.arm({ fault: 'sigterm', at: 'idle', nth: 2, hold: 3 });
+        await testOf(given)({ nats });
+        proof = nats.armed!.proof;
+      };
+      return withNats(test, searches.onOneServer()).then(() => proof);
+    };
+
+    it('a message is stored while an idle service is down, which only a kept consumer gets', async () => {
+      const consumer = { deliver_policy: 'new' };
+      const { text } = await whileDown({ mistake: '', consumer });
+      expect(text).toContain('a message was stored while it was down');
+      await expect(whileDown({ mistake: 'deletes its consumer', consumer })).rejects.toThrow(LOST);
+    });
+
+    it.each<[string, Omit<Case, 'says'>]>([
+      ['a request', { mistake: '', sends: 'requests' }],
+      [
+        'a message that an ephemeral consumer would miss',
+        { mistake: 'deletes its consumer', consumer: { ...EPHEMERAL, deliver_policy: 'new' } },
+      ],
+      ['a message that a core subscription would miss', { mistake: 'also subscribes' }],
+    ])('%s waits until an idle service is back', async (_, given) => {
+      const { notTested } = await whileDown(given);
+      expect(notTested).toEqual(['a message that is stored while mistakes is down']);
     });
 
     it.for(['pulls late', 'reconnects late'])(

@@ -27,14 +27,22 @@ export interface Ending extends Observed {
  * The signal is sent before the first `await`. Errors: those of a service that does not stop or
  * start; undecided, if a process survived.
  *
+ * @param whileDown  the next process starts when this is over
  * @internal
  */
-export async function endProcess(signal: 'SIGKILL' | 'SIGTERM', on: Injection): Promise<Ending> {
+export async function endProcess(
+  signal: 'SIGKILL' | 'SIGTERM',
+  on: Injection,
+  whileDown?: () => Promise<void>,
+): Promise<Ending> {
   const { service, step, message } = on;
   const { connections, process } = service.proxies.observer;
   const wasBusy = process.inHand.isBusy;
   const lagMs = on.lagMs + Date.now() - on.triggeredMs;
-  const [endedMs, wasInHand] = await Promise.all([service.interrupt(signal), staysInHand(message)]);
+  const [endedMs, wasInHand] = await Promise.all([
+    service.interrupt(signal, whileDown),
+    staysInHand(message),
+  ]);
   if (!(await poll(FOR_THE_SOCKETS, () => connections.every(({ isEnded }) => isEnded)))) {
     const cause =
       'No signal reaches a process in a container or on another host; start it directly';
