@@ -7,7 +7,7 @@ import { Passage, type Caller } from './passage.js';
 
 /** What the services noticed of an outage. */
 export interface Absence {
-  readonly broken: number;
+  readonly closed: number;
   readonly refused: number;
 }
 
@@ -19,7 +19,7 @@ export class Dependency implements AsyncDisposable {
   readonly #passages = new Set<Passage>();
   #isBypassed = false;
   /** Null: it is not away. */
-  #absence: { broken: number; refused: number } | null = null;
+  #absence: { closed: number; refused: number } | null = null;
 
   constructor(name: string, address: Address) {
     this.name = name;
@@ -50,11 +50,11 @@ export class Dependency implements AsyncDisposable {
     return listener.port;
   }
 
-  /** Breaks the connections of all services, and refuses new ones. Returns a function that ends this. */
+  /** Closes the connections of all services in an orderly way, and refuses new ones. Returns a function that ends this. */
   takeAway(): () => Absence {
-    const absence = { broken: this.#passages.size, refused: 0 };
+    const absence = { closed: this.#passages.size, refused: 0 };
     this.#absence = absence;
-    for (const passage of this.#passages) passage.reset();
+    for (const passage of this.#passages) passage.close();
     return () => {
       this.#absence = null;
       return absence;

@@ -25,6 +25,7 @@ export class Passage {
   /** The beginning of its request. */
   #head = Buffer.alloc(0);
   #isAnswered = true;
+  #isClosing = false;
 
   constructor(near: Socket, { host, port }: Address, caller: Caller | null) {
     const far = connect({ host, port, noDelay: true, allowHalfOpen: true });
@@ -42,10 +43,21 @@ export class Passage {
     });
   }
 
-  /** Breaks the connection. */
-  reset(): void {
-    if (!this.#isAnswered) this.#caller?.process.onDependencyFailure();
+  /** Closes the connection as a server that shuts down does: the service reads its end, and no error. */
+  close(): void {
+    this.#isClosing = true;
+    this.#leaveDependency();
+    // A socket that is closed with unread bytes sends a reset.
+    this.#near.unpipe().resume().destroySoon();
+  }
+
+  #reset(): void {
     abort(this.#near);
+    this.#leaveDependency();
+  }
+
+  #leaveDependency(): void {
+    if (!this.#isAnswered) this.#caller?.process.onDependencyFailure();
     abort(this.#far);
   }
 
@@ -93,7 +105,7 @@ export class Passage {
     const last = this.#last!;
     if (last.lost !== null) return false;
     if (this.#caller!.exchanges.pass(last, part, timestamp())) return true;
-    this.reset();
+    if (!this.#isClosing) this.#reset();
     return false;
   }
 }

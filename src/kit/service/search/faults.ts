@@ -218,9 +218,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: dependency.takeAway,
     proof: dependency.wasAway,
     happens:
-      'A dependency is away for 5 s, from one of its exchanges on and while the service is idle.',
-    shows: 'Connections broke or were refused.',
-    finds: 'It uses up its deliveries.',
+      'A dependency is away for 5 s, from one of its exchanges on and while the service is idle. ' +
+      'It closes its connections in an orderly way, whereas the faults at an exchange reset one.',
+    shows: 'Connections were closed or refused.',
+    finds: 'It uses up its deliveries, or connects again only after an error.',
   }),
   partition: row({
     frame: null,

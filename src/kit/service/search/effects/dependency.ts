@@ -12,7 +12,7 @@ const OUTAGE = '5s';
 interface Outage extends Observed {
   readonly names: readonly string[];
   readonly lengthMs: number;
-  readonly broken: number;
+  readonly closed: number;
   readonly refused: number;
 }
 
@@ -67,19 +67,19 @@ export async function takeAway(on: Injection): Promise<Outage> {
     endedMs: Date.now(),
     names: own.map(({ name }) => name),
     lengthMs,
-    broken: sumOf(absences, ({ broken }) => broken),
+    closed: sumOf(absences, ({ closed }) => closed),
     refused: sumOf(absences, ({ refused }) => refused),
   };
 }
 
-export function wasAway({ names, lengthMs, broken, refused }: Outage): Proof {
+export function wasAway({ names, lengthMs, closed, refused }: Outage): Proof {
   if (names.length === 0) return missed('noEffect', 'the test has no such dependency');
   const length = duration(lengthMs, 0);
   const longer = `an outage of ${listed(names)} of more than ${length}`;
-  if (broken + refused === 0) {
+  if (closed + refused === 0) {
     const idle = `an outage of ${listed(names)} that an idle service notices`;
     return proved('it had no connection, and asked for none', [idle]);
   }
-  const seen = `${counted(broken, 'connection')} broken and ${refused} refused in ${length}`;
+  const seen = `${counted(closed, 'connection')} closed and ${refused} refused in ${length}`;
   return proved(seen, [longer]);
 }

@@ -74,6 +74,31 @@ it("exchanges belong to the instance that got the address, and the test's own to
   ]);
 });
 
+it.each([
+  ['an outage of an idle connection', 'end', false, true],
+  ['an outage from a request on', 'end', true, true],
+  ['a lost request', 'ECONNRESET', true, false],
+])('after %s a service sees %s', async (_, expected, isAtRequest, isOutage) => {
+  await using echo = await openEcho();
+  await using test = setUp();
+  const address = await test.give(await test.outside.addDependency(`127.0.0.1:${echo.port}`, {}));
+  const socket = connectTo(address);
+  socket.write('a');
+  await once(socket, 'data');
+  const strike = (): boolean => {
+    if (isOutage) test.outside.dependencies[0]!.takeAway();
+    return false;
+  };
+  test.traffic.exchanges.intercept = strike;
+  if (isAtRequest) socket.write('b');
+  else strike();
+  const seen = await text(socket).then(
+    (rest) => `${rest}end`,
+    (error: unknown) => (error as NodeJS.ErrnoException).code,
+  );
+  expect(seen).toBe(expected);
+});
+
 it('a dependency that does not listen is refused', async () => {
   const echo = await openEcho();
   await echo[Symbol.asyncDispose]();
