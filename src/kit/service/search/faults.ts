@@ -8,6 +8,7 @@ import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
+import { askedAgain, loseReply } from './effects/reply.js';
 import { restartInTurn, workedElsewhere } from './effects/rolling-restart.js';
 import { restartServer, servedTheService } from './effects/server-restart.js';
 import { anotherLeads, stepDownConsumers, stepDownStream } from './effects/step-down.js';
@@ -26,7 +27,7 @@ interface Facts {
   readonly withholds?: ExchangePart;
   /** `leader`: the point's stream is its target. After the last four, a service has to work again. */
   readonly hits:
-    'process' | 'publish' | 'exchange' | 'leader' | 'dependency' | 'network' | 'server';
+    'process' | 'reply' | 'publish' | 'exchange' | 'leader' | 'dependency' | 'network' | 'server';
   readonly points: PointFinder;
   readonly happens: string;
   /** The observation of its proof, in words. */
@@ -103,6 +104,16 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
   killBeforeReply: killBefore('reply', 'reply', 'A repeated request takes effect twice.'),
   killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),
+  loseReply: row({
+    frame: { at: 'reply', passes: false },
+    hits: 'reply',
+    points: atFrames('reply', { tries: 1 }),
+    effect: loseReply,
+    proof: askedAgain,
+    happens: 'A reply or an HTTP response is lost, and the service goes on running.',
+    shows: 'The reply was withheld. A pass says whether the request came again.',
+    finds: 'It recognises only the requests from before its start.',
+  }),
   losePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
@@ -271,7 +282,7 @@ export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
 
 /** An outage tests whether a service goes on working, which only later work can show. */
 export function isOutage(fault: ServiceFault): boolean {
-  return !['process', 'publish', 'exchange'].includes(FAULTS[fault].hits);
+  return !['process', 'reply', 'publish', 'exchange'].includes(FAULTS[fault].hits);
 }
 
 /** Whether the point is at an exchange that belongs to no single message. */

@@ -57,6 +57,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
+  loseReply: [{ mistake: 'knows only old requests', sends: 'requests', says: LOST }],
   losePublish: [
     { mistake: 'ignores errors', checks: 'results', says: LOST },
     {
@@ -284,6 +285,12 @@ onServers('the faults of the search', () => {
       });
       expect(lines.join('\n')).toMatch(/ready 2\) .* worked again/);
       expect(verdict).toBe('ok');
+    });
+
+    it('a correct service gets a request again whose reply was lost', async () => {
+      const { verdict, trials } = await search('loseReply', { mistake: '', sends: 'requests' });
+      expect(verdict).toBe('ok');
+      expect(trials[1]?.observed).toBe('the reply was lost, and the request came again');
     });
 
     it('a process keeps its messages when its connection breaks', async () => {
