@@ -1,10 +1,9 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
 import { plain } from '../../../base/one-line.js';
+import { listed } from '../../../base/text.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { isAt, siteText, sitesIn, type Site } from './sites.js';
-
-const EXAMPLES = 2;
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =
@@ -19,12 +18,18 @@ export function streamedResponses({ services }: Baseline): string[] {
 
 /** The sites that merge subjects or consumers, in words. */
 export function mergedSites({ services, streams }: Baseline): string[] {
-  return services.flatMap(({ steps }) => {
-    const sites = [inputsIn(steps), steps.filter(({ kind }) => kind === 'publish')].flatMap((own) =>
+  const sites = services.flatMap(({ steps }) =>
+    [inputsIn(steps), steps.filter(({ kind }) => kind === 'publish')].flatMap((own) =>
       sitesIn(own, streams),
-    );
-    return sites.flatMap((site) => [...mergedSubjects(site), ...mergedConsumers(site)]);
-  });
+    ),
+  );
+  const patterns = [...new Set(sites.flatMap(mergedSubjects))];
+  return [
+    ...(patterns.length === 0
+      ? []
+      : [`a difference among the subjects of ${listed(patterns.map((each) => plain(each)))}`]),
+    ...sites.flatMap(mergedConsumers),
+  ];
 }
 
 /** The kinds of message of a service that are not among these steps, in words. */
@@ -38,13 +43,15 @@ export function kindsMissingIn(
     .map(({ where }) => siteText(where));
 }
 
+/** `orders.*.paid` for `orders.17.paid` and `orders.18.paid`. The list is empty if it has one subject. */
 function mergedSubjects({ steps }: Site<Step>): string[] {
-  const subjects = [...new Set(steps.map(({ subject }) => subject))];
-  if (subjects.length < 2) return [];
-  const examples = plain(subjects.slice(0, EXAMPLES).join(', '));
-  return [
-    `a difference between ${examples}${subjects.length > EXAMPLES ? ' and the like' : ''}, which count as one kind`,
-  ];
+  const [first = [], ...others] = [...new Set(steps.map(({ subject }) => subject))].map((subject) =>
+    subject.split('.'),
+  );
+  const tokens = first.map((token, at) =>
+    others.every((each) => each[at] === token) ? token : '*',
+  );
+  return others.length === 0 ? [] : [tokens.join('.')];
 }
 
 function mergedConsumers({ steps, where: { stream } }: Site<Step>): string[] {

@@ -313,7 +313,7 @@ describe('the result', () => {
       ...proved(''),
       later,
     }));
-    expect(last).toContain('a difference between in.paid.5, in.paid.6 and the like');
+    expect(last).toContain('; a difference among the subjects of in.created.* and in.paid.*;');
     expect(last).toContain('new messages of in.created.* after serverRestart');
   });
 
