@@ -5,6 +5,7 @@
  */
 import {
   copyFileSync,
+  linkSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -49,7 +50,7 @@ export class MutatedBuild {
     // vitest.config.ts sends the imports of integration tests to dist.
     symlinkSync(this.root, join(this.root, 'dist'));
     // They would build the sources first: what they are to test is built, and edited.
-    writeFileSync(join(this.root, 'test', 'support', 'build.ts'), 'export function setup() {}\n');
+    replaceFile(join(this.root, 'test', 'support', 'build.ts'), 'export function setup() {}\n');
   }
 
   [Symbol.dispose](): void {
@@ -60,7 +61,7 @@ export class MutatedBuild {
   #copy(from: string, path: string): void {
     const [source, target] = [join(from, path), join(this.root, path)];
     if (!statSync(source).isDirectory()) {
-      copyFileSync(source, target);
+      linkOrCopy(source, target);
       return;
     }
     mkdirSync(target);
@@ -68,6 +69,21 @@ export class MutatedBuild {
       if (!/\.(?:map|d\.ts)$/.test(name)) this.#copy(from, join(path, name));
     }
   }
+}
+
+function linkOrCopy(source: string, target: string): void {
+  try {
+    linkSync(source, target);
+  } catch {
+    // The temporary folder may be on another file system.
+    copyFileSync(source, target);
+  }
+}
+
+/** The file may be a hard link, whose original must not change. */
+function replaceFile(path: string, text: string): void {
+  rmSync(path);
+  writeFileSync(path, text);
 }
 
 /** Edits the build in `root`. Errors: harness, unless the file has the text exactly once. */
@@ -79,7 +95,7 @@ export function applyEdit(root: string, { file, find, replace }: Edit): void {
     const where = `dist/${file} has this text ${times} times, expected once`;
     throw new LockstepError('harness', `${where}: ${find}`);
   }
-  writeFileSync(
+  replaceFile(
     path,
     text.replace(find, () => replace),
   );
