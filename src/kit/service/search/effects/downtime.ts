@@ -47,8 +47,8 @@ async function consumersOf({ service, parts }: Injection): Promise<ListedConsume
 
 /**
  * Only a durable consumer keeps messages for a reader that is away. Any other consumer and a core
- * subscription may miss them by design. A message for a stream that the service does not read can
- * reach it through others, so by any of its inputs.
+ * subscription may miss them by design. Another service may pass a message on, to a core subscription
+ * or to a stream.
  */
 function keepsRule(
   consumers: readonly ListedConsumer[],
@@ -63,7 +63,7 @@ function keepsRule(
   return ({ stream, subject }) => {
     if (patterns.some((pattern) => matches(pattern, subject))) return false;
     const own = consumers.filter((each) => each.stream === stream);
-    return own.length > 0 ? own.every(isDurable) : !hasCoreInput && consumers.every(isDurable);
+    return !hasCoreInput && (own.length > 0 ? own : consumers).every(isDurable);
   };
 }
 
