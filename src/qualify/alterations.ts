@@ -7,8 +7,6 @@ import { proven, type Obstacle } from './symptoms.js';
 const NS_PER_MS = 1_000_000n;
 
 export class Alterations {
-  /** When this stream stored each message that was read, by its own word. */
-  readonly storedMs = new Map<Published, number>();
   /** Each with the sequence under which it was read. */
   readonly #altered = {
     headers: new Map<Published, number>(),
@@ -35,7 +33,6 @@ export class Alterations {
     // Under another sequence it is shifted or duplicated.
     if (this.#keepsOriginals && seq !== (message.seq ?? seq)) return;
     const storedMs = Number(timestamp / NS_PER_MS);
-    this.storedMs.set(message, storedMs);
     const latestMs = (this.#keepsOriginals ? message.acknowledgedMs : null) ?? Date.now();
     const isInTime =
       storedMs >= message.sentMs - CLOCK_SLACK_MS && storedMs <= latestMs + CLOCK_SLACK_MS;

@@ -1,11 +1,12 @@
 /** Finds what a stream holds although its limits should have removed or refused it. */
-import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
+import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, type Json } from '../base/json.js';
 import { counted } from '../base/text.js';
 import { refusingLimits } from './config.js';
 import type { Published } from './ledger.js';
 import { EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
+import type { Sighting, Sightings } from './sightings.js';
 import type { Obstacle } from './symptoms.js';
 
 export interface Rules {
@@ -14,37 +15,43 @@ export interface Rules {
   /** All that it had. Empty for a copy, because nobody knows when a message came to it. */
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
-  readonly storedMs: ReadonlyMap<Published, number>;
+  readonly sightings: Sightings;
   /** When the reading began. */
   readonly readMs: number;
 }
 
-/** Returns how many of the messages, which one copy held at the same time, exceed a limit. */
-type Measure = (messages: readonly Published[], limit: number, rules: Rules) => number;
+/** What one copy held at the same time. */
+interface Holding extends Pick<Rules, 'subjectOf' | 'readMs'> {
+  readonly held: ReadonlyMap<number, Published>;
+  readonly seen: readonly Sighting[];
+}
+
+/** Returns how many of its messages exceed a limit. */
+type Measure = (holding: Holding, limit: number) => number;
 
 const MEASURES = {
-  max_msgs: ({ length }, limit) => length - limit,
-  max_msgs_per_subject(messages, limit, { subjectOf }) {
-    const subjects = new Map<string | null, Published[]>();
-    for (const message of messages)
-      getOrInsert(subjects, subjectOf(message), () => []).push(message);
-    return sumOf([...subjects.values()], ({ length }) => Math.max(0, length - limit));
+  max_msgs: ({ held }, limit) => held.size - limit,
+  max_msgs_per_subject({ held, subjectOf }, limit) {
+    const counts = new Map<string | null, number>();
+    for (const subject of Array.from(held.values(), subjectOf))
+      counts.set(subject, (counts.get(subject) ?? 0) + 1);
+    return sumOf([...counts.values()], (count) => Math.max(0, count - limit));
   },
-  max_bytes(messages, limit, { subjectOf }) {
+  max_bytes({ held, subjectOf }, limit) {
     let bytes = 0;
-    return messages.filter((message) => {
+    return [...held.values()].filter((message) => {
       bytes += message.size + Buffer.byteLength(subjectOf(message) ?? '') + RECORD_BYTES.memory;
       return bytes > limit;
     }).length;
   },
-  // The messages of a workload can have a time of their own.
-  max_age: (messages, limitNs, { storedMs, readMs }) =>
-    messages.filter(
-      (message) =>
-        message.headerBytes === undefined &&
-        (storedMs.get(message) ?? Infinity) + limitNs / 1e6 + EXPIRY_GRACE_MS < readMs,
-    ).length,
-  max_msg_size: (messages, limit) => messages.filter(({ size }) => size > limit).length,
+  // A copy that catches up may count the age from then on. Upstream: filestore.go, startAgeChk.
+  max_age({ held, seen, readMs }, limitNs) {
+    const from = seen.findLastIndex(({ atMs }) => atMs + limitNs / 1e6 + EXPIRY_GRACE_MS < readMs);
+    const last = from < 0 ? 0 : minOf(seen.slice(from).map((each) => each.last));
+    // The messages of a workload can have a time of their own.
+    return [...held].filter(([seq, each]) => seq <= last && each.headerBytes === undefined).length;
+  },
+  max_msg_size: ({ held }, limit) => [...held.values()].filter(({ size }) => size > limit).length,
 } satisfies Record<string, Measure>;
 
 type Limit = keyof typeof MEASURES;
@@ -57,16 +64,17 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
   const lifts = [...refusingLimits(earlier.at(-1) ?? {}).values()];
   const lifted = lifts.flatMap(Object.keys).filter((key): key is Limit => key in MEASURES);
   return copies.flatMap(({ server, held }) => {
-    const all = [...held.values()].filter((message) => message !== null);
+    const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
-    const taken = all.filter(({ acknowledgedMs = Infinity }) => acknowledgedMs < liftedMs);
+    const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
+    const seen = rules.sightings.get(server) ?? [];
     const cases = [
       ...REMOVING.map((key) => ({ key, messages: all, configs: rules.configs })),
       ...lifted.map((key) => ({ key, messages: taken, configs: earlier })),
     ];
     return cases.flatMap(({ key, messages, configs }): Obstacle[] => {
       const limit = maxOf(configs.map((each) => Math.max(0, numberOf(each[key])) || Infinity));
-      const amount = MEASURES[key](messages, limit, rules);
+      const amount = MEASURES[key]({ ...rules, held: new Map(messages), seen }, limit);
       if (amount <= 0) return [];
       const text = `${server} holds ${counted(amount, 'message')} beyond its ${key}`;
       return [{ symptom: 'lingering', amount, parts: [key], text }];

@@ -395,13 +395,13 @@ class StreamJudge {
   }
 
   #excessIn(copies: readonly Copy[], readMs: number): Obstacle[] {
-    const { origin, possibleConfigs: configs, subjectOf, alterations } = this.stream;
+    const { origin, possibleConfigs: configs, subjectOf, watch } = this.stream;
     const periods = origin === null ? this.stream.periods(readMs) : [];
     return excessIn(copies, {
       configs,
       periods,
       subjectOf,
-      storedMs: alterations.storedMs,
+      sightings: watch.sightings,
       readMs,
     });
   }

@@ -4,6 +4,7 @@
  */
 import { minOf, pushAll } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
+import type { Json } from '../base/json.js';
 import { createPrng } from '../base/prng.js';
 import type { ServerSummary } from '../base/server-summary.js';
 import { duration } from '../base/text.js';
@@ -132,6 +133,12 @@ function checkSystemRoutes({ faults, placeOf }: StreamsPlan, version: string): v
   throw new LockstepError('usage', `${placeOf(fault.where)}: ${fault.where}.systemDelay: ${text}`);
 }
 
+function updatesOf({ faults }: StreamsPlan, stream: string): Json[] {
+  return faults.flatMap(({ action, streams }) =>
+    action.kind === 'update' && streams.includes(stream) ? [action.changes] : [],
+  );
+}
+
 /** Why a run proves less than it should, apart from its findings; null: it does not. */
 export function gapOf({ reasons, streams }: StreamsSummary): string | null {
   const reason = reasons.find(({ verdict }) => verdict !== 'violated');
@@ -224,7 +231,9 @@ class Runner {
     });
     // A connection of their own, so that deliveries never delay publishing.
     const consumers = [...streams.values()].flatMap((stream) => stream.consumers);
-    const tailed = [...streams.values()].filter(({ needsTail }) => needsTail);
+    const tailed = [...streams.values()].filter((each) =>
+      each.needsTail(updatesOf(plan, each.name)),
+    );
     await using reader =
       consumers.length + tailed.length === 0
         ? null

@@ -40,7 +40,11 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
   const differences: Difference[] = [];
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   const anywhere = new Set(copies.flatMap(({ held }) => [...held.values()]));
-  const arrived = new Set([...anywhere, ...expectation.strays.values()]);
+  // The marker of a source can remove its subject here too, as a rollup.
+  const arrived = new Set([
+    ...anywhere,
+    ...(expectation.hasMarkers ? [] : expectation.strays.values()),
+  ]);
   for (const copy of copies) {
     const { server, held, upTo } = copy;
     const own = new Set(held.values());

@@ -235,10 +235,17 @@ export class TestedStream {
     );
   }
 
-  /** Whether its messages have to be read as they come, and it can take a consumer for that. */
-  get needsTail(): boolean {
-    const isFree = !isQueue(this.#config) && numberOf(this.#config['max_consumers']) <= 0;
-    return isFree && this.mayLackMessages;
+  /**
+   * Whether its messages have to be read as they come, and it can take a consumer for that.
+   *
+   * @param updates  the changes that are still to come
+   */
+  needsTail(updates: readonly Json[]): boolean {
+    const configs = [{}, ...updates].map((changes) => ({ ...this.#config, ...changes }));
+    const isFree = (config: Json): boolean =>
+      !isQueue(config) && numberOf(config['max_consumers']) <= 0;
+    const removes = configs.some((config) => removesMessages({ facts: factsOfConfig(config) }));
+    return configs.every(isFree) && (removes || this.mayLackMessages);
   }
 
   /** Call it after each poll. */

@@ -51,12 +51,8 @@ class MessageIds implements Client {
     this.#context = context;
   }
 
-  /**
-   * A server that starts again forgets no id for a whole window, however old it is.
-   * Upstream: stream.go, storeMsgIdLocked.
-   */
   get #lifeMs(): number {
-    return 2 * maxOf(this.#context.configs().map(windowMsOf)) + EXPIRY_GRACE_MS;
+    return maxOf(this.#context.configs().map(windowMsOf)) + EXPIRY_GRACE_MS;
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -94,7 +90,7 @@ class MessageIds implements Client {
     return null;
   }
 
-  /** The oldest stored id that it has to know, and the latest that it has to have forgotten. */
+  /** The oldest stored id that it has to know, and the latest that it should have forgotten. */
   #aroundWindow(): Id[] {
     const knownFromMs = Date.now() - minOf(this.#context.configs().map(windowMsOf));
     const storedMs = ({ attempts }: Id): number | undefined =>
@@ -111,7 +107,10 @@ class MessageIds implements Client {
     if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
     const { acknowledgedMs = Infinity } =
       id.attempts.find(({ seq }) => seq === sent.duplicateOf) ?? {};
-    if (sent.message.sentMs > acknowledgedMs + this.#lifeMs) this.#outlived.push(sent.duplicateOf);
+    const sinceMs = sent.message.sentMs - this.#lifeMs;
+    // A server that starts or catches up keeps old ids for another window. Upstream: stream.go, storeMsgIdLocked.
+    if (acknowledgedMs < sinceMs && !this.#context.disturbances.isUpset(sinceMs, Date.now()))
+      this.#outlived.push(sent.duplicateOf);
     this.#unanswered = sent.failure === null ? null : id;
     if (sent.failure === null) this.confirmed++;
     return sent.failure;

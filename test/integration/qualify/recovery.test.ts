@@ -277,6 +277,15 @@ it('a message that outlives its time to live is not waited for', async () => {
   });
 });
 
+it.each<[Json, Json[], boolean]>([
+  [{}, [], false],
+  [{ max_msgs: 5 }, [], true],
+  [{}, [{ max_msgs: 5 }], true],
+  [{ max_msgs: 5 }, [{ max_consumers: 2 }], false],
+])('%j with the updates %j is read during the run: %s', async (config, updates, isRead) => {
+  expect((await afterFaults(config)).stream.needsTail(updates)).toBe(isRead);
+});
+
 it('an update leaves out the changes of an earlier one that was refused', async () => {
   const { stream, monitor, admin } = await afterFaults({});
   const refusal = new LockstepError('originRefused', 'no', { apiError: 10_051 });

@@ -5,6 +5,7 @@ import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
 import { excessIn } from '../../../src/qualify/excess.js';
 import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+import type { Sighting } from '../../../src/qualify/sightings.js';
 
 const LIMITS = {
   max_msgs: 10,
@@ -19,13 +20,14 @@ const LIFTED_MS = 60_000;
 const END_MS = 65_000;
 
 /** Stores a message each second, and returns the limits that the check calls exceeded. */
-function exceeded(seed: number, limits: Json, overlooked?: Key): string[] {
+function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0): string[] {
   const prng = createPrng(seed);
   const first = { name: 'S', ...limits };
   const lifts = [...refusingLimits(first).values()];
   const last = lifts.reduce<typeof first>((config, lift) => ({ ...config, ...lift }), first);
   const ledger = new Ledger(0);
   let held: Published[] = [];
+  const seen: Sighting[] = [];
   for (let nowMs = 0; nowMs <= END_MS; nowMs += 1_000) {
     const config: Json = nowMs < LIFTED_MS ? first : last;
     const limit = (key: Key): number =>
@@ -46,6 +48,12 @@ function exceeded(seed: number, limits: Json, overlooked?: Key): string[] {
     const own = held.filter(({ subject }) => subject === message.subject);
     if (own.length > limit('max_msgs_per_subject')) held = held.filter((each) => each !== own[0]);
     while (isOver(held)) held.shift();
+    seen.push({
+      first: 1,
+      last: message.id + 1,
+      messages: held.length,
+      atMs: Math.max(nowMs, caughtUpMs),
+    });
   }
   const periods = [first, ...(lifts.length > 0 ? [last] : [])].map((config, at) => {
     return { facts: factsOfConfig(config), fromMs: at * LIFTED_MS, untilMs: END_MS };
@@ -59,7 +67,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key): string[] {
     configs: [last],
     periods,
     subjectOf: ({ subject }) => subject,
-    storedMs: new Map(held.map((each) => [each, each.sentMs])),
+    sightings: new Map([['n1', seen]]),
     readMs: END_MS,
   }).flatMap(({ parts = [] }) => parts);
 }
@@ -71,6 +79,10 @@ it('a store that applies its drawn limits passes', () => {
     const config = { ...Object.fromEntries(limits), discard: prng.pick('discard', ['old', 'new']) };
     expect(exceeded(seed, config), `seed ${seed}`).toEqual([]);
   }
+});
+
+it('a copy that has just caught up may hold messages that are older than max_age', () => {
+  expect(exceeded(1, { max_age: LIMITS.max_age }, 'max_age', LIFTED_MS)).toEqual([]);
 });
 
 it.each(KEYS.flatMap((key) => ['old', 'new'].map((discard) => [key, discard] as const)))(

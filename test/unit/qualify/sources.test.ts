@@ -96,13 +96,14 @@ it('an order that is wrong on every replica is found', () => {
   for (const seed of SEEDS) expect(symptomsOf(seed, [reversed, reversed])).toContain('shifted');
 });
 
-it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[]]>([
+it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[], boolean?]>([
   ['an unanswered message', {}, new Map(), []],
   ['one that its source has stored', { found: new Map([[UNANSWERED, 1]]) }, new Map(), ['lost']],
   ['one that its source can have removed', REMOVED, new Map(), []],
   ['the same, after it was read from the stream', REMOVED, new Map([[1, UNANSWERED]]), ['lost']],
+  ['the same, which a marker can have rolled up', REMOVED, new Map([[1, UNANSWERED]]), [], true],
   ['a foreign message that was read from it', {}, new Map([[1, null]]), ['changed']],
-])('a stream lacks %s', (_, source, strays, symptoms) => {
+])('a stream lacks %s', (_, source, strays, symptoms, hasMarkers = false) => {
   const expectation = {
     sources: [
       { name: 'A', selected: [UNANSWERED], found: new Map(), removedMs: () => Infinity, ...source },
@@ -111,7 +112,7 @@ it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[]]>([
     subjectOf: ({ subject }: Published) => subject,
     sightings: new Map(),
     strays,
-    hasMarkers: false,
+    hasMarkers,
     dueMs: 100,
   };
   const { differences } = checkSources(expectation, [
