@@ -19,6 +19,7 @@ import {
   publishOrders,
   startServer,
 } from '../../../support/nats/server.js';
+import { playDecided, unknownIn } from '../../../tools/conformance/decided.js';
 
 const gone = ORDERS_GAPS.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 const TAIL = ORDERS_TAIL.last - ORDERS_TAIL.first + 1;
@@ -32,7 +33,8 @@ function playOn(
   onEvent: (event: ClusterEvent) => void = () => undefined,
 ): Promise<PlayResult> {
   const plan = planOf({ origin: { nats: { url: server.url, stream: 'ORDERS' } }, ...scenario });
-  return play(plan, { driver: threadsDriver, hasher, replay: '', onEvent });
+  const options = { driver: threadsDriver, hasher, replay: '', onEvent };
+  return playDecided(() => play(plan, options), unknownIn);
 }
 
 function expectMirrored({ summary, reasons }: PlayResult): void {
