@@ -98,7 +98,7 @@ interface Reading {
   readonly check: Check;
   readonly checked: Checked;
   readonly copies: readonly Copy[];
-  /** What else is wrong with the copies. */
+  /** Stored refusals, exceeded limits and wrong counts. */
   readonly flaws: readonly Obstacle[];
   readonly failures: readonly string[];
 }

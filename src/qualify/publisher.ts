@@ -48,7 +48,7 @@ export class Publisher {
   readonly #accepted = new Set<number>();
   /** The sizes whose latest failure was a refusal that no retry changes, with its text. */
   readonly #refusals = new Map<number, string>();
-  /** The messages of the load that the servers have refused for good. */
+  /** The messages of the load that got a permanent error. */
   readonly refused: Published[] = [];
   #published = 0;
   lastError = 'no response';

@@ -39,7 +39,7 @@ export interface RecoveryOptions {
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
 const SERIES = { first: 300, afterRefusal: 1_000 };
-/** The same for the steps of a workload. One that fails half of them passes once in a million. */
+/** The same for the steps of a workload. One that fails half of them takes these once in a million attempts. */
 const STEPS_IN_A_ROW = 20;
 /** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
 const CLEAN_UP_STALLS = 2;
@@ -252,13 +252,11 @@ export class Recovery {
       servers.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
     const isOverdue = (seq: number): boolean =>
       clients.some((client) => (client.overdueMs?.(held.get(seq)!) ?? Infinity) < Date.now());
-    let late = null as Obstacle | null;
     const attempt = async (): Promise<Obstacle | null> => {
       const overdue = await admin.firstStored(name, spent.filter(isOverdue));
       if (overdue !== null) {
         const text = `it keeps message ${grouped(overdue)} long after its time to live`;
-        late = { symptom: 'lingering', parts: ['time to live'], text };
-        return null;
+        return { symptom: 'lingering', parts: ['time to live'], isFinal: true, text };
       }
       const seq = await admin.firstStored(name, spent);
       if (seq !== null) {
@@ -273,12 +271,11 @@ export class Recovery {
       const text = `its replicas keep different numbers of messages: ${listed(each)}`;
       return { symptom: 'lingering', amount, text };
     };
-    const obstacle = await this.#until(
+    return await this.#until(
       () => this.#orUnavailable(attempt()),
       () => -sumOf(counts(), ([, count]) => count),
       CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
-    return obstacle ?? late;
   }
 
   /** A part of the load that it takes is no progress, since more would follow. */
@@ -425,7 +422,8 @@ export class Recovery {
       const startedMs = now();
       longestMs = Math.max(longestMs, startedMs - best.atMs);
       const obstacle = await attempt();
-      onWait?.(stream.name, obstacle?.text ?? null);
+      onWait?.(stream.name, obstacle?.isFinal === true ? null : (obstacle?.text ?? null));
+      if (obstacle?.isFinal === true) return obstacle;
       if (obstacle === null) {
         if (timerMs === undefined) stream.stallMs = Math.max(stream.stallMs, longestMs);
         return null;

@@ -133,7 +133,7 @@ export function untestedTexts(untested: Untested): string[] {
   return [...texts, ALL_ELSE];
 }
 
-/** The faults that no stream met are most of all, so the others may make the shorter list. */
+/** If the run left out most kinds of fault, names those that it had. */
 function topicsText(topics: readonly string[], isOfAll: boolean): string {
   const others = FAULTS.filter((fault) => !topics.includes(fault));
   if (!isOfAll || others.length >= FAULTS.length / 2) return listed(topics);

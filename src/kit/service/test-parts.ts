@@ -9,7 +9,7 @@ import type { Traffic } from './proxy/traffic.js';
 /** Where a message of the test stands in its call: before others, after them, or alone. */
 export type Position = 'early' | 'last' | 'single';
 
-/** Where a message of the test is to be stored. */
+/** The stream and the subject to which the test publishes a message. */
 export interface Destination {
   readonly stream: string;
   readonly subject: string;

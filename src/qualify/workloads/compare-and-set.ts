@@ -13,7 +13,7 @@ import { ownSubject, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const KEYS = ['key1', 'key2', 'key3'];
-/** No run stores so many messages. */
+/** A revision that is higher than any sequence of a run. */
 const REVISION_UNUSED = 2 ** 40;
 const CONFLICTS: readonly (number | null)[] = [
   API_ERROR.wrongLastSequence,
