@@ -9,7 +9,7 @@ export function startCluster(): Promise<NatsCluster> {
   return NatsCluster.start({ servers: 3, binary: findServer(process.env)! });
 }
 
-/** Flips one bit of a message in the file that this server keeps it in. */
+/** Flips one bit of a message in the file that this server keeps it in. No other message may begin like `text`. */
 export function flipBit(server: NatsServer, stream: string, text: string): void {
   for (const entry of readdirSync(server.storeDir, { recursive: true, withFileTypes: true })) {
     if (!entry.name.endsWith('.blk') || !entry.parentPath.endsWith(join(stream, 'msgs'))) continue;

@@ -1,26 +1,10 @@
 /** Cases of replicas that hold different things while every report looks healthy. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { NatsServer } from '../../../src/nats/servers/server.js';
+import { flipBit } from '../../support/verify/cluster.js';
+import { payloadOf } from './session.js';
 import type { Known, KnownCase } from './types.js';
 
 /** Whose payload is damaged, of 100. */
 const FLIPPED = 50;
-
-/** Turns one bit of a payload in the server's file of the stream. */
-function flip({ storeDir }: NatsServer, stream: string): void {
-  const dir = join(storeDir, 'jetstream', '$G', 'streams', stream, 'msgs');
-  const payload = `payload ${FLIPPED}`;
-  for (const name of readdirSync(dir).filter((each) => each.endsWith('.blk'))) {
-    const bytes = readFileSync(join(dir, name));
-    const at = bytes.indexOf(payload);
-    if (at === -1) continue;
-    bytes[at]! ^= 1;
-    writeFileSync(join(dir, name), bytes);
-    return;
-  }
-  throw new Error(`${stream}: no file of ${dir} holds "${payload}"`);
-}
 
 /** Every count is as before; reading on that replica passes the message over. */
 const UNSEEN: Known = {
@@ -48,7 +32,7 @@ const flippedBit: KnownCase = {
     const damaged = cluster.servers.find(({ name }) => name !== leader)!;
     // One that is killed takes its messages from the log once more.
     await damaged.stop();
-    flip(damaged, 'BIT');
+    flipBit(damaged, 'BIT', payloadOf(FLIPPED));
     await damaged.restart();
     await cluster.ready();
     await rest('BIT', '{1,100,100,0}', series === '2.9' ? 5_000 : undefined);

@@ -158,7 +158,7 @@ async function withRetries<T>(passing: RegExp, once: () => Promise<T>): Promise<
 }
 
 function* numbered(subject: string, count: number): Generator<Published> {
-  for (let number = 1; number <= count; number++) yield { subject, payload: `payload ${number}` };
+  for (let number = 1; number <= count; number++) yield { subject, payload: payloadOf(number) };
 }
 
 function of(given: Readonly<Record<string, string>>): MsgHdrs {
@@ -171,4 +171,9 @@ function checked(subject: string, answer: Json): Json {
   const error = answer['error'] as { readonly description: string } | undefined;
   if (error === undefined) return answer;
   throw new Error(`${subject}: ${error.description}`);
+}
+
+/** None begins with another: in a file, "payload 5" and a byte of its checksum can read "payload 50". */
+export function payloadOf(number: number): string {
+  return `payload ${number}.`;
 }
