@@ -19,7 +19,9 @@ const TOGETHER_MS = 1_000;
 interface Fate {
   readonly seqs: Set<number>;
   deliveries: number;
+  /** When it came last, and the consumer's number of that delivery. */
   deliveredMs: number;
+  deliverySeq: number;
   /** When the first acknowledgement was sent. */
   ackedMs: number;
   readonly acks: { readonly atMs: number; hasFailed: boolean }[];
@@ -53,6 +55,8 @@ export class Deliveries {
   /** In the order in which they were sent. One has failed until it is confirmed. */
   readonly acks: Attempt[] = [];
   readonly #fates = new Map<Published, Fate>();
+  /** The deliveries that came twice under one number. */
+  readonly #echoes: { readonly seq: number; readonly atMs: number }[] = [];
   readonly #keepsSequences: boolean;
 
   /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
@@ -87,6 +91,7 @@ export class Deliveries {
         deliveries: 0,
         ackedMs: Infinity,
         deliveredMs: 0,
+        deliverySeq: 0,
         acks: [],
         confirmations: [],
         repeats: [],
@@ -95,7 +100,10 @@ export class Deliveries {
     if (isFirst) this.firstsMs.push(atMs);
     this.total++;
     fate.deliveries++;
-    fate.deliveredMs = atMs;
+    // A new leader may use a number again, but no election is that quick without a fault.
+    if (fate.deliverySeq === deliverySeq && atMs - fate.deliveredMs < TOGETHER_MS)
+      this.#echoes.push({ seq, atMs });
+    [fate.deliveredMs, fate.deliverySeq] = [atMs, deliverySeq];
     // A push follows the messages that were pushed before it, and so the time when they were sent.
     const sinceMs = pulledMs ?? this.newest.sentMs;
     const mayBeLate = pulledMs === null && deliverySeq <= this.newest.deliverySeq;
@@ -171,6 +179,7 @@ export class Deliveries {
         held.has(seq) ? held.get(seq) !== message : this.#keepsSequences && isAcknowledged(seq);
       return hasSequence ? [] : ([...seqs].find(isTaken) ?? []);
     });
+    const echoes = this.#echoes.filter(({ atMs }) => !isUpset(atMs, atMs));
     const foreign = `${counted(this.foreign, 'message')} that nobody published for it`;
     const changed = { symptom: 'changed', amount: this.foreign, isFinal: true } as const;
     return [
@@ -189,6 +198,10 @@ export class Deliveries {
         moved.filter(({ isTwice }) => isTwice),
         movedText('under two sequences'),
       ),
+      ...proven('duplicated', echoes, ({ seq }, amount) => {
+        const what = `${counted(amount, 'message')} twice under one number`;
+        return `${title} delivered ${what}, the first is ${grouped(seq)}`;
+      }),
       ...proven('redelivered', repeated, (seq, amount) => {
         const what = `${counted(amount, 'message')} again after a confirmed acknowledgement`;
         return `${title} delivered ${what}, the first is ${grouped(seq)}`;

@@ -45,6 +45,16 @@ it.each([
   expect(symptomsOf(deliveries, false, false)).toEqual(sentMs > 20 ? ['redelivered'] : []);
 });
 
+it.each([
+  ['at once', 11, false, ['duplicated']],
+  ['near a fault', 11, true, []],
+  ['after the time of an election', 5_000, false, []],
+])('a delivery comes again under its number, %s', (_, atMs, isUpset, symptoms) => {
+  const deliveries = confirmed();
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, atMs);
+  expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
+});
+
 it('a restart excuses only the acknowledgements from before it', () => {
   const disturbances = new Disturbances();
   disturbances.exit('n1', 30);

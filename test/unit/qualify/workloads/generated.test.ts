@@ -24,6 +24,8 @@ type Clients = Omit<ListedStream, 'config'> & {
   readonly config?: Json;
   /** With a pause after each round, no request is lost. */
   readonly pauseMs?: number;
+  /** A server restarts in each round. */
+  readonly restarts?: boolean;
 };
 
 afterEach(() => vi.restoreAllMocks());
@@ -39,7 +41,7 @@ async function run(
   // No look at the servers is shared with a later one.
   vi.spyOn(performance, 'now').mockImplementation(() => (lookedMs += 1_000));
   const config = { name: 'S', subjects: ['s.*'], ...ALLOWED, ...clients.config };
-  const { pauseMs = 0, ...listed } = clients;
+  const { pauseMs = 0, restarts = false, ...listed } = clients;
   const streams = [{ ...listed, config }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   const prng = createPrng(seed);
@@ -73,6 +75,7 @@ async function run(
   let failures: (string | null)[] = [];
   for (let round = 1; round <= ROUNDS; round++) {
     setFaults(round < ROUNDS);
+    if (restarts) disturbances.upset(`restart ${round}`, Date.now(), false);
     if (round === ROUNDS) {
       disturbances.overMs = Date.now();
       model.endFaults();
@@ -205,6 +208,12 @@ it.each(BUGS)('a server that %s: %s, with %j', async (bug, symptom, clients) => 
     const found = [expect.arrayContaining([symptom]), true];
     expect(await run(clients, bug, seed), `seed ${seed}`).toEqual(found);
   }
+});
+
+it('a server that has just restarted may know ids from before its window', async () => {
+  const config = { duplicate_window: 20e9 };
+  const clients: Clients = { config, workloads: ['messageIds'], pauseMs: 3_000, restarts: true };
+  expect(await run(clients, 'keeps ids for ever', 1)).toEqual([[], true]);
 });
 
 it('each workload has a bug to find', () => {
