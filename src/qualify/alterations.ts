@@ -1,10 +1,15 @@
 /** Finds the messages that a stream gives back with other headers or another time than it took. */
+import { isDeepStrictEqual } from 'node:util';
+import { getOrInsert } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { ID_HEADER, idHeaderOf, type Found, type Published } from './ledger.js';
+import type { Disturbances } from './disturbances.js';
+import { idHeaderOf, type Found, type Published } from './ledger.js';
 import { CLOCK_SLACK_MS } from './limits.js';
 import { proven, type Obstacle } from './symptoms.js';
 
 const NS_PER_MS = 1_000_000n;
+/** Servers add, rewrite or remove their own headers, except for these two. */
+const OF_SERVERS = /^Nats-(?!Msg-Id$|Rollup$)/;
 
 export class Alterations {
   /** Each with the sequence under which it was read. */
@@ -13,9 +18,13 @@ export class Alterations {
     timestamps: new Map<Published, number>(),
   };
   readonly #keepsOriginals: boolean;
+  readonly #faults: Pick<Disturbances, 'overMs'>;
+  /** With sources, by sequence: the time that it had when it was first read after the faults. */
+  readonly #timestamps = new Map<number, bigint>();
 
   /** @param keepsOriginals  false: it has sources, and gives their messages new sequences and times */
-  constructor(keepsOriginals: boolean) {
+  constructor(keepsOriginals: boolean, faults: Pick<Disturbances, 'overMs'>) {
+    this.#faults = faults;
     this.#keepsOriginals = keepsOriginals;
   }
 
@@ -29,16 +38,30 @@ export class Alterations {
   }
 
   /** Call it whenever a replica or a consumer gives back a message. */
-  note(message: Published, { seq, timestamp, header }: Found): void {
+  note(message: Published, { seq, timestamp, headers }: Found): void {
     // Under another sequence it is shifted or duplicated.
     if (this.#keepsOriginals && seq !== (message.seq ?? seq)) return;
     const storedMs = Number(timestamp / NS_PER_MS);
     const latestMs = (this.#keepsOriginals ? message.acknowledgedMs : null) ?? Date.now();
     const isInTime =
       storedMs >= message.sentMs - CLOCK_SLACK_MS && storedMs <= latestMs + CLOCK_SLACK_MS;
-    const isSame = !this.#keepsOriginals || (message.timestamp ??= timestamp) === timestamp;
-    if (!isInTime || !isSame) this.#altered.timestamps.set(message, seq);
-    if (header(ID_HEADER) !== (idHeaderOf(message)[ID_HEADER] ?? null))
+    if (!isInTime || this.#firstTimestamp(message, seq, timestamp) !== timestamp)
+      this.#altered.timestamps.set(message, seq);
+    const sent = Object.entries({ ...message.headers, ...idHeaderOf(message) });
+    if (!isDeepStrictEqual(linesOf(headers), linesOf(sent)))
       this.#altered.headers.set(message, seq);
   }
+
+  #firstTimestamp(message: Published, seq: number, timestamp: bigint): bigint {
+    if (this.#keepsOriginals) return (message.timestamp ??= timestamp);
+    // After a crash it may fetch a message from its source again.
+    if (this.#faults.overMs === 0) return timestamp;
+    return getOrInsert(this.#timestamps, seq, () => timestamp);
+  }
+}
+
+function linesOf(headers: Found['headers']): string[] {
+  return headers
+    .flatMap(([name, value]) => (OF_SERVERS.test(name) ? [] : `${name}: ${value}`))
+    .sort();
 }

@@ -10,8 +10,8 @@ import { rangesOf } from '../core/stream/ranges.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
-import { headerSizeOf, type Published } from './ledger.js';
-import { HEADER_LENGTH_BYTES, writesMarkers } from './limits.js';
+import { bytesOf, type Published } from './ledger.js';
+import { MARKER_BYTES, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
@@ -23,8 +23,6 @@ export const EVERYWHERE = 'every replica';
 
 const RANGES_SHOWN = 3;
 export const EARLIER = 'during the run, a replica';
-/** More than the subject and the headers of a delete marker take. */
-const MARKER_BYTES = 512;
 
 export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'> {
   readonly published: readonly Published[];
@@ -133,18 +131,17 @@ function entriesOf(
   const unplaced = published.filter((message) => message.seq === null && !found.has(message));
   const unknown = hasMarkers ? Infinity : unplaced.length;
   const holes = holesIn(placed, unknown + 1);
-  const bytesOf = (message: Published): number =>
-    message.size +
-    (message.headerBytes ?? (headerSizeOf(message) && HEADER_LENGTH_BYTES)) +
-    Buffer.byteLength(subjectOf(message) ?? '');
-  const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...unplaced.map(bytesOf)]);
+  const sizes = unplaced.map((message) => bytesOf(message, subjectOf(message)));
+  const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
   const candidates = new Set(unplaced.flatMap((message) => subjectOf(message) ?? []));
   const entries = [
     ...holes.map((hole): Placed => ({ ...hole, subject: null, candidates, bytes, message: null })),
     ...placed.flatMap(({ seq, message }): Placed[] => {
       const subject = subjectOf(message);
       const { sentMs } = message;
-      return subject === null ? [] : [{ seq, subject, bytes: bytesOf(message), sentMs, message }];
+      return subject === null
+        ? []
+        : [{ seq, subject, bytes: bytesOf(message, subject), sentMs, message }];
     }),
   ];
   entries.sort((one, other) => one.seq - other.seq);

@@ -27,8 +27,6 @@ const UNCHECKED: Readonly<Record<string, string>> = {
   allow_msg_counter: "a counter takes none of lockstep's messages",
 };
 const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'max_msg_size'];
-/** A copy need not report these as they were sent: its group and its origin decide them. */
-const DERIVED = ['num_replicas', 'mirror_direct'];
 /** Servers leave these out while they are off, or until they know them. None is on by default. */
 const OPTIONAL = [
   'allow_atomic',
@@ -209,8 +207,9 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   if (answer === undefined) return limits;
   const isComparable = (key: string): boolean =>
     OPTIONAL.includes(key) || key in sent || (key in answer && key in reported);
+  // Its group decides the number of its replicas.
   const others = Object.keys({ ...answer, ...reported })
-    .filter((key) => !(key in wanted) && !DERIVED.includes(key) && isComparable(key))
+    .filter((key) => !(key in wanted) && key !== 'num_replicas' && isComparable(key))
     .filter((key) => differs(reported[key], answer[key]));
   return [...limits, ...others];
 }

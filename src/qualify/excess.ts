@@ -2,7 +2,7 @@
 import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, type Json } from '../base/json.js';
 import { counted } from '../base/text.js';
-import { refusingLimits } from './config.js';
+import { isInMemory, refusingLimits } from './config.js';
 import type { Published } from './ledger.js';
 import { EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -24,6 +24,8 @@ export interface Rules {
 interface Holding extends Pick<Rules, 'subjectOf' | 'readMs'> {
   readonly held: ReadonlyMap<number, Published>;
   readonly seen: readonly Sighting[];
+  /** What its store adds to each message. */
+  readonly recordBytes: number;
 }
 
 /** Returns how many of its messages exceed a limit. */
@@ -37,10 +39,10 @@ const MEASURES = {
       counts.set(subject, (counts.get(subject) ?? 0) + 1);
     return sumOf([...counts.values()], (count) => Math.max(0, count - limit));
   },
-  max_bytes({ held, subjectOf }, limit) {
+  max_bytes({ held, subjectOf, recordBytes }, limit) {
     let bytes = 0;
     return [...held.values()].filter((message) => {
-      bytes += message.size + Buffer.byteLength(subjectOf(message) ?? '') + RECORD_BYTES.memory;
+      bytes += message.size + Buffer.byteLength(subjectOf(message) ?? '') + recordBytes;
       return bytes > limit;
     }).length;
   },
@@ -63,6 +65,7 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
   const liftedMs = rules.periods.at(-1)?.fromMs ?? 0;
   const lifts = [...refusingLimits(earlier.at(-1) ?? {}).values()];
   const lifted = lifts.flatMap(Object.keys).filter((key): key is Limit => key in MEASURES);
+  const recordBytes = RECORD_BYTES[rules.configs.some(isInMemory) ? 'memory' : 'file'];
   return copies.flatMap(({ server, held }) => {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
@@ -74,7 +77,7 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
     ];
     return cases.flatMap(({ key, messages, configs }): Obstacle[] => {
       const limit = maxOf(configs.map((each) => Math.max(0, numberOf(each[key])) || Infinity));
-      const amount = MEASURES[key]({ ...rules, held: new Map(messages), seen }, limit);
+      const amount = MEASURES[key]({ ...rules, held: new Map(messages), seen, recordBytes }, limit);
       if (amount <= 0) return [];
       const text = `${server} holds ${counted(amount, 'message')} beyond its ${key}`;
       return [{ symptom: 'lingering', amount, parts: [key], text }];

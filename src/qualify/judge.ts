@@ -13,8 +13,9 @@ import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import { excessIn } from './excess.js';
 import type { Published } from './ledger.js';
+import type { ReadCopy } from './leftovers.js';
 import type { Copy } from './losses.js';
-import { miscount, storedRefusals } from './misreports.js';
+import { miscount, misnumbered, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { readCopy, seenIn } from './reading.js';
 import { Recovery, type RecoveryOptions } from './recovery.js';
@@ -98,7 +99,7 @@ interface Reading {
   readonly check: Check;
   readonly checked: Checked;
   readonly copies: readonly Copy[];
-  /** Stored refusals, exceeded limits and wrong counts. */
+  /** Stored refusals, exceeded limits, and wrong sequences and counts. */
   readonly flaws: readonly Obstacle[];
   readonly failures: readonly string[];
 }
@@ -233,7 +234,7 @@ class StreamJudge {
     const seen = seenIn(copies, checked, this.stream);
     if (this.#isOpen && seen !== null) {
       pushAll(this.#obstacles, await this.#recovery.audit(seen));
-      this.#passed(await this.#recovery.cleanUp(seen));
+      this.#passed(await this.#recovery.cleanUp(seen, this.#readCopy));
     }
     pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
     const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
@@ -268,11 +269,11 @@ class StreamJudge {
 
   #catchUp(): Promise<Obstacle | null> {
     if (!hasSources(this.stream.config)) return this.#recovery.catchUp();
-    const { access } = this.#options;
-    return this.#recovery.catchUpWithSources((leader, range) =>
-      readCopy(access, this.stream, leader, range),
-    );
+    return this.#recovery.catchUpWithSources(this.#readCopy);
   }
+
+  readonly #readCopy: ReadCopy = (server, range) =>
+    readCopy(this.#options.access, this.stream, server, range);
 
   /** Records the obstacle of a step. True: there was none. */
   #passed(obstacle: Obstacle | null): boolean {
@@ -367,15 +368,12 @@ class StreamJudge {
   }
 
   async #read(origin: Check | null): Promise<Reading> {
-    const copies: Copy[] = [];
+    const copies: (Copy & { readonly messages: number })[] = [];
     const failures: string[] = [];
-    const miscounts: Obstacle[] = [];
     const readMs = Date.now();
     for (const server of this.#toRead()) {
       try {
-        const { messages, ...copy } = await this.#copyOn(server);
-        copies.push(copy);
-        pushAll(miscounts, miscount(copy, messages, this.stream.mayLackMessages));
+        copies.push(await this.#copyOn(server));
       } catch (error) {
         failures.push(`${server} could not be read: ${toErrorData(error).message}`);
       }
@@ -385,9 +383,13 @@ class StreamJudge {
         ? this.#checkSources(copies)
         : checkCopies(this.#expectationOf(this.stream, origin?.() ?? null), copies);
     const checked = check();
-    const { origin: input, publisher } = this.stream;
+    const { origin: input, publisher, ledger, config, hasMarkers } = this.stream;
+    const mayRemove = hasMarkers || checked.removed > 0;
+    const miscounts = copies.flatMap((copy) => miscount(copy, copy.messages, mayRemove));
+    const firstSeq = numberOf(config['first_seq']);
     const flaws = [
       ...(input === null ? storedRefusals(publisher.refused, checked.found) : []),
+      ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
       // A replica that has not caught up may not know the limits, and is still changing.
       ...(this.#recovery.servers === null ? [] : [...this.#excessIn(copies, readMs), ...miscounts]),
     ];
@@ -436,10 +438,10 @@ class StreamJudge {
 
   /** Errors: timeout, originRefused. */
   async #copyOn(server: string): Promise<Copy & { readonly messages: number }> {
-    const { access, monitor } = this.#options;
+    const { monitor } = this.#options;
     const { last, messages = 0 } = monitor.copiesOf(this.stream.name).get(server) ?? {};
     if (last === undefined) throw new Error('it does not report its copy');
-    const held = await readCopy(access, this.stream, server, { first: 1, last });
+    const held = await this.#readCopy(server, { first: 1, last });
     return { server, held, messages, upTo: this.#requiredUpTo(last) };
   }
 

@@ -1,8 +1,8 @@
 /** The record of what was published to one stream and what was acknowledged, outside the servers. */
 import type { StoredMessage } from '../core/stream/types.js';
-import { subjectOf } from '../nats/jetstream/batches.js';
+import { headerPairs, subjectOf } from '../nats/jetstream/batches.js';
 import type { Received } from '../nats/jetstream/consume.js';
-import { headerOf } from '../verify/record-compare.js';
+import { HEADER_LENGTH_BYTES } from './limits.js';
 
 /** Room for the numbers of the stream and of the message. */
 export const SIZE_MIN = 16;
@@ -25,6 +25,8 @@ export interface Published {
   timestamp?: bigint;
   /** Set for the messages of workloads: more than a store needs for their headers. */
   headerBytes?: number;
+  /** Those that its workload gave it. */
+  headers?: Readonly<Record<string, string>>;
 }
 
 /** The server sets it on the marker that it writes for a subject whose last message expired. */
@@ -33,20 +35,22 @@ export const MARKER_HEADER = 'Nats-Marker-Reason';
 /** A message that a replica or a consumer gave back. */
 export interface Found extends Pick<StoredMessage, 'seq' | 'timestamp' | 'payload'> {
   readonly subject: string;
-  readonly header: (name: string) => string | null;
+  readonly headers: readonly (readonly [name: string, value: string])[];
 }
 
 /** Null: such a message was never published to this stream. Undefined: the server wrote it. */
 export type Identify = (found: Found) => Published | null | undefined;
 
 export function foundInStore(stored: StoredMessage): Found {
-  const header = (name: string): string | null => headerOf(stored.headers, name);
-  return { ...stored, subject: subjectOf(stored), header };
+  const headers = headerPairs(Buffer.from(stored.headers).toString('latin1'));
+  return { ...stored, subject: subjectOf(stored), headers };
 }
 
 export function foundInDelivery({ seq, timestamp, subject, data, headers }: Received): Found {
-  const header = (name: string): string | null => (headers?.has(name) ? headers.get(name) : null);
-  return { seq, timestamp, subject, payload: data, header };
+  const pairs = [...(headers ?? [])].flatMap(([name, values]) =>
+    values.map((value) => [name, value] as const),
+  );
+  return { seq, timestamp, subject, payload: data, headers: pairs };
 }
 
 /** Every second message has a header, if there is room for it. So has each one of a workload. */
@@ -56,9 +60,15 @@ export function idHeaderOf({ id, size, headerBytes }: Published): Record<string,
 }
 
 /** The bytes of its size that its header takes. */
-export function headerSizeOf(message: Published): number {
+function headerSizeOf(message: Published): number {
   const value = message.headerBytes === undefined ? idHeaderOf(message)[ID_HEADER] : undefined;
   return value === undefined ? 0 : `NATS/1.0\r\n${ID_HEADER}: ${value}\r\n\r\n`.length;
+}
+
+/** At least the bytes of its subject, headers and payload in a store. */
+export function bytesOf(message: Published, subject: string | null): number {
+  const beside = message.headerBytes ?? (headerSizeOf(message) && HEADER_LENGTH_BYTES);
+  return message.size + beside + Buffer.byteLength(subject ?? '');
 }
 
 export class Ledger {

@@ -16,6 +16,9 @@ export const RECORD_BYTES_MAX = 1_024;
 /** Bytes that a store adds to a message without headers. Upstream: fileStoreMsgSize, memStoreMsgSize. */
 export const RECORD_BYTES = { file: 30, memory: 16 };
 
+/** More than the subject and the headers of a delete marker take. */
+export const MARKER_BYTES = 512;
+
 /** A file also has the length of a message's headers. */
 export const HEADER_LENGTH_BYTES = 4;
 

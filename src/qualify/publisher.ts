@@ -2,6 +2,7 @@
 import { attempt, toErrorData } from '../base/errors.js';
 import type { Prng } from '../base/prng.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
+import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
@@ -24,13 +25,19 @@ const SERIES_BYTES_MAX = 16 * 2 ** 20;
 /** More than the ledger, a store and a server add to the headers of a message. */
 const HEADER_BYTES_BESIDE = 160;
 
+const CONFLICTS: readonly (number | null)[] = [
+  API_ERROR.wrongLastSequence,
+  API_ERROR.wrongLastSequenceInFlight,
+];
+
 type Headers = Readonly<Record<string, string>>;
 
 export interface Sent {
   readonly message: Published;
   /** Why it was neither stored nor called a duplicate; null: it was. */
   readonly failure: string | null;
-  readonly apiError: number | null;
+  /** It was refused because it expected another revision. */
+  readonly isConflict: boolean;
   /** The sequence of the message whose id it repeats; 0: it repeats none. */
   readonly duplicateOf: number;
 }
@@ -48,7 +55,7 @@ export class Publisher {
   readonly #accepted = new Set<number>();
   /** The sizes whose latest failure was a refusal that no retry changes, with its text. */
   readonly #refusals = new Map<number, string>();
-  /** The messages of the load that got a permanent error. */
+  /** The messages that got a permanent error or were called duplicates. Conflicts are left to their workload. */
   readonly refused: Published[] = [];
   #published = 0;
   lastError = 'no response';
@@ -58,11 +65,6 @@ export class Publisher {
     this.#ledger = ledger;
     this.#load = load;
     this.#prng = prng;
-  }
-
-  /** Whether `nextSubject` can make one that no message has had. */
-  get hasUniqueSubjects(): boolean {
-    return this.#load.wildcards.length > 0;
   }
 
   /** The sizes of the load of which a message was acknowledged. */
@@ -172,42 +174,45 @@ export class Publisher {
   /** Publishes a small message for a workload. */
   async send(subject: string, headers: Headers): Promise<Sent> {
     const message = this.#withHeaders(subject, headers);
-    const text = this.#textOf(message, headers);
-    const sent = { message, failure: null, apiError: null, duplicateOf: 0 };
+    const text = this.#textOf(message);
+    const sent = { message, failure: null, isConflict: false, duplicateOf: 0 };
     try {
       const { seq, isDuplicate } = await publishOnce(
         this.#admin.connection,
         text,
         ANSWER_WITHIN_MS,
       );
+      if (isDuplicate) this.refused.push(message);
       // A server may answer so while the original is not stored yet.
       if (isDuplicate && seq === 0) return { ...sent, failure: 'a duplicate without a sequence' };
       if (isDuplicate) return { ...sent, duplicateOf: seq };
       this.#ledger.acknowledge(message, seq);
       return sent;
     } catch (error) {
-      return { ...sent, failure: toErrorData(error).message, apiError: apiErrorOf(error) };
+      const isConflict = CONFLICTS.includes(apiErrorOf(error));
+      if (isRefusal(error) && !isConflict) this.refused.push(message);
+      return { ...sent, failure: toErrorData(error).message, isConflict };
     }
   }
 
   /** As `send`, but it asks for no answer. */
   post(subject: string, headers: Headers): Published {
     const message = this.#withHeaders(subject, headers);
-    const { payload, headers: all = {} } = this.#textOf(message, headers);
+    const { payload, headers: all = {} } = this.#textOf(message);
     const options = { headers: headersOf(Object.entries(all)) };
     attempt(() => this.#admin.connection.publish(subject, payload, options));
     return message;
   }
 
-  #textOf(message: Published, others: Headers = {}): PublishedText {
-    const headers = { ...others, ...idHeaderOf(message) };
+  #textOf(message: Published): PublishedText {
+    const headers = { ...message.headers, ...idHeaderOf(message) };
     const text = { subject: message.subject, payload: this.#ledger.payloadOf(message) };
     return Object.keys(headers).length === 0 ? text : { ...text, headers };
   }
 
   #withHeaders(subject: string, headers: Headers): Published {
     const headerBytes = JSON.stringify(headers).length + HEADER_BYTES_BESIDE;
-    return Object.assign(this.#ledger.add(subject, SIZE_MIN, Date.now()), { headerBytes });
+    return Object.assign(this.#ledger.add(subject, SIZE_MIN, Date.now()), { headerBytes, headers });
   }
 
   async publish(subject: string, size: number): Promise<Published> {
@@ -219,10 +224,14 @@ export class Publisher {
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
-      if (apiErrorOf(error) !== null && !isTransient(error)) this.refused.push(message);
+      if (isRefusal(error)) this.refused.push(message);
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }
     return message;
   }
+}
+
+function isRefusal(error: unknown): boolean {
+  return apiErrorOf(error) !== null && !isTransient(error);
 }

@@ -2,12 +2,11 @@
  * Waits after the faults until a stream takes its load again and all its replicas have the last
  * one. Each step forward starts the limit on progress again.
  */
-import { maxOf, minOf, sumOf } from '../base/collections.js';
+import { minOf, sumOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
 import { counted, duration, grouped, listed } from '../base/text.js';
-import type { SeqRange } from '../core/stream/types.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
@@ -15,12 +14,13 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
-import { isSet, mayRefuse, replicasOf } from './config.js';
+import { replicasOf } from './config.js';
 import type { Published } from './ledger.js';
+import { Leftovers, type ReadCopy } from './leftovers.js';
 import { RECORD_BYTES_MAX } from './limits.js';
-import type { Copy } from './losses.js';
 import type { StallLimits } from './plan.js';
 import { SAMPLE_MAX } from './publisher.js';
+import { mayBeFull } from './room.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Client, Seen } from './workloads/workload.js';
@@ -78,28 +78,22 @@ export class Recovery {
 
   /** Without its limits it may take what it has wrongly refused, so a sample that fits comes first. */
   async #untilTakenWithinLimits(): Promise<Obstacle | null> {
-    const { name, origin, ledger, publisher, config, possibleConfigs } = this.#stream;
-    const largest = maxOf(ledger.messages.map(({ size }) => size)) + RECORD_BYTES_MAX;
+    const { name, origin, publisher, possibleConfigs } = this.#stream;
     const fits = (size: number): boolean =>
       possibleConfigs.every(
         (each) => size <= (Math.max(0, numberOf(each['max_msg_size'])) || Infinity),
       );
     const sizes = origin === null ? publisher.acceptedSizes.filter(fits) : [];
-    // A transform may give all messages one subject.
-    const isUnique = publisher.hasUniqueSubjects && !isSet(config['subject_transform']);
-    const isFull = async (size: number): Promise<boolean> => {
-      const state = objectOf((await this.#options.admin.streamInfo(name))['state']);
-      const [held, ofMessage] = [numberOf(state['messages']), size + RECORD_BYTES_MAX];
-      // A server that refuses too soon may count its bytes wrongly.
-      const bytes = Math.min(numberOf(state['bytes']), held * largest) + ofMessage;
-      const usage = { messages: held + 1, bytes, ofSubject: isUnique ? 1 : held + 1, ofMessage };
-      return possibleConfigs.some((each) => mayRefuse(each, usage));
-    };
     const attempt = async (): Promise<Obstacle | null> => {
       for (let at = 0; sizes.length > 0 && at < Math.max(sizes.length, SAMPLE_MAX); at++) {
         const size = sizes[at % sizes.length]!;
-        if (await isFull(size)) continue;
-        if ((await publisher.publish(publisher.nextSubject(true), size)).seq !== null) continue;
+        const state = objectOf((await this.#options.admin.streamInfo(name))['state']);
+        // A subject of the load where it has room, and else a new one.
+        const subject = [publisher.nextSubject(), publisher.nextSubject(true)].find(
+          (each) => !mayBeFull(this.#stream, state, { subject: each, size }),
+        );
+        if (subject === undefined || (await publisher.publish(subject, size)).seq !== null)
+          continue;
         const what = `a message of ${counted(size, 'byte')} within its limits`;
         return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
       }
@@ -143,14 +137,8 @@ export class Recovery {
     );
   }
 
-  /**
-   * Waits until a new message of each source has arrived, and then for the replicas.
-   *
-   * @param read  returns what the leader holds of these sequences
-   */
-  async catchUpWithSources(
-    read: (leader: string, range: SeqRange) => Promise<Copy['held']>,
-  ): Promise<Obstacle | null> {
+  /** Waits until a new message of each source has arrived, and then for the replicas. */
+  async catchUpWithSources(read: ReadCopy): Promise<Obstacle | null> {
     const { admin, monitor } = this.#options;
     const { name, origins } = this.#stream;
     let [missing, end] = [origins, 0];
@@ -232,48 +220,14 @@ export class Recovery {
   }
 
   /** Waits until the stream has removed what it must not keep, on every replica. */
-  async cleanUp({ held, copies }: Seen): Promise<Obstacle | null> {
+  async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle | null> {
     const { admin, monitor, stallAtMostMs } = this.#options;
-    const { name, clients } = this.#stream;
     const { servers } = this;
-    if (servers === null || !clients.some((client) => 'isSpent' in client)) return null;
-    const spentOf = (own: Copy['held']): number[] =>
-      [...own].flatMap(([seq, message]) =>
-        message && clients.some((client) => client.isSpent?.(seq, message)) ? seq : [],
-      );
-    const spent = spentOf(held);
-    // Each replica applies new limits at its own time, so only its own reading tells what it may keep.
-    const keepsTooMany = (copy: Copy): boolean => {
-      const { last = 0, messages = 0 } = monitor.copiesOf(name).get(copy.server) ?? {};
-      const newer = last - maxOf([0, ...copy.held.keys()]);
-      return messages > copy.held.size - spentOf(copy.held).length + newer;
-    };
-    const counts = (): [string, number][] =>
-      servers.map((server) => [server, monitor.copiesOf(name).get(server)?.messages ?? 0]);
-    const isOverdue = (seq: number): boolean =>
-      clients.some((client) => (client.overdueMs?.(held.get(seq)!) ?? Infinity) < Date.now());
-    const attempt = async (): Promise<Obstacle | null> => {
-      const overdue = await admin.firstStored(name, spent.filter(isOverdue));
-      if (overdue !== null) {
-        const text = `it keeps message ${grouped(overdue)} long after its time to live`;
-        return { symptom: 'lingering', parts: ['time to live'], isFinal: true, text };
-      }
-      const seq = await admin.firstStored(name, spent);
-      if (seq !== null) {
-        const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
-        return { symptom: 'lingering', amount: spent.length - spent.indexOf(seq), text };
-      }
-      const all = counts().map(([, count]) => count);
-      const amount = sumOf(all, (count) => count - minOf(all));
-      if (amount === 0 || (this.#stream.hasChangedLimits && !copies.some(keepsTooMany)))
-        return null;
-      const each = counts().map(([server, count]) => `${grouped(count)} on ${server}`);
-      const text = `its replicas keep different numbers of messages: ${listed(each)}`;
-      return { symptom: 'lingering', amount, text };
-    };
+    if (servers === null) return null;
+    const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
     return await this.#until(
-      () => this.#orUnavailable(attempt()),
-      () => -sumOf(counts(), ([, count]) => count),
+      () => this.#orUnavailable(leftovers.find()),
+      () => -leftovers.total,
       CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
   }

@@ -1,6 +1,6 @@
 /** One stream of a run: the configurations that it had, and the messages that it should hold. */
 import { isDeepStrictEqual } from 'node:util';
-import { minOf } from '../base/collections.js';
+import { maxOf, minOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
@@ -22,6 +22,7 @@ import {
   hasSources,
   inputsOf,
   isQueue,
+  isSet,
   refusingLimits,
   replicasOf,
   retentionOf,
@@ -30,7 +31,7 @@ import {
 import type { StreamConfig } from './config.js';
 import { UNSETTLED_MS, type Exit } from './disturbances.js';
 import { Ledger, MARKER_HEADER, type Identify, type Published } from './ledger.js';
-import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
+import { EXPIRY_GRACE_MS, removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { StreamWatch } from './watch.js';
@@ -98,6 +99,8 @@ export class TestedStream {
   readonly overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
   readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
+  /** By sequence: when each delete marker that was read had been stored. */
+  readonly #markers = new Map<number, number>();
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
@@ -120,7 +123,7 @@ export class TestedStream {
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
     const ledger = origin === null ? this.ledger : null;
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
-    this.alterations = new Alterations(!hasSources(config));
+    this.alterations = new Alterations(!hasSources(config), shared.disturbances);
     this.#admin = admin;
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
@@ -187,6 +190,16 @@ export class TestedStream {
     return [this, ...this.origins].some((stream) => stream.periods(0).some(writesMarkers));
   }
 
+  /** The sequences of its own delete markers whose time is over. A copy may keep those of its origin. */
+  get expiredMarkers(): number[] {
+    if (this.origin !== null) return [];
+    const lifeNs = maxOf(
+      this.#history.map(({ config }) => numberOf(config['subject_delete_marker_ttl'])),
+    );
+    const dueMs = Date.now() - lifeNs / 1e6 - EXPIRY_GRACE_MS;
+    return [...this.#markers].flatMap(([seq, storedMs]) => (storedMs < dueMs ? seq : []));
+  }
+
   get hasChangedLimits(): boolean {
     const { config: first } = this.#history[0]!;
     const isLimit = (key: string): boolean => key !== 'description';
@@ -220,7 +233,7 @@ export class TestedStream {
 
   /** The keys in which a copy differs from the latest update. */
   outdatedKeys(copy: { readonly config: Json }): readonly string[] {
-    return nearest(
+    return this.#nearest(
       copy.config,
       this.#history.filter(({ isReplaced }) => !isReplaced),
     );
@@ -290,11 +303,13 @@ export class TestedStream {
   };
 
   readonly identify: Identify = (found) => {
-    const { subject, payload, header } = found;
+    const { seq, timestamp, subject, payload, headers } = found;
     const [message] = this.#inputs.flatMap(({ ledger }) => ledger.identify(payload) ?? []);
     if (message === undefined) {
-      const isMarker = header(MARKER_HEADER) !== null && payload.length === 0;
-      return isMarker && this.hasMarkers ? undefined : null;
+      const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
+      if (!isMarker || !this.hasMarkers) return null;
+      this.#markers.set(seq, Number(timestamp) / 1e6);
+      return undefined;
     }
     if (this.subjectOf(message) !== subject) return null;
     this.alterations.note(message, found);
@@ -367,7 +382,19 @@ export class TestedStream {
   /** A copy may lag, but only with an earlier configuration. */
   #neverSent(config: Json): string[] {
     const isSized = this.#history.some((sent) => replicasOf(sent.config) === replicasOf(config));
-    return [...nearest(config, this.#history), ...(isSized ? [] : ['num_replicas'])];
+    return [...this.#nearest(config, this.#history), ...(isSized ? [] : ['num_replicas'])];
+  }
+
+  /** The keys in which a reported configuration differs from the revision that is most like it. */
+  #nearest(reported: Json, revisions: readonly Revision[]): string[] {
+    // A mirror takes this setting from its origin, whenever it starts or is updated.
+    const inherited = (this.origin === null ? [] : this.origin.#history).map(({ config, answer }) =>
+      isSet((answer ?? config)['allow_direct']),
+    );
+    const counts = (key: string): boolean => key !== 'mirror_direct' || new Set(inherited).size < 2;
+    return revisions
+      .map(({ config, answer }) => changedKeys(reported, forServer(config), answer).filter(counts))
+      .sort((one, other) => one.length - other.length)[0]!;
   }
 
   async #update(changes: Json): Promise<string | null> {
@@ -416,11 +443,4 @@ export class TestedStream {
   get #version(): string {
     return this.#admin.connection.info?.version ?? '';
   }
-}
-
-/** The keys in which a reported configuration differs from the revision that is most like it. */
-function nearest(reported: Json, revisions: readonly Revision[]): string[] {
-  return revisions
-    .map(({ config, answer }) => changedKeys(reported, forServer(config), answer))
-    .sort((one, other) => one.length - other.length)[0]!;
 }

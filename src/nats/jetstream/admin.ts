@@ -2,13 +2,14 @@
  * JetStream requests that change something: what a driver does to its own streams, and what it asks
  * of their leaders. Code that only reads uses api.ts.
  */
+import { toErrorData } from '../../base/errors.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { API_ERROR } from '../assumptions.js';
 import { JetStreamApi } from './api.js';
 import type { NatsConnection } from 'nats';
 import { openConnection } from '../connect/connection.js';
 import type { Settings } from '../connect/settings.js';
-import { unlessApiError } from './requests.js';
+import { apiErrorOf, unlessApiError } from './requests.js';
 import { placementOf, type Placement } from './descriptions.js';
 
 export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
@@ -46,11 +47,20 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
     return placementOf(await this.streamInfo(name));
   }
 
-  /** False: the message was gone already, or the server could not delete it. */
+  /** False: it was not found. */
   async deleteMessage(stream: string, seq: number, overwrites = false): Promise<boolean> {
     const asked = this.request(`STREAM.MSG.DELETE.${stream}`, { seq, no_erase: !overwrites });
     const { deleteFailed, sequenceNotFound } = API_ERROR;
-    return (await unlessApiError(asked, deleteFailed, sequenceNotFound)) !== null;
+    return await asked.then(
+      () => true,
+      (error: unknown) => {
+        // A replica that is closing its store gives the same number, while the others delete.
+        const isGone =
+          apiErrorOf(error) === deleteFailed && !toErrorData(error).message.includes('closed');
+        if (isGone || apiErrorOf(error) === sequenceNotFound) return false;
+        throw error;
+      },
+    );
   }
 
   /**

@@ -167,7 +167,11 @@ export class JetStreamApi {
   async firstStored(stream: string, seqs: readonly number[]): Promise<number | null> {
     let stored = 0;
     for (const seq of seqs) {
-      if (seq > stored) stored = (await this.messageFrom(stream, seq))?.seq ?? Infinity;
+      // A store's search by subject is also that of its consumers, and must not excuse what they skip.
+      if (seq > stored) {
+        const next = (await this.messageAt(stream, seq)) ?? (await this.messageFrom(stream, seq));
+        stored = next?.seq ?? Infinity;
+      }
       if (seq === stored) return seq;
     }
     return null;

@@ -6,7 +6,6 @@
 import { getOrInsert } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
-import { API_ERROR } from '../../nats/assumptions.js';
 import { foundInStore, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { ownSubject, withoutOwnSubjects } from './rules.js';
@@ -15,10 +14,6 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 const KEYS = ['key1', 'key2', 'key3'];
 /** A revision that is higher than any sequence of a run. */
 const REVISION_UNUSED = 2 ** 40;
-const CONFLICTS: readonly (number | null)[] = [
-  API_ERROR.wrongLastSequence,
-  API_ERROR.wrongLastSequenceInFlight,
-];
 
 export const compareAndSet: Workload = {
   topic: 'compare-and-set',
@@ -153,8 +148,11 @@ class CompareAndSet implements Client {
     expected: number,
   ): Promise<{ failure: string | null; isRefused: boolean }> {
     const headers = { 'Nats-Expected-Last-Subject-Sequence': String(expected) };
-    const { message, failure, apiError } = await this.#context.publisher.send(key, headers);
-    const isRefused = CONFLICTS.includes(apiError);
+    const {
+      message,
+      failure,
+      isConflict: isRefused,
+    } = await this.#context.publisher.send(key, headers);
     this.#writes.push({ message, expected, isRefused });
     if (message.seq !== null) {
       this.#revisions.set(key, message.seq);

@@ -1,11 +1,15 @@
 /**
  * Deletes single messages, and purges below a sequence, with and without a subject. What the
  * servers confirm as removed stays so on every replica, and nothing else goes. An unanswered
- * request may have happened or not.
+ * request may have happened or not, but alike on every replica.
  */
 import { toErrorData } from '../../base/errors.js';
+import { counted, grouped } from '../../base/text.js';
+import { factsOfConfig } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
-import type { Obstacle } from '../symptoms.js';
+import { removesMessages } from '../limits.js';
+import type { Copy } from '../losses.js';
+import { proven, type Obstacle } from '../symptoms.js';
 import { asQueue, revivedIn } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
@@ -51,8 +55,32 @@ class Deletes implements Client {
     const confirmed = this.#removals.filter(({ isConfirmed }) => isConfirmed);
     // A copy that is behind may not have come to the request yet.
     const copies = seen.copies.filter(({ upTo }) => upTo === Infinity);
-    return revivedIn({ ...seen, copies }, 'a confirmed delete or purge', (seq, message) =>
+    const revived = revivedIn({ ...seen, copies }, 'a confirmed delete or purge', (seq, message) =>
       confirmed.some((each) => this.#covers(each, seq, message)),
+    );
+    return revived.length > 0 ? revived : this.#diverged(copies);
+  }
+
+  /** A limit can remove a message between the readings of two copies. So can another workload, of its own. */
+  #diverged(copies: readonly Copy[]): Obstacle[] {
+    const { configs } = this.#context;
+    if (configs().some((config) => removesMessages({ facts: factsOfConfig(config) }))) return [];
+    const released = new Map(
+      copies
+        .flatMap(({ held }) => [...held])
+        .filter(
+          ([seq, each]) => each?.headerBytes === undefined && this.releasedMs(seq, each) < Infinity,
+        ),
+    );
+    return copies.flatMap(({ server, held }) =>
+      proven(
+        'diverged',
+        [...released.keys()].filter((seq) => !held.has(seq)),
+        (seq, amount) => {
+          const what = `${counted(amount, 'message')} that another replica holds`;
+          return `${server} has removed ${what}, the first is ${grouped(seq)}`;
+        },
+      ),
     );
   }
 
@@ -104,9 +132,12 @@ class Deletes implements Client {
   }
 
   async #delete(seq: number, erases: boolean): Promise<boolean> {
-    const { admin, stream } = this.#context;
+    const { admin, stream, disturbances } = this.#context;
     const removal = this.#note({ first: seq, last: seq, subject: null });
     if (await admin.deleteMessage(stream, seq, erases)) this.#confirm(removal);
+    // "Not found" removes nothing, unless a server that has restarted applies the request again.
+    else if (disturbances.exitsBetween(removal.sentMs, Date.now()).length === 0)
+      this.#removals.splice(this.#removals.indexOf(removal), 1);
     return removal.isConfirmed;
   }
 

@@ -8,9 +8,11 @@ import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Inventory } from '../../../src/qualify/inventory.js';
 import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
+import type { ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
+import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
 import type { Seen } from '../../../src/qualify/workloads/workload.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
 
@@ -24,7 +26,12 @@ const SHARED = {
 SHARED.disturbances.overMs = 1;
 
 const PER_SUBJECT = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 5 };
-const NOTHING = { held: new Map(), isAcknowledged: () => false } as unknown as Seen;
+const NOTHING = {
+  held: new Map(),
+  copies: [],
+  removedMs: () => 0,
+  isAcknowledged: () => false,
+} as unknown as Seen;
 
 interface Tested {
   readonly stream: TestedStream;
@@ -39,8 +46,9 @@ async function afterFaults(
   damage: Json = {},
   stallAtMostMs = 0,
   disturbances = SHARED.disturbances,
+  workloads: WorkloadName[] = [],
 ): Promise<Tested> {
-  const streams = [{ config: { name: 'S', ...own }, consumers: ['books'] }];
+  const streams = [{ config: { name: 'S', ...own }, consumers: ['books'], workloads }];
   const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
   let config: Json = {};
   const store = (sent: Json): Promise<Json> =>
@@ -129,9 +137,11 @@ it.concurrent.each<[Json, number, string | undefined]>([
   [{ discard: 'new', max_msgs: 10 }, 10, undefined],
   [{ discard: 'new', max_bytes: 1e6 }, 10, 'unavailable'],
   [{ discard: 'new', max_bytes: 1e6 }, 1_000, 'unavailable'],
-  [{ discard: 'new', max_bytes: 1e6 }, 6_666, undefined],
+  [{ discard: 'new', max_bytes: 1e6 }, 6_666, 'unavailable'],
+  [{ discard: 'new', max_bytes: 1e6 }, 7_400, undefined],
   [{ ...PER_SUBJECT, subjects: ['s.*'] }, 10, 'unavailable'],
   [PER_SUBJECT, 10, undefined],
+  [PER_SUBJECT, 4, 'unavailable'],
   [
     { ...PER_SUBJECT, subjects: ['s.*'], subject_transform: { src: 's.*', dest: 's' } },
     10,
@@ -143,7 +153,9 @@ it.concurrent.each<[Json, number, string | undefined]>([
   const { stream, recovery, admin } = await afterFaults(limits);
   const { ledger, publisher } = stream;
   const info = { ...(await admin.streamInfo('S')), state: { messages, bytes: 150 * messages } };
-  const message = ledger.add('S', 100, 0);
+  const subject = publisher.nextSubject();
+  const message = ledger.add(subject, 100, 0);
+  for (let at = 1; at < Math.min(messages, 10); at++) ledger.add(subject, 100, 0);
   admin.streamInfo = () => Promise.resolve(info);
   vi.spyOn(publisher, 'acceptedSizes', 'get').mockReturnValue([message.size]);
   vi.spyOn(publisher, 'publish').mockResolvedValue(message);
@@ -173,7 +185,7 @@ it.each([
   disturbances.exit(server, exitMs);
   await expect.poll(() => Date.now()).toBeGreaterThan(exitMs);
   await stream.update({ num_replicas: 1 }, monitor);
-  consumers[0]!.take(delivery);
+  consumers[0]!.take({ ...delivery, deliverySeq: 2 });
   const found = await consumers[0]!.audit(NOTHING);
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
@@ -265,16 +277,80 @@ it.concurrent.each([
   expect((await recovery.stepSeries()).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
-it('a message that outlives its time to live is not waited for', async () => {
-  const { stream, recovery, admin } = await afterFaults({}, {}, 600_000);
+it.each([
+  ['the leader', 'n1', 'lingering'],
+  ['a follower', 'n2', 'lingering'],
+  ['no replica', '', undefined],
+])('%s keeps a message long after its time to live', async (_, keeper, symptom) => {
+  const { stream, recovery, monitor } = await afterFaults({}, {}, 600_000);
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map());
   Object.assign(stream, { clients: [{ isSpent: () => true, overdueMs: () => 0 }] });
+  recovery.servers = ['n1', 'n2'];
+  const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
+  const copies = recovery.servers.map((server) => ({ server, held }));
+  const read: ReadCopy = (server) => Promise.resolve(server === keeper ? held : new Map());
+  const found = await recovery.cleanUp({ held, copies } as unknown as Seen, read);
+  expect(found?.symptom).toBe(symptom);
+});
+
+it.concurrent.each([
+  ['has expired', 20_000, 'lingering'],
+  ['is new', 0, undefined],
+])('a stream keeps a delete marker that %s', async (_, ageMs, symptom) => {
+  const { stream, recovery, admin } = await afterFaults({ subject_delete_marker_ttl: 5e9 });
+  const timestamp = BigInt(Date.now() - ageMs) * 1_000_000n;
+  const headers = [[MARKER_HEADER, 'MaxAge']] as const;
+  stream.identify({ seq: 1, timestamp, subject: 'S', payload: Buffer.alloc(0), headers });
   admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
   recovery.servers = ['n1'];
-  const seen = { held: new Map([[1, stream.ledger.add('S', 16, 0)]]) } as unknown as Seen;
-  expect(await recovery.cleanUp(seen)).toMatchObject({
-    symptom: 'lingering',
-    parts: ['time to live'],
-  });
+  expect((await recovery.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
+});
+
+it.concurrent.each<[string, Json, string[], string | undefined]>([
+  ['delete markers', { subject_delete_marker_ttl: 5e9 }, ['n1', 'n2'], 'lingering'],
+  ['a copy outside its group', {}, ['n1'], 'lingering'],
+  ['neither', {}, ['n1', 'n2'], undefined],
+])('two copies report different counts, with %s', async (_, config, servers, symptom) => {
+  const { recovery, monitor } = await afterFaults(config);
+  const counts = ['n1', 'n2'].map((server, messages) => [server, { last: 3, messages }] as const);
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
+  recovery.servers = servers;
+  expect((await recovery.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
+});
+
+it.each<[string, Json, string[]]>([
+  ['stays', { description: 'new' }, ['mirror_direct']],
+  ['changes', { allow_direct: false }, []],
+])("a mirror loses mirror_direct, while its origin's allow_direct %s", async (_, changes, keys) => {
+  const { stream: origin, monitor } = await afterFaults({ allow_direct: true });
+  const config = { name: 'M', mirror: { name: 'S' }, mirror_direct: true };
+  const answer = (): Promise<Json> => Promise.resolve({ config });
+  const admin = { createStream: answer, streamInfo: answer } as unknown as JetStreamAdmin;
+  const streams = [{ config }];
+  const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1)!;
+  const mirror = new TestedStream({ plan, position: 1, origins: [origin], admin, ...SHARED });
+  await mirror.create(new AbortController().signal);
+  await origin.update(changes, monitor);
+  expect(mirror.outdatedKeys({ config: { ...config, mirror_direct: false } })).toEqual(keys);
+});
+
+it.each([
+  [false, ['diverged']],
+  [true, []],
+])('a delete without an answer, which every replica has applied: %s', async (isAlike, symptoms) => {
+  const disturbances = Object.assign(new Disturbances(), { areOn: true });
+  const { stream, admin } = await afterFaults({ deny_purge: true }, {}, 0, disturbances, [
+    'deletes',
+  ]);
+  const [message, client] = [stream.ledger.add('S', 16, 0), stream.workloads.get('deletes')!];
+  stream.ledger.acknowledge(message, 2);
+  admin.deleteMessage = () => Promise.reject(new Error('no answer'));
+  await client.load!.step();
+  const helds = [new Map(), new Map(isAlike ? [] : [[2, message]])];
+  const copies = helds.map((held, at) => ({ server: `n${at + 1}`, held, upTo: Infinity }));
+  expect((await client.audit({ ...NOTHING, copies })).map(({ symptom }) => symptom)).toEqual(
+    symptoms,
+  );
 });
 
 it.each<[Json, Json[], boolean]>([
@@ -303,24 +379,29 @@ it('an update keeps the changes of an earlier one that got no answer', async () 
   expect(update.mock.lastCall).toMatchObject([{ allow_msg_ttl: true, description: 'later' }]);
 });
 
-it.concurrent.each<[string, Json, number, string | undefined]>([
-  ['its limits never changed', { description: 'new' }, 2, 'lingering'],
-  ['its limits have changed', { max_msgs: -1 }, 2, undefined],
-  ['one keeps more than was read', { max_msgs: -1 }, 3, 'lingering'],
-])('replicas with different numbers of messages, if %s', async (_, changes, messages, symptom) => {
-  const { stream, recovery, monitor } = await afterFaults({ retention: 'interest', max_msgs: 1 });
-  await stream.update(changes, monitor);
-  vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(Infinity);
-  const held = new Map([2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
-  const counts = [
-    ['n1', { last: 3, messages }],
-    ['n2', { last: 3, messages: 1 }],
-  ] as const;
-  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
-  recovery.servers = ['n1', 'n2'];
-  const seen = { held, copies: [{ server: 'n1', held }] } as unknown as Seen;
-  expect((await recovery.cleanUp(seen))?.symptom).toBe(symptom);
-});
+it.concurrent.each<[string, Json, number, number, string | undefined]>([
+  ['its limits never changed', { description: 'new' }, 2, 0, 'lingering'],
+  ['its limits have changed', { max_msgs: -1 }, 2, 0, undefined],
+  ['one keeps more than was read', { max_msgs: -1 }, 3, 0, 'lingering'],
+  ['one lacks what nothing can have removed', { max_msgs: -1 }, 2, Infinity, 'lingering'],
+])(
+  'replicas with different numbers of messages, if %s',
+  async (_, changes, messages, goneMs, symptom) => {
+    const { stream, recovery, monitor } = await afterFaults({ retention: 'interest', max_msgs: 1 });
+    await stream.update(changes, monitor);
+    vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(Infinity);
+    const held = new Map([2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
+    const counts = [
+      ['n1', { last: 3, messages }],
+      ['n2', { last: 3, messages: 1 }],
+    ] as const;
+    vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
+    recovery.servers = ['n1', 'n2'];
+    const removedMs = (seq: number): number => (seq === 2 ? goneMs : Infinity);
+    const seen = { held, copies: [{ server: 'n1', held }], removedMs } as unknown as Seen;
+    expect((await recovery.cleanUp(seen, vi.fn()))?.symptom).toBe(symptom);
+  },
+);
 
 describe('a consumer whose stream has expired', () => {
   type Delivery = Pick<Msg, 'subject' | 'data' | 'headers'>;

@@ -25,6 +25,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
   const first = { name: 'S', ...limits };
   const lifts = [...refusingLimits(first).values()];
   const last = lifts.reduce<typeof first>((config, lift) => ({ ...config, ...lift }), first);
+  const recordBytes = limits['storage'] === 'memory' ? 16 : 30;
   const ledger = new Ledger(0);
   let held: Published[] = [];
   const seen: Sighting[] = [];
@@ -34,7 +35,7 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
       key !== overlooked && Number(config[key]) > 0 ? Number(config[key]) : Infinity;
     const isOver = (all: readonly Published[]): boolean =>
       all.length > limit('max_msgs') ||
-      all.reduce((sum, { size }) => sum + size + 17, 0) > limit('max_bytes');
+      all.reduce((sum, { size }) => sum + size + 1 + recordBytes, 0) > limit('max_bytes');
     const message = ledger.add(
       prng.pick('subject', ['a', 'b']),
       prng.pick('size', [16, 200]),
@@ -76,9 +77,25 @@ it('a store that applies its drawn limits passes', () => {
   for (let seed = 1; seed <= 200; seed++) {
     const prng = createPrng(seed).fork('limits');
     const limits = Object.entries(LIMITS).filter(() => prng.chance('on', 1, 2));
-    const config = { ...Object.fromEntries(limits), discard: prng.pick('discard', ['old', 'new']) };
+    const config = {
+      ...Object.fromEntries(limits),
+      discard: prng.pick('discard', ['old', 'new']),
+      storage: prng.pick('storage', ['file', 'memory']),
+    };
     expect(exceeded(seed, config), `seed ${seed}`).toEqual([]);
   }
+});
+
+it.each([
+  ['file', 1],
+  ['memory', 0],
+])('a small message in a %s store takes the bytes of its record', (storage, length) => {
+  const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
+  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
+  const configs = [{ storage, max_bytes: 40 }];
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...rules, configs })).toHaveLength(
+    length,
+  );
 });
 
 it('a copy that has just caught up may hold messages that are older than max_age', () => {

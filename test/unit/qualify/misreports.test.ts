@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { Alterations } from '../../../src/qualify/alterations.js';
 import { ID_HEADER, idHeaderOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
-import { miscount, storedRefusals } from '../../../src/qualify/misreports.js';
+import { miscount, misnumbered, storedRefusals } from '../../../src/qualify/misreports.js';
 
 const NS_PER_MS = 1_000_000n;
 
@@ -36,8 +36,17 @@ it.each<[string, boolean, [ms: number, header: string | null][], string[]]>([
     ['timestamps'],
   ],
   ['with a later time, by a stream with sources', false, [[6_000, '1']], []],
+  [
+    'with two times, by a stream with sources',
+    false,
+    [
+      [6_000, '1'],
+      [6_001, '1'],
+    ],
+    ['timestamps'],
+  ],
 ])('a message is given back %s', (_, keepsOriginals, readings, parts) => {
-  const [alterations, message] = [new Alterations(keepsOriginals), acknowledged()];
+  const [alterations, message] = [new Alterations(keepsOriginals, { overMs: 1 }), acknowledged()];
   for (const [ms, value] of readings) {
     const timestamp = BigInt(ms) * NS_PER_MS;
     alterations.note(message, {
@@ -45,10 +54,41 @@ it.each<[string, boolean, [ms: number, header: string | null][], string[]]>([
       timestamp,
       subject: 'a',
       payload: Buffer.alloc(0),
-      header: () => value,
+      headers: value === null ? [] : [[ID_HEADER, value]],
     });
   }
   expect(alterations.obstacles.flatMap((each) => each.parts)).toEqual(parts);
+});
+
+it.each<[Record<string, string>, Record<string, string>, number]>([
+  [{}, { 'KV-Operation': 'DEL' }, 1],
+  [{ 'Nats-Msg-Id': 'a' }, { 'Nats-Msg-Id': 'b' }, 1],
+  [{ 'Nats-Rollup': 'sub' }, {}, 1],
+  [{ 'Nats-Msg-Id': 'a' }, { 'Nats-Msg-Id': 'a' }, 0],
+  [{ 'Nats-Expected-Last-Subject-Sequence': '1' }, { 'Nats-Stream-Source': 'S 1' }, 0],
+])('the headers %j come back as %j: %i changed', (sent, given, length) => {
+  const alterations = new Alterations(true, { overMs: 0 });
+  const headers = Object.entries({ ...given, [ID_HEADER]: '1' });
+  const found = {
+    seq: 2,
+    timestamp: 5_005n * NS_PER_MS,
+    subject: 'a',
+    payload: Buffer.alloc(0),
+    headers,
+  };
+  alterations.note({ ...acknowledged(), headers: sent }, found);
+  expect(alterations.obstacles).toHaveLength(length);
+});
+
+it.each([
+  ['in order', [5, 6, 7], 5, 0, 0],
+  ['below first_seq', [1, 2, 3], 5, 0, 1],
+  ['out of order', [5, 7, 6], 0, 0, 1],
+  ['out of order during the faults', [6, 5, 7], 0, 2, 0],
+])('messages that are acknowledged %s', (_, seqs, firstSeq, calmMs, length) => {
+  const ledger = new Ledger(0);
+  for (const [at, seq] of seqs.entries()) ledger.acknowledge(ledger.add('a', 16, at + 1), seq);
+  expect(misnumbered(ledger.messages, firstSeq, calmMs)).toHaveLength(length);
 });
 
 it('a header takes its bytes from the size of a message', () => {

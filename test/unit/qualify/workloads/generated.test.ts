@@ -8,6 +8,7 @@ import type { NatsServer } from '../../../../src/nats/servers/server.js';
 import { checkCopies } from '../../../../src/qualify/check.js';
 import { Disturbances } from '../../../../src/qualify/disturbances.js';
 import { Inventory } from '../../../../src/qualify/inventory.js';
+import { storedRefusals } from '../../../../src/qualify/misreports.js';
 import { planExplicit, type ListedStream } from '../../../../src/qualify/plan.js';
 import { seenIn } from '../../../../src/qualify/reading.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
@@ -117,6 +118,7 @@ async function run(
       ...inspected.filter((each) => each !== null),
       ...audits.flat(),
       ...stream.alterations.obstacles,
+      ...storedRefusals(publisher.refused, checked.found),
     ].map(({ symptom }) => symptom),
     ...(failures.some((text) => text?.includes(REFUSAL)) ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
@@ -194,6 +196,14 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     'lost',
     { config: { duplicate_window: 20e9 }, workloads: ['messageIds'], pauseMs: 3_000 },
   ],
+  ['jumps over a message', 'undelivered', { consumers: [PUSH] }],
+  [
+    'deletes what it does not find',
+    'lost',
+    { config: { deny_purge: true }, workloads: ['deletes'] },
+  ],
+  ['calls a stored message a duplicate', 'misreported', { workloads: ['messageIds'] }],
+  ['refuses a stored TTL', 'misreported', { workloads: ['timeToLive'] }],
   ['drops headers', 'changed', { consumers: [PUSH], workloads: ['rollups'] }],
   ['stamps another time', 'changed', { consumers: [PULL] }],
   [

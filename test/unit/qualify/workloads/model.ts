@@ -74,6 +74,7 @@ export class Model {
         const isOpen = open.includes(consumer);
         if (isOpen ? seq === 7 && this.#has('skips a message') : !this.#has('forgets acks'))
           continue;
+        if (seq === 7 && this.#has('jumps over a message')) continue;
         if (this.#unanswered.has(seq) && this.#has('skips what it has not answered')) continue;
         const nth = (this.#counts.get(`${consumer.name} ${seq}`) ?? 0) + 1;
         if (isOpen && nth > 2 && this.#has('delivers only twice')) continue;
@@ -113,7 +114,14 @@ export class Model {
   }
 
   messageFrom(_: string, from: number): Promise<Stored | null> {
-    return Promise.resolve([...this.messages.values()].find(({ seq }) => seq >= from) ?? null);
+    const isSeen = (seq: number): boolean => !(seq === 7 && this.#has('jumps over a message'));
+    return Promise.resolve(
+      [...this.messages.values()].find(({ seq }) => seq >= from && isSeen(seq)) ?? null,
+    );
+  }
+
+  messageAt(_: string, seq: number): Promise<Stored | null> {
+    return Promise.resolve(this.messages.get(seq) ?? null);
   }
 
   async lastMessage(_: string, subject: string): Promise<StoredMessage | null> {
@@ -127,6 +135,8 @@ export class Model {
   deleteMessage(_: string, seq: number, erases: boolean): Promise<boolean> {
     if (this.#has(erases ? 'refuses to erase' : 'only erases'))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
+    if (this.isLossy && this.#has('deletes what it does not find'))
+      return this.#ask(() => this.messages.delete(seq)).then(() => false);
     return this.#ask(
       () => this.messages.has(seq) && (this.#has('ignores removals') || this.messages.delete(seq)),
     );
@@ -202,6 +212,10 @@ export class Model {
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
     if (id !== '') this.#ids.set(id, { seq, atMs: Date.now() });
+    if (id !== '' && this.#has('calls a stored message a duplicate'))
+      return { seq, duplicate: true };
+    if (ttlMs < Infinity && this.isLossy && this.#has('refuses a stored TTL'))
+      return { error: { code: 400, err_code: 10_166 } };
     return { seq };
   }
 

@@ -1,0 +1,117 @@
+/** Finds what a stream has to remove by itself and still keeps, and replicas that end differently. */
+import { maxOf, minOf, sumOf } from '../base/collections.js';
+import { counted, grouped, listed } from '../base/text.js';
+import type { SeqRange } from '../core/stream/types.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import type { ClusterMonitor } from '../testbed/monitor.js';
+import type { Copy } from './losses.js';
+import type { TestedStream } from './stream.js';
+import type { Obstacle } from './symptoms.js';
+import type { Seen } from './workloads/workload.js';
+
+/** Returns what a server holds of these sequences. Errors: timeout, originRefused. */
+export type ReadCopy = (server: string, range: SeqRange) => Promise<Copy['held']>;
+
+export interface LeftoversOptions {
+  readonly admin: JetStreamAdmin;
+  readonly monitor: ClusterMonitor;
+  /** Those that hold its replicas. */
+  readonly servers: readonly string[];
+  readonly read: ReadCopy;
+}
+
+export class Leftovers {
+  readonly #stream: TestedStream;
+  readonly #seen: Seen;
+  readonly #options: LeftoversOptions;
+  /** In rising order, with the delete markers whose time is over. */
+  readonly #spent: readonly number[];
+  /** By server: the last overdue message that it was seen to have removed. */
+  readonly #cleared = new Map<string, number>();
+
+  constructor(stream: TestedStream, seen: Seen, options: LeftoversOptions) {
+    this.#stream = stream;
+    this.#seen = seen;
+    this.#options = options;
+    const markers = stream.expiredMarkers.filter((seq) => !seen.held.has(seq));
+    this.#spent = [...this.#spentIn(seen.held), ...markers].sort((one, other) => one - other);
+  }
+
+  /** The messages of all copies. */
+  get total(): number {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    return sumOf([...copies.values()], ({ messages }) => messages);
+  }
+
+  /** Errors: timeout, originRefused. */
+  async find(): Promise<Obstacle | null> {
+    const { clients, origin, hasMarkers } = this.#stream;
+    const cleansUp = clients.some((each) => 'isSpent' in each) || (origin === null && hasMarkers);
+    if (!cleansUp) return this.#orphans();
+    return (await this.#overdue()) ?? (await this.#kept()) ?? this.#uneven() ?? this.#orphans();
+  }
+
+  #spentIn(held: Copy['held']): number[] {
+    const { clients } = this.#stream;
+    return [...held].flatMap(([seq, message]) =>
+      message && clients.some((client) => client.isSpent?.(seq, message)) ? seq : [],
+    );
+  }
+
+  async #overdue(): Promise<Obstacle | null> {
+    const { clients } = this.#stream;
+    for (const { server, held } of this.#seen.copies) {
+      const isOverdue = (seq: number): boolean =>
+        seq > (this.#cleared.get(server) ?? 0) &&
+        clients.some((client) => (client.overdueMs?.(held.get(seq)!) ?? Infinity) < Date.now());
+      const seqs = this.#spentIn(held).filter(isOverdue);
+      if (seqs.length === 0) continue;
+      const now = await this.#options.read(server, { first: seqs[0]!, last: seqs.at(-1)! });
+      const seq = seqs.find((each) => now.has(each));
+      if (seq !== undefined) {
+        const text = `${server} keeps message ${grouped(seq)} long after its time to live`;
+        return { symptom: 'lingering', parts: ['time to live'], isFinal: true, text };
+      }
+      this.#cleared.set(server, seqs.at(-1)!);
+    }
+    return null;
+  }
+
+  async #kept(): Promise<Obstacle | null> {
+    const seq = await this.#options.admin.firstStored(this.#stream.name, this.#spent);
+    if (seq === null) return null;
+    const text = `it keeps message ${grouped(seq)}, which was acknowledged or has expired`;
+    return { symptom: 'lingering', amount: this.#spent.length - this.#spent.indexOf(seq), text };
+  }
+
+  #uneven(): Obstacle | null {
+    const { monitor, servers } = this.#options;
+    const reports = monitor.copiesOf(this.#stream.name);
+    const counts = servers.map((server) => reports.get(server)?.messages ?? 0);
+    const amount = sumOf(counts, (count) => count - minOf(counts));
+    if (amount === 0) return null;
+    // Each replica applies new limits at its own time, so only the reading tells what it may keep.
+    const keepsTooMany = ({ server, held }: Copy): boolean => {
+      const { last = 0, messages = 0 } = reports.get(server) ?? {};
+      const newer = last - maxOf([0, ...held.keys()]);
+      return messages > held.size - this.#spentIn(held).length + newer;
+    };
+    const { copies, held, removedMs } = this.#seen;
+    const required = [...held.keys()].filter((seq) => removedMs(seq) === Infinity).length;
+    const isExplained = !copies.some(keepsTooMany) && minOf(counts) >= required;
+    if (this.#stream.hasChangedLimits && isExplained) return null;
+    const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);
+    const text = `its replicas keep different numbers of messages: ${listed(each)}`;
+    return { symptom: 'lingering', amount, text };
+  }
+
+  /** A copy outside the stream's group takes room, and may answer direct gets. */
+  #orphans(): Obstacle | null {
+    const { monitor, servers } = this.#options;
+    const holders = [...monitor.copiesOf(this.#stream.name).keys()];
+    const others = holders.filter((server) => !servers.includes(server));
+    if (others.length === 0) return null;
+    const text = `it has a copy on ${listed(others)}, beside its ${counted(servers.length, 'replica')}`;
+    return { symptom: 'lingering', amount: others.length, parts: ['copies'], text };
+  }
+}
