@@ -28,6 +28,8 @@ export const API_ERROR = {
   noTier: 10_120,
   tooManyPending: 10_121,
   inactiveTooLong: 10_153,
+  /** Another message with this id is not stored yet. */
+  messageIdInFlight: 10_158,
   /** Another write to the subject is not stored yet. */
   wrongLastSequenceInFlight: 10_164,
 } as const;

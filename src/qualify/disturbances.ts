@@ -72,6 +72,14 @@ export class Disturbances {
     });
   }
 
+  /** Whether a request of this time can have reached two leaders, or was replayed after a restart. */
+  mayRepeat(fromMs: number, untilMs: number): boolean {
+    const isHeld = [...this.#holds.values()].some(
+      (hold) => hold.fromMs <= untilMs && fromMs <= hold.untilMs,
+    );
+    return isHeld || this.exitsBetween(fromMs, untilMs).length > 0;
+  }
+
   /** Whether a fault can have lost or delayed a delivery between these times. */
   readonly isUpset = (fromMs: number, untilMs: number): boolean =>
     [...this.#upsets.values()].some(

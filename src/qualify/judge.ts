@@ -383,10 +383,10 @@ class StreamJudge {
         ? this.#checkSources(copies)
         : checkCopies(this.#expectationOf(this.stream, origin?.() ?? null), copies);
     const checked = check();
-    const { origin: input, publisher, ledger, config, hasMarkers } = this.stream;
+    const { origin: input, publisher, ledger, hasMarkers } = this.stream;
     const mayRemove = hasMarkers || checked.removed > 0;
     const miscounts = copies.flatMap((copy) => miscount(copy, copy.messages, mayRemove));
-    const firstSeq = numberOf(config['first_seq']);
+    const firstSeq = numberOf(this.stream.periods(0)[0]!.facts.config['first_seq']);
     const flaws = [
       ...(input === null ? storedRefusals(publisher.refused, checked.found) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),

@@ -97,7 +97,10 @@ export class Leftovers {
       return messages > held.size - this.#spentIn(held).length + newer;
     };
     const { copies, held, removedMs } = this.#seen;
-    const required = [...held.keys()].filter((seq) => removedMs(seq) === Infinity).length;
+    const spent = new Set(this.#spentIn(held));
+    const required = [...held.keys()].filter(
+      (seq) => !spent.has(seq) && removedMs(seq) === Infinity,
+    ).length;
     const isExplained = !copies.some(keepsTooMany) && minOf(counts) >= required;
     if (this.#stream.hasChangedLimits && isExplained) return null;
     const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);

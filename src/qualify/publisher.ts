@@ -182,10 +182,12 @@ export class Publisher {
         text,
         ANSWER_WITHIN_MS,
       );
-      if (isDuplicate) this.refused.push(message);
       // A server may answer so while the original is not stored yet.
       if (isDuplicate && seq === 0) return { ...sent, failure: 'a duplicate without a sequence' };
-      if (isDuplicate) return { ...sent, duplicateOf: seq };
+      if (isDuplicate) {
+        this.refused.push(message);
+        return { ...sent, duplicateOf: seq };
+      }
       this.#ledger.acknowledge(message, seq);
       return sent;
     } catch (error) {
@@ -232,6 +234,8 @@ export class Publisher {
   }
 }
 
+/** A leader that was cut off may call an id "in process" while the new one stores it. */
 function isRefusal(error: unknown): boolean {
-  return apiErrorOf(error) !== null && !isTransient(error);
+  const number = apiErrorOf(error);
+  return number !== null && number !== API_ERROR.messageIdInFlight && !isTransient(error);
 }

@@ -20,7 +20,7 @@ import { Leftovers, type ReadCopy } from './leftovers.js';
 import { RECORD_BYTES_MAX } from './limits.js';
 import type { StallLimits } from './plan.js';
 import { SAMPLE_MAX } from './publisher.js';
-import { mayBeFull } from './room.js';
+import { Room } from './room.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Client, Seen } from './workloads/workload.js';
@@ -85,12 +85,13 @@ export class Recovery {
       );
     const sizes = origin === null ? publisher.acceptedSizes.filter(fits) : [];
     const attempt = async (): Promise<Obstacle | null> => {
+      const room = new Room(this.#stream);
       for (let at = 0; sizes.length > 0 && at < Math.max(sizes.length, SAMPLE_MAX); at++) {
         const size = sizes[at % sizes.length]!;
         const state = objectOf((await this.#options.admin.streamInfo(name))['state']);
         // A subject of the load where it has room, and else a new one.
-        const subject = [publisher.nextSubject(), publisher.nextSubject(true)].find(
-          (each) => !mayBeFull(this.#stream, state, { subject: each, size }),
+        const subject = [publisher.nextSubject(), publisher.nextSubject(true)].find((each) =>
+          room.takes({ subject: each, size }, state),
         );
         if (subject === undefined || (await publisher.publish(subject, size)).seq !== null)
           continue;

@@ -1,29 +1,47 @@
-/** Whether a stream has room for a message. A server that refuses too soon may count wrongly, so the ledger bounds its counts. */
-import { maxOf } from '../base/collections.js';
+/**
+ * Whether a stream has room for a message. A server that refuses too soon may count wrongly, so the
+ * ledger bounds its counts.
+ */
 import { numberOf, type Json } from '../base/json.js';
 import { mayRefuse } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX } from './limits.js';
 import type { TestedStream } from './stream.js';
 
-/** @param state  as the stream reports it */
-export function mayBeFull(
-  { ledger, publisher, subjectOf, hasMarkers, possibleConfigs }: TestedStream,
-  state: Json,
-  next: Pick<Published, 'subject' | 'size'>,
-): boolean {
-  const refused = new Set(publisher.refused);
-  const taken = ledger.messages.filter((message) => !refused.has(message));
-  const sizes = taken.map((message) => bytesOf(message, subjectOf(message)));
-  const largest = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]) + RECORD_BYTES.file;
-  const subject = subjectOf({ ...next, id: -1, sentMs: 0, seq: null });
-  const onSubject = taken.filter((each) => subjectOf(each) === subject).length + Number(hasMarkers);
-  const [held, ofMessage] = [numberOf(state['messages']), next.size + RECORD_BYTES_MAX];
-  const usage = {
-    messages: held + 1,
-    bytes: Math.min(numberOf(state['bytes']), held * largest) + ofMessage,
-    ofSubject: Math.min(held, onSubject) + 1,
-    ofMessage,
-  };
-  return possibleConfigs.some((config) => mayRefuse(config, usage));
+export class Room {
+  readonly #stream: TestedStream;
+  readonly #refused: ReadonlySet<Published>;
+  /** Of the messages that it may have stored: how many each subject got, and the bytes of the largest. */
+  readonly #counts = new Map<string | null, number>();
+  #largest: number;
+  #counted = 0;
+
+  constructor(stream: TestedStream) {
+    this.#stream = stream;
+    this.#refused = new Set(stream.publisher.refused);
+    this.#largest = stream.hasMarkers ? MARKER_BYTES : 0;
+  }
+
+  /** @param state  as the stream reports it */
+  takes(next: Pick<Published, 'subject' | 'size'>, state: Json): boolean {
+    const { subjectOf, hasMarkers, possibleConfigs } = this.#stream;
+    this.#countNew();
+    const subject = subjectOf({ ...next, id: -1, sentMs: 0, seq: null });
+    const [held, ofMessage] = [numberOf(state['messages']), next.size + RECORD_BYTES_MAX];
+    const bytes = Math.min(numberOf(state['bytes']), held * (this.#largest + RECORD_BYTES.file));
+    const ofSubject = Math.min(held, (this.#counts.get(subject) ?? 0) + Number(hasMarkers)) + 1;
+    const usage = { messages: held + 1, bytes: bytes + ofMessage, ofSubject, ofMessage };
+    return !possibleConfigs.some((config) => mayRefuse(config, usage));
+  }
+
+  #countNew(): void {
+    const { ledger, subjectOf } = this.#stream;
+    for (const message of ledger.messages.slice(this.#counted)) {
+      if (this.#refused.has(message)) continue;
+      const subject = subjectOf(message);
+      this.#counts.set(subject, (this.#counts.get(subject) ?? 0) + 1);
+      this.#largest = Math.max(this.#largest, bytesOf(message, subject));
+    }
+    this.#counted = ledger.messages.length;
+  }
 }

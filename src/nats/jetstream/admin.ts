@@ -56,7 +56,8 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
       (error: unknown) => {
         // A replica that is closing its store gives the same number, while the others delete.
         const isGone =
-          apiErrorOf(error) === deleteFailed && !toErrorData(error).message.includes('closed');
+          apiErrorOf(error) === deleteFailed &&
+          !/: \w+ (is )?closed/.test(toErrorData(error).message);
         if (isGone || apiErrorOf(error) === sequenceNotFound) return false;
         throw error;
       },

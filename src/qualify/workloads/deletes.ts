@@ -61,16 +61,24 @@ class Deletes implements Client {
     return revived.length > 0 ? revived : this.#diverged(copies);
   }
 
-  /** A limit can remove a message between the readings of two copies. So can another workload, of its own. */
+  /** Replicas may apply a limit at different times. */
+  get #hasLimits(): boolean {
+    return this.#context
+      .configs()
+      .some((config) => removesMessages({ facts: factsOfConfig(config) }));
+  }
+
+  /** Another workload can remove its own messages between the readings of two copies. */
   #diverged(copies: readonly Copy[]): Obstacle[] {
-    const { configs } = this.#context;
-    if (configs().some((config) => removesMessages({ facts: factsOfConfig(config) }))) return [];
+    if (this.#hasLimits) return [];
     const released = new Map(
       copies
         .flatMap(({ held }) => [...held])
         .filter(
-          ([seq, each]) => each?.headerBytes === undefined && this.releasedMs(seq, each) < Infinity,
-        ),
+          ([seq, each]) =>
+            each?.headerBytes === undefined && copies.some(({ held }) => !held.has(seq)),
+        )
+        .filter(([seq, each]) => this.releasedMs(seq, each) < Infinity),
     );
     return copies.flatMap(({ server, held }) =>
       proven(
@@ -135,8 +143,8 @@ class Deletes implements Client {
     const { admin, stream, disturbances } = this.#context;
     const removal = this.#note({ first: seq, last: seq, subject: null });
     if (await admin.deleteMessage(stream, seq, erases)) this.#confirm(removal);
-    // "Not found" removes nothing, unless a server that has restarted applies the request again.
-    else if (disturbances.exitsBetween(removal.sentMs, Date.now()).length === 0)
+    // "Not found" removes nothing, unless a fault has made the servers apply the request twice.
+    else if (!this.#hasLimits && !disturbances.mayRepeat(removal.sentMs, Date.now()))
       this.#removals.splice(this.#removals.indexOf(removal), 1);
     return removal.isConfirmed;
   }

@@ -42,6 +42,7 @@ const ERRORS: Readonly<Record<keyof typeof API_ERROR, string>> = {
   noTier: 'the account has no limits for this number of replicas',
   tooManyPending: '`max_ack_pending` exceeds a limit',
   inactiveTooLong: 'the stream grants a consumer less time without a listener',
+  messageIdInFlight: 'another message with this id is not stored yet',
   wrongLastSequenceInFlight: 'another write to the subject is not stored yet',
 };
 

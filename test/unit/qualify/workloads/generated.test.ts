@@ -226,6 +226,10 @@ it('a server that has just restarted may know ids from before its window', async
   expect(await run(clients, 'keeps ids for ever', 1)).toEqual([[], true]);
 });
 
+it('an id that is "in process" may be stored', async () => {
+  expect(await run({ workloads: ['messageIds'] }, 'has two leaders', 1)).toEqual([[], true]);
+});
+
 it('each workload has a bug to find', () => {
   const tested = BUGS.flatMap(([, , { workloads = [] }]) => workloads);
   expect(new Set(tested)).toEqual(new Set(WORKLOAD_NAMES));

@@ -212,6 +212,8 @@ export class Model {
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
     if (id !== '') this.#ids.set(id, { seq, atMs: Date.now() });
+    if (id !== '' && this.isLossy && this.#has('has two leaders'))
+      return { error: { code: 409, err_code: API_ERROR.messageIdInFlight } };
     if (id !== '' && this.#has('calls a stored message a duplicate'))
       return { seq, duplicate: true };
     if (ttlMs < Infinity && this.isLossy && this.#has('refuses a stored TTL'))
