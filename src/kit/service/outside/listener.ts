@@ -10,6 +10,8 @@ export class Listener implements AsyncDisposable {
   readonly #server: Server;
   #port = 0;
   readonly #sockets = new Set<Socket>();
+  #resuming: Promise<unknown> = Promise.resolve();
+  #isDisposed = false;
 
   private constructor(server: Server) {
     this.#server = server;
@@ -30,21 +32,42 @@ export class Listener implements AsyncDisposable {
     return this.#port;
   }
 
+  /** From now on the system refuses new connections. Those that exist stay. */
+  suspend(): void {
+    this.#server.close();
+  }
+
+  /** Errors: those of the system, if another process has taken the port. */
+  async resume(): Promise<void> {
+    if (this.#isDisposed || this.#server.listening) return;
+    this.#resuming = once(this.#server.listen(this.#port, LOOPBACK), 'listening');
+    await this.#resuming;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    if (!this.#server.listening) return;
-    const closed = once(this.#server.close(), 'close');
+    this.#isDisposed = true;
+    await Promise.allSettled([this.#resuming]);
+    const closed = this.#server.listening ? once(this.#server.close(), 'close') : null;
     for (const socket of this.#sockets) socket.destroy();
     await closed;
   }
 }
 
 export async function acceptsConnections(host: string, port: number): Promise<boolean> {
+  return (await connectError(host, port)) === null;
+}
+
+export async function refusesConnections(port: number): Promise<boolean> {
+  return (await connectError(LOOPBACK, port))?.code === 'ECONNREFUSED';
+}
+
+async function connectError(host: string, port: number): Promise<NodeJS.ErrnoException | null> {
   const socket = connect({ host, port });
   try {
     await once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_WITHIN_MS) });
-    return true;
-  } catch {
-    return false;
+    return null;
+  } catch (error) {
+    return error as NodeJS.ErrnoException;
   } finally {
     socket.destroy();
   }

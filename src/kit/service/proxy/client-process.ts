@@ -109,10 +109,11 @@ export class ClientProcess {
     if (!this.inHand.isBusy) this.#failedIdleMs = -Infinity;
   }
 
-  onDependencyFailure(): void {
+  /** @param isOutsideHandlers  whether work outside its handlers may have failed */
+  onDependencyFailure(isOutsideHandlers = !this.inHand.isBusy): void {
     this.#lostDependencyMs = Date.now();
     this.#signOfWorkMs = Date.now() + BACK_OFF_MS;
-    if (!this.inHand.isBusy) this.#failedIdleMs = Date.now();
+    if (isOutsideHandlers) this.#failedIdleMs = Date.now();
   }
 
   onOutput(): void {

@@ -230,9 +230,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: dependency.wasAway,
     happens:
       'A dependency is away for 5 s, from one of its exchanges on and while the service is idle. ' +
-      'It closes its connections in an orderly way, whereas the faults at an exchange reset one.',
-    shows: 'Connections were closed or refused.',
-    finds: 'It uses up its deliveries, or connects again only after an error.',
+      'It closes its connections in an orderly way, and refuses new ones (`ECONNREFUSED`).',
+    shows:
+      'Its port refused a connection that lockstep tried. A pass counts those that were closed.',
+    finds: 'It uses up its deliveries or its pool, or connects again only after an error.',
   }),
   partition: row({
     frame: null,

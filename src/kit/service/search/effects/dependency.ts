@@ -3,17 +3,21 @@ import { counted, duration, listed } from '../../../../base/text.js';
 import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
+import { timestamp } from '../../clock.js';
+import type { StepKind, Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions } from '../fault-point.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
 /** Longer than the quick retries of most frameworks. */
 const OUTAGE = '5s';
+/** After these steps nobody sends the message again. */
+const FINAL: readonly StepKind[] = ['ack', 'term', 'reply', 'message'];
 
 interface Outage extends Observed {
   readonly names: readonly string[];
   readonly lengthMs: number;
   readonly closed: number;
-  readonly refused: number;
+  readonly isRefusing: boolean;
 }
 
 export function outageMsOf({ outageFor = OUTAGE }: ArmOptions): number {
@@ -50,10 +54,12 @@ export function withheld(_: Observed, { exchange, point }: Injection): Proof {
 
 /** @internal */
 export async function takeAway(on: Injection): Promise<Outage> {
-  const { dependencies, exchange, point, options, gate, parts } = on;
+  const { dependencies, exchange, point, options, gate, parts, services } = on;
   const wanted = exchange?.dependency ?? point.dependency;
   const own = dependencies.filter(({ name }) => name === (wanted ?? name));
   const lengthMs = outageMsOf(options);
+  const names = own.map(({ name }) => name);
+  const fromMs = timestamp();
   const ends = own.map((dependency) => dependency.takeAway());
   const healed = own.map(({ name }) =>
     parts.faults.add({ fault: 'outage', on: name }, parts.traffic.lastAcked),
@@ -61,25 +67,46 @@ export async function takeAway(on: Injection): Promise<Outage> {
   // An idle service meets the outage with its next message.
   if (exchange === null && (await passes(lengthMs / 10, parts.signal))) gate.letOneThrough();
   await passes(exchange === null ? 0.9 * lengthMs : lengthMs, parts.signal);
-  const absences = ends.map((end) => end());
+  // No refusal can be seen, so each service may have met one at the last moment.
+  for (const { name, proxies } of services)
+    proxies.observer.process.onDependencyFailure(mayOweWork(name, parts.traffic, fromMs));
+  const absences = await Promise.all(ends.map((end) => end()));
   for (const heal of healed) heal();
   return {
     endedMs: Date.now(),
-    names: own.map(({ name }) => name),
+    names,
     lengthMs,
     closed: sumOf(absences, ({ closed }) => closed),
-    refused: sumOf(absences, ({ refused }) => refused),
+    isRefusing: absences.every(({ isRefusing }) => isRefusing),
   };
 }
 
-export function wasAway({ names, lengthMs, closed, refused }: Outage): Proof {
+/**
+ * Whether an outage since this time may have left work that only the service's own retry will do.
+ * That is not so if it uses dependencies only in handlers, and has taken no message for good.
+ *
+ * @internal
+ */
+export function mayOweWork(name: string, traffic: Traffic, sinceMs: number): boolean {
+  const readyMs = traffic.readyMs.get(name) ?? 0;
+  const own = traffic.exchanges.all.filter(
+    ({ service, atMs }) => service === name && atMs >= readyMs,
+  );
+  return (
+    own.length === 0 ||
+    own.some(({ label }) => label === null) ||
+    traffic.steps.some(
+      ({ service, kind, atMs }) => service === name && atMs >= sinceMs && FINAL.includes(kind),
+    )
+  );
+}
+
+export function wasAway({ names, lengthMs, closed, isRefusing }: Outage): Proof {
   if (names.length === 0) return missed('noEffect', 'the test has no such dependency');
+  if (!isRefusing) return missed('noEffect', `the port of ${listed(names)} refused no connection`);
   const length = duration(lengthMs, 0);
   const longer = `an outage of ${listed(names)} of more than ${length}`;
-  if (closed + refused === 0) {
-    const idle = `an outage of ${listed(names)} that an idle service notices`;
-    return proved('it had no connection, and asked for none', [idle]);
-  }
-  const seen = `${counted(closed, 'connection')} closed and ${refused} refused in ${length}`;
-  return proved(seen, [longer]);
+  const idle = `an outage of ${listed(names)} that an idle service notices`;
+  const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
+  return proved(seen, closed === 0 ? [longer, idle] : [longer]);
 }

@@ -5,6 +5,7 @@ import { createServer as createHttpServer, type RequestListener } from 'node:htt
 import { connect, createServer } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
+import { reservePort } from '../../../../../src/io/ports.js';
 import { Waits } from '../../../../../src/kit/cluster/pending-calls.js';
 import { FaultLog } from '../../../../../src/kit/service/fault-log.js';
 import { Listener } from '../../../../../src/kit/service/outside/listener.js';
@@ -97,6 +98,41 @@ it.each([
     (error: unknown) => (error as NodeJS.ErrnoException).code,
   );
   expect(seen).toBe(expected);
+});
+
+it('during an outage only the services are refused, also one that starts in it', async () => {
+  await using echo = await openEcho();
+  await using test = setUp();
+  const shared = await test.outside.addDependency(`127.0.0.1:${echo.port}`, {});
+  const early = await test.give(shared);
+  const end = test.outside.dependencies[0]!.takeAway();
+  const addresses = [early, await test.give(shared, 'late'), shared];
+  const ask = (address: string): Promise<unknown> =>
+    text(connectTo(address).end('a')).catch((error: unknown) => (error as { code: string }).code);
+  expect(await Promise.all(addresses.map(ask))).toEqual(['ECONNREFUSED', 'ECONNREFUSED', 'a']);
+  expect(await end()).toEqual({ closed: 0, isRefusing: true });
+  expect(await Promise.all(addresses.map(ask))).toEqual(['a', 'a', 'a']);
+});
+
+it('the port is reserved during an outage, and its loss is a fault of the harness', async () => {
+  await using echo = await openEcho();
+  await using test = setUp();
+  const address = await test.give(await test.outside.addDependency(`127.0.0.1:${echo.port}`, {}));
+  const port = Number(address.split(':')[1]);
+  const end = test.outside.dependencies[0]!.takeAway();
+  await expect(reservePort({ min: port, below: port + 1 })).rejects.toThrow('is free');
+  await using _thief = await Listener.open(createServer(), port);
+  await expect(end()).rejects.toMatchObject({ code: 'harness' });
+});
+
+it('an outage that ends after its test opens no port', async () => {
+  await using echo = await openEcho();
+  const test = setUp();
+  const address = await test.give(await test.outside.addDependency(`127.0.0.1:${echo.port}`, {}));
+  const end = test.outside.dependencies[0]!.takeAway();
+  await test[Symbol.asyncDispose]();
+  await end();
+  await expect(text(connectTo(address))).rejects.toThrow('ECONNREFUSED');
 });
 
 it('a dependency that does not listen is refused', async () => {

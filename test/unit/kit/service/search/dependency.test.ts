@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { mayOweWork, wasAway } from '../../../../../src/kit/service/search/effects/dependency.js';
+
+it.each([
+  ['asks only in handlers, and has given its message back', ['seq 1'], 'nak', false],
+  ['has acknowledged a message during the outage', ['seq 1'], 'ack', true],
+  ['also asks outside its handlers', ['seq 1', null], 'nak', true],
+  ['has not asked yet', [], 'nak', true],
+] as const)('whether a retry is awaited from a service that %s', (_, labels, kind, isAwaited) => {
+  const traffic = new Traffic();
+  for (const label of labels) traffic.exchanges.add({ service: 'a', atMs: 1, label } as Exchange);
+  traffic.pass({ service: 'a', kind, label: 'seq 2', subject: 'jobs' }, true);
+  expect(mayOweWork('a', traffic, 2)).toBe(isAwaited);
+});
+
+it('an outage has no proof unless the port was seen to refuse', () => {
+  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, closed: 1 };
+  const misses = [true, false].map((isRefusing) => wasAway({ ...outage, isRefusing }).miss);
+  expect(misses).toEqual([null, 'noEffect']);
+});
