@@ -8,7 +8,7 @@ import { groupedRange } from '../../base/text.js';
 import { IntervalSet } from '../../core/stream/intervals.js';
 import type { StreamMessage } from './messages.js';
 import type { ClientProcess } from './proxy/client-process.js';
-import type { AckKind } from './proxy/protocol.js';
+import type { AckKind, Delivery } from './proxy/protocol.js';
 
 /**
  * How a message became known: the stream returned it, the stream confirmed it to its publisher, or
@@ -101,6 +101,21 @@ export interface Holder {
   readonly connection: { readonly isOpen: boolean };
   readonly process: ClientProcess;
   readonly sinceMs: number;
+  /** What it last said of the message: that it is at work, or a nak. */
+  readonly said?: 'progress' | 'nak';
+}
+
+/** How long the server waits before it delivers a message again. */
+export interface Wait {
+  readonly cause: 'ack wait' | 'backoff' | 'nak delay';
+  readonly ms: number;
+}
+
+/** What decides that wait, besides the consumer's configuration. */
+interface Timer {
+  readonly attempt: number;
+  /** Null: no nak has asked for a delay. */
+  readonly delay: { readonly ms: number; readonly sinceMs: number } | null;
 }
 
 export class ConsumerRecord {
@@ -114,23 +129,31 @@ export class ConsumerRecord {
   creation: Creation | null = null;
   /** Until the client acknowledges or terminates the message. */
   readonly #holders = new Map<number, Holder>();
+  readonly #timers = new Map<number, Timer>();
 
   /** Empty if no proxy saw how the consumer was created. */
   get config(): Json {
     return objectOf(this.creation?.info['config']);
   }
 
-  addDelivery(seq: number, to: Holder): void {
+  addDelivery({ seq, attempt }: Pick<Delivery, 'seq' | 'attempt'>, to: Holder): void {
     this.delivered.add(seq, seq);
     this.refused.remove(seq, seq);
     this.hastened.remove(seq, seq);
     this.#holders.set(seq, to);
+    this.#timers.set(seq, { attempt, delay: null });
   }
 
-  addAck(seq: number, kind: AckKind): void {
+  /** The server begins the ack wait again. */
+  addProgress(seq: number): void {
+    this.#hear(seq, 'progress', 0);
+  }
+
+  addAck(seq: number, kind: AckKind, delayMs: number): void {
     if (kind === 'ack') this.acked.add(seq, seq);
     else this.refused.add(seq, seq);
-    if (kind !== 'nak') this.#holders.delete(seq);
+    if (kind === 'nak') this.#hear(seq, 'nak', delayMs);
+    else for (const each of [this.#holders, this.#timers]) each.delete(seq);
   }
 
   addLostAck(seq: number): void {
@@ -140,6 +163,32 @@ export class ConsumerRecord {
   /** Who may be working on the message, or has chosen when it comes again; null: nobody. */
   holderOf(seq: number): Holder | null {
     return this.#holders.get(seq) ?? null;
+  }
+
+  /**
+   * Upstream: consumer.go, checkPending and processNak.
+   *
+   * @param config  the consumer's present one
+   */
+  waitOf(seq: number, config: Json): Wait {
+    const { attempt = 1, delay = null } = this.#timers.get(seq) ?? {};
+    const { backoff = [] } = config as { backoff?: number[] };
+    const ackWaitMs = numberOf(config['ack_wait']) / 1e6;
+    const stepNs = backoff[Math.min(attempt, backoff.length) - 1];
+    const ms = stepNs === undefined ? ackWaitMs : stepNs / 1e6;
+    const delayedMs = delay === null ? 0 : delay.ms + ms - ackWaitMs;
+    // After the delay the server may have made a delivery that was lost.
+    if (delay !== null && Date.now() < delay.sinceMs + delayedMs)
+      return { cause: 'nak delay', ms: delayedMs };
+    return { cause: ms === ackWaitMs ? 'ack wait' : 'backoff', ms };
+  }
+
+  #hear(seq: number, said: 'progress' | 'nak', delayMs: number): void {
+    const holder = this.#holders.get(seq);
+    if (holder !== undefined) this.#holders.set(seq, { ...holder, said });
+    const { attempt = 1 } = this.#timers.get(seq) ?? {};
+    const delay = delayMs > 0 ? { ms: delayMs, sinceMs: Date.now() } : null;
+    this.#timers.set(seq, { attempt, delay });
   }
 }
 

@@ -9,7 +9,14 @@ import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
 import { digestOf } from './digest.js';
 import type { Connection, ConnectionObserver } from './connection.js';
-import { parseAck, parseAckSubject, type Delivery, type MessageFrame } from './protocol.js';
+import {
+  parseAck,
+  parseAckSubject,
+  parseNakDelayMs,
+  reportsProgress,
+  type Delivery,
+  type MessageFrame,
+} from './protocol.js';
 import {
   createsConsumer,
   endsBatch,
@@ -274,20 +281,22 @@ export class ClientObserver implements ConnectionObserver {
       own.config['ack_policy'] === 'none'
         ? this.#pass(step, isOpen)
         : this.receive(step, { isOpen });
-    if (passes) own.addDelivery(seq, { connection, process: this.#process, sinceMs: Date.now() });
+    if (passes)
+      own.addDelivery(delivery, { connection, process: this.#process, sinceMs: Date.now() });
     return passes;
   }
 
   #onAck(frame: MessageFrame, delivery: Delivery, connection: Connection): boolean {
     const kind = parseAck(frame.payload);
     this.#process.onProgress();
-    if (kind === null) return connection.isOpen;
     const { stream, consumer, seq } = delivery;
     const record = this.#traffic.stream(stream).consumer(consumer);
+    if (reportsProgress(frame.payload) && connection.isOpen) record.addProgress(seq);
+    if (kind === null) return connection.isOpen;
     const subject = this.#subjects.get(frame.subject) ?? frame.subject;
     const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
     const passes = this.finish(stepOf(kind, subject, delivery), connection, withEarlier);
-    if (passes) record.addAck(seq, kind);
+    if (passes) record.addAck(seq, kind, kind === 'nak' ? parseNakDelayMs(frame.payload) : 0);
     else record.addLostAck(seq);
     return passes;
   }

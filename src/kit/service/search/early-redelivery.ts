@@ -5,10 +5,12 @@
  */
 import { numberOf, objectOf } from '../../../base/json.js';
 import { duration } from '../../../base/text.js';
+import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
-import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
+import { listConsumers } from '../../../testbed/client.js';
 import { matches } from '../../../verify/selection.js';
+import type { Wait } from '../records.js';
 import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
 
@@ -23,8 +25,14 @@ export interface RedeliveryRules {
   readonly slowestHandlerMs: number | null;
   /** Whether a consumer of this stream has to do without help for now. */
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
-  /** Told why a consumer keeps its ack wait; null: no consumer does. */
+  /** Told why a message keeps its wait; null: none does. */
   readonly onWait: ((reason: string) => void) | null;
+}
+
+/** A time after which a redelivery has another result than before it. */
+interface Limit {
+  readonly what: string;
+  readonly ms: number;
 }
 
 /**
@@ -33,14 +41,14 @@ export interface RedeliveryRules {
  * @internal
  */
 export async function redeliverEarly(
-  { parts: { client, traffic, signal }, services }: FaultTarget,
+  { parts: { client, traffic, signal, defaultWithin }, services }: FaultTarget,
   { slowestHandlerMs, isOnItsOwn, onWait }: RedeliveryRules,
 ): Promise<void> {
   const positions = new Map<string, string>();
   const askedMs = new Map<string, number>();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
-    for (const consumer of await listConsumers(admin)) {
-      const { stream, name, info } = consumer;
+    for (const { stream, name, info } of await listConsumers(admin)) {
+      const config = objectOf(info['config']);
       const pending = numberOf(info['num_ack_pending']);
       const floor = numberOf(objectOf(info['ack_floor'])['stream_seq']);
       const delivered = objectOf(info['delivered']);
@@ -49,20 +57,22 @@ export async function redeliverEarly(
       const isStill = positions.get(key) === position;
       positions.set(key, position);
       // The ack of a later message would cover the pending ones, so they have to come first.
-      const isCumulative = objectOf(info['config'])['ack_policy'] === 'all';
+      const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
-      const reason =
-        onWait && (await whyWait(consumer, [...traffic.subjectsWithIds.keys()], admin));
-      if (reason !== null) {
-        onWait?.(reason);
-        continue;
-      }
+      const limits =
+        onWait === null ? [] : await limitsOf(stream, [...traffic.subjectsWithIds.keys()], admin);
+      const withinMs = parsePositiveDuration('within', defaultWithin());
       const record = traffic.stream(stream).consumer(name);
       const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
       const mayRepeat = Date.now() - (askedMs.get(key) ?? 0) > REPEAT_AFTER_MS;
       for (let seq = floor + 1; seq <= last; seq++) {
         if (record.hastened.has(seq) && !mayRepeat) continue;
-        if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs)) continue;
+        if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, onWait === null)) continue;
+        const reason = onWait && whyWait(name, record.waitOf(seq, config), limits, withinMs);
+        if (reason !== null) {
+          onWait?.(reason);
+          continue;
+        }
         record.hastened.add(seq, seq);
         askedMs.set(key, Date.now());
         // The server ignores a sequence that is not pending. Upstream: consumer.go, processNak.
@@ -82,24 +92,42 @@ export async function redeliverEarly(
  * A stream would drop the repeated publish of an early redelivery, but not that of a real one. And a
  * message may expire before a real one.
  */
-async function whyWait(
-  { stream: own, name, info }: ListedConsumer,
+async function limitsOf(
+  own: string,
   withIds: readonly string[],
   admin: JetStreamAdmin,
-): Promise<string | null> {
-  const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
-  const outlasts = (what: string, ms: number): string =>
-    `the ack wait of ${name} (${duration(ackWaitMs)}) outlasts ${what} (${duration(ms)}), ` +
-    "so it was not shortened; { redelivery: 'early' } does that";
+): Promise<Limit[]> {
   const ageMs = numberOf(objectOf((await admin.streamInfo(own))['config'])['max_age']) / 1e6;
-  if (ageMs > 0 && ageMs <= ackWaitMs) return outlasts(`the max_age of ${own}`, ageMs);
+  const limits = ageMs > 0 ? [{ what: `the max_age of ${own}`, ms: ageMs }] : [];
   for (const stream of withIds.length === 0 ? [] : await admin.streamNames()) {
     const config = objectOf((await admin.streamInfo(stream))['config']);
     const { subjects = [] } = config as { subjects?: string[] };
-    const windowMs = numberOf(config['duplicate_window']) / 1e6;
-    const isUsed = subjects.some((pattern) => withIds.some((each) => matches(pattern, each)));
-    if (isUsed && ackWaitMs >= windowMs)
-      return outlasts(`the duplicate window of ${stream}`, windowMs);
+    const ms = numberOf(config['duplicate_window']) / 1e6;
+    if (subjects.some((pattern) => withIds.some((each) => matches(pattern, each))))
+      limits.push({ what: `the duplicate window of ${stream}`, ms });
   }
-  return null;
+  return limits;
+}
+
+/**
+ * Null: the wait may be shortened. A long ack wait allows for slow handlers. But with a delay that is
+ * longer than a test waits, the service itself has put the message off.
+ *
+ * @internal
+ */
+export function whyWait(
+  consumer: string,
+  { cause, ms }: Wait,
+  limits: readonly Limit[],
+  withinMs: number,
+): string | null {
+  const isPutOff = cause === 'nak delay' && ms > withinMs;
+  const limit =
+    limits.find((each) => each.ms <= ms) ??
+    (isPutOff ? { what: 'the default limit of settled()', ms: withinMs } : null);
+  return (
+    limit &&
+    `the ${cause} of ${consumer} (${duration(ms)}) outlasts ${limit.what} (${duration(limit.ms)}), ` +
+      "so it was not shortened; { redelivery: 'early' } does that"
+  );
 }

@@ -89,7 +89,7 @@ export interface ArmOptions {
   /**
    * When the server sends a message again whose delivery or acknowledgement the fault has lost:
    * `early`, as soon as the consumer stands still, or after its `ackWait`. Default: early, unless
-   * the ack wait outlasts a duplicate window on which a service relies.
+   * that could hide a bug, as when the wait outlasts a duplicate window on which a service relies.
    */
   readonly redelivery?: 'early' | 'ackWait';
   /** The length of a partition. Default: 15s to 45s, until the client has tried 12 times to connect. */

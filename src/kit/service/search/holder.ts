@@ -9,12 +9,23 @@ const SLACK_MS = 2_000;
  * A process keeps its messages when its connection breaks. But a delivery or an ack may have been
  * lost unseen, so one that has been silent for much longer than any handler takes has let go. So has
  * a handler that only logs the failure of a dependency, but not of a message that came after it.
+ *
+ * But a timer may report progress on a message that its handler has left, and the server would then
+ * never send it again. Only a long silence rules that out.
+ *
+ * @param isEager  the test has asked for early redeliveries, so no report is awaited
  */
-export function mayBeAtWork(holder: Holder | null, slowestHandlerMs: number | null): boolean {
+export function mayBeAtWork(
+  holder: Holder | null,
+  slowestHandlerMs: number | null,
+  isEager: boolean,
+): boolean {
   if (holder === null || holder.process.isEnded) return false;
-  if (holder.connection.isOpen && holder.process.lostDependencyMs < holder.sinceMs) return true;
-  const { silentMs, hasUnanswered } = holder.process;
+  const { connection, process, sinceMs, said } = holder;
+  const hasFailed = process.lostDependencyMs >= sinceMs;
+  if (connection.isOpen && !hasFailed) return true;
   const handlerMs = 2 * (slowestHandlerMs ?? 0) + SLACK_MS;
-  const mayWait = hasUnanswered || slowestHandlerMs === null;
-  return silentMs < (mayWait ? Math.max(SILENT_MS, handlerMs) : handlerMs);
+  const mayReport = said === 'progress' || (hasFailed && said !== 'nak' && !isEager);
+  const mayWait = mayReport || process.hasUnanswered || slowestHandlerMs === null;
+  return process.silentMs < (mayWait ? Math.max(SILENT_MS, handlerMs) : handlerMs);
 }

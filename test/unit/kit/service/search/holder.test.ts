@@ -1,15 +1,17 @@
 import { expect, it } from 'vitest';
 import type { ClientProcess } from '../../../../../src/kit/service/proxy/client-process.js';
+import type { Holder } from '../../../../../src/kit/service/records.js';
 import { mayBeAtWork } from '../../../../../src/kit/service/search/holder.js';
+
+const FAILED = { isOpen: true, lostDependencyMs: 2, silentMs: 3_000 };
 
 it.each([
   ['its connection is open', { isOpen: true, silentMs: 99_000 }, 10, true],
-  [
-    'a dependency failed it long ago',
-    { isOpen: true, lostDependencyMs: 2, silentMs: 3_000 },
-    10,
-    false,
-  ],
+  ['it has given it back after a failed dependency', { ...FAILED, said: 'nak' }, 10, false],
+  ['a timer may report progress after a failed dependency', FAILED, 10, true],
+  ['no such report has come', { ...FAILED, silentMs: 31_000 }, 10, false],
+  ['the test awaits no such report', { ...FAILED, isEager: true }, 10, false],
+  ['its next report may be due', { said: 'progress', silentMs: 9_000 }, 10, true],
   [
     'it got the message again after that',
     { isOpen: true, lostDependencyMs: 0, silentMs: 3_000 },
@@ -25,6 +27,11 @@ it.each([
 ])('whether a process may be at work on a message: %s', (_, facts, slowestHandlerMs, isAtWork) => {
   const usual = { isEnded: false, silentMs: 0, hasUnanswered: false, lostDependencyMs: -Infinity };
   const process = { ...usual, ...facts } as ClientProcess;
-  const holder = { connection: { isOpen: 'isOpen' in facts }, process, sinceMs: 1 };
-  expect(mayBeAtWork(holder, slowestHandlerMs)).toBe(isAtWork);
+  const holder = {
+    connection: { isOpen: 'isOpen' in facts },
+    process,
+    sinceMs: 1,
+    ...facts,
+  } as Holder;
+  expect(mayBeAtWork(holder, slowestHandlerMs, 'isEager' in facts)).toBe(isAtWork);
 });

@@ -1,0 +1,52 @@
+import { expect, it, vi } from 'vitest';
+import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import type { ConsumerRecord } from '../../../../../src/kit/service/records.js';
+import { whyWait } from '../../../../../src/kit/service/search/early-redelivery.js';
+
+const CONFIG = { ack_wait: 30e9 };
+
+/** After the second delivery of seq 1, and these answers to it. */
+function recordAfter(...answers: string[]): ConsumerRecord {
+  const traffic = new Traffic();
+  const { there, back } = new Connection(new ClientObserver(traffic, 'worker'), null, () => 0);
+  const subject = '$JS.ACK.S.c.2.1.2.0.0';
+  back.write(`MSG jobs 1 ${subject} 0\r\n\r\n`);
+  for (const body of answers) there.write(`PUB ${subject} ${body.length}\r\n${body}\r\n`);
+  return traffic.stream('S').consumer('c');
+}
+
+it.each([
+  [[], 'ack wait', 30_000, undefined],
+  [['-NAK'], 'ack wait', 30_000, 'nak'],
+  [['-NAK {"delay": 45000000000}'], 'nak delay', 45_000, 'nak'],
+  [['-NAK 1m30.5s'], 'nak delay', 90_500, 'nak'],
+  [['-NAK 5minutes'], 'ack wait', 30_000, 'nak'],
+  [['-NAK {'], 'ack wait', 30_000, 'nak'],
+  [['-NAK 1h', '+WPI'], 'ack wait', 30_000, 'progress'],
+])('after %j the server keeps the %s', (answers, cause, ms, said) => {
+  const record = recordAfter(...answers);
+  expect([record.waitOf(1, CONFIG), record.holderOf(1)!.said]).toEqual([{ cause, ms }, said]);
+});
+
+it('a delay no longer counts when it is over', () => {
+  const record = recordAfter('-NAK 1s');
+  using _clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 1_000);
+  expect(record.waitOf(1, CONFIG).cause).toBe('ack wait');
+});
+
+it('a later delivery has its step of the backoff', () => {
+  const config = { ...CONFIG, backoff: [30e9, 50e9, 70e9] };
+  expect(recordAfter().waitOf(1, config)).toEqual({ cause: 'backoff', ms: 50_000 });
+});
+
+it.each([
+  ['nak delay', 39_000, [40_000], null],
+  ['nak delay', 45_000, [40_000], expect.stringContaining('outlasts the window')],
+  ['nak delay', 61_000, [], expect.stringContaining('outlasts the default limit')],
+  ['ack wait', 600_000, [], null],
+] as const)('whether a %s of %i ms is kept, with the windows %j', (cause, ms, windows, reason) => {
+  const limits = windows.map((each) => ({ what: 'the window', ms: each }));
+  expect(whyWait('c', { cause, ms }, limits, 60_000)).toEqual(reason);
+});
