@@ -18,7 +18,7 @@ const ACTIONS = new Map([
   ['term', 'terminated it'],
   ['publish', 'published it'],
   ['publishAck', 'was told that it is stored'],
-  ['refusal', 'was told that no stream responds'],
+  ['refusal', 'was told that no stream takes it'],
   ['reply', 'replied to it'],
   ['error', 'replied with an error, or not at all'],
 ]);

@@ -52,7 +52,7 @@ export class ClientObserver implements ConnectionObserver {
   readonly #shares = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
   #process: ClientProcess;
-  #refusal = { subject: '', untilMs: 0, count: 0 };
+  #refusal = { subject: '', untilMs: 0, count: 0, body: null as string | null };
   #hasConnected = false;
   #wasRefused = false;
 
@@ -108,9 +108,13 @@ export class ClientObserver implements ConnectionObserver {
     return [...this.#shares.keys()].some((share) => other.#shares.has(share));
   }
 
-  /** For this time its publishes on the subject reach nobody. Those that ask for a response are answered with "no responders". */
-  refuse(subject: string, forMs: number): void {
-    this.#refusal = { subject, untilMs: Date.now() + forMs, count: 0 };
+  /**
+   * For this time its publishes on the subject reach nobody.
+   *
+   * @param body  the response to those that ask for one; null: "no responders"
+   */
+  refuse(subject: string, forMs: number, body: string | null): void {
+    this.#refusal = { subject, untilMs: Date.now() + forMs, count: 0, body };
   }
 
   /** The process was killed, so nothing more passes on its connections. */
@@ -246,7 +250,7 @@ export class ClientObserver implements ConnectionObserver {
     // The refusal may begin with this very frame.
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
       return true;
-    if (!isRefused() || (reply !== null && !connection.respondWithNoResponders(reply)))
+    if (!isRefused() || (reply !== null && !connection.respond(reply, this.#refusal.body)))
       return false;
     this.#refusal.count++;
     if (reply !== null) this.#pass({ kind: 'refusal', subject, label }, true);

@@ -74,12 +74,20 @@ export class Connection implements Tap {
     if (unsent !== null) for (const frame of this.#sent.read(unsent)) this.#inspect(frame);
   }
 
-  /** Answers a request as a server does if nobody listens. False: the client cannot receive that. */
-  respondWithNoResponders(reply: string): boolean {
+  /**
+   * Answers a request as a server does. False: the client cannot receive that.
+   *
+   * @param body  null: "no responders"
+   */
+  respond(reply: string, body: string | null): boolean {
     const [sid] = [...this.subscriptions].find(([, subject]) => matches(subject, reply)) ?? [];
     if (sid === undefined || !this.#isOpen || this.back.writableEnded) return false;
     const { length } = NO_RESPONDERS;
-    this.back.push(`HMSG ${reply} ${sid} ${length} ${length}\r\n${NO_RESPONDERS}\r\n`);
+    this.back.push(
+      body === null
+        ? `HMSG ${reply} ${sid} ${length} ${length}\r\n${NO_RESPONDERS}\r\n`
+        : `MSG ${reply} ${sid} ${Buffer.byteLength(body)}\r\n${body}\r\n`,
+    );
     return true;
   }
 

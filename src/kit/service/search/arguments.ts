@@ -21,6 +21,7 @@ export function checkPoint(point: FaultPoint): void {
     'alone',
     'exchange',
     'server',
+    'response',
   ]);
   const { fault, at, nth = 1, delay, hold = 1, alone = false, exchange = 1, server } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
@@ -44,6 +45,11 @@ export function checkPoint(point: FaultPoint): void {
     throw ruleError('arm', `${fault} comes at an exchange: leave out delay`);
   if (server !== undefined && fault !== 'serverRestart')
     throw ruleError('arm', 'only serverRestart chooses a server: leave out server');
+  if (point.response !== undefined) {
+    checkChoice('arm: response', point.response, ['noResponders', 'error']);
+    if (fault !== 'refusePublish')
+      throw ruleError('arm', 'only refusePublish chooses a response: leave out response');
+  }
   if (frame !== null && (at ?? delay) !== undefined) {
     throw ruleError('arm', `${fault} has its own moment: leave out at and delay`);
   }

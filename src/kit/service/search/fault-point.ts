@@ -70,6 +70,8 @@ export interface FaultPoint {
    * stream while it is connected to another. Default: the leader of its consumer, or else its own.
    */
   readonly server?: 'own' | 'other';
+  /** Of `refusePublish`: "no responders", or an error of JetStream that passes. Default: `noResponders`. */
+  readonly response?: 'noResponders' | 'error';
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
   /**

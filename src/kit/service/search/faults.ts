@@ -89,6 +89,20 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   });
 }
 
+/** A client reports an error in a response otherwise than a missing response, so each goal gets both. */
+function laterWithError(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    return goals.map((goal) => ({
+      ...goal,
+      points: goal.points.map((point, round) =>
+        round === 0 ? point : { ...point, response: 'error' as const },
+      ),
+    }));
+  };
+}
+
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
@@ -138,12 +152,14 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publish', passes: false },
     hits: 'publish',
     // A handler often writes twice to one key.
-    points: atFrames('publish', { tries: 2, toStream: true }),
+    points: laterWithError(atFrames('publish', { tries: 2, toStream: true })),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
-    happens: 'For 1 s no stream takes its publishes on a subject, as during an election.',
-    shows: 'The connection stayed open, and a request got "no responders".',
-    finds: 'It acknowledges without waiting for the response.',
+    happens:
+      'For 1 s no stream takes its publishes on a subject. They get "no responders", as during an election, ' +
+      'and in a second trial the JetStream error 10023, "insufficient resources".',
+    shows: 'The connection stayed open, and a request got that response.',
+    finds: 'It acknowledges without waiting for the response, or after an error in it.',
   }),
   loseDependencyRequest: row({
     frame: null,

@@ -20,7 +20,8 @@ export function pointText(point: FaultPoint): string {
   const other = [dependency, exchange === undefined ? '' : `exchange ${exchange}`]
     .filter(Boolean)
     .join(' ');
-  const parts = [service, stream, consumer, subject, moment, other, server && `${server} server`];
+  const variant = point.response === 'error' ? 'error response' : server && `${server} server`;
+  const parts = [service, stream, consumer, subject, moment, other, variant];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }
 

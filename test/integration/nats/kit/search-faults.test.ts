@@ -70,7 +70,8 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   ],
   losePublishAck: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   refusePublish: [
-    { mistake: 'does not wait', checks: 'results', says: 'no stream responds' },
+    { mistake: 'does not wait', checks: 'results', says: 'no stream takes it' },
+    { mistake: 'ignores error responses', checks: 'results', says: "response: 'error'" },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
   ],
   sigterm: [

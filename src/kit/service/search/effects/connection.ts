@@ -1,6 +1,7 @@
 /** Keeps a publish from being confirmed: by breaking the connection, or by refusing it on an open one. */
 import { counted } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
+import type { Step } from '../../proxy/traffic.js';
 import {
   asHarness,
   missed,
@@ -9,9 +10,12 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { withoutIds } from '../sites.js';
 
 /** Longer than the retries that a client makes by itself. Upstream: nats.go, DefaultPubRetryWait. */
 const REFUSED_FOR_MS = 1_000;
+/** Any stream answers so while its server is out of storage. Upstream: jetstream_cluster.go, processClusteredInboundMsg. */
+const ERROR = { code: 503, err_code: 10_023, description: 'insufficient resources' };
 
 interface Break extends Observed {
   readonly broken: number;
@@ -39,16 +43,32 @@ export function brokeWithTheFrame({ broken }: Break): Proof {
 }
 
 /** @internal */
-export async function refusePublishes({ service, step, parts }: Injection): Promise<Refusal> {
+export async function refusePublishes(on: Injection): Promise<Refusal> {
+  const { service, step, point, parts } = on;
   const { observer } = service.proxies;
-  observer.refuse(step!.subject, REFUSED_FOR_MS);
+  const { subject } = step!;
+  const body = point.response === 'error' ? errorResponse(subject, parts.traffic.steps) : null;
+  observer.refuse(subject, REFUSED_FOR_MS, body);
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(REFUSED_FOR_MS, parts.signal);
   return { endedMs: Date.now(), refused: observer.refused };
 }
 
-export function refusedOnOpenConnection({ refused }: Refusal): Proof {
+/** Clients go by the error, so the stream's name may be empty until it has confirmed such a subject. */
+function errorResponse(subject: string, steps: readonly Step[]): string {
+  const isConfirmation = (step: Step): boolean =>
+    step.kind === 'publishAck' && withoutIds(step.subject) === withoutIds(subject);
+  return JSON.stringify({
+    error: ERROR,
+    stream: steps.findLast(isConfirmation)?.stream ?? '',
+    seq: 0,
+  });
+}
+
+/** @internal */
+export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injection): Proof {
+  const how = point.response === 'error' ? ` as "${ERROR.description}"` : '';
   return refused > 0
-    ? proved(`${counted(refused, 'attempt')} refused, with the connection open`)
+    ? proved(`${counted(refused, 'attempt')} refused${how}, with the connection open`)
     : missed('noEffect', 'the client had no subscription for the response');
 }
