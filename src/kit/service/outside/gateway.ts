@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import {
+  Agent,
   createServer,
   request,
   type IncomingMessage,
@@ -13,6 +14,7 @@ import {
 import type { ClientObserver } from '../proxy/client-observer.js';
 import { digestOf } from '../proxy/digest.js';
 import { HTTP, type Step } from '../proxy/traffic.js';
+import { KeptConnection } from './kept-connection.js';
 
 /** In a response that lockstep has made in place of the service. */
 export const FAILURE_HEADER = 'lockstep-failure';
@@ -33,11 +35,23 @@ interface Whole {
   readonly lengthMs: number;
 }
 
+/** The way of one request to the service. */
+interface Route {
+  readonly port: number;
+  readonly agent: Agent;
+  readonly kept: KeptConnection;
+}
+
 /** @param observerOf  that of the service on the port; null: none has been started */
 export function createGateway(port: number, observerOf: () => ClientObserver | null): Server {
+  const kept = new KeptConnection();
   return createServer({ noDelay: true, keepAliveTimeout: 0, requestTimeout: 0 }, (asked, out) => {
-    void forward(asked, out, port, observerOf()).then((result) => respond(out, result));
-  });
+    const agent = new Agent({ keepAlive: true });
+    void forward(asked, out, { port, agent, kept }, observerOf()).then((result) => {
+      kept.onDone(agent, typeof result === 'string' ? null : result.head);
+      respond(out, result);
+    });
+  }).once('close', () => kept[Symbol.dispose]());
 }
 
 /** The query, the headers and the body stay out of it. */
@@ -55,7 +69,7 @@ function stepOf(method: string, target: string, body: Uint8Array): Omit<Step, 's
 async function forward(
   asked: IncomingMessage,
   out: ServerResponse,
-  port: number,
+  { port, agent, kept }: Route,
   observer: ClientObserver | null,
 ): Promise<Whole | Failure> {
   const given = await readWhole(asked);
@@ -68,7 +82,7 @@ async function forward(
     ...endToEnd(asked),
     ...(length ? ['Content-Length', `${given.body.length}`] : []),
   ];
-  const sent = request({ host: 'localhost', port, method, path, headers, agent: false });
+  const sent = request({ host: 'localhost', port, method, path, headers, agent });
   sent.on('error', () => undefined);
   out.once('close', () => sent.destroy());
   const head = once(sent, 'response').then(
@@ -80,6 +94,7 @@ async function forward(
     sent.once('close', () => resolve(false));
   });
   if (!(await isConnected)) return 'refused';
+  kept.onConnected(agent);
   const { process } = observer;
   observer.receive(step, { isOpen: true });
   sent.end(given.body);

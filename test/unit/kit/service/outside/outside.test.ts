@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer as createHttpServer, type RequestListener } from 'node:http';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, Server, type Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { reservePort } from '../../../../../src/io/ports.js';
@@ -191,6 +191,56 @@ it.each([
   if (hasFault) test.faults.add({ fault: 'kill', on: 'shop' });
   expect((await shop.api.fetch('/', { method: 'POST', body: 'a' }, { retry })).status).toBe(status);
   expect(bodies).toEqual(status === 200 ? ['a', 'a'] : ['a']);
+});
+
+/** Returns the service's ends of its connections. */
+async function openKeeping(test: ReturnType<typeof setUp>, keepAliveTimeout: number) {
+  const sockets: Socket[] = [];
+  const server = createHttpServer({ keepAliveTimeout }, ({ socket }, out) => {
+    sockets.push(socket);
+    out.end();
+  });
+  const api = await test.outside.addFrontDoor();
+  await test.give(`${api.port}`);
+  return Object.assign(await Listener.open(server, api.port), { api, server, sockets });
+}
+
+it('only the last HTTP connection stays open, also when the next one is refused', async () => {
+  await using test = setUp();
+  await using shop = await openKeeping(test, 600_000);
+  const closed = (): boolean[] => shop.sockets.map(({ destroyed }) => destroyed);
+  for (const path of ['/a', '/b']) await shop.api.fetch(path);
+  await expect.poll(closed).toEqual([true, false]);
+  // The close of an HTTP server would also end its idle connections.
+  Server.prototype.close.call(shop.server);
+  expect((await fetch(shop.api.url)).status).toBe(503);
+  expect(closed()).toEqual([true, false]);
+  await test[Symbol.asyncDispose]();
+  await expect.poll(closed).toEqual([true, true]);
+});
+
+it("lockstep closes an HTTP connection with Node's default timeout", async () => {
+  await using test = setUp();
+  await using shop = await openKeeping(test, 5_000);
+  await shop.api.fetch('/');
+  await expect.poll(() => shop.sockets[0]!.readableEnded).toBe(true);
+});
+
+it('a service that serves one connection at a time gets every request', async () => {
+  await using test = setUp();
+  const api = await test.outside.addFrontDoor();
+  await test.give(`${api.port}`);
+  let turn: Promise<unknown> = Promise.resolve();
+  const server = createServer((socket) => {
+    turn = turn.then(async () => {
+      await once(socket, 'data');
+      socket.write('HTTP/1.1 204 No Content\r\n\r\n');
+      await once(socket, 'close');
+    });
+  });
+  await using _shop = await Listener.open(server, api.port);
+  const ask = async (): Promise<number> => (await api.fetch('/', {}, { retry: false })).status;
+  expect([await ask(), ...(await Promise.all([ask(), ask()]))]).toEqual([204, 204, 204]);
 });
 
 it('fetch says that no service has the port, or that nothing listens', async () => {
