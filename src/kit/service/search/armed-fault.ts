@@ -34,7 +34,10 @@ const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 const AWAIT_IT = 'await nats.settled() before the checks';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
-export interface Expected extends Pick<Baseline, 'services' | 'sentByTest' | 'slowestHandlerMs'> {
+export interface Expected extends Pick<
+  Baseline,
+  'services' | 'streams' | 'sentByTest' | 'slowestHandlerMs'
+> {
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
   /** For how long the test does not settle without the point, as one that a timer reaches. */
@@ -76,6 +79,7 @@ export class ArmedFault {
       target,
       slowestHandlerMs: expected?.slowestHandlerMs ?? 0,
       shape: expected?.shape ?? null,
+      baseline: expected,
       onHit: (hit) => void (this.#injection = this.#inject(hit)),
     });
     this.#options = options;
@@ -94,6 +98,11 @@ export class ArmedFault {
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     traffic.onStep = (step) => this.#onStep(step);
+  }
+
+  /** The point as it was reached, so that a pinned test meets the same frame. */
+  get point(): FaultPoint {
+    return this.#trigger.point;
   }
 
   get isReached(): boolean {

@@ -3,7 +3,7 @@ import { plain } from '../../../base/one-line.js';
 import { listed } from '../../../base/text.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { isAt, siteText, sitesIn, type Site } from './sites.js';
+import { siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
 export const ANYTHING_ELSE =
@@ -38,9 +38,9 @@ export function kindsMissingIn(
   { steps }: KnownService,
   streams: Baseline['streams'],
 ): string[] {
-  return sitesIn(inputsIn(steps), streams)
-    .filter(({ where }) => !later.some((step) => isAt(where, step)))
-    .map(({ where }) => siteText(where));
+  const sites = sitesIn(inputsIn(steps), streams);
+  const seen = new Set(later.map((step) => siteOf(step, sites, streams)));
+  return sites.filter((site) => !seen.has(site)).map(({ where }) => siteText(where));
 }
 
 /** `orders.*.paid` for `orders.17.paid` and `orders.18.paid`. The list is empty if it has one subject. */

@@ -55,7 +55,10 @@ export interface FaultPoint {
   readonly service?: string;
   /** The stream of a step-down. For other faults: counts only the messages of this stream. */
   readonly stream?: string;
-  /** Counts only the deliveries and acks of this consumer. */
+  /**
+   * Counts only the deliveries and acks of this consumer. `'unnamed consumer'` stands for those that
+   * are not durable and whose name a client or a server has made up.
+   */
   readonly consumer?: string;
   /** Counts only this subject, which may have wildcards. A reply or an ack has that of its message. */
   readonly subject?: string;

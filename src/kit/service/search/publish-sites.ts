@@ -3,7 +3,7 @@ import { getOrInsert, maxOf, minOf, sumOf } from '../../../base/collections.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn } from './goal.js';
-import { groupBy, isAt, siteText, sitesIn, type Site } from './sites.js';
+import { groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
@@ -21,7 +21,7 @@ export function byHandler(
   const kinds = sitesIn(inputsIn(steps), streams);
   const ends = endsAfter(steps);
   const handlerOf = (at: number): string =>
-    `${kinds.findIndex(({ where }) => isAt(where, ends.get(site.steps[at]!)!))}`;
+    `${kinds.indexOf(siteOf(ends.get(site.steps[at]!)!, kinds, streams)!)}`;
   const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
   const early = [...site.steps.keys()].filter((at) => site.steps[at]!.atMs < fromMs);
   const later = [...site.steps.keys()].slice(early.length);
@@ -31,7 +31,7 @@ export function byHandler(
   return parts
     .filter(({ length }) => length > 0)
     .map((own) => ({
-      where: site.where,
+      ...site,
       steps: own.map((at) => site.steps[at]!),
       places: own.map((at) => site.places[at]!),
     }));

@@ -12,9 +12,12 @@ export type Source = Pick<FaultPoint, 'stream' | 'consumer' | 'subject'>;
 
 /** Frames of one kind, at any of which a fault can be injected. */
 export interface Site<S extends Step> {
+  /** Its consumer, subscription or subject of a stream. */
+  readonly source: Source;
+  /** What a point says to find it. */
   readonly where: Source;
   readonly steps: readonly S[];
-  /** The `nth` of each step. A pattern with `*` also counts the frames of other sites. */
+  /** The `nth` of each step. It also counts the frames of other sites that fit `where`. */
   readonly places: readonly number[];
 }
 
@@ -25,6 +28,8 @@ export interface KnownStream {
   readonly durables: readonly string[];
 }
 
+/** Stands for the consumers whose names do not last. No real name has a space. */
+const UNNAMED = 'unnamed consumer';
 /** A token that names a kind of message, or a wildcard. */
 const WORD = /^(\D{2,}|v\d|[*>])$/i;
 /** A NUID has 22 characters, and now and then no digit. A name has no three capitals in a row. */
@@ -43,28 +48,95 @@ export function sitesIn<S extends Step>(
   streams: readonly KnownStream[],
 ): Site<S>[] {
   const bySource = groupBy(steps, (step) => JSON.stringify(sourceOf(step, streams)));
-  const sources = [...bySource.values()].map((own) => ({ own, ...sourceOf(own[0]!, streams) }));
-  return sources.flatMap(({ own, consumer, ...source }) => {
+  const sources = [...bySource.values()].map((own) => ({
+    own,
+    source: sourceOf(own[0]!, streams),
+  }));
+  return sources.flatMap(({ own, source }) => {
+    const { consumer, ...anyConsumer } = source;
     const isShared = sources.some(
-      (other) => other.stream === source.stream && other.consumer !== consumer,
+      ({ source: other }) => other.stream === source.stream && other.consumer !== consumer,
     );
-    const where = isShared && consumer !== undefined ? { ...source, consumer } : source;
+    const whole = isShared ? { ...anyConsumer, consumer: consumer ?? UNNAMED } : anyConsumer;
     const kinds = kindsOf(own.map((step) => ({ step, tokens: step.subject.split('.') })));
     return kinds.map(({ subject, steps: ofKind }) => {
+      const where = kinds.length === 1 ? whole : { ...whole, subject };
       const members = new Set(ofKind);
-      const counted = own.filter((step) => matches(subject, step.subject));
+      const counted = steps.filter((step) => isAt(where, step, isDurableIn(streams, step)));
       const places = counted.flatMap((step, at) => (members.has(step) ? at + 1 : []));
-      return { where: kinds.length === 1 ? where : { ...where, subject }, steps: ofKind, places };
+      return { source, where, steps: ofKind, places };
     });
   });
 }
 
-export function isAt({ stream, consumer, subject }: Source, step: Step): boolean {
+/**
+ * Whether a point counts this step.
+ *
+ * @param isDurable  whether the consumer of the step is
+ */
+export function isAt(
+  { stream, consumer, subject }: Source,
+  step: Step,
+  isDurable: boolean,
+): boolean {
+  const isUnnamed = (): boolean =>
+    step.consumer !== undefined && !isDurable && !isChosen(step.consumer);
   return (
     (stream === undefined || stream === step.stream) &&
-    (consumer === undefined || consumer === step.consumer) &&
+    (consumer === undefined || (consumer === UNNAMED ? isUnnamed() : consumer === step.consumer)) &&
     (subject === undefined || matches(subject, step.subject))
   );
+}
+
+/** The site to which a step belongs, also in another trial; null: none of these. */
+export function siteOf<S extends Step>(
+  step: Step,
+  sites: readonly Site<S>[],
+  streams: readonly KnownStream[],
+): Site<S> | null {
+  const source = sourceOf(step, streams);
+  const fitting = sites.filter(
+    (site) => isSame(site.source, source) && matches(site.where.subject ?? '>', step.subject),
+  );
+  // `in.refund` comes before `in.*`, as when the kinds were made.
+  const rankOf = ({ where: { subject = '' } }: Site<S>): string =>
+    subject
+      .split('.')
+      .map((token) => Number(token === '*'))
+      .join('');
+  return fitting.sort((one, other) => rankOf(one).localeCompare(rankOf(other)))[0] ?? null;
+}
+
+/**
+ * Tells the steps that a point counts, though they belong to another site than its own. The order of
+ * two sites can differ in each trial, so the count alone does not keep them apart.
+ *
+ * @param steps  of the point's trigger, in the trial without a fault
+ */
+export function strayRule(
+  where: Source,
+  steps: readonly Step[],
+  streams: readonly KnownStream[],
+): (step: Step) => boolean {
+  const sites = sitesIn(steps, streams);
+  const exact = sites.filter((site) => isSame(site.where, where));
+  // The point of an outage stands for a whole subscription.
+  const whole = sites.filter(({ source }) => source.stream === undefined && isSame(source, where));
+  const planned = exact.length > 0 ? exact : whole;
+  return (step) => {
+    const site = planned.length === 0 ? null : siteOf(step, sites, streams);
+    return site !== null && !planned.includes(site);
+  };
+}
+
+function isSame(one: Source, other: Source): boolean {
+  return (
+    one.stream === other.stream && one.consumer === other.consumer && one.subject === other.subject
+  );
+}
+
+function isDurableIn(streams: readonly KnownStream[], { stream, consumer = '' }: Step): boolean {
+  return streams.some(({ name, durables }) => name === stream && durables.includes(consumer));
 }
 
 /** `orders.*.paid`, or `ORDERS` for all its messages. */
@@ -91,16 +163,10 @@ function isWord(token: string): boolean {
   return WORD.test(token) && !NUID.test(token);
 }
 
-export function sourceOf(
-  { stream, consumer = '', subject, subscription }: Step,
-  streams: readonly KnownStream[],
-): Source {
-  if (stream !== undefined) {
-    const isDurable = streams.some(
-      (each) => each.name === stream && each.durables.includes(consumer),
-    );
-    return isDurable || isChosen(consumer) ? { stream, consumer } : { stream };
-  }
+export function sourceOf(step: Step, streams: readonly KnownStream[]): Source {
+  const { stream, consumer = '', subject, subscription } = step;
+  if (stream !== undefined)
+    return isDurableIn(streams, step) || isChosen(consumer) ? { stream, consumer } : { stream };
   if (subscription !== undefined) return { subject: withoutIds(subscription) };
   const stored = streams.flatMap(({ subjects }) => subjects).find((each) => matches(each, subject));
   return { subject: stored ?? subject.replace(/\..*/, '.>') };

@@ -94,7 +94,7 @@ export async function runTrial(
   const proof = fault && proofOf(fault, nats, setup);
   const withoutFailure = (proof?.miss ?? null) === null ? 'passed' : 'undecided';
   const trial = {
-    point: fault?.point ?? null,
+    point: armed?.point ?? null,
     outcome: failure === null ? withoutFailure : outcomeOf(failure.error),
     reached: nats.parts.isUnderFault(),
     observed: proof?.text ?? null,

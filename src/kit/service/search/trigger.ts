@@ -4,12 +4,13 @@ import { poll } from '../../../io/waits.js';
 import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import type { Step } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
+import type { Baseline } from './baseline.js';
 import { fits, type Shape } from './exchange-shapes.js';
 import type { FaultPoint, FaultTrigger } from './fault-point.js';
 import { FAULTS, triggerOf } from './faults.js';
 import { isTriggeredBy } from './frame-points.js';
 import { siblingsOf, type FaultTarget, type Hit } from './injection.js';
-import { isAt } from './sites.js';
+import { isAt, strayRule, type Source } from './sites.js';
 
 /** After this time the server knows of the last ack. */
 const RESTING_MS = 100;
@@ -21,6 +22,8 @@ interface Setting {
   readonly slowestHandlerMs: number;
   /** Of the point's exchange; null: its place alone finds it. */
   readonly shape: Shape | null;
+  /** The trial without a fault; null: the count alone finds the point. */
+  readonly baseline: Pick<Baseline, 'services' | 'streams'> | null;
   /** Called once. At a frame or an exchange, that has not passed yet. */
   readonly onHit: (hit: Hit) => void;
 }
@@ -38,7 +41,11 @@ export class Trigger {
   readonly #setting: Setting;
   /** The part of an exchange that the fault withholds; null: it needs no exchange. */
   readonly #part: ExchangePart | null;
+  readonly #where: Source;
+  readonly #isStray: (step: Step) => boolean;
   #count = 0;
+  /** The count at which the trigger came; null: it has not. */
+  #dueAt: number | null = null;
   #watch: Watch | null = null;
   #isHit = false;
   /** When the services last came closer to the point. */
@@ -52,11 +59,20 @@ export class Trigger {
     this.#setting = setting;
     this.#part =
       hits === 'dependency' && this.#isResting && point.exchange === undefined ? null : withholds;
+    const { stream, consumer, subject } = point;
+    this.#where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
+    this.#isStray = strayRule(this.#where, this.#knownSteps, setting.baseline?.streams ?? []);
     traffic.intercept = (step) => !isTriggeredBy(this.kind, step) || this.#onStep(step);
     traffic.onWork = (step) => {
       if (this.kind === 'work') this.#onStep(step);
     };
     traffic.exchanges.intercept = (exchange, part) => this.#onExchange(exchange, part);
+  }
+
+  /** The point as it was reached, which is later than planned if its place went to another site. */
+  get point(): FaultPoint {
+    const nth = this.#dueAt;
+    return nth === null || nth === (this.#point.nth ?? 1) ? this.#point : { ...this.#point, nth };
   }
 
   get needsExchange(): boolean {
@@ -78,7 +94,7 @@ export class Trigger {
 
   /** The test is about to send a message, or a service has become ready. */
   async onMoment(kind: 'test' | 'ready', service: Service): Promise<void> {
-    if (kind === this.kind && this.isWatched(service) && this.#isDue())
+    if (kind === this.kind && this.isWatched(service) && this.#isDue(null))
       await this.#reach(service, null);
   }
 
@@ -107,21 +123,38 @@ export class Trigger {
     return this.kind === 'idle' || this.kind === 'ready';
   }
 
+  /** Those from which the point was chosen. */
+  get #knownSteps(): Step[] {
+    const { baseline } = this.#setting;
+    const own = baseline?.services.find(({ name }) => name === this.#point.service);
+    const kind = this.kind === 'work' ? 'receive' : this.kind;
+    return own?.steps.filter((step) => isTriggeredBy(kind, step)) ?? [];
+  }
+
   /** Returns whether the frame passes. */
   #onStep(step: Step): boolean {
-    const { stream, consumer, subject, fault } = this.#point;
-    const { frame, hits } = FAULTS[fault];
+    const { frame } = FAULTS[this.#point.fault];
     const service = this.#setting.target.services.find(({ name }) => name === step.service)!;
-    const where = defined({ stream: hits === 'leader' ? undefined : stream, consumer, subject });
-    if (!this.isWatched(service) || !isAt(where, step)) return true;
+    if (!this.isWatched(service) || !isAt(this.#where, step, this.#isDurable(step))) return true;
     this.noteWork();
-    if (!this.#isDue()) return true;
+    if (!this.#isDue(step)) return true;
     void this.#reach(service, this.#isResting ? null : step);
     return frame?.passes ?? true;
   }
 
-  #isDue(): boolean {
-    return !this.#isOver && ++this.#count === (this.#point.nth ?? 1);
+  #isDurable({ stream, consumer }: Step): boolean {
+    if (stream === undefined || consumer === undefined) return false;
+    const { config } = this.#setting.target.parts.traffic.stream(stream).consumer(consumer);
+    return config['durable_name'] !== undefined;
+  }
+
+  /** Counts the trigger. */
+  #isDue(step: Step | null): boolean {
+    if (this.#isOver || ++this.#count < (this.#point.nth ?? 1) || this.#dueAt !== null)
+      return false;
+    if (step !== null && this.#isStray(step)) return false;
+    this.#dueAt = this.#count;
+    return true;
   }
 
   /** At a frame it acts before its first `await`. */

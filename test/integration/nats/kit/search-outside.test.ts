@@ -120,6 +120,7 @@ onServers('the search outside NATS', () => {
       const test: SearchedTest = async (context) => {
         const expected = {
           services: [],
+          streams: [],
           sentByTest: 4,
           slowestHandlerMs: 10,
           lingerMs: 0,

@@ -190,6 +190,18 @@ function struck(
   return new Set(points.map(({ nth }) => own[nth! - 1]!.label));
 }
 
+it('a pattern with ids does not take the handler of a kind that it matches', () => {
+  const messages = work([40, 40], 'serial').map((each, at) => ({
+    ...each,
+    subject: at < 8 ? `in.${at}` : 'in.refund',
+  }));
+  const publishes = messages.map(({ beganMs }, at) => ({
+    label: at < 8 ? 'order' : 'refund',
+    atMs: beganMs + 1,
+  }));
+  expect(struck(messages, publishes)).toEqual(new Set(['order', 'refund']));
+});
+
 it('publishes in the start of a service do not take the points of its handler', () => {
   const messages = work([40, 40], 'serial', () => 0);
   const start = [-5, -4, -3, -2, -1].map((atMs) => ({ label: 'start', atMs }));
@@ -315,6 +327,16 @@ describe('the result', () => {
     }));
     expect(last).toContain('; a difference among the subjects of in.created.* and in.paid.*;');
     expect(last).toContain('new messages of in.created.* after serverRestart');
+  });
+
+  it('does not take a later message for one of a pattern that matches it too', () => {
+    const messages = slow.map((each, at) => (at < 5 ? { ...each, subject: `in.${at}` } : each));
+    const later = stepsOf(messages.slice(-1));
+    const { last } = resultOf(baselineOf(messages), optionsOf('serverRestart'), () => ({
+      ...proved(''),
+      later,
+    }));
+    expect(last).toContain('new messages of in.* after serverRestart');
   });
 
   it('names overlapping publishes, those of a timer, and the sources beyond the third', () => {

@@ -48,7 +48,7 @@ it('names a consumer only if its name lasts and it shares its stream', () => {
     sitesOf(...consumers.map((consumer) => ({ subject: 'in.a', stream: 'IN', consumer })));
   expect(of('books', 'books')).toEqual(['IN 2']);
   expect(of('AUDIT', 'DailyLedger')).toEqual(['IN AUDIT 1', 'IN DailyLedger 1']);
-  expect(of('books', 'mail', 'xYZw')).toEqual(['IN books 1', 'IN mail 1', 'IN 1']);
+  expect(of('books', 'mail', 'xYZw')).toEqual(['IN books 1', 'IN mail 1', 'IN unnamed consumer 1']);
 });
 
 it('keeps every subscription apart, but not by its ids', () => {

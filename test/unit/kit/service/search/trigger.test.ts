@@ -1,0 +1,93 @@
+import { expect, it } from 'vitest';
+import { Traffic, type Step } from '../../../../../src/kit/service/proxy/traffic.js';
+import type { KnownService } from '../../../../../src/kit/service/search/baseline.js';
+import type { FaultPoint } from '../../../../../src/kit/service/search/fault-point.js';
+import type { FaultTarget } from '../../../../../src/kit/service/search/injection.js';
+import { sitesIn } from '../../../../../src/kit/service/search/sites.js';
+import { Trigger } from '../../../../../src/kit/service/search/trigger.js';
+import { deliveryOf } from '../../../../support/nats/steps.js';
+
+const STREAMS = [
+  {
+    name: 'IN',
+    subjects: ['in.>'],
+    durables: ['x7Qz'],
+    isReplicated: false,
+    hasConsumer: true,
+    hasReplicatedConsumer: false,
+  },
+];
+
+const delivery = (subject: string, consumer = 'x7Qz'): Step => ({
+  ...deliveryOf(1, subject),
+  consumer,
+});
+const request = (subject: string, subscription: string): Step => ({
+  service: 'shop',
+  kind: 'request',
+  label: '',
+  subject,
+  subscription,
+});
+
+/** @param known  the steps of the trial without a fault; null: the point is pinned */
+function strike(point: FaultPoint, steps: readonly Step[], known: readonly Step[] | null) {
+  const traffic = new Traffic();
+  traffic.stream('IN').addConsumer('x7Qz', { config: { durable_name: 'x7Qz' } }, true);
+  const parts = { traffic, signal: new AbortController().signal };
+  const target = { parts, services: [{ name: 'shop' }] } as unknown as FaultTarget;
+  const services = [{ name: 'shop', steps: known } as KnownService];
+  const struck: (Step | null)[] = [];
+  const trigger = new Trigger(point, {
+    target,
+    slowestHandlerMs: 0,
+    shape: null,
+    baseline: known && { services, streams: STREAMS },
+    onHit: ({ step }) => struck.push(step),
+  });
+  for (const step of steps) traffic.pass(step, true);
+  return { struck, point: trigger.point };
+}
+
+it.each([
+  ['a durable and an unnamed consumer', delivery('in.a'), delivery('in.a', 'k3Jd')],
+  ['a kind and the ids beside it', delivery('in.refund'), delivery('in.17')],
+  ['a consumer and a subscription', delivery('in.a'), request('in.a', 'in.*')],
+  ['two subscriptions', request('in.paid', 'in.paid'), request('in.paid', 'in.*')],
+])('a point strikes its own site in any order, and so does its pin: %s', (_, one, other) => {
+  const orders = [
+    [one, other],
+    [other, one],
+  ];
+  for (const known of orders) {
+    for (const { where, steps: own, places } of sitesIn(known, STREAMS)) {
+      const planned = { fault: 'randomKill', service: 'shop', ...where, nth: places[0]! } as const;
+      expect(strike(planned, known, null).struck).toEqual(own);
+      for (const order of orders) {
+        const steps = [...order, ...order];
+        const { struck, point } = strike(planned, steps, known);
+        expect(struck).toEqual(own);
+        expect(strike(point, steps, null).struck).toEqual(own);
+      }
+    }
+  }
+});
+
+it('the pin of an unnamed consumer holds under a new name, however far a durable is ahead', () => {
+  const [, site] = sitesIn([delivery('in.a'), delivery('in.a', 'k3Jd')], STREAMS);
+  const steps = [delivery('in.a'), delivery('in.a'), delivery('in.a', 'p9Wm')];
+  const point = { fault: 'randomKill', ...site!.where, nth: site!.places[0]! } as const;
+  expect(strike(point, steps, null).struck).toEqual([steps[2]]);
+});
+
+it('a point without a consumer counts all of them', () => {
+  const steps = [delivery('in.a', 'k3Jd'), delivery('in.a')];
+  const point = { fault: 'partition', service: 'shop', stream: 'IN', nth: 2 } as const;
+  for (const known of [steps, null]) expect(strike(point, steps, known).struck).toEqual([steps[1]]);
+});
+
+it('an outage in the work on a subscription does not come at a delivery', () => {
+  const steps = [delivery('in.paid'), request('in.paid', 'in.*'), request('in.sent', 'in.*')];
+  const point = { fault: 'partition', service: 'shop', subject: 'in.*' } as const;
+  expect(strike(point, steps, steps).struck).toEqual([steps[1]]);
+});
