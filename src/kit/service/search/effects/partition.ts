@@ -30,7 +30,7 @@ const LOOK_EVERY_MS = 200;
 interface Partition extends Observed {
   readonly lengthMs: number;
   readonly broken: number;
-  /** The most attempts to connect that one server has refused, for each of its connections. */
+  /** The most attempts to connect that one server has refused, of all its connections together. */
   readonly attempts: number;
   /** The consumers that were to expire, and those that have not; null: the service was at work. */
   readonly expiry: { readonly due: readonly string[]; readonly left: readonly string[] } | null;
@@ -47,22 +47,36 @@ export async function cutOff(on: Injection): Promise<Partition> {
       service.proxies.refusals,
       ([name, count]) => count - before.get(name)!,
     );
-    return Math.floor(maxOf(refused) / Math.max(1, connections.length));
+    return maxOf(refused);
   };
   const expiry = await asHarness(
-    point.at === 'idle' ? outlastConsumers(on) : outlastClient(on, attempts),
+    point.at === 'idle' ? outlastConsumers(on) : outlastClient(on, attempts, connections.length),
   );
   const broken = connections.filter(({ isEnded }) => isEnded).length;
   const endedMs = Date.now();
   return { endedMs, lengthMs: endedMs - fromMs, broken, attempts: attempts(), expiry };
 }
 
-export function outlasted({ lengthMs, broken, attempts, expiry }: Partition): Proof {
+/** @internal */
+export function outlasted(partition: Partition, { service }: Injection): Proof {
+  const { lengthMs, broken, attempts, expiry } = partition;
   const length = duration(lengthMs, 0);
   if (broken === 0) return missed('noEffect', 'it had no connection');
   if (expiry === null) {
     const tries = counted(attempts, 'attempt');
-    return proved(`cut off for ${length} and ${tries} to connect`);
+    const text = `cut off for ${length} and ${tries} to connect`;
+    const client = `a client of ${service.group} that gives up`;
+    if (broken > 1) {
+      const why = 'because the attempts of its connections cannot be told apart';
+      return proved(`${text}, by ${broken} connections`, [
+        `${client} later than the partitions above, ${why}`,
+      ]);
+    }
+    // One that fell silent and then worked again may only have backed off.
+    return proved(
+      text,
+      attempts < ATTEMPTS ? [`${client} after more than ${tries} to connect`] : [],
+    );
   }
   if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
   return expiry.left.length === 0
@@ -70,10 +84,16 @@ export function outlasted({ lengthMs, broken, attempts, expiry }: Partition): Pr
     : missed('noEffect', `${plain(listed(expiry.left))} had not expired after ${length}`);
 }
 
+/** A refused attempt does not show whose it is, so one quick connection among several could make them all. */
+export function mayStillGiveUp(connections: number, attempts: number, silentMs: number): boolean {
+  return (connections > 1 || attempts < ATTEMPTS) && silentMs < SILENT_MS;
+}
+
 /** Nothing arrives for a third of the shortest time. Then connections break, and new ones are refused. */
 async function outlastClient(
   { service, options, parts: { signal } }: Injection,
   attempts: () => number,
+  connections: number,
 ): Promise<null> {
   const thirdMs = parsePositiveDuration('partitionFor', options.partitionFor ?? SHORTEST) / 3;
   const untilMs = Date.now() + (options.partitionFor === undefined ? LONGEST_MS : 0);
@@ -82,7 +102,8 @@ async function outlastClient(
   const accept = service.proxies.reject();
   await passes(2 * thirdMs, signal);
   let last = { attempts: attempts(), atMs: Date.now() };
-  const isTrying = (): boolean => last.attempts < ATTEMPTS && Date.now() - last.atMs < SILENT_MS;
+  const isTrying = (): boolean =>
+    mayStillGiveUp(connections, last.attempts, Date.now() - last.atMs);
   while (isTrying() && Date.now() < untilMs && (await passes(LOOK_EVERY_MS, signal))) {
     if (attempts() > last.attempts) last = { attempts: attempts(), atMs: Date.now() };
   }

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import {
+  mayStillGiveUp,
+  outlasted,
+} from '../../../../../src/kit/service/search/effects/partition.js';
+import type { Injection } from '../../../../../src/kit/service/search/injection.js';
+
+it('12 attempts end a partition only if they are those of one connection', () => {
+  expect([mayStillGiveUp(1, 11, 0), mayStillGiveUp(1, 12, 0)]).toEqual([true, false]);
+  expect([mayStillGiveUp(2, 100, 0), mayStillGiveUp(2, 100, 8_000)]).toEqual([true, false]);
+});
+
+it.each([
+  [1, 12, []],
+  [1, 8, ['a client of shop that gives up after more than 8 attempts to connect']],
+  [2, 100, [expect.stringContaining('its connections cannot be told apart')]],
+])(
+  'a pass names what %i connections with %i attempts leave open',
+  (broken, attempts, notTested) => {
+    const partition = { endedMs: 0, lengthMs: 45_000, broken, attempts, expiry: null };
+    const on = { service: { group: 'shop' } } as unknown as Injection;
+    expect(outlasted(partition, on)).toMatchObject({ miss: null, notTested });
+  },
+);
