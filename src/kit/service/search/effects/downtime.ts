@@ -1,43 +1,64 @@
-/** Stops an idle service, and has a stream store a message for it before it starts again. */
-import { sumOf } from '../../../../base/collections.js';
+/** Stops an idle service, and has a message stored for each of its durables before it starts again. */
 import { numberOf, objectOf } from '../../../../base/json.js';
+import { plain } from '../../../../base/one-line.js';
+import { listed } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
-import { isDurable, listConsumers, type ListedConsumer } from '../../../../testbed/client.js';
+import {
+  filtersOf,
+  isDurable,
+  listConsumers,
+  type ListedConsumer,
+} from '../../../../testbed/client.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Destination } from '../../test-parts.js';
 import { asHarness, type Injection, type Proof } from '../injection.js';
+import { isChosen } from '../sites.js';
 import { endProcess, stoppedAtWork, type Ending } from './process.js';
 
 const FOR_A_HELD_MESSAGE = { withinMs: 1_000, everyMs: 10 };
-/** The message may have to pass other services, or never lead to one for this service. */
+/** A message may have to pass other services, or never lead to one for this service. */
 const FOR_THE_STREAM = { withinMs: 5_000, everyMs: 20 };
+/** The test may have no message at all for a durable. */
+const MESSAGES_MAX = 100;
 
 interface Stop extends Ending {
-  /** Whether a message was stored for it while it was down; null: it was at work, or reads no stream. */
-  readonly wasStored: boolean | null;
+  /** Those that it read; none: it was at work, or reads no stream. */
+  readonly consumers: readonly ListedConsumer[];
+  /** Those for which a message was stored while it was down. */
+  readonly served: readonly ListedConsumer[];
 }
 
 /** @internal */
 export async function stopProcess(on: Injection): Promise<Stop> {
   const consumers = on.point.at === 'idle' ? await asHarness(consumersOf(on)) : [];
-  if (consumers.length === 0) return { ...(await endProcess('SIGTERM', on)), wasStored: null };
+  if (consumers.length === 0)
+    return { ...(await endProcess('SIGTERM', on)), consumers, served: [] };
   const isKept = keepsRule(consumers, on);
-  const streams = [...new Set(consumers.filter(isDurable).map(({ stream }) => stream))];
-  let wasStored = false;
+  let served: ListedConsumer[] = [];
   const ending = await endProcess('SIGTERM', on, async () => {
-    wasStored = streams.length > 0 && (await asHarness(storeOne(streams, isKept, on)));
+    served = await asHarness(storeForEach(consumers.filter(isDurable), isKept, on));
   });
-  return { ...ending, wasStored };
+  return { ...ending, consumers, served };
 }
 
 /** @internal */
 export function stopped(stop: Stop, on: Injection): Proof {
   const proof = stoppedAtWork(stop, on);
-  if (stop.wasStored === null) return proof;
-  const untested = `a message that is stored while ${on.service.group} is down`;
-  return stop.wasStored
-    ? { ...proof, text: `${proof.text}, and a message was stored while it was down` }
-    : { ...proof, notTested: [...proof.notTested, untested] };
+  const { consumers, served } = stop;
+  if (consumers.length === 0) return proof;
+  const whileDown = `that is stored while ${on.service.group} is down`;
+  if (served.length === 0)
+    return { ...proof, notTested: [...proof.notTested, `a message ${whileDown}`] };
+  const left = new Set(consumers.filter((each) => !served.includes(each)).map(consumerText));
+  const untested = left.size === 0 ? [] : [`a message for ${listed([...left])} ${whileDown}`];
+  const text = `${proof.text}, and a message was stored while it was down`;
+  return { ...proof, text, notTested: [...proof.notTested, ...untested] };
+}
+
+function consumerText(consumer: ListedConsumer): string {
+  const { stream, name } = consumer;
+  const isNamed = isDurable(consumer) || isChosen(name);
+  return plain(`${isNamed ? `consumer ${name}` : 'an unnamed consumer'} of ${stream}`);
 }
 
 async function consumersOf({ service, parts }: Injection): Promise<ListedConsumer[]> {
@@ -67,21 +88,78 @@ function keepsRule(
   };
 }
 
-/** Returns whether one of the streams has grown. A request stays held, because nobody could answer it. */
-async function storeOne(
-  streams: readonly string[],
+/**
+ * Lets the test's messages through until each durable has one, and returns those that have. A request
+ * stays held, because nobody could answer it.
+ */
+async function storeForEach(
+  durables: readonly ListedConsumer[],
   isKept: (destination: Destination) => boolean,
-  { gate, sending, parts: { client, signal } }: Injection,
+  on: Injection,
+): Promise<ListedConsumer[]> {
+  const {
+    gate,
+    sending,
+    parts: { signal },
+  } = on;
+  const untilHeld = (): Promise<boolean> =>
+    poll(FOR_A_HELD_MESSAGE, () => signal.aborted || gate.waiting >= sending());
+  if (durables.length === 0) return [];
+  await untilHeld();
+  if (signal.aborted) return [];
+  const waiting = new Map(
+    await Promise.all(durables.map(async (each) => [each, await lastSeqOf(each, on)] as const)),
+  );
+  const look = async (): Promise<void> => {
+    for (const [durable, seq] of waiting)
+      if (!signal.aborted && (await hasMessageAfter(seq, durable, on))) waiting.delete(durable);
+  };
+  const fits = (to: Destination | null): to is Destination => to !== null && isKept(to);
+  // A message on a stream that it does not read may be passed on to one that it does.
+  const mayArrive = (to: Destination): boolean =>
+    durables.every(({ stream }) => stream !== to.stream) ||
+    [...waiting.keys()].some((each) => isFor(each, to));
+  let patienceMs = FOR_THE_STREAM.withinMs;
+  for (let count = 0; count < MESSAGES_MAX && waiting.size > 0 && !signal.aborted; count++) {
+    const { size } = waiting;
+    const isAwaited = gate.letOneThrough((to) => fits(to) && mayArrive(to));
+    if (!isAwaited && !gate.letOneThrough(fits)) break;
+    await untilHeld();
+    const fromMs = Date.now();
+    const pace = { ...FOR_THE_STREAM, withinMs: isAwaited ? patienceMs : 0 };
+    await poll(pace, look, () => signal.aborted || waiting.size < size);
+    patienceMs -= Date.now() - fromMs;
+  }
+  return durables.filter((each) => !waiting.has(each));
+}
+
+function isFor({ stream, info }: ListedConsumer, to: Destination): boolean {
+  return stream === to.stream && filtersOf(info).some((filter) => matches(filter, to.subject));
+}
+
+async function lastSeqOf({ stream }: ListedConsumer, { parts }: Injection): Promise<number> {
+  const info = await parts.client.requestWithRetries((admin) => admin.streamInfo(stream));
+  return numberOf(objectOf(info['state'])['last_seq']);
+}
+
+/** It asks the stream, because the service may have deleted the consumer. */
+async function hasMessageAfter(
+  seq: number,
+  durable: ListedConsumer,
+  on: Injection,
 ): Promise<boolean> {
-  const stored = (): Promise<number> =>
-    client.requestWithRetries(async (admin) => {
-      const infos = await Promise.all(streams.map((name) => admin.streamInfo(name)));
-      return sumOf(infos, (info) => numberOf(objectOf(info['state'])['last_seq']));
-    });
-  await poll(FOR_A_HELD_MESSAGE, () => signal.aborted || gate.waiting >= sending());
-  if (signal.aborted) return false;
-  const before = await stored();
-  if (!gate.letOneThrough((destination) => destination !== null && isKept(destination)))
-    return false;
-  return poll(FOR_THE_STREAM, async () => signal.aborted || (await stored()) > before);
+  const { stream, name, info } = durable;
+  const { client, traffic } = on.parts;
+  // A work queue has removed what another instance has finished.
+  if (traffic.stream(stream).consumer(name).delivered.last > seq) return true;
+  for (const filter of filtersOf(info)) {
+    const isFound =
+      filter === '>'
+        ? (await lastSeqOf(durable, on)) > seq
+        : (await client.requestWithRetries((admin) =>
+            admin.messageFrom(stream, seq + 1, filter),
+          )) !== null;
+    if (isFound) return true;
+  }
+  return false;
 }

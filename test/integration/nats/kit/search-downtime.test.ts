@@ -1,0 +1,48 @@
+/** The messages that are stored while an idle service is down are those for its durables. */
+import { readFileSync } from 'node:fs';
+import { afterAll, expect, it } from 'vitest';
+import { withNats, type SearchedTest } from '../../../../src/index.js';
+import type { Proof } from '../../../../src/kit/service/search/injection.js';
+import { onServers } from '../../../support/nats/runs.js';
+import { Searches } from '../../../support/nats/searches.js';
+import { IN_FIXTURES, JOBS } from '../../../support/nats/services.js';
+
+const searches = new Searches();
+afterAll(() => searches[Symbol.dispose]());
+
+/** The service stops after the first job. Each kind is a durable that begins with new messages. */
+async function whileDown(durables: string, sent: string, deletes = ''): Promise<Proof> {
+  let proof: Proof;
+  const test: SearchedTest = async ({ nats }) => {
+    nats.arm({ fault: 'sigterm', at: 'idle', hold: 2 });
+    const jobs = await nats.stream(JOBS);
+    const env = { BOOKS: `${nats.dir}/books`, KINDS: durables, DELETES: deletes };
+    await nats.service(['node', 'kinds.mjs'], { ...IN_FIXTURES, env });
+    const kinds = sent.split(' ');
+    await jobs.publish(kinds.map((kind) => ({ subject: `jobs.${kind}` })));
+    await nats.settled();
+    const booked = new Set(readFileSync(env.BOOKS, 'utf8').trim().split('\n').map(Number));
+    const due = kinds.flatMap((kind, at) => (durables.includes(kind) ? at + 1 : []));
+    expect(booked).toEqual(new Set(due));
+    proof = nats.armed!.proof;
+  };
+  await withNats(test, searches.onOneServer());
+  return proof!;
+}
+
+onServers('a service that is down', () => {
+  it.each(['paid', 'paid sent'])('with the durables %s, each gets a message', async (durables) => {
+    const sent = 'paid sent paid paid';
+    expect(await whileDown(durables, sent)).toMatchObject({ miss: null, notTested: [] });
+    await expect(whileDown(durables, sent, 'paid')).rejects.toThrow(
+      'seq 3: stored, but never delivered',
+    );
+  });
+
+  it.each([
+    ['paid sent', 'a message for consumer paid of JOBS that is stored while kinds is down'],
+    ['paid', 'a message that is stored while kinds is down'],
+  ])('of the durables %s, one that got none is named', async (durables, text) => {
+    expect((await whileDown(durables, 'paid sent paid')).notTested).toEqual([text]);
+  });
+});
