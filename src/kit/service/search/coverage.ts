@@ -12,7 +12,7 @@ import { FAULTS, SERVICE_FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
 import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
-import { mixedPublishes } from './publish-sites.js';
+import { mixedPublishes, unwokenRelays } from './publish-sites.js';
 import type { OmittedFault, Trial } from './report.js';
 import { groupBy, siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
@@ -123,6 +123,7 @@ export class Coverage {
       ...this.#betweenKills(),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
+      ...unwokenRelays(this.#baseline),
       ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
       ...this.#servicesWithoutFault(),
       ...this.#services

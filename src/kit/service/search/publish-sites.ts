@@ -110,6 +110,22 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
   });
 }
 
+/**
+ * The sites whose last publish to a stream is outside any handler, in words. Later work may be all that
+ * makes a relay try again. But no point can show that, because a correct one may sweep only now and then.
+ */
+export function unwokenRelays({ services, streams }: Baseline): string[] {
+  const stored = streams.flatMap(({ subjects }) => subjects);
+  return services.flatMap(({ steps }) => {
+    const ends = endsAfter(steps);
+    const publishes = steps.filter(({ kind }) => kind === 'publish');
+    return sitesIn(publishes, streams)
+      .filter(({ source }) => stored.includes(source.subject!))
+      .filter(({ steps: own }) => own.length > 1 && !ends.has(own.at(-1)!))
+      .map(({ where }) => `a lost publish on ${siteText(where)} that no later work follows`);
+  });
+}
+
 /** The publishes that come before the same end of a handler. */
 function runsOf(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedStep[][] {
   const ends = endsAfter(steps);

@@ -360,6 +360,27 @@ describe('the result', () => {
     );
   });
 
+  it('names the last publish of a relay, which no redelivery would repeat', () => {
+    const isNamed = (subject: string, afterAckMs: number): boolean => {
+      const publishes = slow.map(({ ackedMs }) => ({
+        ...PUBLISH,
+        subject,
+        label: '',
+        atMs: ackedMs + afterAckMs,
+      }));
+      const steps = [...stepsOf(slow), ...publishes].sort((one, other) => one.atMs - other.atMs);
+      const { last } = resultOf(baselineOf(slow, { steps }), optionsOf('killBeforePublish'), () =>
+        proved(''),
+      );
+      return last!.includes('that no later work follows');
+    };
+    expect([isNamed('in.out', 5), isNamed('in.out', -5), isNamed('status', 5)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+  });
+
   it('names how far apart its kills were, and a response that comes in parts', () => {
     const messages = work([400, 400], 'serial');
     const steps = stepsOf(messages).map((step) => ({ ...step, isStreamed: true }));
