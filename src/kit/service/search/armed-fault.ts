@@ -315,6 +315,7 @@ export class ArmedFault {
     this.#isHelping = true;
     void redeliverEarly(this.#target, {
       slowestHandlerMs: this.#expected?.slowestHandlerMs ?? null,
+      awaitsReports: redelivery !== 'early' && this.#point.fault === 'dependencyOutage',
       isOnItsOwn: (stream, isCumulative) => {
         if (isCumulative && this.#letsLaterWorkPass) return true;
         if (this.#limitMs === 0) return this.#endedMs === Infinity && !isCumulative;

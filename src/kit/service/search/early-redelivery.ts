@@ -23,6 +23,8 @@ const REPEAT_AFTER_MS = 2_000;
 export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */
   readonly slowestHandlerMs: number | null;
+  /** Whether a handler that has failed may still report progress. That takes long to rule out. */
+  readonly awaitsReports: boolean;
   /** Whether a consumer of this stream has to do without help for now. */
   readonly isOnItsOwn: (stream: string, isCumulative: boolean) => boolean;
   /** Told why a message keeps its wait; null: none does. */
@@ -42,7 +44,7 @@ interface Limit {
  */
 export async function redeliverEarly(
   { parts: { client, traffic, signal, defaultWithin }, services }: FaultTarget,
-  { slowestHandlerMs, isOnItsOwn, onWait }: RedeliveryRules,
+  { slowestHandlerMs, awaitsReports, isOnItsOwn, onWait }: RedeliveryRules,
 ): Promise<void> {
   const positions = new Map<string, string>();
   const askedMs = new Map<string, number>();
@@ -67,7 +69,7 @@ export async function redeliverEarly(
       const mayRepeat = Date.now() - (askedMs.get(key) ?? 0) > REPEAT_AFTER_MS;
       for (let seq = floor + 1; seq <= last; seq++) {
         if (record.hastened.has(seq) && !mayRepeat) continue;
-        if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, onWait === null)) continue;
+        if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, awaitsReports)) continue;
         const reason = onWait && whyWait(name, record.waitOf(seq, config), limits, withinMs);
         if (reason !== null) {
           onWait?.(reason);

@@ -12,20 +12,18 @@ const SLACK_MS = 2_000;
  *
  * But a timer may report progress on a message that its handler has left, and the server would then
  * never send it again. Only a long silence rules that out.
- *
- * @param isEager  the test has asked for early redeliveries, so no report is awaited
  */
 export function mayBeAtWork(
   holder: Holder | null,
   slowestHandlerMs: number | null,
-  isEager: boolean,
+  awaitsReports: boolean,
 ): boolean {
   if (holder === null || holder.process.isEnded) return false;
   const { connection, process, sinceMs, said } = holder;
   const hasFailed = process.lostDependencyMs >= sinceMs;
   if (connection.isOpen && !hasFailed) return true;
   const handlerMs = 2 * (slowestHandlerMs ?? 0) + SLACK_MS;
-  const mayReport = said === 'progress' || (hasFailed && said !== 'nak' && !isEager);
+  const mayReport = said === 'progress' || (hasFailed && said !== 'nak' && awaitsReports);
   const mayWait = mayReport || process.hasUnanswered || slowestHandlerMs === null;
   return process.silentMs < (mayWait ? Math.max(SILENT_MS, handlerMs) : handlerMs);
 }

@@ -115,7 +115,7 @@ onServers('the search outside NATS', () => {
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 
-    it('on request, a handler that only logs its error gets the message again before the ack wait is over', async () => {
+    it('a handler that only logs its error gets the message again before the ack wait is over', async () => {
       const point = { fault: 'loseDependencyRequest', nth: 2 } as const;
       const test: SearchedTest = async (context) => {
         const expected = {
@@ -126,7 +126,7 @@ onServers('the search outside NATS', () => {
           lingerMs: 0,
           shape: null,
         };
-        const armed = context.nats.armForSearch(point, { redelivery: 'early' }, expected);
+        const armed = context.nats.armForSearch(point, {}, expected);
         await testOf('stream', 'only logs an error')(context);
         expect(armed.circumstances.earlyDeliveries.map(({ seq }) => seq)).toEqual([2]);
       };

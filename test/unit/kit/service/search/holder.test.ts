@@ -10,7 +10,7 @@ it.each([
   ['it has given it back after a failed dependency', { ...FAILED, said: 'nak' }, 10, false],
   ['a timer may report progress after a failed dependency', FAILED, 10, true],
   ['no such report has come', { ...FAILED, silentMs: 31_000 }, 10, false],
-  ['the test awaits no such report', { ...FAILED, isEager: true }, 10, false],
+  ['the trial awaits no such report', { ...FAILED, awaitsReports: false }, 10, false],
   ['its next report may be due', { said: 'progress', silentMs: 9_000 }, 10, true],
   [
     'it got the message again after that',
@@ -33,5 +33,5 @@ it.each([
     sinceMs: 1,
     ...facts,
   } as Holder;
-  expect(mayBeAtWork(holder, slowestHandlerMs, 'isEager' in facts)).toBe(isAtWork);
+  expect(mayBeAtWork(holder, slowestHandlerMs, !('awaitsReports' in facts))).toBe(isAtWork);
 });
