@@ -45,9 +45,21 @@ interface Folding<State, Message> extends Published<Message> {
   readonly onSuspect?: (suspect: Suspect) => void;
 }
 
+/** How often a service has applied some messages. */
+interface Mistake {
+  readonly times: number;
+  readonly text: string;
+}
+
 /** The search covers this many messages before and after each fault. */
 const AROUND = 60;
 const SEARCH_MS = 1_000;
+const LIKELY: readonly Mistake[] = [
+  { times: 0, text: 'lost' },
+  { times: 2, text: 'counted twice' },
+];
+/** A service that starts slowly can miss the ack wait of its first redelivery too. */
+const AFTER_TWO_REDELIVERIES: readonly Mistake[] = [{ times: 3, text: 'counted three times' }];
 /** How V8 reports that a method uses a private field which the copy of its object lacks. */
 const LACKS_PRIVATE_FIELD = /private member|^Receiver must be an instance/;
 
@@ -149,7 +161,6 @@ function findReason<State, Message>(
   state: unknown,
   { messages, faults, fold, from, equals }: Folding<State, Message>,
 ): Suspect | null {
-  const deadline = performance.now() + SEARCH_MS;
   const applyAll = (start: State, some: readonly Message[]): State =>
     some.reduce((before, message) => applyFold(fold, before, message), copyState(start));
   /** States before a message, by its index. Many series start at the same message. */
@@ -164,18 +175,23 @@ function findReason<State, Message>(
     }
   };
   const seqs = messages.map((message, at) => (message as { seq?: number } | null)?.seq ?? at + 1);
-  for (const { first, count } of runsNear(seqs, faults)) {
-    if (performance.now() > deadline) return null;
-    const run = messages.slice(first, first + count);
-    const after = messages.slice(first + count);
-    const isLost = gives(first, after);
-    if (!isLost && !gives(first, [...run, ...run, ...after])) continue;
-    const range = { first: seqs[first]!, last: seqs[first + count - 1]! };
-    const many = count === 1 ? 'was' : `(${grouped(count)} messages) were`;
-    const what = `${many} ${isLost ? 'lost' : 'counted twice'}`;
-    return suspectNear(faults, range, `as if seq ${rangeText(range)} ${what}`);
-  }
-  return null;
+  const search = (runs: readonly Run[], mistakes: readonly Mistake[]): Suspect | null => {
+    const deadline = performance.now() + SEARCH_MS;
+    for (const { first, count } of runs) {
+      if (performance.now() > deadline) return null;
+      const [run, after] = [messages.slice(first, first + count), messages.slice(first + count)];
+      const mistake = mistakes.find(({ times }) =>
+        gives(first, [...Array.from({ length: times }).flatMap(() => run), ...after]),
+      );
+      if (mistake === undefined) continue;
+      const range = { first: seqs[first]!, last: seqs[first + count - 1]! };
+      const many = count === 1 ? 'was' : `(${grouped(count)} messages) were`;
+      return suspectNear(faults, range, `as if seq ${rangeText(range)} ${many} ${mistake.text}`);
+    }
+    return null;
+  };
+  const runs = runsNear(seqs, faults);
+  return search(runs, LIKELY) ?? search(runs, AFTER_TWO_REDELIVERIES);
 }
 
 interface Run {

@@ -6,7 +6,11 @@ import { failuresOf, UserFolder } from '../../support/user-folder.js';
 onServers('examples: a wrong service is found', () => {
   it.each([
     ['projector', 'store late', /^ {2}as if seq .* lost, \w+ the kill of projector/m],
-    ['projector', 'count again', /^ {2}as if seq .* counted twice, \w+ the kill of projector/m],
+    [
+      'projector',
+      'count again',
+      /^ {2}as if seq .* counted (twice|three times), \w+ the kill of projector/m,
+    ],
     ['biller', 'side by side', /^ {2}reordered: received\[\d+\]: seq \d+ came \w+ seq \d+$/m],
     ['cache', 'only new', /^ {2}as if seq .* lost, \w+ the kill of cache/m],
     [

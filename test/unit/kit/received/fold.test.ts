@@ -83,6 +83,12 @@ describe('a fold', () => {
     );
   });
 
+  it('a message that came again twice', () => {
+    expect(faultsIn(of([...ORDERS, ORDERS[10]!, ORDERS[10]!]))[0]).toBe(
+      'as if seq 11 was counted three times, after the kill of x at 1 s',
+    );
+  });
+
   it('without a fault single messages are tried; an unexplained difference still fails', () => {
     expect(faultsIn(of(ORDERS.slice(1)), [])[0]).toBe('as if seq 1 was lost');
     expect(faultsIn({ ann: 3 })).toEqual([
