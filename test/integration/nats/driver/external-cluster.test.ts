@@ -30,7 +30,14 @@ onServers('a cluster that is there already', () => {
     const run = async (allowFaults: boolean, typed: string | null): Promise<PlayResult> => {
       const origin = { synthetic: { messages: 800, rate: 800, gaps: [{ after: 100, count: 50 }] } };
       const expected = { covered: ['stepDown'] };
-      const raw = { version: 1, name: 'a drill', origin, faults: FAULTS, expect: expected };
+      const raw = {
+        version: 1,
+        name: 'a drill',
+        origin,
+        holdBack: 0.1,
+        faults: FAULTS,
+        expect: expected,
+      };
       return play(
         planScenario(raw, 'test', () => ''),
         {

@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import type { FaultSummary } from '../../../../src/run/types.js';
 import { expectState, onServers, played, type Played } from '../../../support/nats/runs.js';
 
-const PACED = { synthetic: { messages: 6_000, rate: 2_000 } };
+/** Without `holdBack`, a load on a busy machine can end before a fault is due. */
+const PACED = { origin: { synthetic: { messages: 6_000, rate: 2_000 } }, holdBack: 0.1 };
 const WHOLE = { first: 1, last: 6_001, messages: 6_001, deleted: 0 };
 
 function faultsOf({ summary }: Played): Pick<FaultSummary, 'kind' | 'target' | 'status'>[] {
@@ -28,7 +29,7 @@ onServers('faults of members', () => {
       { stepDown: 'leader', at: '2s', to: 'r3' },
     ];
     // The first one may name r2 by itself: then the second one has nobody to depose.
-    const result = await played({ origin: PACED, faults, expect: { covered: ['stepDown'] } });
+    const result = await played({ ...PACED, faults, expect: { covered: ['stepDown'] } });
     expect(result.reasons).toEqual([]);
     expect(result.summary.faults[0]).toMatchObject({ kind: 'stepDown', status: 'installed' });
     expect(result.timeline.leaders.at(-1)).toMatchObject({ slot: 'r3', toMs: null });
@@ -37,7 +38,7 @@ onServers('faults of members', () => {
 
   it('a killed member comes back with its data and catches up', async () => {
     const faults = [{ id: 'k', kill: 'follower', at: '500ms', restartAfter: '1s' }];
-    const result = await played({ origin: PACED, faults });
+    const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
     expect(healedIds(result)).toEqual(['k']);
     expectState(result, WHOLE);
@@ -47,7 +48,7 @@ onServers('faults of members', () => {
     const faults = [
       { id: 's', stop: 'leader', lameDuck: true, at: '300ms', restartAfter: '100ms' },
     ];
-    const result = await played({ origin: PACED, faults });
+    const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
     expect(healedIds(result)).toEqual(['s']);
     expectState(result, WHOLE);
@@ -58,7 +59,7 @@ onServers('faults of members', () => {
       { id: 'f', freeze: 'follower', at: '300ms', for: '600ms' },
       { id: 'p', partition: 'isolate:follower', at: '1200ms', for: '1s' },
     ];
-    const result = await played({ origin: PACED, faults });
+    const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
     expect(faultsOf(result)).toEqual([installed('freeze'), installed('partition')]);
     expect(healedIds(result)).toEqual(['f', 'p']);
@@ -70,7 +71,7 @@ onServers('faults of members', () => {
       { reload: 'leader', at: '300ms' },
       { metaStepDown: true, at: '800ms' },
     ];
-    const result = await played({ origin: PACED, faults });
+    const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
     expect(faultsOf(result)).toEqual([installed('reload'), installed('metaStepDown')]);
     expectState(result, WHOLE);
@@ -102,7 +103,7 @@ onServers('faults of members', () => {
 onServers('faults of the origin', () => {
   it('the mirror is forgotten: noticed within 10 to 20 s, and nothing is lost', async () => {
     const faults = [{ dropConsumer: true, at: '500ms' }];
-    const result = await played({ origin: PACED, faults, expect: { covered: ['dropConsumer'] } });
+    const result = await played({ ...PACED, faults, expect: { covered: ['dropConsumer'] } });
     expect(result.reasons).toEqual([]);
     expect(result.summary.mirror.openings).toBe(2);
     expect(result.summary.messages.unknown).toBe(0);
@@ -114,7 +115,7 @@ onServers('faults of the origin', () => {
       { originDelete: '100..149', at: '500ms' },
       { originPurge: 51, at: '700ms' },
     ];
-    const result = await played({ origin: PACED, faults });
+    const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
     expect(result.summary.origin).toMatchObject({ first: 51, last: 6_001, messages: 5_901 });
     expect(result.summary.messages).toMatchObject({ ok: 6_001, lost: 0, unknown: 0 });
@@ -124,6 +125,7 @@ onServers('faults of the origin', () => {
   it('recreated under its name: the mirror does not notice, and the run reports that', async () => {
     const result = await played({
       origin: { synthetic: { messages: 400, rate: 400 } },
+      holdBack: 0.1,
       faults: [{ originRecreate: 5, at: '500ms' }],
       expect: { mirror: 'diverged', stallAtMost: { nats: '2s' } },
     });
