@@ -161,7 +161,7 @@ export class TestedConsumer implements Client, Changeable {
     const { mayForget, disturbances } = this.#context;
     const open = await this.#open(seen.held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
-    const excuses = { mayForget, isUpset: disturbances.isUpset };
+    const excuses = { mayForget, isUpset: disturbances.isUpset, overMs: disturbances.overMs };
     const wrong = this.#deliveries.audit(this.#title, excuses, seen);
     return [...wrong, ...this.#passedOver(seen), ...(open === null ? [] : [open])].map((each) => {
       return { ...each, consumer: this.name };

@@ -40,6 +40,8 @@ export interface Excuses {
   /** The consumer can have lost its latest state. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
   readonly isUpset: (fromMs: number, untilMs: number) => boolean;
+  /** When the faults were over. */
+  readonly overMs: number;
 }
 
 export class Deliveries {
@@ -155,7 +157,7 @@ export class Deliveries {
 
   audit(
     title: string,
-    { mayForget, isUpset }: Excuses,
+    { mayForget, isUpset, overMs }: Excuses,
     { held, isAcknowledged }: Pick<Seen, 'held' | 'isAcknowledged'>,
   ): Obstacle[] {
     const fates = [...this.#fates];
@@ -179,7 +181,9 @@ export class Deliveries {
         held.has(seq) ? held.get(seq) !== message : this.#keepsSequences && isAcknowledged(seq);
       return hasSequence ? [] : ([...seqs].find(isTaken) ?? []);
     });
-    const echoes = this.#echoes.filter(({ atMs }) => !isUpset(atMs, atMs));
+    const echoes = this.#echoes.filter(
+      ({ atMs }) => atMs > overMs + TOGETHER_MS || !isUpset(atMs, atMs),
+    );
     const foreign = `${counted(this.foreign, 'message')} that nobody published for it`;
     const changed = { symptom: 'changed', amount: this.foreign, isFinal: true } as const;
     return [

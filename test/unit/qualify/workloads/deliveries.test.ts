@@ -17,7 +17,7 @@ function confirmed(): Deliveries {
 
 function symptomsOf(deliveries: Deliveries, mayForget = false, isUpset = true): string[] {
   return deliveries
-    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset }, EMPTY)
+    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset, overMs: 100 }, EMPTY)
     .map(({ symptom }) => symptom);
 }
 
@@ -55,13 +55,20 @@ it.each([
   expect(symptomsOf(deliveries, false, isUpset)).toEqual(symptoms);
 });
 
+it('a delivery comes twice under its number, soon after the faults', () => {
+  const deliveries = new Deliveries(true);
+  for (const atMs of [2_000, 2_001])
+    deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, atMs);
+  expect(symptomsOf(deliveries)).toEqual(['duplicated']);
+});
+
 it('a restart excuses only the acknowledgements from before it', () => {
   const disturbances = new Disturbances();
   disturbances.exit('n1', 30);
   disturbances.restart('n1', 40);
   const mayForget = (fromMs: number, untilMs: number): boolean =>
     disturbances.exitsBetween(fromMs, untilMs).length > 0;
-  const excuses = { isUpset: () => true, mayForget };
+  const excuses = { isUpset: () => true, mayForget, overMs: 100 };
   const deliveries = confirmed();
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 45 }, 50);
   deliveries.ack(MESSAGE, 50)(60);
@@ -82,7 +89,7 @@ it.each([
   const deliveries = new Deliveries(true);
   deliveries.add(UNANSWERED, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
   const held = new Map(stored.map((message) => [1, message]));
-  const excuses = { mayForget: () => forgets, isUpset: () => true };
+  const excuses = { mayForget: () => forgets, isUpset: () => true, overMs: 100 };
   const found = deliveries.audit('it', excuses, { held, isAcknowledged: () => isTaken });
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
