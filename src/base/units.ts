@@ -45,7 +45,7 @@ const [COUNT, DURATION, SIZE, CHANCE, FACTOR] = (
 const DURATION_PARTS = new RegExp(`(${NUMBER})${SPACE}([a-zµμ]+)`, 'gi');
 
 /** `1m30s`, `500us`, `1.5s`, in Go's format -> milliseconds; null: not a duration. */
-export function durationMs(text: string): number | null {
+function durationMs(text: string): number | null {
   if (!DURATION.test(text)) return null;
   let ms = 0;
   for (const [, value, written] of text.matchAll(DURATION_PARTS)) {
@@ -53,6 +53,11 @@ export function durationMs(text: string): number | null {
     ms += numberOf(value!) * (DURATION_MS[unit] ?? FINE_MS[unit]!);
   }
   return ms;
+}
+
+/** As `durationMs`, but only in the units that a server reads. */
+export function goDurationMs(text: string): number | null {
+  return /^[\d.nuµmsh]+$/.test(text) ? durationMs(text) : null;
 }
 
 /** `250ms`, `1m30s`, `1.5s` -> milliseconds, rounded to whole microseconds. */

@@ -1,5 +1,5 @@
 /** Which messages a stream's limits can have removed. Mirrors, sources and replicas share this. */
-import { durationMs } from '../base/units.js';
+import { goDurationMs } from '../base/units.js';
 import type { StoredMessage } from '../core/stream/types.js';
 import { contentSize } from '../nats/jetstream/batches.js';
 import { headerOf } from './record-compare.js';
@@ -106,5 +106,5 @@ function endOf({ timestamp }: StoredMessage, lifeMs: number): bigint {
 export function ttlMs(text: string | null): number | null {
   if (text === null || text === '') return null;
   if (/^\d+$/.test(text)) return Number(text) * 1_000;
-  return /^[\d.nuµmsh]+$/.test(text) ? durationMs(text) : null;
+  return goDurationMs(text);
 }

@@ -1,7 +1,7 @@
 /** Splits one direction of a NATS client connection into frames, wherever TCP cut the bytes. */
-import { sumOf } from '../../../base/collections.js';
 import { attempt as tried } from '../../../base/errors.js';
 import { numberOf, objectOf } from '../../../base/json.js';
+import { goDurationMs } from '../../../base/units.js';
 
 /** PUB, HPUB, MSG or HMSG. */
 export interface MessageFrame {
@@ -127,16 +127,13 @@ export function parseAckSubject(subject: string | null): Delivery | null {
 export type AckKind = 'ack' | 'nak' | 'term';
 
 const NAK_MAX = 256;
-const UNITS_MS = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1e3, m: 60e3, h: 3_600e3 };
 
 /** The delay that a nak asks for, as JSON or as a duration of Go; 0: none. Upstream: consumer.go, processNak. */
 export function parseNakDelayMs(payload: Buffer): number {
   const text = payload.toString('utf8', '-NAK'.length, NAK_MAX).trim();
   if (text.startsWith('{'))
     return numberOf(objectOf(tried((): unknown => JSON.parse(text)))['delay']) / 1e6;
-  const parts = [...text.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/gy)];
-  if (parts.map(([whole]) => whole).join('') !== text) return 0;
-  return sumOf(parts, ([, count, unit]) => Number(count) * UNITS_MS[unit as keyof typeof UNITS_MS]);
+  return goDurationMs(text) ?? 0;
 }
 
 export function reportsProgress(payload: Buffer): boolean {

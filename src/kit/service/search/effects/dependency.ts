@@ -83,7 +83,7 @@ export async function takeAway(on: Injection): Promise<Outage> {
 
 /**
  * Whether an outage since this time may have left work that only the service's own retry will do.
- * That is not so if it uses dependencies only in handlers, and has taken no message for good.
+ * False if it uses dependencies only in handlers, and each message since then will come again.
  *
  * @internal
  */

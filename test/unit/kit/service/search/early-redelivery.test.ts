@@ -30,7 +30,7 @@ it.each([
   expect([record.waitOf(1, CONFIG), record.holderOf(1)!.said]).toEqual([{ cause, ms }, said]);
 });
 
-it('a delay no longer counts when it is over', () => {
+it('after the delay of a nak, the ack wait applies', () => {
   const record = recordAfter('-NAK 1s');
   using _clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 1_000);
   expect(record.waitOf(1, CONFIG).cause).toBe('ack wait');
