@@ -353,6 +353,25 @@ it.each([
   );
 });
 
+it.each<[string, (disturbances: Disturbances) => void, boolean]>([
+  ['no fault', () => undefined, false],
+  ['a partition', (disturbances) => disturbances.hold('cut', 0), true],
+  ['a restart', (disturbances) => disturbances.exit('n1', Date.now()), true],
+])('with %s, a delete that finds nothing can have removed it', async (_, disturb, isReleased) => {
+  const disturbances = Object.assign(new Disturbances(), { areOn: true });
+  const { stream, admin } = await afterFaults({ deny_purge: true }, {}, 0, disturbances, [
+    'deletes',
+  ]);
+  const message = stream.ledger.add('S', 16, 0);
+  stream.ledger.acknowledge(message, 2);
+  admin.deleteMessage = () => {
+    disturb(disturbances);
+    return Promise.resolve(false);
+  };
+  await stream.workloads.get('deletes')!.load!.step();
+  expect(stream.releasedMs(2, message) < Infinity).toBe(isReleased);
+});
+
 it.each<[Json, Json[], boolean]>([
   [{}, [], false],
   [{ max_msgs: 5 }, [], true],
