@@ -19,14 +19,20 @@ export class Inventory {
    * Errors: timeout.
    */
   async copiesOf(stream: string, consumer: string | null = null): Promise<Map<string, Json>> {
+    const infos = [...(await this.infosOf(stream, consumer))];
+    return new Map(infos.map(([server, info]) => [server, objectOf(info['config'])]));
+  }
+
+  /** The same with all that the server reports of its copy. Errors: timeout. */
+  async infosOf(stream: string, consumer: string | null): Promise<Map<string, Json>> {
     const named = (list: readonly Json[], name: string): Json | undefined =>
       list.find((each) => textOf(each['name']) === name);
-    const copies = (await this.#pages()).flatMap(([server, page]) => {
+    const infos = (await this.#pages()).flatMap(([server, page]) => {
       const own = named(streamsIn(page), stream);
       const found = consumer === null ? own : named(listOf(own?.['consumer_detail']), consumer);
-      return found === undefined ? [] : [[server, objectOf(found['config'])] as const];
+      return found === undefined ? [] : [[server, found] as const];
     });
-    return new Map(copies);
+    return new Map(infos);
   }
 
   /** Many checks share one look. */

@@ -20,7 +20,7 @@ import { foundInDelivery, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges } from './consumer-changes.js';
-import { Deliveries } from './deliveries.js';
+import { Deliveries, type ReplicaState } from './deliveries.js';
 import { Passes } from './passes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
@@ -239,7 +239,8 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has confirmed ${which} since the faults`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }
-    if (isIdle) return (await this.#behind(info)) ?? (await this.outdated());
+    if (isIdle)
+      return (await this.#behind(info)) ?? (await this.#forgetful()) ?? (await this.outdated());
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
     return { symptom: 'undelivered', amount: waiting + unacked, text };
@@ -254,7 +255,7 @@ export class TestedConsumer implements Client, Changeable {
     const seq = await admin.firstStored(stream, owed);
     if (seq === null) return null;
     const stored = owed.slice(owed.indexOf(seq)).map((each) => held.get(each)!);
-    const lastDeliverySeq = numberOf(objectOf(info['delivered'])['consumer_seq']);
+    const { lastDeliverySeq } = stateOf(info);
     const isIdle = this.#idleSinceMs !== null;
     if (isIdle && this.#mayBeUsedUp(stored, lastDeliverySeq)) return null;
     const amount = stored.length;
@@ -284,6 +285,16 @@ export class TestedConsumer implements Client, Changeable {
     return { symptom: 'behind', amount: absent.length, text };
   }
 
+  async #forgetful(): Promise<Obstacle | null> {
+    const { inventory, stream } = this.#context;
+    const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
+      this.#deliveries.isUnknownTo(stateOf(info)) ? server : [],
+    );
+    if (servers.length === 0) return null;
+    const text = `${this.#title} lacks confirmed acknowledgements on ${listed(servers)}`;
+    return { symptom: 'behind', amount: servers.length, parts: ['acknowledgements'], text };
+  }
+
   async outdated(): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
@@ -303,4 +314,13 @@ export class TestedConsumer implements Client, Changeable {
     const text = `${this.#title} does not answer (${toErrorData(error).message})`;
     return { symptom: 'unavailable', parts: ['acknowledgements', 'requests'], text };
   }
+}
+
+function stateOf(info: Json): ReplicaState {
+  const delivered = objectOf(info['delivered']);
+  return {
+    lastSeq: numberOf(delivered['stream_seq']),
+    lastDeliverySeq: numberOf(delivered['consumer_seq']),
+    unacknowledged: numberOf(info['num_ack_pending']),
+  };
 }

@@ -3,7 +3,7 @@
  * own sequence, and never again once its acknowledgement is confirmed. A delivery that may have
  * been under way by then proves nothing. Times are milliseconds since 1970.
  */
-import { getOrInsert } from '../../base/collections.js';
+import { getOrInsert, minOf } from '../../base/collections.js';
 import { counted, grouped } from '../../base/text.js';
 import type { Delivery } from '../../nats/jetstream/consume.js';
 import type { Published } from '../ledger.js';
@@ -44,6 +44,13 @@ export interface Excuses {
   readonly overMs: number;
 }
 
+/** How far one replica of a consumer has come. */
+export interface ReplicaState {
+  readonly lastSeq: number;
+  readonly lastDeliverySeq: number;
+  readonly unacknowledged: number;
+}
+
 export class Deliveries {
   total = 0;
   /** Of messages that nobody published, or that its filter excludes. */
@@ -60,6 +67,8 @@ export class Deliveries {
   /** The deliveries that came twice under one number. */
   readonly #echoes: { readonly seq: number; readonly atMs: number }[] = [];
   readonly #keepsSequences: boolean;
+  /** The highest sequence whose acknowledgement was confirmed. */
+  #confirmedSeq = 0;
 
   /** @param keepsSequences  whether its stream stores a message under the acknowledged sequence */
   constructor(keepsSequences: boolean) {
@@ -128,6 +137,7 @@ export class Deliveries {
       for (const each of fate.acks)
         if (each.atMs <= sentMs && each.atMs >= sentMs - TOGETHER_MS) each.hasFailed = false;
       if (fate.confirmations.push({ sentMs, atMs }) === 1) this.confirmed++;
+      this.#confirmedSeq = Math.max(this.#confirmedSeq, minOf(fate.seqs));
     };
   }
 
@@ -138,6 +148,15 @@ export class Deliveries {
       (isConfirmed, at) => !isConfirmed && own[at - 1] === true,
     );
     return { hasAny: own.includes(true), lapses };
+  }
+
+  /**
+   * Whether the state of a replica lacks a confirmed acknowledgement. As the leader, it would
+   * deliver that message again. Deliveries that never arrived may stay open.
+   */
+  isUnknownTo({ lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState): boolean {
+    const open = this.messages - this.confirmed + Math.max(0, lastDeliverySeq - this.total);
+    return unacknowledged > open || lastSeq < this.#confirmedSeq;
   }
 
   /** When it came last. 0: never. */

@@ -140,6 +140,8 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['forgets acks', 'redelivered', { consumers: [PUSH] }],
   ['counts a message for ever', 'undelivered', { consumers: [PULL] }],
   ['has a silent follower', 'behind', { consumers: [PULL] }],
+  ['records no acks', 'behind', { consumers: [PULL] }],
+  ['records no deliveries', 'behind', { consumers: [PUSH] }],
   ['ignores creations', 'behind', { consumers: [PULL] }],
   ['loses its last message', 'lost', { config: { retention: 'workqueue' }, consumers: [PULL] }],
   [

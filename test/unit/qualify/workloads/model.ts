@@ -100,7 +100,15 @@ export class Model {
 
   monitor(): Promise<Json> {
     const described = ([name, config]: [string, Json]): Json => ({ name, config });
-    const own = { name: 'S', consumer_detail: [...this.#consumers].map(described) };
+    const state = {
+      delivered: {
+        stream_seq: this.#has('records no deliveries') ? 1 : this.#last,
+        consumer_seq: this.#counts.size,
+      },
+      num_ack_pending: this.#has('records no acks') ? this.#acked.size : 0,
+    };
+    const consumers = [...this.#consumers].map((each) => ({ ...described(each), ...state }));
+    const own = { name: 'S', consumer_detail: consumers };
     const streams = [own, ...[...this.#streams].map(described)];
     return Promise.resolve({ account_details: [{ stream_detail: streams }] });
   }
