@@ -8,6 +8,7 @@ export const API_ERROR = {
   badRequest: 10_003,
   noSuitablePeers: 10_005,
   consumerNotFound: 10_014,
+  insufficientResources: 10_023,
   invalidJson: 10_025,
   tooManyConsumers: 10_026,
   noMessage: 10_037,

@@ -195,11 +195,11 @@ function reportStrays(
   const places = new Map(found);
   const acknowledged = new Set(published.map(({ seq }) => seq));
   for (const [seq, message] of watched.strays) {
-    if (copies.some(({ held }) => held.has(seq))) continue;
     if (message === null) {
-      report('changed', EARLIER, seq);
+      if (!copies.some(({ held }) => held.get(seq) === null)) report('changed', EARLIER, seq);
       continue;
     }
+    if (copies.some(({ held }) => held.has(seq))) continue;
     // A crash may drop an unanswered message, and give its sequence to another.
     if (message.seq === null && acknowledged.has(seq)) continue;
     const own = message.seq ?? getOrInsert(places, message, () => seq);

@@ -210,8 +210,17 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   // Its group decides the number of its replicas.
   const others = Object.keys({ ...answer, ...reported })
     .filter((key) => !(key in wanted) && key !== 'num_replicas' && isComparable(key))
-    .filter((key) => differs(reported[key], answer[key]));
+    .filter((key) => differs(reported[key], isBinding(sent, key) ? sent[key] : answer[key]));
   return [...limits, ...others];
+}
+
+/** Whether a server has to take a value as it was sent. Upstream: stream.go, checkStreamCfg. */
+function isBinding(sent: Json, key: string): boolean {
+  const value = sent[key];
+  const isPlain = typeof value === 'number' ? value > 0 : typeof value !== 'object' && isSet(value);
+  const needsRollups =
+    isSet(sent['subject_delete_marker_ttl']) || isSet(sent['allow_msg_schedules']);
+  return isPlain && key !== 'mirror_direct' && !(key === 'deny_purge' && needsRollups);
 }
 
 /** Whether two values of a key differ in more than defaults and the servers' own metadata. */
@@ -247,6 +256,11 @@ export function refusingLimits(config: Json): ReadonlyMap<string, Json> {
   return limits;
 }
 
+/** Infinite: it has none. */
+export function limitOf(config: Json, key: string): number {
+  return Math.max(0, numberOf(config[key])) || Infinity;
+}
+
 /** What a stream holds with one more message, and what that message and its subject then take. */
 interface Usage {
   readonly messages: number;
@@ -257,8 +271,7 @@ interface Usage {
 
 /** Whether the limits of a stream let it refuse a message. */
 export function mayRefuse(config: Json, { messages, bytes, ofSubject, ofMessage }: Usage): boolean {
-  const exceeds = (used: number, key: string): boolean =>
-    used > (Math.max(0, numberOf(config[key])) || Infinity);
+  const exceeds = (used: number, key: string): boolean => used > limitOf(config, key);
   if (exceeds(ofMessage, 'max_bytes')) return true;
   if (config['discard'] !== 'new') return false;
   const isPerSubject = config['discard_new_per_subject'] === true;

@@ -1,13 +1,13 @@
 /** Finds what a stream holds although its limits should have removed or refused it. */
 import { maxOf, minOf, sumOf } from '../base/collections.js';
-import { numberOf, type Json } from '../base/json.js';
+import type { Json } from '../base/json.js';
 import { counted } from '../base/text.js';
-import { isInMemory, refusingLimits } from './config.js';
+import { isInMemory, limitOf, refusingLimits } from './config.js';
 import type { Published } from './ledger.js';
 import { EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { Sighting, Sightings } from './sightings.js';
-import type { Obstacle } from './symptoms.js';
+import { proven, type Obstacle } from './symptoms.js';
 
 export interface Rules {
   /** The configurations that the stream may have had while it was read. */
@@ -53,34 +53,76 @@ const MEASURES = {
     // The messages of a workload can have a time of their own.
     return [...held].filter(([seq, each]) => seq <= last && each.headerBytes === undefined).length;
   },
-  max_msg_size: ({ held }, limit) => [...held.values()].filter(({ size }) => size > limit).length,
 } satisfies Record<string, Measure>;
 
 type Limit = keyof typeof MEASURES;
 
-const REMOVING: readonly Limit[] = ['max_msgs', 'max_msgs_per_subject', 'max_bytes', 'max_age'];
+const REMOVING = Object.keys(MEASURES) as Limit[];
 
 export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
-  const earlier = rules.periods.slice(0, -1).map(({ facts }) => facts.config);
+  // A stream that refuses messages keeps those that it took under a higher limit.
+  const refusing = rules.configs.flatMap(refusingKeys);
+  const removing = REMOVING.filter((key) => !refusing.includes(key));
+  const lifted = refusingKeys(rules.periods.at(-2)?.facts.config ?? {});
   const liftedMs = rules.periods.at(-1)?.fromMs ?? 0;
-  const lifts = [...refusingLimits(earlier.at(-1) ?? {}).values()];
-  const lifted = lifts.flatMap(Object.keys).filter((key): key is Limit => key in MEASURES);
   const recordBytes = RECORD_BYTES[rules.configs.some(isInMemory) ? 'memory' : 'file'];
   return copies.flatMap(({ server, held }) => {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
     const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
+    const [lastSeq = 0, last] = taken.findLast(([, each]) => each.headerBytes === undefined) ?? [];
     const seen = rules.sightings.get(server) ?? [];
     const cases = [
-      ...REMOVING.map((key) => ({ key, messages: all, configs: rules.configs })),
-      ...lifted.map((key) => ({ key, messages: taken, configs: earlier })),
+      ...removing.map((key) => ({ key, messages: all, configs: rules.configs })),
+      ...(last === undefined ? [] : lifted).map((key) => ({
+        key,
+        messages: taken.filter(([seq]) => seq <= lastSeq),
+        configs: admitting(last!, rules.periods.slice(0, -1)),
+      })),
     ];
     return cases.flatMap(({ key, messages, configs }): Obstacle[] => {
-      const limit = maxOf(configs.map((each) => Math.max(0, numberOf(each[key])) || Infinity));
+      const limit = maxOf(configs.map((each) => limitOf(each, key)));
       const amount = MEASURES[key]({ ...rules, held: new Map(messages), seen, recordBytes }, limit);
       if (amount <= 0) return [];
       const text = `${server} holds ${counted(amount, 'message')} beyond its ${key}`;
       return [{ symptom: 'lingering', amount, parts: [key], text }];
     });
   });
+}
+
+/** The messages that it has acknowledged, though every configuration of that time refuses them. */
+export function oversized(
+  messages: readonly Published[],
+  periods: readonly LimitPeriod[],
+): Obstacle[] {
+  const large = messages.filter(
+    (message) =>
+      message.seq !== null &&
+      configsAt(message, periods).every((each) => message.size > limitOf(each, 'max_msg_size')),
+  );
+  return proven('lingering', large, (_, amount) => {
+    return `it has taken ${counted(amount, 'message')} beyond its max_msg_size`;
+  }).map((each) => ({ ...each, parts: ['max_msg_size'] }));
+}
+
+function refusingKeys(config: Json): Limit[] {
+  const keys = [...refusingLimits(config).values()].flatMap(Object.keys);
+  return keys.filter((key): key is Limit => key in MEASURES);
+}
+
+/** The configurations of which one had to leave room for a message, and for all before it. */
+function admitting(message: Published, periods: readonly LimitPeriod[]): Json[] {
+  const own = configsAt(message, periods);
+  // A stream that is over its limits takes a message that replaces another.
+  const mayReplace = own.some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity);
+  return mayReplace ? periods.map(({ facts }) => facts.config) : own;
+}
+
+function configsAt(
+  { sentMs, acknowledgedMs = Infinity }: Published,
+  periods: readonly LimitPeriod[],
+): Json[] {
+  return periods
+    .filter(({ fromMs, untilMs }) => fromMs <= acknowledgedMs && sentMs <= untilMs)
+    .map(({ facts }) => facts.config);
 }

@@ -5,7 +5,7 @@
 import { minOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { refuseIfEnded } from '../io/waits.js';
-import { isInMemory, isQueue, refusingLimits, FULL } from './config.js';
+import { isInMemory, isQueue, limitOf, refusingLimits, FULL } from './config.js';
 import { SIZE_MIN } from './ledger.js';
 import type { TestedStream } from './stream.js';
 
@@ -60,9 +60,7 @@ function roomOf(
 ): { size: number; messages: number } {
   const family = [origin, ...mirrors];
   const least = (key: string, shareOf: (stream: TestedStream) => number): number =>
-    minOf(
-      family.map((each) => (Math.max(0, numberOf(each.config[key])) || Infinity) * shareOf(each)),
-    );
+    minOf(family.map((each) => limitOf(each.config, key) * shareOf(each)));
   const share = (stream: TestedStream): number =>
     refusingLimits(stream.config).has(FULL) ? 0.5 : stream === origin ? 1 : Infinity;
   const bytes = Math.min(least('max_bytes', share), (origin.fillBlocks + 1) * BLOCK_BYTES);

@@ -207,11 +207,13 @@ export function generateFaults(
     ],
   ];
   const update = { description: `updated by lockstep with seed ${seed}` };
-  return [
+  const faults = [
     { update, at: `${BEGINS_MS.min}ms` },
     ...hands[seed % hands.length]!(),
     !isVolatile && { ...prng.pick('further', [...CRASHES, freeze])(cluster), ...at() },
   ].filter((fault) => fault !== false);
+  const survivesNoRestart = configs.every((each) => isInMemory(each) && replicasOf(each) === 1);
+  return faults.filter((fault) => !(survivesNoRestart && 'restartAfter' in fault));
 }
 
 /** One stream gets another number of replicas for a while. Copies are left to a recipe of their own. */

@@ -4,6 +4,7 @@ import { toErrorData } from '../base/errors.js';
 import { numberOf } from '../base/json.js';
 import { toleratedOf } from '../base/membership.js';
 import { counted, groupedRange } from '../base/text.js';
+import type { StreamState } from '../core/stream/types.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { decide, examined } from '../run/decide.js';
@@ -11,11 +12,11 @@ import type { Verdict } from '../run/types.js';
 import { checkCopies, type Checked, type Expectation } from './check.js';
 import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import type { Disturbances } from './disturbances.js';
-import { excessIn } from './excess.js';
+import { excessIn, oversized } from './excess.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import type { Copy } from './losses.js';
-import { miscount, misnumbered, storedRefusals } from './misreports.js';
+import { miscount, misnumbered, storedRefusals, type ReportedCopy } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { readCopy, seenIn } from './reading.js';
 import { Recovery, type RecoveryOptions } from './recovery.js';
@@ -99,7 +100,7 @@ interface Reading {
   readonly check: Check;
   readonly checked: Checked;
   readonly copies: readonly Copy[];
-  /** Stored refusals, exceeded limits, and wrong sequences and counts. */
+  /** Exceeded limits, and wrong sequences and counts. */
   readonly flaws: readonly Obstacle[];
   readonly failures: readonly string[];
 }
@@ -127,7 +128,7 @@ export async function judgeStreams(
           verdict !== 'held' && stream.origins.some((each) => each.name === name),
       );
       if (failed !== undefined) return judge.unjudged(failed.name);
-      await judge.lift();
+      await judge.lift(1);
       return (await judge.judge(await judge.examine(null))).result;
     });
   return [...results, ...(await Promise.all(aggregates))];
@@ -153,7 +154,20 @@ async function judgeFamily(
     open = open.filter(isOpen);
     if (own[0]!.verdict !== 'held' && !isOpen(origin)) break;
   }
-  return [...results.values()];
+  return await Promise.all([...results].map(([stream, result]) => atRest(stream, result, options)));
+}
+
+/** The last check empties a stream, so it follows those of its mirrors. */
+async function atRest(
+  stream: TestedStream,
+  result: StreamResult,
+  options: JudgeOptions,
+): Promise<StreamResult> {
+  const obstacle = result.verdict === 'held' ? await new Recovery(stream, options).expire() : null;
+  if (obstacle === null) return result;
+  const found = symptomOf(obstacle);
+  const { verdict, symptom, text } = found;
+  return { ...result, verdict, symptom, symptoms: [found], reasons: [text] };
 }
 
 function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamResult): boolean {
@@ -172,7 +186,7 @@ async function judgeOnce(
   const origin = new StreamJudge(stream, options);
   const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
   // The last messages have to arrive after no limit refuses them.
-  await Promise.all([origin, ...mirrors].map((judge) => judge.lift()));
+  await Promise.all([origin, ...mirrors].map((judge) => judge.lift(nth)));
   await origin.publish(nth);
   const reading = await origin.examine(null);
   const { result, isSound } = await origin.judge(reading);
@@ -188,6 +202,8 @@ class StreamJudge {
   readonly #options: JudgeOptions;
   readonly #recovery: Recovery;
   readonly #obstacles: Obstacle[] = [];
+  /** What its consumers showed before they were updated. */
+  #inspected: readonly Obstacle[] = [];
   /** False: an obstacle makes the further steps of its recovery pointless. */
   #isOpen = true;
   /** It has taken the sample of the first reading, and no series yet. */
@@ -199,9 +215,29 @@ class StreamJudge {
     this.#recovery = new Recovery(stream, options);
   }
 
-  async lift(): Promise<void> {
+  /** @param nth  the reading that follows */
+  async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.overwritten);
-    this.#isOpen = this.#passed(await this.#recovery.lift());
+    // An update can repair what the faults have damaged.
+    const { lifts, workloads } = this.stream;
+    const isUpdated = nth === 1 && (lifts !== null || workloads.has('lifecycle'));
+    [this.#inspected] = await Promise.all([
+      isUpdated ? this.#recovery.inspectConsumers() : [],
+      lifts !== null && this.#inspect(),
+    ]);
+    this.#isOpen &&= this.#passed(await this.#recovery.lift());
+  }
+
+  async #inspect(): Promise<void> {
+    this.#isOpen = this.#passed(await this.#recovery.inspect());
+    if (!this.#isOpen || !this.stream.mayLackMessages) return;
+    const look = async (): Promise<Obstacle[]> => {
+      const readMs = Date.now();
+      return this.#excessIn((await this.#copies()).copies, readMs);
+    };
+    if ((await look()).length === 0) return;
+    await passes(CONFIRM_AFTER_MS, this.#options.signal);
+    pushAll(this.#obstacles, await look());
   }
 
   /** @param nth  the reading that follows */
@@ -221,8 +257,11 @@ class StreamJudge {
     if (this.#isOpen) this.#passed(await this.#catchUp());
     let reading = await this.#read(origin);
     if (reading.checked.differences.length + reading.flaws.length + reading.failures.length > 0) {
+      const wrong = reading.checked.differences.filter(isChange);
       await passes(CONFIRM_AFTER_MS, signal);
       reading = await this.#read(origin);
+      // A store that is being rebuilt may lack messages, but has no wrong ones.
+      if (!reading.checked.differences.some(isChange)) pushAll(this.#obstacles, wrong);
     }
     refuseIfEnded(signal);
     return reading;
@@ -235,7 +274,15 @@ class StreamJudge {
     if (this.#isOpen && seen !== null) {
       pushAll(this.#obstacles, await this.#recovery.audit(seen));
       this.#passed(await this.#recovery.cleanUp(seen, this.#readCopy));
-    }
+    } else if (seen !== null) pushAll(this.#obstacles, await this.#recovery.proofs(seen));
+    const named = new Set(this.#obstacles.map(({ consumer }) => consumer));
+    pushAll(
+      this.#obstacles,
+      this.#inspected.filter(({ consumer }) => !named.has(consumer)),
+    );
+    const { origin, publisher } = this.stream;
+    if (origin === null && seen !== null)
+      pushAll(this.#obstacles, storedRefusals(publisher.refused, seen.seqOf));
     pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
     const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
     // No further reading follows, and one symptom must not hide another.
@@ -289,18 +336,11 @@ class StreamJudge {
         verdict: 'violated',
         consumer: null,
       })),
-      ...this.#obstacles.map(({ symptom, text, amount = 1, consumer = null, parts }): Reason => {
-        if (!monitor.answersEverywhere)
-          return undecided(`${text}, and a server does not answer at all`);
-        return {
-          symptom,
-          verdict: VERDICTS[symptom],
-          consumer,
-          amount,
-          ...(parts && { parts }),
-          text,
-        };
-      }),
+      ...this.#obstacles.map((obstacle) =>
+        monitor.answersEverywhere
+          ? symptomOf(obstacle)
+          : undecided(`${obstacle.text}, and a server does not answer at all`),
+      ),
     ];
     const doubts =
       reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : this.#refusedSizes();
@@ -362,15 +402,17 @@ class StreamJudge {
     if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;
     const what =
       storage === 'buffer' ? 'writes that persist_mode: async delays' : `${storage} storage`;
+    const advice =
+      storage === 'memory' && fewestReplicas === 1
+        ? '; test it in a scenario of its own, without restarts'
+        : '';
     const why = `${counted(erased, 'server')} with a copy lost all ${what} at once`;
-    const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive`;
+    const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive${advice}`;
     return [text, ...reasons.map((reason) => reason.text)].map(undecided);
   }
 
-  async #read(origin: Check | null): Promise<Reading> {
-    const copies: (Copy & { readonly messages: number })[] = [];
-    const failures: string[] = [];
-    const readMs = Date.now();
+  async #copies(): Promise<{ copies: ReportedCopy[]; failures: string[] }> {
+    const [copies, failures] = [[] as ReportedCopy[], [] as string[]];
     for (const server of this.#toRead()) {
       try {
         copies.push(await this.#copyOn(server));
@@ -378,17 +420,23 @@ class StreamJudge {
         failures.push(`${server} could not be read: ${toErrorData(error).message}`);
       }
     }
+    return { copies, failures };
+  }
+
+  async #read(origin: Check | null): Promise<Reading> {
+    const readMs = Date.now();
+    const { copies, failures } = await this.#copies();
     const check: Check = () =>
       hasSources(this.stream.config)
         ? this.#checkSources(copies)
         : checkCopies(this.#expectationOf(this.stream, origin?.() ?? null), copies);
     const checked = check();
-    const { origin: input, publisher, ledger, hasMarkers } = this.stream;
-    const mayRemove = hasMarkers || checked.removed > 0;
-    const miscounts = copies.flatMap((copy) => miscount(copy, copy.messages, mayRemove));
-    const firstSeq = numberOf(this.stream.periods(0)[0]!.facts.config['first_seq']);
+    const { origin: input, ledger, hasMarkers } = this.stream;
+    const miscounts = copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers));
+    const periods = this.stream.periods(Date.now());
+    const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     const flaws = [
-      ...(input === null ? storedRefusals(publisher.refused, checked.found) : []),
+      ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
       // A replica that has not caught up may not know the limits, and is still changing.
       ...(this.#recovery.servers === null ? [] : [...this.#excessIn(copies, readMs), ...miscounts]),
@@ -437,12 +485,17 @@ class StreamJudge {
   }
 
   /** Errors: timeout, originRefused. */
-  async #copyOn(server: string): Promise<Copy & { readonly messages: number }> {
+  async #copyOn(server: string): Promise<ReportedCopy> {
     const { monitor } = this.#options;
-    const { last, messages = 0 } = monitor.copiesOf(this.stream.name).get(server) ?? {};
-    if (last === undefined) throw new Error('it does not report its copy');
-    const held = await this.#readCopy(server, { first: 1, last });
-    return { server, held, messages, upTo: this.#requiredUpTo(last) };
+    const report = (): StreamState => {
+      const copy = monitor.copiesOf(this.stream.name).get(server);
+      if (copy === undefined) throw new Error('it does not report its copy');
+      return copy;
+    };
+    const before = report();
+    const held = await this.#readCopy(server, { first: 1, last: before.last });
+    if (before.messages > held.size) await monitor.refresh();
+    return { server, held, before, after: report(), upTo: this.#requiredUpTo(before.last) };
   }
 
   /**
@@ -506,6 +559,15 @@ function symptomsOf(reasons: readonly Reason[]): SymptomResult[] {
     const amount = sumOf(group, (each) => each.amount);
     return { ...group[0]!, amount, ...(parts.length > 0 && { parts }) };
   });
+}
+
+function symptomOf({ symptom, text, amount = 1, consumer, parts }: Obstacle): SymptomResult {
+  const verdict = VERDICTS[symptom];
+  return { symptom, verdict, consumer: consumer ?? null, amount, ...(parts && { parts }), text };
+}
+
+function isChange({ symptom }: Pick<Obstacle, 'symptom'>): boolean {
+  return symptom === 'changed';
 }
 
 function undecided(text: string): Reason {

@@ -1,12 +1,14 @@
 /** Finds the answers and reports of a stream that its own messages refute. */
+import { minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import type { Checked } from './check.js';
+import type { StreamState } from '../core/stream/types.js';
 import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import { proven, type Obstacle } from './symptoms.js';
+import type { Seen } from './workloads/workload.js';
 
-export function storedRefusals(refused: readonly Published[], found: Checked['found']): Obstacle[] {
-  const seqs = refused.flatMap((message) => found.get(message) ?? []);
+export function storedRefusals(refused: readonly Published[], seqOf: Seen['seqOf']): Obstacle[] {
+  const seqs = refused.flatMap((message) => seqOf(message) ?? []);
   return proven('misreported', seqs, (seq, amount) => {
     return `it has stored ${counted(amount, 'message')} that it refused or called a duplicate, the first as ${grouped(seq)}`;
   }).map((each) => ({ ...each, parts: ['refusals'] }));
@@ -40,14 +42,29 @@ export function misnumbered(
   ];
 }
 
+/** A copy, with what its server reported just before and after it was read. */
+export interface ReportedCopy extends Copy {
+  readonly before: Pick<StreamState, 'first' | 'last' | 'messages'>;
+  readonly after: Pick<StreamState, 'last' | 'messages'>;
+}
+
 /**
- * @param reported  the number of its messages, just before it was read
- * @param mayRemove  whether some of them can have gone since
+ * @param mayRemove  whether some of its messages can have gone while it was read
+ * @param hasMarkers  whether it counts delete markers, which a reading leaves out
  */
-export function miscount({ server, held }: Copy, reported: number, mayRemove: boolean): Obstacle[] {
-  if (reported === held.size || (mayRemove && reported > held.size)) return [];
-  const text = `${server} reports ${counted(reported, 'message')}, and holds ${grouped(held.size)}`;
-  return [
-    { symptom: 'misreported', amount: Math.abs(reported - held.size), parts: ['counts'], text },
-  ];
+export function miscount(
+  { server, held, before, after }: ReportedCopy,
+  mayRemove: boolean,
+  hasMarkers: boolean,
+): Obstacle[] {
+  const first = minOf(held.keys());
+  if (first < before.first) {
+    const text = `${server} reports ${grouped(before.first)} as its first message, and holds ${grouped(first)}`;
+    return [{ symptom: 'misreported', parts: ['counts'], text }];
+  }
+  const stayed = mayRemove ? after.messages - (after.last - before.last) : before.messages;
+  if (before.messages >= held.size && (hasMarkers || stayed <= held.size)) return [];
+  const text = `${server} reports ${counted(before.messages, 'message')}, and holds ${grouped(held.size)}`;
+  const amount = Math.abs(before.messages - held.size);
+  return [{ symptom: 'misreported', amount, parts: ['counts'], text }];
 }

@@ -25,6 +25,8 @@ const SERIES_BYTES_MAX = 16 * 2 ** 20;
 /** More than the ledger, a store and a server add to the headers of a message. */
 const HEADER_BYTES_BESIDE = 160;
 
+const MESSAGE_ID = 'Nats-Msg-Id';
+
 const CONFLICTS: readonly (number | null)[] = [
   API_ERROR.wrongLastSequence,
   API_ERROR.wrongLastSequenceInFlight,
@@ -182,8 +184,11 @@ export class Publisher {
         text,
         ANSWER_WITHIN_MS,
       );
-      // A server may answer so while the original is not stored yet.
-      if (isDuplicate && seq === 0) return { ...sent, failure: 'a duplicate without a sequence' };
+      if (isDuplicate && seq === 0) {
+        // A server may answer so while an earlier message with that id is not stored yet.
+        if (!this.#repeatsId(message)) this.refused.push(message);
+        return { ...sent, failure: 'a duplicate without a sequence' };
+      }
       if (isDuplicate) {
         this.refused.push(message);
         return { ...sent, duplicateOf: seq };
@@ -195,6 +200,12 @@ export class Publisher {
       if (isRefusal(error) && !isConflict) this.refused.push(message);
       return { ...sent, failure: toErrorData(error).message, isConflict };
     }
+  }
+
+  #repeatsId({ id, headers }: Published): boolean {
+    const isSame = (other: Published): boolean =>
+      other.id < id && other.headers?.[MESSAGE_ID] === headers?.[MESSAGE_ID];
+    return headers?.[MESSAGE_ID] !== undefined && this.#ledger.messages.some(isSame);
   }
 
   /** As `send`, but it asks for no answer. */
@@ -221,7 +232,16 @@ export class Publisher {
     const message = this.#ledger.add(subject, size, Date.now());
     const text = this.#textOf(message);
     try {
-      const { seq } = await publishOnce(this.#admin.connection, text, ANSWER_WITHIN_MS);
+      const { seq, isDuplicate } = await publishOnce(
+        this.#admin.connection,
+        text,
+        ANSWER_WITHIN_MS,
+      );
+      if (isDuplicate) {
+        this.lastError = 'a message without an id is called a duplicate';
+        this.refused.push(message);
+        return message;
+      }
       this.#ledger.acknowledge(message, seq);
       this.#accepted.add(size);
     } catch (error) {
@@ -237,5 +257,6 @@ export class Publisher {
 /** A leader that was cut off may call an id "in process" while the new one stores it. */
 function isRefusal(error: unknown): boolean {
   const number = apiErrorOf(error);
+  if (number === API_ERROR.insufficientResources) return true;
   return number !== null && number !== API_ERROR.messageIdInFlight && !isTransient(error);
 }

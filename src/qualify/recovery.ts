@@ -2,7 +2,7 @@
  * Waits after the faults until a stream takes its load again and all its replicas have the last
  * one. Each step forward starts the limit on progress again.
  */
-import { minOf, sumOf } from '../base/collections.js';
+import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { LockstepError, toErrorData } from '../base/errors.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import { plain } from '../base/one-line.js';
@@ -14,15 +14,17 @@ import { placementOf } from '../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../nats/jetstream/requests.js';
 import { POLL_MS, type ClusterMonitor } from '../testbed/monitor.js';
 import { streamFacts } from '../verify/stream-facts.js';
-import { replicasOf } from './config.js';
+import { Arrivals } from './arrivals.js';
+import { limitOf, replicasOf } from './config.js';
 import type { Published } from './ledger.js';
 import { Leftovers, type ReadCopy } from './leftovers.js';
-import { RECORD_BYTES_MAX } from './limits.js';
+import { EXPIRY_GRACE_MS, RECORD_BYTES_MAX } from './limits.js';
 import type { StallLimits } from './plan.js';
 import { SAMPLE_MAX } from './publisher.js';
 import { Room } from './room.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import { FINAL_AFTER_MS } from './workloads/consumer.js';
 import type { Client, Seen } from './workloads/workload.js';
 
 export interface RecoveryOptions {
@@ -43,6 +45,8 @@ const SERIES = { first: 300, afterRefusal: 1_000 };
 const STEPS_IN_A_ROW = 20;
 /** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
 const CLEAN_UP_STALLS = 2;
+/** A run waits for the end of a `max_age` up to this one. */
+const AWAITED_AGE_MS = 10_000;
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -57,18 +61,36 @@ export class Recovery {
     this.#options = options;
   }
 
-  /** Like the other steps, it returns what stood in its way; null: nothing did. */
-  async lift(): Promise<Obstacle | null> {
-    const { name, lifts } = this.#stream;
-    if (lifts === null) return null;
-    // The update sends the whole configuration, and so would repair one that a fault has damaged.
-    const damage = await this.#until(() =>
-      this.#options.admin.streamInfo(name).then(
-        (info) => this.#miscounted(this.#serversOf(info)) ?? this.#outdated(this.#serversOf(info)),
-        (error: unknown) => this.#unavailable(toErrorData(error).message),
+  /**
+   * Waits until the replicas have their settings and the load, before an update could repair them.
+   * Like the other steps, it returns what stood in its way; null: nothing did.
+   */
+  inspect(): Promise<Obstacle | null> {
+    const { origin, ledger, subjectOf } = this.#stream;
+    const getsAll = origin?.mayLackMessages === false && new Room(this.#stream).tookAll;
+    const newest = ledger.messages.findLast(
+      (each) => each.seq !== null && subjectOf(each) !== null,
+    );
+    return this.#until(() => this.#orUnavailable(this.#lag(getsAll ? newest : undefined)));
+  }
+
+  /** The same for its consumers. */
+  async inspectConsumers(): Promise<Obstacle[]> {
+    const obstacles = this.#stream.consumers.map((consumer) =>
+      this.#until(
+        () => consumer.inspect(),
+        () => consumer.confirmed,
       ),
     );
-    const obstacle = damage ?? (await this.#untilTakenWithinLimits());
+    return (await Promise.all(obstacles)).filter((each) => each !== null);
+  }
+
+  /** Lifts the limits at which it refuses messages. */
+  async lift(): Promise<Obstacle | null> {
+    const { lifts } = this.#stream;
+    if (lifts === null) return null;
+    this.servers = null;
+    const obstacle = await this.#untilTakenWithinLimits();
     if (obstacle !== null) return obstacle;
     return await this.#until(async () => {
       const failure = await this.#stream.update(lifts, this.#options.monitor);
@@ -80,9 +102,7 @@ export class Recovery {
   async #untilTakenWithinLimits(): Promise<Obstacle | null> {
     const { name, origin, publisher, possibleConfigs } = this.#stream;
     const fits = (size: number): boolean =>
-      possibleConfigs.every(
-        (each) => size <= (Math.max(0, numberOf(each['max_msg_size'])) || Infinity),
-      );
+      possibleConfigs.every((each) => size <= limitOf(each, 'max_msg_size'));
     const sizes = origin === null ? publisher.acceptedSizes.filter(fits) : [];
     const attempt = async (): Promise<Obstacle | null> => {
       const room = new Room(this.#stream);
@@ -138,47 +158,39 @@ export class Recovery {
     );
   }
 
-  /** Waits until a new message of each source has arrived, and then for the replicas. */
+  /** Waits until the newest message of each source has arrived, and then for the replicas. */
   async catchUpWithSources(read: ReadCopy): Promise<Obstacle | null> {
     const { admin, monitor } = this.#options;
-    const { name, origins } = this.#stream;
-    let [missing, end] = [origins, 0];
+    const { name } = this.#stream;
+    const arrivals = new Arrivals(this.#stream, admin);
     const attempt = async (): Promise<Obstacle | null> => {
       const info = await admin.streamInfo(name);
       const leader = monitor.leaderOf(name);
-      if (missing.length > 0 && leader !== null) {
+      if (arrivals.missing.length > 0 && leader !== null) {
         const { last_seq: last } = streamFacts(info).state;
-        const fresh = [...(await read(leader, { first: end + 1, last })).values()].filter(
-          (message) => message !== null && message.sentMs > this.beganMs,
-        );
-        end = last;
-        missing = missing.filter(
-          ({ ledger }) => !fresh.some((each) => ledger.messages[each!.id] === each),
-        );
-        await Promise.all(missing.map(({ publisher }) => publisher.mark()));
+        await arrivals.note(await read(leader, { first: arrivals.end + 1, last }), last);
       }
+      const { missing, end } = arrivals;
       if (missing.length === 0) return this.#replicasAt(end, this.#serversOf(info));
-      const text = `it gets no new message from ${listed(missing.map((each) => each.name))}`;
+      const text = `it does not get the newest message of ${listed(missing)}`;
       return { symptom: 'stuck', text };
     };
     return await this.#until(() => this.#orUnavailable(attempt()));
   }
 
   catchUp(): Promise<Obstacle | null> {
-    return this.#until(() => this.#orUnavailable(this.#lag()));
+    const { publisher, subjectOf } = this.#stream;
+    const marker = (): Published | undefined =>
+      publisher.markers.findLast((message) => subjectOf(message) !== null);
+    return this.#until(() => this.#orUnavailable(this.#lag(marker())));
   }
 
   /** Waits until one more step of each workload succeeds. */
   async steps(): Promise<Obstacle[]> {
-    const obstacles = [...this.#stream.workloads].map(async ([name, { load }]) => {
-      const inspect = async (): Promise<Obstacle | null> => (await load?.inspect?.()) ?? null;
-      const damage = await this.#until(
-        () => this.#orUnavailable(inspect()),
-        () => 0,
-      );
-      return [damage, await this.#untilStepped(name, load, 1)];
-    });
-    return (await Promise.all(obstacles)).flat().filter((each) => each !== null);
+    const obstacles = [...this.#stream.workloads].map(([name, { load }]) =>
+      this.#untilStepped(name, load, 1),
+    );
+    return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
   /** Waits until a series of steps of each workload succeeds. */
@@ -220,6 +232,39 @@ export class Recovery {
     return (await Promise.all(audits)).flat();
   }
 
+  /** What its clients have proved, where a stream does not work well enough to wait for more. */
+  async proofs(seen: Seen): Promise<Obstacle[]> {
+    const audits = this.#stream.clients.map(async (client) => {
+      const attempt = (): Promise<Obstacle[]> =>
+        Promise.resolve(client.audit(seen)).catch((error: unknown) => {
+          if (!(error instanceof LockstepError)) throw error;
+          return [];
+        });
+      const found = await attempt();
+      if (found.every(({ isFinal }) => isFinal)) return found;
+      await passes(FINAL_AFTER_MS + POLL_MS, this.#options.signal);
+      return (await attempt()).filter(({ isFinal }) => isFinal);
+    });
+    return (await Promise.all(audits)).flat();
+  }
+
+  /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. */
+  async expire(): Promise<Obstacle | null> {
+    const { name, possibleConfigs, hasMarkers, workloads } = this.#stream;
+    const ageMs = maxOf(possibleConfigs.map((each) => limitOf(each, 'max_age') / 1e6));
+    if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
+    const attempt = (): Promise<Obstacle | null> => {
+      const copies = [...this.#options.monitor.copiesOf(name)].filter(([, copy]) => copy.messages);
+      const amount = sumOf(copies, ([, { messages }]) => messages);
+      const where = listed(copies.map(([server]) => server));
+      const text = `without new messages, it keeps some beyond its max_age on ${where}`;
+      return Promise.resolve(
+        amount === 0 ? null : { symptom: 'lingering', amount, parts: ['max_age'], text },
+      );
+    };
+    return await this.#until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
+  }
+
   /** Waits until the stream has removed what it must not keep, on every replica. */
   async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle | null> {
     const { admin, monitor, stallAtMostMs } = this.#options;
@@ -252,15 +297,17 @@ export class Recovery {
     return await this.#unavailable(`it takes no messages (${publisher.lastError})`);
   }
 
-  async #lag(): Promise<Obstacle | null> {
+  /** @param marker  the message that its replicas need. Unset: what the leader has, or nothing for a mirror. */
+  async #lag(marker: Published | undefined): Promise<Obstacle | null> {
     const { admin } = this.#options;
-    const { name, origin, publisher, subjectOf } = this.#stream;
-    const marker = publisher.markers.findLast((message) => subjectOf(message) !== null)!;
+    const { name, origin } = this.#stream;
     const info = await admin.streamInfo(name);
     const servers = this.#serversOf(info);
     const miscounted = this.#miscounted(servers);
     if (miscounted !== null) return miscounted;
     const { state, reported } = streamFacts(info);
+    if (marker === undefined)
+      return this.#replicasAt(origin === null ? state.last_seq : 0, servers);
     // A mirror that shifts its sequences stores the marker too early. The comparison shows that.
     const newest =
       state.last_seq < marker.seq! && (await admin.messageAt(name, state.last_seq || 1));

@@ -2,8 +2,9 @@
  * Whether a stream has room for a message. A server that refuses too soon may count wrongly, so the
  * ledger bounds its counts.
  */
+import { sumOf } from '../base/collections.js';
 import { numberOf, type Json } from '../base/json.js';
-import { mayRefuse } from './config.js';
+import { limitOf, mayRefuse } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX } from './limits.js';
 import type { TestedStream } from './stream.js';
@@ -32,6 +33,20 @@ export class Room {
     const ofSubject = Math.min(held, (this.#counts.get(subject) ?? 0) + Number(hasMarkers)) + 1;
     const usage = { messages: held + 1, bytes: bytes + ofMessage, ofSubject, ofMessage };
     return !possibleConfigs.some((config) => mayRefuse(config, usage));
+  }
+
+  /** Whether none of its limits can have refused a message so far. */
+  get tookAll(): boolean {
+    this.#countNew();
+    const messages = sumOf([...this.#counts], ([subject, count]) => (subject === null ? 0 : count));
+    const ofMessage = this.#largest + RECORD_BYTES.file;
+    const usage = { messages, bytes: messages * ofMessage, ofSubject: messages, ofMessage };
+    return this.#stream
+      .periods(0)
+      .every(
+        ({ facts: { config } }) =>
+          !mayRefuse(config, usage) && ofMessage <= limitOf(config, 'max_msg_size'),
+      );
   }
 
   #countNew(): void {

@@ -73,10 +73,13 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
     for (const source of expectation.sources) pushAll(differences, reorderedIn(copy, source));
   }
   const gone = [...expectation.strays].filter(
-    ([seq, message]) => message === null && !copies.some(({ held }) => held.has(seq)),
+    ([seq, message]) => message === null && !copies.some(({ held }) => held.get(seq) === null),
   );
   const earlier = { server: EARLIER, held: new Map(gone), upTo: 0 };
   pushAll(differences, wrongIn(earlier, earlier));
+  const tail = { ...earlier, held: new Map([...expectation.strays].sort(([a], [b]) => a - b)) };
+  if (!differences.some(({ symptom }) => symptom === 'shifted'))
+    for (const source of expectation.sources) pushAll(differences, reorderedIn(tail, source));
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
   const [examined, violations] = [matched + removed, sumOf(differences, ({ amount }) => amount)];

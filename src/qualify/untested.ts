@@ -75,6 +75,7 @@ export function untestedOf(
     const result = summary.streams.find((each) => each.name === name);
     const isAlone = replicasOf(config) === 1 && !met.has('stepDown');
     const hasRemoved = (result?.removedByLimits ?? 0) > 0;
+    const hasHeld = result?.verdict === 'held';
     const read = result?.consumers ?? [];
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault)),
@@ -85,8 +86,8 @@ export function untestedOf(
         replicasOf(config) > 1 &&
         'the content of the followers',
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
-      read.some(({ missed }) => missed > 0) && SKIPPED,
-      read.some(({ repeated }) => repeated > 0) && REPEATED,
+      hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
+      hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,
       !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && 'the limits',
       hasRemoved && hasSources(config) && EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',

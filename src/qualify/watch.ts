@@ -60,7 +60,7 @@ export class StreamWatch implements Watched {
     const { name: stream, identify } = this.#options;
     const take = (received: Received): void => {
       const message = identify(foundInDelivery(received));
-      if (message !== undefined) this.strays.set(received.seq, message);
+      this.#note(received.seq, message);
       if (message) this.held.add(received.seq);
     };
     return tailUntil(reader, { stream, from }, take, signal);
@@ -88,6 +88,11 @@ export class StreamWatch implements Watched {
     ];
     await Promise.allSettled(looks.filter((look) => look !== false));
     this.#isAsking = false;
+  }
+
+  /** A later reading does not make up for a wrong message. */
+  #note(seq: number, message: ReturnType<Identify>): void {
+    if (message !== undefined && this.strays.get(seq) !== null) this.strays.set(seq, message);
   }
 
   /** @param assumed  a server alone does not name itself */
@@ -124,7 +129,7 @@ export class StreamWatch implements Watched {
         left--;
         const stored = await admin.messageAt(name, seq);
         const message = stored === null ? undefined : identify(foundInStore(stored));
-        if (message !== undefined) this.strays.set(seq, message);
+        this.#note(seq, message);
       }
       this.#comparedUpTo = seq;
     }

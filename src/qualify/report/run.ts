@@ -134,6 +134,8 @@ function messageLines(streams: readonly StreamResult[]): string[] {
     `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
       (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
-      (removed === 0 ? '' : `; limits and clients had removed ${grouped(removed)}`),
+      (removed === 0
+        ? ''
+        : `, from which limits and clients had removed ${grouped(removed)} in all`),
   ];
 }

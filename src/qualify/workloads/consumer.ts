@@ -15,7 +15,7 @@ import { consumeUntil, type Delivery } from '../../nats/jetstream/consume.js';
 import { placementOf } from '../../nats/jetstream/descriptions.js';
 import { apiErrorOf } from '../../nats/jetstream/requests.js';
 import { withRetries } from '../../nats/jetstream/retry.js';
-import { hasSources, originsOf } from '../config.js';
+import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
@@ -25,7 +25,7 @@ import { Passes } from './passes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
 
 /** A new leader of a consumer may briefly report no work. After this time its report is final. */
-const FINAL_AFTER_MS = 3_000;
+export const FINAL_AFTER_MS = 3_000;
 /** Of this many deliveries during the faults, one is ignored and one is refused. */
 const CARELESS_ONE_IN = { first: 20, again: 4 };
 /** An election loses confirmations in a row. After the faults, this many lapses are no chance. */
@@ -168,6 +168,16 @@ export class TestedConsumer implements Client, Changeable {
     });
   }
 
+  /** What it shows without a reading of its stream, and without a new message. */
+  async inspect(): Promise<Obstacle | null> {
+    const { admin, stream } = this.#context;
+    const obstacle = await admin
+      .consumerInfo(stream, this.name)
+      .then((info) => this.#unfinished(info))
+      .catch((error: unknown) => this.#failure(error));
+    return obstacle && { ...obstacle, consumer: this.name };
+  }
+
   /** A copy may never have got a message, so only the messages of publishers count. */
   #passedOver({ held, removedMs }: Pick<Seen, 'held' | 'removedMs'>): Obstacle[] {
     const { configs, ledger } = this.#context;
@@ -205,10 +215,7 @@ export class TestedConsumer implements Client, Changeable {
 
   /** How many more deliveries `max_deliver` allows, if the worker got all so far. */
   #left(message: Published): number {
-    return this.#deliveries.left(
-      message,
-      Math.max(0, numberOf(this.sent['max_deliver'])) || Infinity,
-    );
+    return this.#deliveries.left(message, limitOf(this.sent, 'max_deliver'));
   }
 
   /** Whether faults can have lost all the deliveries that these messages had left. */
@@ -220,8 +227,7 @@ export class TestedConsumer implements Client, Changeable {
   async #open(held: Seen['held']): Promise<Obstacle | null> {
     const { admin, stream, mark, disturbances } = this.#context;
     const info = await admin.consumerInfo(stream, this.name);
-    const [waiting, unacked] = [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
-    const isIdle = waiting + unacked === 0;
+    const isIdle = workOf(info).every((count) => count === 0);
     this.#idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
     const owed = await this.#owed(held, info);
     if (owed !== null) return owed;
@@ -239,8 +245,14 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has confirmed ${which} since the faults`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }
-    if (isIdle)
-      return (await this.#behind(info)) ?? (await this.#forgetful()) ?? (await this.outdated());
+    return await this.#unfinished(info);
+  }
+
+  /** Null: it has no work left, and every replica has its state and its settings. */
+  async #unfinished(info: Json): Promise<Obstacle | null> {
+    const [waiting, unacked] = workOf(info);
+    if (waiting + unacked === 0)
+      return (await this.#behind(info)) ?? (await this.#forgetful()) ?? (await this.#outdated());
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
     return { symptom: 'undelivered', amount: waiting + unacked, text };
@@ -295,15 +307,14 @@ export class TestedConsumer implements Client, Changeable {
     return { symptom: 'behind', amount: servers.length, parts: ['acknowledgements'], text };
   }
 
-  async outdated(): Promise<Obstacle | null> {
+  async #outdated(): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
       const [keys = []] = this.#changes
         .map((changes) => changedSettings(config, { ...this.answer, ...changes }, this.sent))
         .sort((one, other) => one.length - other.length);
       const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
-      if (keys.length > 0)
-        return { symptom: 'outdated', consumer: this.name, parts: keys.map(plain), text };
+      if (keys.length > 0) return { symptom: 'outdated', parts: keys.map(plain), text };
     }
     return null;
   }
@@ -314,6 +325,10 @@ export class TestedConsumer implements Client, Changeable {
     const text = `${this.#title} does not answer (${toErrorData(error).message})`;
     return { symptom: 'unavailable', parts: ['acknowledgements', 'requests'], text };
   }
+}
+
+function workOf(info: Json): [waiting: number, unacknowledged: number] {
+  return [numberOf(info['num_pending']), numberOf(info['num_ack_pending'])];
 }
 
 function stateOf(info: Json): ReplicaState {

@@ -5,9 +5,9 @@
  */
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
-import { factsOfConfig } from '../config.js';
+import { changedKeys, factsOfConfig, limitOf } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
-import { removesMessages } from '../limits.js';
+import { CLOCK_SLACK_MS, removesMessages } from '../limits.js';
 import type { Copy } from '../losses.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { asQueue, revivedIn } from './rules.js';
@@ -17,6 +17,8 @@ import type { Client, Context, Seen, Workload } from './workload.js';
 const LATEST = 20;
 /** A purge below sequence 1 removes everything, also what comes later. */
 const PURGE_SEQ_MIN = 2;
+/** A purge after the faults removes only this many messages, because the rest is evidence. */
+const PURGED_AT_END = 2;
 
 export const deletes: Workload = {
   topic: 'removals by clients',
@@ -42,6 +44,8 @@ class Deletes implements Client {
   readonly load = { everyMs: 500, atOnce: 1, step: () => this.#step() };
   readonly #context: Context;
   readonly #removals: Removal[] = [];
+  /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
+  readonly #unfound = new Set<number>();
 
   constructor(context: Context) {
     this.#context = context;
@@ -58,7 +62,23 @@ class Deletes implements Client {
     const revived = revivedIn({ ...seen, copies }, 'a confirmed delete or purge', (seq, message) =>
       confirmed.some((each) => this.#covers(each, seq, message)),
     );
-    return revived.length > 0 ? revived : this.#diverged(copies);
+    const kept = [...this.#unfound].filter((seq) => copies.every(({ held }) => held.has(seq)));
+    return [
+      ...(revived.length > 0 ? revived : this.#diverged(copies)),
+      ...proven('misreported', copies.length > 0 ? kept : [], (seq, amount) => {
+        return `it holds ${counted(amount, 'message')} that a delete did not find, the first is ${grouped(seq)}`;
+      }).map((each) => ({ ...each, parts: ['deletes'] })),
+    ];
+  }
+
+  /** Whether a limit can have removed a message from some replicas only. */
+  #mayDiffer({ sentMs }: Published): boolean {
+    const configs = this.#context.configs();
+    const ageNs = (Date.now() - sentMs + CLOCK_SLACK_MS) * 1e6;
+    const hasChanged = configs.some((config) =>
+      changedKeys(config, configs[0]!).some((key) => key !== 'description'),
+    );
+    return hasChanged || configs.some((config) => ageNs >= limitOf(config, 'max_age'));
   }
 
   /** Replicas may apply a limit at different times. */
@@ -110,7 +130,7 @@ class Deletes implements Client {
     const target = prng.pick('message', known.slice(-LATEST));
     try {
       if (!disturbances.areOn) return await this.#removeEach(known, allows);
-      if (!purges) await this.#delete(target.seq!, prng.chance('erase', 1, 3));
+      if (!purges) await this.#delete(target, prng.chance('erase', 1, 3));
       else if (prng.chance('subject', 2, 3))
         await this.#purge(target.seq!, this.#context.subjectOf(target));
       else await this.#purge(known[prng.below('start', known.length / 2)]!.seq!, null);
@@ -125,27 +145,34 @@ class Deletes implements Client {
     known: readonly Published[],
     allows: (key: string) => boolean,
   ): Promise<string | null> {
-    const oldest = known[0]!;
+    const { publisher, subjectOf } = this.#context;
     for (const erases of allows('deny_delete') ? [false, true] : []) {
-      const { publisher } = this.#context;
       // With a limit, only the newest message is sure to be there.
-      const { seq } = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
-      if (seq === null) return publisher.lastError;
-      if (!(await this.#delete(seq, erases))) return 'its newest message is not found';
+      const newest = await publisher.publish(publisher.nextSubject(true), SIZE_MIN);
+      if (newest.seq === null) return publisher.lastError;
+      if (!(await this.#delete(newest, erases))) return 'its newest message is not found';
     }
+    const kept = (): Published[] =>
+      known.filter((each) => this.releasedMs(each.seq!, each) === Infinity);
+    if (allows('deny_delete')) await this.#delete(kept().at(-2) ?? known[0]!, false);
     if (!allows('deny_purge')) return null;
-    await this.#purge(oldest.seq!, this.#context.subjectOf(oldest));
-    await this.#purge(oldest.seq!, null);
+    for (const subject of [subjectOf(known.at(-1)!), null]) {
+      const own = kept().filter((each) => subject === null || subjectOf(each) === subject);
+      await this.#purge((own[PURGED_AT_END] ?? known[0]!).seq!, subject);
+    }
     return null;
   }
 
-  async #delete(seq: number, erases: boolean): Promise<boolean> {
+  async #delete(message: Published, erases: boolean): Promise<boolean> {
     const { admin, stream, disturbances } = this.#context;
+    const seq = message.seq!;
     const removal = this.#note({ first: seq, last: seq, subject: null });
     if (await admin.deleteMessage(stream, seq, erases)) this.#confirm(removal);
     // "Not found" removes nothing, unless a fault has made the servers apply the request twice.
-    else if (!this.#hasLimits && !disturbances.mayRepeat(removal.sentMs, Date.now()))
+    else if (!disturbances.mayRepeat(removal.sentMs, Date.now()) && !this.#mayDiffer(message)) {
       this.#removals.splice(this.#removals.indexOf(removal), 1);
+      this.#unfound.add(seq);
+    }
     return removal.isConfirmed;
   }
 

@@ -39,7 +39,6 @@ class Lifecycle implements Client {
     everyMs: 1_000,
     atOnce: 1,
     isCostly: true as const,
-    inspect: () => this.#inspect(),
     step: () => this.#step(),
   };
   readonly #context: Context;
@@ -62,11 +61,6 @@ class Lifecycle implements Client {
         : obstaclesOf(asset, await inventory.copiesOf(stream, asset.name), holders),
     );
     return (await Promise.all(obstacles)).flat();
-  }
-
-  async #inspect(): Promise<Obstacle | null> {
-    const all = await Promise.all(this.#context.consumers().map((each) => each.outdated()));
-    return all.find((obstacle) => obstacle !== null) ?? null;
   }
 
   async #step(): Promise<string | null> {

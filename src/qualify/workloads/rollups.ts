@@ -10,7 +10,8 @@ import { ownSubject, revivedIn, without, withoutOwnSubjects } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
 const PLAIN_MESSAGES = 2;
-const ROLLUPS_PER_SUBJECT = 2;
+/** Every second subject gets a single one. */
+const ROLLUPS_PER_SUBJECT = 1.5;
 
 export const rollups: Workload = {
   topic: 'rollups',

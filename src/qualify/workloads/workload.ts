@@ -48,8 +48,6 @@ export interface Context {
 export interface Changeable {
   /** Updates drawn settings. Errors: timeout, originRefused. */
   change(): Promise<void>;
-  /** Null: every replica has the confirmed settings. Errors: timeout. */
-  outdated(): Promise<Obstacle | null>;
 }
 
 export interface Client {
@@ -62,8 +60,6 @@ export interface Client {
     readonly atOnce: number;
     /** True: a step is too much work for a series. */
     readonly isCostly?: true;
-    /** Called before that step, which would repair what this finds. Errors: timeout. */
-    readonly inspect?: () => Promise<Obstacle | null>;
     /** Returns why it did not succeed; null: it did. */
     readonly step: () => Promise<string | null>;
   };

@@ -5,6 +5,8 @@ import { LockstepError } from '../../../src/base/errors.js';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import type { JetStreamAdmin } from '../../../src/nats/jetstream/admin.js';
+import { Arrivals } from '../../../src/qualify/arrivals.js';
+import { changedKeys } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
 import { Inventory } from '../../../src/qualify/inventory.js';
 import { MARKER_HEADER } from '../../../src/qualify/ledger.js';
@@ -25,6 +27,7 @@ const SHARED = {
 };
 SHARED.disturbances.overMs = 1;
 
+const EMPTY = { messages: 0, bytes: 0, first_seq: 0, last_seq: 0 };
 const PER_SUBJECT = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 5 };
 const NOTHING = {
   held: new Map(),
@@ -40,25 +43,30 @@ interface Tested {
   readonly admin: JetStreamAdmin;
 }
 
+interface Setting {
+  readonly stallAtMostMs?: number;
+  readonly disturbances?: Disturbances;
+  readonly workloads?: WorkloadName[];
+  /** The stream that it copies. */
+  readonly origin?: TestedStream;
+}
+
 /** @param damage  what the faults do to the configuration */
-async function afterFaults(
-  own: Json,
-  damage: Json = {},
-  stallAtMostMs = 0,
-  disturbances = SHARED.disturbances,
-  workloads: WorkloadName[] = [],
-): Promise<Tested> {
-  const streams = [{ config: { name: 'S', ...own }, consumers: ['books'], workloads }];
-  const [plan] = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams;
+async function afterFaults(own: Json, damage: Json = {}, setting: Setting = {}): Promise<Tested> {
+  const { stallAtMostMs = 0, disturbances = SHARED.disturbances, workloads = [], origin } = setting;
+  const name = origin === undefined ? 'S' : 'COPY';
+  const streams = [{ config: { name, ...own }, consumers: ['books'], workloads }];
+  const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1);
   let config: Json = {};
   const store = (sent: Json): Promise<Json> =>
     Promise.resolve({ config: (config = { ...DEFAULTS, ...sent }) });
   const admin = {
     createStream: store,
     updateStream: store,
-    streamInfo: () => Promise.resolve({ config }),
+    streamInfo: () => Promise.resolve({ config, state: EMPTY, created: new Date(0).toISOString() }),
     createDurable: (_: string, sent: Json) => Promise.resolve({ config: sent }),
     firstStored: () => Promise.resolve(null),
+    messageAt: () => Promise.resolve(null),
     consumerInfo: () => Promise.resolve({}),
   } as unknown as JetStreamAdmin;
   const monitor = {
@@ -70,7 +78,7 @@ async function afterFaults(
   const stream = new TestedStream({
     plan: plan!,
     position: 0,
-    origins: [],
+    origins: origin === undefined ? [] : [origin],
     admin,
     ...SHARED,
     disturbances,
@@ -104,7 +112,88 @@ it.concurrent.each<[Json, Json, string | undefined]>([
   [{}, { of_today: undefined, of_tomorrow: 1 }, undefined],
 ])('before a limit is lifted, %j with the change %j is %s', async (own, damage, symptom) => {
   const { recovery } = await afterFaults({ max_msg_size: 1_024, ...own }, damage);
-  expect((await recovery.lift())?.symptom).toBe(symptom);
+  expect((await recovery.inspect())?.symptom).toBe(symptom);
+});
+
+it('a follower that is behind is found before a limit is lifted', async () => {
+  const { recovery, admin } = await afterFaults({ max_msg_size: 1_024 });
+  const info = { ...(await admin.streamInfo('S')), state: { ...EMPTY, last_seq: 5 } };
+  admin.streamInfo = () => Promise.resolve(info);
+  expect((await recovery.inspect())?.text).toBe('after 0 ms n1 stays at 0 of 5');
+});
+
+it.concurrent.each<[Json, string | undefined]>([
+  [{ max_msg_size: 1_024 }, 'stuck'],
+  [{ max_msg_size: 100 }, undefined],
+  [{ discard: 'new', max_msgs: 2 }, 'stuck'],
+  [{ discard: 'new', max_msgs: 1 }, undefined],
+])('before %j is lifted, a mirror without messages is %s', async (limits, symptom) => {
+  const { stream: origin } = await afterFaults({});
+  for (const seq of [1, 2]) origin.ledger.acknowledge(origin.ledger.add('S', 200, 0), seq);
+  const { recovery } = await afterFaults({ mirror: { name: 'S' }, ...limits }, {}, { origin });
+  expect((await recovery.inspect())?.symptom).toBe(symptom);
+});
+
+it.concurrent.each([
+  [0, []],
+  [3, ['undelivered']],
+])('before an update, a consumer has %i messages left', async (waiting, symptoms) => {
+  const { recovery, admin } = await afterFaults({});
+  admin.consumerInfo = () => Promise.resolve({ num_pending: waiting });
+  expect((await recovery.inspectConsumers()).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it('a skip is proved in a stream that takes no update', async () => {
+  const { stream, recovery, admin } = await afterFaults({});
+  admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
+  const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
+  expect(await recovery.proofs({ ...NOTHING, held })).toMatchObject([{ symptom: 'skipped' }]);
+}, 60_000);
+
+it.each<[Json, Json, string[]]>([
+  [{ storage: 'file' }, { storage: 'memory' }, ['storage']],
+  [{ duplicate_window: 600e9 }, { duplicate_window: 120e9 }, ['duplicate_window']],
+  [{ duplicate_window: 0 }, { duplicate_window: 120e9 }, []],
+  [{ deny_purge: true }, { deny_purge: false }, ['deny_purge']],
+  [{ deny_purge: true, subject_delete_marker_ttl: 1e9 }, { deny_purge: false }, []],
+])('the servers confirm %j as %j', (sent, changes, keys) => {
+  const answer = { ...sent, ...changes };
+  expect(changedKeys(answer, sent, answer)).toEqual(keys);
+});
+
+it.each<[string, boolean, boolean, boolean]>([
+  ['gets each message at once', false, true, true],
+  ['holds back the newest message', true, true, false],
+  ['is late for messages that its source removes', true, false, true],
+])('a stream with sources that %s', async (_, lags, isKept, hasArrived) => {
+  const { stream: origin } = await afterFaults({});
+  const { ledger, publisher } = origin;
+  vi.spyOn(publisher, 'mark').mockImplementation(() => {
+    publisher.markers = [ledger.add('S', 16, 0)];
+    return Promise.resolve(true);
+  });
+  const { stream, admin } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
+  admin.messageAt = () => Promise.resolve(isKept ? ({} as never) : null);
+  const arrivals = new Arrivals(stream, admin);
+  for (let look = 0; look < 5; look++) {
+    const stored = ledger.messages.slice(0, lags ? -1 : undefined);
+    const held = new Map(stored.slice(arrivals.end).map((each) => [each.id + 1, each]));
+    await arrivals.note(held, stored.length);
+  }
+  expect(arrivals.missing).toEqual(hasArrived ? [] : ['S']);
+});
+
+it.each<[Json, number, string | undefined]>([
+  [{ max_age: 1e9 }, 1, 'lingering'],
+  [{ max_age: 1e9 }, 0, undefined],
+  [{ max_age: 60e9 }, 1, undefined],
+])('without new messages, a stream with %j keeps %i', async (config, messages, symptom) => {
+  const { recovery, monitor } = await afterFaults(config);
+  vi.spyOn(monitor, 'copiesOf').mockImplementation(() => {
+    monitor.lateMs -= 60_000;
+    return new Map([['n1', { last: 1, messages }]]) as never;
+  });
+  expect((await recovery.expire())?.symptom).toBe(symptom);
 });
 
 it.each<[Json, string | undefined]>([
@@ -168,7 +257,7 @@ it.each([
   ['one of its three servers, before it is scaled down', 3, 'n1', ['redelivered']],
 ])('an acknowledged message comes again after a stop of %s', async (_, size, server, symptoms) => {
   const disturbances = new Disturbances();
-  const { stream, monitor } = await afterFaults({ num_replicas: size }, {}, 0, disturbances);
+  const { stream, monitor } = await afterFaults({ num_replicas: size }, {}, { disturbances });
   const { ledger, consumers } = stream;
   const data = ledger.payloadOf(ledger.add('S', 16, 0));
   const fields = { subject: 'S', data, headers: undefined, seq: 1, deliverySeq: 1, nak: vi.fn() };
@@ -236,7 +325,7 @@ describe('a series after the faults', () => {
     isRefused: (nth: number) => boolean,
     stallAtMostMs: number,
   ): Promise<[string | undefined, number]> {
-    const { stream, recovery } = await afterFaults({}, {}, stallAtMostMs);
+    const { stream, recovery } = await afterFaults({}, {}, { stallAtMostMs });
     const { ledger, publisher } = stream;
     vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
       const message = ledger.add(subject, size, 0);
@@ -282,7 +371,7 @@ it.each([
   ['a follower', 'n2', 'lingering'],
   ['no replica', '', undefined],
 ])('%s keeps a message long after its time to live', async (_, keeper, symptom) => {
-  const { stream, recovery, monitor } = await afterFaults({}, {}, 600_000);
+  const { stream, recovery, monitor } = await afterFaults({}, {}, { stallAtMostMs: 600_000 });
   vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map());
   Object.assign(stream, { clients: [{ isSpent: () => true, overdueMs: () => 0 }] });
   recovery.servers = ['n1', 'n2'];
@@ -339,9 +428,11 @@ it.each([
   [true, []],
 ])('a delete without an answer, which every replica has applied: %s', async (isAlike, symptoms) => {
   const disturbances = Object.assign(new Disturbances(), { areOn: true });
-  const { stream, admin } = await afterFaults({ deny_purge: true }, {}, 0, disturbances, [
-    'deletes',
-  ]);
+  const { stream, admin } = await afterFaults(
+    { deny_purge: true },
+    {},
+    { disturbances, workloads: ['deletes'] },
+  );
   const [message, client] = [stream.ledger.add('S', 16, 0), stream.workloads.get('deletes')!];
   stream.ledger.acknowledge(message, 2);
   admin.deleteMessage = () => Promise.reject(new Error('no answer'));
@@ -359,9 +450,11 @@ it.each<[string, (disturbances: Disturbances) => void, boolean]>([
   ['a restart', (disturbances) => disturbances.exit('n1', Date.now()), true],
 ])('with %s, a delete that finds nothing can have removed it', async (_, disturb, isReleased) => {
   const disturbances = Object.assign(new Disturbances(), { areOn: true });
-  const { stream, admin } = await afterFaults({ deny_purge: true }, {}, 0, disturbances, [
-    'deletes',
-  ]);
+  const { stream, admin } = await afterFaults(
+    { deny_purge: true },
+    {},
+    { disturbances, workloads: ['deletes'] },
+  );
   const message = stream.ledger.add('S', 16, 0);
   stream.ledger.acknowledge(message, 2);
   admin.deleteMessage = () => {

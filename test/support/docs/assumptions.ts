@@ -24,6 +24,7 @@ const ERRORS: Readonly<Record<keyof typeof API_ERROR, string>> = {
   badRequest: 'a request is malformed',
   noSuitablePeers: 'no server has room for the replicas of a new stream',
   consumerNotFound: 'there is no such consumer',
+  insufficientResources: 'a server has no room, and stores nothing',
   invalidJson: 'a request has an unknown key, or a value of another type',
   tooManyConsumers: 'the stream or its account has as many consumers as it may',
   noMessage: 'the stream holds no message at that sequence',

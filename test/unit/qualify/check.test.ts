@@ -362,6 +362,11 @@ describe('a limit that acts later hides nothing', () => {
     expect(symptomsOf(check(published, end, { periods, watched }))).toEqual([symptom]);
   });
 
+  it('a wrong message that a later reading gets right', () => {
+    const watched = { ...seen(), strays: new Map([[published.length, null]]) };
+    expect(symptomsOf(check(published, end, { periods, watched }))).toEqual(['changed']);
+  });
+
   it.each([
     [[6], []],
     [[6, 7], ['duplicated']],

@@ -87,6 +87,7 @@ describe('not tested', () => {
     const results = plan.streams.map(({ config: { name } }) => {
       return {
         name,
+        verdict: 'held',
         servers: ['n1'],
         removedByOrigin: 0,
         removedByLimits: count,

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
-import { excessIn } from '../../../src/qualify/excess.js';
+import { excessIn, oversized } from '../../../src/qualify/excess.js';
 import { Ledger, type Published } from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
 
@@ -64,13 +64,14 @@ function exceeded(seed: number, limits: Json, overlooked?: Key, caughtUpMs = 0):
     held: new Map(held.map((each) => [each.seq!, each])),
     upTo: Infinity,
   };
-  return excessIn([copy], {
+  const excess = excessIn([copy], {
     configs: [last],
     periods,
     subjectOf: ({ subject }) => subject,
     sightings: new Map([['n1', seen]]),
     readMs: END_MS,
-  }).flatMap(({ parts = [] }) => parts);
+  });
+  return [...excess, ...oversized(ledger.messages, periods)].flatMap(({ parts = [] }) => parts);
 }
 
 it('a store that applies its drawn limits passes', () => {
@@ -109,3 +110,34 @@ it.each(KEYS.flatMap((key) => ['old', 'new'].map((discard) => [key, discard] as 
       expect(exceeded(seed, { [key]: LIMITS[key], discard }, key), `seed ${seed}`).toEqual([key]);
   },
 );
+
+it.each<[Json, number, string[]]>([
+  [{ max_msg_size: 100 }, 15, []],
+  [{ max_msg_size: 100 }, 25, ['max_msg_size']],
+  [{ max_msgs: 2, discard: 'new' }, 15, []],
+  [{ max_msgs: 2, discard: 'new' }, 25, ['max_msgs']],
+  [{ max_msgs: 2, max_msgs_per_subject: 5, discard: 'new' }, 25, []],
+])('an update to %j is in force from 20 on, and a message is taken at %i', (limits, atMs, keys) => {
+  const ledger = new Ledger(0);
+  for (const [at, sentMs] of [1, 2, 3, atMs].entries())
+    Object.assign(ledger.add('a', 200, sentMs), { seq: at + 1, acknowledgedMs: sentMs });
+  const periods = [{}, limits, {}].map((config, at) => {
+    const facts = factsOfConfig({ name: 'S', ...config });
+    return { facts, fromMs: [0, 10, 30][at]!, untilMs: [20, 40, 50][at]! };
+  });
+  const held = new Map(ledger.messages.map((each) => [each.seq!, each]));
+  const rules = { configs: [{}], periods, subjectOf: () => 'a', sightings: new Map(), readMs: 50 };
+  const found = [
+    ...excessIn([{ server: 'n1', held, upTo: Infinity }], rules),
+    ...oversized(ledger.messages, periods),
+  ];
+  expect(found.flatMap(({ parts }) => parts)).toEqual(keys);
+});
+
+it('a stream that refuses messages may hold more than a limit that was lowered', () => {
+  const ledger = new Ledger(0);
+  const held = new Map([1, 2].map((seq) => [seq, ledger.add('a', 16, 0)]));
+  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
+  const configs = [{ max_msgs: 1, discard: 'new' }];
+  expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...rules, configs })).toEqual([]);
+});

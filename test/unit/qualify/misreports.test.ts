@@ -100,17 +100,28 @@ it('a header takes its bytes from the size of a message', () => {
 it('a refused message that was found is misreported', () => {
   const ledger = new Ledger(0);
   const [kept, gone] = [ledger.add('a', 16, 0), ledger.add('a', 16, 0)];
-  expect(storedRefusals([kept, gone], new Map([[kept, 7]]))).toMatchObject([
+  expect(storedRefusals([kept, gone], (each) => (each === kept ? 7 : null))).toMatchObject([
     { symptom: 'misreported', amount: 1 },
   ]);
 });
 
-it.each([
-  [1, false, 0],
-  [0, true, 1],
-  [2, false, 1],
-  [2, true, 0],
-])('a copy of one message reports %i, and may remove some: %s', (reported, mayRemove, length) => {
-  const copy = { server: 'n1', held: new Map([[2, acknowledged()]]), upTo: Infinity };
-  expect(miscount(copy, reported, mayRemove)).toHaveLength(length);
+it.each<[number, number, Partial<Record<'mayRemove' | 'hasMarkers', true>>, number]>([
+  [1, 1, {}, 0],
+  [0, 0, { mayRemove: true }, 1],
+  [2, 1, {}, 1],
+  [2, 1, { mayRemove: true }, 0],
+  [2, 2, { mayRemove: true }, 1],
+  [2, 2, { hasMarkers: true }, 0],
+])('a copy of one message reports %i and then %i, with %j', (earlier, later, can, length) => {
+  const [before, after] = [earlier, later].map((messages) => ({ first: 1, last: 2, messages }));
+  const held = new Map([[2, acknowledged()]]);
+  const copy = { server: 'n1', held, upTo: Infinity, before: before!, after: after! };
+  expect(miscount(copy, can.mayRemove ?? false, can.hasMarkers ?? false)).toHaveLength(length);
+});
+
+it('a copy holds a message before the first that it reports', () => {
+  const before = { first: 3, last: 3, messages: 1 };
+  const held = new Map([[2, acknowledged()]]);
+  const copy = { server: 'n1', held, upTo: Infinity, before, after: before };
+  expect(miscount(copy, true, false)).toMatchObject([{ symptom: 'misreported' }]);
 });

@@ -319,4 +319,14 @@ describe('generated scenarios', () => {
       );
     }
   });
+
+  it('restart no server if that would erase every stream', () => {
+    const streams = [{ config: { name: 'M', storage: 'memory' } }];
+    const kinds = [0, 1, 2].flatMap((seed) =>
+      planOf({ streams, faults: 'generated', seed }).faults.map(({ action }) => action.kind),
+    );
+    expect([...new Set(kinds)].sort().join(' ')).toBe(
+      'freeze metaStepDown partition reload update',
+    );
+  });
 });

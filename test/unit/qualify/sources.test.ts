@@ -121,6 +121,25 @@ it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[], boolea
   expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
+it.each([
+  [[0, 1], []],
+  [[1, 0], ['shifted']],
+])('messages that a limit has removed were read in the order %j', (order, symptoms) => {
+  const selected = [1, 2].map((seq) => ({ ...UNANSWERED, id: seq, seq, acknowledgedMs: 1 }));
+  const expectation = {
+    sources: [{ name: 'A', selected, found: new Map(), removedMs: () => 0 }],
+    periods: [{ facts: factsOfConfig({ name: 'ALL', max_age: 1 }), fromMs: 0, untilMs: 100 }],
+    subjectOf: ({ subject }: Published) => subject,
+    sightings: new Map(),
+    strays: new Map(order.map((nth, at) => [at + 1, selected[nth]!])),
+    hasMarkers: false,
+    dueMs: 100,
+  };
+  const copy = { server: 'n1', held: new Map(), upTo: Infinity };
+  const { differences } = checkSources(expectation, [copy]);
+  expect(differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
 type Harm = 'none' | 'a hole' | 'a purge' | 'a skip';
 
 /** One message arrives each second, and the harm comes at the tenth. The limit hides it by the end. */

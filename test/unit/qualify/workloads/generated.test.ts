@@ -80,7 +80,7 @@ async function run(
     if (round === ROUNDS) {
       disturbances.overMs = Date.now();
       model.endFaults();
-      for (const { inspect } of loads) inspected.push((await inspect?.()) ?? null);
+      for (const consumer of consumers) inspected.push(await consumer.inspect());
     }
     await publisher.publish(publisher.nextSubject(), 16);
     failures = await Promise.all(
@@ -118,7 +118,7 @@ async function run(
       ...inspected.filter((each) => each !== null),
       ...audits.flat(),
       ...stream.alterations.obstacles,
-      ...storedRefusals(publisher.refused, checked.found),
+      ...storedRefusals(publisher.refused, seen.seqOf),
     ].map(({ symptom }) => symptom),
     ...(failures.some((text) => text?.includes(REFUSAL)) ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
@@ -205,6 +205,18 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
     { config: { deny_purge: true }, workloads: ['deletes'] },
   ],
   ['calls a stored message a duplicate', 'misreported', { workloads: ['messageIds'] }],
+  ['calls a new id a duplicate of nothing', 'misreported', { workloads: ['messageIds'] }],
+  ['calls the load a duplicate', 'misreported', {}],
+  ['stores what it has no room for', 'misreported', {}],
+  ['stores what it has no room for', 'misreported', { config: { retention: 'workqueue' } }],
+  ['finds only the newest message', 'misreported', { workloads: ['deletes'] }],
+  ['purges one message at most', 'unavailable', { workloads: ['deletes'], pauseMs: 1 }],
+  [
+    'deletes what it does not find',
+    'lost',
+    { config: { deny_purge: true, max_age: 3_600e9 }, workloads: ['deletes'] },
+  ],
+  ['ignores the first rollup of a subject', 'revived', { workloads: ['rollups'] }],
   ['refuses a stored TTL', 'misreported', { workloads: ['timeToLive'] }],
   ['drops headers', 'changed', { consumers: [PUSH], workloads: ['rollups'] }],
   ['stamps another time', 'changed', { consumers: [PULL] }],

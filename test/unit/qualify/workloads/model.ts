@@ -143,6 +143,8 @@ export class Model {
   deleteMessage(_: string, seq: number, erases: boolean): Promise<boolean> {
     if (this.#has(erases ? 'refuses to erase' : 'only erases'))
       return Promise.reject(new LockstepError('timeout', REFUSAL));
+    if (seq < this.#last && this.messages.has(seq) && this.#has('finds only the newest message'))
+      return Promise.resolve(false);
     if (this.isLossy && this.#has('deletes what it does not find'))
       return this.#ask(() => this.messages.delete(seq)).then(() => false);
     return this.#ask(
@@ -151,7 +153,11 @@ export class Model {
   }
 
   purge(_: string, { seq: below, filter }: { seq: number; filter?: string }): Promise<void> {
-    if (this.#has('refuses purges')) return Promise.reject(new LockstepError('timeout', REFUSAL));
+    const { length } = [...this.messages.values()].filter(
+      ({ seq, subject }) => seq < below && subject === (filter ?? subject),
+    );
+    if (this.#has('refuses purges') || (length > 1 && this.#has('purges one message at most')))
+      return Promise.reject(new LockstepError('timeout', REFUSAL));
     return this.#ask(() => {
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
@@ -213,6 +219,7 @@ export class Model {
     if (
       header('Rollup') !== '' &&
       !this.#has('ignores rollups') &&
+      !(earlier.length === 2 && this.#has('ignores the first rollup of a subject')) &&
       !(this.#last < 40 && this.#has('ignores early rollups'))
     )
       for (const { seq } of earlier) this.messages.delete(seq);
@@ -226,6 +233,12 @@ export class Model {
       return { seq, duplicate: true };
     if (ttlMs < Infinity && this.isLossy && this.#has('refuses a stored TTL'))
       return { error: { code: 400, err_code: 10_166 } };
+    if (id !== '' && this.isLossy && this.#has('calls a new id a duplicate of nothing'))
+      return { seq: 0, duplicate: true };
+    if (seq % 5 > 0 || !this.isLossy) return { seq };
+    if (this.#has('calls the load a duplicate')) return { seq, duplicate: true };
+    if (this.#has('stores what it has no room for'))
+      return { error: { code: 503, err_code: API_ERROR.insufficientResources } };
     return { seq };
   }
 

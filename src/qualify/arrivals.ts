@@ -1,0 +1,48 @@
+/**
+ * Waits for the newest message of each source of a stream. A further message would push on one that
+ * the stream holds back, so it is published only if the awaited one can have been removed.
+ */
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import type { Published } from './ledger.js';
+import type { Copy } from './losses.js';
+import type { TestedStream } from './stream.js';
+
+export class Arrivals {
+  /** The last sequence of the stream that was read. */
+  end = 0;
+  readonly #stream: TestedStream;
+  readonly #admin: JetStreamAdmin;
+  /** By source of which none has arrived: the awaited messages, the newest last. */
+  readonly #awaited: Map<TestedStream, Published[]>;
+
+  constructor(stream: TestedStream, admin: JetStreamAdmin) {
+    this.#stream = stream;
+    this.#admin = admin;
+    this.#awaited = new Map(stream.origins.map((origin) => [origin, []]));
+  }
+
+  get missing(): string[] {
+    return [...this.#awaited.keys()].map(({ name }) => name);
+  }
+
+  /** @param held  the stream's messages after `end`, up to `last` */
+  async note(held: Copy['held'], last: number): Promise<void> {
+    const hasHoles = held.size < last - this.end;
+    const arrived = new Set(held.values());
+    this.end = last;
+    const renewals = [...this.#awaited].map(async ([origin, awaited]) => {
+      if (awaited.some((message) => arrived.has(message))) return void this.#awaited.delete(origin);
+      if (!hasHoles && (await this.#holds(origin, awaited.at(-1)))) return;
+      const { publisher } = origin;
+      if (!(await publisher.mark())) return;
+      const newest = publisher.markers.findLast((each) => this.#stream.subjectOf(each) !== null);
+      if (newest !== undefined) awaited.push(newest);
+    });
+    await Promise.all(renewals);
+  }
+
+  async #holds({ name }: TestedStream, message: Published | undefined): Promise<boolean> {
+    if (message === undefined) return false;
+    return (await this.#admin.messageAt(name, message.seq!).catch(() => null)) !== null;
+  }
+}
