@@ -1,7 +1,7 @@
 /** The points at the exchanges that no typical message needs, from the trial without pacing. */
 import type { Exchange } from '../outside/exchanges.js';
 import { fits, indexesOf, type Shape } from './exchange-shapes.js';
-import type { Goal } from './goal.js';
+import type { Goal, Point } from './goal.js';
 
 /** How many exchanges of a long test are looked at. */
 const SAMPLE = 5_000;
@@ -39,18 +39,22 @@ export function backgroundGoals(
     .map((choice) => goalOf(choice, where));
 }
 
-/** An early exchange of a handler. Without pacing, other messages wait in the service at that time. */
+/**
+ * An early exchange of a handler. Without pacing, other messages wait in the service at that time.
+ *
+ * @param nthOf  chooses among this many exchanges of that shape, from 1
+ */
 export function amidBurst(
   exchanges: readonly Exchange[],
-  known: readonly Shape[],
-  where: Where,
+  [first]: readonly Shape[],
+  nthOf: (count: number) => number,
+  where: Where & Pick<Point, 'hold'>,
 ): Goal[] {
-  const own = sampleOf(exchanges);
-  const [first] = known;
   if (first === undefined) return [];
-  const shape = { ...first, nth: 2 };
-  const at = indexesOf(own, shape)[1];
-  return at === undefined ? [] : [goalOf({ at, shape }, where)];
+  const indexes = indexesOf(sampleOf(exchanges), first);
+  const nth = nthOf(indexes.length);
+  const at = indexes[nth - 1];
+  return at === undefined ? [] : [goalOf({ at, shape: { ...first, nth } }, where)];
 }
 
 /**

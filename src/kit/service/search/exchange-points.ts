@@ -5,8 +5,8 @@ import type { Exchange, ExchangePart } from '../outside/exchanges.js';
 import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
-import { fits, indexesOf, shapesOf } from './exchange-shapes.js';
-import { absent, type Absence, type Goal, type PointFinder } from './goal.js';
+import { fits, indexesOf, shapesOf, type Shape } from './exchange-shapes.js';
+import { absent, placeIn, type Absence, type Goal, type PointFinder } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { sitesIn, type Site, type Source } from './sites.js';
 import { idlePoint } from './work-points.js';
@@ -27,6 +27,8 @@ interface Use {
   readonly background: readonly Goal[];
   /** At an exchange while other messages wait. */
   readonly unpaced: readonly Goal[];
+  /** For an outage during which the test goes on sending. */
+  readonly underLoad: readonly Goal[];
 }
 
 /** The exchanges for one message, which is the nth of its source. */
@@ -52,12 +54,13 @@ export function atExchanges(part: ExchangePart): PointFinder {
     );
 }
 
-/** At some exchanges of each kind of message and of the other work, and while the service is idle. */
+/** At some exchanges of each kind of message and of the other work, under load, and while the service is idle. */
 export const forOutages: PointFinder = ({ baseline }) =>
-  unlessUnused(baseline, ({ service, dependency, handlers, background }) => [
+  unlessUnused(baseline, ({ service, dependency, handlers, background, underLoad }) => [
     ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
       ends(goals, OUTAGES_MAX),
     ),
+    ...underLoad,
     ...idlePoint(service, baseline).map((point) => ({ points: [{ ...point, dependency }] })),
   ]);
 
@@ -112,11 +115,43 @@ function usesIn(baseline: Baseline): Use[] {
         .filter((shape) => !late.some((each) => fits(each, shape)));
       const struck = handled.flatMap(({ typical }) => typical.own);
       const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
-      const isBurst = baseline.sentByTest - baseline.sentSingly > 1 && struck.length > 0;
-      const unpaced = isBurst ? amidBurst(exchanges, known, where) : [];
-      return { service, dependency, handlers, background, unpaced };
+      const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
+      return { service, dependency, handlers, background, ...loaded };
     });
   });
+}
+
+/**
+ * Only the test's last message is held back. The first exchange opens connections, and the second
+ * often ends a short first batch. A stream goes on delivering during an outage, however calm it was.
+ */
+function loadGoals(
+  { name: service, steps }: KnownService,
+  exchanges: readonly Exchange[],
+  known: readonly Shape[],
+  { sentByTest, sentSingly }: Baseline,
+): Pick<Use, 'unpaced' | 'underLoad'> {
+  const { dependency } = exchanges[0]!;
+  const where = { service, dependency, ...(sentByTest > 1 && { hold: sentByTest }) };
+  const isBurst = sentByTest - sentSingly > 1 || hasBacklog(steps);
+  const mayPileUp = isBurst || steps.some(({ kind }) => kind === 'delivery');
+  const amidBatch = (count: number): number => Math.max(2, placeIn(count, 0));
+  return {
+    unpaced: isBurst ? amidBurst(exchanges, known, amidBatch, where) : [],
+    underLoad: mayPileUp ? amidBurst(exchanges, known, () => 2, where) : [],
+  };
+}
+
+/** Whether an instance received a message before it had finished the one before. */
+function hasBacklog(steps: readonly TimedStep[]): boolean {
+  const busy = new Set<string>();
+  for (const { service, kind, handling } of steps) {
+    if (handling !== undefined) busy.delete(service);
+    if (!INPUTS.includes(kind)) continue;
+    if (busy.has(service)) return true;
+    busy.add(service);
+  }
+  return false;
 }
 
 function handlerOf(

@@ -245,10 +245,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: dependency.takeAway,
     proof: dependency.wasAway,
     happens:
-      'A dependency is away for 5 s, from one of its exchanges on and while the service is idle. ' +
+      'A dependency is away for 5 s, from one of its exchanges on, under load, and while the service is idle. ' +
       'It closes its connections in an orderly way, and refuses new ones (`ECONNREFUSED`).',
     shows:
-      'Its port refused a connection that lockstep tried. A pass counts those that were closed.',
+      'Its port refused a connection that lockstep tried. A pass counts those that were closed, and the messages that met the outage.',
     finds: 'It uses up its deliveries or its pool, or connects again only after an error.',
   }),
   partition: row({

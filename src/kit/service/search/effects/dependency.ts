@@ -4,7 +4,7 @@ import { sumOf } from '../../../../base/collections.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
 import { passes } from '../../../../io/waits.js';
 import { timestamp } from '../../clock.js';
-import type { StepKind, Traffic } from '../../proxy/traffic.js';
+import { inputsIn, type StepKind, type Traffic } from '../../proxy/traffic.js';
 import type { ArmOptions } from '../fault-point.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
 
@@ -17,6 +17,8 @@ interface Outage extends Observed {
   readonly names: readonly string[];
   readonly lengthMs: number;
   readonly closed: number;
+  /** How many messages the service had in hand or received during it. */
+  readonly messages: number;
   readonly isRefusing: boolean;
 }
 
@@ -54,12 +56,14 @@ export function withheld(_: Observed, { exchange, point }: Injection): Proof {
 
 /** @internal */
 export async function takeAway(on: Injection): Promise<Outage> {
-  const { dependencies, exchange, point, options, gate, parts, services } = on;
+  const { dependencies, exchange, point, options, gate, parts, service, services } = on;
   const wanted = exchange?.dependency ?? point.dependency;
   const own = dependencies.filter(({ name }) => name === (wanted ?? name));
   const lengthMs = outageMsOf(options);
   const names = own.map(({ name }) => name);
   const fromMs = timestamp();
+  const instances = services.filter(({ group }) => group === service.group);
+  const inHand = instances.flatMap(({ proxies }) => proxies.observer.process.inHand.steps);
   const ends = own.map((dependency) => dependency.takeAway());
   const healed = own.map(({ name }) =>
     parts.faults.add({ fault: 'outage', on: name }, parts.traffic.lastAcked),
@@ -70,6 +74,9 @@ export async function takeAway(on: Injection): Promise<Outage> {
   // No refusal can be seen, so each service may have met one at the last moment.
   for (const { name, proxies } of services)
     proxies.observer.process.onDependencyFailure(mayOweWork(name, parts.traffic, fromMs));
+  const received = inputsIn(parts.traffic.steps).filter(
+    (step) => step.atMs >= fromMs && instances.some(({ name }) => name === step.service),
+  );
   const absences = await Promise.all(ends.map((end) => end()));
   for (const heal of healed) heal();
   return {
@@ -77,6 +84,7 @@ export async function takeAway(on: Injection): Promise<Outage> {
     names,
     lengthMs,
     closed: sumOf(absences, ({ closed }) => closed),
+    messages: new Set([...inHand, ...received].map(({ label }) => label)).size,
     isRefusing: absences.every(({ isRefusing }) => isRefusing),
   };
 }
@@ -101,12 +109,15 @@ export function mayOweWork(name: string, traffic: Traffic, sinceMs: number): boo
   );
 }
 
-export function wasAway({ names, lengthMs, closed, isRefusing }: Outage): Proof {
+export function wasAway({ names, lengthMs, closed, messages, isRefusing }: Outage): Proof {
   if (names.length === 0) return missed('noEffect', 'the test has no such dependency');
   if (!isRefusing) return missed('noEffect', `the port of ${listed(names)} refused no connection`);
   const length = duration(lengthMs, 0);
   const longer = `an outage of ${listed(names)} of more than ${length}`;
   const idle = `an outage of ${listed(names)} that an idle service notices`;
   const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
-  return proved(seen, closed === 0 ? [longer, idle] : [longer]);
+  return proved(
+    `${seen}, which ${counted(messages, 'message')} met`,
+    closed === 0 ? [longer, idle] : [longer],
+  );
 }

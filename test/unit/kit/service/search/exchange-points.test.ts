@@ -6,6 +6,7 @@ import type { Baseline } from '../../../../../src/kit/service/search/baseline.js
 import {
   atExchanges,
   exchangesLeftOut,
+  forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
 import type { Goal } from '../../../../../src/kit/service/search/goal.js';
@@ -179,4 +180,23 @@ it('messages that come in a burst also meet a fault without pacing', () => {
   const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 20, 0])));
   expect(placesIn({ ...baseline, sentByTest: 8, sentSingly: 0 })).toEqual([1, 'ready']);
   expect(placesIn({ ...baseline, sentByTest: 8, sentSingly: 8 })).toEqual([1]);
+});
+
+it('so do single messages that queue up in the service', () => {
+  const queued = MESSAGES.map((each, at) => ({ ...each, receivedMs: at }));
+  const exchanges = onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 20, 0]));
+  const paced = baselineOf(exchanges);
+  const services = [{ ...paced.services[0]!, steps: stepsOf(queued) }];
+  const baseline = { ...paced, services, paced, sentByTest: 8, sentSingly: 8 };
+  const goals = atExchanges('request')({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  expect(goals.at(-1)!.points).toMatchObject([{ at: 'ready', exchange: 3, hold: 8 }]);
+});
+
+it('during one outage the test goes on sending, even if no messages had queued up', () => {
+  const calm = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 20, 0])));
+  const baseline = { ...calm, sentByTest: 8, sentSingly: 8 };
+  const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+  expect(goals.flatMap(({ points }) => points)).toContainEqual(
+    expect.objectContaining({ at: 'ready', exchange: 2, hold: 8 }),
+  );
 });
