@@ -55,6 +55,7 @@ export class ClientObserver implements ConnectionObserver {
   #refusal = { subject: '', untilMs: 0, count: 0, body: null as string | null };
   #hasConnected = false;
   #wasRefused = false;
+  #publishesUnasked = false;
 
   /** @param service  its name; null: the clients of the test itself */
   constructor(traffic: Traffic, service: string | null) {
@@ -70,6 +71,11 @@ export class ClientObserver implements ConnectionObserver {
   /** Whether a server has refused its credentials. */
   get wasRefused(): boolean {
     return this.#wasRefused;
+  }
+
+  /** Whether it has ever published without a message in hand, as a timer or a relay does. */
+  get publishesUnasked(): boolean {
+    return this.#publishesUnasked;
   }
 
   /** The present one. */
@@ -242,6 +248,7 @@ export class ClientObserver implements ConnectionObserver {
     const { subject, reply, headers } = frame;
     const label = labelOf(frame);
     this.#awaitResponse(frame, label, true, connection);
+    this.#publishesUnasked ||= this.#process.inHand.isEmpty;
     if (this.#service !== null && ID.test(headers)) {
       setBounded(this.#traffic.subjectsWithIds, subject, true);
     }

@@ -32,6 +32,7 @@ export class ClientProcess {
   #hasConnected = false;
   /** When it connected again, unless it has published or acknowledged since. */
   #reconnectedMs = -Infinity;
+  #isBreakHarmless = false;
   #signOfWorkMs = Date.now();
   #lostDependencyMs = -Infinity;
   /** When a dependency failed it outside a handler, unless one has responded there since. */
@@ -88,8 +89,15 @@ export class ClientProcess {
     setBounded(this.#endedPulls, consumer, { consumer, status, atMs: Date.now() });
   }
 
+  /** Its connections are about to break while it has nothing to send, so it will have nothing to retry. */
+  onHarmlessBreak(): void {
+    this.#isBreakHarmless = true;
+  }
+
   onConnected(hasOtherConnection: boolean): void {
-    if (this.#hasConnected && !hasOtherConnection) this.#reconnectedMs = Date.now();
+    if (this.#hasConnected && !hasOtherConnection && !this.#isBreakHarmless)
+      this.#reconnectedMs = Date.now();
+    this.#isBreakHarmless = false;
     this.#hasConnected = true;
     this.onProgress();
   }

@@ -1,10 +1,27 @@
 /** Leaves the later work to the instance that was hit, because a second one would hide that it is dead. */
 import { poll } from '../../../io/waits.js';
 import type { Service } from '../service.js';
-import { awaitWork } from './await-work.js';
+import { awaitWork, lookForWork } from './await-work.js';
 import { siblingsOf, type Injection } from './injection.js';
 
 const FOR_IDLE_SIBLINGS = { withinMs: 10_000, everyMs: 10 };
+const FOR_THE_REST = { withinMs: 3_000, everyMs: 50 };
+
+/**
+ * Lets all instances take what a process has left, because that may fail only on another instance.
+ * The test's later messages stay held. Returns whether the one that was hit has worked again.
+ *
+ * @internal
+ */
+export async function shareTheRest(on: Injection, isMet: () => boolean): Promise<boolean> {
+  const isDone = (): Promise<boolean> =>
+    lookForWork([on.service], on).then(
+      (waiting) => waiting === null,
+      () => false,
+    );
+  await poll(FOR_THE_REST, isDone, (done) => done || isMet() || on.parts.signal.aborted);
+  return isMet();
+}
 
 /**
  * Disconnects its siblings once they have nothing in hand. Returns a wait for its work, at the end
@@ -25,7 +42,12 @@ export async function leaveAlone(
   const areIdle = (): boolean =>
     siblings.every(({ proxies }) => !proxies.observer.process.inHand.isBusy);
   await poll(FOR_IDLE_SIBLINGS, () => parts.signal.aborted || areIdle());
+  const publishesUnasked = [service, ...siblings].some(
+    ({ proxies }) => proxies.observer.publishesUnasked,
+  );
   const ends = siblings.map(({ name, proxies }) => {
+    const { process } = proxies.observer;
+    if (!publishesUnasked && process.inHand.isEmpty) process.onHarmlessBreak();
     const detail = ` (to leave the work to ${service.name})`;
     parts.faults.add({ fault: 'disconnect', on: name, detail }, parts.traffic.lastAcked);
     return proxies.reject();

@@ -8,7 +8,7 @@ import type { Unfinished } from '../proxy/in-hand.js';
 import type { Step, TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import type { Destination, Position } from '../test-parts.js';
-import { leaveAlone } from './alone.js';
+import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
 import { identityOf } from './consumers.js';
@@ -18,7 +18,14 @@ import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
-import { missed, siblingsOf, type FaultTarget, type Hit, type Proof } from './injection.js';
+import {
+  missed,
+  siblingsOf,
+  type FaultTarget,
+  type Hit,
+  type Injection,
+  type Proof,
+} from './injection.js';
 import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
@@ -196,6 +203,12 @@ export class ArmedFault {
     return [...this.recovery.idleSources, ...this.recovery.unseenAmong(steps)];
   }
 
+  /** When the instance that was hit worked again; null: it did not. A fault without a service hits all. */
+  get recoveryMs(): number | null {
+    const own = this.#point.service === undefined ? undefined : this.#hit?.service.name;
+    return own === undefined ? this.recovery.recoveryMs : this.recovery.recoveryMsOf(own);
+  }
+
   /** Whether the service worked again only after an early redelivery. */
   get isHelped(): boolean {
     const [first] = this.circumstances.earlyDeliveries;
@@ -272,15 +285,8 @@ export class ArmedFault {
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
       this.#proof = proof;
-      const fromMs = Date.now();
-      const isBack = (): boolean => recovery.workedMs !== null && this.idleSources.length === 0;
-      const workAlone = alone ? await leaveAlone(on, isBack) : null;
-      // The wait for its siblings is not its own.
-      this.#end(endedMs + Date.now() - fromMs);
-      this.#state = 'alone';
-      // Until then the test has no work for it, because `onReady` holds the test back.
-      if (workAlone !== null && this.#trigger.kind === 'ready') await this.#untilConnected(service);
-      await workAlone?.();
+      if (alone) await this.#recoverAlone(on, endedMs);
+      else this.#end(endedMs);
     } catch (error) {
       const { code, message } = toErrorData(error);
       this.#error = new LockstepError(code, `${fault}: ${message}`);
@@ -288,6 +294,26 @@ export class ArmedFault {
       this.#state = 'over';
       this.#gate.open();
     }
+  }
+
+  /** Requires work of the instance that was hit. */
+  async #recoverAlone(on: Injection, endedMs: number): Promise<void> {
+    const { recovery } = this;
+    const fromMs = Date.now();
+    const isBack = (): boolean => recovery.workedMs !== null && this.idleSources.length === 0;
+    // With `recoverWithin` nothing is redelivered before it has worked.
+    if (this.#fault.hits === 'process' && this.#limitMs === 0) {
+      this.#beginRecovery(endedMs);
+      if (await shareTheRest(on, isBack)) return;
+    }
+    const workAlone = await leaveAlone(on, isBack);
+    // The wait for its siblings is not its own.
+    this.#end(recovery.workedMs === null ? endedMs + Date.now() - fromMs : endedMs);
+    this.#state = 'alone';
+    // Until then the test has no work for it, because `onReady` holds the test back.
+    if (workAlone !== null && this.#trigger.kind === 'ready')
+      await this.#untilConnected(on.service);
+    await workAlone?.();
   }
 
   /** Waits for the point's delay. Returns the message of the step, if the service has to finish it. */
@@ -302,9 +328,13 @@ export class ArmedFault {
   }
 
   #end(endedMs: number): void {
+    this.#gate.open();
+    this.#beginRecovery(endedMs);
+  }
+
+  #beginRecovery(endedMs: number): void {
     this.recovery.end(endedMs);
     this.#endedMs = endedMs;
-    this.#gate.open();
     this.#help();
   }
 

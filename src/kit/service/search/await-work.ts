@@ -39,8 +39,12 @@ export function awaitWork({ what, services, isMet }: Demand, on: Injection): Pro
   });
 }
 
-/** Null: no work waits for them. */
-async function lookForWork(
+/**
+ * Null: no work waits for them.
+ *
+ * @internal
+ */
+export async function lookForWork(
   services: readonly Service[],
   { parts, gate, sending }: Injection,
 ): Promise<Look<never> | null> {

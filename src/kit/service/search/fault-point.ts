@@ -84,7 +84,8 @@ export interface FaultPoint {
   readonly hold?: number;
   /**
    * After the fault, disconnects the instances that share their work with the one that was hit,
-   * until that one has worked again. Default false.
+   * until that one has worked again. What an ended process has left may first go to any of them.
+   * Default false.
    */
   readonly alone?: boolean;
 }

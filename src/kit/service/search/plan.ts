@@ -32,16 +32,16 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   const setting = { baseline, options: options.arm, prng: createPrng(options.seed) };
   const rounds: (PlannedTrial & { readonly round: number })[] = [];
   const omitted: OmittedFault[] = [];
-  const needsAlone = aloneRule(baseline, options);
   for (const fault of options.faults) {
     const goals = FAULTS[fault].points(setting);
     if ('cause' in goals) omitted.push({ fault, ...goals });
     for (const goal of 'cause' in goals ? [] : goals) {
       for (const [round, where] of goal.points.entries()) {
         const point = withHold({ fault, ...where }, baseline);
+        const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
           round: isSlow(fault) ? Number.MAX_SAFE_INTEGER : round,
-          point: needsAlone(point, round) ? { ...point, alone: true } : point,
+          point: isAlone ? { ...point, alone: true } : point,
           goal,
         });
       }
@@ -72,22 +72,7 @@ export function withHold(point: FaultPoint, { sentByTest, sentSingly }: Baseline
   return sentSingly < 2 ? point : { ...point, hold: sentByTest };
 }
 
-/**
- * The instance that was hit has to work again after each outage and after one restart. Each publish
- * and each exchange has its own error handling, so it also has to after the first fault at each.
- */
-function aloneRule(
-  { services }: Baseline,
-  { needsLaterWork, arm }: PlanOptions,
-): (point: FaultPoint, round: number) => boolean {
-  const restarted = new Set<string | undefined>();
-  return ({ fault, service }, round) => {
-    const own = services.filter(({ name }) => name === (service ?? name));
-    if (!needsLaterWork || !own.some(({ hasSiblings }) => hasSiblings)) return false;
-    if (isOutage(fault) || arm.recoverWithin !== undefined) return true;
-    if (FAULTS[fault].hits !== 'process') return round === 0;
-    const isFirst = !restarted.has(service);
-    restarted.add(service);
-    return isFirst;
-  };
+/** Another instance would hide that the one that was hit has stopped working. */
+function hasSiblings({ service }: FaultPoint, { services }: Baseline): boolean {
+  return services.some((each) => each.hasSiblings && each.name === (service ?? each.name));
 }

@@ -99,12 +99,18 @@ export class Recovery {
 
   /** When the slowest source that gave work after the fault did so; null: none did. */
   get workedMs(): number | null {
-    const times = this.#firstLaterWork().flatMap(({ toMs }) => (toMs === Infinity ? [] : toMs));
-    return times.length === 0 ? null : maxOf(times);
+    return latestOf(this.#firstLaterWork().map(({ toMs }) => toMs));
   }
 
   get recoveryMs(): number | null {
     const { workedMs } = this;
+    return workedMs === null ? null : workedMs - this.#endedMs;
+  }
+
+  /** The same for one instance, whatever the others did. */
+  recoveryMsOf(instance: string): number | null {
+    const own = this.#telling().filter(({ service }) => service === instance);
+    const workedMs = latestOf(own.map((source) => this.#workedMsOf(source)));
     return workedMs === null ? null : workedMs - this.#endedMs;
   }
 
@@ -191,6 +197,12 @@ export class Recovery {
       return { service, name, key, isOutput, ...empty };
     });
   }
+}
+
+/** Null: none of these times has come. */
+function latestOf(timesMs: readonly number[]): number | null {
+  const past = timesMs.filter((ms) => ms !== Infinity);
+  return past.length === 0 ? null : maxOf(past);
 }
 
 function sourceNameOf({ stream, subscription, subject }: Step): string {

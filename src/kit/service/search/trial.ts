@@ -98,7 +98,7 @@ export async function runTrial(
     outcome: failure === null ? withoutFailure : outcomeOf(failure.error),
     reached: nats.parts.isUnderFault(),
     observed: proof?.text ?? null,
-    recoveryMs: armed?.recovery.recoveryMs ?? null,
+    recoveryMs: armed?.recoveryMs ?? null,
     idleSources: armed?.recovery.idleSources ?? [],
     earlyRedeliveries: armed?.circumstances.earlyDeliveries.length ?? 0,
     isHelped: armed?.isHelped ?? false,

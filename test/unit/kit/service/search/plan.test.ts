@@ -110,13 +110,20 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
   expect([triggers(5_000), triggers(300_000)]).toEqual([[undefined, 'idle'], [undefined]]);
 });
 
-it('an instance with siblings works alone after each outage, and after one restart', () => {
+it('an instance with siblings has to work again after every fault', () => {
   const baseline = baselineOf(
     work([20, 20], 'serial', () => 0),
     { hasSiblings: true },
   );
-  const points = pointsOf(baseline, 'killBeforeAck', 'partition', 'serverRestart');
-  expect(points.map(({ alone }) => alone)).toEqual([true, true, true, true, true]);
+  const points = pointsOf(
+    baseline,
+    'killBeforeAck',
+    'killAfterAck',
+    'randomKill',
+    'partition',
+    'serverRestart',
+  );
+  expect(new Set(points.map(({ alone }) => alone))).toEqual(new Set([true]));
 });
 
 it.each(['serial', 'overlapping'] as const)(

@@ -55,6 +55,13 @@ it('a second instance stands for the first only if it counts', () => {
   expect(watch(...steps, { counts: (name) => name === 'shop' }).idleSources).toEqual(['IN']);
 });
 
+it('the recovery of one instance is never the work of another', () => {
+  const ofOther = handled(1_100, 1_200, 'shop-2');
+  expect(watch(handled(0, 10), ofOther).recoveryMsOf('shop')).toBeNull();
+  const both = [...ofOther, ...handled(1_300, 1_500)];
+  expect(watch(handled(0, 10), both).recoveryMsOf('shop')).toBe(500);
+});
+
 it('a service that only publishes has to publish each kind again, but not its greeting', () => {
   const before = [
     ...published('hello', 0),
