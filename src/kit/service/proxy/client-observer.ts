@@ -4,6 +4,7 @@ import { attempt } from '../../../base/errors.js';
 import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
+import { matches } from '../../../verify/selection.js';
 import { timestamp } from '../clock.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
@@ -52,7 +53,7 @@ export class ClientObserver implements ConnectionObserver {
   readonly #shares = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
   #process: ClientProcess;
-  #refusal = { subject: '', untilMs: 0, count: 0, body: null as string | null };
+  #refusal = { pattern: '', untilMs: 0, count: 0, body: null as string | null };
   #hasConnected = false;
   #wasRefused = false;
   #publishesUnasked = false;
@@ -115,12 +116,12 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   /**
-   * For this time its publishes on the subject reach nobody.
+   * For this time its publishes on the subjects of the pattern reach nobody.
    *
    * @param body  the response to those that ask for one; null: "no responders"
    */
-  refuse(subject: string, forMs: number, body: string | null): void {
-    this.#refusal = { subject, untilMs: Date.now() + forMs, count: 0, body };
+  refuse(pattern: string, forMs: number, body: string | null): void {
+    this.#refusal = { pattern, untilMs: Date.now() + forMs, count: 0, body };
   }
 
   /** The process was killed, so nothing more passes on its connections. */
@@ -253,7 +254,9 @@ export class ClientObserver implements ConnectionObserver {
       setBounded(this.#traffic.subjectsWithIds, subject, true);
     }
     const isRefused = (): boolean =>
-      subject === this.#refusal.subject && Date.now() < this.#refusal.untilMs && connection.isOpen;
+      Date.now() < this.#refusal.untilMs &&
+      matches(this.#refusal.pattern, subject) &&
+      connection.isOpen;
     // The refusal may begin with this very frame.
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
       return true;

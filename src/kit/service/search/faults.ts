@@ -156,7 +156,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens:
-      'For 1 s no stream takes its publishes on a subject. They get "no responders", as during an election, ' +
+      'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election, ' +
       'and in a second trial the JetStream error 10023, "insufficient resources".',
     shows: 'The connection stayed open, and a request got that response.',
     finds: 'It acknowledges without waiting for the response, or after an error in it.',

@@ -48,7 +48,7 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { observer } = service.proxies;
   const { subject } = step!;
   const body = point.response === 'error' ? errorResponse(subject, parts.traffic.steps) : null;
-  observer.refuse(subject, REFUSED_FOR_MS, body);
+  observer.refuse(point.subject ?? withoutIds(subject), REFUSED_FOR_MS, body);
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(REFUSED_FOR_MS, parts.signal);
   return { endedMs: Date.now(), refused: observer.refused };

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
+import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
+import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
+import { refusePublishes } from '../../../../../src/kit/service/search/effects/connection.js';
+
+it.each([
+  [{}, ['out.1', 'out.2']],
+  [{ subject: 'out.>' }, ['out.1', 'out.2', 'out.eu.3']],
+])('refusePublish at %j refuses the whole kind of subject', async (point, refused) => {
+  const traffic = new Traffic();
+  const observer = new ClientObserver(traffic, 'worker');
+  const { there } = new Connection(observer, null, () => 0);
+  const parts = { traffic, faults: { add: () => undefined }, signal: AbortSignal.abort() };
+  const service = { proxies: { observer } };
+  await refusePublishes({ service, step: { subject: 'out.1' }, point, parts } as never);
+  for (const subject of ['out.1', 'out.2', 'out.eu.3', 'audit.1'])
+    there.write(`PUB ${subject} 0\r\n\r\n`);
+  expect(traffic.steps.flatMap(({ subject, isLost }) => (isLost ? subject : []))).toEqual(refused);
+});
