@@ -203,6 +203,11 @@ export class ArmedFault {
     return [...this.recovery.idleSources, ...this.recovery.unseenAmong(steps)];
   }
 
+  /** Whether the point's own source is among those. */
+  get isSourceIdle(): boolean {
+    return this.recovery.idleSteps.some((step) => this.#trigger.isAtSource(step));
+  }
+
   /** When the instance that was hit worked again; null: it did not. A fault without a service hits all. */
   get recoveryMs(): number | null {
     const own = this.#point.service === undefined ? undefined : this.#hit?.service.name;

@@ -258,7 +258,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: cutOff,
     proof: outlasted,
     happens:
-      'During the work on each of up to three sources, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
+      'During the work on each of up to three consumers and subscriptions, nothing arrives for 5 s. Then its connections break, and are refused for 10 to 40 s. ' +
       'A service whose consumer expires within 30 s is also cut off while it is idle.',
     shows:
       'Its client made 12 attempts to connect, or a pass names how many it made. An expiring consumer was gone.',

@@ -91,6 +91,11 @@ export class Recovery {
     return [...new Set(idle.map(({ name }) => name))];
   }
 
+  /** The last step of each of those, which also tells the consumers of a stream apart. */
+  get idleSteps(): Step[] {
+    return this.#firstLaterWork().flatMap(({ last, toMs }) => (toMs === Infinity ? last : []));
+  }
+
   /** The sources whose messages nothing finishes, so that only their arrival shows. */
   get unfinishedSources(): string[] {
     const inputs = this.#telling().filter(({ isOutput }) => !isOutput);
@@ -130,7 +135,7 @@ export class Recovery {
     );
   }
 
-  #firstLaterWork(): { readonly name: string; readonly toMs: number }[] {
+  #firstLaterWork(): { readonly name: string; readonly last: Step; readonly toMs: number }[] {
     const { teamOf, counts } = this.#watched;
     const shared = new Map<string, Source[]>();
     for (const source of this.#telling()) {
@@ -138,11 +143,11 @@ export class Recovery {
       if (team !== null) getOrInsert(shared, `${team} ${source.key}`, () => []).push(source);
     }
     return [...shared.values()].flatMap((sources) => {
-      const { name, key } = sources[0]!;
+      const { name, key, last } = sources[0]!;
       const own = sources.filter(({ service }) => counts(service));
       const toMs = minOf(own.map((source) => this.#workedMsOf(source)));
       const isDue = this.#finishing.has(key) || sources.some(({ isLive }) => isLive);
-      return isDue || toMs < Infinity ? { name, toMs } : [];
+      return isDue || toMs < Infinity ? { name, last, toMs } : [];
     });
   }
 

@@ -47,17 +47,7 @@ export function sitesIn<S extends Step>(
   steps: readonly S[],
   streams: readonly KnownStream[],
 ): Site<S>[] {
-  const bySource = groupBy(steps, (step) => JSON.stringify(sourceOf(step, streams)));
-  const sources = [...bySource.values()].map((own) => ({
-    own,
-    source: sourceOf(own[0]!, streams),
-  }));
-  return sources.flatMap(({ own, source }) => {
-    const { consumer, ...anyConsumer } = source;
-    const isShared = sources.some(
-      ({ source: other }) => other.stream === source.stream && other.consumer !== consumer,
-    );
-    const whole = isShared ? { ...anyConsumer, consumer: consumer ?? UNNAMED } : anyConsumer;
+  return sourcesIn(steps, streams).flatMap(({ steps: own, source, where: whole }) => {
     const kinds = kindsOf(own.map((step) => ({ step, tokens: step.subject.split('.') })));
     return kinds.map(({ subject, steps: ofKind }) => {
       const where = kinds.length === 1 ? whole : { ...whole, subject };
@@ -66,6 +56,26 @@ export function sitesIn<S extends Step>(
       const places = counted.flatMap((step, at) => (members.has(step) ? at + 1 : []));
       return { source, where, steps: ofKind, places };
     });
+  });
+}
+
+/** Like the sites, but with all kinds of subject of a source together. */
+export function sourcesIn<S extends Step>(
+  steps: readonly S[],
+  streams: readonly KnownStream[],
+): Omit<Site<S>, 'places'>[] {
+  const bySource = groupBy(steps, (step) => JSON.stringify(sourceOf(step, streams)));
+  const sources = Array.from(bySource.values(), (own) => ({
+    steps: own,
+    source: sourceOf(own[0]!, streams),
+  }));
+  return sources.map((each) => {
+    const { consumer, ...anyConsumer } = each.source;
+    const isShared = sources.some(
+      ({ source: other }) => other.stream === anyConsumer.stream && other.consumer !== consumer,
+    );
+    const where = isShared ? { ...anyConsumer, consumer: consumer ?? UNNAMED } : anyConsumer;
+    return { ...each, where };
   });
 }
 

@@ -131,7 +131,7 @@ function proofOf(
   { armed, parts }: NatsFixture,
   setup: TrialSetup,
 ): Proof {
-  const { proof, recovery, idleSources } = armed!;
+  const { proof, recovery, idleSources, isSourceIdle } = armed!;
   // An exchange outside the handlers may come after the test's last message.
   const needsWork =
     setup.needsLaterWork &&
@@ -143,7 +143,8 @@ function proofOf(
   // With a point on one source, other trials show the others. Nothing may ever change in a watch.
   const source =
     FAULTS[point.fault].hits === 'network' ? (point.stream ?? point.subject) : undefined;
-  const idle = idleSources.filter(
+  const isOfOthers = source !== undefined && point.consumer !== undefined && !isSourceIdle;
+  const idle = (isOfOthers ? [] : idleSources).filter(
     (name) =>
       name === (source ?? name) && !(holdsAllWork(point) && unfinishedSources.includes(name)),
   );

@@ -88,6 +88,11 @@ export class Trigger {
     return [undefined, name, group].includes(this.#point.service);
   }
 
+  /** Whether the step has the point's stream, consumer and subject. */
+  isAtSource(step: Step): boolean {
+    return isAt(this.#where, step, this.#isDurable(step));
+  }
+
   noteWork(): void {
     this.#movedMs = Date.now();
   }
@@ -135,7 +140,7 @@ export class Trigger {
   #onStep(step: Step): boolean {
     const { frame } = FAULTS[this.#point.fault];
     const service = this.#setting.target.services.find(({ name }) => name === step.service)!;
-    if (!this.isWatched(service) || !isAt(this.#where, step, this.#isDurable(step))) return true;
+    if (!this.isWatched(service) || !this.isAtSource(step)) return true;
     this.noteWork();
     if (!this.#isDue(step)) return true;
     void this.#reach(service, this.#isResting ? null : step);

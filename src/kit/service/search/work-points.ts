@@ -1,19 +1,19 @@
 /** The points of outages: during the work of a service, while it is idle, and before any work. */
 import { minOf } from '../../../base/collections.js';
 import { listed } from '../../../base/text.js';
-import { inputsIn, type Step } from '../proxy/traffic.js';
+import { inputsIn } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions, FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Point, type PointFinder } from './goal.js';
-import { groupBy, siteText, sitesIn, sourceOf, type Source } from './sites.js';
+import { siteText, sitesIn, sourcesIn } from './sites.js';
 
 /** Each costs a long outage. */
 const SOURCES_MAX = 3;
 
 /**
- * In the work on each stream and subscription of a service. If it has several kinds of message, also
+ * In the work on each consumer and subscription of a service. If it has several kinds of message, also
  * before any work, so that each kind follows the fault.
  */
 export const duringEachSource: PointFinder = (setting) => {
@@ -30,7 +30,7 @@ export const duringEachSource: PointFinder = (setting) => {
   return goals.length > 0 ? goals.map((point) => ({ points: [point] })) : noWork(baseline);
 };
 
-/** The streams and subscriptions whose work meets no partition, in words. */
+/** The consumers and subscriptions whose work meets no partition, in words. */
 export function sourcesLeftOut(baseline: Baseline): string[] {
   const left = clientsIn(baseline).flatMap((each) =>
     sourcePoints(each, baseline).slice(SOURCES_MAX),
@@ -38,17 +38,18 @@ export function sourcesLeftOut(baseline: Baseline): string[] {
   return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
 }
 
+/** Each stream and subscription comes before the second consumer of any stream. */
 function sourcePoints({ name: service, steps }: KnownService, { streams }: Baseline): Point[] {
-  const whereOf = (step: Step): Source => {
-    const { consumer: _, ...where } = sourceOf(step, streams);
-    return where;
-  };
-  const sources = groupBy(inputsIn(steps), (step) => JSON.stringify(whereOf(step)));
-  return Array.from(sources.values(), (own) => ({
+  const points = sourcesIn(inputsIn(steps), streams).map(({ where, steps: own }) => ({
     service,
-    ...whereOf(own[0]!),
+    ...where,
     nth: placeIn(own.length, 0),
   }));
+  const rankOf = (point: Point): number =>
+    point.stream === undefined
+      ? 0
+      : points.filter(({ stream }) => stream === point.stream).findIndex((each) => each === point);
+  return points.toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
 /** One point in the work of each service, or of any. */

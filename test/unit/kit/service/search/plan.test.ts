@@ -367,6 +367,22 @@ describe('the result', () => {
     );
   });
 
+  it('has a partition for each consumer, and names those beyond the third source', () => {
+    const steps = [
+      ...['books', 'refunds', 'audit'].flatMap((consumer) =>
+        stepsOf(slow).map((step) => ({ ...step, consumer })),
+      ),
+      ...stepsOf(slow).map((step) => ({ ...step, stream: 'MAIL' })),
+    ];
+    const baseline = baselineOf(slow, { steps });
+    expect(
+      pointsOf(baseline, 'partition').map(({ consumer, stream, at }) => consumer ?? stream ?? at),
+    ).toEqual(['books', 'MAIL', 'refunds', 'ready']);
+    expect(resultOf(baseline, optionsOf('partition'), () => proved('')).last).toContain(
+      'a partition during the work on audit: IN',
+    );
+  });
+
   it('names the last publish of a relay, which no redelivery would repeat', () => {
     const isNamed = (subject: string, afterAckMs: number): boolean => {
       const publishes = slow.map(({ ackedMs }) => ({
