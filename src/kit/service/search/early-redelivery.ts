@@ -3,7 +3,7 @@
  * acknowledgement for each pending message on which no process works. The server then does what it
  * would do after the ack wait, which is 30 s by default.
  */
-import { numberOf, objectOf } from '../../../base/json.js';
+import { numberOf, objectOf, type Json } from '../../../base/json.js';
 import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
@@ -19,6 +19,8 @@ const LOOK_EVERY_MS = 150;
 const SEQUENCES_MAX = 10_000;
 /** An election can lose the request. A repeat that crosses the delivery causes a second one. */
 const REPEAT_AFTER_MS = 2_000;
+/** The default ack wait. After it a real redelivery would come first, too. */
+const NEWER_FIRST_MS = 30_000;
 
 export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */
@@ -48,6 +50,7 @@ export async function redeliverEarly(
 ): Promise<void> {
   const positions = new Map<string, string>();
   const askedMs = new Map<string, number>();
+  const newerFirstUntilMs = Date.now() + NEWER_FIRST_MS;
   const round = async (admin: JetStreamAdmin): Promise<void> => {
     for (const { stream, name, info } of await listConsumers(admin)) {
       const config = objectOf(info['config']);
@@ -61,6 +64,7 @@ export async function redeliverEarly(
       // The ack of a later message would cover the pending ones, so they have to come first.
       const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
+      if (!isCumulative && hasNewerToDeliver(info) && Date.now() < newerFirstUntilMs) continue;
       const limits =
         onWait === null ? [] : await limitsOf(stream, [...traffic.subjectsWithIds.keys()], admin);
       const withinMs = parsePositiveDuration('within', defaultWithin());
@@ -88,6 +92,13 @@ export async function redeliverEarly(
     // A round fails during an election. At worst the message then comes after the ack wait.
     await client.ask(round).catch(() => undefined);
   }
+}
+
+/** Such a consumer only waits for its reader, and after a real crash those messages overtake the pending ones. */
+function hasNewerToDeliver(info: Json): boolean {
+  const slots = numberOf(objectOf(info['config'])['max_ack_pending']);
+  const isFull = slots > 0 && numberOf(info['num_ack_pending']) >= slots;
+  return numberOf(info['num_pending']) > 0 && !isFull;
 }
 
 /**

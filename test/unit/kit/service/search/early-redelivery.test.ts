@@ -3,7 +3,11 @@ import { ClientObserver } from '../../../../../src/kit/service/proxy/client-obse
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { ConsumerRecord } from '../../../../../src/kit/service/records.js';
-import { whyWait } from '../../../../../src/kit/service/search/early-redelivery.js';
+import { redeliverEarly, whyWait } from '../../../../../src/kit/service/search/early-redelivery.js';
+
+vi.mock('../../../../../src/testbed/client.js', () => ({
+  listConsumers: ({ info }: { info: object }) => [{ stream: 'S', name: 'c', info }],
+}));
 
 const CONFIG = { ack_wait: 30e9 };
 
@@ -49,4 +53,37 @@ it.each([
 ] as const)('whether a %s of %i ms is kept, with the windows %j', (cause, ms, windows, reason) => {
   const limits = windows.map((each) => ({ what: 'the window', ms: each }));
   expect(whyWait('c', { cause, ms }, limits, 60_000)).toEqual(reason);
+});
+
+it.each([
+  ['no newer message', 0, 1_000, true],
+  ['a newer message', 1, 1_000, false],
+  ['a newer message, but no room for it', 1, 1, true],
+])('whether a still consumer with %s redelivers early', async (_, newer, slots, isEarly) => {
+  const info = {
+    config: { max_ack_pending: slots },
+    delivered: { stream_seq: 1, consumer_seq: 1 },
+    num_ack_pending: 1,
+    num_pending: newer,
+  };
+  const publish = vi.fn();
+  const over = new AbortController();
+  let rounds = 0;
+  const ask = async (round: (admin: object) => Promise<void>): Promise<void> => {
+    await round({ info, connection: { publish } });
+    if (++rounds === 2) over.abort();
+  };
+  const parts = {
+    client: { ask },
+    traffic: new Traffic(),
+    signal: over.signal,
+    defaultWithin: () => '60s',
+  };
+  await redeliverEarly({ parts, services: [] } as never, {
+    slowestHandlerMs: 0,
+    awaitsReports: false,
+    isOnItsOwn: () => false,
+    onWait: null,
+  });
+  expect(publish).toHaveBeenCalledTimes(Number(isEarly));
 });
