@@ -230,12 +230,13 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   consumerStepDown: row({
     frame: null,
     hits: 'leader',
-    points: work.onStreams('consumer'),
+    points: work.onConsumers,
     effect: stepDownConsumers,
     proof: anotherLeads,
-    happens: "The leaders of a stream's consumers step down.",
+    happens:
+      "The leaders of a stream's consumers step down, during work and while each reader is idle.",
     shows: 'Other servers led.',
-    finds: 'It stops consuming.',
+    finds: 'It stops consuming, as after "409 Leadership Change".',
   }),
   dependencyOutage: row({
     frame: null,

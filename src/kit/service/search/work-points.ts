@@ -121,6 +121,22 @@ export function onStreams(replicated: 'stream' | 'consumer'): PointFinder {
   };
 }
 
+/** Only an idle reader is sure to have a pull request open, which the old leader ends with a status. */
+export const onConsumers: PointFinder = (setting) => {
+  const { baseline } = setting;
+  const atWork = onStreams('consumer')(setting);
+  if ('cause' in atWork) return atWork;
+  const idle = baseline.streams
+    .filter(({ hasReplicatedConsumer }) => hasReplicatedConsumer)
+    .flatMap(({ name: stream }) =>
+      clientsIn(baseline)
+        .filter(({ steps }) => inputsIn(steps).some((step) => step.stream === stream))
+        .flatMap((service) => idlePoint(service, baseline))
+        .map((point) => ({ points: [{ stream, ...point }] })),
+    );
+  return [...atWork, ...idle];
+};
+
 /** The services that an outage of NATS can meet. */
 function clientsIn({ services }: Baseline): KnownService[] {
   return services.filter(({ isUnconnected }) => !isUnconnected);

@@ -291,6 +291,15 @@ it('a partition meets the work on each source, and comes once before all work', 
   ]);
 });
 
+it('the leader of a consumer also steps down while its reader is idle', () => {
+  const streams = [{ ...STREAM, isReplicated: true, hasReplicatedConsumer: true }];
+  const baseline = { ...baselineOf(work([20, 20], 'serial')), streams };
+  expect(pointsOf(baseline, 'consumerStepDown')).toMatchObject([
+    { stream: 'IN', nth: 3 },
+    { stream: 'IN', service: 'shop', at: 'idle', nth: 3, hold: 4 },
+  ]);
+});
+
 it('SIGTERM also comes late in a handler, which may begin with a pause', () => {
   const points = pointsOf(baselineOf(work([200, 200], 'serial', () => 0)), 'sigterm');
   expect(points.map(({ delay }) => delay)).toContain('180ms');
