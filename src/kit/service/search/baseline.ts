@@ -8,7 +8,8 @@ import type { Exchange } from '../outside/exchanges.js';
 import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
-import type { KnownStream } from './sites.js';
+import { silentSourcesOf } from './silent-sources.js';
+import type { KnownStream, Source } from './sites.js';
 
 /** A service with all its instances. */
 export interface KnownService {
@@ -22,6 +23,8 @@ export interface KnownService {
   readonly hasSiblings: boolean;
   /** How long the server keeps each of its consumers without a reader. */
   readonly expiriesMs: readonly number[];
+  /** What it watches or consumes without getting any message. */
+  readonly silentSources: readonly Source[];
 }
 
 export interface Baseline {
@@ -84,6 +87,7 @@ export async function observeBaseline({
       expiriesMs: [...consumers, ...created]
         .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))
         .map(expiryMsOf),
+      silentSources: silentSourcesOf(own, consumers, traffic),
     };
   });
   const names = await client.requestWithRetries((admin) => admin.streamNames());

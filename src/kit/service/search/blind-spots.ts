@@ -16,6 +16,12 @@ export function streamedResponses({ services }: Baseline): string[] {
     .map(({ name }) => `a fault of ${name} between an HTTP status and the end of its body`);
 }
 
+/** The watches and consumers that got no message, in words. */
+export function unusedSources({ name, silentSources }: KnownService): string[] {
+  const sources = [...new Set(silentSources.map(siteText))];
+  return sources.length === 0 ? [] : [`messages of ${listed(sources)} (${name} got none)`];
+}
+
 /** The sites that merge subjects or consumers, in words. */
 export function mergedSites({ services, streams }: Baseline): string[] {
   const sites = services.flatMap(({ steps }) =>

@@ -5,7 +5,13 @@ import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
-import { ANYTHING_ELSE, kindsMissingIn, mergedSites, streamedResponses } from './blind-spots.js';
+import {
+  ANYTHING_ELSE,
+  kindsMissingIn,
+  mergedSites,
+  streamedResponses,
+  unusedSources,
+} from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, SERVICE_FAULTS } from './faults.js';
@@ -121,6 +127,7 @@ export class Coverage {
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
       ...this.#betweenKills(),
+      ...this.#services.flatMap(unusedSources),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),

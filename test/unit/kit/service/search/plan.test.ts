@@ -24,6 +24,7 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     isUnconnected: false,
     hasSiblings: false,
     expiriesMs: [Infinity],
+    silentSources: [],
   };
   return {
     services: (others.length === 0 ? [{}] : others).map((fields) => ({ ...shop, ...fields })),
