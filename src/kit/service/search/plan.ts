@@ -4,7 +4,9 @@ import type { Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutage } from './faults.js';
 import type { Goal } from './goal.js';
+import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
+import { groupBy } from './sites.js';
 
 export interface PlannedTrial {
   readonly point: FaultPoint;
@@ -27,7 +29,7 @@ export interface PlanOptions {
 /** These take seconds, so they come after all tries of the others. */
 const SLOW = ['dependency', 'network', 'server'];
 
-/** Every quick point is tried once before any is tried again. */
+/** Every quick goal is tried at one point before any is tried at another. */
 export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan {
   const setting = { baseline, options: options.arm, prng: createPrng(options.seed) };
   const rounds: (PlannedTrial & { readonly round: number })[] = [];
@@ -48,7 +50,13 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     }
   }
   rounds.sort((one, other) => one.round - other.round);
-  return { trials: rounds.map(({ point, goal }) => ({ point, goal })), omitted };
+  return { trials: withoutRepeats(rounds), omitted };
+}
+
+/** Two goals can share a point, and a short handler has few moments. Exchanges at one place may differ in shape. */
+function withoutRepeats(trials: readonly PlannedTrial[]): PlannedTrial[] {
+  const alike = groupBy(trials, ({ point, goal }) => JSON.stringify([pointKey(point), goal.shape]));
+  return Array.from(alike.values(), ([first]) => ({ point: first!.point, goal: first!.goal }));
 }
 
 export function isSlow(fault: ServiceFault): boolean {

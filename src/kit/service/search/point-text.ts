@@ -25,6 +25,11 @@ export function pointText(point: FaultPoint): string {
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }
 
+/** The same for points that inject the same fault. */
+export function pointKey(point: FaultPoint): string {
+  return `${pointText(point)} ${point.hold ?? ''}`;
+}
+
 /** The line of code that injects the same fault in an ordinary test. */
 export function pinLine(point: FaultPoint, options: ArmOptions): string {
   const literals = [point, options].flatMap((object) => {

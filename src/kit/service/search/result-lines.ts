@@ -3,8 +3,9 @@ import { getOrInsert } from '../../../base/collections.js';
 import { counted, duration, printable, table } from '../../../base/text.js';
 import type { Coverage } from './coverage.js';
 import type { Miss } from './injection.js';
-import { pointText } from './point-text.js';
+import { pointKey, pointText } from './point-text.js';
 import type { OmittedFault, Trial } from './report.js';
+import { groupBy } from './sites.js';
 
 const ADVICE: Readonly<Partial<Record<Miss, string>>> = {
   noLaterWork:
@@ -15,7 +16,10 @@ const ADVICE: Readonly<Partial<Record<Miss, string>>> = {
 
 /** @internal */
 export function resultLines(coverage: Coverage, server: string, elapsedMs: number): string[] {
-  const passed = coverage.trials.filter(({ reached, outcome }) => reached && outcome === 'passed');
+  const trials = coverage.trials.filter(({ reached, outcome }) => reached && outcome === 'passed');
+  // A point that was tried another way may have ended at the place of another.
+  const byPoint = groupBy(trials, ({ point }) => pointKey(point!));
+  const passed = Array.from(byPoint.values(), ([first]) => first!);
   const isPass = coverage.decision.outcome === 'passed';
   const head = `${isPass ? 'passed' : 'the test did not fail'} at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
   return [

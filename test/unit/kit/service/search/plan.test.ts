@@ -301,6 +301,11 @@ it('the leader of a consumer also steps down while its reader is idle', () => {
   ]);
 });
 
+it('plans a point once, also if there are more tries than frames', () => {
+  const baseline = baselineOf(work([20, 20], 'serial').slice(0, 2));
+  expect(pointsOf(baseline, 'killAfterAck').map(({ nth }) => nth)).toEqual([1, 2]);
+});
+
 it('SIGTERM also comes late in a handler, which may begin with a pause', () => {
   const points = pointsOf(baselineOf(work([200, 200], 'serial', () => 0)), 'sigterm');
   expect(points.map(({ delay }) => delay)).toContain('180ms');
@@ -473,6 +478,30 @@ describe('the result', () => {
       'any fault but killBeforeAck',
       'any other moment, message or fault than in the rows above (docs/service.md#what-the-search-cannot-see)',
     ]);
+  });
+
+  it('counts two trials that ended at the same point once', () => {
+    const coverage = new Coverage(baselineOf(slow), null, {
+      ...optionsOf('randomKill'),
+      ignore: [],
+    });
+    const point = { fault: 'randomKill', at: 'work', delay: '1ms' } as const;
+    const trial = {
+      point,
+      outcome: 'passed',
+      reached: true,
+      observed: '',
+      recoveryMs: 1,
+      exits: 0,
+    } as Trial;
+    for (const delay of ['2ms', '3ms'])
+      coverage.add(
+        { trial, proof: proved(''), failure: null, baseline: null },
+        { points: [{ delay }] },
+      );
+    const lines = resultLines(coverage, 'a server', 0);
+    expect(lines.join()).toContain('at 1 fault point in');
+    expect(lines.filter((line) => line.includes('randomKill ('))).toHaveLength(1);
   });
 
   it('needs one proof for each kind of message', () => {
