@@ -186,7 +186,7 @@ export class Coverage {
       points.every(({ dependency }) => dependency !== name),
     );
     return [
-      `a handler that fails because of ${listed([...unmet, 'anything not behind nats.dependency()'])}`,
+      ...(unmet.length === 0 ? [] : [`a handler that fails because of ${listed(unmet)}`]),
       ...bypassed.map(
         (name) => `a client of ${name} whose address is not in a service's env or command`,
       ),
@@ -209,9 +209,7 @@ export class Coverage {
     });
     return gapsMs.length === 0
       ? []
-      : [
-          `a kill between two writes of a handler that are less than ${duration(Math.ceil(maxOf(gapsMs)))} apart`,
-        ];
+      : [`a kill between writes less than ${duration(Math.ceil(maxOf(gapsMs)))} apart`];
   }
 
   #servicesWithoutFault(): string[] {

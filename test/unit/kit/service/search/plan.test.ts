@@ -452,7 +452,7 @@ describe('the result', () => {
     expect(last).toMatch(/less than 10[01] ms apart/);
   });
 
-  it('names the failures that it cannot cause, also if each dependency met a fault', () => {
+  it('names a dependency until it has met a fault', () => {
     const baseline = { ...baselineOf(slow), dependencies: ['db', 'mail'] };
     const options = { ...optionsOf('loseDependencyRequest'), ignore: [] };
     const coverage = new Coverage(baseline, null, options);
@@ -463,20 +463,16 @@ describe('the result', () => {
         { trial, proof: proved(''), failure: null, baseline: null },
         { points: [point] },
       );
-      return coverage.notTested[0];
+      return coverage.notTested.filter((text) => text.startsWith('a handler that fails'));
     });
-    expect(firsts).toEqual([
-      'a handler that fails because of mail and anything not behind nats.dependency()',
-      'a handler that fails because of anything not behind nats.dependency()',
-    ]);
+    expect(firsts).toEqual([['a handler that fails because of mail'], []]);
   });
 
   it('leaves the limits of all searches to one last statement', () => {
     const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), () => proved(''));
     expect(last!.split('; ')).toEqual([
-      'not tested: a handler that fails because of anything not behind nats.dependency()',
-      'any fault but killBeforeAck',
-      'any other moment, message or fault than in the rows above (docs/service.md#what-the-search-cannot-see)',
+      'not tested: any fault but killBeforeAck',
+      'all in docs/service.md#what-the-search-cannot-see',
     ]);
   });
 
@@ -559,7 +555,7 @@ describe('the result', () => {
     expect(resultOf(...given, ['mail'])).toMatchObject({
       outcome: 'passed',
       last: expect.stringMatching(
-        /^not tested: a handler that fails.*of mail.*step-downs of IN \(one replica\)/,
+        /^not tested: a fault of mail itself.*step-downs of IN \(one replica\)/,
       ),
     });
   });
