@@ -17,7 +17,7 @@ export interface Trial {
   readonly reached: boolean;
   /** What shows that the fault made its situation, or why it did not; null: there was none. */
   readonly observed: string | null;
-  /** From the end of the fault until the service worked again; null: no later work was seen. */
+  /** From the end of the fault until the instance that was hit worked again; null: no later work was seen. */
   readonly recoveryMs: number | null;
   /** The streams and subjects that gave a service work before the fault, but none after it. */
   readonly idleSources: readonly string[];

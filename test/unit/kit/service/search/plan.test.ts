@@ -347,7 +347,7 @@ describe('the result', () => {
       ...proved(''),
       later,
     }));
-    expect(last).toContain('; a difference among the subjects of in.created.* and in.paid.*;');
+    expect(last).toContain(': a difference among the subjects of in.created.* and in.paid.*;');
     expect(last).toContain('new messages of in.created.* after serverRestart');
   });
 
