@@ -288,6 +288,22 @@ onServers('the faults of the search', () => {
       expect(verdict).toBe('ok');
     });
 
+    it('each consumer meets a partition, and what got no message is named', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books`, KINDS: 'paid sent rare', WATCHES: 'config' };
+        await nats.service(['node', 'kinds.mjs'], { ...IN_FIXTURES, env });
+        const kinds = ['paid', 'paid', 'sent', 'sent'];
+        await jobs.publish(kinds.map((kind) => ({ subject: `jobs.${kind}` })));
+        await nats.settled();
+      };
+      const options = { only: ['partition'], partitionFor: '300ms' } as const;
+      const { verdict, trials, notTested } = await searches.search(test, options);
+      expect(trials.flatMap(({ point }) => point?.consumer ?? [])).toEqual(['paid', 'sent']);
+      expect(notTested).toContain('messages of rare: JOBS and KV_config (kinds got none)');
+      expect(verdict).toBe('ok');
+    });
+
     it('a correct service gets a request again whose reply was lost', async () => {
       const { verdict, trials } = await search('loseReply', { mistake: '', sends: 'requests' });
       expect(verdict).toBe('ok');
