@@ -173,7 +173,7 @@ function isWord(token: string): boolean {
   return WORD.test(token) && !NUID.test(token);
 }
 
-export function sourceOf(step: Step, streams: readonly KnownStream[]): Source {
+function sourceOf(step: Step, streams: readonly KnownStream[]): Source {
   const { stream, consumer = '', subject, subscription } = step;
   if (stream !== undefined)
     return isDurableIn(streams, step) || isChosen(consumer) ? { stream, consumer } : { stream };

@@ -16,7 +16,7 @@ it.each([
 });
 
 it('an outage has no proof unless the port was seen to refuse', () => {
-  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, closed: 1 };
+  const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1 };
   const misses = [true, false].map((isRefusing) => wasAway({ ...outage, isRefusing }).miss);
   expect(misses).toEqual([null, 'noEffect']);
 });

@@ -5,10 +5,6 @@ import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { ConsumerRecord } from '../../../../../src/kit/service/records.js';
 import { redeliverEarly, whyWait } from '../../../../../src/kit/service/search/early-redelivery.js';
 
-vi.mock('../../../../../src/testbed/client.js', () => ({
-  listConsumers: ({ info }: { info: object }) => [{ stream: 'S', name: 'c', info }],
-}));
-
 const CONFIG = { ack_wait: 30e9 };
 
 /** After the second delivery of seq 1, and these answers to it. */
@@ -70,7 +66,12 @@ it.each([
   const over = new AbortController();
   let rounds = 0;
   const ask = async (round: (admin: object) => Promise<void>): Promise<void> => {
-    await round({ info, connection: { publish } });
+    await round({
+      streamNames: () => ['S'],
+      consumerNames: () => ['c'],
+      consumerInfo: () => info,
+      connection: { publish },
+    });
     if (++rounds === 2) over.abort();
   };
   const parts = {
