@@ -24,6 +24,8 @@ import { playDecided, unknownIn } from '../../../tools/conformance/decided.js';
 const gone = ORDERS_GAPS.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 const TAIL = ORDERS_TAIL.last - ORDERS_TAIL.first + 1;
 const MESSAGES = ORDERS_TAIL.last - gone - TAIL;
+/** Tens of thousands of messages come before these states, and `stallAtMost` watches the progress. */
+const STATE_WITHIN = '5m';
 const MIRRORED = { first: 1, last: ORDERS_TAIL.first - 1, messages: MESSAGES, deleted: gone };
 const NONE_WRONG = { lost: 0, duplicated: 0, reordered: 0, corrupt: 0, phantom: 0, unknown: 0 };
 
@@ -71,7 +73,7 @@ onServer('live run: 200,000 messages', () => {
 
   it('a leader that steps down inside the purged range: held, and the tail gap is reported', async () => {
     const result = await playOn(server, {
-      faults: [{ stepDown: 'leader', when: { skipped: 10_000 } }],
+      faults: [{ stepDown: 'leader', when: { skipped: 10_000 }, within: STATE_WITHIN }],
       expect: { covered: ['stepDown'], stallAtMost: '10s' },
     });
     expectMirrored(result);
@@ -94,7 +96,7 @@ onServer('live run: 200,000 messages', () => {
 
   it('a consumer that is deleted on the server: another opening, held', async () => {
     const result = await playOn(server, {
-      faults: [{ dropConsumer: true, when: { applied: 10_000 } }],
+      faults: [{ dropConsumer: true, when: { applied: 10_000 }, within: STATE_WITHIN }],
       expect: { covered: ['dropConsumer'], stallAtMost: '10s' },
     });
     expectMirrored(result);
