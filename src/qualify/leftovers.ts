@@ -4,10 +4,13 @@ import { counted, grouped, listed } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
+import { limitOf } from './config.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
+
+const ROOM_LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject'];
 
 /** Returns what a server holds of these sequences. Errors: timeout, originRefused. */
 export type ReadCopy = (server: string, range: SeqRange) => Promise<Copy['held']>;
@@ -84,13 +87,22 @@ export class Leftovers {
     return { symptom: 'lingering', amount: this.#spent.length - this.#spent.indexOf(seq), text };
   }
 
+  /**
+   * Each replica applies new limits at its own time. It also ends a time to live by its own clock,
+   * so a limit can meet a message on one replica that is already gone on another.
+   */
+  get #mayDiffer(): boolean {
+    const { clients, config, hasChangedLimits } = this.#stream;
+    const isLimited = ROOM_LIMITS.some((key) => limitOf(config, key) < Infinity);
+    return hasChangedLimits || (isLimited && clients.some((client) => 'overdueMs' in client));
+  }
+
   #uneven(): Obstacle | null {
     const { monitor, servers } = this.#options;
     const reports = monitor.copiesOf(this.#stream.name);
     const counts = servers.map((server) => reports.get(server)?.messages ?? 0);
     const amount = sumOf(counts, (count) => count - minOf(counts));
     if (amount === 0) return null;
-    // Each replica applies new limits at its own time, so only the reading tells what it may keep.
     const keepsTooMany = ({ server, held }: Copy): boolean => {
       const { last = 0, messages = 0 } = reports.get(server) ?? {};
       const newer = last - maxOf([0, ...held.keys()]);
@@ -102,7 +114,7 @@ export class Leftovers {
       (seq) => !spent.has(seq) && removedMs(seq) === Infinity,
     ).length;
     const isExplained = !copies.some(keepsTooMany) && minOf(counts) >= required;
-    if (this.#stream.hasChangedLimits && isExplained) return null;
+    if (this.#mayDiffer && isExplained) return null;
     const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);
     const text = `its replicas keep different numbers of messages: ${listed(each)}`;
     return { symptom: 'lingering', amount, text };

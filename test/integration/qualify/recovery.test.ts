@@ -491,15 +491,21 @@ it('an update keeps the changes of an earlier one that got no answer', async () 
   expect(update.mock.lastCall).toMatchObject([{ allow_msg_ttl: true, description: 'later' }]);
 });
 
-it.concurrent.each<[string, Json, number, number, string | undefined]>([
-  ['its limits never changed', { description: 'new' }, 2, 0, 'lingering'],
-  ['its limits have changed', { max_msgs: -1 }, 2, 0, undefined],
-  ['one keeps more than was read', { max_msgs: -1 }, 3, 0, 'lingering'],
-  ['one lacks what nothing can have removed', { max_msgs: -1 }, 2, Infinity, 'lingering'],
+const TTL = { retention: 'limits', allow_msg_ttl: true, subjects: ['S.*'] };
+
+it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
+  ['its limits never changed', {}, { description: 'new' }, 2, 0, 'lingering'],
+  ['its limits have changed', {}, { max_msgs: -1 }, 2, 0, undefined],
+  ['one keeps more than was read', {}, { max_msgs: -1 }, 3, 0, 'lingering'],
+  ['one lacks what nothing can have removed', {}, { max_msgs: -1 }, 2, Infinity, 'lingering'],
+  ['a limit meets a time to live', TTL, { description: 'new' }, 2, 0, undefined],
+  ['a time to live meets no limit', { ...TTL, max_msgs: -1 }, {}, 2, 0, 'lingering'],
 ])(
   'replicas with different numbers of messages, if %s',
-  async (_, changes, messages, goneMs, symptom) => {
-    const { stream, recovery, monitor } = await afterFaults({ retention: 'interest', max_msgs: 1 });
+  async (_, own, changes, messages, goneMs, symptom) => {
+    const config = { retention: 'interest', max_msgs: 1, ...own };
+    const workloads: WorkloadName[] = 'allow_msg_ttl' in own ? ['timeToLive'] : [];
+    const { stream, recovery, monitor } = await afterFaults(config, {}, { workloads });
     await stream.update(changes, monitor);
     vi.spyOn(stream.consumers[0]!, 'ackedMs').mockReturnValue(Infinity);
     const held = new Map([2, 3].map((seq) => [seq, stream.ledger.add('S', 16, 0)]));
