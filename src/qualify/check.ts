@@ -254,11 +254,13 @@ class Differences {
 
   list(): Difference[] {
     const listed = [...this.#found.values()].map(({ symptom, server, seqs, example }) => {
-      const ranges = rangesOf(new Set(seqs)).map(groupedRange);
+      const distinct = new Set(seqs);
+      const ranges = rangesOf(distinct).map(groupedRange);
       const shown = ranges.slice(0, RANGES_SHOWN).join(', ');
       const which = example === undefined ? shown : `the first is ${example}`;
       const more = example === undefined && ranges.length > RANGES_SHOWN ? ', …' : '';
-      const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}`;
+      const shared = distinct.size < seqs.length ? ' (some share a sequence)' : '';
+      const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}${shared}`;
       const parts = symptom === 'lost' && this.isLostEverywhere && { parts: [EVERYWHERE] };
       return { symptom, amount: seqs.length, ...parts, text };
     });

@@ -81,6 +81,14 @@ describe('a stream without limits', () => {
     expect(check(published, [whole, whole])).toMatchObject({ evidence, matched: 8 });
   });
 
+  it('says so if lost messages share a sequence', () => {
+    const again = { ...fourth, seq: 3 };
+    const { differences } = check([first, second, third, again], [holding(published, [1, 2])]);
+    expect(differences.map(({ text }) => text)).toContainEqual(
+      expect.stringContaining('lacks 2 acknowledged messages: 3 (some share a sequence)'),
+    );
+  });
+
   it('has to keep an unanswered message that was read during the run', () => {
     const unanswered = { ...second, seq: null };
     const [all, end] = [[first, unanswered, third, fourth], [holding(published, [1, 3, 4])]];
