@@ -2,7 +2,7 @@
 import { isAtLeast } from '../nats/version.js';
 import type { Finding } from './findings.js';
 
-type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads'>;
+type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads' | 'text'>;
 
 interface KnownBug {
   readonly title: string;
@@ -11,6 +11,8 @@ interface KnownBug {
   readonly before?: Parameters<typeof isAtLeast>[1];
   readonly isLike: (finding: Likeness) => boolean;
 }
+
+const FULL_REFUSAL = /maximum (messages|bytes)( per subject)? exceeded/;
 
 const KNOWN: readonly KnownBug[] = [
   {
@@ -35,6 +37,11 @@ const KNOWN: readonly KnownBug[] = [
     title: 'A refused compare-and-set is stored',
     isLike: ({ symptom, traits, parts = [] }) =>
       symptom === 'misreported' && parts.length === 0 && !traits.includes('1 replica'),
+  },
+  {
+    title: 'A full stream stores what it refused',
+    isLike: ({ traits, parts = [], text }) =>
+      parts.includes('refusals') && FULL_REFUSAL.test(text) && !traits.includes('1 replica'),
   },
   {
     title: 'A purge of one subject makes a consumer forget a message',
@@ -71,6 +78,10 @@ export function knownBugOf(finding: Likeness, version: string): string | null {
   const isIn = ({ since = [0, 0], before }: KnownBug): boolean =>
     isAtLeast(version, since) && !(before !== undefined && isAtLeast(version, before));
   return KNOWN.find((bug) => isIn(bug) && bug.isLike(finding))?.title ?? null;
+}
+
+export function likenessText(title: string): string {
+  return `it looks like "${title}" in docs/server-bugs.md`;
 }
 
 function purges({ workloads = [] }: Likeness): boolean {

@@ -8,9 +8,12 @@ import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
 
 export function storedRefusals(refused: readonly Published[], seqOf: Seen['seqOf']): Obstacle[] {
-  const seqs = refused.flatMap((message) => seqOf(message) ?? []);
-  return proven('misreported', seqs, (seq, amount) => {
-    return `it has stored ${counted(amount, 'message')} that it refused or called a duplicate, the first as ${grouped(seq)}`;
+  const stored = refused.flatMap((message) => {
+    const seq = seqOf(message);
+    return seq === null ? [] : { seq, refusal: message.refusal ?? 'refused' };
+  });
+  return proven('misreported', stored, ({ seq, refusal }, amount) => {
+    return `it has stored ${counted(amount, 'message')} that it did not accept, the first as ${grouped(seq)} (${refusal})`;
   }).map((each) => ({ ...each, parts: ['refusals'] }));
 }
 

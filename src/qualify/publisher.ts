@@ -26,6 +26,7 @@ const SERIES_BYTES_MAX = 16 * 2 ** 20;
 const HEADER_BYTES_BESIDE = 160;
 
 const MESSAGE_ID = 'Nats-Msg-Id';
+const DUPLICATE = 'duplicate';
 
 const CONFLICTS: readonly (number | null)[] = [
   API_ERROR.wrongLastSequence,
@@ -186,20 +187,25 @@ export class Publisher {
       );
       if (isDuplicate && seq === 0) {
         // A server may answer so while an earlier message with that id is not stored yet.
-        if (!this.#repeatsId(message)) this.refused.push(message);
+        if (!this.#repeatsId(message)) this.#noteRefusal(message, DUPLICATE);
         return { ...sent, failure: 'a duplicate without a sequence' };
       }
       if (isDuplicate) {
-        this.refused.push(message);
+        this.#noteRefusal(message, DUPLICATE);
         return { ...sent, duplicateOf: seq };
       }
       this.#ledger.acknowledge(message, seq);
       return sent;
     } catch (error) {
       const isConflict = CONFLICTS.includes(apiErrorOf(error));
-      if (isRefusal(error) && !isConflict) this.refused.push(message);
-      return { ...sent, failure: toErrorData(error).message, isConflict };
+      const failure = toErrorData(error).message;
+      if (isRefusal(error) && !isConflict) this.#noteRefusal(message, failure);
+      return { ...sent, failure, isConflict };
     }
+  }
+
+  #noteRefusal(message: Published, refusal: string): void {
+    this.refused.push(Object.assign(message, { refusal }));
   }
 
   #repeatsId({ id, headers }: Published): boolean {
@@ -239,14 +245,14 @@ export class Publisher {
       );
       if (isDuplicate) {
         this.lastError = 'a message without an id is called a duplicate';
-        this.refused.push(message);
+        this.#noteRefusal(message, DUPLICATE);
         return message;
       }
       this.#ledger.acknowledge(message, seq);
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
-      if (isRefusal(error)) this.refused.push(message);
+      if (isRefusal(error)) this.#noteRefusal(message, this.lastError);
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }

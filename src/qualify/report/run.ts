@@ -11,7 +11,7 @@ import type { Verdict } from '../../run/types.js';
 import type { FaultOutcome } from '../faults.js';
 import { findingsOf, subjectOf } from '../findings.js';
 import type { StreamResult } from '../judge.js';
-import { knownBugOf } from '../known.js';
+import { knownBugOf, likenessText } from '../known.js';
 import type { StreamsSummary } from '../run.js';
 
 /** How many lines each part shows without `--details`. */
@@ -48,7 +48,7 @@ export function renderStreamsRun(summary: StreamsSummary, options: RunTextOption
   );
   const known = findingsOf(summary).flatMap((finding) => {
     const title = knownBugOf(finding, summary.version);
-    return title === null ? [] : `${subjectOf(finding)}: it looks like "${title}"`;
+    return title === null ? [] : `${subjectOf(finding)}: ${likenessText(title)}`;
   });
   const lines = [
     ...section('scenario', [`${summary.name}, seed ${seed}, ${duration(elapsedMs)}`]),

@@ -8,7 +8,7 @@ import { MEANINGS, verdictWord } from '../../report/run-verdict.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
 import { labelOf, type Finding } from '../findings.js';
-import { knownBugOf } from '../known.js';
+import { knownBugOf, likenessText } from '../known.js';
 import type { StreamsSummary } from '../run.js';
 import type { Group, SeedResult, StreamsSweep } from '../sweep.js';
 import { untestedTexts } from '../untested.js';
@@ -157,7 +157,7 @@ function groupLines(group: GroupSummary, clusters: number): string[] {
   const { stream, text, replay } = group;
   return [
     ...section('example', [stream === null ? text : `${stream}: ${text}`]),
-    ...section('known', group.known === null ? [] : [`it looks like "${group.known}"`]),
+    ...section('known', group.known === null ? [] : [likenessText(group.known)]),
     ...section('seen', [seenText(group, clusters)]),
     ...section('shrunk', [shrunkText(group)]),
     ...section('replay', [replay]),

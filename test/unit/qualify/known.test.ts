@@ -21,7 +21,7 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['vanished', 'work queue, replicated', 'c1', '2.12.4', false],
   ['vanished', 'work queue, replicated', null, '2.12.5', false],
 ])('%s (%s) of %s on %s is a bug of the manual: %s', (symptom, traits, consumer, version, is) => {
-  const title = knownBugOf({ symptom, traits, consumer }, version);
+  const title = knownBugOf({ symptom, traits, consumer, text: '' }, version);
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
 
@@ -32,7 +32,17 @@ it.each<[Symptom, string, string[], boolean]>([
   ['duplicated', 'message ids', ['messageIds', 'deletes'], true],
   ['duplicated', 'message ids', ['messageIds'], false],
 ])('%s %s with the workloads %j are a bug of the manual: %s', (symptom, part, workloads, is) => {
-  const finding = { symptom, traits: 'stream', consumer: null, parts: [part], workloads };
+  const finding = { symptom, traits: 'stream', consumer: null, parts: [part], workloads, text: '' };
   const title = knownBugOf(finding, '2.15.3');
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});
+
+it.each([
+  ['maximum messages exceeded', 'stream, replicated', true],
+  ['maximum messages exceeded', 'stream, 1 replica', false],
+  ['duplicate', 'stream, replicated', false],
+])('a message that is stored after "%s" (%s) is a bug of the manual: %s', (text, traits, is) => {
+  const finding = { traits, consumer: null, parts: ['refusals'], text };
+  const title = knownBugOf({ ...finding, symptom: 'misreported' }, '2.15.2');
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
