@@ -21,14 +21,18 @@ export interface Published {
   /** The sequence in its acknowledgement; null: none came, so it may be stored or not. */
   seq: number | null;
   acknowledgedMs?: number;
-  /** The response, if it was a permanent error or "duplicate". */
-  refusal?: string;
   /** The time that it had when it was first read, in nanoseconds since 1970. */
   timestamp?: bigint;
   /** Set for the messages of workloads: more than a store needs for their headers. */
   headerBytes?: number;
   /** Those that its workload gave it. */
   headers?: Readonly<Record<string, string>>;
+}
+
+export interface Refused {
+  readonly message: Published;
+  /** A permanent error, or "duplicate". */
+  readonly response: string;
 }
 
 /** The server sets it on the marker that it writes for a subject whose last message expired. */

@@ -4,13 +4,12 @@ import { counted, grouped, listed } from '../base/text.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
-import { limitOf } from './config.js';
+import { discardsOld } from '../verify/retention.js';
+import { factsOfConfig } from './config.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
-
-const ROOM_LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject'];
 
 /** Returns what a server holds of these sequences. Errors: timeout, originRefused. */
 export type ReadCopy = (server: string, range: SeqRange) => Promise<Copy['held']>;
@@ -93,8 +92,9 @@ export class Leftovers {
    */
   get #mayDiffer(): boolean {
     const { clients, config, hasChangedLimits } = this.#stream;
-    const isLimited = ROOM_LIMITS.some((key) => limitOf(config, key) < Infinity);
-    return hasChangedLimits || (isLimited && clients.some((client) => 'overdueMs' in client));
+    const facts = factsOfConfig(config);
+    const makesRoom = discardsOld(facts) || facts.maxPerSubject > 0;
+    return hasChangedLimits || (makesRoom && clients.some((client) => 'overdueMs' in client));
   }
 
   #uneven(): Obstacle | null {

@@ -2,18 +2,18 @@
 import { minOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
-import type { Published } from './ledger.js';
+import type { Published, Refused } from './ledger.js';
 import type { Copy } from './losses.js';
 import { proven, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
 
-export function storedRefusals(refused: readonly Published[], seqOf: Seen['seqOf']): Obstacle[] {
-  const stored = refused.flatMap((message) => {
+export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
+  const stored = refused.flatMap(({ message, response }) => {
     const seq = seqOf(message);
-    return seq === null ? [] : { seq, refusal: message.refusal ?? 'refused' };
+    return seq === null ? [] : { seq, response };
   });
-  return proven('misreported', stored, ({ seq, refusal }, amount) => {
-    return `it has stored ${counted(amount, 'message')} that it did not accept, the first as ${grouped(seq)} (${refusal})`;
+  return proven('misreported', stored, ({ seq, response }, amount) => {
+    return `it has stored ${counted(amount, 'message')} that it did not accept, the first as ${grouped(seq)} (${response})`;
   }).map((each) => ({ ...each, parts: ['refusals'] }));
 }
 

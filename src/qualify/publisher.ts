@@ -7,7 +7,7 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { filled } from './config.js';
-import { idHeaderOf, SIZE_MIN, type Ledger, type Published } from './ledger.js';
+import { idHeaderOf, SIZE_MIN, type Ledger, type Published, type Refused } from './ledger.js';
 import type { Load } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
@@ -59,7 +59,7 @@ export class Publisher {
   /** The sizes whose latest failure was a refusal that no retry changes, with its text. */
   readonly #refusals = new Map<number, string>();
   /** The messages that got a permanent error or were called duplicates. Conflicts are left to their workload. */
-  readonly refused: Published[] = [];
+  readonly refused: Refused[] = [];
   #published = 0;
   lastError = 'no response';
 
@@ -187,11 +187,11 @@ export class Publisher {
       );
       if (isDuplicate && seq === 0) {
         // A server may answer so while an earlier message with that id is not stored yet.
-        if (!this.#repeatsId(message)) this.#noteRefusal(message, DUPLICATE);
+        if (!this.#repeatsId(message)) this.refused.push({ message, response: DUPLICATE });
         return { ...sent, failure: 'a duplicate without a sequence' };
       }
       if (isDuplicate) {
-        this.#noteRefusal(message, DUPLICATE);
+        this.refused.push({ message, response: DUPLICATE });
         return { ...sent, duplicateOf: seq };
       }
       this.#ledger.acknowledge(message, seq);
@@ -199,13 +199,9 @@ export class Publisher {
     } catch (error) {
       const isConflict = CONFLICTS.includes(apiErrorOf(error));
       const failure = toErrorData(error).message;
-      if (isRefusal(error) && !isConflict) this.#noteRefusal(message, failure);
+      if (isRefusal(error) && !isConflict) this.refused.push({ message, response: failure });
       return { ...sent, failure, isConflict };
     }
-  }
-
-  #noteRefusal(message: Published, refusal: string): void {
-    this.refused.push(Object.assign(message, { refusal }));
   }
 
   #repeatsId({ id, headers }: Published): boolean {
@@ -245,14 +241,14 @@ export class Publisher {
       );
       if (isDuplicate) {
         this.lastError = 'a message without an id is called a duplicate';
-        this.#noteRefusal(message, DUPLICATE);
+        this.refused.push({ message, response: DUPLICATE });
         return message;
       }
       this.#ledger.acknowledge(message, seq);
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
-      if (isRefusal(error)) this.#noteRefusal(message, this.lastError);
+      if (isRefusal(error)) this.refused.push({ message, response: this.lastError });
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }

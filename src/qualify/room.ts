@@ -19,7 +19,7 @@ export class Room {
 
   constructor(stream: TestedStream) {
     this.#stream = stream;
-    this.#refused = new Set(stream.publisher.refused);
+    this.#refused = new Set(stream.publisher.refused.map(({ message }) => message));
     this.#largest = stream.hasMarkers ? MARKER_BYTES : 0;
   }
 

@@ -499,6 +499,7 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
   ['one keeps more than was read', {}, { max_msgs: -1 }, 3, 0, 'lingering'],
   ['one lacks what nothing can have removed', {}, { max_msgs: -1 }, 2, Infinity, 'lingering'],
   ['a limit meets a time to live', TTL, { description: 'new' }, 2, 0, undefined],
+  ['its limit only refuses', { ...TTL, discard: 'new' }, {}, 2, 0, 'lingering'],
   ['a time to live meets no limit', { ...TTL, max_msgs: -1 }, {}, 2, 0, 'lingering'],
 ])(
   'replicas with different numbers of messages, if %s',

@@ -100,8 +100,9 @@ it('a header takes its bytes from the size of a message', () => {
 it('a refused message that was found is misreported', () => {
   const ledger = new Ledger(0);
   const [kept, gone] = [ledger.add('a', 16, 0), ledger.add('a', 16, 0)];
-  kept.refusal = 'maximum messages exceeded';
-  expect(storedRefusals([kept, gone], (each) => (each === kept ? 7 : null))).toMatchObject([
+  const response = 'maximum messages exceeded';
+  const refused = [kept, gone].map((message) => ({ message, response }));
+  expect(storedRefusals(refused, (each) => (each === kept ? 7 : null))).toMatchObject([
     {
       symptom: 'misreported',
       text: 'it has stored 1 message that it did not accept, the first as 7 (maximum messages exceeded)',
