@@ -168,7 +168,8 @@ describe('command line: sweep', () => {
       'expect: { stallAtMost: 50ms }',
     ]);
     const out = join(dir, 'small');
-    const args = ['sweep', file, '--seeds', '1', '--shrink', '--out-dir', out, '--json'];
+    const shrink = ['--shrink', '--shrink-limit', '10m'];
+    const args = ['sweep', file, '--seeds', '1', ...shrink, '--out-dir', out, '--json'];
     const { code, stdout, stderr } = await lockstepHere(args);
     const { failed } = JSON.parse(stdout) as SweepSummary;
     expect(stderr).toMatch(/^seed 1: shrunk from 2 faults to 1 after \d+ candidates$/m);

@@ -160,7 +160,7 @@ describe('docs: commands', () => {
     writeFileSync(file, blockOf('docs/start.md', 'version: 1'));
     const words = 'sweep strict.yaml --seeds 100 --shrink --cores 1';
     const { stdout } = await play('docs/sweeps.md', words, [
-      ['strict.yaml', `${file} --out-dir ${join(dir, 'shrunk')}`],
+      ['strict.yaml', `${file} --out-dir ${join(dir, 'shrunk')} --shrink-limit 10m`],
     ]);
     const results = (text: string): string[] =>
       shapeOf(text).filter((line) => /^(seed|faults|coverage|stalled)/.test(line));

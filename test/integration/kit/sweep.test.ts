@@ -28,7 +28,7 @@ describe('vitest: test.sweep', () => {
   test.sweep('drawn runs', 'drawn', { seeds: 2, cores: 1, seed: 5 });
 
   it('a failing scenario: the reason, the seed, the shrunk case, commands and files', async (context) => {
-    const plan = planSweep(STRICT, { seeds: 4, cores: 1 }, askedOf({}));
+    const plan = planSweep(STRICT, { seeds: 4, cores: 1, shrink: '10m' }, askedOf({}));
     const failed: unknown = await sweepTest(plan, context).catch((error: unknown) => error);
     const lines = (failed as Error).message.split('\n');
     expect(lines[0]).toBe('stalled: 1 seed, 1 failed');

@@ -23,15 +23,12 @@ function healedIds({ events }: Played): string[] {
 
 onServers('faults of members', () => {
   it('the leader steps down at a state, and in favour of a slot that is named', async () => {
-    const faults = [
-      { stepDown: 'leader', when: { applied: 500 } },
-      { stepDown: 'leader', at: '1s', to: 'r2' },
-      { stepDown: 'leader', at: '2s', to: 'r3' },
-    ];
-    // The first one may name r2 by itself: then the second one has nobody to depose.
-    const result = await played({ ...PACED, faults, expect: { covered: ['stepDown'] } });
-    expect(result.reasons).toEqual([]);
-    expect(result.summary.faults[0]).toMatchObject({ kind: 'stepDown', status: 'installed' });
+    const faults = [{ stepDown: 'leader', when: { applied: 500 }, within: '5m', to: 'r3' }];
+    let result: Played;
+    // The servers choose the first leader.
+    do result = await played({ ...PACED, faults });
+    while (result.summary.faults[0]?.reason === 'r3 leads already');
+    expect([result.reasons, faultsOf(result)]).toEqual([[], [installed('stepDown')]]);
     expect(result.timeline.leaders.at(-1)).toMatchObject({ slot: 'r3', toMs: null });
     expectState(result, WHOLE);
   });
@@ -57,7 +54,7 @@ onServers('faults of members', () => {
   it('frozen and parted members are let go by themselves', async () => {
     const faults = [
       { id: 'f', freeze: 'follower', at: '300ms', for: '600ms' },
-      { id: 'p', partition: 'isolate:follower', at: '1200ms', for: '1s' },
+      { id: 'p', partition: 'isolate:follower', after: 'f', delay: '900ms', for: '1s' },
     ];
     const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
@@ -68,8 +65,8 @@ onServers('faults of members', () => {
 
   it('a reload and a step-down of the meta leader do no harm', async () => {
     const faults = [
-      { reload: 'leader', at: '300ms' },
-      { metaStepDown: true, at: '800ms' },
+      { id: 'r', reload: 'leader', at: '300ms' },
+      { metaStepDown: true, after: 'r', delay: '500ms' },
     ];
     const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
@@ -112,8 +109,8 @@ onServers('faults of the origin', () => {
 
   it('messages deleted after mirroring stay in the copies, and their bytes are known', async () => {
     const faults = [
-      { originDelete: '100..149', at: '500ms' },
-      { originPurge: 51, at: '700ms' },
+      { id: 'd', originDelete: '100..149', when: { applied: 1_000 }, within: '5m' },
+      { originPurge: 51, after: 'd', delay: '200ms' },
     ];
     const result = await played({ ...PACED, faults });
     expect(result.reasons).toEqual([]);
