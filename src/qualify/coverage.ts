@@ -3,7 +3,7 @@ import { listed } from '../base/text.js';
 import type { Reason } from '../run/types.js';
 import { originsOf } from './config.js';
 import type { FaultOutcome } from './faults.js';
-import type { StreamResult } from './judge.js';
+import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 
 interface Miss {

@@ -4,7 +4,7 @@ import type { RunEventBody, TimedEvent } from '../run/events.js';
 import { leadersIn } from '../testbed/leader-log.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
 import { ACCOUNT } from '../testbed/testbed.js';
-import type { StreamResult } from './judge.js';
+import type { StreamResult } from './stream-result.js';
 
 /** Over all streams. A run of 200 streams on three servers reaches it after seven minutes. */
 const SAMPLES_MAX = 500_000;

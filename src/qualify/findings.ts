@@ -1,5 +1,5 @@
 /** What a run shows against the servers, in a form that can be recognised in another run. */
-import type { SymptomResult } from './judge.js';
+import type { SymptomResult } from './stream-result.js';
 import type { StreamsSummary } from './run.js';
 
 export interface Finding extends SymptomResult {

@@ -10,7 +10,7 @@ import { untestedLines } from '../../report/untested.js';
 import type { Verdict } from '../../run/types.js';
 import type { FaultOutcome } from '../faults.js';
 import { findingsOf, subjectOf } from '../findings.js';
-import type { StreamResult } from '../judge.js';
+import type { StreamResult } from '../stream-result.js';
 import { knownBugOf, likenessText } from '../known.js';
 import type { StreamsSummary } from '../run.js';
 

@@ -1,7 +1,7 @@
 /** Runs one drawn cluster, damages it from outside, and sets lockstep's verdicts against the oracle. */
 import { setMaxListeners } from 'node:events';
 import { connect } from 'nats';
-import type { StreamResult } from '../../../src/qualify/judge.js';
+import type { StreamResult } from '../../../src/qualify/stream-result.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { runStreams } from '../../../src/qualify/run.js';
 import { plant, type Planted } from './damage.js';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { missesOf, withCoverage } from '../../../src/qualify/coverage.js';
 import type { FaultOutcome } from '../../../src/qualify/faults.js';
-import type { StreamResult } from '../../../src/qualify/judge.js';
+import type { StreamResult } from '../../../src/qualify/stream-result.js';
 import { planStreams, type StreamsPlan } from '../../../src/qualify/plan.js';
 import { untestedByAll, untestedOf, untestedTexts } from '../../../src/qualify/untested.js';
 import type { Untested } from '../../../src/qualify/untested.js';

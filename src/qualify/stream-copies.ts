@@ -1,0 +1,171 @@
+/** Reads all copies of a stream, and checks them against what was published. */
+import { toErrorData } from '../base/errors.js';
+import { numberOf } from '../base/json.js';
+import type { StreamState } from '../core/stream/types.js';
+import type { JetStreamAccess } from '../nats/jetstream/access.js';
+import { checkCopies, type Checked, type Expectation } from './check.js';
+import { hasSources, isQueue } from './config.js';
+import type { Disturbances } from './disturbances.js';
+import { excessIn, oversized } from './excess.js';
+import type { Published } from './ledger.js';
+import type { ReadCopy } from './leftovers.js';
+import type { Copy } from './losses.js';
+import { miscount, misnumbered, type ReportedCopy } from './misreports.js';
+import { readCopy } from './reading.js';
+import type { Recovery, RecoveryOptions } from './recovery.js';
+import { checkSources } from './sources.js';
+import type { TestedStream } from './stream.js';
+import type { Obstacle } from './symptoms.js';
+
+export interface JudgeOptions extends RecoveryOptions {
+  readonly access: JetStreamAccess;
+  readonly disturbances: Disturbances;
+}
+
+/** Checks copies that were read, with the limits as they apply at the time of the call. */
+export type Check = () => Checked;
+
+export interface Reading {
+  readonly check: Check;
+  readonly checked: Checked;
+  readonly copies: readonly Copy[];
+  /** Exceeded limits, and wrong sequences and counts. */
+  readonly flaws: readonly Obstacle[];
+  readonly failures: readonly string[];
+}
+
+export class StreamCopies {
+  readonly #stream: TestedStream;
+  readonly #recovery: Recovery;
+  readonly #options: JudgeOptions;
+
+  constructor(stream: TestedStream, recovery: Recovery, options: JudgeOptions) {
+    this.#stream = stream;
+    this.#recovery = recovery;
+    this.#options = options;
+  }
+
+  readonly readCopy: ReadCopy = (server, range) =>
+    readCopy(this.#options.access, this.#stream, server, range);
+
+  /** Of a queue, only the leader can be read. */
+  toRead(): readonly string[] {
+    const { monitor } = this.#options;
+    const { name, config } = this.#stream;
+    const servers = this.#recovery.servers ?? [...monitor.copiesOf(name).keys()];
+    if (!isQueue(config)) return servers;
+    const leader = monitor.leaderOf(name);
+    return leader === null ? servers.slice(0, 1) : [leader];
+  }
+
+  async read(origin: Check | null): Promise<Reading> {
+    const readMs = Date.now();
+    const { copies, failures } = await this.#copies();
+    const check: Check = () =>
+      hasSources(this.#stream.config)
+        ? this.#checkSources(copies)
+        : checkCopies(this.#expectationOf(this.#stream, origin?.() ?? null), copies);
+    const checked = check();
+    const { origin: input, ledger, hasMarkers } = this.#stream;
+    const miscounts = copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers));
+    const periods = this.#stream.periods(Date.now());
+    const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
+    const flaws = [
+      ...(input === null ? oversized(ledger.messages, periods) : []),
+      ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
+      // A replica that has not caught up may not know the limits, and is still changing.
+      ...(this.#recovery.servers === null ? [] : [...this.#excessIn(copies, readMs), ...miscounts]),
+    ];
+    return { check, checked, copies, flaws, failures };
+  }
+
+  /** What its copies hold beyond their limits. */
+  async excess(): Promise<Obstacle[]> {
+    const readMs = Date.now();
+    return this.#excessIn((await this.#copies()).copies, readMs);
+  }
+
+  selectedOf({ ledger }: TestedStream): Published[] {
+    return ledger.messages.filter((message) => this.#stream.subjectOf(message) !== null);
+  }
+
+  async #copies(): Promise<{ copies: ReportedCopy[]; failures: string[] }> {
+    const [copies, failures] = [[] as ReportedCopy[], [] as string[]];
+    for (const server of this.toRead()) {
+      try {
+        copies.push(await this.#copyOn(server));
+      } catch (error) {
+        failures.push(`${server} could not be read: ${toErrorData(error).message}`);
+      }
+    }
+    return { copies, failures };
+  }
+
+  #excessIn(copies: readonly Copy[], readMs: number): Obstacle[] {
+    const { origin, possibleConfigs: configs, subjectOf, watch } = this.#stream;
+    const periods = origin === null ? this.#stream.periods(readMs) : [];
+    return excessIn(copies, {
+      configs,
+      periods,
+      subjectOf,
+      sightings: watch.sightings,
+      readMs,
+    });
+  }
+
+  #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
+    const { ledger, subjectOf, releasedMs, watch: watched } = stream;
+    const { passedUntilMs } = this.#options.disturbances;
+    const history = { periods: stream.periods(Date.now()), watched, releasedMs, origin };
+    return { published: ledger.messages, subjectOf, passedUntilMs, ...history };
+  }
+
+  #checkSources(copies: readonly Copy[]): Checked {
+    const { origins, subjectOf, watch, hasMarkers } = this.#stream;
+    const sources = origins.map((origin) => {
+      const { found, removedMs } = checkCopies(this.#expectationOf(origin, null), []);
+      return { name: origin.name, selected: this.selectedOf(origin), found, removedMs };
+    });
+    const periods = this.#stream.periods(Date.now());
+    return checkSources(
+      {
+        sources,
+        periods,
+        subjectOf,
+        sightings: watch.sightings,
+        strays: watch.strays,
+        hasMarkers,
+        dueMs: this.#recovery.beganMs,
+      },
+      copies,
+    );
+  }
+
+  /** Errors: timeout, originRefused. */
+  async #copyOn(server: string): Promise<ReportedCopy> {
+    const { monitor } = this.#options;
+    const report = (): StreamState => {
+      const copy = monitor.copiesOf(this.#stream.name).get(server);
+      if (copy === undefined) throw new Error('it does not report its copy');
+      return copy;
+    };
+    const before = report();
+    const held = await this.readCopy(server, { first: 1, last: before.last });
+    if (before.messages > held.size) await monitor.refresh();
+    return { server, held, before, after: report(), upTo: this.#requiredUpTo(before.last) };
+  }
+
+  /**
+   * A replica that fell behind has not lost what it never got. But if every server answers, one of
+   * them has to have what was once seen stored.
+   */
+  #requiredUpTo(last: number): number {
+    const { monitor } = this.#options;
+    if (this.#recovery.servers !== null) return Infinity;
+    const seen = monitor.furthest(this.#stream.name).last;
+    const isKept = [...monitor.copiesOf(this.#stream.name).values()].some(
+      (copy) => copy.last >= seen,
+    );
+    return isKept || !monitor.answersEverywhere ? last : seen;
+  }
+}

@@ -1,0 +1,269 @@
+/** One reading of one stream: lets it recover, examines its copies and gives its verdict. */
+import { pushAll, sumOf } from '../base/collections.js';
+import { toleratedOf } from '../base/membership.js';
+import { counted, groupedRange } from '../base/text.js';
+import { passes, refuseIfEnded } from '../io/waits.js';
+import { decide, examined } from '../run/decide.js';
+import type { Verdict } from '../run/types.js';
+import type { Checked } from './check.js';
+import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
+import { storedRefusals } from './misreports.js';
+import { pausesOf } from './pauses.js';
+import { seenIn } from './reading.js';
+import { Recovery } from './recovery.js';
+import { StreamCopies, type Check, type JudgeOptions, type Reading } from './stream-copies.js';
+import {
+  symptomOf,
+  symptomsOf,
+  undecided,
+  type Reason,
+  type StreamResult,
+} from './stream-result.js';
+import type { TestedStream } from './stream.js';
+import type { Obstacle } from './symptoms.js';
+
+/** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
+const CONFIRM_AFTER_MS = 5_000;
+
+/** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
+export const SERIES_READING = 2;
+
+interface Judgement {
+  readonly result: StreamResult;
+  /** Whether it recovered and was read without a difference, so that its mirrors can be checked. */
+  readonly isSound: boolean;
+}
+
+export class StreamJudge {
+  readonly stream: TestedStream;
+  readonly #options: JudgeOptions;
+  readonly #recovery: Recovery;
+  readonly #copies: StreamCopies;
+  readonly #obstacles: Obstacle[] = [];
+  /** What its consumers showed before they were updated. */
+  #inspected: readonly Obstacle[] = [];
+  /** False: an obstacle makes the further steps of its recovery pointless. */
+  #isOpen = true;
+  /** It has taken the sample of the first reading, and no series yet. */
+  #owesSeries = false;
+
+  constructor(stream: TestedStream, options: JudgeOptions) {
+    this.stream = stream;
+    this.#options = options;
+    this.#recovery = new Recovery(stream, options);
+    this.#copies = new StreamCopies(stream, this.#recovery, options);
+  }
+
+  /** @param nth  the reading that follows */
+  async lift(nth: number): Promise<void> {
+    this.#passed(this.#recovery.overwritten);
+    // An update can repair what the faults have damaged.
+    const { lifts, workloads } = this.stream;
+    const isUpdated = nth === 1 && (lifts !== null || workloads.has('lifecycle'));
+    [this.#inspected] = await Promise.all([
+      isUpdated ? this.#recovery.inspectConsumers() : [],
+      lifts !== null && this.#inspect(),
+    ]);
+    this.#isOpen &&= this.#passed(await this.#recovery.lift());
+  }
+
+  async #inspect(): Promise<void> {
+    this.#isOpen = this.#passed(await this.#recovery.inspect());
+    if (!this.#isOpen || !this.stream.mayLackMessages) return;
+    if ((await this.#copies.excess()).length === 0) return;
+    await passes(CONFIRM_AFTER_MS, this.#options.signal);
+    pushAll(this.#obstacles, await this.#copies.excess());
+  }
+
+  /** @param nth  the reading that follows */
+  async publish(nth: number): Promise<void> {
+    this.#isOpen &&= this.#passed(await this.#recovery.open());
+    if (!this.#isOpen) return;
+    const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
+    this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
+    if (nth === 1) pushAll(this.#obstacles, await this.#recovery.steps());
+    if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries());
+    this.#isOpen = this.#passed(await this.#recovery.mark());
+  }
+
+  /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
+  async examine(origin: Check | null): Promise<Reading> {
+    const { signal } = this.#options;
+    if (this.#isOpen) this.#passed(await this.#catchUp());
+    let reading = await this.#copies.read(origin);
+    if (reading.checked.differences.length + reading.flaws.length + reading.failures.length > 0) {
+      const wrong = reading.checked.differences.filter(isChange);
+      await passes(CONFIRM_AFTER_MS, signal);
+      reading = await this.#copies.read(origin);
+      // A store that is being rebuilt may lack messages, but has no wrong ones.
+      if (!reading.checked.differences.some(isChange)) pushAll(this.#obstacles, wrong);
+    }
+    refuseIfEnded(signal);
+    return reading;
+  }
+
+  /** Waits for its clients, and gives the verdict. */
+  async judge(reading: Reading): Promise<Judgement> {
+    const { checked, copies, flaws, failures } = reading;
+    const seen = seenIn(copies, checked, this.stream);
+    if (this.#isOpen && seen !== null) {
+      pushAll(this.#obstacles, await this.#recovery.audit(seen));
+      this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
+    } else if (seen !== null) pushAll(this.#obstacles, await this.#recovery.proofs(seen));
+    const named = new Set(this.#obstacles.map(({ consumer }) => consumer));
+    pushAll(
+      this.#obstacles,
+      this.#inspected.filter(({ consumer }) => !named.has(consumer)),
+    );
+    const { origin, publisher } = this.stream;
+    if (origin === null && seen !== null)
+      pushAll(this.#obstacles, storedRefusals(publisher.refused, seen.seqOf));
+    pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
+    const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
+    // No further reading follows, and one symptom must not hide another.
+    if (!isSound && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
+    const reasons = this.#unlessErased(this.#reasonsOf(reading));
+    const evidence = [
+      { ...checked.evidence, violations: 0 },
+      examined(
+        'replicas',
+        copies.length,
+        this.#recovery.servers === null ? null : this.#copies.toRead().length,
+      ),
+      examined('stored messages', this.#compared(checked), 1),
+      ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
+    ];
+    const result = this.#result(decide(reasons, evidence), reasons, reading);
+    return { result, isSound };
+  }
+
+  unjudged(origin: string): StreamResult {
+    const text = `it was not checked, because its origin ${origin} did not pass`;
+    return this.#result('inconclusive', [undecided(text)], null);
+  }
+
+  #pauses(): Obstacle[] {
+    const { disturbances, monitor, stallAtMostMs } = this.#options;
+    const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
+    const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
+    return pausesOf(this.stream, { calms: disturbances.calms, limitMs, lateMsAt });
+  }
+
+  #catchUp(): Promise<Obstacle | null> {
+    if (!hasSources(this.stream.config)) return this.#recovery.catchUp();
+    return this.#recovery.catchUpWithSources(this.#copies.readCopy);
+  }
+
+  /** Records the obstacle of a step. True: there was none. */
+  #passed(obstacle: Obstacle | null): boolean {
+    if (obstacle !== null) this.#obstacles.push(obstacle);
+    return obstacle === null;
+  }
+
+  #reasonsOf({ checked, failures }: Reading): Reason[] {
+    const { monitor } = this.#options;
+    const reasons = [
+      ...checked.differences.map((each): Reason => ({
+        ...each,
+        verdict: 'violated',
+        consumer: null,
+      })),
+      ...this.#obstacles.map((obstacle) =>
+        monitor.answersEverywhere
+          ? symptomOf(obstacle)
+          : undecided(`${obstacle.text}, and a server does not answer at all`),
+      ),
+    ];
+    const doubts =
+      reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : this.#refusedSizes();
+    return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
+  }
+
+  /** Why a stream in which nothing is wrong does not pass. */
+  #doubtsOf(checked: Checked): string[] {
+    const { publisher, origin, workloads } = this.stream;
+    if (this.#compared(checked) === 0) return ['its limits left no message to compare'];
+    const [idle] = [...workloads].find(([, { confirmed }]) => confirmed === 0) ?? [];
+    if (idle !== undefined) return [`the servers confirmed no operation of ${idle}`];
+    if (origin !== null) return [];
+    if (publisher.loadStoredMs === null)
+      return [`it acknowledged no message of the load: ${publisher.lastError}`];
+    const never = this.#refusedSizes();
+    if (never.length > 0) return never;
+    return checked.foreign
+      .slice(0, 1)
+      .map(
+        (range) =>
+          `it has used sequences that no published message explains: ${groupedRange(range)}`,
+      );
+  }
+
+  /** The messages of a queue are compared when they are delivered, short-lived ones when they come. */
+  #compared({ matched }: Checked): number {
+    const { config, consumers, watch } = this.stream;
+    if (isQueue(config)) return matched + sumOf(consumers, ({ delivered }) => delivered);
+    const { overMs } = this.#options.disturbances;
+    return (
+      matched + [...watch.strays.values()].filter((each) => each && each.sentMs > overMs).length
+    );
+  }
+
+  #refusedSizes(): string[] {
+    const { publisher, origin } = this.stream;
+    if (origin !== null || !this.#isOpen) return [];
+    return publisher.neverAccepted.map(
+      ([size, reason]) => `it acknowledged no message of ${counted(size, 'byte')}: ${reason}`,
+    );
+  }
+
+  /** Nothing is promised of a stream after a majority of its copies was erased. */
+  #unlessErased(reasons: Reason[]): Reason[] {
+    const { config, fewestReplicas } = this.stream;
+    const storage = isInMemory(config) ? 'memory' : writesLate(config) ? 'buffer' : 'file';
+    const erased = this.#options.monitor.erasedAtOnce(this.stream.name, storage);
+    if (reasons.length === 0 || erased <= toleratedOf(fewestReplicas)) return reasons;
+    const what =
+      storage === 'buffer' ? 'writes that persist_mode: async delays' : `${storage} storage`;
+    const advice =
+      storage === 'memory' && fewestReplicas === 1
+        ? '; test it in a scenario of its own, without restarts'
+        : '';
+    const why = `${counted(erased, 'server')} with a copy lost all ${what} at once`;
+    const text = `${why}, which ${counted(fewestReplicas, 'replica')} cannot survive${advice}`;
+    return [text, ...reasons.map((reason) => reason.text)].map(undecided);
+  }
+
+  #result(verdict: Verdict, reasons: readonly Reason[], reading: Reading | null): StreamResult {
+    const { name, origin, origins, traits } = this.stream;
+    const selected = (origin === null ? [this.stream] : origins).flatMap((each) =>
+      this.#copies.selectedOf(each),
+    );
+    const acknowledged = selected.filter(({ seq }) => seq !== null).length;
+    return {
+      name,
+      origin: origin?.name ?? null,
+      traits,
+      verdict,
+      symptom: reasons.find((reason) => reason.verdict === verdict)?.symptom ?? null,
+      symptoms: symptomsOf(reasons),
+      reasons: reasons.map(({ text }) => text),
+      doubts: reasons.filter(({ symptom }) => symptom === null).map(({ text }) => text),
+      acknowledged,
+      unacknowledged: selected.length - acknowledged,
+      servers: reading?.copies.map(({ server }) => server) ?? [],
+      matched: reading?.checked.matched ?? 0,
+      removedByLimits: reading?.checked.removed ?? 0,
+      removedByOrigin: reading?.checked.overtaken ?? 0,
+      stallMs: Math.round(this.stream.stallMs),
+      consumers: this.stream.consumers.map((consumer) => consumer.resultOf(selected)),
+      workloads: [...this.stream.workloads].map(([each, { confirmed }]) => ({
+        name: each,
+        confirmed,
+      })),
+    };
+  }
+}
+
+function isChange({ symptom }: Pick<Obstacle, 'symptom'>): boolean {
+  return symptom === 'changed';
+}

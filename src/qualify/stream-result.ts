@@ -1,0 +1,76 @@
+/** The verdict on one stream, and the reasons that it is made of. */
+import { getOrInsert, sumOf } from '../base/collections.js';
+import type { Verdict } from '../run/types.js';
+import { VERDICTS, type Obstacle, type Symptom } from './symptoms.js';
+import type { ConsumerResult } from './workloads/consumer.js';
+
+/** One symptom of a stream, or of one of its consumers. */
+export interface SymptomResult {
+  readonly symptom: Symptom;
+  readonly verdict: 'violated' | 'stalled';
+  /** Null: it concerns the stream itself. */
+  readonly consumer: string | null;
+  /** Messages, summed over the copies. For `behind` and `outdated`: replicas. For a pause: seconds. Otherwise 1. */
+  readonly amount: number;
+  /** What exactly fails, where the symptom can be slight or grave. */
+  readonly parts?: readonly string[];
+  /** The first of its reasons. */
+  readonly text: string;
+}
+
+export interface StreamResult {
+  readonly name: string;
+  /** The stream that it mirrors, or its first source. */
+  readonly origin: string | null;
+  readonly traits: string;
+  readonly verdict: Verdict;
+  /** The gravest of `symptoms`; null: nothing speaks against the servers. */
+  readonly symptom: Symptom | null;
+  readonly symptoms: readonly SymptomResult[];
+  readonly reasons: readonly string[];
+  /** Those of the reasons that leave a part of it undecided, also beside a symptom. */
+  readonly doubts: readonly string[];
+  /** Counts of the published messages that the stream selects. */
+  readonly acknowledged: number;
+  readonly unacknowledged: number;
+  /** The servers whose copies were read. */
+  readonly servers: readonly string[];
+  /** Counts of messages, summed over these copies. */
+  readonly matched: number;
+  /** Missing messages that its limits or its clients can have removed. */
+  readonly removedByLimits: number;
+  /** Those of them that a mirror may never have got, because its origin removed them first. */
+  readonly removedByOrigin: number;
+  /** Its longest wait without progress after the faults, of those that ended well. */
+  readonly stallMs: number;
+  readonly consumers: readonly ConsumerResult[];
+  /** Each with the number of its operations that the servers confirmed. */
+  readonly workloads: readonly { readonly name: string; readonly confirmed: number }[];
+}
+
+export type Reason =
+  | SymptomResult
+  | { readonly verdict: 'inconclusive'; readonly symptom: null; readonly text: string };
+
+/** Adds up the reasons that several copies give for the same symptom. */
+export function symptomsOf(reasons: readonly Reason[]): SymptomResult[] {
+  const groups = new Map<string, SymptomResult[]>();
+  for (const reason of reasons) {
+    if (reason.symptom !== null)
+      getOrInsert(groups, `${reason.symptom} ${reason.consumer ?? ''}`, () => []).push(reason);
+  }
+  return [...groups.values()].map((group) => {
+    const parts = [...new Set(group.flatMap((each) => each.parts ?? []))];
+    const amount = sumOf(group, (each) => each.amount);
+    return { ...group[0]!, amount, ...(parts.length > 0 && { parts }) };
+  });
+}
+
+export function symptomOf({ symptom, text, amount = 1, consumer, parts }: Obstacle): SymptomResult {
+  const verdict = VERDICTS[symptom];
+  return { symptom, verdict, consumer: consumer ?? null, amount, ...(parts && { parts }), text };
+}
+
+export function undecided(text: string): Reason {
+  return { verdict: 'inconclusive', symptom: null, text };
+}
