@@ -23,7 +23,7 @@ function healedIds({ events }: Played): string[] {
 
 onServers('faults of members', () => {
   it('the leader steps down at a state, and in favour of a slot that is named', async () => {
-    const faults = [{ stepDown: 'leader', when: { applied: 500 }, within: '5m', to: 'r3' }];
+    const faults = [{ stepDown: 'leader', when: { applied: 500 }, to: 'r3' }];
     let result: Played;
     // The servers choose the first leader.
     do result = await played({ ...PACED, faults });
@@ -109,7 +109,7 @@ onServers('faults of the origin', () => {
 
   it('messages deleted after mirroring stay in the copies, and their bytes are known', async () => {
     const faults = [
-      { id: 'd', originDelete: '100..149', when: { applied: 1_000 }, within: '5m' },
+      { id: 'd', originDelete: '100..149', when: { applied: 1_000 } },
       { originPurge: 51, after: 'd', delay: '200ms' },
     ];
     const result = await played({ ...PACED, faults });

@@ -42,7 +42,7 @@ function options(into: OutputFolder | null, limitMs: number): Parameters<typeof 
 describe('cli: replay', () => {
   it('shrinking a plan writes a file of it and gives the command', async () => {
     using into = await folder();
-    const written = await writeReplay(STALLS, options(into, 600_000));
+    const written = await writeReplay(STALLS, options(into, 60_000));
     expect(written).toMatchObject({
       command: `${PROGRAM} replay ${path}`,
       paths: [path, join(dir, 'replay-catch-up-9.ndjson')],
