@@ -28,6 +28,8 @@ const FAULTS = { min: 2, max: 6 };
 /** Faults begin within this time. Those that last take up to `LASTS_MS`, which outlasts an election. */
 const BEGINS_MS = { min: 500, max: 20_000 };
 const LASTS_MS = { min: 500, max: 15_000 };
+/** From the fault of one server to that of the next, if each gets one. */
+const TURN_MS = 4_000;
 
 const AGGREGATE = 'A';
 /** With this `max_bytes` a storage block has 32 kB. Upstream: stream.go, autoTuneFileStorageBlockSize. */
@@ -161,8 +163,9 @@ export function generateScenario(seed: number, version: string): ExplicitScenari
 }
 
 /**
- * Faults for a user's streams. Any three seeds in a row have every kind that applies. Each run has
- * an update that changes no behaviour, and streams that are scaled return to their size.
+ * Faults for a user's streams. Any three seeds in a row have every kind that applies. In each run,
+ * every stream meets an update that changes no behaviour, and a fault of one of its servers.
+ * Streams that are scaled return to their size.
  */
 export function generateFaults(
   seed: number,
@@ -213,7 +216,24 @@ export function generateFaults(
     !isVolatile && { ...prng.pick('further', [...CRASHES, freeze])(cluster), ...at() },
   ].filter((fault) => fault !== false);
   const survivesNoRestart = configs.every((each) => isInMemory(each) && replicasOf(each) === 1);
-  return faults.filter((fault) => !(survivesNoRestart && 'restartAfter' in fault));
+  const canMiss =
+    configs.length > 1 &&
+    configs.some((config) => replicasOf(config) < servers) &&
+    !faults.some((fault) => 'killAll' in fault);
+  return [
+    ...faults.filter((fault) => !(survivesNoRestart && 'restartAfter' in fault)),
+    ...(canMiss ? eachInTurn(cluster, isVolatile) : []),
+  ];
+}
+
+/** Meets every stream, wherever the servers have placed it. */
+function eachInTurn({ prng, servers }: Cluster, isVolatile: boolean): StreamFault[] {
+  const firstMs = prng.between('turns', BEGINS_MS.min, BEGINS_MS.max);
+  const lasts = `${TURN_MS / 2}ms`;
+  return slotsOf(servers).map((slot, turn) => ({
+    ...(isVolatile ? { freeze: slot, for: lasts } : { kill: slot, restartAfter: lasts }),
+    at: `${firstMs + turn * TURN_MS}ms`,
+  }));
 }
 
 /** One stream gets another number of replicas for a while. Copies are left to a recipe of their own. */

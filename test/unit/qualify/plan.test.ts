@@ -320,6 +320,17 @@ describe('generated scenarios', () => {
     }
   });
 
+  it.each(['file', 'memory'])('meet every server if a stream in %s is not on all', (storage) => {
+    const streams = [...ONE, { config: { name: 'T', storage } }];
+    for (let seed = 0; seed < 12; seed++) {
+      const { faults } = planOf({ streams, faults: 'generated', seed }).scenario;
+      const struck = faults.flatMap(({ kill, freeze, killAll }) =>
+        killAll === true ? ['r1', 'r2', 'r3'] : [kill, freeze],
+      );
+      expect(struck).toEqual(expect.arrayContaining(['r1', 'r2', 'r3']));
+    }
+  });
+
   it('restart no server if that would erase every stream', () => {
     const streams = [{ config: { name: 'M', storage: 'memory' } }];
     const kinds = [0, 1, 2].flatMap((seed) =>
