@@ -42,6 +42,7 @@ const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
 const EARLY_LOSS = 'early losses and extra messages';
 const REPEATED = 'redeliveries';
+const CONSUMER_KEY = "the consumers' ";
 const LEFT_OUT = 'left out of the scenario';
 /** These topics get a text of their own, with this remark. */
 const REMARKS = new Map([
@@ -52,7 +53,7 @@ const REMARKS = new Map([
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
 /** The last text of every pass. That section has what no run tests. */
-const ALL_ELSE = 'all that is listed in docs/streams.md#what-is-not-tested';
+const ALL_ELSE = 'all in docs/streams.md#what-is-not-tested';
 
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
@@ -112,33 +113,50 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
   return common;
 }
 
-/** Topics that concern the same streams share a text: `kill and freeze of ORDERS`. */
+/**
+ * Topics that concern the same streams share a text: `kill and freeze of ORDERS`. Those of all
+ * streams come first, and name none.
+ */
 export function untestedTexts(untested: Untested): string[] {
   const streamsOf = new Map<string, string[]>();
   for (const [stream, topics] of untested) {
     for (const topic of topics) getOrInsert(streamsOf, topic, () => []).push(stream);
   }
+  const leftOut = streamsOf.get(LEFT_OUT) ?? [];
+  streamsOf.delete(LEFT_OUT);
   const groups = new Map<string, { topics: string[]; streams: string[] }>();
   for (const [topic, streams] of streamsOf) {
-    const kind = REMARKS.has(topic) ? topic : String(FAULTS.includes(topic));
-    getOrInsert(groups, `${kind} ${streams.join()}`, () => ({ topics: [], streams })).topics.push(
-      topic,
-    );
+    const key = `${kindOf(topic)} ${streams.join()}`;
+    getOrInsert(groups, key, () => ({ topics: [], streams })).topics.push(topic);
   }
-  const tested = untested.size - (streamsOf.get(LEFT_OUT)?.length ?? 0);
-  const texts = [...groups.values()].map(({ topics, streams }) =>
-    topics[0] === LEFT_OUT
-      ? `${streams.join(', ')} (${LEFT_OUT})`
-      : `${topicsText(topics, streams.length === tested)} of ${namesText(streams, tested)}${REMARKS.get(topics[0]!) ?? ''}`,
-  );
-  return [...texts, ALL_ELSE];
+  const ofAll: string[] = [];
+  const ofSome: string[] = [];
+  for (const { topics, streams } of groups.values()) {
+    const remark = REMARKS.get(topics[0]!) ?? '';
+    if (streams.length + leftOut.length === untested.size)
+      ofAll.push(`${faultsHad(topics) ?? topicsText(topics)}${remark}`);
+    else ofSome.push(`${topicsText(topics)} of ${namesText(streams)}${remark}`);
+  }
+  const absent = leftOut.length === 0 ? [] : [`${leftOut.join(', ')} (${LEFT_OUT})`];
+  return [...absent, ...ofAll, ...ofSome, ALL_ELSE];
+}
+
+/** Only topics of one kind share a text. */
+function kindOf(topic: string): string {
+  if (REMARKS.has(topic)) return topic;
+  if (topic.startsWith(CONSUMER_KEY)) return CONSUMER_KEY;
+  return FAULTS.includes(topic) ? 'fault' : 'feature';
 }
 
 /** If the run left out most kinds of fault, names those that it had. */
-function topicsText(topics: readonly string[], isOfAll: boolean): string {
+function faultsHad(topics: readonly string[]): string | null {
   const others = FAULTS.filter((fault) => !topics.includes(fault));
-  if (!isOfAll || others.length >= FAULTS.length / 2) return listed(topics);
+  if (others.length >= FAULTS.length / 2) return null;
   return others.length === 0 ? 'faults' : `faults other than ${listed(others)}`;
+}
+
+function topicsText(topics: readonly string[]): string {
+  return listed(topics.map((topic, at) => (at === 0 ? topic : topic.replace(CONSUMER_KEY, ''))));
 }
 
 function topicsOf({ action, streams }: StreamFaultPlan, config: StreamConfig): string[] {
@@ -167,7 +185,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
   for (const each of workloads) left.delete(WORKLOADS[each]);
   return [
     unread > 0 ? counted(unread, 'real consumer') : consumers.length === 0 && 'consumers',
-    ...new Set(consumers.flatMap((each) => each.replaced.map((key) => `the consumers' ${key}`))),
+    ...consumers.flatMap(({ replaced }) => replaced.map((key) => `${CONSUMER_KEY}${key}`)),
     described.retention !== 'limits' &&
       described.retention !== retentionOf(config) &&
       `${described.retention} retention`,
@@ -182,8 +200,7 @@ function featuresOf(stream: StreamPlan): (string | false)[] {
   ];
 }
 
-function namesText(streams: readonly string[], all: number): string {
-  if (streams.length === all && all > 1) return 'any stream';
+function namesText(streams: readonly string[]): string {
   if (streams.length <= NAMES_SHOWN) return listed(streams);
   const shown = streams.slice(0, NAMES_SHOWN - 1);
   return listed([...shown, `${grouped(streams.length - shown.length)} more`]);

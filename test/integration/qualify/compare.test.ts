@@ -276,7 +276,7 @@ describe('the upgrade and the rollback', () => {
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });
-  const texts = ['consumers of A', 'all that is listed in docs/streams.md#what-is-not-tested'];
+  const texts = ['consumers', 'all in docs/streams.md#what-is-not-tested'];
   const line = `not tested: ${texts.join('; ')}`;
   expect(runsOf(comparison)).toEqual([6]);
   expect(comparison.notTested).toEqual(texts);

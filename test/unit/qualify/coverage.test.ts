@@ -103,13 +103,20 @@ describe('not tested', () => {
       [{ freeze: 'r3' }, 'A'],
     ];
     expect(untestedTexts(untested([{ ...A, consumers: ['books'] }, B], faults))).toEqual([
-      'faults other than kill, killAll and freeze of any stream',
-      'message ids, removals by clients and changes of consumers of any stream',
+      'faults other than kill, killAll and freeze',
+      'message ids, removals by clients and changes of consumers',
       'freeze of B',
       'step-downs of B (one replica)',
       'several storage blocks and consumers of B',
-      'all that is listed in docs/streams.md#what-is-not-tested',
+      'all in docs/streams.md#what-is-not-tested',
     ]);
+  });
+
+  it('are the settings of consumers that lockstep replaced, in one text', () => {
+    const config = { durable_name: 'books', ack_wait: 30e9, headers_only: true };
+    expect(untestedTexts(untested([{ ...A, consumers: [{ config }] }, B], []))).toContain(
+      "the consumers' ack_wait and headers_only of A",
+    );
   });
 
   it('is scaling, if an update left the replicas as they were', () => {
@@ -136,8 +143,8 @@ describe('not tested', () => {
   });
 
   it.each([
-    [{ ...A, consumers: ['books'] }, 'skips by consumers of any stream'],
-    [{ ...A, consumers: ['books'] }, 'redeliveries of any stream'],
+    [{ ...A, consumers: ['books'] }, '; skips by consumers ('],
+    [{ ...A, consumers: ['books'] }, '; redeliveries ('],
     [{ config: { name: 'A', sources: [{ name: 'B' }] } }, 'early losses and extra messages of A'],
   ])('is what removals can hide: %j', (stream, text) => {
     const lineOf = (removed: number): string =>
