@@ -15,7 +15,7 @@ import { MARKER_BYTES, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
-const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
+export const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
 type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 
 /** The part of a loss that no replica can make good. */
@@ -97,6 +97,12 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const removed = counts.removed + overtaken;
   const examined = matched + removed;
   const violations = differences.count;
+  // A marker takes the place of a message that is gone.
+  const mayHaveMarkers =
+    hasMarkers &&
+    (origin !== null ||
+      expectation.published.some(({ headers }) => headers?.['Nats-TTL'] !== undefined) ||
+      entries.some(({ seq }) => losses.expiredMs(seq) < Infinity));
   return {
     evidence: { unit: 'messages', required: examined + lost, examined, violations },
     differences: differences.list(),
@@ -105,7 +111,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     overtaken,
     found,
     hasMarkers,
-    foreign,
+    foreign: mayHaveMarkers ? [] : foreign,
     removedMs: losses.removedMs,
     expiredMs: losses.expiredMs,
   };
@@ -146,8 +152,7 @@ function entriesOf(
   ];
   entries.sort((one, other) => one.seq - other.seq);
   const unplacedMs = unplaced.map(({ sentMs }) => sentMs);
-  const foreign = hasMarkers ? [] : foreignSequences(placed, unplacedMs, passedUntilMs);
-  return { entries, foreign };
+  return { entries, foreign: foreignSequences(placed, unplacedMs, passedUntilMs) };
 }
 
 /** Reports messages that are not where they belong. Returns the sequences of unanswered ones. */
@@ -185,7 +190,7 @@ function placeStrays(
   }
 }
 
-/** Reports the wrong messages that a replica held, and that are gone since. */
+/** Reports the wrong messages that a replica held, and that are gone or replaced since. */
 function reportStrays(
   { watched, published, origin }: Expectation,
   copies: readonly Copy[],
@@ -199,9 +204,10 @@ function reportStrays(
       if (!copies.some(({ held }) => held.get(seq) === null)) report('changed', EARLIER, seq);
       continue;
     }
-    if (copies.some(({ held }) => held.has(seq))) continue;
+    if (copies.some(({ held }) => held.get(seq) === message)) continue;
     // A crash may drop an unanswered message, and give its sequence to another.
-    if (message.seq === null && acknowledged.has(seq)) continue;
+    const isTaken = acknowledged.has(seq) || copies.some(({ held }) => held.has(seq));
+    if (message.seq === null && isTaken) continue;
     const own = message.seq ?? getOrInsert(places, message, () => seq);
     const symptom = origin === null ? 'duplicated' : 'shifted';
     if (own !== seq) report(symptom, EARLIER, seq, `message ${grouped(own)} as ${grouped(seq)}`);

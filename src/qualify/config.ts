@@ -49,6 +49,8 @@ const OPTIONAL = [
   'subject_transform',
   'subjects',
 ];
+/** Servers set these as delete markers and schedules need them. */
+const SET_FOR_ROLLUPS = ['allow_msg_ttl', 'allow_rollup_hdrs', 'deny_purge'];
 /** After a change of these, earlier messages could not be recognised. */
 const FIXED = ['name', 'subjects', 'subject_transform', 'mirror', 'sources'];
 const SAVE = 'save the output of nats stream info NAME --json';
@@ -217,10 +219,11 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
 /** Whether a server has to take a value as it was sent. Upstream: stream.go, checkStreamCfg. */
 function isBinding(sent: Json, key: string): boolean {
   const value = sent[key];
-  const isPlain = typeof value === 'number' ? value > 0 : typeof value !== 'object' && isSet(value);
+  const isPlain =
+    typeof value === 'number' ? value > 0 : typeof value === 'boolean' || textOf(value) !== '';
   const needsRollups =
     isSet(sent['subject_delete_marker_ttl']) || isSet(sent['allow_msg_schedules']);
-  return isPlain && key !== 'mirror_direct' && !(key === 'deny_purge' && needsRollups);
+  return isPlain && key !== 'mirror_direct' && !(needsRollups && SET_FOR_ROLLUPS.includes(key));
 }
 
 /** Whether two values of a key differ in more than defaults and the servers' own metadata. */

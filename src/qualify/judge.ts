@@ -3,7 +3,7 @@ import { numberOf } from '../base/json.js';
 import { hasSources } from './config.js';
 import { Recovery } from './recovery.js';
 import type { JudgeOptions } from './stream-copies.js';
-import { SERIES_READING, StreamJudge } from './stream-judge.js';
+import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
 import { symptomOf, type StreamResult } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 
@@ -23,43 +23,58 @@ export async function judgeStreams(
       );
       return judgeFamily(origin, mirrors, options);
     });
-  const results = (await Promise.all(families)).flat();
+  const judgements = (await Promise.all(families)).flat();
   const aggregates = streams
     .filter(({ config }) => hasSources(config))
     .map(async (stream) => {
       const judge = new StreamJudge(stream, options);
-      const failed = results.find(
-        ({ name, verdict }) =>
-          verdict !== 'held' && stream.origins.some((each) => each.name === name),
+      const failed = judgements.find(
+        ({ result, isSound }) =>
+          !isSound && stream.origins.some((each) => each.name === result.name),
       );
-      if (failed !== undefined) return judge.unjudged(failed.name);
+      if (failed !== undefined) return judge.unjudged(failed.result.name);
       await judge.lift(1);
-      return (await judge.judge(await judge.examine(null))).result;
+      return await judge.judge(await judge.examine(null));
     });
-  return [...results, ...(await Promise.all(aggregates))];
+  return [...judgements, ...(await Promise.all(aggregates))].map(({ result }) => result);
 }
 
-/** A stream passes once it was read in full after the series. What else a reading finds is final. */
+/**
+ * A stream passes once it was read in full after the series. One with a symptom gets that reading
+ * too, because one symptom must not hide another.
+ */
 async function judgeFamily(
   origin: TestedStream,
   mirrors: readonly TestedStream[],
   options: JudgeOptions,
-): Promise<StreamResult[]> {
-  const results = new Map<TestedStream, StreamResult>();
+): Promise<Judgement[]> {
+  const judgements = new Map<TestedStream, Judgement>();
+  const judgeOf = (stream: TestedStream): StreamJudge =>
+    new StreamJudge(stream, options, judgements.get(stream)?.reasons);
   let open = [origin, ...mirrors];
   for (let reading = 1; open.length > 0 && reading <= READINGS_MAX; reading++) {
     const streams = [...new Set([origin, ...open])];
-    const own = await judgeOnce(origin, streams.slice(1), reading, options);
+    const own = await judgeOnce(streams.map(judgeOf), reading);
     const isOpen = (stream: TestedStream): boolean => {
-      const result = own[streams.indexOf(stream)]!;
-      return (result.verdict === 'held' && reading < SERIES_READING) || hasExpired(stream, result);
+      const judgement = own[streams.indexOf(stream)]!;
+      return (
+        (goesOn(judgement) && reading < SERIES_READING) || hasExpired(stream, judgement.result)
+      );
     };
     for (const [at, stream] of streams.entries())
-      if (open.includes(stream) || !isOpen(stream)) results.set(stream, own[at]!);
+      if (open.includes(stream) || !isOpen(stream)) judgements.set(stream, own[at]!);
     open = open.filter(isOpen);
-    if (own[0]!.verdict !== 'held' && !isOpen(origin)) break;
+    if (!goesOn(own[0]!) && !isOpen(origin)) break;
   }
-  return await Promise.all([...results].map(([stream, result]) => atRest(stream, result, options)));
+  return await Promise.all(
+    [...judgements].map(async ([stream, judgement]) => {
+      return { ...judgement, result: await atRest(stream, judgement.result, options) };
+    }),
+  );
+}
+
+function goesOn({ works, result }: Judgement): boolean {
+  return works && (result.verdict === 'held' || result.symptom !== null);
 }
 
 /** The last check empties a stream, so it follows those of its mirrors. */
@@ -82,22 +97,17 @@ function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamR
   return isShortLived && symptom === null && servers.length > 0 && matched === 0;
 }
 
-async function judgeOnce(
-  stream: TestedStream,
-  mirrorStreams: readonly TestedStream[],
-  nth: number,
-  options: JudgeOptions,
-): Promise<StreamResult[]> {
-  const origin = new StreamJudge(stream, options);
-  const mirrors = mirrorStreams.map((mirror) => new StreamJudge(mirror, options));
+/** @param judges  those of an origin and of its mirrors */
+async function judgeOnce(judges: readonly StreamJudge[], nth: number): Promise<Judgement[]> {
+  const [origin, mirrors] = [judges[0]!, judges.slice(1)];
   // The last messages have to arrive after no limit refuses them.
-  await Promise.all([origin, ...mirrors].map((judge) => judge.lift(nth)));
+  await Promise.all(judges.map((judge) => judge.lift(nth)));
   await origin.publish(nth);
   const reading = await origin.examine(null);
-  const { result, isSound } = await origin.judge(reading);
-  if (!isSound) return [result, ...mirrors.map((mirror) => mirror.unjudged(stream.name))];
+  const own = await origin.judge(reading);
+  if (!own.isSound) return [own, ...mirrors.map((mirror) => mirror.unjudged(origin.stream.name))];
   // A consumer may get new messages, which a mirror that is being read would lack.
   const readings = await Promise.all(mirrors.map((mirror) => mirror.examine(reading.check)));
   const judged = await Promise.all(mirrors.map((mirror, at) => mirror.judge(readings[at]!)));
-  return [result, ...judged.map((each) => each.result)];
+  return [own, ...judged];
 }

@@ -3,12 +3,10 @@
  * stall is a row of failed attempts, so a stream that has nothing to do has none.
  */
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
-import { numberOf, type Json } from '../base/json.js';
 import { counted, duration } from '../base/text.js';
-import { FULL, refusingLimits } from './config.js';
 import type { Span } from './disturbances.js';
 import type { Published } from './ledger.js';
-import { RECORD_BYTES_MAX } from './limits.js';
+import { Room } from './room.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
@@ -42,46 +40,41 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const selected = inputs
     .flatMap(({ ledger }) => ledger.messages)
     .filter((message) => stream.subjectOf(message) !== null);
-  const room = minOf([stream, ...inputs].map(roomOf));
+  const room = minOf([stream, ...inputs].map((each) => new Room(each).sizeMax));
   const fitting = selected.filter(({ size }) => size <= room);
   const due = fitting.filter(({ seq }) => seq !== null);
-  const mayBeFull = configsOf(stream).some((config) => refusingLimits(config).has(FULL));
+  const own = new Room(stream);
+  const mayBeFull = own.mayBeFull();
   if (stream.origin === null) {
     // Its parts stall together with its load, so only the first is reported.
-    const load = mayBeFull ? [] : stalled(loadOf(stream, fitting)).slice(0, 1);
-    const workloads = mayBeFull || room < RECORD_BYTES_MAX ? [] : stalled(workloadsOf(stream));
+    const load = stalled(loadOf(stream, fitting, mayBeFull)).slice(0, 1);
+    const workloads = own.takesWorkloads(0) ? stalled(workloadsOf(stream)) : [];
     return [...load, ...workloads, ...stalled(consumersOf(stream, due))];
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
-  if (mayBeFull || selected.some(({ size }) => size > roomOf(stream))) return [];
+  if (mayBeFull || selected.some(({ size }) => size > own.sizeMax)) return [];
   const attempts = owed(due, advancesIn(stream.watch.sightings));
-  const own = stalled([
+  const stuck = stalled([
     { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
   ]);
-  return own.length > 0 ? own : stalled(consumersOf(stream, due));
+  return stuck.length > 0 ? stuck : stalled(consumersOf(stream, due));
 }
 
-function configsOf(stream: TestedStream): Json[] {
-  return stream.periods(0).map(({ facts }) => facts.config);
-}
-
-/** The largest payload that every configuration of a stream is sure to take and to keep. */
-function roomOf(stream: TestedStream): number {
-  const limits = configsOf(stream).flatMap((config) => [
-    config['max_bytes'],
-    config['max_msg_size'],
-  ]);
-  return minOf(limits.map(numberOf).filter((limit) => limit > 0)) - RECORD_BYTES_MAX;
-}
-
-/** The whole load, and each of its subjects and sizes. */
-function loadOf({ publisher }: TestedStream, fitting: readonly Published[]): Duty[] {
+/** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
+function loadOf(
+  { publisher }: TestedStream,
+  fitting: readonly Published[],
+  mayBeFull: boolean,
+): Duty[] {
   const sizes = new Set(publisher.acceptedSizes);
+  const answered = new Set(mayBeFull ? publisher.refused.map(({ message }) => message) : []);
   const parts = new Map<string, Attempt[]>();
-  for (const { subject, size, sentMs, seq, headerBytes } of fitting) {
+  for (const message of fitting) {
+    const { subject, size, sentMs, seq, headerBytes } = message;
+    const hasFailed = seq === null && !answered.has(message);
     if (headerBytes !== undefined || !sizes.has(size)) continue;
     for (const part of ['of its load', `on ${subject}`, `of ${counted(size, 'byte')}`])
-      getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed: seq === null });
+      getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
   }
   return [...parts]
     .filter(([, { length }]) => length >= FAILURES_MIN)

@@ -41,8 +41,10 @@ export interface RecoveryOptions {
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
 const SERIES = { first: 300, afterRefusal: 1_000 };
-/** The same for the steps of a workload. One that fails half of them takes these once in a million attempts. */
-const STEPS_IN_A_ROW = 20;
+/** The same for the steps of a workload. One that fails one in 10 takes them once in 200 attempts. */
+const STEPS_IN_A_ROW = 50;
+/** After a failed step, a series is this many times as long, so that no retry passes by luck. */
+const AFTER_FAILED_STEP = 4;
 /** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
 const CLEAN_UP_STALLS = 2;
 /** A run waits for the end of a `max_age` up to this one. */
@@ -75,10 +77,10 @@ export class Recovery {
   }
 
   /** The same for its consumers. */
-  async inspectConsumers(): Promise<Obstacle[]> {
+  async inspectConsumers(held: Seen['held']): Promise<Obstacle[]> {
     const obstacles = this.#stream.consumers.map((consumer) =>
       this.#until(
-        () => consumer.inspect(),
+        () => consumer.inspect(held),
         () => consumer.confirmed,
       ),
     );
@@ -188,22 +190,30 @@ export class Recovery {
   /** Waits until one more step of each workload succeeds. */
   async steps(): Promise<Obstacle[]> {
     const obstacles = [...this.#stream.workloads].map(([name, { load }]) =>
-      this.#untilStepped(name, load, 1),
+      this.#untilStepped(name, load, () => 1),
     );
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
   /** Waits until a series of steps of each workload succeeds. */
   async stepSeries(): Promise<Obstacle[]> {
-    const obstacles = [...this.#stream.workloads]
-      .filter(([, { load }]) => load?.isCostly !== true)
-      .map(([name, { load }]) => this.#untilStepped(name, load, STEPS_IN_A_ROW));
+    const obstacles = [...this.#stream.workloads].map(([name, { load }]) => {
+      const length = load?.inARow ?? STEPS_IN_A_ROW;
+      let attempts = 0;
+      return this.#untilStepped(name, load, () =>
+        attempts++ === 0 ? length : AFTER_FAILED_STEP * length,
+      );
+    });
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
-  #untilStepped(name: string, load: Client['load'], count: number): Promise<Obstacle | null> {
+  #untilStepped(
+    name: string,
+    load: Client['load'],
+    nextLength: () => number,
+  ): Promise<Obstacle | null> {
     const attempt = async (): Promise<Obstacle | null> => {
-      for (let done = 0; done < count; done++) {
+      for (let left = nextLength(); left > 0; left--) {
         const failure = (await load?.step()) ?? null;
         if (failure !== null) return await this.#unavailable(`${name} fails (${failure})`, [name]);
       }

@@ -2,7 +2,7 @@
  * Whether a stream has room for a message. A server that refuses too soon may count wrongly, so the
  * ledger bounds its counts.
  */
-import { sumOf } from '../base/collections.js';
+import { minOf, sumOf } from '../base/collections.js';
 import { numberOf, type Json } from '../base/json.js';
 import { limitOf, mayRefuse } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
@@ -38,15 +38,45 @@ export class Room {
   /** Whether none of its limits can have refused a message so far. */
   get tookAll(): boolean {
     this.#countNew();
-    const messages = sumOf([...this.#counts], ([subject, count]) => (subject === null ? 0 : count));
     const ofMessage = this.#largest + RECORD_BYTES.file;
-    const usage = { messages, bytes: messages * ofMessage, ofSubject: messages, ofMessage };
-    return this.#stream
-      .periods(0)
-      .every(
-        ({ facts: { config } }) =>
-          !mayRefuse(config, usage) && ofMessage <= limitOf(config, 'max_msg_size'),
-      );
+    const fits = (config: Json): boolean =>
+      ['max_msg_size', 'max_bytes'].every((key) => ofMessage <= limitOf(config, key));
+    return !this.mayBeFull() && this.#configs.every(fits);
+  }
+
+  /** Whether it can have been full at any time. @param more  further messages of workloads */
+  mayBeFull(more = 0): boolean {
+    const { ledger, origin, subjectOf } = this.#stream;
+    // A copy never gets what its origin has refused.
+    const offered = ledger.messages.filter(
+      (each) => subjectOf(each) !== null && (origin === null || !this.#refused.has(each)),
+    );
+    const ofEach = RECORD_BYTES.file + (this.#stream.hasMarkers ? MARKER_BYTES : 0);
+    const messages = offered.length + more;
+    const bytes =
+      sumOf(offered, (each) => bytesOf(each, subjectOf(each)) + ofEach) + more * RECORD_BYTES_MAX;
+    const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
+    return this.#configs.some((config) => mayRefuse(config, usage));
+  }
+
+  /** The largest message that each of its configurations is sure to take and to keep. */
+  get sizeMax(): number {
+    // A copy may add a header.
+    const added = this.#stream.origin === null ? 0 : RECORD_BYTES_MAX;
+    const sizes = this.#configs.flatMap((config) => [
+      limitOf(config, 'max_bytes') - RECORD_BYTES_MAX,
+      limitOf(config, 'max_msg_size') - added,
+    ]);
+    return minOf(sizes);
+  }
+
+  /** Whether no limit can refuse a message of a workload, so far and for this many more. */
+  takesWorkloads(more: number): boolean {
+    return this.sizeMax >= RECORD_BYTES_MAX && !this.mayBeFull(more);
+  }
+
+  get #configs(): Json[] {
+    return this.#stream.periods(0).map(({ facts }) => facts.config);
   }
 
   #countNew(): void {

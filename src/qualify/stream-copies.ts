@@ -58,9 +58,10 @@ export class StreamCopies {
     return leader === null ? servers.slice(0, 1) : [leader];
   }
 
-  async read(origin: Check | null): Promise<Reading> {
+  /** @param mayLag  true: a copy need not have more than it reports */
+  async read(origin: Check | null, mayLag = false): Promise<Reading> {
     const readMs = Date.now();
-    const { copies, failures } = await this.#copies();
+    const { copies, failures } = await this.#copies(mayLag);
     const check: Check = () =>
       hasSources(this.#stream.config)
         ? this.#checkSources(copies)
@@ -79,21 +80,21 @@ export class StreamCopies {
     return { check, checked, copies, flaws, failures };
   }
 
-  /** What its copies hold beyond their limits. */
-  async excess(): Promise<Obstacle[]> {
-    const readMs = Date.now();
-    return this.#excessIn((await this.#copies()).copies, readMs);
+  /** Reads it before its origin is read, and while limits can hold it back. */
+  readEarly(): Promise<Reading> {
+    const { origin } = this.#stream;
+    return this.read(origin && (() => checkCopies(this.#expectationOf(origin, null), [])), true);
   }
 
   selectedOf({ ledger }: TestedStream): Published[] {
     return ledger.messages.filter((message) => this.#stream.subjectOf(message) !== null);
   }
 
-  async #copies(): Promise<{ copies: ReportedCopy[]; failures: string[] }> {
+  async #copies(mayLag: boolean): Promise<{ copies: ReportedCopy[]; failures: string[] }> {
     const [copies, failures] = [[] as ReportedCopy[], [] as string[]];
     for (const server of this.toRead()) {
       try {
-        copies.push(await this.#copyOn(server));
+        copies.push(await this.#copyOn(server, mayLag));
       } catch (error) {
         failures.push(`${server} could not be read: ${toErrorData(error).message}`);
       }
@@ -142,7 +143,7 @@ export class StreamCopies {
   }
 
   /** Errors: timeout, originRefused. */
-  async #copyOn(server: string): Promise<ReportedCopy> {
+  async #copyOn(server: string, mayLag: boolean): Promise<ReportedCopy> {
     const { monitor } = this.#options;
     const report = (): StreamState => {
       const copy = monitor.copiesOf(this.#stream.name).get(server);
@@ -152,7 +153,8 @@ export class StreamCopies {
     const before = report();
     const held = await this.readCopy(server, { first: 1, last: before.last });
     if (before.messages > held.size) await monitor.refresh();
-    return { server, held, before, after: report(), upTo: this.#requiredUpTo(before.last) };
+    const upTo = mayLag ? before.last : this.#requiredUpTo(before.last);
+    return { server, held, before, after: report(), upTo };
   }
 
   /**

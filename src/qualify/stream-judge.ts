@@ -5,14 +5,16 @@ import { counted, groupedRange } from '../base/text.js';
 import { passes, refuseIfEnded } from '../io/waits.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
-import type { Checked } from './check.js';
+import { DATA_SYMPTOMS, type Checked } from './check.js';
 import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import { storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
+import { Room } from './room.js';
 import { StreamCopies, type Check, type JudgeOptions, type Reading } from './stream-copies.js';
 import {
+  mergedReasons,
   symptomOf,
   symptomsOf,
   undecided,
@@ -28,9 +30,15 @@ const CONFIRM_AFTER_MS = 5_000;
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
 export const SERIES_READING = 2;
 
-interface Judgement {
+/** More messages than one step of every workload publishes. */
+const STEP_MESSAGES_MAX = 200;
+
+export interface Judgement {
   readonly result: StreamResult;
-  /** Whether it recovered and was read without a difference, so that its mirrors can be checked. */
+  readonly reasons: readonly Reason[];
+  /** Whether it takes messages and its replicas catch up, so that it can be read again. */
+  readonly works: boolean;
+  /** Whether it also holds what was published, so that its copies can be checked. */
   readonly isSound: boolean;
 }
 
@@ -40,6 +48,12 @@ export class StreamJudge {
   readonly #recovery: Recovery;
   readonly #copies: StreamCopies;
   readonly #obstacles: Obstacle[] = [];
+  /** What an earlier reading has found. */
+  #earlier: readonly Reason[];
+  /** An earlier reading has waited for its clients in vain. */
+  readonly #hasStalled: boolean;
+  /** Each workload has been asked for a step. */
+  #hasStepped = false;
   /** What its consumers showed before they were updated. */
   #inspected: readonly Obstacle[] = [];
   /** False: an obstacle makes the further steps of its recovery pointless. */
@@ -47,8 +61,10 @@ export class StreamJudge {
   /** It has taken the sample of the first reading, and no series yet. */
   #owesSeries = false;
 
-  constructor(stream: TestedStream, options: JudgeOptions) {
+  constructor(stream: TestedStream, options: JudgeOptions, earlier: readonly Reason[] = []) {
     this.stream = stream;
+    this.#earlier = earlier.filter(({ symptom }) => symptom !== null);
+    this.#hasStalled = earlier.some(({ verdict }) => verdict === 'stalled');
     this.#options = options;
     this.#recovery = new Recovery(stream, options);
     this.#copies = new StreamCopies(stream, this.#recovery, options);
@@ -57,46 +73,66 @@ export class StreamJudge {
   /** @param nth  the reading that follows */
   async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.overwritten);
-    // An update can repair what the faults have damaged.
-    const { lifts, workloads } = this.stream;
-    const isUpdated = nth === 1 && (lifts !== null || workloads.has('lifecycle'));
-    [this.#inspected] = await Promise.all([
-      isUpdated ? this.#recovery.inspectConsumers() : [],
-      lifts !== null && this.#inspect(),
-    ]);
+    const { lifts, workloads, consumers } = this.stream;
+    const isUpdated = lifts !== null || (workloads.has('lifecycle') && consumers.length > 0);
+    if (nth === 1 && isUpdated) await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
   }
 
+  /** An update can repair what the faults have damaged, so a reading comes before it. */
   async #inspect(): Promise<void> {
-    this.#isOpen = this.#passed(await this.#recovery.inspect());
-    if (!this.#isOpen || !this.stream.mayLackMessages) return;
-    if ((await this.#copies.excess()).length === 0) return;
-    await passes(CONFIRM_AFTER_MS, this.#options.signal);
-    pushAll(this.#obstacles, await this.#copies.excess());
+    const { lifts } = this.stream;
+    if (lifts !== null) this.#isOpen = this.#passed(await this.#recovery.inspect());
+    const read = (): Promise<Reading> => this.#copies.readEarly();
+    // `lifecycle` updates only its consumers.
+    const isJudged = this.#isOpen && lifts !== null;
+    const reading = await (isJudged ? this.#confirmed(read) : read());
+    if (isJudged) this.#earlier = findingsOf(reading);
+    const { held = new Map() } = seenIn(reading.copies, reading.checked, this.stream) ?? {};
+    this.#inspected = await this.#recovery.inspectConsumers(held);
+    if (isJudged && new Room(this.stream).takesWorkloads(STEP_MESSAGES_MAX)) await this.#step();
+  }
+
+  async #step(): Promise<void> {
+    if (!this.#hasStepped) pushAll(this.#obstacles, await this.#recovery.steps());
+    this.#hasStepped = true;
   }
 
   /** @param nth  the reading that follows */
   async publish(nth: number): Promise<void> {
     this.#isOpen &&= this.#passed(await this.#recovery.open());
     if (!this.#isOpen) return;
-    const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
-    this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
-    if (nth === 1) pushAll(this.#obstacles, await this.#recovery.steps());
-    if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries());
+    const takesLoad = !this.#earlier.some((each) => each.symptom && each.parts?.includes('load'));
+    if (takesLoad) {
+      const load = nth === SERIES_READING ? this.#recovery.series() : this.#recovery.sample();
+      this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
+    }
+    if (nth === 1) await this.#step();
+    if (nth === SERIES_READING && !this.#hasStalled)
+      pushAll(this.#obstacles, await this.#recovery.stepSeries());
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
   /** @param origin  for a mirror. Its origin's messages go on expiring while it catches up. */
   async examine(origin: Check | null): Promise<Reading> {
-    const { signal } = this.#options;
     if (this.#isOpen) this.#passed(await this.#catchUp());
-    let reading = await this.#copies.read(origin);
-    if (reading.checked.differences.length + reading.flaws.length + reading.failures.length > 0) {
-      const wrong = reading.checked.differences.filter(isChange);
+    return await this.#confirmed(() => this.#copies.read(origin));
+  }
+
+  /** Reads a second time if the first reading finds something new. */
+  async #confirmed(read: () => Promise<Reading>): Promise<Reading> {
+    const { signal } = this.#options;
+    const known = new Set(this.#earlier.map(({ text }) => text));
+    let reading = await read();
+    if (reading.failures.length > 0 || findingsOf(reading).some(({ text }) => !known.has(text))) {
+      const wrong = reading.checked.differences.filter(isWrongMessage);
       await passes(CONFIRM_AFTER_MS, signal);
-      reading = await this.#copies.read(origin);
-      // A store that is being rebuilt may lack messages, but has no wrong ones.
-      if (!reading.checked.differences.some(isChange)) pushAll(this.#obstacles, wrong);
+      reading = await read();
+      const lasting = new Set(reading.checked.differences.map(({ symptom }) => symptom));
+      pushAll(
+        this.#obstacles,
+        wrong.filter(({ symptom }) => !lasting.has(symptom)),
+      );
     }
     refuseIfEnded(signal);
     return reading;
@@ -106,7 +142,7 @@ export class StreamJudge {
   async judge(reading: Reading): Promise<Judgement> {
     const { checked, copies, flaws, failures } = reading;
     const seen = seenIn(copies, checked, this.stream);
-    if (this.#isOpen && seen !== null) {
+    if (this.#isOpen && !this.#hasStalled && seen !== null) {
       pushAll(this.#obstacles, await this.#recovery.audit(seen));
       this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
     } else if (seen !== null) pushAll(this.#obstacles, await this.#recovery.proofs(seen));
@@ -119,10 +155,12 @@ export class StreamJudge {
     if (origin === null && seen !== null)
       pushAll(this.#obstacles, storedRefusals(publisher.refused, seen.seqOf));
     pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
-    const isSound = this.#obstacles.length + checked.differences.length + failures.length === 0;
+    const works = this.#isOpen && this.#recovery.servers !== null;
     // No further reading follows, and one symptom must not hide another.
-    if (!isSound && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
-    const reasons = this.#unlessErased(this.#reasonsOf(reading));
+    if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
+    const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));
+    const isSound = works && failures.length === 0 && !found.some(concernsContent);
+    const reasons = this.#unlessErased(found);
     const evidence = [
       { ...checked.evidence, violations: 0 },
       examined(
@@ -134,12 +172,14 @@ export class StreamJudge {
       ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
-    return { result, isSound };
+    return { result, reasons, works, isSound };
   }
 
-  unjudged(origin: string): StreamResult {
+  unjudged(origin: string): Judgement {
     const text = `it was not checked, because its origin ${origin} did not pass`;
-    return this.#result('inconclusive', [undecided(text)], null);
+    const reasons = mergedReasons(this.#earlier, [undecided(text)]);
+    const result = this.#result(decide(reasons, []), reasons, null);
+    return { result, reasons, works: false, isSound: false };
   }
 
   #pauses(): Obstacle[] {
@@ -163,11 +203,7 @@ export class StreamJudge {
   #reasonsOf({ checked, failures }: Reading): Reason[] {
     const { monitor } = this.#options;
     const reasons = [
-      ...checked.differences.map((each): Reason => ({
-        ...each,
-        verdict: 'violated',
-        consumer: null,
-      })),
+      ...checked.differences.map(symptomOf),
       ...this.#obstacles.map((obstacle) =>
         monitor.answersEverywhere
           ? symptomOf(obstacle)
@@ -175,7 +211,9 @@ export class StreamJudge {
       ),
     ];
     const doubts =
-      reasons.length + failures.length === 0 ? this.#doubtsOf(checked) : this.#refusedSizes();
+      reasons.length + failures.length + this.#earlier.length === 0
+        ? this.#doubtsOf(checked)
+        : this.#refusedSizes();
     return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
   }
 
@@ -264,6 +302,15 @@ export class StreamJudge {
   }
 }
 
-function isChange({ symptom }: Pick<Obstacle, 'symptom'>): boolean {
-  return symptom === 'changed';
+function findingsOf({ checked, flaws }: Reading): Reason[] {
+  return [...checked.differences, ...flaws].map(symptomOf);
+}
+
+function concernsContent(reason: Reason): boolean {
+  return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
+}
+
+/** A store that is being rebuilt may lack messages, but has no wrong ones. */
+function isWrongMessage({ symptom }: Pick<Obstacle, 'symptom'>): boolean {
+  return symptom === 'changed' || symptom === 'shifted' || symptom === 'duplicated';
 }

@@ -54,16 +54,48 @@ export type Reason =
 
 /** Adds up the reasons that several copies give for the same symptom. */
 export function symptomsOf(reasons: readonly Reason[]): SymptomResult[] {
+  return [...groupsOf(reasons).values()].map((group) => {
+    const parts = partsOf(group);
+    return { ...group[0]!, amount: amountOf(group), ...(parts.length > 0 && { parts }) };
+  });
+}
+
+/**
+ * The symptoms of two readings, and the doubts of the later one. Both may see the same damage, so a
+ * symptom counts once, with the larger amount and with the parts of both.
+ */
+export function mergedReasons(earlier: readonly Reason[], later: readonly Reason[]): Reason[] {
+  const [groups, added] = [groupsOf(earlier), groupsOf(later)];
+  if (groups.size === 0) return [...later];
+  const { size } = groups;
+  for (const [key, group] of added) {
+    const known = groups.get(key) ?? [];
+    const [more, less] = amountOf(group) > amountOf(known) ? [group, known] : [known, group];
+    const named = partsOf(more);
+    const others = less.filter(({ parts = [] }) => parts.some((part) => !named.includes(part)));
+    groups.set(key, [...more, ...others.map((each) => ({ ...each, amount: 0 }))]);
+  }
+  const symptoms = [...groups.values()].flat();
+  const rank = ({ symptom }: SymptomResult): number => Object.keys(VERDICTS).indexOf(symptom);
+  if (groups.size > size) symptoms.sort((one, other) => rank(one) - rank(other));
+  return [...symptoms, ...later.filter(({ symptom }) => symptom === null)];
+}
+
+function groupsOf(reasons: readonly Reason[]): Map<string, SymptomResult[]> {
   const groups = new Map<string, SymptomResult[]>();
   for (const reason of reasons) {
     if (reason.symptom !== null)
       getOrInsert(groups, `${reason.symptom} ${reason.consumer ?? ''}`, () => []).push(reason);
   }
-  return [...groups.values()].map((group) => {
-    const parts = [...new Set(group.flatMap((each) => each.parts ?? []))];
-    const amount = sumOf(group, (each) => each.amount);
-    return { ...group[0]!, amount, ...(parts.length > 0 && { parts }) };
-  });
+  return groups;
+}
+
+function amountOf(group: readonly SymptomResult[]): number {
+  return sumOf(group, ({ amount }) => amount);
+}
+
+function partsOf(group: readonly SymptomResult[]): string[] {
+  return [...new Set(group.flatMap(({ parts = [] }) => parts))];
 }
 
 export function symptomOf({ symptom, text, amount = 1, consumer, parts }: Obstacle): SymptomResult {

@@ -1,7 +1,7 @@
 /** Draws an update of a consumer that changes nothing of what it owes, and finds other changes. */
 import { numberOf, type Json } from '../../base/json.js';
 import type { Prng } from '../../base/prng.js';
-import { differs } from '../config.js';
+import { differs, isSet, withoutKeys } from '../config.js';
 
 /** Servers leave these out while they are off. */
 const OPTIONAL = [
@@ -29,6 +29,17 @@ const OPTIONAL = [
   'rate_limit_bps',
   'sample_freq',
 ];
+
+/**
+ * The settings that a consumer has to have. The servers' answer adds only their defaults.
+ * Upstream: consumer.go, setConsumerConfigDefaults.
+ */
+export function wantedSettings(sent: Json, answer: Json): Json {
+  const isDefault = (key: string): boolean => !OPTIONAL.includes(key) || key === 'max_batch';
+  const isReplaced = (key: string, value: unknown): boolean =>
+    !isSet(value) || numberOf(value) < 0 || (key === 'ack_wait' && isSet(sent['backoff']));
+  return { ...withoutKeys(answer, (key) => !isDefault(key)), ...withoutKeys(sent, isReplaced) };
+}
 
 /** The keys in which a replica differs. One that only one version reports counts if it was sent. */
 export function changedSettings(reported: Json, wanted: Json, sent: Json): string[] {

@@ -4,7 +4,7 @@
  * the worker has acknowledged it, and then has no work left.
  */
 import { randomUUID } from 'node:crypto';
-import { sumOf } from '../../base/collections.js';
+import { maxOf, sumOf } from '../../base/collections.js';
 import { toErrorData } from '../../base/errors.js';
 import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { plain } from '../../base/one-line.js';
@@ -19,7 +19,7 @@ import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { selects, type ConsumerPlan } from './consumer-config.js';
-import { changedSettings, drawConsumerChanges } from './consumer-changes.js';
+import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { Passes } from './passes.js';
 import type { Attempt, Changeable, Client, Context, Seen } from './workload.js';
@@ -159,21 +159,22 @@ export class TestedConsumer implements Client, Changeable {
 
   async audit(seen: Seen): Promise<Obstacle[]> {
     const { mayForget, disturbances } = this.#context;
+    const { isUpset, passedUntilMs, overMs } = disturbances;
     const open = await this.#open(seen.held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
-    const excuses = { mayForget, isUpset: disturbances.isUpset, overMs: disturbances.overMs };
+    const excuses = { mayForget, isUpset, passedUntilMs, overMs };
     const wrong = this.#deliveries.audit(this.#title, excuses, seen);
     return [...wrong, ...this.#passedOver(seen), ...(open === null ? [] : [open])].map((each) => {
       return { ...each, consumer: this.name };
     });
   }
 
-  /** What it shows without a reading of its stream, and without a new message. */
-  async inspect(): Promise<Obstacle | null> {
+  /** What it shows without a new message. */
+  async inspect(held: Seen['held']): Promise<Obstacle | null> {
     const { admin, stream } = this.#context;
     const obstacle = await admin
       .consumerInfo(stream, this.name)
-      .then((info) => this.#unfinished(info))
+      .then(async (info) => (await this.#owed(held, info)) ?? (await this.#unfinished(info)))
       .catch((error: unknown) => this.#failure(error));
     return obstacle && { ...obstacle, consumer: this.name };
   }
@@ -227,11 +228,8 @@ export class TestedConsumer implements Client, Changeable {
   async #open(held: Seen['held']): Promise<Obstacle | null> {
     const { admin, stream, mark, disturbances } = this.#context;
     const info = await admin.consumerInfo(stream, this.name);
-    const isIdle = workOf(info).every((count) => count === 0);
-    this.#idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
     const owed = await this.#owed(held, info);
     if (owed !== null) return owed;
-    this.#idleSinceMs = null;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) {
       // A limit has removed all that it owed, so it gets new messages.
       await mark();
@@ -252,7 +250,12 @@ export class TestedConsumer implements Client, Changeable {
   async #unfinished(info: Json): Promise<Obstacle | null> {
     const [waiting, unacked] = workOf(info);
     if (waiting + unacked === 0)
-      return (await this.#behind(info)) ?? (await this.#forgetful()) ?? (await this.#outdated());
+      return (
+        (await this.#behind(info)) ??
+        (await this.#forgetful()) ??
+        (await this.#ahead()) ??
+        (await this.#outdated())
+      );
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
     return { symptom: 'undelivered', amount: waiting + unacked, text };
@@ -260,6 +263,9 @@ export class TestedConsumer implements Client, Changeable {
 
   async #owed(held: Seen['held'], info: Json): Promise<Obstacle | null> {
     const { admin, stream } = this.#context;
+    const isIdle = workOf(info).every((count) => count === 0);
+    const idleSinceMs = isIdle ? (this.#idleSinceMs ?? performance.now()) : null;
+    this.#idleSinceMs = null;
     const owed = [...held].flatMap(([seq, message]) =>
       message && this.#isOwed(message) ? seq : [],
     );
@@ -268,11 +274,11 @@ export class TestedConsumer implements Client, Changeable {
     if (seq === null) return null;
     const stored = owed.slice(owed.indexOf(seq)).map((each) => held.get(each)!);
     const { lastDeliverySeq } = stateOf(info);
-    const isIdle = this.#idleSinceMs !== null;
     if (isIdle && this.#mayBeUsedUp(stored, lastDeliverySeq)) return null;
+    this.#idleSinceMs = idleSinceMs;
     const amount = stored.length;
     const lacks = `${counted(amount, 'message')}, from ${grouped(seq)}`;
-    if (performance.now() - (this.#idleSinceMs ?? Infinity) <= FINAL_AFTER_MS)
+    if (performance.now() - (idleSinceMs ?? Infinity) <= FINAL_AFTER_MS)
       return { symptom: 'undelivered', amount, text: `${this.#title} has not delivered ${lacks}` };
     // No wait can bring a skipped message, but a limit could remove it and so hide the loss.
     const text = `${this.#title} has no work left, and its worker never acknowledged ${lacks}`;
@@ -307,11 +313,25 @@ export class TestedConsumer implements Client, Changeable {
     return { symptom: 'behind', amount: servers.length, parts: ['acknowledgements'], text };
   }
 
+  /** As the leader, such a replica would skip the next messages. */
+  async #ahead(): Promise<Obstacle | null> {
+    const { inventory, stream } = this.#context;
+    const copies = [...(await inventory.infosOf(stream, null)).values()];
+    const last = maxOf(copies.map((copy) => numberOf(objectOf(copy['state'])['last_seq'])));
+    const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
+      stateOf(info).lastSeq > last ? server : [],
+    );
+    if (servers.length === 0) return null;
+    const text = `${this.#title} is beyond the last message of its stream on ${listed(servers)}`;
+    return { symptom: 'behind', amount: servers.length, parts: ['position'], text };
+  }
+
   async #outdated(): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
+    const wanted = wantedSettings(this.sent, this.answer);
     for (const [server, config] of await inventory.copiesOf(stream, this.name)) {
       const [keys = []] = this.#changes
-        .map((changes) => changedSettings(config, { ...this.answer, ...changes }, this.sent))
+        .map((changes) => changedSettings(config, { ...wanted, ...changes }, this.sent))
         .sort((one, other) => one.length - other.length);
       const text = `${this.#title} has other settings on ${server}: ${listed(keys.map(plain))}`;
       if (keys.length > 0) return { symptom: 'outdated', parts: keys.map(plain), text };

@@ -41,7 +41,7 @@ interface Removal {
 
 class Deletes implements Client {
   confirmed = 0;
-  readonly load = { everyMs: 500, atOnce: 1, step: () => this.#step() };
+  readonly load = { everyMs: 500, atOnce: 1, inARow: 20, step: () => this.#step() };
   readonly #context: Context;
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */

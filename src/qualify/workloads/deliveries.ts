@@ -30,6 +30,7 @@ interface Fate {
   /** The deliveries in spite of that. `mayBeLate`: a later push has overtaken it. */
   readonly repeats: {
     readonly ackedMs: number;
+    readonly confirmedMs: number;
     readonly atMs: number;
     readonly mayBeLate: boolean;
   }[];
@@ -40,6 +41,8 @@ export interface Excuses {
   /** The consumer can have lost its latest state. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
   readonly isUpset: (fromMs: number, untilMs: number) => boolean;
+  /** By when a delivery that was sent at this time has arrived. */
+  readonly passedUntilMs: (sentMs: number) => number;
   /** When the faults were over. */
   readonly overMs: number;
 }
@@ -120,7 +123,12 @@ export class Deliveries {
     const mayBeLate = pulledMs === null && deliverySeq <= this.newest.deliverySeq;
     const confirmed = fate.confirmations.findLast((each) => each.atMs < sinceMs);
     if (fate.seqs.has(seq) && confirmed !== undefined)
-      fate.repeats.push({ ackedMs: confirmed.sentMs, atMs, mayBeLate });
+      fate.repeats.push({
+        ackedMs: confirmed.sentMs,
+        confirmedMs: confirmed.atMs,
+        atMs,
+        mayBeLate,
+      });
     fate.seqs.add(seq);
     if (message.sentMs > this.newest.sentMs) this.newest = { sentMs: message.sentMs, deliverySeq };
     return isFirst;
@@ -176,7 +184,7 @@ export class Deliveries {
 
   audit(
     title: string,
-    { mayForget, isUpset, overMs }: Excuses,
+    { mayForget, isUpset, passedUntilMs, overMs }: Excuses,
     { held, isAcknowledged }: Pick<Seen, 'held' | 'isAcknowledged'>,
   ): Obstacle[] {
     const fates = [...this.#fates];
@@ -188,8 +196,9 @@ export class Deliveries {
     const movedText = (how: string) => (first: (typeof moved)[0], amount: number) =>
       `${title} delivered ${counted(amount, 'message')} ${how}: ` +
       `the first is message ${grouped(first.own)} as ${grouped(first.other)}`;
-    const isExcused = ({ ackedMs, atMs, mayBeLate }: Fate['repeats'][0]): boolean =>
-      mayForget(ackedMs, atMs) || (mayBeLate && isUpset(atMs, atMs));
+    const isExcused = ({ ackedMs, confirmedMs, atMs, mayBeLate }: Fate['repeats'][0]): boolean =>
+      mayForget(ackedMs, atMs) ||
+      (mayBeLate && isUpset(atMs, atMs) && atMs <= passedUntilMs(confirmedMs));
     const repeated = fates.flatMap(([, { seqs, repeats }]) =>
       repeats.every(isExcused) ? [] : [...seqs][0]!,
     );

@@ -38,7 +38,7 @@ class Lifecycle implements Client {
   readonly load = {
     everyMs: 1_000,
     atOnce: 1,
-    isCostly: true as const,
+    inARow: 0,
     step: () => this.#step(),
   };
   readonly #context: Context;

@@ -58,8 +58,8 @@ export interface Client {
     readonly everyMs: number;
     /** How many steps may be under way. */
     readonly atOnce: number;
-    /** True: a step is too much work for a series. */
-    readonly isCostly?: true;
+    /** The length of its series, if its steps are too much work for the usual one. */
+    readonly inARow?: number;
     /** Returns why it did not succeed; null: it did. */
     readonly step: () => Promise<string | null>;
   };

@@ -140,8 +140,17 @@ it.concurrent.each([
 ])('before an update, a consumer has %i messages left', async (waiting, symptoms) => {
   const { recovery, admin } = await afterFaults({});
   admin.consumerInfo = () => Promise.resolve({ num_pending: waiting });
-  expect((await recovery.inspectConsumers()).map(({ symptom }) => symptom)).toEqual(symptoms);
+  expect((await recovery.inspectConsumers(new Map())).map(({ symptom }) => symptom)).toEqual(
+    symptoms,
+  );
 });
+
+it('before an update, a consumer reports no work and owes a message', async () => {
+  const { stream, recovery, admin } = await afterFaults({}, {}, { stallAtMostMs: 60_000 });
+  admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
+  const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
+  expect(await recovery.inspectConsumers(held)).toMatchObject([{ symptom: 'skipped' }]);
+}, 60_000);
 
 it('a skip is proved in a stream that takes no update', async () => {
   const { stream, recovery, admin } = await afterFaults({});
@@ -155,6 +164,9 @@ it.each<[Json, Json, string[]]>([
   [{ duplicate_window: 600e9 }, { duplicate_window: 120e9 }, ['duplicate_window']],
   [{ duplicate_window: 0 }, { duplicate_window: 120e9 }, []],
   [{ deny_purge: true }, { deny_purge: false }, ['deny_purge']],
+  [{ allow_direct: false }, { allow_direct: true }, ['allow_direct']],
+  [{ compression: 'none' }, { compression: 's2' }, ['compression']],
+  [{ allow_msg_ttl: false, subject_delete_marker_ttl: 1e9 }, { allow_msg_ttl: true }, []],
   [{ deny_purge: true, subject_delete_marker_ttl: 1e9 }, { deny_purge: false }, []],
 ])('the servers confirm %j as %j', (sent, changes, keys) => {
   const answer = { ...sent, ...changes };
@@ -358,12 +370,21 @@ describe('a series after the faults', () => {
 it.concurrent.each([
   [Infinity, []],
   [10, ['unavailable']],
+  [50, ['unavailable']],
 ])('a workload of which every %dth step fails after the faults', async (every, symptoms) => {
   const { stream, recovery } = await afterFaults({});
   let steps = 0;
   const step = (): Promise<string | null> => Promise.resolve(++steps % every === 0 ? 'no' : null);
   Object.assign(stream, { workloads: new Map([['batches', { load: { step } }]]) });
   expect((await recovery.stepSeries()).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it('a workload that has failed once needs a longer series', async () => {
+  const { stream, recovery } = await afterFaults({}, {}, { stallAtMostMs: 60_000 });
+  let steps = 0;
+  const step = (): Promise<string | null> => Promise.resolve(++steps === 1 ? 'no' : null);
+  Object.assign(stream, { workloads: new Map([['batches', { load: { step } }]]) });
+  expect([await recovery.stepSeries(), steps]).toEqual([[], 201]);
 });
 
 it.each([

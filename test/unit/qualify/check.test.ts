@@ -370,9 +370,13 @@ describe('a limit that acts later hides nothing', () => {
     expect(symptomsOf(check(published, end, { periods, watched }))).toEqual([symptom]);
   });
 
-  it('a wrong message that a later reading gets right', () => {
-    const watched = { ...seen(), strays: new Map([[published.length, null]]) };
-    expect(symptomsOf(check(published, end, { periods, watched }))).toEqual(['changed']);
+  it.each([
+    [null, ['changed']],
+    [published[1]!, ['duplicated']],
+    [published.at(-1)!, []],
+  ])('a message that a later reading gets right: %#', (message, symptoms) => {
+    const watched = { ...seen(), strays: new Map([[published.length, message]]) };
+    expect(symptomsOf(check(published, end, { periods, watched }))).toEqual(symptoms);
   });
 
   it.each([
@@ -391,6 +395,15 @@ it('max_msgs does not count the messages that a limit for each subject has remov
   const periods = [period({ max_msgs: 5, max_msgs_per_subject: 1 })];
   expect(symptomsOf(check(published, [holding(published, [1, 20])], { periods }))).toEqual([]);
   expect(symptomsOf(check(published, [holding(published, [20])], { periods }))).toEqual(['lost']);
+});
+
+it.each([
+  [{}, [{ first: 3, last: 3 }]],
+  [{ max_age: 1e9 }, []],
+])('delete markers explain a sequence only after a removal, with %j', (limits, foreign) => {
+  const published = publish(4).filter(({ seq }) => seq !== 3);
+  const periods = [period({ subject_delete_marker_ttl: 60e9, ...limits })];
+  expect(check(published, [], { periods }).foreign).toEqual(foreign);
 });
 
 it('the ledger recognises only its own payloads, bit by bit', () => {

@@ -13,6 +13,8 @@ interface Given {
   /** The seconds in which the part fails. */
   readonly pause?: readonly [number, number];
   readonly limits?: Json;
+  /** Whether the load fails with a refusal, and not for lack of an answer. */
+  readonly isRefused?: boolean;
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
   readonly lateMsAt?: (atMs: number) => number;
@@ -26,11 +28,11 @@ function symptomsOf(part: Part, given: Given): string[] {
   const fails = (own: Part, id: number): boolean => own === part && id > from && id < until;
   const messages = Array.from({ length: 150 }, (_, id): Published => {
     const [subject, size] = [id % 2 === 0 ? 'a' : 'b', id % 3 === 0 ? 2_000 : 16];
-    const isRefused =
+    const hasFailed =
       fails('load', id) ||
       (subject === 'a' && fails('subject', id)) ||
       (size > 16 && fails('size', id));
-    return { id, subject, size, sentMs: 1_000 * id, seq: isRefused ? null : id + 1 };
+    return { id, subject, size, sentMs: 1_000 * id, seq: hasFailed ? null : id + 1 };
   });
   const selects = ({ id }: Published): boolean => id % oneIn === 0;
   const arrivals = (own: Part) =>
@@ -40,7 +42,11 @@ function symptomsOf(part: Part, given: Given): string[] {
   const attempts = (own: Part) =>
     messages.map(({ id, sentMs }) => ({ atMs: sentMs, hasFailed: fails(own, id) }));
   const periodsOf = (own?: Json) => () => [{ facts: factsOfConfig({ name: 'S', ...own }) }];
-  const origin = { ledger: { messages }, periods: periodsOf() };
+  const refused = messages.flatMap((message) =>
+    given.isRefused === true && message.seq === null ? { message } : [],
+  );
+  const publisher = { acceptedSizes: [16, 2_000], refused };
+  const origin = { ledger: { messages }, periods: periodsOf(), origin: null, publisher };
   const firstDeliveriesMs = arrivals('delivery').map(({ atMs }) => atMs);
   const stream = {
     ...origin,
@@ -48,7 +54,6 @@ function symptomsOf(part: Part, given: Given): string[] {
     origin: part === 'mirror' ? origin : null,
     origins: [origin],
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
-    publisher: { acceptedSizes: [16, 2_000] },
     watch: { sightings: new Map([['n1', arrivals('mirror')]]) },
     workloads: new Map([['deletes', origin]]),
     steps: new Map([[origin, attempts('workload')]]),
@@ -77,7 +82,15 @@ it.each(SYMPTOMS)('a long pause of the %s is %s, unless a fault splits it', (par
 });
 
 it.each<[Part, Given, string[]]>([
-  ['load', { limits: { discard: 'new', max_msgs: 10 } }, []],
+  ['load', { limits: { discard: 'new', max_msgs: 10 }, isRefused: true }, []],
+  ['load', { limits: { discard: 'new', max_msgs: 10 } }, ['unavailable']],
+  ['load', { limits: { discard: 'new', max_bytes: 1e8 }, isRefused: true }, ['unavailable']],
+  ['workload', { limits: { discard: 'new', max_msgs: 10 } }, []],
+  ['workload', { limits: { discard: 'new', max_bytes: 1e8 } }, ['unavailable']],
+  ['mirror', { limits: { discard: 'new', max_msgs: 10 } }, []],
+  ['mirror', { limits: { discard: 'new', max_bytes: 1e8 } }, ['stuck']],
+  ['load', { limits: { max_msg_size: 1_024 } }, ['unavailable']],
+  ['delivery', { limits: { max_msg_size: 1_024 } }, ['undelivered']],
   ['delivery', { limits: { discard: 'new', max_msgs: 10 } }, ['undelivered']],
   ['load', { limits: { max_msg_size: 1e6 } }, ['unavailable']],
   ['size', { limits: { max_msg_size: 1_500 } }, []],

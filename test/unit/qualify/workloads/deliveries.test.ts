@@ -7,6 +7,8 @@ const MESSAGE = { id: 0, subject: 's', size: 16, sentMs: 1, seq: 1 };
 
 const EMPTY = { held: new Map(), isAcknowledged: () => false };
 
+const TIMES = { overMs: 100, passedUntilMs: new Disturbances().passedUntilMs };
+
 /** Its message was delivered, and the acknowledgement was confirmed at 20 ms. */
 function confirmed(): Deliveries {
   const deliveries = new Deliveries(true);
@@ -17,7 +19,7 @@ function confirmed(): Deliveries {
 
 function symptomsOf(deliveries: Deliveries, mayForget = false, isUpset = true): string[] {
   return deliveries
-    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset, overMs: 100 }, EMPTY)
+    .audit('it', { mayForget: () => mayForget, isUpset: () => isUpset, ...TIMES }, EMPTY)
     .map(({ symptom }) => symptom);
 }
 
@@ -45,6 +47,23 @@ it.each([
   expect(symptomsOf(deliveries, false, false)).toEqual(sentMs > 20 ? ['redelivered'] : []);
 });
 
+it('a push that comes again under an old number is late only as long as a fault can hold it', () => {
+  const deliveries = confirmed();
+  deliveries.add(
+    { ...MESSAGE, sentMs: 21, seq: 2 },
+    { seq: 2, deliverySeq: 2, pulledMs: null },
+    50,
+  );
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: null }, 3_000);
+  expect(symptomsOf(deliveries)).toEqual(['redelivered']);
+  const frozen = new Disturbances();
+  frozen.hold('freeze', 15);
+  const excuses = { ...TIMES, mayForget: () => false, isUpset: () => true };
+  expect(
+    deliveries.audit('it', { ...excuses, passedUntilMs: frozen.passedUntilMs }, EMPTY),
+  ).toEqual([]);
+});
+
 it.each([
   ['at once', 11, false, ['duplicated']],
   ['near a fault', 11, true, []],
@@ -68,7 +87,7 @@ it('a restart excuses only the acknowledgements from before it', () => {
   disturbances.restart('n1', 40);
   const mayForget = (fromMs: number, untilMs: number): boolean =>
     disturbances.exitsBetween(fromMs, untilMs).length > 0;
-  const excuses = { isUpset: () => true, mayForget, overMs: 100 };
+  const excuses = { isUpset: () => true, mayForget, ...TIMES };
   const deliveries = confirmed();
   deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 45 }, 50);
   deliveries.ack(MESSAGE, 50)(60);
@@ -89,7 +108,7 @@ it.each([
   const deliveries = new Deliveries(true);
   deliveries.add(UNANSWERED, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
   const held = new Map(stored.map((message) => [1, message]));
-  const excuses = { mayForget: () => forgets, isUpset: () => true, overMs: 100 };
+  const excuses = { mayForget: () => forgets, isUpset: () => true, ...TIMES };
   const found = deliveries.audit('it', excuses, { held, isAcknowledged: () => isTaken });
   expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
 });

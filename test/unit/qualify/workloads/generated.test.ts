@@ -80,7 +80,7 @@ async function run(
     if (round === ROUNDS) {
       disturbances.overMs = Date.now();
       model.endFaults();
-      for (const consumer of consumers) inspected.push(await consumer.inspect());
+      for (const consumer of consumers) inspected.push(await consumer.inspect(new Map()));
     }
     await publisher.publish(publisher.nextSubject(), 16);
     failures = await Promise.all(
@@ -141,6 +141,13 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['counts a message for ever', 'undelivered', { consumers: [PULL] }],
   ['has a silent follower', 'behind', { consumers: [PULL] }],
   ['records no acks', 'behind', { consumers: [PULL] }],
+  ['is beyond its stream', 'behind', { consumers: [PULL] }],
+  [
+    'confirms another limit',
+    'outdated',
+    { consumers: [{ config: { ...PUSH.config, max_deliver: 100 } }] },
+  ],
+  ['lets a consumer expire', 'outdated', { consumers: [PUSH] }],
   ['records no deliveries', 'behind', { consumers: [PUSH] }],
   ['ignores creations', 'behind', { consumers: [PULL] }],
   ['loses its last message', 'lost', { config: { retention: 'workqueue' }, consumers: [PULL] }],

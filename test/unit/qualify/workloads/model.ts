@@ -102,13 +102,15 @@ export class Model {
     const described = ([name, config]: [string, Json]): Json => ({ name, config });
     const state = {
       delivered: {
-        stream_seq: this.#has('records no deliveries') ? 1 : this.#last,
+        stream_seq: this.#has('records no deliveries')
+          ? 1
+          : this.#last + Number(this.#has('is beyond its stream')),
         consumer_seq: this.#counts.size,
       },
       num_ack_pending: this.#has('records no acks') ? this.#acked.size : 0,
     };
     const consumers = [...this.#consumers].map((each) => ({ ...described(each), ...state }));
-    const own = { name: 'S', consumer_detail: consumers };
+    const own = { name: 'S', state: { last_seq: this.#last }, consumer_detail: consumers };
     const streams = [own, ...[...this.#streams].map(described)];
     return Promise.resolve({ account_details: [{ stream_detail: streams }] });
   }
@@ -171,7 +173,12 @@ export class Model {
   readonly updateStream = this.createStream;
 
   createDurable(_: string, config: Json): Promise<Json> {
-    return this.#put(this.#consumers, textOf(config['durable_name']), config);
+    const own = {
+      ...config,
+      ...(this.#has('confirms another limit') && { max_deliver: 6 }),
+      ...(this.#has('lets a consumer expire') && { inactive_threshold: 3_600e9 }),
+    };
+    return this.#put(this.#consumers, textOf(config['durable_name']), own);
   }
 
   deleteExisting(stream: string, consumer: string | null): Promise<unknown> {
