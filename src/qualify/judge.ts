@@ -4,8 +4,9 @@ import { hasSources } from './config.js';
 import { Recovery } from './recovery.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
-import { symptomOf, type StreamResult } from './stream-result.js';
+import { symptomOf, symptomsOf, type StreamResult } from './stream-result.js';
 import type { TestedStream } from './stream.js';
+import type { Obstacle } from './symptoms.js';
 
 /** A short `max_age` may empty a stream before it is read. It then gets new messages. */
 const READINGS_MAX = 4;
@@ -36,7 +37,9 @@ export async function judgeStreams(
       await judge.lift(1);
       return await judge.judge(await judge.examine(null));
     });
-  return [...judgements, ...(await Promise.all(aggregates))].map(({ result }) => result);
+  return [...judgements, ...(await Promise.all(aggregates))].map(({ result, lastLook }) =>
+    result.verdict === 'held' ? withObstacles(result, lastLook()) : result,
+  );
 }
 
 /**
@@ -84,10 +87,16 @@ async function atRest(
   options: JudgeOptions,
 ): Promise<StreamResult> {
   const obstacle = result.verdict === 'held' ? await new Recovery(stream, options).expire() : null;
-  if (obstacle === null) return result;
-  const found = symptomOf(obstacle);
-  const { verdict, symptom, text } = found;
-  return { ...result, verdict, symptom, symptoms: [found], reasons: [text] };
+  return withObstacles(result, obstacle === null ? [] : [obstacle]);
+}
+
+/** Adds the obstacles to a stream that had passed. */
+function withObstacles(result: StreamResult, obstacles: readonly Obstacle[]): StreamResult {
+  const reasons = obstacles.map(symptomOf);
+  if (reasons[0] === undefined) return result;
+  const { verdict, symptom } = reasons[0];
+  const texts = reasons.map(({ text }) => text);
+  return { ...result, verdict, symptom, symptoms: symptomsOf(reasons), reasons: texts };
 }
 
 function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamResult): boolean {

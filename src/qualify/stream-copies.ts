@@ -32,6 +32,8 @@ export interface Reading {
   /** Exceeded limits, and wrong sequences and counts. */
   readonly flaws: readonly Obstacle[];
   readonly failures: readonly string[];
+  /** When the last copy had been read, in milliseconds since 1970. */
+  readonly endMs: number;
 }
 
 export class StreamCopies {
@@ -77,7 +79,7 @@ export class StreamCopies {
       // A replica that has not caught up may not know the limits, and is still changing.
       ...(this.#recovery.servers === null ? [] : [...this.#excessIn(copies, readMs), ...miscounts]),
     ];
-    return { check, checked, copies, flaws, failures };
+    return { check, checked, copies, flaws, failures, endMs: Date.now() };
   }
 
   /** Reads it before its origin is read, and while limits can hold it back. */

@@ -7,6 +7,7 @@ import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
 import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
+import { lossesSince } from './last-look.js';
 import { storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
@@ -40,6 +41,8 @@ export interface Judgement {
   readonly works: boolean;
   /** Whether it also holds what was published, so that its copies can be checked. */
   readonly isSound: boolean;
+  /** What the reports of its copies and the deliveries of its consumers have proved since. */
+  readonly lastLook: () => Obstacle[];
 }
 
 export class StreamJudge {
@@ -172,14 +175,23 @@ export class StreamJudge {
       ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
-    return { result, reasons, works, isSound };
+    return { result, reasons, works, isSound, lastLook: () => this.#lastLook(reading) };
   }
 
   unjudged(origin: string): Judgement {
     const text = `it was not checked, because its origin ${origin} did not pass`;
     const reasons = mergedReasons(this.#earlier, [undecided(text)]);
     const result = this.#result(decide(reasons, []), reasons, null);
-    return { result, reasons, works: false, isSound: false };
+    return { result, reasons, works: false, isSound: false, lastLook: () => [] };
+  }
+
+  #lastLook({ check, copies, endMs }: Reading): Obstacle[] {
+    const { consumers, watch, hasMarkers } = this.stream;
+    const checked = check();
+    const seen = seenIn(copies, checked, this.stream);
+    // A marker can remove the messages of its subject.
+    const lost = hasMarkers ? [] : lossesSince(endMs, copies, watch.sightings, checked.removedMs);
+    return [...lost, ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : []))];
   }
 
   #pauses(): Obstacle[] {

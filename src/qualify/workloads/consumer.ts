@@ -158,15 +158,22 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   async audit(seen: Seen): Promise<Obstacle[]> {
+    const open = await this.#open(seen.held).catch((error: unknown) => this.#failure(error));
+    const owed = [...this.#passedOver(seen), ...(open === null ? [] : [open])];
+    return [
+      ...this.wrongDeliveries(seen),
+      ...owed.map((each) => ({ ...each, consumer: this.name })),
+    ];
+  }
+
+  /** What its deliveries so far prove by themselves. */
+  wrongDeliveries(seen: Seen): Obstacle[] {
     const { mayForget, disturbances } = this.#context;
     const { isUpset, passedUntilMs, overMs } = disturbances;
-    const open = await this.#open(seen.held).catch((error: unknown) => this.#failure(error));
     // One replica confirms an acknowledgement before it writes it.
     const excuses = { mayForget, isUpset, passedUntilMs, overMs };
     const wrong = this.#deliveries.audit(this.#title, excuses, seen);
-    return [...wrong, ...this.#passedOver(seen), ...(open === null ? [] : [open])].map((each) => {
-      return { ...each, consumer: this.name };
-    });
+    return wrong.map((each) => ({ ...each, consumer: this.name }));
   }
 
   /** What it shows without a new message. */
@@ -239,7 +246,9 @@ export class TestedConsumer implements Client, Changeable {
     const { hasAny, lapses } = this.#deliveries.confirmationsSince(disturbances.overMs);
     if (!hasAny) await mark();
     if (!hasAny || lapses >= LAPSES_MAX) {
-      const which = hasAny ? 'only some acknowledgements' : 'no acknowledgement';
+      const which = hasAny
+        ? 'only some acknowledgements'
+        : 'no acknowledgement of a first delivery';
       const text = `${this.#title} has confirmed ${which} since the faults`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }

@@ -65,7 +65,7 @@ export class Deliveries {
   /** When each message came first. */
   readonly firstsMs: number[] = [];
   /** In the order in which they were sent. One has failed until it is confirmed. */
-  readonly acks: Attempt[] = [];
+  readonly acks: (Attempt & { readonly isOfFirst: boolean })[] = [];
   readonly #fates = new Map<Published, Fate>();
   /** The deliveries that came twice under one number. */
   readonly #echoes: { readonly seq: number; readonly atMs: number }[] = [];
@@ -138,7 +138,7 @@ export class Deliveries {
   ack(message: Published, sentMs: number): (atMs: number) => void {
     const fate = this.#fates.get(message)!;
     fate.ackedMs = Math.min(fate.ackedMs, sentMs);
-    const own = { atMs: sentMs, hasFailed: true };
+    const own = { atMs: sentMs, hasFailed: true, isOfFirst: fate.deliveries === 1 };
     this.acks.push(own);
     fate.acks.push(own);
     return (atMs) => {
@@ -149,13 +149,16 @@ export class Deliveries {
     };
   }
 
-  /** Of the acknowledgements since then: whether one was confirmed, and how often that stopped. */
+  /**
+   * Of the acknowledgements since then: whether one of a first delivery was confirmed, and how often
+   * the confirmations stopped.
+   */
   confirmationsSince(fromMs: number): { readonly hasAny: boolean; readonly lapses: number } {
-    const own = this.acks.filter(({ atMs }) => atMs >= fromMs).map(({ hasFailed }) => !hasFailed);
+    const own = this.acks.filter(({ atMs }) => atMs >= fromMs);
     const { length: lapses } = own.filter(
-      (isConfirmed, at) => !isConfirmed && own[at - 1] === true,
+      ({ hasFailed }, at) => hasFailed && own[at - 1]?.hasFailed === false,
     );
-    return { hasAny: own.includes(true), lapses };
+    return { hasAny: own.some(({ isOfFirst, hasFailed }) => isOfFirst && !hasFailed), lapses };
   }
 
   /**

@@ -1,30 +1,34 @@
 /** No step after the faults may hide what a reading has shown, or keep a later one from showing more. */
 import { afterEach, expect, it, vi } from 'vitest';
-import * as reading from '../../../../src/qualify/reading.js';
+import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
+import { TestedStream } from '../../../../src/qualify/stream.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed } from './harmed.js';
 
 afterEach(() => vi.restoreAllMocks());
 
+/** What the readings of a stream make of its messages. Undefined: one is missing. */
+function misread(stream: TestedStream): Identify {
+  const { name, identify, ledger } = stream;
+  let swaps = 0;
+  return (found) => {
+    const { seq } = found;
+    if (name === 'LIFTED' && seq === 1 && stream.lifts !== null) return undefined;
+    if (name === 'SWAPPED' && seq === 2 && swaps++ === 0) return ledger.messages[0];
+    if ((name === 'SERIES' && seq === 300) || (name === 'MIRROR' && seq === 1)) return undefined;
+    return identify(found);
+  };
+}
+
 onServers('the readings of a stream', () => {
   it('keep what an update or a wait repairs, and go on after a symptom', async () => {
-    const { readCopy } = reading;
-    const read = new Set<string>();
-    vi.spyOn(reading, 'readCopy').mockImplementation(async (access, stream, server, range) => {
-      const held = new Map(await readCopy(access, stream, server, range));
-      const { name, lifts, ledger } = stream;
-      const isFirst = !read.has(name);
-      read.add(name);
-      if (name === 'LIFTED' && lifts !== null) held.delete(1);
-      if (name === 'SWAPPED' && isFirst) held.set(2, held.get(1)!);
-      if (name === 'SERIES' && ledger.messages.length > 300) held.delete(300);
-      if (name === 'MIRROR') held.delete(1);
-      return held;
+    vi.spyOn(TestedStream.prototype, 'needsTail').mockImplementation(function (this: TestedStream) {
+      Object.assign(this, { identify: misread(this) });
+      return false;
     });
-    const steps = vi.spyOn(Recovery.prototype, 'steps');
     const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
-    steps.mockImplementation(() => Promise.resolve([failure]));
+    vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
     const streams = [
       { name: 'LIFTED', max_msg_size: 65_536 },
       { name: 'SWAPPED' },

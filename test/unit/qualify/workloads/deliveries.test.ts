@@ -138,3 +138,12 @@ it.each([
   deliveries.ack(MESSAGE, 1_000 + ms)(9_000);
   expect(deliveries.confirmationsSince(0)).toEqual({ hasAny: true, lapses });
 });
+
+it('a consumer that confirms only redeliveries has confirmed nothing', () => {
+  const deliveries = new Deliveries(true);
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 1, pulledMs: 0 }, 10);
+  deliveries.ack(MESSAGE, 10);
+  deliveries.add(MESSAGE, { seq: 1, deliverySeq: 2, pulledMs: 0 }, 2_010);
+  deliveries.ack(MESSAGE, 2_010)(2_011);
+  expect(deliveries.confirmationsSince(0).hasAny).toBe(false);
+});
