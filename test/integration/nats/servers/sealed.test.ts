@@ -85,10 +85,12 @@ async function expectPlainServer(
   writeFileSync(join(dir, 'nats.conf'), `host: "127.0.0.1"\n${port}\n${lines}\n`);
   const words = ['-c', join(dir, 'nats.conf')];
   const server = new OwnedProcess(findServer(process.env)!, words, join(dir, 'log'));
-  onTestFinished(async () => {
+  try {
+    await expect.poll(() => outside.effects(), { timeout: 20_000 }).toContain(effect);
+  } finally {
+    // The server must not write to the folder while that is removed.
     await server.end('SIGKILL');
-  });
-  await expect.poll(() => outside.effects(), { timeout: 20_000 }).toContain(effect);
+  }
 }
 
 async function expectSealed(linesOf: (outside: Outside) => string): Promise<void> {
