@@ -1,4 +1,5 @@
 /** What one process of a client still owes: the messages in its hand, and retries of its own. */
+import { timestamp } from '../clock.js';
 import { InHand, type Unfinished } from './in-hand.js';
 import { setBounded, type OpenRequest, type Step } from './traffic.js';
 
@@ -30,8 +31,9 @@ export class ClientProcess {
   readonly #answered = new Map<string, true>();
   readonly #endedPulls = new Map<string, EndedPull>();
   #hasConnected = false;
-  /** When it connected again, unless it has published or acknowledged since. */
   #reconnectedMs = -Infinity;
+  /** Whether it has published or acknowledged since it connected again. */
+  #hasOutput = false;
   #isBreakHarmless = false;
   #signOfWorkMs = Date.now();
   #lostDependencyMs = -Infinity;
@@ -58,7 +60,9 @@ export class ClientProcess {
 
   /** Whether it may still retry a message that it sent into a broken connection, unseen. */
   get mayRetryUnseen(): boolean {
-    return Date.now() - this.#reconnectedMs < RETRY_WITHIN_MS;
+    if (Date.now() - this.#reconnectedMs >= RETRY_WITHIN_MS) return false;
+    // The output may be that of another handler.
+    return !this.#hasOutput || this.inHand.hasFrom(this.#reconnectedMs);
   }
 
   /** Whether it may still repeat work outside its handlers, such as a poll, that a dependency has failed. */
@@ -95,8 +99,10 @@ export class ClientProcess {
   }
 
   onConnected(hasOtherConnection: boolean): void {
-    if (this.#hasConnected && !hasOtherConnection && !this.#isBreakHarmless)
-      this.#reconnectedMs = Date.now();
+    if (this.#hasConnected && !hasOtherConnection && !this.#isBreakHarmless) {
+      this.#reconnectedMs = timestamp();
+      this.#hasOutput = false;
+    }
     this.#isBreakHarmless = false;
     this.#hasConnected = true;
     this.onProgress();
@@ -125,7 +131,7 @@ export class ClientProcess {
   }
 
   onOutput(): void {
-    this.#reconnectedMs = -Infinity;
+    this.#hasOutput = true;
   }
 
   /**

@@ -29,7 +29,7 @@ export class InHand {
 
   /** Whether the process is expected to finish a message. */
   get isBusy(): boolean {
-    return [...this.#finishing].some((source) => (this.#sources.get(source)?.size ?? 0) > 0);
+    return this.#oldest.length > 0;
   }
 
   get isEmpty(): boolean {
@@ -42,11 +42,12 @@ export class InHand {
 
   /** The message on which the process began to work last, of those that it has to finish; null: none. */
   get current(): Unfinished | null {
-    const oldest = [...this.#finishing].flatMap((source) => {
-      const [first] = this.#sources.get(source)?.values() ?? [];
-      return first ?? [];
-    });
-    return oldest.sort((one, other) => other.beganMs! - one.beganMs!)[0] ?? null;
+    return this.#oldest.sort((one, other) => other.beganMs! - one.beganMs!)[0] ?? null;
+  }
+
+  /** Whether it has yet to finish a message that it received before this time. */
+  hasFrom(beforeMs: number): boolean {
+    return this.#oldest.some(({ receivedMs }) => receivedMs < beforeMs);
   }
 
   find(step: Step): Unfinished | null {
@@ -91,6 +92,14 @@ export class InHand {
       own.delete(message.step.label);
     }
     this.#begin(own, nowMs);
+  }
+
+  /** Of each source whose messages it finishes. */
+  get #oldest(): Unfinished[] {
+    return [...this.#finishing].flatMap((source) => {
+      const [first] = this.#sources.get(source)?.values() ?? [];
+      return first ?? [];
+    });
   }
 
   #begin(own: ReadonlyMap<string, Unfinished>, nowMs: number): void {

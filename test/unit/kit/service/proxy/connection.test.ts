@@ -137,6 +137,19 @@ describe('a retry is expected', () => {
     expect(observer.process.mayRetryUnseen).toBe(false);
   });
 
+  it('after a reconnect, until each interrupted handler has ended', () => {
+    const ack = '$JS.ACK.IN.c.1.1.1.0.0';
+    const observer = new ClientObserver(new Traffic(), 'worker');
+    const first = connect(observer);
+    first.back.write(frame(`MSG in 1 ${ack}`, ''));
+    first.close();
+    const { there } = connect(observer);
+    there.write(frame('PUB of.another.handler', ''));
+    expect(observer.process.mayRetryUnseen).toBe(true);
+    there.write(frame(`PUB ${ack}`, '+ACK'));
+    expect(observer.process.mayRetryUnseen).toBe(false);
+  });
+
   it.each([
     ['a retry ends the wait', ['', 'one'], null],
     ['a message with the same body as one before does not', ['one', 'one'], expect.any(String)],
