@@ -3,15 +3,24 @@ import { LockstepError } from '../base/errors.js';
 import { listOf, objectOf, textOf, type Json } from '../base/json.js';
 import { streamsIn } from '../nats/servers/monitor.js';
 import type { NatsServer } from '../nats/servers/server.js';
+import { isAtLeast } from '../nats/version.js';
 import { POLL_MS } from '../testbed/monitor.js';
 import { ACCOUNT } from '../testbed/testbed.js';
 
+/** In older versions a follower of a consumer reports no progress. Upstream: consumer.go, infoWithSnapAndReply. */
+export function followersReport(versions: readonly (string | null)[]): boolean {
+  return versions.every((version) => version === null || isAtLeast(version, [2, 9, 17]));
+}
+
 export class Inventory {
+  /** Whether each replica of a consumer reports its own state. */
+  readonly hasFollowerStates: boolean;
   readonly #servers: readonly Pick<NatsServer, 'name' | 'monitor'>[];
   #latest: { readonly atMs: number; readonly pages: Promise<[string, Json][]> } | null = null;
 
-  constructor(servers: readonly Pick<NatsServer, 'name' | 'monitor'>[]) {
+  constructor(servers: readonly Pick<NatsServer, 'name' | 'monitor'>[], hasFollowerStates = true) {
     this.#servers = servers;
+    this.hasFollowerStates = hasFollowerStates;
   }
 
   /**

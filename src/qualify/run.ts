@@ -26,7 +26,7 @@ import { Disturbances } from './disturbances.js';
 import { StreamsEvents } from './events.js';
 import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { fillBlocks } from './fill.js';
-import { Inventory } from './inventory.js';
+import { followersReport, Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
 import type { StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
@@ -92,10 +92,10 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
     upgradeTo: upgrades ? await versionOf(upgradeTo!) : null,
   };
   checkSystemRoutes(plan, versions.version);
-  const runner = new Runner(plan, options);
+  const runner = new Runner(plan, options, followersReport(Object.values(versions)));
   await runner.run();
   const { reasons, faults, streams, blocks, endedOn, unhealthy, serverFiles } = runner;
-  const untested = untestedOf(plan, runner, runner.idle);
+  const untested = untestedOf(plan, runner, runner.idle, runner.hasFollowerStates);
   const evidence = [examined('streams', streams.length, plan.streams.length)];
   const verdict = decide([...reasons, ...streams], evidence);
   const summary: StreamsSummary = {
@@ -161,6 +161,7 @@ class Runner {
   readonly unhealthy: Record<string, string> = {};
   readonly serverFiles = new Map<string, string>();
   readonly events = new StreamsEvents();
+  readonly hasFollowerStates: boolean;
   blocks: StreamsSummary['blocks'] = {};
   /** The streams that acknowledged nothing from the first fault on. */
   idle: readonly string[] = [];
@@ -175,7 +176,8 @@ class Runner {
   readonly #end = new AbortController();
   readonly #signal = this.#end.signal;
 
-  constructor(plan: StreamsPlan, options: RunOptions) {
+  constructor(plan: StreamsPlan, options: RunOptions, hasFollowerStates: boolean) {
+    this.hasFollowerStates = hasFollowerStates;
     this.#plan = plan;
     this.#options = options;
   }
@@ -222,7 +224,7 @@ class Runner {
       void untilDied.then(() => this.#fail('interrupted', `${name} ended the run`));
     }
     await using clients = await connectTo(bed, signal);
-    const streams = await this.#create(clients, new Inventory(servers));
+    const streams = await this.#create(clients, new Inventory(servers, this.hasFollowerStates));
     const monitor = new ClusterMonitor(servers);
     void monitor.run(signal, () => {
       for (const stream of streams.values()) {

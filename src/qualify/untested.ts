@@ -63,6 +63,7 @@ export function untestedOf(
   plan: StreamsPlan,
   summary: Pick<StreamsSummary, 'faults' | 'streams' | 'blocks'>,
   idle: readonly string[],
+  hasFollowerStates = true,
 ): Untested {
   const planned = new Map(plan.faults.map((fault) => [fault.id, fault]));
   const entries = plan.streams.map((stream): [string, string[]] => {
@@ -86,6 +87,7 @@ export function untestedOf(
       (isQueue(config) || result?.matched === 0) &&
         replicasOf(config) > 1 &&
         'the content of the followers',
+      !hasFollowerStates && read.length > 0 && replicasOf(config) > 1 && "the consumers' followers",
       (result?.removedByOrigin ?? 0) > 0 && OVERTAKEN,
       hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
       hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,

@@ -314,6 +314,7 @@ export class TestedConsumer implements Client, Changeable {
 
   async #forgetful(): Promise<Obstacle | null> {
     const { inventory, stream } = this.#context;
+    if (!inventory.hasFollowerStates) return null;
     const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
       this.#deliveries.isUnknownTo(stateOf(info)) ? server : [],
     );

@@ -28,6 +28,17 @@ onServers('consumers of a scenario', () => {
     expect([leadersOf('books').size, leadersOf('mail').size]).toEqual([2, 1]);
   });
 
+  const old = process.env['LOCKSTEP_NATS_SERVER_2_9_10'];
+  it.skipIf(old === undefined)('followers that report no progress are not blamed', async () => {
+    vi.stubEnv('LOCKSTEP_NATS_SERVER', old);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { summary } = await runHarmed({
+      streams: [{ config: { name: 'S', num_replicas: 3 }, consumers: ['books'] }],
+    });
+    expect(summary).toMatchObject({ version: '2.9.10', verdict: 'held' });
+    expect(summary.notTested).toContain("the consumers' followers");
+  });
+
   it.each<[string, string, Harm]>([
     ['vanished', 'violated', (admin) => admin.deleteConsumer('S', 'books')],
     [
