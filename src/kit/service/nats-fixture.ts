@@ -30,7 +30,7 @@ import type { Command, ServiceFunction } from './program.js';
 import type { User } from './proxy/admission.js';
 import { ClientObserver } from './proxy/client-observer.js';
 import { ClientProxies } from './proxy/client-proxies.js';
-import { Traffic } from './proxy/traffic.js';
+import { STEPS_MAX, Traffic } from './proxy/traffic.js';
 import { sendRequest, type Reply, type RequestOptions } from './request.js';
 import { checkArmOptions, checkPoint } from './search/arguments.js';
 import { ArmedFault, type Expected } from './search/armed-fault.js';
@@ -118,12 +118,12 @@ export class NatsFixture implements AsyncDisposable {
       waits: new Waits(),
       patience: new Patience(this.#over.signal),
       signal: this.#over.signal,
-      beforeSend: async (position, destination) => {
+      beforeSend: async (position, subject, stream) => {
         if (this.services.length === 0) return;
         await this.#pacer?.nextTurn();
-        traffic.sentByTest++;
+        if (traffic.sentByTest++ < STEPS_MAX) traffic.sends.push(subject);
         if (position === 'single') traffic.sentSingly++;
-        await this.#armed?.beforeSend(position, destination ?? null);
+        await this.#armed?.beforeSend(position, stream === undefined ? null : { stream, subject });
       },
       requestTimeout: () => {
         const ms = this.#armed?.patienceMs ?? null;

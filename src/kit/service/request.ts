@@ -60,7 +60,7 @@ export async function sendRequest(
         return retry || hasNoResponders(failure) ? seen : { value: null };
       }
     });
-  await waits.guard(beforeSend('single'));
+  await waits.guard(beforeSend('single', subject));
   const { within = parts.defaultWithin() } = options;
   const pausedMs = options.within === undefined ? faultMs : undefined;
   const reply = await waits.guard(

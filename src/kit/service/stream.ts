@@ -170,7 +170,7 @@ export class Stream {
         checkKeys('publish', message, ['subject', 'body', 'id', 'headers']);
         const { subject } = message;
         checkSubject('publish: subject', subject);
-        await this.#parts.beforeSend(positionIn(list, index++), { stream: this.name, subject });
+        await this.#parts.beforeSend(positionIn(list, index++), subject, this.name);
         await this.#store(message, withinMs);
         if (pauseMs > 0) await sleep(pauseMs);
       }

@@ -6,7 +6,7 @@ import { checkKeys, refusal } from '../../../io/usage-errors.js';
 import type { Look, Within } from '../../../testbed/until.js';
 import { unlessDebugging } from '../patience.js';
 import { quietAfterTest, type TestParts } from '../test-parts.js';
-import { BODY_MAX_BYTES, FAILURE_HEADER } from './gateway.js';
+import { BODY_MAX_BYTES, FAILURE_HEADER, subjectOf } from './gateway.js';
 
 /** The options of an HTTP request to a service. */
 export interface FetchOptions extends Within {
@@ -76,7 +76,7 @@ export class FrontDoor {
     const request = new Request(this.url + path, { redirect: 'manual', ...init });
     const what = `a response to ${request.method} ${path.split('?', 1)[0]!}`;
     const look = (): Promise<Look<Response>> => this.#attempt(request, timeoutMs, retry);
-    await beforeSend('single');
+    await beforeSend('single', subjectOf(request.method, new URL(request.url).pathname));
     const { within = defaultWithin() } = options;
     const pausedMs = options.within === undefined ? faultMs : undefined;
     return patience.until(what, { within }, look, { everyMs: RETRY_EVERY_MS, pausedMs });

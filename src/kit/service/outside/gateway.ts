@@ -54,14 +54,18 @@ export function createGateway(port: number, observerOf: () => ClientObserver | n
   }).once('close', () => kept[Symbol.dispose]());
 }
 
+export function subjectOf(method: string, path: string): string {
+  const tokens = path.split('/').flatMap((each) => each.replaceAll(/[.*>]/g, '_') || []);
+  return ['http', method, ...tokens].join('.');
+}
+
 /** The query, the headers and the body stay out of it. */
 function stepOf(method: string, target: string, body: Uint8Array): Omit<Step, 'service'> {
   const [path = ''] = target.split('?', 1);
-  const tokens = path.split('/').flatMap((each) => each.replaceAll(/[.*>]/g, '_') || []);
   return {
     kind: 'request',
     label: `request ${digestOf(target, body)} to ${method} ${path}`,
-    subject: ['http', method, ...tokens].join('.'),
+    subject: subjectOf(method, path),
     subscription: HTTP,
   };
 }

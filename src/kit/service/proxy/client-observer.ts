@@ -4,7 +4,6 @@ import { attempt } from '../../../base/errors.js';
 import { objectOf, type Json } from '../../../base/json.js';
 import { isSeq } from '../../../base/seq.js';
 import { headerPairs } from '../../../nats/jetstream/batches.js';
-import { matches } from '../../../verify/selection.js';
 import { timestamp } from '../clock.js';
 import { byName, StreamMessage } from '../messages.js';
 import { ClientProcess } from './client-process.js';
@@ -36,6 +35,13 @@ const INBOX = '_INBOX.';
 type Feed = Pick<Delivery, 'stream' | 'consumer'>;
 type OwnStep = Omit<Step, 'service'>;
 
+interface Refusal {
+  readonly fits: (publish: Pick<Step, 'subject' | 'label'>) => boolean;
+  readonly untilMs: number;
+  readonly body: string | null;
+  count: number;
+}
+
 export class ClientObserver implements ConnectionObserver {
   readonly #traffic: Traffic;
   readonly #service: string | null;
@@ -53,7 +59,7 @@ export class ClientObserver implements ConnectionObserver {
   readonly #shares = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
   #process: ClientProcess;
-  #refusal = { pattern: '', untilMs: 0, count: 0, body: null as string | null };
+  #refusal: Refusal = { fits: () => false, untilMs: 0, count: 0, body: null };
   #hasConnected = false;
   #wasRefused = false;
   #publishesUnasked = false;
@@ -116,12 +122,12 @@ export class ClientObserver implements ConnectionObserver {
   }
 
   /**
-   * For this time its publishes on the subjects of the pattern reach nobody.
+   * For this time those of its publishes that fit reach nobody.
    *
    * @param body  the response to those that ask for one; null: "no responders"
    */
-  refuse(pattern: string, forMs: number, body: string | null): void {
-    this.#refusal = { pattern, untilMs: Date.now() + forMs, count: 0, body };
+  refuse(fits: Refusal['fits'], forMs: number, body: string | null): void {
+    this.#refusal = { fits, untilMs: Date.now() + forMs, count: 0, body };
   }
 
   /** The process was killed, so nothing more passes on its connections. */
@@ -255,7 +261,7 @@ export class ClientObserver implements ConnectionObserver {
     }
     const isRefused = (): boolean =>
       Date.now() < this.#refusal.untilMs &&
-      matches(this.#refusal.pattern, subject) &&
+      this.#refusal.fits({ subject, label }) &&
       connection.isOpen;
     // The refusal may begin with this very frame.
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))

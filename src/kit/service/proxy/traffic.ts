@@ -96,6 +96,8 @@ export class Traffic {
   /** The test's own messages since its first service started, and those that were not in a list. */
   sentByTest = 0;
   sentSingly = 0;
+  /** The subjects of the first of them. */
+  readonly sends: string[] = [];
   /** The replies that the test got. */
   replies = 0;
   /** Sees each step before it passes, and returns whether it does. */

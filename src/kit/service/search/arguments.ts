@@ -22,8 +22,9 @@ export function checkPoint(point: FaultPoint): void {
     'exchange',
     'server',
     'response',
+    'amidMessages',
   ]);
-  const { fault, at, nth = 1, delay, hold = 1, alone = false, exchange = 1, server } = point;
+  const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
   parseCount('arm: nth', nth, { min: 1 });
   parseCount('arm: hold', hold, { min: 1 });
@@ -31,7 +32,12 @@ export function checkPoint(point: FaultPoint): void {
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
   if (delay !== undefined) parsePositiveDuration('arm: delay', delay);
-  if (typeof alone !== 'boolean') throw refusal('arm: alone', alone, 'true or false');
+  for (const key of ['alone', 'amidMessages'] as const) {
+    if (typeof (point[key] ?? false) !== 'boolean')
+      throw refusal(`arm: ${key}`, point[key], 'true or false');
+  }
+  if (point.amidMessages === true && (fault !== 'sigterm' || at !== 'idle'))
+    throw ruleError('arm', "amidMessages needs fault: 'sigterm' and at: 'idle'");
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }

@@ -5,8 +5,9 @@ import type { Baseline } from './baseline.js';
 import type { FaultPoint } from './fault-point.js';
 import { FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
+import { holdsAllWork, withHold } from './holds.js';
 import type { Proof } from './injection.js';
-import { holdsAllWork, withHold, type PlannedTrial } from './plan.js';
+import type { PlannedTrial } from './plan.js';
 import { withoutIds } from './sites.js';
 import type { TrialFault, TrialRun } from './trial.js';
 

@@ -43,6 +43,8 @@ export interface Baseline {
   })[];
   readonly sentByTest: number;
   readonly sentSingly: number;
+  /** The subjects of the first of those. */
+  readonly sends: readonly string[];
   /** The longest time from the delivery of a message, or the end of the one before, to its end. */
   readonly slowestHandlerMs: number;
   readonly elapsedMs: number;
@@ -104,12 +106,12 @@ export async function observeBaseline({
       hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
     };
   });
-  const { sentByTest, sentSingly, isOpaque, steps } = traffic;
+  const { sentByTest, sentSingly, sends, isOpaque, steps } = traffic;
   const handlersMs = steps.map(({ handling, atMs }) =>
     handling === undefined ? 0 : (handling.workMs ?? atMs - handling.receivedMs),
   );
   return {
-    ...{ services, sentByTest, sentSingly, elapsedMs, isOpaque },
+    ...{ services, sentByTest, sentSingly, sends, elapsedMs, isOpaque },
     paced: null,
     servers: servers.length,
     dependencies: outside.dependencies.map(({ name }) => name),

@@ -14,7 +14,7 @@ import {
 } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
-import { FAULTS, SERVICE_FAULTS } from './faults.js';
+import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
 import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
@@ -143,6 +143,7 @@ export class Coverage {
       ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
+      ...this.#kindsSentTooEarly(),
       ...this.#substitutes(),
       ...(early ? ['the full ack wait'] : []),
       ...(isOpaque ? ['faults at frames and work after a fault, which TLS hides'] : []),
@@ -251,7 +252,7 @@ export class Coverage {
 
   #kindsWithoutLaterWork(): string[] {
     const faultsOf = new Map<string, string[]>();
-    for (const fault of this.#options.faults) {
+    for (const fault of this.#options.faults.filter(isOutage)) {
       const own = this.#results.filter(
         ({ trial, proof }) => trial.point?.fault === fault && proof!.later,
       );
@@ -271,6 +272,22 @@ export class Coverage {
       faultsOf,
       ([kinds, faults]) => `new messages of ${kinds} after ${listed(faults)}`,
     );
+  }
+
+  /** A fault in one handler can harm another. Each of these points is a place in the code, so each counts by itself. */
+  #kindsSentTooEarly(): string[] {
+    const missing = this.#results.flatMap(({ trial: { point, recoveryMs }, proof }) => {
+      const service = this.#services.find(({ name }) => name === point?.service);
+      if (!service || !proof?.later || isOutage(point!.fault) || recoveryMs === null) return [];
+      const names = new Set(service.steps.map((step) => step.service));
+      const later = proof.later.filter((step) => names.has(step.service));
+      const kinds = kindsMissingIn(later, service, this.#baseline!.streams);
+      return kinds.length === 0 ? [] : [kinds];
+    });
+    const kinds = listed([...new Set(missing.flat())]);
+    return missing.length === 0
+      ? []
+      : [`new messages of ${kinds} after ${counted(missing.length, 'fault')}`];
   }
 
   /** A point that was tried another way may test less than the planned one. */

@@ -6,8 +6,9 @@ import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { fits, indexesOf, shapesOf, type Shape } from './exchange-shapes.js';
-import { absent, placeIn, type Absence, type Goal, type PointFinder } from './goal.js';
+import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
 import { AFTERMATH_MS } from './pacer.js';
+import { numbersOf } from './sends.js';
 import { sitesIn, type Site, type Source } from './sites.js';
 import { idlePoint } from './work-points.js';
 
@@ -29,6 +30,8 @@ interface Use {
   readonly unpaced: readonly Goal[];
   /** For an outage during which the test goes on sending. */
   readonly underLoad: readonly Goal[];
+  /** For the outages that the first kind of message does not stand for. */
+  readonly ofKinds: readonly Goal[];
 }
 
 /** The exchanges for one message, which is the nth of its source. */
@@ -40,6 +43,8 @@ interface Handled {
 /** What the messages of one kind needed, when they came one at a time. */
 interface Handler {
   readonly source: Source;
+  /** The first message of that kind, and its step. */
+  readonly first: Handled & { readonly step: TimedStep };
   readonly usual: readonly Handled[];
   readonly typical: Handled;
 }
@@ -56,11 +61,12 @@ export function atExchanges(part: ExchangePart): PointFinder {
 
 /** At some exchanges of each kind of message and of the other work, under load, and while the service is idle. */
 export const forOutages: PointFinder = ({ baseline }) =>
-  unlessUnused(baseline, ({ service, dependency, handlers, background, underLoad }) => [
+  unlessUnused(baseline, ({ service, dependency, handlers, background, underLoad, ofKinds }) => [
     ...[...handlers, background.filter(isKnownByRequest)].flatMap((goals) =>
       ends(goals, OUTAGES_MAX),
     ),
     ...underLoad,
+    ...ofKinds,
     ...idlePoint(service, baseline).map((point) => ({ points: [{ ...point, dependency }] })),
   ]);
 
@@ -116,7 +122,8 @@ function usesIn(baseline: Baseline): Use[] {
       const struck = handled.flatMap(({ typical }) => typical.own);
       const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
-      return { service, dependency, handlers, background, ...loaded };
+      const ofKinds = kindGoals(sites, loaded.underLoad.length > 0, where, baseline);
+      return { service, dependency, handlers, background, ...loaded, ofKinds };
     });
   });
 }
@@ -140,6 +147,38 @@ function loadGoals(
     unpaced: isBurst ? amidBurst(exchanges, known, amidBatch, where) : [],
     underLoad: mayPileUp ? amidBurst(exchanges, known, () => 2, where) : [],
   };
+}
+
+/**
+ * The first message of a kind may set something up, which its handler then keeps. A later kind may
+ * have connections of its own, which the outages at the test's first messages do not meet.
+ */
+function kindGoals(
+  handlers: readonly Handler[],
+  mayPileUp: boolean,
+  where: Where,
+  baseline: Baseline,
+): Goal[] {
+  const { sentByTest, sends, services, paced } = baseline;
+  const numberOf = numbersOf(paced?.services ?? services, sends);
+  const needing = handlers.filter(({ first }) => first.own.length > 0);
+  return needing.flatMap(({ source, first, typical }, place) => {
+    const number = numberOf(first.step) ?? sentByTest;
+    const isLater = place > 0 || number > 1;
+    const holds = (from: number): Pick<Point, 'hold'> =>
+      from > sentByTest || from < 2 ? {} : { hold: from };
+    const setsUp = first.own.length > typical.own.length;
+    const points: (Point | false)[] = [
+      setsUp && { nth: first.nth, exchange: 1, ...holds(number + 1) },
+      isLater &&
+        mayPileUp &&
+        typical.own.length > 0 && { nth: typical.nth, exchange: 1, ...holds(sentByTest) },
+      isLater && number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
+    ];
+    return points.flatMap((point) =>
+      point ? { points: [{ ...where, ...source, ...point }] } : [],
+    );
+  });
 }
 
 /** Whether an instance received a message before it had finished the one before. */
@@ -167,7 +206,8 @@ function handlerOf(
   const count = usual.map(({ own }) => own.length).sort((one, other) => one - other)[
     usual.length >> 1
   ];
-  return { source: site.where, usual, typical: usual.find(({ own }) => own.length === count)! };
+  const typical = usual.find(({ own }) => own.length === count)!;
+  return { source: site.where, first: { ...all[0]!, step: site.steps[0]! }, usual, typical };
 }
 
 /** The same for the message with the most exchanges, if some need more than a typical one. */

@@ -73,8 +73,10 @@ export interface FaultPoint {
    * stream while it is connected to another. Default: the leader of its consumer, or else its own.
    */
   readonly server?: 'own' | 'other';
-  /** Of `refusePublish`: "no responders", or an error of JetStream that passes. Default: `noResponders`. */
+  /** Of `refusePublish`: "no responders" for all on that kind of subject, or an error of JetStream for that one message. Default: `noResponders`. */
   readonly response?: 'noResponders' | 'error';
+  /** Of `sigterm` at `idle`: the held messages arrive one by one during the shutdown. Default false. */
+  readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;
   /**

@@ -103,6 +103,16 @@ function laterWithError(find: PointFinder): PointFinder {
   };
 }
 
+/** A shutdown that ends in the wrong order harms only the messages that arrive meanwhile. */
+function alsoAmidMessages(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const idle = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
+    return [...goals, ...idle.map((point) => ({ points: [{ ...point, amidMessages: true }] }))];
+  };
+}
+
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
@@ -156,8 +166,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens:
-      'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election, ' +
-      'and in a second trial the JetStream error 10023, "insufficient resources".',
+      'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election. ' +
+      'In a second trial only one message gets the JetStream error 10023, "insufficient resources".',
     shows: 'The connection stayed open, and a request got that response.',
     finds: 'It acknowledges without waiting for the response, or after an error in it.',
   }),
@@ -198,12 +208,12 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: work.alsoWhenIdle(inHandlers(EARLY_AND_LATE)),
+    points: alsoAmidMessages(work.alsoWhenIdle(inHandlers(EARLY_AND_LATE))),
     effect: stopProcess,
     proof: stopped,
     happens:
       'The service gets SIGTERM while it handles a message, and while it is idle. ' +
-      'The idle one [stays down until a message is stored](#a-message-for-a-service-that-is-down).',
+      'The idle one [stays down until a message is stored](#a-message-for-a-service-that-is-down), or gets messages during its shutdown.',
     shows: 'It had finished all earlier messages, but not this one.',
     finds: 'It drops work, hangs, crashes or deletes its consumer in its shutdown.',
   }),

@@ -63,7 +63,7 @@ export interface Proof {
   readonly text: string;
   /** The nearby situations that it did not make. */
   readonly notTested: readonly string[];
-  /** After an outage: the messages that services received. */
+  /** The messages that services received after the fault. */
   readonly later?: readonly Step[];
   /** How long the handler took, if it was done too soon. */
   readonly handlerMs?: number;

@@ -2,8 +2,9 @@
 import { createPrng } from '../../../base/prng.js';
 import type { Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
-import { FAULTS, isOutage } from './faults.js';
+import { FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
+import { withHold } from './holds.js';
 import { pointKey } from './point-text.js';
 import type { OmittedFault } from './report.js';
 import { groupBy } from './sites.js';
@@ -39,7 +40,8 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     if ('cause' in goals) omitted.push({ fault, ...goals });
     for (const goal of 'cause' in goals ? [] : goals) {
       for (const [round, where] of goal.points.entries()) {
-        const point = withHold({ fault, ...where }, baseline);
+        const given = { fault, ...where };
+        const point = given.hold === undefined ? withHold(given, baseline) : given;
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
           round: isSlow(fault) ? Number.MAX_SAFE_INTEGER : round,
@@ -61,23 +63,6 @@ function withoutRepeats(trials: readonly PlannedTrial[]): PlannedTrial[] {
 
 export function isSlow(fault: ServiceFault): boolean {
   return SLOW.includes(FAULTS[fault].hits);
-}
-
-/** Whether as much work as possible follows the fault. */
-export function holdsAllWork({ at, nth = 1, hold }: FaultPoint): boolean {
-  return at === 'ready' || (nth === 1 && hold === 2);
-}
-
-/**
- * A crash needs work in flight, and one later message that can overtake the redeliveries. After an
- * outage each source needs later work, so most messages wait.
- */
-export function withHold(point: FaultPoint, { sentByTest, sentSingly }: Baseline): FaultPoint {
-  const { fault, at, nth = 1 } = point;
-  if (at === 'test' || at === 'ready' || sentByTest < 2) return point;
-  if (at === 'idle') return { ...point, hold: Math.min(nth + 1, sentByTest) };
-  if (isOutage(fault)) return { ...point, hold: Math.min(nth + 2, sentByTest) };
-  return sentSingly < 2 ? point : { ...point, hold: sentByTest };
 }
 
 /** Another instance would hide that the one that was hit has stopped working. */

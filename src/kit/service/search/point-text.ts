@@ -21,7 +21,16 @@ export function pointText(point: FaultPoint): string {
     .filter(Boolean)
     .join(' ');
   const variant = point.response === 'error' ? 'error response' : server && `${server} server`;
-  const parts = [service, stream, consumer, subject, moment, other, variant];
+  const parts = [
+    service,
+    stream,
+    consumer,
+    subject,
+    moment,
+    other,
+    variant,
+    point.amidMessages === true && 'amid messages',
+  ];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;
 }
 

@@ -145,7 +145,10 @@ function isSame(one: Source, other: Source): boolean {
   );
 }
 
-function isDurableIn(streams: readonly KnownStream[], { stream, consumer = '' }: Step): boolean {
+export function isDurableIn(
+  streams: readonly KnownStream[],
+  { stream, consumer = '' }: Step,
+): boolean {
   return streams.some(({ name, durables }) => name === stream && durables.includes(consumer));
 }
 

@@ -12,8 +12,8 @@ import type { Expected } from './armed-fault.js';
 import { observeBaseline, type Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
+import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
-import { holdsAllWork } from './plan.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
 
@@ -162,7 +162,8 @@ function proofOf(
     )
       unseen.push('a reply that comes after the test has repeated its request');
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
-    return { ...proof, notTested: [...proof.notTested, ...unseen], ...(needsWork && { later }) };
+    const counts = needsWork || !isOutage(point.fault);
+    return { ...proof, notTested: [...proof.notTested, ...unseen], ...(counts && { later }) };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);

@@ -1,7 +1,7 @@
 /** The messages that are stored while an idle service is down are those for its durables. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { withNats, type SearchedTest } from '../../../../src/index.js';
+import { withNats, type FaultPoint, type SearchedTest } from '../../../../src/index.js';
 import type { Proof } from '../../../../src/kit/service/search/injection.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { Searches } from '../../../support/nats/searches.js';
@@ -11,12 +11,17 @@ const searches = new Searches();
 afterAll(() => searches[Symbol.dispose]());
 
 /** The service stops after the first job. Each kind is a durable that begins with new messages. */
-async function whileDown(durables: string, sent: string, deletes = ''): Promise<Proof> {
+async function whileDown(
+  durables: string,
+  sent: string,
+  more = {},
+  point: Pick<FaultPoint, 'amidMessages'> = {},
+): Promise<Proof> {
   let proof: Proof;
   const test: SearchedTest = async ({ nats }) => {
-    nats.arm({ fault: 'sigterm', at: 'idle', hold: 2 });
+    nats.arm({ fault: 'sigterm', at: 'idle', hold: 2, ...point });
     const jobs = await nats.stream(JOBS);
-    const env = { BOOKS: `${nats.dir}/books`, KINDS: durables, DELETES: deletes };
+    const env = { BOOKS: `${nats.dir}/books`, KINDS: durables, ...more };
     await nats.service(['node', 'kinds.mjs'], { ...IN_FIXTURES, env });
     const kinds = sent.split(' ');
     await jobs.publish(kinds.map((kind) => ({ subject: `jobs.${kind}` })));
@@ -34,7 +39,7 @@ onServers('a service that is down', () => {
   it.each(['paid', 'paid sent'])('with the durables %s, each gets a message', async (durables) => {
     const sent = 'paid sent paid paid';
     expect(await whileDown(durables, sent)).toMatchObject({ miss: null, notTested: [] });
-    await expect(whileDown(durables, sent, 'paid')).rejects.toThrow(
+    await expect(whileDown(durables, sent, { DELETES: 'paid' })).rejects.toThrow(
       'seq 3: stored, but never delivered',
     );
   });
@@ -44,5 +49,14 @@ onServers('a service that is down', () => {
     ['paid', 'a message that is stored while kinds is down'],
   ])('of the durables %s, one that got none is named', async (durables, text) => {
     expect((await whileDown(durables, 'paid sent paid')).notTested).toEqual([text]);
+  });
+});
+
+onServers('a service that shuts down', () => {
+  it('gets messages meanwhile, which it must not drop', async () => {
+    const stop = (env: object): Promise<Proof> =>
+      whileDown('paid', 'paid '.repeat(12).trim(), env, { amidMessages: true });
+    expect(await stop({})).toMatchObject({ miss: null });
+    await expect(stop({ LINGERS: '1' })).rejects.toThrow('expected Set');
   });
 });

@@ -1,6 +1,7 @@
 /** Keeps a publish from being confirmed: by breaking the connection, or by refusing it on an open one. */
 import { counted } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
+import { matches } from '../../../../verify/selection.js';
 import type { Step } from '../../proxy/traffic.js';
 import {
   asHarness,
@@ -46,9 +47,16 @@ export function brokeWithTheFrame({ broken }: Break): Proof {
 export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
   const { observer } = service.proxies;
-  const { subject } = step!;
-  const body = point.response === 'error' ? errorResponse(subject, parts.traffic.steps) : null;
-  observer.refuse(point.subject ?? withoutIds(subject), REFUSED_FOR_MS, body);
+  const { subject, label } = step!;
+  const pattern = point.subject ?? withoutIds(subject);
+  // If the handler's next publish failed too, its retry would repair an error that it has ignored.
+  if (point.response === 'error')
+    observer.refuse(
+      (each) => each.label === label,
+      REFUSED_FOR_MS,
+      errorResponse(subject, parts.traffic.steps),
+    );
+  else observer.refuse((each) => matches(pattern, each.subject), REFUSED_FOR_MS, null);
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(REFUSED_FOR_MS, parts.signal);
   return { endedMs: Date.now(), refused: observer.refused };

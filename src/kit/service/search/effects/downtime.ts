@@ -14,6 +14,7 @@ import type { Destination } from '../../test-parts.js';
 import { asHarness, type Injection, type Proof } from '../injection.js';
 import { isChosen } from '../sites.js';
 import { endProcess, stoppedAtWork, type Ending } from './process.js';
+import { metMessages, stopAmidMessages, type Shutdown } from './shutdown.js';
 
 const FOR_A_HELD_MESSAGE = { withinMs: 1_000, everyMs: 10 };
 /** A message may have to pass other services, or never lead to one for this service. */
@@ -29,8 +30,9 @@ interface Stop extends Ending {
 }
 
 /** @internal */
-export async function stopProcess(on: Injection): Promise<Stop> {
+export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
   const consumers = on.point.at === 'idle' ? await asHarness(consumersOf(on)) : [];
+  if (on.point.amidMessages === true) return stopAmidMessages(keepsRule(consumers, on), on);
   if (consumers.length === 0)
     return { ...(await endProcess('SIGTERM', on)), consumers, served: [] };
   const isKept = keepsRule(consumers, on);
@@ -42,8 +44,9 @@ export async function stopProcess(on: Injection): Promise<Stop> {
 }
 
 /** @internal */
-export function stopped(stop: Stop, on: Injection): Proof {
+export function stopped(stop: Stop | Shutdown, on: Injection): Proof {
   const proof = stoppedAtWork(stop, on);
+  if ('sent' in stop) return metMessages(proof, stop, on.service.group);
   const { consumers, served } = stop;
   if (consumers.length === 0) return proof;
   const whileDown = `that is stored while ${on.service.group} is down`;
@@ -69,21 +72,21 @@ async function consumersOf({ service, parts }: Injection): Promise<ListedConsume
 /**
  * Only a durable consumer keeps messages for a reader that is away. Any other consumer and a core
  * subscription may miss them by design. Another service may pass a message on, to a core subscription
- * or to a stream.
+ * or to a stream. The test repeats a request, which has no destination.
  */
 function keepsRule(
   consumers: readonly ListedConsumer[],
   { service, parts }: Injection,
-): (destination: Destination) => boolean {
+): (destination: Destination | null) => boolean {
   const patterns = service.proxies.observer.connections.flatMap(({ subscriptions }) => [
     ...subscriptions.values(),
   ]);
   const hasCoreInput = parts.traffic.steps.some(
     (step) => step.service === service.name && step.kind === 'message',
   );
-  return ({ stream, subject }) => {
-    if (patterns.some((pattern) => matches(pattern, subject))) return false;
-    const own = consumers.filter((each) => each.stream === stream);
+  return (to) => {
+    if (to !== null && patterns.some((pattern) => matches(pattern, to.subject))) return false;
+    const own = consumers.filter((each) => each.stream === to?.stream);
     return !hasCoreInput && (own.length > 0 ? own : consumers).every(isDurable);
   };
 }

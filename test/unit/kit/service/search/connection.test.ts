@@ -18,3 +18,15 @@ it.each([
     there.write(`PUB ${subject} 0\r\n\r\n`);
   expect(traffic.steps.flatMap(({ subject, isLost }) => (isLost ? subject : []))).toEqual(refused);
 });
+
+it('an error refuses one message and its repeats, and not the next publish of its handler', () => {
+  const traffic = new Traffic();
+  const observer = new ClientObserver(traffic, 'worker');
+  const { there } = new Connection(observer, null, () => 0);
+  const parts = { traffic, faults: { add: () => undefined }, signal: AbortSignal.abort() };
+  there.write('PUB out 1\r\na\r\n');
+  const on = { service: { proxies: { observer } }, step: traffic.steps[0], parts };
+  void refusePublishes({ ...on, point: { response: 'error' } } as never);
+  for (const body of ['a', 'b', 'a']) there.write(`PUB out 1\r\n${body}\r\n`);
+  expect(traffic.steps.map(({ isLost }) => isLost)).toEqual([false, true, false, true]);
+});

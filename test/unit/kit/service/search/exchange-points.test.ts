@@ -1,5 +1,5 @@
 /** Drawn handlers and polls: the points of one trial find each exchange of the handler in another. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { createPrng, type Prng } from '../../../../../src/base/prng.js';
 import type { Exchange } from '../../../../../src/kit/service/outside/exchanges.js';
 import type { Baseline } from '../../../../../src/kit/service/search/baseline.js';
@@ -9,7 +9,7 @@ import {
   forOutages,
 } from '../../../../../src/kit/service/search/exchange-points.js';
 import { fits } from '../../../../../src/kit/service/search/exchange-shapes.js';
-import type { Goal } from '../../../../../src/kit/service/search/goal.js';
+import type { Goal, Point } from '../../../../../src/kit/service/search/goal.js';
 import { stepsOf } from '../../../../support/nats/steps.js';
 
 const MESSAGES = Array.from({ length: 8 }, (_, at) => {
@@ -53,7 +53,7 @@ function trialOf(sizes: readonly number[], pollMs: number, prng: Prng): Exchange
 
 function baselineOf(exchanges: readonly Exchange[]): Baseline {
   const services = [{ name: 'shop', steps: stepsOf(MESSAGES), exchanges }];
-  return { services, streams: [], dependencies: ['db'], paced: null } as never;
+  return { services, streams: [], dependencies: ['db'], paced: null, sends: [] } as never;
 }
 
 it('each exchange of a handler gets a point, whatever polls come in between', () => {
@@ -199,4 +199,33 @@ it('during one outage the test goes on sending, even if no messages had queued u
   expect(goals.flatMap(({ points }) => points)).toContainEqual(
     expect.objectContaining({ at: 'ready', exchange: 2, hold: 8 }),
   );
+});
+
+describe('outages of a service with two kinds of message', () => {
+  const messages = MESSAGES.map((each, at) => ({
+    ...each,
+    subject: at < 4 ? 'in.user' : 'in.order',
+  }));
+  /** @param setUp  the messages that need a second exchange, from 0 */
+  function pointsOf(...setUp: number[]): Point[] {
+    const sent = messages.flatMap(({ beganMs }, at) =>
+      (setUp.includes(at) ? [1, 5] : [1]).map((ms) => [beganMs + ms, 20, 0] as const),
+    );
+    const services = [{ name: 'shop', steps: stepsOf(messages), exchanges: onConnection(sent) }];
+    const sends = messages.map(({ subject }) => subject);
+    const baseline = { ...baselineOf([]), services, sends, sentByTest: 8, sentSingly: 8 } as never;
+    const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
+    return goals.flatMap(({ points }) => points).filter(({ subject, hold }) => subject && hold);
+  }
+
+  it('meet the later kind under load, and while its connection is idle', () => {
+    expect(pointsOf()).toMatchObject([
+      { subject: 'in.order', nth: 2, exchange: 1, hold: 8 },
+      { subject: 'in.order', at: 'idle', nth: 1, hold: 6 },
+    ]);
+  });
+
+  it('meet a first message that sets something up', () => {
+    expect(pointsOf(0)[0]).toMatchObject({ subject: 'in.user', nth: 1, exchange: 1, hold: 2 });
+  });
 });

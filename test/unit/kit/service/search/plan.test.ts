@@ -35,6 +35,7 @@ function baselineOf(messages: readonly Handled[], ...others: Partial<KnownServic
     bypassed: [],
     sentByTest: messages.length,
     sentSingly: 0,
+    sends: messages.map(({ subject }) => subject),
     slowestHandlerMs: 0,
     elapsedMs: 0,
     isOpaque: false,
@@ -311,6 +312,36 @@ it('SIGTERM also comes late in a handler, which may begin with a pause', () => {
   expect(points.map(({ delay }) => delay)).toContain('180ms');
 });
 
+it('a crash is followed by a new message of each kind that the test has left, in drawn orders', () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const prng = createPrng(seed);
+    const kinds = Array.from({ length: 10 }, (_, at) => (at < 2 ? at : prng.below('kind', 2)));
+    const messages = work([20, 20], 'serial', (at) => kinds[at]!);
+    const baseline = { ...baselineOf(messages), sentSingly: prng.pick('singly', [0, 10]) };
+    const points = pointsOf(baseline, 'killBeforeAck', 'randomKill');
+    for (const { subject, nth, hold = 10 } of points) {
+      const own = messages.indexOf(messages.filter((each) => each.subject === subject)[nth! - 1]!);
+      const from = (at: number): Set<number> => new Set(kinds.slice(at));
+      expect(hold, `seed ${seed}`).toBeGreaterThan(Math.min(own + 1, 9));
+      expect(from(hold - 1), `seed ${seed}`).toEqual(from(Math.min(own + 1, 9)));
+    }
+  }
+});
+
+it('a publish is followed by the last message of the kind that is at work', () => {
+  const messages = work([40, 40], 'serial');
+  const publishes = messages.map(({ beganMs }) => ({ ...PUBLISH, label: '', atMs: beganMs + 9 }));
+  const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+  const baseline = { ...baselineOf(messages, { steps }), sentSingly: 10 };
+  expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([5, 10]);
+});
+
+it('an idle service gets SIGTERM with and without messages in its shutdown', () => {
+  const points = pointsOf(baselineOf(work([20, 20], 'serial')), 'sigterm');
+  const idle = points.filter(({ at }) => at === 'idle');
+  expect(idle.map(({ amidMessages }) => amidMessages)).toEqual([undefined, true]);
+});
+
 describe('the result', () => {
   function resultOf(
     baseline: Baseline,
@@ -349,6 +380,14 @@ describe('the result', () => {
     }));
     expect(last).toContain(': a difference among the subjects of in.created.* and in.paid.*;');
     expect(last).toContain('new messages of in.created.* after serverRestart');
+  });
+
+  it('names a kind that followed the faults in its own handler, but not those in another', () => {
+    const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), ({ subject }) => ({
+      ...proved(''),
+      later: stepsOf(slow.slice(subject === 'in.created' ? 4 : 9)),
+    }));
+    expect(last).toContain('new messages of in.created after 1 fault;');
   });
 
   it('does not take a later message for one of a pattern that matches it too', () => {

@@ -1,0 +1,43 @@
+/** Sends messages to an idle service while it shuts down. */
+import { counted } from '../../../../base/text.js';
+import { passes } from '../../../../io/waits.js';
+import type { Destination } from '../../test-parts.js';
+import type { Injection, Proof } from '../injection.js';
+import { endProcess, type Ending } from './process.js';
+
+/** Each further message follows after twice the time, because the steps of a shutdown may be short or long. */
+const FIRST_AFTER_MS = 15;
+
+/** @internal */
+export interface Shutdown extends Ending {
+  /** How many messages were sent before the process ended, and how many more were due. */
+  readonly sent: number;
+  readonly lacking: number;
+}
+
+/**
+ * @param isKept  whether such a message waits for the next process, if this one does not take it
+ * @internal
+ */
+export async function stopAmidMessages(
+  isKept: (destination: Destination | null) => boolean,
+  on: Injection,
+): Promise<Shutdown> {
+  const down = new AbortController();
+  const ending = endProcess('SIGTERM', on, () => Promise.resolve(down.abort()));
+  const counts = { sent: 0, lacking: 0 };
+  const send = async (): Promise<void> => {
+    for (let ms = FIRST_AFTER_MS; await passes(ms, down.signal); ms *= 2)
+      counts[on.gate.letOneThrough(isKept) ? 'sent' : 'lacking']++;
+  };
+  const [ended] = await Promise.all([ending.finally(() => down.abort()), send()]);
+  return { ...ended, ...counts };
+}
+
+/** @internal */
+export function metMessages(proof: Proof, { sent, lacking }: Shutdown, group: string): Proof {
+  const when = sent === 0 ? 'during' : 'late in';
+  const untested = lacking === 0 ? [] : [`a message that arrives ${when} the shutdown of ${group}`];
+  const text = `${proof.text}, and its shutdown met ${counted(sent, 'message')}`;
+  return { ...proof, text, notTested: [...proof.notTested, ...untested] };
+}

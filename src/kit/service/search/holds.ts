@@ -1,0 +1,65 @@
+/** Which of the test's messages wait for a fault, so that work follows it. */
+import { maxOf, minOf } from '../../../base/collections.js';
+import { INPUTS, inputsIn, type TimedStep } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
+import type { FaultPoint } from './fault-point.js';
+import { isOutage, triggerOf } from './faults.js';
+import { isTriggeredBy } from './frame-points.js';
+import { numbersOf } from './sends.js';
+import { isAt, isDurableIn, sitesIn } from './sites.js';
+
+/** Whether as much work as possible follows the fault. */
+export function holdsAllWork({ at, nth = 1, hold }: FaultPoint): boolean {
+  return at === 'ready' || (nth === 1 && hold === 2);
+}
+
+/**
+ * A crash needs work in flight, and one later message of each kind that can overtake the
+ * redeliveries. After an outage each source needs later work, so most messages wait.
+ */
+export function withHold(point: FaultPoint, baseline: Baseline): FaultPoint {
+  const { sentByTest, sentSingly } = baseline;
+  const { fault, at, nth = 1 } = point;
+  if (at === 'test' || at === 'ready' || sentByTest < 2) return point;
+  if (at === 'idle') return { ...point, hold: Math.min(nth + 1, sentByTest) };
+  if (isOutage(fault)) return { ...point, hold: Math.min(nth + 2, sentByTest) };
+  const hold = Math.min(sentByTest, nextLastOfAKind(point, baseline));
+  // The last message of a list waits in any case.
+  return sentSingly < 2 && hold === sentByTest ? point : { ...point, hold };
+}
+
+/** The first message after that of the point which is the last of its kind; Infinity: not known. */
+function nextLastOfAKind(point: FaultPoint, { services, streams, sends }: Baseline): number {
+  const service = services.find(({ name }) => name === point.service);
+  if (service === undefined) return Infinity;
+  const sites = sitesIn(inputsIn(service.steps), streams);
+  if (sites.length < 2) return Infinity;
+  const numberOf = numbersOf(services, sends);
+  const struck = inputAt(point, service, streams);
+  const own = (struck && numberOf(struck)) ?? Infinity;
+  const lasts = sites.map(({ steps }) => maxOf(steps.map((step) => numberOf(step) ?? 0)));
+  return minOf(lasts.filter((last) => last > own));
+}
+
+/** The message on which the service works at a point. A publish may belong to any that is unfinished. */
+function inputAt(
+  point: FaultPoint,
+  { steps }: KnownService,
+  streams: Baseline['streams'],
+): TimedStep | undefined {
+  const trigger = triggerOf(point);
+  const counted = steps.filter(
+    (step) =>
+      isTriggeredBy(trigger === 'work' ? 'receive' : trigger, step) &&
+      isAt(point, step, isDurableIn(streams, step)),
+  );
+  const step = counted[(point.nth ?? 1) - 1];
+  if (step === undefined || INPUTS.includes(step.kind) || step.handling !== undefined) return step;
+  const open = steps.filter(
+    ({ service, handling, atMs }) =>
+      service === step.service &&
+      atMs > step.atMs &&
+      (handling?.receivedMs ?? Infinity) < step.atMs,
+  );
+  return open.sort((one, other) => one.handling!.receivedMs - other.handling!.receivedMs)[0];
+}
