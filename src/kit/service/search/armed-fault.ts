@@ -69,6 +69,7 @@ export class ArmedFault {
   #span = { fromMs: 0, toMs: 0 };
   #endedMs = Infinity;
   #isHelping = false;
+  #isHandingOver = false;
   #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
@@ -244,7 +245,8 @@ export class ArmedFault {
     const wasReached = this.isReached;
     await this.#trigger.onMoment('ready', service);
     if (wasReached || !this.isReached || this.#trigger.kind !== 'ready') return;
-    await this.#gate.pass(false);
+    // The messages before `hold` are to meet the outage of a dependency.
+    await this.#gate.pass(this.#fault.hits === 'dependency' && this.#point.hold !== undefined);
     // A client may drop what it publishes before it has connected again, and nobody would see that work.
     await this.#untilConnected(service);
   }
@@ -283,7 +285,16 @@ export class ArmedFault {
         this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
-      const on = { ...this.#target, ...given, ...hit, message, triggeredMs, lagMs };
+      const handOver = alone && this.#limitMs === 0 ? () => this.#handOver(on) : null;
+      const on: Injection = {
+        ...this.#target,
+        ...given,
+        ...hit,
+        message,
+        triggeredMs,
+        lagMs,
+        handOver,
+      };
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help();
       this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
       const { endedMs, proof } = await this.#fault
@@ -299,6 +310,13 @@ export class ArmedFault {
       this.#state = 'over';
       this.#gate.open();
     }
+  }
+
+  async #handOver(on: Injection): Promise<void> {
+    if (siblingsOf(on.service, on.services).length === 0) return;
+    this.#isHandingOver = true;
+    this.#help();
+    await shareTheRest(on, () => false);
   }
 
   /** Requires work of the instance that was hit. */
@@ -353,7 +371,8 @@ export class ArmedFault {
       awaitsReports: redelivery !== 'early' && this.#point.fault === 'dependencyOutage',
       isOnItsOwn: (stream, isCumulative) => {
         if (isCumulative && this.#letsLaterWorkPass) return true;
-        if (this.#limitMs === 0) return this.#endedMs === Infinity && !isCumulative;
+        if (this.#limitMs === 0)
+          return this.#endedMs === Infinity && !isCumulative && !this.#isHandingOver;
         const { workedMs, idleSources } = this.recovery;
         const isDue = workedMs === null || idleSources.includes(stream);
         return isDue && Date.now() <= this.#endedMs + this.#limitMs;

@@ -7,6 +7,7 @@ import { amidBurst, backgroundGoals, type Where } from './background-points.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { fits, indexesOf, shapesOf, type Shape } from './exchange-shapes.js';
 import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
+import { idleBefore } from './idle-points.js';
 import { AFTERMATH_MS } from './pacer.js';
 import { numbersOf } from './sends.js';
 import { sitesIn, type Site, type Source } from './sites.js';
@@ -122,7 +123,12 @@ function usesIn(baseline: Baseline): Use[] {
       const struck = handled.flatMap(({ typical }) => typical.own);
       const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
-      const ofKinds = kindGoals(sites, loaded.underLoad.length > 0, where, baseline);
+      const ofKinds = kindGoals(
+        sites,
+        loaded.underLoad.length > 0,
+        { service, dependency },
+        baseline,
+      );
       return { service, dependency, handlers, background, ...loaded, ofKinds };
     });
   });
@@ -156,9 +162,10 @@ function loadGoals(
 function kindGoals(
   handlers: readonly Handler[],
   mayPileUp: boolean,
-  where: Where,
+  { service, dependency }: Pick<Use, 'service' | 'dependency'>,
   baseline: Baseline,
 ): Goal[] {
+  const where = { service: service.name, dependency };
   const { sentByTest, sends, services, paced } = baseline;
   const numberOf = numbersOf(paced?.services ?? services, sends);
   const needing = handlers.filter(({ first }) => first.own.length > 0);
@@ -167,16 +174,22 @@ function kindGoals(
     const isLater = place > 0 || number > 1;
     const holds = (from: number): Pick<Point, 'hold'> =>
       from > sentByTest || from < 2 ? {} : { hold: from };
-    const setsUp = first.own.length > typical.own.length;
-    const points: (Point | false)[] = [
-      setsUp && { nth: first.nth, exchange: 1, ...holds(number + 1) },
+    const opens = first.own.some(({ previous }) => previous === null);
+    const setsUp = opens || first.own.length > typical.own.length;
+    const ofKind: (Point | false)[] = [
       isLater &&
         mayPileUp &&
         typical.own.length > 0 && { nth: typical.nth, exchange: 1, ...holds(sentByTest) },
       isLater && number < sentByTest && { at: 'idle', nth: first.nth, hold: number + 1 },
     ];
+    const points = [
+      setsUp && number < sentByTest && idleBefore(number, service, baseline),
+      ...ofKind.map((point) => point && { ...source, ...point }),
+    ];
+    // Another service would have to start during the outage.
+    const fits = ({ at }: Point): boolean => at !== 'ready' || service === services.at(-1);
     return points.flatMap((point) =>
-      point ? { points: [{ ...where, ...source, ...point }] } : [],
+      point && fits(point) ? { points: [{ ...where, ...point }] } : [],
     );
   });
 }

@@ -10,6 +10,7 @@ export type ServiceFault =
   | 'killAfterPublish'
   | 'killBeforeReply'
   | 'killAfterReply'
+  | 'loseAck'
   | 'loseReply'
   | 'losePublish'
   | 'losePublishAck'

@@ -17,6 +17,7 @@ import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
 import { EARLY_AND_LATE, inHandlers, THROUGHOUT } from './handler-points.js';
+import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
 import * as work from './work-points.js';
 
@@ -62,6 +63,10 @@ function row<Seen extends Observed>({ effect, proof, ...facts }: Row<Seen>): Sea
 
 const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
 
+/** A quick restart may clear what the others would stumble over, such as a lock. */
+const killAndShare = (on: Injection): Promise<ending.Ending> =>
+  ending.endProcess('SIGKILL', on, on.handOver ?? undefined);
+
 function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault {
   return row({
     frame: { at, passes: false },
@@ -103,16 +108,6 @@ function laterWithError(find: PointFinder): PointFinder {
   };
 }
 
-/** A shutdown that ends in the wrong order harms only the messages that arrive meanwhile. */
-function alsoAmidMessages(find: PointFinder): PointFinder {
-  return (setting) => {
-    const goals = find(setting);
-    if ('cause' in goals) return goals;
-    const idle = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
-    return [...goals, ...idle.map((point) => ({ points: [{ ...point, amidMessages: true }] }))];
-  };
-}
-
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
@@ -128,6 +123,16 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
   killBeforeReply: killBefore('reply', 'reply', 'A repeated request takes effect twice.'),
   killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),
+  loseAck: row({
+    frame: { at: 'ack', passes: false },
+    hits: 'reply',
+    points: atFrames('ack', { tries: 1 }),
+    effect: connection.breakConnections,
+    proof: connection.brokeWithTheAck,
+    happens: 'The connection breaks before an ack arrives, and the service goes on running.',
+    shows: 'The connection was reset at that frame. A pass says whether the message came again.',
+    finds: 'It recognises only the messages from before its start.',
+  }),
   loseReply: row({
     frame: { at: 'reply', passes: false },
     hits: 'reply',
@@ -208,7 +213,9 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   sigterm: row({
     frame: null,
     hits: 'process',
-    points: alsoAmidMessages(work.alsoWhenIdle(inHandlers(EARLY_AND_LATE))),
+    points: idle.alsoAmidMessages(
+      idle.alsoWhenIdle(inHandlers(EARLY_AND_LATE), idle.earlyAndAfterEachKind),
+    ),
     effect: stopProcess,
     proof: stopped,
     happens:
@@ -221,9 +228,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'process',
     points: inHandlers(THROUGHOUT),
-    effect: kill,
+    effect: killAndShare,
     proof: ending.endedAtWork,
-    happens: 'The service is killed in each quarter of a handler, and just before its end.',
+    happens:
+      'The service is killed in each quarter of a handler, and just before its end. Its other instances get its messages before it starts again.',
     shows: 'It had finished all earlier messages, but not this one.',
     finds: 'Two writes are not in one transaction.',
   }),
@@ -265,7 +273,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   partition: row({
     frame: null,
     hits: 'network',
-    points: work.alsoWhenIdle(work.duringEachSource, work.letsConsumerExpire),
+    points: idle.alsoWhenIdle(work.duringEachSource, idle.forAnExpiry),
     effect: cutOff,
     proof: outlasted,
     happens:

@@ -1,13 +1,11 @@
 /** The points of outages: during the work of a service, while it is idle, and before any work. */
-import { minOf } from '../../../base/collections.js';
 import { listed } from '../../../base/text.js';
 import { inputsIn } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
-import { longestExpiryMs } from './expiry.js';
-import type { ArmOptions, FaultTrigger } from './fault-point.js';
+import type { FaultTrigger } from './fault-point.js';
 import { isTriggeredBy } from './frame-points.js';
 import { absent, placeIn, type Absence, type Point, type PointFinder } from './goal.js';
-import { siteText, sitesIn, sourcesIn } from './sites.js';
+import { siteText, sitesIn, sourcesIn, type Source } from './sites.js';
 
 /** Each costs a long outage. */
 const SOURCES_MAX = 3;
@@ -30,12 +28,24 @@ export const duringEachSource: PointFinder = (setting) => {
   return goals.length > 0 ? goals.map((point) => ({ points: [point] })) : noWork(baseline);
 };
 
-/** The consumers and subscriptions whose work meets no partition, in words. */
+/** The consumers, subscriptions and kinds of message whose work meets no partition, in words. */
 export function sourcesLeftOut(baseline: Baseline): string[] {
-  const left = clientsIn(baseline).flatMap((each) =>
-    sourcePoints(each, baseline).slice(SOURCES_MAX),
-  );
+  const left = clientsIn(baseline).flatMap((service) => [
+    ...sourcePoints(service, baseline).slice(SOURCES_MAX),
+    ...otherKinds(service, baseline),
+  ]);
   return left.length === 0 ? [] : [`a partition during the work on ${listed(left.map(siteText))}`];
+}
+
+/** The point of a source meets only one of its kinds. */
+function otherKinds({ steps }: KnownService, { streams }: Baseline): Source[] {
+  const inputs = inputsIn(steps);
+  const struck = sourcesIn(inputs, streams).map(
+    ({ steps: own }) => own[placeIn(own.length, 0) - 1]!,
+  );
+  return sitesIn(inputs, streams)
+    .filter(({ steps: own }) => !struck.some((step) => own.includes(step)))
+    .map(({ where }) => where);
 }
 
 /** Each stream and subscription comes before the second consumer of any stream. */
@@ -58,28 +68,6 @@ export function duringWork(of: 'each' | 'any'): PointFinder {
     const all = of === 'any' ? anyWorkPoint(baseline) : eachWorkPoint(baseline);
     return all.length > 0 ? all.map((point) => ({ points: [point] })) : noWork(baseline);
   };
-}
-
-/** Adds a point at which a service has finished all that it has received. */
-export function alsoWhenIdle(
-  find: PointFinder,
-  applies: (service: KnownService, options: ArmOptions) => boolean = () => true,
-): PointFinder {
-  return (setting) => {
-    const atWork = find(setting);
-    if ('cause' in atWork) return atWork;
-    const idle = setting.baseline.services
-      .filter((service) => applies(service, setting.options))
-      .flatMap((service) => workPoint(service, setting.baseline))
-      .filter(({ at }) => at === undefined)
-      .map((point) => ({ points: [{ ...point, at: 'idle' as const }] }));
-    return [...atWork, ...idle];
-  };
-}
-
-/** A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. */
-export function letsConsumerExpire({ expiriesMs }: KnownService, options: ArmOptions): boolean {
-  return minOf(expiriesMs) <= longestExpiryMs(options);
 }
 
 /** During the work of each service, and on each kind of server while it is idle. */

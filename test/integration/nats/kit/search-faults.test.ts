@@ -57,7 +57,8 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killAfterPublish: [{ mistake: 'publishes without an id', checks: 'results', says: LOST }],
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
-  loseReply: [{ mistake: 'knows only old requests', sends: 'requests', says: LOST }],
+  loseAck: [{ mistake: 'knows only old messages', says: LOST }],
+  loseReply: [{ mistake: 'knows only old messages', sends: 'requests', says: LOST }],
   losePublish: [
     { mistake: 'ignores errors', checks: 'results', says: LOST },
     {
@@ -78,7 +79,10 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'drops on stop', says: 'work 2' },
     { mistake: 'hangs when idle', says: 'idle 2' },
   ],
-  randomKill: [{ mistake: 'claims first', says: 'work 2' }],
+  randomKill: [
+    { mistake: 'claims first', says: 'work 2' },
+    { mistake: 'clears only its own locks', instances: 2, says: LOST },
+  ],
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
   consumerStepDown: [
     { mistake: 'pulls once', servers: 3, stall: 'not delivered', says: 'receive 2' },

@@ -1,4 +1,4 @@
-/** Keeps a publish from being confirmed: by breaking the connection, or by refusing it on an open one. */
+/** Keeps a frame from arriving: by breaking the connection, or by refusing a publish on an open one. */
 import { counted } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
@@ -12,6 +12,7 @@ import {
   type Proof,
 } from '../injection.js';
 import { withoutIds } from '../sites.js';
+import { cameAgain } from './redelivery.js';
 
 /** Longer than the retries that a client makes by itself. Upstream: nats.go, DefaultPubRetryWait. */
 const REFUSED_FOR_MS = 1_000;
@@ -41,6 +42,12 @@ export function brokeWithTheFrame({ broken }: Break): Proof {
   return broken > 0
     ? proved('the frame was lost, and the connection broke')
     : missed('noEffect', 'no connection broke');
+}
+
+/** @internal */
+export function brokeWithTheAck(seen: Break, on: Injection): Proof {
+  const proof = brokeWithTheFrame(seen);
+  return proof.miss === null ? cameAgain(proof.text, on) : proof;
 }
 
 /** @internal */

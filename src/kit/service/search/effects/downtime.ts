@@ -111,7 +111,9 @@ async function storeForEach(
   await untilHeld();
   if (signal.aborted) return [];
   const waiting = new Map(
-    await Promise.all(durables.map(async (each) => [each, await lastSeqOf(each, on)] as const)),
+    await Promise.all(
+      durables.map(async (each) => [each, await lastSeqOf(each.stream, on)] as const),
+    ),
   );
   const look = async (): Promise<void> => {
     for (const [durable, seq] of waiting)
@@ -140,7 +142,8 @@ function isFor({ stream, info }: ListedConsumer, to: Destination): boolean {
   return stream === to.stream && filtersOf(info).some((filter) => matches(filter, to.subject));
 }
 
-async function lastSeqOf({ stream }: ListedConsumer, { parts }: Injection): Promise<number> {
+/** @internal */
+export async function lastSeqOf(stream: string, { parts }: Injection): Promise<number> {
   const info = await parts.client.requestWithRetries((admin) => admin.streamInfo(stream));
   return numberOf(objectOf(info['state'])['last_seq']);
 }
@@ -158,7 +161,7 @@ async function hasMessageAfter(
   for (const filter of filtersOf(info)) {
     const isFound =
       filter === '>'
-        ? (await lastSeqOf(durable, on)) > seq
+        ? (await lastSeqOf(stream, on)) > seq
         : (await client.requestWithRetries((admin) =>
             admin.messageFrom(stream, seq + 1, filter),
           )) !== null;

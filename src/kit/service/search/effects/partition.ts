@@ -1,5 +1,6 @@
 /** Cuts a service off from all servers, for longer than its client or its consumer will wait. */
 import { maxOf } from '../../../../base/collections.js';
+import { numberOf, objectOf } from '../../../../base/json.js';
 import { plain } from '../../../../base/one-line.js';
 import { counted, duration, listed } from '../../../../base/text.js';
 import { parsePositiveDuration } from '../../../../base/units.js';
@@ -16,6 +17,7 @@ import {
   type Observed,
   type Proof,
 } from '../injection.js';
+import { lastSeqOf } from './downtime.js';
 
 const SHORTEST = '15s';
 const LONGEST_MS = 45_000;
@@ -27,13 +29,23 @@ const SILENT_MS = 8_000;
 const EXPIRY_SLACK_MS = 10_000;
 const LOOK_EVERY_MS = 200;
 
+interface Expiry {
+  /** The consumers that were to expire, and those that have not. */
+  readonly due: readonly string[];
+  readonly left: readonly string[];
+  /** Their streams that got no message meanwhile. */
+  readonly quiet: readonly string[];
+}
+
 interface Partition extends Observed {
   readonly lengthMs: number;
   readonly broken: number;
   /** The most attempts to connect that one server has refused, of all its connections together. */
   readonly attempts: number;
-  /** The consumers that were to expire, and those that have not; null: the service was at work. */
-  readonly expiry: { readonly due: readonly string[]; readonly left: readonly string[] } | null;
+  /** Null: the service was at work. */
+  readonly expiry: Expiry | null;
+  /** Whether the server gives up a message of its consumers after some deliveries. */
+  readonly limitsDeliveries: boolean;
 }
 
 /** @internal */
@@ -54,7 +66,19 @@ export async function cutOff(on: Injection): Promise<Partition> {
   );
   const broken = connections.filter(({ isEnded }) => isEnded).length;
   const endedMs = Date.now();
-  return { endedMs, lengthMs: endedMs - fromMs, broken, attempts: attempts(), expiry };
+  const limitsDeliveries = on.parts.traffic.createdConsumers.some(
+    ({ stream, name, info }) =>
+      service.proxies.observer.reads(stream, name) &&
+      numberOf(objectOf(info['config'])['max_deliver']) > 0,
+  );
+  return {
+    endedMs,
+    lengthMs: endedMs - fromMs,
+    broken,
+    attempts: attempts(),
+    expiry,
+    limitsDeliveries,
+  };
 }
 
 /** @internal */
@@ -66,21 +90,26 @@ export function outlasted(partition: Partition, { service }: Injection): Proof {
     const tries = counted(attempts, 'attempt');
     const text = `cut off for ${length} and ${tries} to connect`;
     const client = `a client of ${service.group} that gives up`;
+    const usedUp = partition.limitsDeliveries
+      ? [`a silent link that outlasts the max_deliver of ${service.group}`]
+      : [];
     if (broken > 1) {
       const why = 'because the attempts of its connections cannot be told apart';
       return proved(`${text}, by ${broken} connections`, [
         `${client} later than the partitions above, ${why}`,
+        ...usedUp,
       ]);
     }
     // One that fell silent and then worked again may only have backed off.
-    return proved(
-      text,
-      attempts < ATTEMPTS ? [`${client} after more than ${tries} to connect`] : [],
-    );
+    const late = attempts < ATTEMPTS ? [`${client} after more than ${tries} to connect`] : [];
+    return proved(text, [...late, ...usedUp]);
   }
   if (expiry.due.length === 0) return missed('noEffect', 'it had no consumer that expires');
   return expiry.left.length === 0
-    ? proved(`its consumer expired within ${length}`)
+    ? proved(
+        `its consumer expired within ${length}`,
+        expiry.quiet.map((stream) => `a message that ${stream} stores while its consumer is gone`),
+      )
     : missed('noEffect', `${plain(listed(expiry.left))} had not expired after ${length}`);
 }
 
@@ -113,7 +142,7 @@ async function outlastClient(
 }
 
 /** A message is stored while the consumer is gone. Any instance would keep it alive, so all are cut off. */
-async function outlastConsumers(on: Injection): Promise<Partition['expiry']> {
+async function outlastConsumers(on: Injection): Promise<Expiry> {
   const { service, services, gate, parts } = on;
   const due = await expiringConsumers(on);
   const ends = await Promise.all([service, ...siblingsOf(service, services)].map(refuse));
@@ -123,9 +152,13 @@ async function outlastConsumers(on: Injection): Promise<Partition['expiry']> {
     const names = await consumerNames(on);
     left = left.filter((name) => names.includes(name));
   }
+  const streams = [...new Set([...due.keys()].map((name) => name.split('.')[0]!))];
+  const lastSeqs = (): Promise<number[]> => Promise.all(streams.map((each) => lastSeqOf(each, on)));
+  const before = await lastSeqs();
   if (gate.letOneThrough()) await passes(LOOK_EVERY_MS, parts.signal);
+  const after = await lastSeqs();
   for (const end of ends) await end();
-  return { due: [...due.keys()], left };
+  return { due: [...due.keys()], left, quiet: streams.filter((_, at) => after[at] === before[at]) };
 }
 
 async function refuse(service: Service): Promise<() => Promise<void>> {

@@ -5,8 +5,8 @@ import { duration } from '../../../../base/text.js';
 import { poll } from '../../../../io/waits.js';
 import type { Unfinished } from '../../proxy/in-hand.js';
 import { INPUTS, type TimedStep } from '../../proxy/traffic.js';
-import { identityOf } from '../consumers.js';
 import { missed, proved, type Injection, type Observed, type Proof } from '../injection.js';
+import { cameAgain } from './redelivery.js';
 
 /** A kill that comes later than this after its frame misses even a slow write. */
 const LATE_MS = 15;
@@ -67,26 +67,10 @@ async function staysInHand(message: Unfinished | null): Promise<boolean> {
   return message?.finishedMs === null;
 }
 
-/**
- * A lost ack matters only if its message comes again. A later ack may cover it.
- *
- * @internal
- */
-export function endedWithoutTheFrame(_: Ending, { step, triggeredMs, parts }: Injection): Proof {
-  const { kind, label, stream, consumer } = step!;
+/** @internal */
+export function endedWithoutTheFrame(_: Ending, on: Injection): Proof {
   const ended = 'the frame was lost, and the process ended';
-  if (kind !== 'ack' && kind !== 'term') return proved(ended);
-  const record = parts.traffic.stream(stream!);
-  const identity = (name = ''): string => identityOf(name, record.consumer(name).config);
-  const isAgain = (each: TimedStep): boolean =>
-    each.kind === 'delivery' &&
-    each.label === label &&
-    identity(each.consumer) === identity(consumer) &&
-    each.atMs > triggeredMs + 1 &&
-    !each.isLost;
-  return parts.traffic.steps.some(isAgain)
-    ? proved(`the ${kind} was lost, and the message came again`)
-    : proved(ended, [`a redelivery from ${stream!} after a lost ${kind}`]);
+  return ['ack', 'term'].includes(on.step!.kind) ? cameAgain(ended, on) : proved(ended);
 }
 
 /** @internal */

@@ -211,21 +211,28 @@ describe('outages of a service with two kinds of message', () => {
     const sent = messages.flatMap(({ beganMs }, at) =>
       (setUp.includes(at) ? [1, 5] : [1]).map((ms) => [beganMs + ms, 20, 0] as const),
     );
-    const services = [{ name: 'shop', steps: stepsOf(messages), exchanges: onConnection(sent) }];
+    const services = [
+      { name: 'shop', instances: 1, steps: stepsOf(messages), exchanges: onConnection(sent) },
+    ];
     const sends = messages.map(({ subject }) => subject);
     const baseline = { ...baselineOf([]), services, sends, sentByTest: 8, sentSingly: 8 } as never;
     const goals = forOutages({ baseline, options: {}, prng: createPrng(1) }) as Goal[];
-    return goals.flatMap(({ points }) => points).filter(({ subject, hold }) => subject && hold);
+    return goals
+      .flatMap(({ points }) => points)
+      .filter(({ at, exchange, hold }) => hold && !(at === 'ready' && exchange));
   }
 
   it('meet the later kind under load, and while its connection is idle', () => {
-    expect(pointsOf()).toMatchObject([
+    expect(pointsOf().slice(1)).toMatchObject([
       { subject: 'in.order', nth: 2, exchange: 1, hold: 8 },
       { subject: 'in.order', at: 'idle', nth: 1, hold: 6 },
     ]);
   });
 
-  it('meet a first message that sets something up', () => {
-    expect(pointsOf(0)[0]).toMatchObject({ subject: 'in.user', nth: 1, exchange: 1, hold: 2 });
+  it('begin before a first message that opens a connection or sets something up', () => {
+    expect(pointsOf(4).slice(0, 2)).toMatchObject([
+      { at: 'ready', nth: 1, hold: 2 },
+      { at: 'idle', nth: 4, hold: 5 },
+    ]);
   });
 });

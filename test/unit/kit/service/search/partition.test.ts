@@ -17,8 +17,34 @@ it.each([
 ])(
   'a pass names what %i connections with %i attempts leave open',
   (broken, attempts, notTested) => {
-    const partition = { endedMs: 0, lengthMs: 45_000, broken, attempts, expiry: null };
+    const partition = {
+      endedMs: 0,
+      lengthMs: 45_000,
+      broken,
+      attempts,
+      expiry: null,
+      limitsDeliveries: false,
+    };
     const on = { service: { group: 'shop' } } as unknown as Injection;
     expect(outlasted(partition, on)).toMatchObject({ miss: null, notTested });
   },
 );
+
+it.each([
+  [{ limitsDeliveries: true }, 'a silent link that outlasts the max_deliver of shop'],
+  [
+    { expiry: { due: ['IN.a'], left: [], quiet: ['IN'] } },
+    'a message that IN stores while its consumer is gone',
+  ],
+])('a pass names what %j leaves open', (seen, text) => {
+  const usual = {
+    endedMs: 0,
+    lengthMs: 15_000,
+    broken: 1,
+    attempts: 12,
+    expiry: null,
+    limitsDeliveries: false,
+  };
+  const on = { service: { group: 'shop' } } as unknown as Injection;
+  expect(outlasted({ ...usual, ...seen }, on).notTested).toEqual([text]);
+});

@@ -336,10 +336,26 @@ it('a publish is followed by the last message of the kind that is at work', () =
   expect(pointsOf(baseline, 'killBeforePublish').map(({ hold }) => hold)).toEqual([5, 10]);
 });
 
-it('an idle service gets SIGTERM with and without messages in its shutdown', () => {
+it('an idle service gets SIGTERM early and after each kind, with and without messages', () => {
   const points = pointsOf(baselineOf(work([20, 20], 'serial')), 'sigterm');
   const idle = points.filter(({ at }) => at === 'idle');
-  expect(idle.map(({ amidMessages }) => amidMessages)).toEqual([undefined, true]);
+  expect(idle.map(({ nth, hold, amidMessages = false }) => [nth, hold, amidMessages])).toEqual([
+    [3, 4, false],
+    [6, 7, false],
+    [3, 4, true],
+    [6, 7, true],
+  ]);
+});
+
+it('a consumer expires where the next message is one for it', () => {
+  const messages = work([20, 20], 'serial');
+  const steps = stepsOf(messages).map((step) =>
+    step.subject === 'in.created' && step.kind === 'delivery'
+      ? { ...step, kind: 'request' as const }
+      : step,
+  );
+  const points = pointsOf(baselineOf(messages, { steps, expiriesMs: [5_000] }), 'partition');
+  expect(points.at(-1)).toMatchObject({ at: 'idle', nth: 6, hold: 7 });
 });
 
 describe('the result', () => {
@@ -380,6 +396,11 @@ describe('the result', () => {
     }));
     expect(last).toContain(': a difference among the subjects of in.created.* and in.paid.*;');
     expect(last).toContain('new messages of in.created.* after serverRestart');
+  });
+
+  it('names a kind whose work no partition meets', () => {
+    const { last } = resultOf(baselineOf(slow), optionsOf('partition'), () => proved(''));
+    expect(last).toContain('a partition during the work on in.paid;');
   });
 
   it('names a kind that followed the faults in its own handler, but not those in another', () => {

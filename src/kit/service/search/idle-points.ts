@@ -1,0 +1,81 @@
+/** The points at which a service has finished all that it has received. */
+import { maxOf, minOf } from '../../../base/collections.js';
+import { inputsIn } from '../proxy/traffic.js';
+import type { Baseline, KnownService } from './baseline.js';
+import { longestExpiryMs } from './expiry.js';
+import type { ArmOptions } from './fault-point.js';
+import type { Point, PointFinder } from './goal.js';
+import { numbersOf } from './sends.js';
+import { sitesIn } from './sites.js';
+import { workPoint } from './work-points.js';
+
+/** @param early  after the service's first few messages */
+type Choice = (
+  early: Point & { readonly nth: number },
+  service: KnownService,
+  baseline: Baseline,
+  options: ArmOptions,
+) => Point[];
+
+export function alsoWhenIdle(find: PointFinder, choose: Choice): PointFinder {
+  return (setting) => {
+    const { baseline, options } = setting;
+    const atWork = find(setting);
+    if ('cause' in atWork) return atWork;
+    const idle = baseline.services.flatMap((service) =>
+      workPoint(service, baseline)
+        .filter(({ at }) => at === undefined)
+        .flatMap((point) =>
+          choose({ ...point, nth: point.nth!, at: 'idle' }, service, baseline, options),
+        ),
+    );
+    return [...atWork, ...idle.map((point) => ({ points: [point] }))];
+  };
+}
+
+/** A shutdown that ends in the wrong order harms only the messages that arrive meanwhile. */
+export function alsoAmidMessages(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const idle = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
+    return [...goals, ...idle.map((point) => ({ points: [{ ...point, amidMessages: true }] }))];
+  };
+}
+
+/** A handler may open something at its first message, which a shutdown then has to close. */
+export const earlyAndAfterEachKind: Choice = (early, service, baseline) => {
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const sites = sitesIn(inputsIn(service.steps), baseline.streams);
+  const number = maxOf(sites.map(({ steps }) => numberOf(steps[0]!) ?? 0));
+  const isLater = number > early.nth && number < baseline.sentByTest;
+  return [early, ...(isLater ? [idleBefore(number + 1, service, baseline)] : [])];
+};
+
+/**
+ * A consumer with a pending ack outlasts its threshold, so it expires only if its reader was idle. The
+ * test's next message has to be one for a consumer, so that it is stored meanwhile.
+ */
+export const forAnExpiry: Choice = (early, service, baseline, options) => {
+  if (minOf(service.expiriesMs) > longestExpiryMs(options)) return [];
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const stored = service.steps.flatMap((step) =>
+    step.kind === 'delivery' ? (numberOf(step) ?? []) : [],
+  );
+  const next = minOf(stored.filter((number) => number > Math.max(early.nth, minOf(stored))));
+  const isLater = next > early.nth + 1 && next < baseline.sentByTest;
+  return [isLater ? idleBefore(next, service, baseline) : early];
+};
+
+/** When it is done with the test's messages before this number, or else when it is ready. */
+export function idleBefore(
+  number: number,
+  { name, steps, instances }: KnownService,
+  { services, sends }: Baseline,
+): Point {
+  const numberOf = numbersOf(services, sends);
+  const { length: nth } = inputsIn(steps).filter((step) => (numberOf(step) ?? Infinity) < number);
+  return nth > 0
+    ? { service: name, nth, at: 'idle', hold: number }
+    : { service: name, nth: instances, at: 'ready', hold: number + 1 };
+}
