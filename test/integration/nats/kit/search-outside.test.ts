@@ -109,9 +109,11 @@ onServers('the search outside NATS', () => {
       const places = trials
         .slice(1)
         .map(({ point, outcome }) => `${point!.exchange ?? point!.at!} ${outcome}`);
-      expect(places).toEqual([1, 2, 3, 4, 1, 2, 3, 4, 'idle'].map((place) => `${place} passed`));
+      expect(places).toEqual(
+        [1, 2, 3, 4, 1, 2, 3, 4, 'ready', 'idle'].map((place) => `${place} passed`),
+      );
       expect([...indexes].sort()).toEqual([0, 1, 2]);
-      expect(progress.filter((line) => /^\d of 9: /.test(line))).toHaveLength(9);
+      expect(progress.filter((line) => /^\d+ of 10: /.test(line))).toHaveLength(10);
       expect(notTested).toContain('an outage of store of more than 1 s');
     });
 
