@@ -24,7 +24,10 @@ export async function stopAmidMessages(
   on: Injection,
 ): Promise<Shutdown> {
   const down = new AbortController();
-  const ending = endProcess('SIGTERM', on, () => Promise.resolve(down.abort()));
+  const ending = endProcess('SIGTERM', on, () => {
+    down.abort();
+    return Promise.resolve();
+  });
   const counts = { sent: 0, lacking: 0 };
   const send = async (): Promise<void> => {
     for (let ms = FIRST_AFTER_MS; await passes(ms, down.signal); ms *= 2)
