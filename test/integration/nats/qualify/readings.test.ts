@@ -44,4 +44,29 @@ onServers('the readings of a stream', () => {
       MIRROR: 'lost',
     });
   });
+
+  it('do not pass a stream that loses a message while others are checked', async () => {
+    const observe = vi.spyOn(TestedStream.prototype, 'observe');
+    let isRead = false;
+    vi.spyOn(Recovery.prototype, 'expire').mockImplementation(async () => {
+      isRead = true;
+      const { watch, ledger } = observe.mock.contexts[0] as TestedStream;
+      const latest = (): unknown =>
+        watch.sightings
+          .get('n1')!
+          .slice(-2)
+          .map(({ messages }) => messages);
+      const left = ledger.acknowledged.size - 1;
+      await expect.poll(latest, { timeout: 30_000 }).toEqual([left, left]);
+      return null;
+    });
+    const { summary } = await runHarmed(
+      { servers: 1, streams: [{ config: { name: 'IDLE' } }] },
+      async (admin) => {
+        await vi.waitUntil(() => isRead, { timeout: 120_000 });
+        await admin.deleteMessage('IDLE', 3);
+      },
+    );
+    expect(summary.streams[0]!.reasons).toEqual(['n1 lost 1 message after it was read']);
+  });
 });
