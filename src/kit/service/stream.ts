@@ -155,13 +155,13 @@ export class Stream {
     messages: NewMessage | Iterable<NewMessage>,
     options: PublishOptions,
   ): Promise<void> {
+    if (typeof messages !== 'object' || messages === null) {
+      throw refusal('publish', messages, 'a message { subject, body }, or a list of them');
+    }
     checkKeys('publish', options, ['within', 'every']);
     const { within = '30s', every } = options;
     const withinMs = parsePositiveDuration('within', within);
     const pauseMs = every === undefined ? 0 : parsePositiveDuration('every', every);
-    if (typeof messages !== 'object' || messages === null) {
-      throw refusal('publish', messages, 'a message { subject, body }, or a list of them');
-    }
     const list = Symbol.iterator in messages ? messages : [messages];
     this.#publishing++;
     try {

@@ -36,8 +36,11 @@ export function checkPoint(point: FaultPoint): void {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');
   }
-  if (point.amidMessages === true && (fault !== 'sigterm' || at !== 'idle'))
-    throw ruleError('arm', "amidMessages needs fault: 'sigterm' and at: 'idle'");
+  if (
+    point.amidMessages === true &&
+    (fault !== 'sigterm' || at !== 'idle' || point.hold === undefined)
+  )
+    throw ruleError('arm', "amidMessages needs fault: 'sigterm', at: 'idle' and a hold");
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }

@@ -140,7 +140,7 @@ export class Coverage {
       ...this.#singleReplicas(),
       ...this.#expiries(),
       ...excusesOf(this.#unproved.filter(isExcused)),
-      ...this.#results.flatMap(({ proof }) => proof?.notTested ?? []),
+      ...this.#situations(),
       ...this.#withoutLaterWork(),
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),
@@ -176,6 +176,14 @@ export class Coverage {
         goal && !proved.has(goal) && proof!.miss !== null && !isFailure,
     );
     return [...new Map(missed.map((result) => [result.goal, result])).values()];
+  }
+
+  /** Those that some trials did not make, and no other did. */
+  #situations(): string[] {
+    const tested = new Set(this.#results.flatMap(({ proof }) => proof?.tested ?? []));
+    return this.#results
+      .flatMap(({ proof }) => proof?.notTested ?? [])
+      .filter((each) => !tested.has(each));
   }
 
   #failingHandlers(): string[] {

@@ -76,7 +76,7 @@ export interface FaultPoint {
   readonly server?: 'own' | 'other';
   /** Of `refusePublish`: "no responders" for all on that kind of subject, or an error of JetStream for that one message. Default: `noResponders`. */
   readonly response?: 'noResponders' | 'error';
-  /** Of `sigterm` at `idle`: the held messages arrive one by one during the shutdown. Default false. */
+  /** Of `sigterm` at `idle`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;

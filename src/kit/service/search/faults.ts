@@ -6,6 +6,7 @@ import type { ExchangePart } from '../outside/exchanges.js';
 import * as connection from './effects/connection.js';
 import * as dependency from './effects/dependency.js';
 import { stopped, stopProcess } from './effects/downtime.js';
+import { handedOver, killAndHandOver } from './effects/hand-over.js';
 import { cutOff, outlasted } from './effects/partition.js';
 import * as ending from './effects/process.js';
 import { askedAgain, loseReply } from './effects/reply.js';
@@ -62,10 +63,6 @@ function row<Seen extends Observed>({ effect, proof, ...facts }: Row<Seen>): Sea
 }
 
 const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
-
-/** A quick restart may clear what the others would stumble over, such as a lock. */
-const killAndShare = (on: Injection): Promise<ending.Ending> =>
-  ending.endProcess('SIGKILL', on, on.handOver ?? undefined);
 
 function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault {
   return row({
@@ -228,8 +225,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'process',
     points: inHandlers(THROUGHOUT),
-    effect: killAndShare,
-    proof: ending.endedAtWork,
+    effect: killAndHandOver,
+    proof: handedOver,
     happens:
       'The service is killed in each quarter of a handler, and just before its end. Its other instances get its messages before it starts again.',
     shows: 'It had finished all earlier messages, but not this one.',

@@ -65,6 +65,8 @@ export interface Proof {
   readonly text: string;
   /** The nearby situations that it did not make. */
   readonly notTested: readonly string[];
+  /** Those that it made, and that another trial may name as not made. */
+  readonly tested?: readonly string[];
   /** The messages that services received after the fault. */
   readonly later?: readonly Step[];
   /** How long the handler took, if it was done too soon. */

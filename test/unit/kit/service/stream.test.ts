@@ -24,6 +24,12 @@ it('stream: a subject that it does not have is refused at once', async () => {
   });
 });
 
+it('stream: a subject and a body in place of a message are refused with its form', async () => {
+  await expect(streamThat(nobody, null).publish('a' as never, 'b' as never)).rejects.toThrow(
+    '{ subject, body }',
+  );
+});
+
 it('stream: a subject of another stream is refused', async () => {
   const answer = { json: () => ({ stream: 'OLD', seq: 7 }) };
   const stream = streamThat(() => Promise.resolve(answer), null);

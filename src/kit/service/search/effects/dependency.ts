@@ -109,15 +109,19 @@ export function mayOweWork(name: string, traffic: Traffic, sinceMs: number): boo
   );
 }
 
-export function wasAway({ names, lengthMs, closed, messages, isRefusing }: Outage): Proof {
+export function wasAway(
+  { names, lengthMs, closed, messages, isRefusing }: Outage,
+  { point }: Pick<Injection, 'point'>,
+): Proof {
   if (names.length === 0) return missed('noEffect', 'the test has no such dependency');
   if (!isRefusing) return missed('noEffect', `the port of ${listed(names)} refused no connection`);
   const length = duration(lengthMs, 0);
   const longer = `an outage of ${listed(names)} of more than ${length}`;
-  const idle = `an outage of ${listed(names)} that an idle service notices`;
+  const idle = `an outage of ${listed(names)} that closes an idle connection`;
   const seen = `${counted(closed, 'connection')} closed, and the port refused new ones for ${length}`;
-  return proved(
-    `${seen}, which ${counted(messages, 'message')} met`,
-    closed === 0 ? [longer, idle] : [longer],
-  );
+  const text = `${seen}, which ${counted(messages, 'message')} met`;
+  // Before its first message a service need not have a connection.
+  const isBeforeWork =
+    point.at === 'ready' && point.hold !== undefined && point.exchange === undefined;
+  return proved(text, closed > 0 || isBeforeWork ? [longer] : [longer, idle]);
 }

@@ -55,7 +55,12 @@ export function stopped(stop: Stop | Shutdown, on: Injection): Proof {
   const left = new Set(consumers.filter((each) => !served.includes(each)).map(consumerText));
   const untested = left.size === 0 ? [] : [`a message for ${listed([...left])} ${whileDown}`];
   const text = `${proof.text}, and a message was stored while it was down`;
-  return { ...proof, text, notTested: [...proof.notTested, ...untested] };
+  return {
+    ...proof,
+    text,
+    tested: [`a message ${whileDown}`],
+    notTested: [...proof.notTested, ...untested],
+  };
 }
 
 function consumerText(consumer: ListedConsumer): string {

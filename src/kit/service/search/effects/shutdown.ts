@@ -39,8 +39,10 @@ export async function stopAmidMessages(
 
 /** @internal */
 export function metMessages(proof: Proof, { sent, lacking }: Shutdown, group: string): Proof {
-  const when = sent === 0 ? 'during' : 'late in';
-  const untested = lacking === 0 ? [] : [`a message that arrives ${when} the shutdown of ${group}`];
+  const during = `a message that arrives during the shutdown of ${group}`;
+  const late = `a message at the end of the shutdown of ${group} (the test had no more)`;
+  const untested = lacking === 0 ? [] : [sent === 0 ? during : late];
   const text = `${proof.text}, and its shutdown met ${counted(sent, 'message')}`;
-  return { ...proof, text, notTested: [...proof.notTested, ...untested] };
+  const tested = sent === 0 ? [] : [during];
+  return { ...proof, text, tested, notTested: [...proof.notTested, ...untested] };
 }

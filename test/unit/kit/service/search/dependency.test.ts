@@ -17,6 +17,9 @@ it.each([
 
 it('an outage has no proof unless the port was seen to refuse', () => {
   const outage = { endedMs: 0, names: ['db'], lengthMs: 5_000, messages: 1, closed: 1 };
-  const misses = [true, false].map((isRefusing) => wasAway({ ...outage, isRefusing }).miss);
+  const misses = [true, false].map(
+    (isRefusing) =>
+      wasAway({ ...outage, isRefusing }, { point: { fault: 'dependencyOutage' } }).miss,
+  );
   expect(misses).toEqual([null, 'noEffect']);
 });

@@ -398,6 +398,14 @@ describe('the result', () => {
     expect(last).toContain('new messages of in.created.* after serverRestart');
   });
 
+  it('does not name a situation that another trial has made', () => {
+    const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), ({ subject }) =>
+      subject === 'in.paid' ? proved('', ['rain', 'snow']) : { ...proved(''), tested: ['rain'] },
+    );
+    expect(last).toContain('snow');
+    expect(last).not.toContain('rain');
+  });
+
   it('names a kind whose work no partition meets', () => {
     const { last } = resultOf(baselineOf(slow), optionsOf('partition'), () => proved(''));
     expect(last).toContain('a partition during the work on in.paid;');
