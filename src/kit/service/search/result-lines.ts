@@ -20,32 +20,36 @@ export function resultLines(coverage: Coverage, server: string, elapsedMs: numbe
   // A point that was tried another way may have ended at the place of another.
   const byPoint = groupBy(trials, ({ point }) => pointKey(point!));
   const passed = Array.from(byPoint.values(), ([first]) => first!);
+  const alike = groupBy(passed, ({ point }) => pointText(point!));
+  const labelOf = ({ point }: Trial): string => {
+    const text = pointText(point!);
+    const isShared = alike.get(text)!.length > 1 && point!.hold !== undefined;
+    return isShared ? `${text.slice(0, -1)}, hold ${point!.hold})` : text;
+  };
   const isPass = coverage.decision.outcome === 'passed';
   const head = `${isPass ? 'passed' : 'the test did not fail'} at ${counted(passed.length, 'fault point')} in ${duration(elapsedMs)}`;
   return [
     ...(isPass ? [] : undecidedLines(coverage)),
-    ...(passed.length === 0 ? [] : [head, ...table(passed.map(rowOf))]),
+    ...(passed.length === 0
+      ? []
+      : [head, ...table(passed.map((trial) => rowOf(trial, labelOf(trial))))]),
     ...omissionLines(coverage.omitted),
     `on ${server}`,
     `not tested: ${coverage.notTested.join('; ')}`,
   ].map(printable);
 }
 
-function rowOf({
-  point,
-  observed,
-  recoveryMs,
-  isHelped,
-  earlyRedeliveries,
-  exits,
-}: Trial): string[] {
+function rowOf(
+  { observed, recoveryMs, isHelped, earlyRedeliveries, exits }: Trial,
+  label: string,
+): string[] {
   const facts = [
     observed!,
     recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`,
     ...(earlyRedeliveries === 0 ? [] : [`${isHelped ? 'after' : 'before'} an early redelivery`]),
     ...(exits === 0 ? [] : [`exited ${counted(exits, 'time')}`]),
   ];
-  return ['', printable(pointText(point!)), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
+  return ['', printable(label), `${facts[0]!}; ${facts.slice(1).join(', ')}`];
 }
 
 function undecidedLines({ gaps, unmet, unused }: Coverage): string[] {

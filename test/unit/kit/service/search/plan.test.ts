@@ -398,6 +398,23 @@ describe('the result', () => {
     expect(last).toContain('new messages of in.created.* after serverRestart');
   });
 
+  it('tells two rows apart that differ only in the messages that wait', () => {
+    const coverage = new Coverage(baselineOf(slow), null, {
+      ...optionsOf('partition'),
+      ignore: [],
+    });
+    for (const hold of [4, 10]) {
+      const trial = {
+        point: { fault: 'partition', hold },
+        outcome: 'passed',
+        reached: true,
+        recoveryMs: 1,
+      };
+      coverage.add({ trial, proof: proved(''), failure: null } as never, null);
+    }
+    expect(resultLines(coverage, 'a server', 0).join()).toMatch(/1, hold 4\).*1, hold 10\)/);
+  });
+
   it('does not name a situation that another trial has made', () => {
     const { last } = resultOf(baselineOf(slow), optionsOf('killBeforeAck'), ({ subject }) =>
       subject === 'in.paid' ? proved('', ['rain', 'snow']) : { ...proved(''), tested: ['rain'] },
