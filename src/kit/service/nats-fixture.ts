@@ -130,7 +130,7 @@ export class NatsFixture implements AsyncDisposable {
         return ms === null ? '1s' : `${ms}ms`;
       },
       // With its defaults, the Java client needs up to 90 s to pull again.
-      defaultWithin: () => (this.#armed?.isOutage === true ? '2m' : '60s'),
+      defaultWithin: () => (this.#armed?.isSlowToHeal === true ? '2m' : '60s'),
       faultMs: () => this.#armed?.lengthMs ?? 0,
       isUnderFault: () => this.#armed?.isReached === true,
     };

@@ -17,7 +17,7 @@ import type { TestParts } from './test-parts.js';
 
 /** The options of `nats.settled()`. */
 export interface SettleOptions extends DrainOptions {
-  /** How long to wait before failing. Default: 60s, or 2m after an armed outage, not counting the time of the fault. */
+  /** How long to wait before failing. Default: 60s, or 2m after an armed outage or broken connection, not counting the time of the fault. */
   readonly within?: string;
   /**
    * How long the services must have sent and received nothing. Choose more than the longest pause

@@ -16,7 +16,7 @@ import { redeliverEarly } from './early-redelivery.js';
 import { outageMsOf } from './effects/dependency.js';
 import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { FAULTS, isOutage, isOutsideHandlers, type SearchFault } from './faults.js';
+import { FAULTS, isOutage, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
 import {
   missed,
@@ -118,8 +118,8 @@ export class ArmedFault {
   }
 
   /** Whether it has been injected, and a service may need long to work again. */
-  get isOutage(): boolean {
-    return this.isReached && isOutage(this.#point.fault);
+  get isSlowToHeal(): boolean {
+    return this.isReached && isSlowToHeal(this.#point.fault);
   }
 
   /** Whether its point can be told only if the test's messages come one at a time. */

@@ -30,6 +30,8 @@ interface Facts {
   /** `leader`: the point's stream is its target. After the last four, a service has to work again. */
   readonly hits:
     'process' | 'reply' | 'publish' | 'exchange' | 'leader' | 'dependency' | 'network' | 'server';
+  /** True: it breaks the connections of a process that goes on running, though it is no outage. */
+  readonly disconnects?: true;
   readonly points: PointFinder;
   readonly happens: string;
   /** The observation of its proof, in words. */
@@ -124,6 +126,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'ack', passes: false },
     hits: 'reply',
     points: atFrames('ack', { tries: 1 }),
+    disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheAck,
     happens: 'The connection breaks before an ack arrives, and the service goes on running.',
@@ -144,6 +147,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publish', passes: false },
     hits: 'publish',
     points: atFrames('publish', { tries: 1, toStream: true }),
+    disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
     happens: 'The connection breaks before a message reaches its stream.',
@@ -154,6 +158,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publishAck', passes: false },
     hits: 'publish',
     points: atFrames('publishAck', { tries: 1 }),
+    disconnects: true,
     effect: connection.breakConnections,
     proof: connection.brokeWithTheFrame,
     happens: 'A stream stores a message, and the connection breaks before the response arrives.',
@@ -316,6 +321,11 @@ export function triggerOf({ fault, at = 'receive' }: FaultPoint): FaultTrigger {
 /** An outage tests whether a service goes on working, which only later work can show. */
 export function isOutage(fault: ServiceFault): boolean {
   return !['process', 'reply', 'publish', 'exchange'].includes(FAULTS[fault].hits);
+}
+
+/** A client may notice only late that its pull request is gone. */
+export function isSlowToHeal(fault: ServiceFault): boolean {
+  return isOutage(fault) || FAULTS[fault].disconnects === true;
 }
 
 /** Whether the point is at an exchange that belongs to no single message. */
