@@ -33,6 +33,7 @@ import { Trigger } from './trigger.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
+const FOR_THE_REDELIVERY = { withinMs: 5_000, everyMs: 20 };
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
@@ -301,6 +302,11 @@ export class ArmedFault {
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
       this.#proof = proof;
+      if (this.#needsRedeliveryFirst)
+        await poll(
+          FOR_THE_REDELIVERY,
+          () => proof().notTested.length === 0 || on.parts.signal.aborted,
+        );
       if (alone) await this.#recoverAlone(on, endedMs);
       else this.#end(endedMs);
     } catch (error) {
@@ -379,6 +385,11 @@ export class ArmedFault {
       },
       onWait: redelivery === 'early' ? null : (reason) => void (this.circumstances.remark = reason),
     });
+  }
+
+  /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
+  get #needsRedeliveryFirst(): boolean {
+    return this.#point.fault === 'killBeforeAck' && this.#isHelping && this.#limitMs === 0;
   }
 
   /** Without help, the ack of a later message covers those that a fault has left. `killBeforeAck` needs the redelivery. */

@@ -70,7 +70,10 @@ export async function redeliverEarly(
       const withinMs = parsePositiveDuration('within', defaultWithin());
       const record = traffic.stream(stream).consumer(name);
       const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
-      const mayRepeat = Date.now() - (askedMs.get(key) ?? 0) > REPEAT_AFTER_MS;
+      // The last one may have gone to a dying connection, and a cumulative ack would soon cover it.
+      const isUnread =
+        isCumulative && services.every(({ proxies }) => proxies.observer.connections.length === 0);
+      const mayRepeat = isUnread || Date.now() - (askedMs.get(key) ?? 0) > REPEAT_AFTER_MS;
       for (let seq = floor + 1; seq <= last; seq++) {
         if (record.hastened.has(seq) && !mayRepeat) continue;
         if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, awaitsReports)) continue;
