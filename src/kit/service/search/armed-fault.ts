@@ -297,7 +297,8 @@ export class ArmedFault {
         handOver,
       };
       if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help();
-      this.circumstances.begin(service, this.#fault.frame?.passes === true ? step : null);
+      const passing = this.#fault.frame?.passes === true ? step : null;
+      this.circumstances.begin(service, passing, fault === 'sigterm');
       const { endedMs, proof } = await this.#fault
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));

@@ -1,5 +1,5 @@
 /** The messages that a fault can have harmed, and lockstep's own part in what followed. */
-import type { Step, TimedStep } from '../proxy/traffic.js';
+import { INPUTS, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 
 const ACKS_MAX = 100;
@@ -16,24 +16,30 @@ export class Circumstances {
   inHand: readonly Step[] = [];
   /** Why lockstep kept an ack wait; null: it did not. */
   remark: string | null = null;
+  /** The messages that it received between SIGTERM and its end. */
+  readonly inShutdown: Step[] = [];
   #hasBegun = false;
+  #isInShutdown: (step: Step) => boolean = () => false;
 
   add(step: TimedStep): void {
     if (step.isLost) return;
     if (step.isEarly === true) this.earlyDeliveries.push(step);
+    if (this.#isInShutdown(step)) this.inShutdown.push(step);
     if (step.kind === 'reply' && !this.#hasBegun) this.lastReply = step;
     if (step.kind !== 'ack' || this.#hasBegun) return;
     if (this.acknowledged.push(step) > ACKS_MAX) this.acknowledged.shift();
   }
 
   /** @param passing  the frame that is about to pass; null: none */
-  begin({ name, proxies }: Service, passing: Step | null): void {
+  begin({ name, proxies }: Service, passing: Step | null, isShutdown: boolean): void {
+    const { process } = proxies.observer;
+    if (isShutdown)
+      this.#isInShutdown = ({ service, kind }) =>
+        service === name && INPUTS.includes(kind) && !process.isEnded;
     const finished = passing?.handling === undefined ? null : passing;
     const own = this.acknowledged.filter(({ service }) => service === name);
     this.#hasBegun = true;
     this.acknowledged = finished?.kind === 'ack' ? [...own, finished] : own;
-    this.inHand = proxies.observer.process.inHand.steps.filter(
-      ({ label }) => label !== finished?.label,
-    );
+    this.inHand = process.inHand.steps.filter(({ label }) => label !== finished?.label);
   }
 }

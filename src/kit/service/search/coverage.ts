@@ -315,9 +315,11 @@ export class Coverage {
 
   #withoutLaterWork(): string[] {
     if (this.#baseline!.isOpaque) return [];
-    const idle = this.#results.filter(
-      ({ trial }) => trial.outcome === 'passed' && trial.reached && trial.recoveryMs === null,
+    const passed = this.#results.filter(({ trial }) => trial.outcome === 'passed' && trial.reached);
+    const followed = new Set(
+      passed.flatMap(({ trial, goal }) => (trial.recoveryMs === null ? [] : goal)),
     );
+    const idle = passed.filter(({ goal }) => !followed.has(goal));
     return idle.length === 0 ? [] : [`new work after ${counted(idle.length, 'fault')}`];
   }
 }

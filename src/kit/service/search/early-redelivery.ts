@@ -4,15 +4,13 @@
  * would do after the ack wait, which is 30 s by default.
  */
 import { numberOf, objectOf, type Json } from '../../../base/json.js';
-import { duration } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { listConsumers } from '../../../testbed/client.js';
-import { matches } from '../../../verify/selection.js';
-import type { Wait } from '../records.js';
 import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
+import { timeLimitsOf, whyNotYet, whyWait } from './time-limits.js';
 
 const LOOK_EVERY_MS = 150;
 /** How many sequences above the ack floor one round covers. */
@@ -33,12 +31,6 @@ export interface RedeliveryRules {
   readonly onWait: ((reason: string) => void) | null;
 }
 
-/** A time after which a redelivery has another result than before it. */
-interface Limit {
-  readonly what: string;
-  readonly ms: number;
-}
-
 /**
  * Runs until the test is over. With TLS it does nothing, because it cannot see who holds what.
  *
@@ -50,7 +42,7 @@ export async function redeliverEarly(
 ): Promise<void> {
   const positions = new Map<string, string>();
   const askedMs = new Map<string, number>();
-  const newerFirstUntilMs = Date.now() + NEWER_FIRST_MS;
+  const fromMs = Date.now();
   const round = async (admin: JetStreamAdmin): Promise<void> => {
     for (const { stream, name, info } of await listConsumers(admin)) {
       const config = objectOf(info['config']);
@@ -64,9 +56,9 @@ export async function redeliverEarly(
       // The ack of a later message would cover the pending ones, so they have to come first.
       const isCumulative = config['ack_policy'] === 'all';
       if (!(isStill || isCumulative) || pending === 0 || isOnItsOwn(stream, isCumulative)) continue;
-      if (!isCumulative && hasNewerToDeliver(info) && Date.now() < newerFirstUntilMs) continue;
-      const limits =
-        onWait === null ? [] : await limitsOf(stream, [...traffic.subjectsWithIds.keys()], admin);
+      if (!isCumulative && hasNewerToDeliver(info) && Date.now() < fromMs + NEWER_FIRST_MS)
+        continue;
+      const times = onWait && (await timeLimitsOf(stream, traffic, admin));
       const withinMs = parsePositiveDuration('within', defaultWithin());
       const record = traffic.stream(stream).consumer(name);
       const last = Math.min(numberOf(delivered['stream_seq']), floor + SEQUENCES_MAX);
@@ -77,7 +69,11 @@ export async function redeliverEarly(
       for (let seq = floor + 1; seq <= last; seq++) {
         if (record.hastened.has(seq) && !mayRepeat) continue;
         if (mayBeAtWork(record.holderOf(seq), slowestHandlerMs, awaitsReports)) continue;
-        const reason = onWait && whyWait(name, record.waitOf(seq, config), limits, withinMs);
+        const wait = record.waitOf(seq, config);
+        const reason =
+          times &&
+          (whyWait(name, wait, times.limits, withinMs) ??
+            (isCumulative ? null : whyNotYet(name, wait, times.expiries, Date.now() - fromMs)));
         if (reason !== null) {
           onWait?.(reason);
           continue;
@@ -102,48 +98,4 @@ function hasNewerToDeliver(info: Json): boolean {
   const slots = numberOf(objectOf(info['config'])['max_ack_pending']);
   const isFull = slots > 0 && numberOf(info['num_ack_pending']) >= slots;
   return numberOf(info['num_pending']) > 0 && !isFull;
-}
-
-/**
- * A stream would drop the repeated publish of an early redelivery, but not that of a real one. And a
- * message may expire before a real one.
- */
-async function limitsOf(
-  own: string,
-  withIds: readonly string[],
-  admin: JetStreamAdmin,
-): Promise<Limit[]> {
-  const ageMs = numberOf(objectOf((await admin.streamInfo(own))['config'])['max_age']) / 1e6;
-  const limits = ageMs > 0 ? [{ what: `the max_age of ${own}`, ms: ageMs }] : [];
-  for (const stream of withIds.length === 0 ? [] : await admin.streamNames()) {
-    const config = objectOf((await admin.streamInfo(stream))['config']);
-    const { subjects = [] } = config as { subjects?: string[] };
-    const ms = numberOf(config['duplicate_window']) / 1e6;
-    if (subjects.some((pattern) => withIds.some((each) => matches(pattern, each))))
-      limits.push({ what: `the duplicate window of ${stream}`, ms });
-  }
-  return limits;
-}
-
-/**
- * Null: the wait may be shortened. A long ack wait allows for slow handlers. But with a delay that is
- * longer than a test waits, the service itself has put the message off.
- *
- * @internal
- */
-export function whyWait(
-  consumer: string,
-  { cause, ms }: Wait,
-  limits: readonly Limit[],
-  withinMs: number,
-): string | null {
-  const isPutOff = cause === 'nak delay' && ms > withinMs;
-  const limit =
-    limits.find((each) => each.ms <= ms) ??
-    (isPutOff ? { what: 'the default limit of settled()', ms: withinMs } : null);
-  return (
-    limit &&
-    `the ${cause} of ${consumer} (${duration(ms)}) outlasts ${limit.what} (${duration(limit.ms)}), ` +
-      "so it was not shortened; { redelivery: 'early' } does that"
-  );
 }

@@ -72,6 +72,7 @@ function circumstanceLines({
   acknowledged,
   lastReply,
   inHand,
+  inShutdown,
   earlyDeliveries,
   remark,
 }: Circumstances): string[] {
@@ -87,6 +88,7 @@ function circumstanceLines({
   const early = `${messagesText(earlyDeliveries)} came early, because lockstep asked for that`;
   return [
     ...(before.length === 0 ? replied : [`at the fault it had ${before.join(', and had ')}`]),
+    ...(inShutdown.length === 0 ? [] : [`in its shutdown it received ${messagesText(inShutdown)}`]),
     ...(earlyDeliveries.length === 0 ? [] : [`${early}; { redelivery: 'ackWait' } turns that off`]),
     ...(remark === null ? [] : [remark]),
   ];

@@ -64,13 +64,16 @@ function row<Seen extends Observed>({ effect, proof, ...facts }: Row<Seen>): Sea
   return { ...facts, inject };
 }
 
+/** The frames that end a handler which went well. */
+const ENDS: readonly FaultTrigger[] = ['ack', 'reply'];
+
 const kill = (on: Injection): Promise<ending.Ending> => ending.endProcess('SIGKILL', on);
 
 function killBefore(at: FaultTrigger, frame: string, finds: string): SearchFault {
   return row({
     frame: { at, passes: false },
     hits: 'process',
-    points: atFrames(at, { tries: 1 }),
+    points: atFrames(at, { tries: 1, edge: ENDS.includes(at) ? 'first' : undefined }),
     effect: kill,
     proof: ending.endedWithoutTheFrame,
     happens: `The service is killed, and its ${frame} is lost.`,
@@ -84,7 +87,7 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   return row({
     frame: { at, passes: true },
     hits: 'process',
-    points: atFrames(at, { tries }),
+    points: atFrames(at, { tries, edge: ENDS.includes(at) ? 'last' : undefined }),
     effect: kill,
     proof: ending.endedInTime,
     happens: `The service is killed, and its ${frame} arrives.`,

@@ -19,26 +19,40 @@ export function isTriggeredBy(trigger: FaultTrigger, { kind }: Step): boolean {
   return trigger === 'receive' || trigger === 'idle' ? INPUTS.includes(kind) : trigger === kind;
 }
 
-/** @param toStream  counts only the publishes that a stream stores */
+interface Choice {
+  readonly tries: number;
+  /** Counts only the publishes that a stream stores. */
+  readonly toStream?: boolean;
+  /** One more try. Other code handles an empty state, and the rest of a batch. */
+  readonly edge?: 'first' | 'last' | undefined;
+}
+
 export function atFrames(
   trigger: FaultTrigger,
-  { tries, toStream = false }: { readonly tries: number; readonly toStream?: boolean },
+  { tries, toStream = false, edge }: Choice,
 ): PointFinder {
-  return ({ baseline }) => {
+  return ({ baseline, options }) => {
     const isStored = storedIn(baseline);
     // A core message may be lost by design.
     const counts = (step: Step): boolean =>
       isTriggeredBy(trigger, step) && (!toStream || isStored(step));
+    // No work follows the last frame, so it shows no recovery.
+    const hasEdge = edge === 'first' || (edge === 'last' && options.recoverWithin === undefined);
     const goals = baseline.services.flatMap(({ name: service, steps }) =>
       sitesIn(steps.filter(counts), baseline.streams)
         .flatMap((site) => byHandler(site, steps, baseline))
         .flatMap((site) =>
-          offsetsIn(site, steps, baseline).map((offset) => ({
-            points: Array.from({ length: tries }, (_, round) => {
-              const at = (placeIn(site.places.length, round) - 1 + offset) % site.places.length;
-              return { service, ...site.where, nth: site.places[at]! };
-            }),
-          })),
+          offsetsIn(site, steps, baseline).map((offset) => {
+            const { places, where } = site;
+            const ats = [
+              ...Array.from(
+                { length: tries },
+                (_, round) => (placeIn(places.length, round) - 1 + offset) % places.length,
+              ),
+              ...(hasEdge ? [edge === 'first' ? 0 : -1] : []),
+            ];
+            return { points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })) };
+          }),
         ),
     );
     if (goals.length > 0) return goals;

@@ -46,7 +46,9 @@ function rowOf(
   const facts = [
     observed!,
     recoveryMs === null ? 'no later work was seen' : `worked again after ${duration(recoveryMs)}`,
-    ...(earlyRedeliveries === 0 ? [] : [`${isHelped ? 'after' : 'before'} an early redelivery`]),
+    ...(earlyRedeliveries === 0
+      ? []
+      : [isHelped ? 'after an early redelivery' : 'and then got an early redelivery']),
     ...(exits === 0 ? [] : [`exited ${counted(exits, 'time')}`]),
   ];
   return ['', printable(label), `${facts[0]!}; ${facts.slice(1).join(', ')}`];

@@ -45,10 +45,13 @@ type NatsFault = Exclude<ServiceFault, `${string}ependency${string}`>;
 const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killBeforeAck: [
     { mistake: 'counts again', says: 'which lockstep asked for early' },
+    { mistake: 'counts the first again', says: 'ack 1)' },
+    { mistake: 'lets its marks expire', says: 'outlasts the max_age of KV_marks' },
     { mistake: 'counts again', consumer: { ack_policy: 'all' }, says: LOST },
   ],
   killAfterAck: [
     { mistake: 'confirms first', says: LOST },
+    { mistake: 'confirms the last first', says: 'ack 4)' },
     { mistake: 'acknowledges all', consumer: { ack_policy: 'all' }, says: LOST },
   ],
   killBeforeTerm: [{ mistake: 'terminates last', says: LOST }],

@@ -3,7 +3,8 @@ import { ClientObserver } from '../../../../../src/kit/service/proxy/client-obse
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
 import type { ConsumerRecord } from '../../../../../src/kit/service/records.js';
-import { redeliverEarly, whyWait } from '../../../../../src/kit/service/search/early-redelivery.js';
+import { redeliverEarly } from '../../../../../src/kit/service/search/early-redelivery.js';
+import { whyNotYet, whyWait } from '../../../../../src/kit/service/search/time-limits.js';
 
 const CONFIG = { ack_wait: 30e9 };
 
@@ -50,6 +51,20 @@ it.each([
   const limits = windows.map((each) => ({ what: 'the window', ms: each }));
   expect(whyWait('c', { cause, ms }, limits, 60_000)).toEqual(reason);
 });
+
+it.each([
+  [30_000, 15_000, 15_000, true],
+  [30_000, 15_000, 17_000, false],
+  [10_000, 15_000, 0, false],
+  [600_000, 15_000, 0, true],
+  [600_000, 60_000, 0, false],
+])(
+  'whether a wait of %i ms is kept for keys of %i ms, after %i ms',
+  (ms, ageMs, sinceMs, waits) => {
+    const expiries = [{ what: 'the max_age', ms: ageMs }];
+    expect(whyNotYet('c', { cause: 'ack wait', ms }, expiries, sinceMs) !== null).toBe(waits);
+  },
+);
 
 it.each([
   ['no newer message', 0, 1_000, true],

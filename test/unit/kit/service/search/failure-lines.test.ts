@@ -37,3 +37,22 @@ it('names the request that was confirmed last, if the service had nothing in han
     failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
   ).toContain('before the fault, api last replied to request 2');
 });
+
+it('names what the process received in its shutdown, but not what the next one did', () => {
+  const circumstances = new Circumstances();
+  const process = { isEnded: false, inHand: { steps: [] } };
+  const receive = (service: string, seq: number): void => {
+    const step = { service, kind: 'delivery', label: '', subject: '', stream: 'S', seq } as const;
+    circumstances.add({ ...step, atMs: 0, isLost: false });
+  };
+  receive('api', 1);
+  circumstances.begin({ name: 'api', proxies: { observer: { process } } } as never, null, true);
+  receive('api', 2);
+  receive('other', 3);
+  process.isEnded = true;
+  receive('api', 4);
+  const run = { trial: {}, failure: { ...failure, nats: { ...nats, armed: { circumstances } } } };
+  expect(
+    failureLines(run as never, { point: null, pin: null, repeats: 0, failedAgain: 0 }, false),
+  ).toContain('in its shutdown it received seq 2 of S');
+});

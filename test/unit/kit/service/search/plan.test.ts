@@ -112,6 +112,15 @@ it('a partition also meets an idle service, if its consumer expires soon', () =>
   expect([triggers(5_000), triggers(300_000)]).toEqual([[undefined, 'idle'], [undefined]]);
 });
 
+it('kills also meet the first and the last ack, unless a recovery has to follow', () => {
+  const baseline = baselineOf(work([20, 20], 'serial', () => 0));
+  const places = (fault: ServiceFault, arm = {}): unknown[] =>
+    planSearch(baseline, { ...optionsOf(fault), arm }).trials.map(({ point }) => point.nth);
+  expect(places('killBeforeAck')).toEqual([3, 1]);
+  expect(places('killAfterAck')).toEqual([3, 4, 5, 10]);
+  expect(places('killAfterAck', { recoverWithin: '5s' })).toEqual([3, 4, 5]);
+});
+
 it('an instance with siblings has to work again after every fault', () => {
   const baseline = baselineOf(
     work([20, 20], 'serial', () => 0),
@@ -433,7 +442,7 @@ describe('the result', () => {
       ...proved(''),
       later: stepsOf(slow.slice(subject === 'in.created' ? 4 : 9)),
     }));
-    expect(last).toContain('new messages of in.created after 1 fault;');
+    expect(last).toContain('new messages of in.created after 2 faults;');
   });
 
   it('does not take a later message for one of a pattern that matches it too', () => {

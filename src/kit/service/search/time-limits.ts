@@ -1,0 +1,106 @@
+/** What time changes before a real redelivery, so that an early one could hide a bug. */
+import { numberOf, objectOf, type Json } from '../../../base/json.js';
+import { duration } from '../../../base/text.js';
+import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
+import { matches } from '../../../verify/selection.js';
+import type { Traffic } from '../proxy/traffic.js';
+import type { Wait } from '../records.js';
+
+/** The default ack wait. A longer one leaves room for slow handlers, and a test cannot wait for it. */
+const EXPIRY_MAX_MS = 30_000;
+/** A server removes expired messages with a timer. */
+const REMOVED_WITHIN_MS = 1_500;
+
+/** A time after which a redelivery has another result than before it. */
+interface Limit {
+  readonly what: string;
+  readonly ms: number;
+}
+
+/** @internal */
+export interface TimeLimits {
+  /** A wait that outlasts one of these is kept whole. */
+  readonly limits: readonly Limit[];
+  /** Of what the services have stored, such as a lock or the mark of a handled message. */
+  readonly expiries: readonly Limit[];
+}
+
+/**
+ * A stream would drop the repeated publish of an early redelivery, but not that of a real one. And a
+ * message may expire before a real one.
+ *
+ * @param own  the stream of the message
+ * @internal
+ */
+export async function timeLimitsOf(
+  own: string,
+  traffic: Traffic,
+  admin: JetStreamAdmin,
+): Promise<TimeLimits> {
+  const withIds = [...traffic.subjectsWithIds.keys()];
+  const written = new Set(
+    traffic.steps.flatMap(({ kind, stream }) => (kind === 'publishAck' ? stream! : [])),
+  );
+  const found = { limits: [] as Limit[], expiries: [] as Limit[] };
+  for (const stream of withIds.length + written.size === 0 ? [own] : await admin.streamNames()) {
+    const config = objectOf((await admin.streamInfo(stream))['config']);
+    const { subjects = [] } = config as { subjects?: string[] };
+    const age = limitIn(config, 'max_age', `the max_age of ${stream}`);
+    if (stream === own) found.limits.unshift(...age);
+    if (written.has(stream)) found.expiries.push(...age);
+    if (subjects.some((pattern) => withIds.some((each) => matches(pattern, each))))
+      found.limits.push(
+        ...limitIn(config, 'duplicate_window', `the duplicate window of ${stream}`),
+      );
+  }
+  return found;
+}
+
+function limitIn(config: Json, key: string, what: string): Limit[] {
+  const ms = numberOf(config[key]) / 1e6;
+  return ms > 0 ? [{ what, ms }] : [];
+}
+
+/**
+ * Null: the wait may be shortened. A long ack wait allows for slow handlers. But with a delay that is
+ * longer than a test waits, the service itself has put the message off.
+ *
+ * @internal
+ */
+export function whyWait(
+  consumer: string,
+  { cause, ms }: Wait,
+  limits: readonly Limit[],
+  withinMs: number,
+): string | null {
+  const isPutOff = cause === 'nak delay' && ms > withinMs;
+  const limit =
+    limits.find((each) => each.ms <= ms) ??
+    (isPutOff ? { what: 'the default limit of settled()', ms: withinMs } : null);
+  return (
+    limit &&
+    `the ${cause} of ${consumer} (${duration(ms)}) outlasts ${limit.what} (${duration(limit.ms)}), ` +
+      "so it was not shortened; { redelivery: 'early' } does that"
+  );
+}
+
+/**
+ * Null: nothing that was stored before the fault is still to expire within the wait.
+ *
+ * @param sinceMs  the time since the fault
+ * @internal
+ */
+export function whyNotYet(
+  consumer: string,
+  { cause, ms }: Wait,
+  expiries: readonly Limit[],
+  sinceMs: number,
+): string | null {
+  const due = expiries.find(
+    (each) => each.ms <= Math.min(ms, EXPIRY_MAX_MS) && sinceMs < each.ms + REMOVED_WITHIN_MS,
+  );
+  return due === undefined
+    ? null
+    : `the ${cause} of ${consumer} (${duration(ms)}) outlasts ${due.what} (${duration(due.ms)}), ` +
+        'so the redelivery waited for that';
+}
