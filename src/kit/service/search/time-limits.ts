@@ -1,5 +1,5 @@
 /** What time changes before a real redelivery, so that an early one could hide a bug. */
-import { numberOf, objectOf, type Json } from '../../../base/json.js';
+import { numberOf, objectOf } from '../../../base/json.js';
 import { duration } from '../../../base/text.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { matches } from '../../../verify/selection.js';
@@ -45,20 +45,14 @@ export async function timeLimitsOf(
   for (const stream of withIds.length + written.size === 0 ? [own] : await admin.streamNames()) {
     const config = objectOf((await admin.streamInfo(stream))['config']);
     const { subjects = [] } = config as { subjects?: string[] };
-    const age = limitIn(config, 'max_age', `the max_age of ${stream}`);
-    if (stream === own) found.limits.unshift(...age);
-    if (written.has(stream)) found.expiries.push(...age);
+    const age = { what: `the max_age of ${stream}`, ms: numberOf(config['max_age']) / 1e6 };
+    if (age.ms > 0 && stream === own) found.limits.unshift(age);
+    if (age.ms > 0 && written.has(stream)) found.expiries.push(age);
+    const ms = numberOf(config['duplicate_window']) / 1e6;
     if (subjects.some((pattern) => withIds.some((each) => matches(pattern, each))))
-      found.limits.push(
-        ...limitIn(config, 'duplicate_window', `the duplicate window of ${stream}`),
-      );
+      found.limits.push({ what: `the duplicate window of ${stream}`, ms });
   }
   return found;
-}
-
-function limitIn(config: Json, key: string, what: string): Limit[] {
-  const ms = numberOf(config[key]) / 1e6;
-  return ms > 0 ? [{ what, ms }] : [];
 }
 
 /**
