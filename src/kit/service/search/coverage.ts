@@ -282,13 +282,20 @@ export class Coverage {
     );
   }
 
-  /** A fault in one handler can harm another. Each of these points is a place in the code, so each counts by itself. */
+  /** A fault in one handler can harm another. Each goal is a place in the code, so each counts by itself. */
   #kindsSentTooEarly(): string[] {
-    const missing = this.#results.flatMap(({ trial: { point, recoveryMs }, proof }) => {
-      const service = this.#services.find(({ name }) => name === point?.service);
-      if (!service || !proof?.later || isOutage(point!.fault) || recoveryMs === null) return [];
+    const followed = this.#results.filter(
+      ({ trial: { point, recoveryMs }, proof }) =>
+        proof?.later && !isOutage(point!.fault) && recoveryMs !== null,
+    );
+    const missing = [...new Set(followed.map(({ goal }) => goal))].flatMap((goal) => {
+      const own = followed.filter((result) => result.goal === goal);
+      const service = this.#services.find(({ name }) => name === own[0]!.trial.point!.service);
+      if (service === undefined) return [];
       const names = new Set(service.steps.map((step) => step.service));
-      const later = proof.later.filter((step) => names.has(step.service));
+      const later = own
+        .flatMap(({ proof }) => proof!.later!)
+        .filter((step) => names.has(step.service));
       const kinds = kindsMissingIn(later, service, this.#baseline!.streams);
       return kinds.length === 0 ? [] : [kinds];
     });

@@ -442,7 +442,7 @@ describe('the result', () => {
       ...proved(''),
       later: stepsOf(slow.slice(subject === 'in.created' ? 4 : 9)),
     }));
-    expect(last).toContain('new messages of in.created after 2 faults;');
+    expect(last).toContain('new messages of in.created after 1 fault;');
   });
 
   it('does not take a later message for one of a pattern that matches it too', () => {
