@@ -5,6 +5,7 @@
  */
 import { getOrInsert, maxOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
+import { numberOf } from '../base/json.js';
 import { counted, grouped, groupedRange } from '../base/text.js';
 import { rangesOf } from '../core/stream/ranges.js';
 import type { SeqRange } from '../core/stream/types.js';
@@ -24,7 +25,7 @@ export const EVERYWHERE = 'every replica';
 const RANGES_SHOWN = 3;
 export const EARLIER = 'during the run, a replica';
 
-export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'> {
+export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs' | 'overMs'> {
   readonly published: readonly Published[];
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
@@ -124,7 +125,7 @@ function ownSubjectOf({ headerBytes, subject }: Published, seq: number): string 
 
 /** The messages that the stream selects, and the sequences that may have held an unknown one. */
 function entriesOf(
-  { published, subjectOf, passedUntilMs }: Expectation,
+  { published, subjectOf, periods, passedUntilMs, overMs }: Expectation,
   found: Checked['found'],
   hasMarkers: boolean,
 ): { entries: Placed[]; foreign: SeqRange[] } {
@@ -151,8 +152,12 @@ function entriesOf(
     }),
   ];
   entries.sort((one, other) => one.seq - other.seq);
-  const unplacedMs = unplaced.map(({ sentMs }) => sentMs);
-  return { entries, foreign: foreignSequences(placed, unplacedMs, passedUntilMs) };
+  // During a fault, one leader may reject what another stores.
+  const unplacedMs = unplaced.flatMap(({ sentMs, isRejected }) =>
+    isRejected === true && sentMs > overMs ? [] : sentMs,
+  );
+  const start = Math.max(1, numberOf(periods[0]?.facts.config['first_seq']));
+  return { entries, foreign: foreignSequences(placed, unplacedMs, passedUntilMs, start) };
 }
 
 /** Reports messages that are not where they belong. Returns the sequences of unanswered ones. */

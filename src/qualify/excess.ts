@@ -15,13 +15,15 @@ export interface Rules {
   /** All that it had. Empty for a copy, because nobody knows when a message came to it. */
   readonly periods: readonly LimitPeriod[];
   readonly subjectOf: (message: Published) => string | null;
+  /** Of the messages as they were read, with the headers of their workloads and sources. */
+  readonly sizes?: ReadonlyMap<Published, number>;
   readonly sightings: Sightings;
   /** When the reading began. */
   readonly readMs: number;
 }
 
 /** What one copy held at the same time. */
-interface Holding extends Pick<Rules, 'subjectOf' | 'readMs'> {
+interface Holding extends Pick<Rules, 'subjectOf' | 'sizes' | 'readMs'> {
   readonly held: ReadonlyMap<number, Published>;
   readonly seen: readonly Sighting[];
   /** What its store adds to each message. */
@@ -39,10 +41,11 @@ const MEASURES = {
       counts.set(subject, (counts.get(subject) ?? 0) + 1);
     return sumOf([...counts.values()], (count) => Math.max(0, count - limit));
   },
-  max_bytes({ held, subjectOf, recordBytes }, limit) {
+  max_bytes({ held, subjectOf, sizes, recordBytes }, limit) {
     let bytes = 0;
     return [...held.values()].filter((message) => {
-      bytes += message.size + Buffer.byteLength(subjectOf(message) ?? '') + recordBytes;
+      const size = sizes?.get(message) ?? message.size;
+      bytes += size + Buffer.byteLength(subjectOf(message) ?? '') + recordBytes;
       return bytes > limit;
     }).length;
   },

@@ -1,10 +1,12 @@
-/** Finds the losses that a stream reports after its last reading, while a run checks other streams. */
+/** Finds the losses that show after the last reading of a stream, while a run checks other streams. */
 import { maxOf } from '../base/collections.js';
 import { counted } from '../base/text.js';
 import type { Checked } from './check.js';
+import type { Disturbances } from './disturbances.js';
 import type { Copy } from './losses.js';
 import type { Sightings } from './sightings.js';
-import type { Obstacle } from './symptoms.js';
+import type { TestedStream } from './stream.js';
+import { proven, type Obstacle } from './symptoms.js';
 
 /** A single report may come from a store that is being rebuilt. */
 const REPORTS = 2;
@@ -23,5 +25,30 @@ export function lossesSince(
     const amount = required - maxOf(latest.map(({ messages }) => messages));
     const text = `${server} lost ${counted(amount, 'message')} after it was read`;
     return amount > 0 ? [{ symptom: 'lost', amount, text }] : [];
+  });
+}
+
+/**
+ * The unanswered messages that a consumer, a copy or a read has given back, and that no replica holds.
+ * Where messages can be removed, the sequences under which they were read decide that.
+ */
+export function goneAfterReading(
+  stream: Pick<TestedStream, 'origin' | 'ledger' | 'mayLackMessages' | 'mayForget'>,
+  copies: readonly Copy[],
+  { passedUntilMs }: Pick<Disturbances, 'passedUntilMs'>,
+): Obstacle[] {
+  if (stream.origin !== null || stream.mayLackMessages) return [];
+  const held = new Set(copies.flatMap((copy) => [...copy.held.values()]));
+  const newestMs = maxOf(Array.from(held, (message) => message?.sentMs ?? 0));
+  const gone = stream.ledger.messages.filter(
+    (message) =>
+      message.wasRead === true &&
+      message.seq === null &&
+      !held.has(message) &&
+      passedUntilMs(message.sentMs) < newestMs &&
+      !stream.mayForget(message.sentMs, newestMs),
+  );
+  return proven('diverged', gone, ({ subject }, amount) => {
+    return `it lacks ${counted(amount, 'unanswered message')} that it gave out, the first on ${subject}`;
   });
 }

@@ -9,6 +9,7 @@ export const SIZE_MIN = 16;
 /** Room for a header as well. */
 export const HEADER_FROM_SIZE = 64;
 export const ID_HEADER = 'Lockstep-Id';
+const ADDED_BY_READINGS = /^Nats-(?!Msg-Id$|Rollup$|Stream-Source$)/;
 
 export interface Published {
   /** Its position in the ledger. */
@@ -23,6 +24,10 @@ export interface Published {
   acknowledgedMs?: number;
   /** The time that it had when it was first read, in nanoseconds since 1970. */
   timestamp?: bigint;
+  /** A replica, a copy or a consumer has given it back. */
+  wasRead?: boolean;
+  /** It got a permanent error or a conflict, or was called a duplicate. */
+  isRejected?: boolean;
   /** Set for the messages of workloads: more than a store needs for their headers. */
   headerBytes?: number;
   /** Those that its workload gave it. */
@@ -33,6 +38,8 @@ export interface Refused {
   readonly message: Published;
   /** A permanent error, or "duplicate". */
   readonly response: string;
+  /** It was called a duplicate, though no earlier message had its id. */
+  readonly isOriginal?: boolean;
 }
 
 /** The server sets it on the marker that it writes for a subject whose last message expired. */
@@ -75,6 +82,14 @@ function headerSizeOf(message: Published): number {
 export function bytesOf(message: Published, subject: string | null): number {
   const beside = message.headerBytes ?? (headerSizeOf(message) && HEADER_LENGTH_BYTES);
   return message.size + beside + Buffer.byteLength(subject ?? '');
+}
+
+/** At most the bytes of its headers and payload in a store. A reading may add headers of servers. */
+export function sizeAsRead({ payload, headers }: Found): number {
+  const lines = headers.flatMap(([name, value]) =>
+    ADDED_BY_READINGS.test(name) ? [] : `${name}: ${value}\r\n`,
+  );
+  return payload.length + (lines.length && `NATS/1.0\r\n${lines.join('')}\r\n`.length);
 }
 
 export class Ledger {

@@ -97,6 +97,18 @@ export class Leftovers {
     return hasChangedLimits || (makesRoom && clients.some((client) => 'overdueMs' in client));
   }
 
+  /** The most that a replica may keep, also one that cannot be read. */
+  get #unspent(): number {
+    const { ledger, clients, origin, hasMarkers } = this.#stream;
+    if (origin !== null || hasMarkers) return Infinity;
+    return ledger.messages.filter((message) => {
+      const { seq, isRejected } = message;
+      return seq === null
+        ? isRejected !== true
+        : !clients.some((client) => client.isSpent?.(seq, message));
+    }).length;
+  }
+
   #uneven(): Obstacle | null {
     const { monitor, servers } = this.#options;
     const reports = monitor.copiesOf(this.#stream.name);
@@ -113,7 +125,8 @@ export class Leftovers {
     const required = [...held.keys()].filter(
       (seq) => !spent.has(seq) && removedMs(seq) === Infinity,
     ).length;
-    const isExplained = !copies.some(keepsTooMany) && minOf(counts) >= required;
+    const isExplained =
+      !copies.some(keepsTooMany) && minOf(counts) >= required && maxOf(counts) <= this.#unspent;
     if (this.#mayDiffer && isExplained) return null;
     const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);
     const text = `its replicas keep different numbers of messages: ${listed(each)}`;

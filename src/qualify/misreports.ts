@@ -17,6 +17,15 @@ export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']
   }).map((each) => ({ ...each, parts: ['refusals'] }));
 }
 
+/** A client takes the answer "duplicate" for a success, and does not send the message again. */
+export function falseDuplicates(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
+  const lost = refused.filter(({ message, isOriginal }) => isOriginal && seqOf(message) === null);
+  return proven('lost', lost, ({ message }, amount) => {
+    const what = `${counted(amount, 'new message')} a duplicate`;
+    return `it called ${what} and did not store it, the first on ${message.subject}`;
+  });
+}
+
 /**
  * The acknowledgements that name a wrong sequence: one below the stream's first, or one above that of
  * a message that the same connection sent later.
@@ -45,17 +54,29 @@ export function misnumbered(
   ];
 }
 
-/** A copy, with what its server reported just before and after it was read. */
-export interface ReportedCopy extends Copy {
+/** What a server reported just before and after its copy was read. */
+export interface Reports {
   readonly before: Pick<StreamState, 'first' | 'last' | 'messages'>;
   readonly after: Pick<StreamState, 'last' | 'messages'>;
+}
+
+export interface ReportedCopy extends Copy, Reports {
+  /** Of a leader: what clients got as the stream's info. */
+  readonly toClients?: Reports;
 }
 
 /**
  * @param mayRemove  whether some of its messages can have gone while it was read
  * @param hasMarkers  whether it counts delete markers, which a reading leaves out
  */
-export function miscount(
+export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boolean): Obstacle[] {
+  const own = refuted(copy, mayRemove, hasMarkers);
+  if (own.length > 0 || copy.toClients === undefined) return own;
+  const server = `${copy.server}, in the stream's info,`;
+  return refuted({ ...copy, ...copy.toClients, server }, mayRemove, hasMarkers);
+}
+
+function refuted(
   { server, held, before, after }: ReportedCopy,
   mayRemove: boolean,
   hasMarkers: boolean,

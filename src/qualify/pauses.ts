@@ -5,7 +5,7 @@
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { counted, duration } from '../base/text.js';
 import type { Span } from './disturbances.js';
-import type { Published } from './ledger.js';
+import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
 import type { Sightings } from './sightings.js';
 import type { TestedStream } from './stream.js';
@@ -14,9 +14,12 @@ import type { Attempt } from './workloads/workload.js';
 
 /** Fewer messages can all have been removed before their turn. */
 const FAILURES_MIN = 10;
+const WHOLE = 'of its load';
 
 export interface PauseRules {
   readonly calms: readonly Span[];
+  /** When the load and the faults were over. */
+  readonly overMs: number;
   /** The longest time without progress that is no stall. */
   readonly limitMs: number;
   /** By how much lockstep itself had been late until a time. */
@@ -26,12 +29,17 @@ export interface PauseRules {
 /** What a stream has to go on with, and what it is called if it does not. */
 interface Duty extends Obstacle {
   readonly attempts: readonly Attempt[];
+  /** What has failed stays due, so a row lasts until the next success. */
+  readonly staysDue?: boolean;
 }
 
 export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const stalled = (duties: readonly Duty[]): Obstacle[] =>
-    duties.flatMap(({ attempts, text, ...rest }) => {
-      const ms = maxOf(rules.calms.map((calm) => longestRowMs(attempts, calm, rules)));
+    duties.flatMap(({ attempts, staysDue = false, text, ...rest }) => {
+      const ms = maxOf([
+        ...rules.calms.map((calm) => longestRowMs(attempts, calm, rules)),
+        stream.origin === null ? lastRowMs(attempts, staysDue, rules) : 0,
+      ]);
       const amount = Math.round(ms / 1_000);
       const found = { ...rest, amount, text: `for ${duration(ms)} without a fault ${text}` };
       return ms > rules.limitMs ? { ...found, isFinal: true } : [];
@@ -72,8 +80,11 @@ function loadOf(
   for (const message of fitting) {
     const { subject, size, sentMs, seq, headerBytes } = message;
     const hasFailed = seq === null && !answered.has(message);
-    if (headerBytes !== undefined || !sizes.has(size)) continue;
-    for (const part of ['of its load', `on ${subject}`, `of ${counted(size, 'byte')}`])
+    if (headerBytes !== undefined) continue;
+    // After the load, small messages ask whether it takes any.
+    const ofOthers = size === SIZE_MIN && hasFailed ? [WHOLE] : [];
+    const own = [WHOLE, `on ${subject}`, `of ${counted(size, 'byte')}`];
+    for (const part of sizes.has(size) ? own : ofOthers)
       getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
   }
   return [...parts]
@@ -95,7 +106,10 @@ function workloadsOf({ workloads, steps }: TestedStream): Duty[] {
   });
 }
 
-function consumersOf({ consumers }: TestedStream, due: readonly Published[]): Duty[] {
+function consumersOf(
+  { consumers, mayLackMessages }: TestedStream,
+  due: readonly Published[],
+): Duty[] {
   return consumers.flatMap((consumer): Duty[] => {
     const { name, firstDeliveriesMs, acknowledgements } = consumer;
     const about = { consumer: name, parts: ['pauses'] };
@@ -106,6 +120,7 @@ function consumersOf({ consumers }: TestedStream, due: readonly Published[]): Du
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
         attempts: owed(own, firstDeliveriesMs),
+        staysDue: !mayLackMessages,
       },
       {
         ...about,
@@ -137,16 +152,31 @@ function advancesIn(sightings: Sightings): number[] {
   return timesMs;
 }
 
-function longestRowMs(attempts: readonly Attempt[], calm: Span, { lateMsAt }: PauseRules): number {
+function longestRowMs(attempts: readonly Attempt[], calm: Span, rules: PauseRules): number {
   const rows: number[][] = [[]];
   const own = attempts.filter(({ atMs }) => atMs >= calm.fromMs && atMs < calm.untilMs);
   for (const { atMs, hasFailed } of own.sort((one, other) => one.atMs - other.atMs)) {
     if (hasFailed) rows.at(-1)!.push(atMs);
     else if (rows.at(-1)!.length > 0) rows.push([]);
   }
-  const lengthOf = (row: readonly number[]): number => {
-    const [fromMs, untilMs] = [row[0]!, row.at(-1)!];
-    return untilMs - fromMs - (lateMsAt(untilMs) - lateMsAt(fromMs));
-  };
-  return maxOf([0, ...rows.filter(({ length }) => length >= FAILURES_MIN).map(lengthOf)]);
+  const long = rows.filter(({ length }) => length >= FAILURES_MIN);
+  return maxOf([0, ...long.map((row) => lengthMs(row[0]!, row.at(-1)!, rules))]);
+}
+
+/** The row that outlasts the load, whose end is no fault. If it never ends, the recovery reports that. */
+function lastRowMs(attempts: readonly Attempt[], staysDue: boolean, rules: PauseRules): number {
+  const calm = rules.calms.at(-1);
+  if (calm?.untilMs !== rules.overMs) return 0;
+  const successes = attempts.flatMap(({ atMs, hasFailed }) => (hasFailed ? [] : atMs));
+  const fromMs = maxOf([calm.fromMs, ...successes.filter((atMs) => atMs < rules.overMs)]);
+  const untilMs = minOf(successes.filter((atMs) => atMs >= rules.overMs));
+  const row = attempts.flatMap(({ atMs, hasFailed }) =>
+    hasFailed && atMs >= fromMs && atMs < untilMs ? atMs : [],
+  );
+  if (untilMs === Infinity || row.length < FAILURES_MIN || minOf(row) >= rules.overMs) return 0;
+  return lengthMs(minOf(row), staysDue ? untilMs : maxOf(row), rules);
+}
+
+function lengthMs(fromMs: number, untilMs: number, { lateMsAt }: PauseRules): number {
+  return untilMs - fromMs - (lateMsAt(untilMs) - lateMsAt(fromMs));
 }

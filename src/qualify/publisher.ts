@@ -27,6 +27,7 @@ const HEADER_BYTES_BESIDE = 160;
 
 const MESSAGE_ID = 'Nats-Msg-Id';
 const DUPLICATE = 'duplicate';
+const WITHOUT_ID = 'a message without an id is called a duplicate';
 
 const CONFLICTS: readonly (number | null)[] = [
   API_ERROR.wrongLastSequence,
@@ -185,13 +186,17 @@ export class Publisher {
         text,
         ANSWER_WITHIN_MS,
       );
+      if (isDuplicate && headers[MESSAGE_ID] === undefined) {
+        this.#refuse(message, DUPLICATE, true);
+        return { ...sent, failure: WITHOUT_ID };
+      }
       if (isDuplicate && seq === 0) {
         // A server may answer so while an earlier message with that id is not stored yet.
-        if (!this.#repeatsId(message)) this.refused.push({ message, response: DUPLICATE });
+        if (!this.#repeatsId(message)) this.#refuse(message, DUPLICATE, true);
         return { ...sent, failure: 'a duplicate without a sequence' };
       }
       if (isDuplicate) {
-        this.refused.push({ message, response: DUPLICATE });
+        this.#refuse(message, DUPLICATE);
         return { ...sent, duplicateOf: seq };
       }
       this.#ledger.acknowledge(message, seq);
@@ -199,15 +204,21 @@ export class Publisher {
     } catch (error) {
       const isConflict = CONFLICTS.includes(apiErrorOf(error));
       const failure = toErrorData(error).message;
-      if (isRefusal(error) && !isConflict) this.refused.push({ message, response: failure });
+      if (isConflict) message.isRejected = true;
+      else if (isRefusal(error)) this.#refuse(message, failure);
       return { ...sent, failure, isConflict };
     }
+  }
+
+  #refuse(message: Published, response: string, isOriginal = false): void {
+    message.isRejected = true;
+    this.refused.push({ message, response, isOriginal });
   }
 
   #repeatsId({ id, headers }: Published): boolean {
     const isSame = (other: Published): boolean =>
       other.id < id && other.headers?.[MESSAGE_ID] === headers?.[MESSAGE_ID];
-    return headers?.[MESSAGE_ID] !== undefined && this.#ledger.messages.some(isSame);
+    return this.#ledger.messages.some(isSame);
   }
 
   /** As `send`, but it asks for no answer. */
@@ -240,15 +251,15 @@ export class Publisher {
         ANSWER_WITHIN_MS,
       );
       if (isDuplicate) {
-        this.lastError = 'a message without an id is called a duplicate';
-        this.refused.push({ message, response: DUPLICATE });
+        this.lastError = WITHOUT_ID;
+        this.#refuse(message, DUPLICATE, true);
         return message;
       }
       this.#ledger.acknowledge(message, seq);
       this.#accepted.add(size);
     } catch (error) {
       this.lastError = toErrorData(error).message;
-      if (isRefusal(error)) this.refused.push({ message, response: this.lastError });
+      if (isRefusal(error)) this.#refuse(message, this.lastError);
       if (isTransient(error) || !this.#load.sizes.includes(size)) this.#refusals.delete(size);
       else this.#refusals.set(size, this.lastError);
     }

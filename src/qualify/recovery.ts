@@ -128,9 +128,9 @@ export class Recovery {
     );
   }
 
-  /** Its settings that had changed, until they were set again. */
+  /** Its settings that had changed, until they were set again. Once it has caught up, also those of now. */
   get overwritten(): Obstacle | null {
-    return outdatedOf(this.#stream.overwritten, 'had for a time');
+    return outdatedOf(this.#stream.changedOn(this.servers ?? []), 'had for a time');
   }
 
   /** Waits until the stream takes any message. */

@@ -12,8 +12,9 @@ import type { TestedStream } from './stream.js';
 export class Room {
   readonly #stream: TestedStream;
   readonly #refused: ReadonlySet<Published>;
-  /** Of the messages that it may have stored: how many each subject got, and the bytes of the largest. */
+  /** Of the messages that it may have stored: how many each subject got, and their bytes. */
   readonly #counts = new Map<string | null, number>();
+  readonly #sizes: number[] = [];
   #largest: number;
   #counted = 0;
 
@@ -29,7 +30,7 @@ export class Room {
     this.#countNew();
     const subject = subjectOf({ ...next, id: -1, sentMs: 0, seq: null });
     const [held, ofMessage] = [numberOf(state['messages']), next.size + RECORD_BYTES_MAX];
-    const bytes = Math.min(numberOf(state['bytes']), held * (this.#largest + RECORD_BYTES.file));
+    const bytes = Math.min(numberOf(state['bytes']), this.#bytesOfLargest(held));
     const ofSubject = Math.min(held, (this.#counts.get(subject) ?? 0) + Number(hasMarkers)) + 1;
     const usage = { messages: held + 1, bytes: bytes + ofMessage, ofSubject, ofMessage };
     return !possibleConfigs.some((config) => mayRefuse(config, usage));
@@ -75,6 +76,14 @@ export class Room {
     return this.sizeMax >= RECORD_BYTES_MAX && !this.mayBeFull(more);
   }
 
+  /** No other messages of that number take more. A marker may stand in place of any. */
+  #bytesOfLargest(count: number): number {
+    const least = this.#stream.hasMarkers ? MARKER_BYTES : 0;
+    const sizes = this.#sizes.sort((one, other) => other - one).slice(0, count);
+    const bytes = sumOf(sizes, (size) => Math.max(size, least));
+    return bytes + (count - sizes.length) * this.#largest + count * RECORD_BYTES.file;
+  }
+
   get #configs(): Json[] {
     return this.#stream.periods(0).map(({ facts }) => facts.config);
   }
@@ -85,7 +94,8 @@ export class Room {
       if (this.#refused.has(message)) continue;
       const subject = subjectOf(message);
       this.#counts.set(subject, (this.#counts.get(subject) ?? 0) + 1);
-      this.#largest = Math.max(this.#largest, bytesOf(message, subject));
+      this.#sizes.push(bytesOf(message, subject));
+      this.#largest = Math.max(this.#largest, this.#sizes.at(-1)!);
     }
     this.#counted = ledger.messages.length;
   }

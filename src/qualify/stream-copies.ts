@@ -3,6 +3,8 @@ import { toErrorData } from '../base/errors.js';
 import { numberOf } from '../base/json.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
+import { placementOf } from '../nats/jetstream/descriptions.js';
+import { seenOf } from '../nats/servers/monitor.js';
 import { checkCopies, type Checked, type Expectation } from './check.js';
 import { hasSources, isQueue } from './config.js';
 import type { Disturbances } from './disturbances.js';
@@ -105,12 +107,13 @@ export class StreamCopies {
   }
 
   #excessIn(copies: readonly Copy[], readMs: number): Obstacle[] {
-    const { origin, possibleConfigs: configs, subjectOf, watch } = this.#stream;
+    const { origin, possibleConfigs: configs, subjectOf, sizes, watch } = this.#stream;
     const periods = origin === null ? this.#stream.periods(readMs) : [];
     return excessIn(copies, {
       configs,
       periods,
       subjectOf,
+      sizes,
       sightings: watch.sightings,
       readMs,
     });
@@ -118,9 +121,9 @@ export class StreamCopies {
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
     const { ledger, subjectOf, releasedMs, watch: watched } = stream;
-    const { passedUntilMs } = this.#options.disturbances;
+    const { passedUntilMs, overMs } = this.#options.disturbances;
     const history = { periods: stream.periods(Date.now()), watched, releasedMs, origin };
-    return { published: ledger.messages, subjectOf, passedUntilMs, ...history };
+    return { published: ledger.messages, subjectOf, passedUntilMs, overMs, ...history };
   }
 
   #checkSources(copies: readonly Copy[]): Checked {
@@ -153,10 +156,22 @@ export class StreamCopies {
       return copy;
     };
     const before = report();
+    const told = await this.#infoFrom(server);
     const held = await this.readCopy(server, { first: 1, last: before.last });
     if (before.messages > held.size) await monitor.refresh();
     const upTo = mayLag ? before.last : this.#requiredUpTo(before.last);
-    return { server, held, before, after: report(), upTo };
+    const copy = { server, held, before, after: report(), upTo };
+    const later = told?.last === before.last ? await this.#infoFrom(server) : null;
+    return later === null ? copy : { ...copy, toClients: { before: told!, after: later } };
+  }
+
+  /** The state that clients get; null: this server does not give it. */
+  async #infoFrom(server: string): Promise<StreamState | null> {
+    const { admin, monitor } = this.#options;
+    const { name } = this.#stream;
+    if (this.#recovery.servers === null || monitor.leaderOf(name) !== server) return null;
+    const info = await admin.streamInfo(name).catch(() => null);
+    return info && (placementOf(info).leader ?? server) === server ? seenOf(info).state : null;
   }
 
   /**

@@ -7,8 +7,8 @@ import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
 import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
-import { lossesSince } from './last-look.js';
-import { storedRefusals } from './misreports.js';
+import { goneAfterReading, lossesSince } from './last-look.js';
+import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
@@ -41,7 +41,7 @@ export interface Judgement {
   readonly works: boolean;
   /** Whether it also holds what was published, so that its copies can be checked. */
   readonly isSound: boolean;
-  /** What the reports of its copies and the deliveries of its consumers have proved since. */
+  /** What the reports of its replicas, its copies and the deliveries of its consumers have proved since. */
   readonly lastLook: () => Obstacle[];
 }
 
@@ -156,7 +156,10 @@ export class StreamJudge {
     );
     const { origin, publisher } = this.stream;
     if (origin === null && seen !== null)
-      pushAll(this.#obstacles, storedRefusals(publisher.refused, seen.seqOf));
+      pushAll(this.#obstacles, [
+        ...storedRefusals(publisher.refused, seen.seqOf),
+        ...falseDuplicates(publisher.refused, seen.seqOf),
+      ]);
     pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
     const works = this.#isOpen && this.#recovery.servers !== null;
     // No further reading follows, and one symptom must not hide another.
@@ -191,14 +194,20 @@ export class StreamJudge {
     const seen = seenIn(copies, checked, this.stream);
     // A marker can remove the messages of its subject.
     const lost = hasMarkers ? [] : lossesSince(endMs, copies, watch.sightings, checked.removedMs);
-    return [...lost, ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : []))];
+    return [
+      ...lost,
+      ...goneAfterReading(this.stream, copies, this.#options.disturbances),
+      ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
+      ...[this.#recovery.overwritten].filter((each) => each !== null),
+    ];
   }
 
   #pauses(): Obstacle[] {
     const { disturbances, monitor, stallAtMostMs } = this.#options;
     const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
+    const { calms, overMs } = disturbances;
     const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
-    return pausesOf(this.stream, { calms: disturbances.calms, limitMs, lateMsAt });
+    return pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt });
   }
 
   #catchUp(): Promise<Obstacle | null> {

@@ -30,7 +30,7 @@ import {
 } from './config.js';
 import type { StreamConfig } from './config.js';
 import { UNSETTLED_MS, type Exit } from './disturbances.js';
-import { Ledger, MARKER_HEADER, type Identify, type Published } from './ledger.js';
+import { Ledger, MARKER_HEADER, sizeAsRead, type Identify, type Published } from './ledger.js';
 import { EXPIRY_GRACE_MS, removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
@@ -92,11 +92,14 @@ export class TestedStream {
   readonly steps = new Map<Client, readonly Attempt[]>();
   readonly watch: StreamWatch;
   readonly alterations: Alterations;
+  readonly mayForget: Context['mayForget'];
+  /** Of each message that was read, with its headers. */
+  readonly sizes = new Map<Published, number>();
   readonly fillBlocks: number;
   /** Its longest wait without progress after the faults, of those that ended well. */
   stallMs = 0;
   /** By server: the keys that its copy had changed, until they were set again. */
-  readonly overwritten = new Map<string, readonly string[]>();
+  readonly #overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
   readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
   /** By sequence: when each delete marker that was read had been stored. */
@@ -125,6 +128,10 @@ export class TestedStream {
     this.watch = new StreamWatch({ name: this.name, admin, ledger, identify: this.identify });
     this.alterations = new Alterations(!hasSources(config), shared.disturbances);
     this.#admin = admin;
+    this.mayForget = (fromMs, untilMs) =>
+      shared.disturbances
+        .exitsBetween(fromMs, untilMs)
+        .some((exit) => this.#wasAloneOn(exit, fromMs));
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
     this.#history = [{ config, fromMs: 0, isReplaced: false, untilMs: null }];
@@ -140,10 +147,7 @@ export class TestedStream {
       identify: this.identify,
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
-      mayForget: (fromMs, untilMs) =>
-        shared.disturbances
-          .exitsBetween(fromMs, untilMs)
-          .some((exit) => this.#wasAloneOn(exit, fromMs)),
+      mayForget: this.mayForget,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
     this.workloads = new Map(
@@ -233,10 +237,16 @@ export class TestedStream {
 
   /** The keys in which a copy differs from the latest update. */
   outdatedKeys(copy: { readonly config: Json }): readonly string[] {
-    return this.#nearest(
-      copy.config,
-      this.#history.filter(({ isReplaced }) => !isReplaced),
+    const latest = this.#history.filter(({ isReplaced }) => !isReplaced);
+    return this.#differences(copy.config, latest);
+  }
+
+  /** By server: the keys that its copy has changed by itself, or had changed for a time. */
+  changedOn(servers: readonly string[]): Map<string, readonly string[]> {
+    const now = [...this.#changed].flatMap(([server, { keys, isSure }]) =>
+      isSure && servers.includes(server) ? [[server, keys] as const] : [],
     );
+    return new Map([...this.#overwritten, ...now]);
   }
 
   /** Whether a limit or a client, also of a stream that it copies, can have removed a message. */
@@ -313,6 +323,8 @@ export class TestedStream {
     }
     if (this.subjectOf(message) !== subject) return null;
     this.alterations.note(message, found);
+    this.sizes.set(message, Math.min(this.sizes.get(message) ?? Infinity, sizeAsRead(found)));
+    message.wasRead = true;
     return message;
   };
 
@@ -365,7 +377,7 @@ export class TestedStream {
   #noteOverwritten(monitor: ClusterMonitor): void {
     for (const [server, { config }] of monitor.copiesOf(this.name)) {
       const keys = this.#neverSent(config);
-      if (keys.length > 0) this.overwritten.set(server, keys);
+      if (keys.length > 0) this.#overwritten.set(server, keys);
     }
   }
 
@@ -375,14 +387,18 @@ export class TestedStream {
       const [keys, before] = [this.#neverSent(config), this.#changed.get(server)];
       if (keys.length > 0) this.#changed.set(server, { keys, isSure: before !== undefined });
       else if (this.#changed.delete(server) && before!.isSure)
-        this.overwritten.set(server, before!.keys);
+        this.#overwritten.set(server, before!.keys);
     }
   }
 
   /** A copy may lag, but only with an earlier configuration. */
   #neverSent(config: Json): string[] {
-    const isSized = this.#history.some((sent) => replicasOf(sent.config) === replicasOf(config));
-    return [...this.#nearest(config, this.#history), ...(isSized ? [] : ['num_replicas'])];
+    return this.#differences(config, this.#history);
+  }
+
+  #differences(reported: Json, revisions: readonly Revision[]): string[] {
+    const isSized = revisions.some(({ config }) => replicasOf(config) === replicasOf(reported));
+    return [...this.#nearest(reported, revisions), ...(isSized ? [] : ['num_replicas'])];
   }
 
   /** The keys in which a reported configuration differs from the revision that is most like it. */

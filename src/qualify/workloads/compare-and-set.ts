@@ -44,6 +44,8 @@ class CompareAndSet implements Client {
   readonly #revisions = new Map<string, number>();
   /** The revisions under which a read returned something that was never written to its key. */
   readonly #misread: number[] = [];
+  /** The writes that expected the revision of a key which was gone. */
+  readonly #outdated = new Set<Published>();
   /** The keys that have taken no write since the faults. */
   readonly #unproved = new Set(KEYS);
 
@@ -59,6 +61,7 @@ class CompareAndSet implements Client {
       })
       .sort((one, other) => one.seq - other.seq);
     const refused = stored.filter(({ isRefused }) => isRefused);
+    const outdated = stored.filter(({ message }) => this.#outdated.has(message));
     const invented = stored.filter(
       ({ message, expected }) =>
         expected === REVISION_UNUSED || message.subject === this.#absentKey,
@@ -75,6 +78,10 @@ class CompareAndSet implements Client {
       ...proven('overwritten', this.#overwritten(stored, seen), ([lost, by], amount) => {
         const example = `${grouped(by.seq)} expected ${grouped(by.expected)} and replaced ${grouped(lost.seq)}`;
         return `it took ${counted(amount, 'compare-and-set')} with an old revision: ${example}`;
+      }),
+      ...proven('overwritten', outdated, ({ seq, expected }, amount) => {
+        const example = `${grouped(seq)} expected ${grouped(expected)}`;
+        return `it took ${counted(amount, 'compare-and-set')} with the revision of a removed key: ${example}`;
       }),
       ...proven('misreported', refused, ({ seq }, amount) => {
         const what = `${counted(amount, 'write')} that it refused with "wrong last sequence"`;
@@ -132,6 +139,8 @@ class CompareAndSet implements Client {
   async #write(name: string): Promise<string | null> {
     const { configs, prng, disturbances } = this.#context;
     const key = ownSubject(configs()[0]!, name)!;
+    // During the faults, a stale read can miss a key.
+    const earlier = disturbances.areOn ? 0 : (this.#revisions.get(key) ?? 0);
     try {
       // A writer that remembers a revision also writes while no leader answers a read.
       const remembers =
@@ -140,13 +149,18 @@ class CompareAndSet implements Client {
     } catch (error) {
       return toErrorData(error).message;
     }
+    if (earlier > 0 && this.#revisions.get(key) === 0) {
+      const { message, failure, isRefused } = await this.#send(key, earlier);
+      this.#outdated.add(message);
+      if (failure !== null && !isRefused) return failure;
+    }
     return (await this.#send(key, this.#revisions.get(key)!)).failure;
   }
 
   async #send(
     key: string,
     expected: number,
-  ): Promise<{ failure: string | null; isRefused: boolean }> {
+  ): Promise<{ message: Published; failure: string | null; isRefused: boolean }> {
     const headers = { 'Nats-Expected-Last-Subject-Sequence': String(expected) };
     const {
       message,
@@ -158,7 +172,7 @@ class CompareAndSet implements Client {
       this.#revisions.set(key, message.seq);
       this.confirmed++;
     }
-    return { failure, isRefused };
+    return { message, failure, isRefused };
   }
 
   async #readKey(key: string): Promise<void> {

@@ -247,9 +247,9 @@ export class TestedConsumer implements Client, Changeable {
     if (!hasAny) await mark();
     if (!hasAny || lapses >= LAPSES_MAX) {
       const which = hasAny
-        ? 'only some acknowledgements'
-        : 'no acknowledgement of a first delivery';
-      const text = `${this.#title} has confirmed ${which} since the faults`;
+        ? 'only some acknowledgements since the faults'
+        : 'no acknowledgement of its latest first deliveries';
+      const text = `${this.#title} has confirmed ${which}`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }
     return await this.#unfinished(info);

@@ -169,8 +169,8 @@ class Deletes implements Client {
     const removal = this.#note({ first: seq, last: seq, subject: null });
     if (await admin.deleteMessage(stream, seq, erases)) this.#confirm(removal);
     // "Not found" removes nothing, unless a fault has made the servers apply the request twice.
-    else if (!disturbances.mayRepeat(removal.sentMs, Date.now()) && !this.#mayDiffer(message)) {
-      this.#removals.splice(this.#removals.indexOf(removal), 1);
+    else if (!disturbances.mayRepeat(removal.sentMs, Date.now())) {
+      if (!this.#mayDiffer(message)) this.#removals.splice(this.#removals.indexOf(removal), 1);
       this.#unfound.add(seq);
     }
     return removal.isConfirmed;

@@ -15,6 +15,7 @@ import type { Attempt, Seen } from './workload.js';
  * acknowledgement. A lost one brings the message again later. Upstream: consumer.go, addAckReply.
  */
 const TOGETHER_MS = 1_000;
+const LATEST_ACKS = 10;
 
 interface Fate {
   readonly seqs: Set<number>;
@@ -150,15 +151,16 @@ export class Deliveries {
   }
 
   /**
-   * Of the acknowledgements since then: whether one of a first delivery was confirmed, and how often
-   * the confirmations stopped.
+   * Of the acknowledgements since then: whether one of the latest first deliveries was confirmed, and
+   * how often the confirmations stopped.
    */
   confirmationsSince(fromMs: number): { readonly hasAny: boolean; readonly lapses: number } {
     const own = this.acks.filter(({ atMs }) => atMs >= fromMs);
     const { length: lapses } = own.filter(
       ({ hasFailed }, at) => hasFailed && own[at - 1]?.hasFailed === false,
     );
-    return { hasAny: own.some(({ isOfFirst, hasFailed }) => isOfFirst && !hasFailed), lapses };
+    const latest = own.filter(({ isOfFirst }) => isOfFirst).slice(-LATEST_ACKS);
+    return { hasAny: latest.some(({ hasFailed }) => !hasFailed), lapses };
   }
 
   /**

@@ -14,7 +14,11 @@ type Held = readonly (readonly [seq: number, message: Published | null])[];
 
 const SECOND = 1_000;
 const END_MS = 1_000 * SECOND;
-const CALM = { passedUntilMs: new Disturbances().passedUntilMs, releasedMs: () => Infinity };
+const CALM = {
+  passedUntilMs: new Disturbances().passedUntilMs,
+  overMs: 0,
+  releasedMs: () => Infinity,
+};
 
 /** One message a second, acknowledged in order. */
 function publish(count: number, subjectOf: (seq: number) => string = () => 'a'): Published[] {
@@ -217,6 +221,14 @@ describe('limits', () => {
       passedUntilMs: disturbances.passedUntilMs,
     });
     expect(countOf(foreign)).toBe(count);
+  });
+
+  it('a stream begins with its first_seq', () => {
+    const moved = published.map((each) => ({ ...each, seq: each.seq! + 14 }));
+    const held: Held = moved.map((message) => [message.seq, message]);
+    const foreignWith = (first: number): unknown =>
+      check(moved, [held], { periods: [period({ first_seq: first })] }).foreign;
+    expect([foreignWith(15), foreignWith(10)]).toEqual([[], [{ first: 10, last: 14 }]]);
   });
 
   it('no limit explains a sequence that was acknowledged twice', () => {

@@ -4,7 +4,7 @@ import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { factsOfConfig, refusingLimits } from '../../../src/qualify/config.js';
 import { excessIn, oversized } from '../../../src/qualify/excess.js';
-import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+import { Ledger, sizeAsRead, type Published } from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
 
 const LIMITS = {
@@ -140,4 +140,17 @@ it('a stream that refuses messages may hold more than a limit that was lowered',
   const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
   const configs = [{ max_msgs: 1, discard: 'new' }];
   expect(excessIn([{ server: 'n1', held, upTo: Infinity }], { ...rules, configs })).toEqual([]);
+});
+
+it.each([
+  ['Nats-Stream-Source', 1],
+  ['Nats-Sequence', 0],
+])('whether the header %s counts toward max_bytes', (name, length) => {
+  const message = new Ledger(0).add('a', 16, 0);
+  const headers = [[name, 'S 1'] as const];
+  const found = { seq: 1, timestamp: 0n, subject: 'a', payload: Buffer.alloc(16), headers };
+  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
+  const given = { configs: [{ max_bytes: 50 }], sizes: new Map([[message, sizeAsRead(found)]]) };
+  const copy = { server: 'n1', held: new Map([[1, message]]), upTo: Infinity };
+  expect(excessIn([copy], { ...rules, ...given })).toHaveLength(length);
 });

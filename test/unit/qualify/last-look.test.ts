@@ -1,6 +1,7 @@
 /** A copy held three messages at 10 ms. A limit can have removed the first. */
 import { expect, it } from 'vitest';
-import { lossesSince } from '../../../src/qualify/last-look.js';
+import { goneAfterReading, lossesSince } from '../../../src/qualify/last-look.js';
+import { Ledger } from '../../../src/qualify/ledger.js';
 
 const COPY = { server: 'n1', held: new Map([1, 2, 3].map((seq) => [seq, null])), upTo: Infinity };
 
@@ -50,4 +51,23 @@ it.each<[string, [atMs: number, messages: number][], number[]]>([
   const removedMs = (seq: number): number => (seq === 1 ? 0 : Infinity);
   const found = lossesSince(10, [COPY], new Map([['n1', own]]), removedMs);
   expect(found.map(({ amount }) => amount)).toEqual(amounts);
+});
+
+it.each([
+  ['was read', {}, 1],
+  ['was never read', { wasRead: false }, 0],
+  ['is held', { isHeld: true }, 0],
+  ['may have come after the reading', { sentMs: 9_000 }, 0],
+  ['met a crash of its only replica', { forgets: true }, 0],
+  ['met a limit', { mayLackMessages: true }, 0],
+])('an unanswered message that %s', (_, given, length) => {
+  const usual = { wasRead: true, isHeld: false, sentMs: 0, forgets: false, mayLackMessages: false };
+  const { wasRead, isHeld, sentMs, forgets, mayLackMessages } = { ...usual, ...given };
+  const ledger = new Ledger(0);
+  const message = Object.assign(ledger.add('a', 16, sentMs), { wasRead });
+  const held = new Map([[2, ledger.add('a', 16, 10_000)]]);
+  if (isHeld) held.set(1, message);
+  const stream = { origin: null, ledger, mayLackMessages, mayForget: () => forgets };
+  const faults = { passedUntilMs: (ms: number) => ms + 2_000 };
+  expect(goneAfterReading(stream, [{ ...COPY, held }], faults)).toHaveLength(length);
 });

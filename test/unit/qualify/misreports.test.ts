@@ -130,3 +130,15 @@ it('a copy holds a message before the first that it reports', () => {
   const copy = { server: 'n1', held, upTo: Infinity, before, after: before };
   expect(miscount(copy, true, false)).toMatchObject([{ symptom: 'misreported' }]);
 });
+
+it("the stream's info has another count than its leader's copy", () => {
+  const [right, wrong] = [1, 0].map((messages) => {
+    const state = { first: 2, last: 2, messages };
+    return { before: state, after: state };
+  });
+  const copy = { server: 'n1', held: new Map([[2, acknowledged()]]), upTo: Infinity, ...right! };
+  expect(miscount({ ...copy, toClients: right! }, false, false)).toEqual([]);
+  expect(miscount({ ...copy, toClients: wrong! }, false, false)).toMatchObject([
+    { text: "n1, in the stream's info, reports 0 messages, and holds 1" },
+  ]);
+});

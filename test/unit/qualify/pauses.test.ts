@@ -17,12 +17,14 @@ interface Given {
   readonly isRefused?: boolean;
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
+  readonly overMs?: number;
   readonly lateMsAt?: (atMs: number) => number;
 }
 
 function symptomsOf(part: Part, given: Given): string[] {
   const { pause: [from, until] = [10, 70], limits, oneIn = 1, lateMsAt = () => 0 } = given;
-  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs: 150_000 });
+  const { overMs = 150_000 } = given;
+  const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs });
   disturbances.upset('kill', 60_000, true);
   disturbances.release('kill', 70_000);
   const fails = (own: Part, id: number): boolean => own === part && id > from && id < until;
@@ -61,7 +63,7 @@ function symptomsOf(part: Part, given: Given): string[] {
       { name: 'books', selects, firstDeliveriesMs, acknowledgements: attempts('confirmation') },
     ],
   } as unknown as TestedStream;
-  const rules = { calms: disturbances.calms, limitMs: 40_000, lateMsAt };
+  const rules = { calms: disturbances.calms, overMs, limitMs: 40_000, lateMsAt };
   return pausesOf(stream, rules).map(({ symptom }) => symptom);
 }
 
@@ -80,6 +82,16 @@ it.each(SYMPTOMS)('a long pause of the %s is %s, unless a fault splits it', (par
   expect(symptomsOf(part, { pause: [65, 120] })).toEqual([symptom]);
   expect(symptomsOf(part, { pause: [30, 100] })).toEqual([]);
 });
+
+it.each(SYMPTOMS.filter(([part]) => part !== 'mirror'))(
+  'a pause of the %s that outlasts the load is %s, if it ends',
+  (part, symptom) => {
+    const overMs = 110_000;
+    expect(symptomsOf(part, { pause: [85, 135], overMs })).toEqual([symptom]);
+    expect(symptomsOf(part, { pause: [95, 125], overMs })).toEqual([]);
+    expect(symptomsOf(part, { pause: [85, 150], overMs })).toEqual([]);
+  },
+);
 
 it.each<[Part, Given, string[]]>([
   ['load', { limits: { discard: 'new', max_msgs: 10 }, isRefused: true }, []],

@@ -117,6 +117,7 @@ it.each([
   ['all', () => true, { hasAny: true, lapses: 0 }],
   ['none', () => false, { hasAny: false, lapses: 0 }],
   ['all but a row of them', (nth: number) => nth < 5 || nth > 25, { hasAny: true, lapses: 1 }],
+  ['only the first ten', (nth: number) => nth < 10, { hasAny: false, lapses: 1 }],
   ['every second one', (nth: number) => nth % 2 === 0, { hasAny: true, lapses: 15 }],
 ])('of 30 acknowledgements, %s are confirmed', (_, isConfirmed, expected) => {
   const deliveries = confirmed();

@@ -8,7 +8,7 @@ import type { NatsServer } from '../../../../src/nats/servers/server.js';
 import { checkCopies } from '../../../../src/qualify/check.js';
 import { Disturbances } from '../../../../src/qualify/disturbances.js';
 import { Inventory } from '../../../../src/qualify/inventory.js';
-import { storedRefusals } from '../../../../src/qualify/misreports.js';
+import { falseDuplicates, storedRefusals } from '../../../../src/qualify/misreports.js';
 import { planExplicit, type ListedStream } from '../../../../src/qualify/plan.js';
 import { seenIn } from '../../../../src/qualify/reading.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
@@ -102,9 +102,9 @@ async function run(
   );
   const copies = [{ server: 'n1', held, upTo: Infinity }];
   const history = { periods: stream.periods(nowMs), watched: watch, origin: null, releasedMs };
-  const { passedUntilMs } = disturbances;
+  const { passedUntilMs, overMs } = disturbances;
   const checked = checkCopies(
-    { ...history, published: ledger.messages, subjectOf, passedUntilMs },
+    { ...history, published: ledger.messages, subjectOf, passedUntilMs, overMs },
     copies,
   );
   const seen = seenIn(copies, checked, stream)!;
@@ -119,6 +119,7 @@ async function run(
       ...audits.flat(),
       ...stream.alterations.obstacles,
       ...storedRefusals(publisher.refused, seen.seqOf),
+      ...falseDuplicates(publisher.refused, seen.seqOf),
     ].map(({ symptom }) => symptom),
     ...(failures.some((text) => text?.includes(REFUSAL)) ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
@@ -199,6 +200,14 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['reads a wrong value', 'changed', { workloads: ['compareAndSet'] }],
   ['takes any revision of a missing key', 'overwritten', { workloads: ['compareAndSet'] }],
   ['takes a future revision', 'overwritten', { workloads: ['compareAndSet'] }],
+  [
+    'takes the revision of a removed key',
+    'overwritten',
+    { config: { max_msgs: 2 }, workloads: ['compareAndSet'] },
+  ],
+  ['spends a sequence on a conflict', 'foreign', { workloads: ['compareAndSet'], pauseMs: 3_000 }],
+  ['swallows what has no id', 'lost', { workloads: ['rollups'] }],
+  ['swallows a new id', 'lost', { workloads: ['messageIds'], pauseMs: 1 }],
   ['forgets its oldest id', 'duplicated', { workloads: ['messageIds'] }],
   [
     'keeps ids for ever',

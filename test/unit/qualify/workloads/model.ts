@@ -204,6 +204,10 @@ export class Model {
     if (header('Batch-Id') !== '') return this.#stage(message, header);
     const [id, expected] = [header('Msg-Id'), header('Expected-Last-Subject-Sequence')];
     if (this.#knows(id)) return { seq: this.#ids.get(id)!.seq, duplicate: true };
+    if (id === '' && message.headers && this.#last > 5 && this.#has('swallows what has no id'))
+      return { seq: this.#last, duplicate: true };
+    if (id === 'id-2' && !this.isDamaged && this.#has('swallows a new id'))
+      return { seq: 0, duplicate: true };
     if (id !== '' && this.#has('names a later sequence')) return { seq: 999_999, duplicate: true };
     if (id !== '' && this.#last > 0 && this.#has('invents duplicates'))
       return { seq: this.#last, duplicate: true };
@@ -217,10 +221,12 @@ export class Model {
     const isLax = (): boolean => !this.isLossy && this.#has('ignores revisions after the faults');
     const isInvented = (): boolean =>
       earlier.length === 0
-        ? this.#has('takes any revision of a missing key')
+        ? this.#has('takes any revision of a missing key') ||
+          (/key\d$/.test(message.subject) && this.#has('takes the revision of a removed key'))
         : Number(expected) > this.#last && this.#has('takes a future revision');
     if (isStale && !this.#has('ignores revisions') && !isLax() && !isInvented()) {
       if (this.#has('stores what it refuses')) this.#store(message);
+      if (!this.isLossy && this.#has('spends a sequence on a conflict')) this.#last++;
       return { error: { code: 400, err_code: API_ERROR.wrongLastSequence } };
     }
     if (
