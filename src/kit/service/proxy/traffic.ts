@@ -98,6 +98,8 @@ export class Traffic {
   sentSingly = 0;
   /** The subjects of the first of them. */
   readonly sends: string[] = [];
+  /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */
+  earlierConsumers: ReadonlySet<string> | null = null;
   /** The replies that the test got. */
   replies = 0;
   /** Sees each step before it passes, and returns whether it does. */

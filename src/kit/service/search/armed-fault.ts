@@ -98,7 +98,8 @@ export class ArmedFault {
     this.recovery = new Recovery({
       teamOf: (name) => (this.#trigger.isWatched(this.#service(name)) ? this.#teamOf(name) : null),
       counts: (name) => !this.#isLeftOut(name),
-      consumerOf: (step) => identityOf(step.consumer ?? '', this.#configOf(step)),
+      consumerOf: (step) =>
+        identityOf(step.consumer ?? '', this.#configOf(step), traffic.earlierConsumers),
       isSubscribed: ({ service, consumer }) =>
         consumer === undefined ||
         this.#service(service).proxies.observer.consuming.some(
@@ -106,6 +107,8 @@ export class ArmedFault {
         ),
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
+    const steps = expected?.services.flatMap((each) => each.steps);
+    traffic.earlierConsumers = steps ? new Set(steps.flatMap((each) => each.consumer ?? [])) : null;
     traffic.onStep = (step) => this.#onStep(step);
   }
 

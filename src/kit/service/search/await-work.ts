@@ -3,6 +3,7 @@ import { numberOf } from '../../../base/json.js';
 import { plain } from '../../../base/one-line.js';
 import { listConsumers, type ListedConsumer } from '../../../testbed/client.js';
 import { seenInError, type Look } from '../../../testbed/until.js';
+import type { Traffic } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
 import { withoutReplaced } from './consumers.js';
 import type { Injection } from './injection.js';
@@ -49,7 +50,9 @@ export async function lookForWork(
   { parts, gate, sending }: Injection,
 ): Promise<Look<never> | null> {
   const all = await parts.client.ask(listConsumers);
-  for (const { stream, name, info } of services.flatMap((service) => presentOf(service, all))) {
+  for (const { stream, name, info } of services.flatMap((service) =>
+    presentOf(service, all, parts.traffic),
+  )) {
     const left = numberOf(info['num_pending']) + numberOf(info['num_ack_pending']);
     if (left === 0) continue;
     const pulls = `${numberOf(info['num_waiting'])} pull requests`;
@@ -58,6 +61,11 @@ export async function lookForWork(
   return sending() > gate.waiting ? { seen: 'the test is sending' } : null;
 }
 
-function presentOf({ proxies }: Service, all: readonly ListedConsumer[]): ListedConsumer[] {
-  return withoutReplaced(all.filter(({ stream, name }) => proxies.observer.reads(stream, name)));
+function presentOf(
+  { proxies }: Service,
+  all: readonly ListedConsumer[],
+  traffic: Traffic,
+): ListedConsumer[] {
+  const own = all.filter(({ stream, name }) => proxies.observer.reads(stream, name));
+  return withoutReplaced(own, traffic.earlierConsumers);
 }

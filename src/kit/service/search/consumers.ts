@@ -1,19 +1,29 @@
 /** Follows a service's consumers across restarts, after which an ephemeral one has a new name. */
 import { objectOf, textOf, type Json } from '../../../base/json.js';
 import { filtersOf, type ListedConsumer } from '../../../testbed/client.js';
+import type { Traffic } from '../proxy/traffic.js';
 import { isChosen, withoutIds } from './sites.js';
 
+/** Servers and clients make up names of this length, and about one in 300 looks like a word. */
+const MADE_UP_LENGTH = 8;
+
+type Names = Traffic['earlierConsumers'];
+
 /** What a consumer has in common with the one that replaces it. */
-export function identityOf(name: string, config: Json): string {
-  if (config['durable_name'] !== undefined || isChosen(name)) return name;
+export function identityOf(name: string, config: Json, earlier: Names): string {
+  const isNew = name.length === MADE_UP_LENGTH && earlier?.has(name) === false;
+  if (config['durable_name'] !== undefined || (isChosen(name) && !isNew)) return name;
   return filtersOf({ config }).map(withoutIds).join(' ');
 }
 
 /** The server keeps a consumer for a while after its successor was created. */
-export function withoutReplaced(consumers: readonly ListedConsumer[]): ListedConsumer[] {
+export function withoutReplaced(
+  consumers: readonly ListedConsumer[],
+  earlier: Names,
+): ListedConsumer[] {
   const createdMs = ({ info }: ListedConsumer): number => Date.parse(textOf(info['created']));
   const oldestFirst = consumers.toSorted((one, other) => createdMs(one) - createdMs(other));
   const keyOf = ({ stream, name, info }: ListedConsumer): string =>
-    `${stream} ${identityOf(name, objectOf(info['config']))}`;
+    `${stream} ${identityOf(name, objectOf(info['config']), earlier)}`;
   return [...new Map(oldestFirst.map((each) => [keyOf(each), each])).values()];
 }

@@ -16,7 +16,7 @@ export function silentSourcesOf(
   traffic: Traffic,
 ): Source[] {
   const keyOf = ({ stream = '', consumer = '' }: Source): string =>
-    `${stream} ${identityOf(consumer, traffic.stream(stream).consumer(consumer).config)}`;
+    `${stream} ${identityOf(consumer, traffic.stream(stream).consumer(consumer).config, traffic.earlierConsumers)}`;
   const names = instances.map(({ name }) => name);
   const heard = new Set(
     traffic.steps

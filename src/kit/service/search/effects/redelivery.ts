@@ -10,7 +10,8 @@ import { proved, type Injection, type Proof } from '../injection.js';
 export function cameAgain(otherwise: string, { step, triggeredMs, parts }: Injection): Proof {
   const { kind, label, stream, consumer } = step!;
   const record = parts.traffic.stream(stream!);
-  const identity = (name = ''): string => identityOf(name, record.consumer(name).config);
+  const identity = (name = ''): string =>
+    identityOf(name, record.consumer(name).config, parts.traffic.earlierConsumers);
   const isAgain = (each: TimedStep): boolean =>
     each.kind === 'delivery' &&
     each.label === label &&

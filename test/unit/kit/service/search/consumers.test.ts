@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutReplaced } from '../../../../../src/kit/service/search/consumers.js';
+import { identityOf, withoutReplaced } from '../../../../../src/kit/service/search/consumers.js';
 
 it('an ephemeral consumer is replaced by a later one with its filter', () => {
   const consumers = [
@@ -16,8 +16,16 @@ it('an ephemeral consumer is replaced by a later one with its filter', () => {
     };
   });
   expect(
-    withoutReplaced(listed)
+    withoutReplaced(listed, null)
       .map(({ name }) => name)
       .sort(),
   ).toEqual(['Kx7fQ2mB', 'Zz9wE4rT', 'books']);
+});
+
+it.each([
+  ['EKYOWWN8', '>'],
+  ['payments', 'payments'],
+  ['books', 'books'],
+])('after a trial with the consumer payments, %s is known as %s', (name, identity) => {
+  expect(identityOf(name, {}, new Set(['payments']))).toBe(identity);
 });
