@@ -160,6 +160,13 @@ export class ConsumerRecord {
     this.#holders.delete(seq);
   }
 
+  /** Whether a living process has yet to answer a message that it got at this time or later. */
+  isInHandSince(fromMs: number): boolean {
+    return [...this.#holders.values()].some(
+      ({ process, sinceMs, said }) => !process.isEnded && said !== 'nak' && sinceMs >= fromMs,
+    );
+  }
+
   /** Who may be working on the message, or has chosen when it comes again; null: nobody. */
   holderOf(seq: number): Holder | null {
     return this.#holders.get(seq) ?? null;

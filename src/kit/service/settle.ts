@@ -11,6 +11,7 @@ import { lookAtAbandoned } from './abandoned.js';
 import type { Consumer, DrainOptions } from './consumer.js';
 import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
+import type { Traffic } from './proxy/traffic.js';
 import { Quiet } from './quiet.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
@@ -45,6 +46,8 @@ export interface Settling {
 const LOOK_EVERY_MS = 50;
 /** Of the time of the wait, a quarter at most goes to services that are held up. */
 const HELD_UP = { msMax: 5_000, share: 1 / 4 };
+/** The default ack wait. */
+const IN_HAND_MS_MAX = 30_000;
 const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 
 /** @internal */
@@ -128,12 +131,27 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
     if ('seen' in look)
       return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
   }
+  const busy = all.find(
+    (each) => !required.has(each) && !ignore.includes(each.name) && isBetweenPulls(each, traffic),
+  );
+  if (busy !== undefined)
+    return {
+      seen: `a service has a message of consumer ${plain(busy.name)} of ${busy.stream} in hand`,
+    };
   const abandoned = await lookAtAbandoned([...required], test.parts, options);
   if ('seen' in abandoned) return abandoned;
   const used = checked.filter(({ info }) => objectOf(info['delivered'])['consumer_seq'] !== 0);
   const examined = used.length + traffic.steps.length + traffic.replies;
   const { outcome } = decideOn([{ unit: 'signs of work', required: 1, examined, violations: 0 }]);
   return outcome === 'passed' ? MET : { seen: 'no service was seen to receive or send a message' };
+}
+
+/** A client that fetches has no pull request waiting while it works. One that only looks never acknowledges. */
+function isBetweenPulls({ stream, name, info }: ListedConsumer, traffic: Traffic): boolean {
+  const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
+  const fromMs = Date.now() - Math.min(ackWaitMs, IN_HAND_MS_MAX);
+  const record = traffic.stream(stream).consumer(name);
+  return numberOf(info['num_ack_pending']) > 0 && record.isInHandSince(fromMs);
 }
 
 function hasReader({ info }: ListedConsumer): boolean {

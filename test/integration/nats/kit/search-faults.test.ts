@@ -339,6 +339,20 @@ onServers('the faults of the search', () => {
         }, searches.onOneServer()),
     );
 
+    it('the first message of an ephemeral consumer is not settled while its handler runs', () =>
+      withNats(async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        const env = {
+          MISTAKE: 'fetches one at a time',
+          BOOKS: `${nats.dir}/books`,
+          CONSUMER: '{ "durable_name": null, "inactive_threshold": 60000000000 }',
+        };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await jobs.publish({ subject: 'jobs.a', body: 'a' });
+        await nats.settled();
+        expect(readFileSync(env.BOOKS, 'utf8')).toBe('a\n');
+      }, searches.onOneServer()));
+
     it('a fault that the test does not wait for is tried again, and is no failure', async () => {
       const test: SearchedTest = async ({ nats }) => {
         await nats.stream(JOBS);
