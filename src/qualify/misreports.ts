@@ -21,8 +21,8 @@ export function storedRefusals(refused: readonly Refused[], seqOf: Seen['seqOf']
 export function falseDuplicates(refused: readonly Refused[], seqOf: Seen['seqOf']): Obstacle[] {
   const lost = refused.filter(({ message, isOriginal }) => isOriginal && seqOf(message) === null);
   return proven('lost', lost, ({ message }, amount) => {
-    const what = `${counted(amount, 'new message')} a duplicate`;
-    return `it called ${what} and did not store it, the first on ${message.subject}`;
+    const what = `${counted(amount, 'new message')} that it called a duplicate`;
+    return `it lacks ${what}, the first on ${message.subject}`;
   });
 }
 

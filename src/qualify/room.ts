@@ -2,7 +2,7 @@
  * Whether a stream has room for a message. A server that refuses too soon may count wrongly, so the
  * ledger bounds its counts.
  */
-import { minOf, sumOf } from '../base/collections.js';
+import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, type Json } from '../base/json.js';
 import { limitOf, mayRefuse } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
@@ -15,13 +15,11 @@ export class Room {
   /** Of the messages that it may have stored: how many each subject got, and their bytes. */
   readonly #counts = new Map<string | null, number>();
   readonly #sizes: number[] = [];
-  #largest: number;
   #counted = 0;
 
   constructor(stream: TestedStream) {
     this.#stream = stream;
     this.#refused = new Set(stream.publisher.refused.map(({ message }) => message));
-    this.#largest = stream.hasMarkers ? MARKER_BYTES : 0;
   }
 
   /** @param state  as the stream reports it */
@@ -76,6 +74,10 @@ export class Room {
     return this.sizeMax >= RECORD_BYTES_MAX && !this.mayBeFull(more);
   }
 
+  get #largest(): number {
+    return maxOf([this.#stream.hasMarkers ? MARKER_BYTES : 0, ...this.#sizes]);
+  }
+
   /** No other messages of that number take more. A marker may stand in place of any. */
   #bytesOfLargest(count: number): number {
     const least = this.#stream.hasMarkers ? MARKER_BYTES : 0;
@@ -95,7 +97,6 @@ export class Room {
       const subject = subjectOf(message);
       this.#counts.set(subject, (this.#counts.get(subject) ?? 0) + 1);
       this.#sizes.push(bytesOf(message, subject));
-      this.#largest = Math.max(this.#largest, this.#sizes.at(-1)!);
     }
     this.#counted = ledger.messages.length;
   }

@@ -105,6 +105,9 @@ export interface Holder {
   readonly said?: 'progress' | 'nak';
 }
 
+/** Upstream: consumer.go, JsAckWaitDefault. */
+export const DEFAULT_ACK_WAIT_MS = 30_000;
+
 /** How long the server waits before it delivers a message again. */
 export interface Wait {
   readonly cause: 'ack wait' | 'backoff' | 'nak delay';

@@ -13,6 +13,7 @@ import { feedsCopy, lookAtCopies } from './copies.js';
 import { Heartbeats } from './heartbeats.js';
 import type { Traffic } from './proxy/traffic.js';
 import { Quiet } from './quiet.js';
+import { DEFAULT_ACK_WAIT_MS } from './records.js';
 import type { Service } from './service.js';
 import type { TestParts } from './test-parts.js';
 
@@ -46,8 +47,6 @@ export interface Settling {
 const LOOK_EVERY_MS = 50;
 /** Of the time of the wait, a quarter at most goes to services that are held up. */
 const HELD_UP = { msMax: 5_000, share: 1 / 4 };
-/** The default ack wait. */
-const IN_HAND_MS_MAX = 30_000;
 const PATTERN = /^([^\s.>]+\.)*([^\s.>]+|>)$/;
 
 /** @internal */
@@ -149,7 +148,7 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
 /** A client that fetches has no pull request waiting while it works. One that only looks never acknowledges. */
 function isBetweenPulls({ stream, name, info }: ListedConsumer, traffic: Traffic): boolean {
   const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
-  const fromMs = Date.now() - Math.min(ackWaitMs, IN_HAND_MS_MAX);
+  const fromMs = Date.now() - Math.min(ackWaitMs, DEFAULT_ACK_WAIT_MS);
   const record = traffic.stream(stream).consumer(name);
   return numberOf(info['num_ack_pending']) > 0 && record.isInHandSince(fromMs);
 }

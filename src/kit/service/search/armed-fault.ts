@@ -11,7 +11,7 @@ import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
-import { identityOf } from './consumers.js';
+import { identityIn } from './consumers.js';
 import { redeliverEarly } from './early-redelivery.js';
 import { outageMsOf } from './effects/dependency.js';
 import type { Shape } from './exchange-shapes.js';
@@ -98,8 +98,7 @@ export class ArmedFault {
     this.recovery = new Recovery({
       teamOf: (name) => (this.#trigger.isWatched(this.#service(name)) ? this.#teamOf(name) : null),
       counts: (name) => !this.#isLeftOut(name),
-      consumerOf: (step) =>
-        identityOf(step.consumer ?? '', this.#configOf(step), traffic.earlierConsumers),
+      consumerOf: (step) => identityIn(traffic, step),
       isSubscribed: ({ service, consumer }) =>
         consumer === undefined ||
         this.#service(service).proxies.observer.consuming.some(

@@ -1,7 +1,7 @@
 /** Follows a service's consumers across restarts, after which an ephemeral one has a new name. */
 import { objectOf, textOf, type Json } from '../../../base/json.js';
 import { filtersOf, type ListedConsumer } from '../../../testbed/client.js';
-import type { Traffic } from '../proxy/traffic.js';
+import type { Step, Traffic } from '../proxy/traffic.js';
 import { isChosen, withoutIds } from './sites.js';
 
 /** Servers and clients make up names of this length, and about one in 300 looks like a word. */
@@ -14,6 +14,16 @@ export function identityOf(name: string, config: Json, earlier: Names): string {
   const isNew = name.length === MADE_UP_LENGTH && earlier?.has(name) === false;
   if (config['durable_name'] !== undefined || (isChosen(name) && !isNew)) return name;
   return filtersOf({ config }).map(withoutIds).join(' ');
+}
+
+/** The same for a consumer that the proxies have seen. */
+export function identityIn(
+  traffic: Traffic,
+  { stream, consumer }: Pick<Step, 'stream' | 'consumer'>,
+): string {
+  const isKnown = stream !== undefined && consumer !== undefined;
+  const config = isKnown ? traffic.stream(stream).consumer(consumer).config : {};
+  return identityOf(consumer ?? '', config, traffic.earlierConsumers);
 }
 
 /** The server keeps a consumer for a while after its successor was created. */

@@ -8,6 +8,7 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { passes } from '../../../io/waits.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { listConsumers } from '../../../testbed/client.js';
+import { DEFAULT_ACK_WAIT_MS } from '../records.js';
 import { mayBeAtWork } from './holder.js';
 import type { FaultTarget } from './injection.js';
 import { timeLimitsOf, whyNotYet, whyWait } from './time-limits.js';
@@ -17,8 +18,8 @@ const LOOK_EVERY_MS = 150;
 const SEQUENCES_MAX = 10_000;
 /** An election can lose the request. A repeat that crosses the delivery causes a second one. */
 const REPEAT_AFTER_MS = 2_000;
-/** The default ack wait. After it a real redelivery would come first, too. */
-const NEWER_FIRST_MS = 30_000;
+/** After this time a real redelivery would come first, too. */
+const NEWER_FIRST_MS = DEFAULT_ACK_WAIT_MS;
 
 export interface RedeliveryRules {
   /** The longest time that a handler is known to take; null: not known. */

@@ -1,8 +1,8 @@
 /** Whether a message may be taken from the process that received it. */
-import type { Holder } from '../records.js';
+import { DEFAULT_ACK_WAIT_MS, type Holder } from '../records.js';
 
-/** The default ack wait. A process that is silent for this long would lose a message anyway. */
-const SILENT_MS = 30_000;
+/** A process that is silent for this long would lose a message anyway. */
+const SILENT_MS = DEFAULT_ACK_WAIT_MS;
 const SLACK_MS = 2_000;
 
 /**

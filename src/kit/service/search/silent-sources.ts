@@ -2,7 +2,7 @@
 import { isDurable, type ListedConsumer } from '../../../testbed/client.js';
 import type { Traffic } from '../proxy/traffic.js';
 import type { Service } from '../service.js';
-import { identityOf } from './consumers.js';
+import { identityIn } from './consumers.js';
 import type { Source } from './sites.js';
 
 /**
@@ -16,7 +16,7 @@ export function silentSourcesOf(
   traffic: Traffic,
 ): Source[] {
   const keyOf = ({ stream = '', consumer = '' }: Source): string =>
-    `${stream} ${identityOf(consumer, traffic.stream(stream).consumer(consumer).config, traffic.earlierConsumers)}`;
+    `${stream} ${identityIn(traffic, { stream, consumer })}`;
   const names = instances.map(({ name }) => name);
   const heard = new Set(
     traffic.steps

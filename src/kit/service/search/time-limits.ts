@@ -4,10 +4,10 @@ import { duration } from '../../../base/text.js';
 import type { JetStreamAdmin } from '../../../nats/jetstream/admin.js';
 import { matches } from '../../../verify/selection.js';
 import type { Traffic } from '../proxy/traffic.js';
-import type { Wait } from '../records.js';
+import { DEFAULT_ACK_WAIT_MS, type Wait } from '../records.js';
 
-/** The default ack wait. A longer one leaves room for slow handlers, and a test cannot wait for it. */
-const EXPIRY_MAX_MS = 30_000;
+/** A longer ack wait leaves room for slow handlers, and a test cannot wait for it. */
+const EXPIRY_MAX_MS = DEFAULT_ACK_WAIT_MS;
 /** A server removes expired messages with a timer. */
 const REMOVED_WITHIN_MS = 1_500;
 

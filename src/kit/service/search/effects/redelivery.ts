@@ -1,6 +1,6 @@
 /** A lost ack matters only if its message comes again. A later ack may cover it. */
 import type { TimedStep } from '../../proxy/traffic.js';
-import { identityOf } from '../consumers.js';
+import { identityIn } from '../consumers.js';
 import { proved, type Injection, type Proof } from '../injection.js';
 
 /**
@@ -8,14 +8,11 @@ import { proved, type Injection, type Proof } from '../injection.js';
  * @internal
  */
 export function cameAgain(otherwise: string, { step, triggeredMs, parts }: Injection): Proof {
-  const { kind, label, stream, consumer } = step!;
-  const record = parts.traffic.stream(stream!);
-  const identity = (name = ''): string =>
-    identityOf(name, record.consumer(name).config, parts.traffic.earlierConsumers);
+  const { kind, label, stream } = step!;
   const isAgain = (each: TimedStep): boolean =>
     each.kind === 'delivery' &&
     each.label === label &&
-    identity(each.consumer) === identity(consumer) &&
+    identityIn(parts.traffic, each) === identityIn(parts.traffic, step!) &&
     each.atMs > triggeredMs + 1 &&
     !each.isLost;
   return parts.traffic.steps.some(isAgain)
