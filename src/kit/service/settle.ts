@@ -59,9 +59,11 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
   const quietMs = parsePositiveDuration('settled: quiet', quiet);
   const { client, traffic, patience, faultMs, defaultWithin } = test.parts;
   const within = options.within ?? defaultWithin();
+  const withinMs = parsePositiveDuration('within', within);
+  const inHandMsMax = Math.min(DEFAULT_ACK_WAIT_MS, withinMs / 2);
   const silence = new Quiet({
     quietMs,
-    heldUpMsMax: Math.min(HELD_UP.msMax, HELD_UP.share * parsePositiveDuration('within', within)),
+    heldUpMsMax: Math.min(HELD_UP.msMax, HELD_UP.share * withinMs),
     gapMsMax: 2 * LOOK_EVERY_MS,
   });
   const beats = new Heartbeats(traffic, heartbeats);
@@ -85,7 +87,7 @@ export async function settle(test: Settling, options: SettleOptions): Promise<vo
     }
     // A copy that has just found its origin again does not know its lag yet.
     if (Date.now() - laggedMs < quietMs) return { seen: 'a stream has only just caught up' };
-    const found = await lookAtConsumers(test, options).catch(seenInError);
+    const found = await lookAtConsumers(test, options, inHandMsMax).catch(seenInError);
     return beats.lastWork() === activity && test.busyWith() === null ? found : active;
   };
   const pausedMs = options.within === undefined ? faultMs : undefined;
@@ -103,7 +105,11 @@ async function unreadyService(services: readonly Service[]): Promise<string | nu
   return null;
 }
 
-async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<Look<void>> {
+async function lookAtConsumers(
+  test: Settling,
+  options: SettleOptions,
+  inHandMsMax: number,
+): Promise<Look<void>> {
   const { ignore = [] } = options;
   const { client, traffic } = test.parts;
   const all = (await client.ask(listConsumers)).filter(({ info }) => !feedsCopy(info));
@@ -131,7 +137,10 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
       return { seen: `consumer ${listed.name} of ${listed.stream}: ${look.seen}` };
   }
   const busy = all.find(
-    (each) => !required.has(each) && !ignore.includes(each.name) && isBetweenPulls(each, traffic),
+    (each) =>
+      !required.has(each) &&
+      !ignore.includes(each.name) &&
+      isBetweenPulls(each, traffic, inHandMsMax),
   );
   if (busy !== undefined)
     return {
@@ -146,9 +155,13 @@ async function lookAtConsumers(test: Settling, options: SettleOptions): Promise<
 }
 
 /** A client that fetches has no pull request waiting while it works. One that only looks never acknowledges. */
-function isBetweenPulls({ stream, name, info }: ListedConsumer, traffic: Traffic): boolean {
+function isBetweenPulls(
+  { stream, name, info }: ListedConsumer,
+  traffic: Traffic,
+  msMax: number,
+): boolean {
   const ackWaitMs = numberOf(objectOf(info['config'])['ack_wait']) / 1e6;
-  const fromMs = Date.now() - Math.min(ackWaitMs, DEFAULT_ACK_WAIT_MS);
+  const fromMs = Date.now() - Math.min(ackWaitMs, msMax);
   const record = traffic.stream(stream).consumer(name);
   return numberOf(info['num_ack_pending']) > 0 && record.isInHandSince(fromMs);
 }

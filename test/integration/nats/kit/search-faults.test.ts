@@ -353,6 +353,18 @@ onServers('the faults of the search', () => {
         expect(readFileSync(env.BOOKS, 'utf8')).toBe('a\n');
       }, searches.onOneServer()));
 
+    it('a message that a service only looks at does not use up a short wait', () =>
+      withNats(async ({ nats }) => {
+        await (await nats.stream(JOBS)).publish({ subject: 'jobs.a' });
+        const env = {
+          MISTAKE: 'only looks',
+          BOOKS: `${nats.dir}/books`,
+          CONSUMER: '{ "durable_name": null, "inactive_threshold": 600000000000 }',
+        };
+        await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+        await expect(nats.settled({ within: '16s' })).resolves.toBeUndefined();
+      }, searches.onOneServer()));
+
     it('a fault that the test does not wait for is tried again, and is no failure', async () => {
       const test: SearchedTest = async ({ nats }) => {
         await nats.stream(JOBS);
