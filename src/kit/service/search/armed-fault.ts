@@ -11,13 +11,12 @@ import type { Destination, Position } from '../test-parts.js';
 import { leaveAlone, shareTheRest } from './alone.js';
 import type { Baseline } from './baseline.js';
 import { Circumstances } from './circumstances.js';
-import { identityIn } from './consumers.js';
-import { redeliverEarly } from './early-redelivery.js';
 import { outageMsOf } from './effects/dependency.js';
 import type { Shape } from './exchange-shapes.js';
 import type { ArmOptions, FaultPoint } from './fault-point.js';
-import { FAULTS, isOutage, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
+import { FAULTS, isOutsideHandlers, isSlowToHeal, type SearchFault } from './faults.js';
 import { Gate } from './gate.js';
+import { Help } from './help.js';
 import {
   missed,
   siblingsOf,
@@ -30,6 +29,7 @@ import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
 import { Trigger } from './trigger.js';
+import { watchedIn } from './watched.js';
 
 /** A held message is sent after all if the services have been idle for this long without the point. */
 const IDLE_MS = 300;
@@ -37,8 +37,6 @@ const FOR_THE_REDELIVERY = { withinMs: 5_000, everyMs: 20 };
 const FOR_A_CONNECTION = { withinMs: 10_000, everyMs: 10 };
 /** NATS clients give up a publish after 5 s by default, and some services after 30 s. */
 const GIVES_UP_MS = { publish: 32_000, exchange: 5_000 };
-/** For this time after a fault, a service with `AckAll` can take later work first. */
-const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
 const AWAIT_IT = 'await nats.settled() before the checks';
 
 /** What a search knows of the test, and `nats.arm()` does not. */
@@ -63,14 +61,12 @@ export class ArmedFault {
   readonly #target: FaultTarget;
   readonly #expected: Expected | null;
   readonly #gate = new Gate();
+  readonly #help: Help;
   /** Null: the fault does not race with the service. */
   readonly #lag: LagMeter | null;
   #state: 'armed' | 'injecting' | 'alone' | 'over' = 'armed';
   #injection: Promise<void> = Promise.resolve();
   #span = { fromMs: 0, toMs: 0 };
-  #endedMs = Infinity;
-  #isHelping = false;
-  #isHandingOver = false;
   #hit: Hit | null = null;
   #proof: (() => Proof) | null = null;
   #error: LockstepError | null = null;
@@ -95,15 +91,20 @@ export class ArmedFault {
     this.#target = target;
     this.#expected = expected;
     this.#lag = this.#fault.frame?.passes === true ? new LagMeter() : null;
-    this.recovery = new Recovery({
-      teamOf: (name) => (this.#trigger.isWatched(this.#service(name)) ? this.#teamOf(name) : null),
-      counts: (name) => !this.#isLeftOut(name),
-      consumerOf: (step) => identityIn(traffic, step),
-      isSubscribed: ({ service, consumer }) =>
-        consumer === undefined ||
-        this.#service(service).proxies.observer.consuming.some(
-          (each) => each.consumer === consumer,
-        ),
+    this.recovery = new Recovery(
+      watchedIn(
+        target,
+        (service) => this.#trigger.isWatched(service),
+        () => (point.alone === true ? (this.#hit?.service ?? null) : null),
+      ),
+    );
+    this.#help = new Help({
+      fault: point.fault,
+      options,
+      target,
+      recovery: this.recovery,
+      circumstances: this.circumstances,
+      slowestHandlerMs: expected?.slowestHandlerMs ?? null,
     });
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     const steps = expected?.services.flatMap((each) => each.steps);
@@ -193,7 +194,7 @@ export class ArmedFault {
     if (this.#error !== null || recoverWithin === undefined) return this.#error;
     const { recoveryMs } = this.recovery;
     if (recoveryMs === null) return undecided(`recoverWithin: no work was seen after ${name}`);
-    if (recoveryMs <= this.#limitMs) return null;
+    if (recoveryMs <= this.#help.limitMs) return null;
     const helped = this.isHelped ? ', and only after lockstep had cut the ack wait short' : '';
     const text = `the service worked again ${duration(recoveryMs)} after ${name}${helped}`;
     return new LockstepError('checkFailed', `${text}; the limit is ${recoverWithin}`);
@@ -259,11 +260,6 @@ export class ArmedFault {
     await poll(FOR_A_CONNECTION, () => service.server() !== null || signal.aborted);
   }
 
-  get #limitMs(): number {
-    const { recoverWithin } = this.#options;
-    return recoverWithin === undefined ? 0 : parsePositiveDuration('recoverWithin', recoverWithin);
-  }
-
   #onStep(step: TimedStep): void {
     this.recovery.add(step);
     this.circumstances.add(step);
@@ -288,7 +284,7 @@ export class ArmedFault {
         this.#fault.frame === null && exchange === null ? await this.#delay(service, step) : null;
       if (this.#target.parts.signal.aborted) return;
       const given = { point: this.#point, options: this.#options, gate: this.#gate, recovery };
-      const handOver = alone && this.#limitMs === 0 ? () => this.#handOver(on) : null;
+      const handOver = alone && this.#help.limitMs === 0 ? () => this.#handOver(on) : null;
       const on: Injection = {
         ...this.#target,
         ...given,
@@ -298,14 +294,14 @@ export class ArmedFault {
         lagMs,
         handOver,
       };
-      if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help();
+      if (step !== null && this.#configOf(step)['ack_policy'] === 'all') this.#help.begin();
       const passing = this.#fault.frame?.passes === true ? step : null;
       this.circumstances.begin(service, passing, fault === 'sigterm');
       const { endedMs, proof } = await this.#fault
         .inject(on)
         .finally(() => (this.#span.toMs = Date.now()));
       this.#proof = proof;
-      if (this.#needsRedeliveryFirst)
+      if (this.#help.needsRedeliveryFirst)
         await poll(
           FOR_THE_REDELIVERY,
           () => proof().notTested.length === 0 || on.parts.signal.aborted,
@@ -323,8 +319,7 @@ export class ArmedFault {
 
   async #handOver(on: Injection): Promise<void> {
     if (siblingsOf(on.service, on.services).length === 0) return;
-    this.#isHandingOver = true;
-    this.#help();
+    this.#help.handOver();
     await shareTheRest(on, () => false);
   }
 
@@ -334,7 +329,7 @@ export class ArmedFault {
     const fromMs = Date.now();
     const isBack = (): boolean => recovery.workedMs !== null && this.idleSources.length === 0;
     // With `recoverWithin` nothing is redelivered before it has worked.
-    if (this.#fault.hits === 'process' && this.#limitMs === 0) {
+    if (this.#fault.hits === 'process' && this.#help.limitMs === 0) {
       this.#beginRecovery(endedMs);
       if (await shareTheRest(on, isBack)) return;
     }
@@ -366,62 +361,11 @@ export class ArmedFault {
 
   #beginRecovery(endedMs: number): void {
     this.recovery.end(endedMs);
-    this.#endedMs = endedMs;
-    this.#help();
-  }
-
-  /** Begins to redeliver early, unless it has begun. */
-  #help(): void {
-    const { redelivery } = this.#options;
-    if (redelivery === 'ackWait' || this.#isHelping) return;
-    this.#isHelping = true;
-    void redeliverEarly(this.#target, {
-      slowestHandlerMs: this.#expected?.slowestHandlerMs ?? null,
-      awaitsReports: redelivery !== 'early' && this.#point.fault === 'dependencyOutage',
-      isOnItsOwn: (stream, isCumulative) => {
-        if (isCumulative && this.#letsLaterWorkPass) return true;
-        if (this.#limitMs === 0)
-          return this.#endedMs === Infinity && !isCumulative && !this.#isHandingOver;
-        const { workedMs, idleSources } = this.recovery;
-        const isDue = workedMs === null || idleSources.includes(stream);
-        return isDue && Date.now() <= this.#endedMs + this.#limitMs;
-      },
-      onWait: redelivery === 'early' ? null : (reason) => void (this.circumstances.remark = reason),
-    });
-  }
-
-  /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
-  get #needsRedeliveryFirst(): boolean {
-    return this.#point.fault === 'killBeforeAck' && this.#isHelping && this.#limitMs === 0;
-  }
-
-  /** Without help, the ack of a later message covers those that a fault has left. `killBeforeAck` needs the redelivery. */
-  get #letsLaterWorkPass(): boolean {
-    const { fault } = this.#point;
-    const withinMs = OVERTAKEN_WITHIN_MS[isOutage(fault) ? 'outage' : 'other'];
-    const untilMs = this.#endedMs + withinMs + (this.#expected?.slowestHandlerMs ?? 0);
-    return fault !== 'killBeforeAck' && this.recovery.workedMs === null && Date.now() < untilMs;
+    this.#help.begin();
   }
 
   #configOf({ stream, consumer }: Step): Json {
     if (stream === undefined || consumer === undefined) return {};
     return this.#target.parts.traffic.stream(stream).consumer(consumer).config;
-  }
-
-  #service(name: string): Service {
-    return this.#target.services.find((each) => each.name === name)!;
-  }
-
-  /** The first of the instances that share their work. */
-  #teamOf(name: string): string {
-    const service = this.#service(name);
-    const team = [service, ...siblingsOf(service, this.#target.services)];
-    return this.#target.services.find((each) => team.includes(each))!.name;
-  }
-
-  /** Whether it is a sibling whose work must not stand for that of the instance that was hit. */
-  #isLeftOut(name: string): boolean {
-    if (this.#point.alone !== true || this.#hit === null) return false;
-    return siblingsOf(this.#hit.service, this.#target.services).includes(this.#service(name));
   }
 }

@@ -1,0 +1,80 @@
+/** Decides from when on lockstep shortens the ack wait during and after one fault. */
+import { parsePositiveDuration } from '../../../base/units.js';
+import type { Circumstances } from './circumstances.js';
+import { redeliverEarly } from './early-redelivery.js';
+import type { ArmOptions, ServiceFault } from './fault-point.js';
+import { isOutage } from './faults.js';
+import type { FaultTarget } from './injection.js';
+import type { Recovery } from './recovery.js';
+
+/** For this time after a fault, a service with `AckAll` can take later work first. */
+const OVERTAKEN_WITHIN_MS = { outage: 30_000, other: 5_000 };
+
+/** @internal */
+export interface Helped {
+  readonly fault: ServiceFault;
+  readonly options: ArmOptions;
+  readonly target: FaultTarget;
+  readonly recovery: Recovery;
+  readonly circumstances: Circumstances;
+  /** Null: not known. */
+  readonly slowestHandlerMs: number | null;
+}
+
+/** @internal */
+export class Help {
+  readonly #helped: Helped;
+  #hasBegun = false;
+  #isHandingOver = false;
+
+  constructor(helped: Helped) {
+    this.#helped = helped;
+  }
+
+  /** For how long after the fault the service has to do without help: `recoverWithin`, or 0. */
+  get limitMs(): number {
+    const { recoverWithin } = this.#helped.options;
+    return recoverWithin === undefined ? 0 : parsePositiveDuration('recoverWithin', recoverWithin);
+  }
+
+  /** With `AckAll`, help begins with the fault. The ack of a held message would cover the lost one. */
+  get needsRedeliveryFirst(): boolean {
+    return this.#helped.fault === 'killBeforeAck' && this.#hasBegun && this.limitMs === 0;
+  }
+
+  /** Begins to redeliver early, unless it has begun. */
+  begin(): void {
+    const { fault, options, target, circumstances, slowestHandlerMs } = this.#helped;
+    const { redelivery } = options;
+    if (redelivery === 'ackWait' || this.#hasBegun) return;
+    this.#hasBegun = true;
+    void redeliverEarly(target, {
+      slowestHandlerMs,
+      awaitsReports: redelivery !== 'early' && fault === 'dependencyOutage',
+      isOnItsOwn: (stream, isCumulative) => this.#isOnItsOwn(stream, isCumulative),
+      onWait: redelivery === 'early' ? null : (reason) => void (circumstances.remark = reason),
+    });
+  }
+
+  /** Helps before the fault is over, so that other instances get what a process has left. */
+  handOver(): void {
+    this.#isHandingOver = true;
+    this.begin();
+  }
+
+  #isOnItsOwn(stream: string, isCumulative: boolean): boolean {
+    const { endedMs, workedMs, idleSources } = this.#helped.recovery;
+    if (isCumulative && this.#letsLaterWorkPass) return true;
+    if (this.limitMs === 0) return endedMs === Infinity && !isCumulative && !this.#isHandingOver;
+    const isDue = workedMs === null || idleSources.includes(stream);
+    return isDue && Date.now() <= endedMs + this.limitMs;
+  }
+
+  /** Without help, the ack of a later message covers those that a fault has left. `killBeforeAck` needs the redelivery. */
+  get #letsLaterWorkPass(): boolean {
+    const { fault, recovery, slowestHandlerMs } = this.#helped;
+    const withinMs = OVERTAKEN_WITHIN_MS[isOutage(fault) ? 'outage' : 'other'];
+    const untilMs = recovery.endedMs + withinMs + (slowestHandlerMs ?? 0);
+    return fault !== 'killBeforeAck' && recovery.workedMs === null && Date.now() < untilMs;
+  }
+}
