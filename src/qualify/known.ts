@@ -65,6 +65,12 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'lost' && traits === 'interest stream, scaled',
   },
   {
+    title: 'A consumer waits for deleted messages',
+    before: [2, 14],
+    isLike: (finding) =>
+      finding.symptom === 'undelivered' && finding.text.includes(': 0 waiting') && purges(finding),
+  },
+  {
     title: 'An update and a restart delete consumers',
     since: [2, 12, 5],
     before: [2, 12, 6],

@@ -46,3 +46,15 @@ it.each([
   const title = knownBugOf({ ...finding, symptom: 'misreported' }, '2.15.2');
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
+
+it.each([
+  ['0 waiting and 2 unacknowledged', 'deletes', '2.11.10', true],
+  ['10 waiting and 2 unacknowledged', 'deletes', '2.11.10', false],
+  ['0 waiting and 2 unacknowledged', 'batches', '2.11.10', false],
+  ['0 waiting and 2 unacknowledged', 'deletes', '2.14.0', false],
+])('%s beside %s on %s is a bug of the manual: %s', (counts, workload, version, is) => {
+  const text = `its consumer c reports messages that it does not deliver: ${counts}`;
+  const finding = { traits: 'stream', consumer: 'c', workloads: [workload], text };
+  const title = knownBugOf({ ...finding, symptom: 'undelivered' }, version);
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});
