@@ -7,6 +7,8 @@ import * as z from 'zod';
 const IN_ONE_LINE = /^[^\u0000-\u001f\u007f-\u009f\u2028\u2029]*$(?!\n)/u;
 export const line = z.string().regex(IN_ONE_LINE);
 export const text = line.min(1);
+/** Text for which a value of another type is refused with what to write. */
+export const word = (expected: string): z.ZodString => z.string(expected).regex(IN_ONE_LINE).min(1);
 export const duration = z
   .string('a duration with its unit, such as 250ms or 2s')
   .regex(IN_ONE_LINE)

@@ -80,7 +80,8 @@ function expectation(issue: Issue, found: unknown): string {
       return ownText(issue) ?? branches(issue.errors, found).join(' or ');
     case 'too_small':
       if (issue.origin === 'number') return issue.message;
-      return issue.origin === 'array' ? 'a list of at least one' : 'text of at least one letter';
+      if (issue.origin === 'array') return 'a list of at least one';
+      return issue.message.startsWith('Too small') ? 'text of at least one letter' : issue.message;
     case 'too_big':
       return issue.message;
     case 'invalid_format':

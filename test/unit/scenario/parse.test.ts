@@ -337,6 +337,21 @@ describe('scenario: values', () => {
   it.each<[string, object, string]>([
     ['version', { version: 2 }, 'version: 2 is not 1'],
     ['no name', { name: '' }, 'name: "" is not text of at least one letter'],
+    [
+      'true for a leader',
+      { faults: [{ stepDown: true, at: '1s' }] },
+      'faults[0].stepDown: true is not a target, such as leader or r2',
+    ],
+    [
+      'a number for a member',
+      { faults: [{ kill: 2, at: '1s' }] },
+      'faults[0].kill: 2 is not a target, such as leader, follower or r2',
+    ],
+    [
+      'an empty target',
+      { faults: [{ kill: '', at: '1s' }] },
+      'faults[0].kill: "" is not a target, such as leader, follower or r2',
+    ],
     ['name of two lines', { name: 'a\nb' }, 'name: "a\\u{a}b" is not text in one line'],
     [
       'a key that begins so',
