@@ -36,6 +36,9 @@ interface Series {
   state: 'work' | 'suspect' | 'heartbeat';
 }
 
+/** After so many deliveries of one message, its handler is taken to fail each time. */
+const RETRIES_MAX = 5;
+
 type Activity = Traffic['lastActivity'];
 
 export class Heartbeats {
@@ -78,6 +81,14 @@ export class Heartbeats {
 
   /** What keeps the services from being quiet, and what a test can do about it. */
   describe(): { readonly seen: string; readonly advice: string } {
+    const refused = this.#traffic.steps.findLast(({ handling }) => handling !== undefined);
+    if (refused?.kind === 'nak' && (refused.attempt ?? 1) > RETRIES_MAX) {
+      const seen = `${refused.service} refused delivery ${refused.attempt!} of ${refused.label} with a nak`;
+      return {
+        seen: plain(seen),
+        advice: "The service's log may say why its handler keeps failing",
+      };
+    }
     const series = this.#lastSeries;
     const paceMs = series === undefined ? null : paceOf(series.times);
     if (series === undefined || paceMs === null) {

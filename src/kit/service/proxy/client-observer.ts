@@ -38,8 +38,10 @@ type OwnStep = Omit<Step, 'service'>;
 interface Refusal {
   readonly fits: (publish: Pick<Step, 'subject' | 'label'>) => boolean;
   readonly untilMs: number;
-  readonly body: string | null;
-  count: number;
+  /** The response to those that ask for one. Default: "no responders". */
+  readonly body?: string;
+  /** Whether the first one gets no response at all. */
+  readonly dropsFirst?: boolean;
 }
 
 export class ClientObserver implements ConnectionObserver {
@@ -59,7 +61,8 @@ export class ClientObserver implements ConnectionObserver {
   readonly #shares = new Map<string, true>();
   readonly #consumers = new Map<string, true>();
   #process: ClientProcess;
-  #refusal: Refusal = { fits: () => false, untilMs: 0, count: 0, body: null };
+  #refusal: Refusal = { fits: () => false, untilMs: 0 };
+  #refused = 0;
   #hasConnected = false;
   #wasRefused = false;
   #publishesUnasked = false;
@@ -103,7 +106,7 @@ export class ClientObserver implements ConnectionObserver {
 
   /** How many publishes `refuse` has met. */
   get refused(): number {
-    return this.#refusal.count;
+    return this.#refused;
   }
 
   /** Whether it has ever pulled from this consumer, or received a message of it. */
@@ -121,13 +124,10 @@ export class ClientObserver implements ConnectionObserver {
     return [...this.#shares.keys()].some((share) => other.#shares.has(share));
   }
 
-  /**
-   * For this time those of its publishes that fit reach nobody.
-   *
-   * @param body  the response to those that ask for one; null: "no responders"
-   */
-  refuse(fits: Refusal['fits'], forMs: number, body: string | null): void {
-    this.#refusal = { fits, untilMs: Date.now() + forMs, count: 0, body };
+  /** Until that time those of its publishes that fit reach nobody. */
+  refuse(refusal: Refusal): void {
+    this.#refusal = refusal;
+    this.#refused = 0;
   }
 
   /** The process was killed, so nothing more passes on its connections. */
@@ -266,10 +266,12 @@ export class ClientObserver implements ConnectionObserver {
     // The refusal may begin with this very frame.
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
       return true;
-    if (!isRefused() || (reply !== null && !connection.respond(reply, this.#refusal.body)))
-      return false;
-    this.#refusal.count++;
-    if (reply !== null) this.#pass({ kind: 'refusal', subject, label }, true);
+    if (!isRefused()) return false;
+    const { body = null, dropsFirst = false } = this.#refusal;
+    const isAnswered = reply !== null && !(dropsFirst && this.#refused === 0);
+    if (isAnswered && !connection.respond(reply, body)) return false;
+    this.#refused++;
+    if (isAnswered) this.#pass({ kind: 'refusal', subject, label }, true);
     return false;
   }
 

@@ -110,6 +110,7 @@ export class InHand {
   }
 }
 
-function sourceKey({ stream, consumer, subscription = '' }: Step): string {
+/** The same for the messages of one consumer or subscription. */
+export function sourceKey({ stream, consumer, subscription = '' }: Step): string {
   return stream === undefined ? subscription : `${stream} ${consumer ?? ''}`;
 }

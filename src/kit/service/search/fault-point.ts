@@ -11,6 +11,7 @@ export type ServiceFault =
   | 'killBeforeReply'
   | 'killAfterReply'
   | 'loseAck'
+  | 'loseTerm'
   | 'loseReply'
   | 'losePublish'
   | 'losePublishAck'
@@ -20,6 +21,7 @@ export type ServiceFault =
   | 'killBeforeDependencyResponse'
   | 'sigterm'
   | 'randomKill'
+  | 'disconnect'
   | 'streamStepDown'
   | 'consumerStepDown'
   | 'dependencyOutage'
@@ -74,8 +76,11 @@ export interface FaultPoint {
    * stream while it is connected to another. Default: the leader of its consumer, or else its own.
    */
   readonly server?: 'own' | 'other';
-  /** Of `refusePublish`: "no responders" for all on that kind of subject, or an error of JetStream for that one message. Default: `noResponders`. */
-  readonly response?: 'noResponders' | 'error';
+  /**
+   * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject. `error`: an error of
+   * JetStream for that one message. `noLeader`: no response for that message, and then "no responders" for 10 s.
+   */
+  readonly response?: 'noResponders' | 'error' | 'noLeader';
   /** Of `sigterm` at `idle`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */

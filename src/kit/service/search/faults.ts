@@ -17,9 +17,16 @@ import { atExchanges, forOutages } from './exchange-points.js';
 import type { FaultPoint, FaultTrigger, ServiceFault } from './fault-point.js';
 import { atFrames } from './frame-points.js';
 import type { PointFinder } from './goal.js';
-import { EARLY_AND_LATE, inHandlers, THROUGHOUT } from './handler-points.js';
+import {
+  FROM_THE_START,
+  IN_EACH_HALF,
+  inHandlers,
+  inLongHandlers,
+  THROUGHOUT,
+} from './handler-points.js';
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
+import { alsoWithoutLeader, laterWithError } from './refusal-points.js';
 import * as work from './work-points.js';
 
 interface Facts {
@@ -96,20 +103,6 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   });
 }
 
-/** A client reports an error in a response otherwise than a missing response, so each goal gets both. */
-function laterWithError(find: PointFinder): PointFinder {
-  return (setting) => {
-    const goals = find(setting);
-    if ('cause' in goals) return goals;
-    return goals.map((goal) => ({
-      ...goal,
-      points: goal.points.map((point, round) =>
-        round === 0 ? point : { ...point, response: 'error' as const },
-      ),
-    }));
-  };
-}
-
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
@@ -135,6 +128,17 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens: 'The connection breaks before an ack arrives, and the service goes on running.',
     shows: 'The connection was reset at that frame. A pass says whether the message came again.',
     finds: 'It recognises only the messages from before its start.',
+  }),
+  loseTerm: row({
+    frame: { at: 'term', passes: false },
+    hits: 'reply',
+    points: atFrames('term', { tries: 1 }),
+    disconnects: true,
+    effect: connection.breakConnections,
+    proof: connection.brokeWithTheAck,
+    happens: 'The connection breaks before a term arrives, and the service goes on running.',
+    shows: 'The connection was reset at that frame. A pass says whether the message came again.',
+    finds: 'It recognises only the dead letters from before its start.',
   }),
   loseReply: row({
     frame: { at: 'reply', passes: false },
@@ -172,14 +176,17 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: { at: 'publish', passes: false },
     hits: 'publish',
     // A handler often writes twice to one key.
-    points: laterWithError(atFrames('publish', { tries: 2, toStream: true })),
+    points: alsoWithoutLeader(laterWithError(atFrames('publish', { tries: 2, toStream: true }))),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens:
       'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election. ' +
-      'In a second trial only one message gets the JetStream error 10023, "insufficient resources".',
+      'In a second trial only one message gets the JetStream error 10023, "insufficient resources". ' +
+      'Once for each kind of subject that only handlers publish on, the stream has no leader, as after its crash: ' +
+      'one publish gets no response, and the others "no responders" for 10 s.',
     shows: 'The connection stayed open, and a request got that response.',
-    finds: 'It acknowledges without waiting for the response, or after an error in it.',
+    finds:
+      'It acknowledges without waiting for the response or after an error in it, or its retries end too soon.',
   }),
   loseDependencyRequest: row({
     frame: null,
@@ -219,14 +226,15 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     frame: null,
     hits: 'process',
     points: idle.alsoAmidMessages(
-      idle.alsoWhenIdle(inHandlers(EARLY_AND_LATE), idle.earlyAndAfterEachKind),
+      idle.alsoWhenIdle(inHandlers(FROM_THE_START), idle.earlyAndAfterEachKind),
     ),
     effect: stopProcess,
     proof: stopped,
     happens:
-      'The service gets SIGTERM while it handles a message, and while it is idle. ' +
+      'The service gets SIGTERM in each quarter of a handler, and while it is idle. ' +
       'The idle one [stays down until a message is stored](#a-message-for-a-service-that-is-down), or gets messages during its shutdown.',
-    shows: 'It had finished all earlier messages, but not this one.',
+    shows:
+      'It had not finished this message. A pass says whether it had finished all earlier ones.',
     finds: 'It drops work, hangs, crashes or deletes its consumer in its shutdown.',
   }),
   randomKill: row({
@@ -237,8 +245,21 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     proof: handedOver,
     happens:
       'The service is killed in each quarter of a handler, and just before its end. Its other instances get its messages before it starts again.',
-    shows: 'It had finished all earlier messages, but not this one.',
+    shows:
+      'It had not finished this message. A pass says whether it had finished all earlier ones.',
     finds: 'Two writes are not in one transaction.',
+  }),
+  disconnect: row({
+    frame: null,
+    hits: 'reply',
+    points: inLongHandlers(IN_EACH_HALF),
+    disconnects: true,
+    effect: connection.breakInHandler,
+    proof: connection.brokeAtWork,
+    happens:
+      'The connection breaks in each half of a handler that ends with an ack or a reply, and the service goes on running.',
+    shows: 'The connection was reset before that frame.',
+    finds: 'It abandons its work when it is disconnected, and acknowledges later.',
   }),
   streamStepDown: row({
     frame: null,

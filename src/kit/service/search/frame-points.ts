@@ -3,7 +3,7 @@ import { matches } from '../../../verify/selection.js';
 import { INPUTS, type Step } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultTrigger } from './fault-point.js';
-import { absent, placeIn, type PointFinder } from './goal.js';
+import { absent, HIDDEN, placeIn, type PointFinder } from './goal.js';
 import { byHandler, offsetsIn } from './publish-sites.js';
 import { sitesIn } from './sites.js';
 
@@ -56,7 +56,7 @@ export function atFrames(
         ),
     );
     if (goals.length > 0) return goals;
-    if (baseline.isOpaque) return { cause: 'hidden', reason: 'TLS hides the frames' };
+    if (baseline.isOpaque) return HIDDEN;
     return absent(toStream ? 'no service published to a stream' : NO_FRAMES[trigger]!);
   };
 }

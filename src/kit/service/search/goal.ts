@@ -23,6 +23,8 @@ export interface Absence {
   readonly reason: string;
 }
 
+export const HIDDEN: Absence = { cause: 'hidden', reason: 'TLS hides the frames' };
+
 interface Setting {
   readonly baseline: Baseline;
   readonly options: ArmOptions;

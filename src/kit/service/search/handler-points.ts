@@ -1,9 +1,9 @@
 /** The points at moments within a handler. */
-import { maxOf } from '../../../base/collections.js';
+import { maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
-import { inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
+import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
-import { placeIn, type Goal, type Point, type PointFinder } from './goal.js';
+import { absent, HIDDEN, placeIn, type Goal, type Point, type PointFinder } from './goal.js';
 import { sitesIn, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
 
@@ -13,14 +13,20 @@ type Spread = (handlerMs: number, prng: Prng) => number[][];
 /** A signal rarely arrives within a handler that is quicker than this. */
 const QUICK_MS = 5;
 const PARTS_MAX = 4;
+/** Times that differ by up to this factor count as the same. */
+const AS_QUICK = 1.1;
 /** For a handler whose end cannot be seen. */
 const GUESS_MAX_MS = 250;
 
-export const EARLY_AND_LATE: Spread = (handlerMs) => [
+export const FROM_THE_START: Spread = (handlerMs) => [
   [1, handlerMs / 2],
   // A service may pause before it takes the next message.
-  ...(handlerMs > 2 * PARTS_MAX * QUICK_MS ? [[0.9 * handlerMs]] : []),
+  ...(handlerMs > 2 * PARTS_MAX * QUICK_MS
+    ? [0.25, 0.75, 0.9].map((part) => [part * handlerMs])
+    : []),
 ];
+
+export const IN_EACH_HALF: Spread = (handlerMs) => [[handlerMs / 4], [(3 * handlerMs) / 4]];
 
 export const THROUGHOUT: Spread = (handlerMs, prng) => {
   const parts = Math.min(PARTS_MAX, Math.ceil(handlerMs / QUICK_MS) || 1);
@@ -45,27 +51,47 @@ export function inHandlers(spread: Spread): PointFinder {
   };
 }
 
+/** Only in the handlers of NATS messages whose end can be seen, and that are not too quick. */
+export function inLongHandlers(spread: Spread): PointFinder {
+  return (setting) => {
+    const { baseline } = setting;
+    if (baseline.isOpaque) return HIDDEN;
+    const services = baseline.services.map((service) => ({
+      ...service,
+      steps: service.steps.filter(({ subscription }) => subscription !== HTTP),
+    }));
+    const goals = inHandlers(spread)({ ...setting, baseline: { ...baseline, services } });
+    const long = 'cause' in goals ? [] : goals.filter(({ handler }) => handler?.isQuick === false);
+    return long.length > 0
+      ? long
+      : absent(`no handler took ${QUICK_MS} ms before its ack or reply`);
+  };
+}
+
 /**
  * A handler that takes one message at a time begins when the one before has ended. One that takes
  * several begins at the delivery. Where the times leave that open, both get their points.
  */
 function handlerGoals(
-  site: Site<TimedStep>,
+  whole: Site<TimedStep>,
   service: KnownService,
   delays: (handlerMs: number) => number[][],
 ): Goal[] {
-  const where = { service: service.name, ...site.where };
-  const labels = new Set(site.steps.map(({ label }) => label));
+  const where = { service: service.name, ...whole.where };
+  const labels = new Set(whole.steps.map(({ label }) => label));
   const ends = service.steps.filter(({ handling }) => handling !== undefined);
-  const own = ends.filter(
-    (end) => labels.has(end.label) && end.consumer === site.steps[0]!.consumer,
+  const { site, own } = withoutRefused(
+    whole,
+    ends.filter((end) => labels.has(end.label) && end.consumer === whole.steps[0]!.consumer),
   );
   if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
   const timesMs = own.map(({ handling }) => handling!.workMs ?? 0);
   const [workMs, lengthMs] = [medianOf(timesMs), maxOf(timesMs)];
   const heldMs = medianOf(own.map(heldMsOf));
-  // The message that was held for the shortest time has waited least in a queue.
-  const quickest = own.reduce((one, other) => (heldMsOf(other) < heldMsOf(one) ? other : one));
+  // The message that was held for the shortest time has waited least in a queue. An early one is
+  // as good, and a trial holds the last ones back, which leaves their batch unfinished.
+  const leastMs = minOf(own.map(heldMsOf));
+  const quickest = own.find((end) => heldMsOf(end) <= AS_QUICK * leastMs)!;
   const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
   const mayOverlap = heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
   const of = where.subject ?? where.stream ?? '';
@@ -86,6 +112,22 @@ function handlerGoals(
   if (workMs >= QUICK_MS) return [...goalsAt({ ...where, at: 'work' }, workMs), ...overlapping];
   const point = { ...where, at: 'work', nth: workNth(0) } as const;
   return mayOverlap ? overlapping : [{ points: [point], handler: { of, lengthMs, isQuick: true } }];
+}
+
+/** A delivery that ends in a nak may be one that the handler puts off, and does its work on a later one. */
+function withoutRefused(
+  site: Site<TimedStep>,
+  ends: readonly TimedStep[],
+): { site: Site<TimedStep>; own: readonly TimedStep[] } {
+  const own = ends.filter(({ kind }) => kind !== 'nak');
+  if (own.length === 0) return { site, own: ends };
+  const keyOf = ({ label, attempt }: Step): string => `${label} ${attempt ?? 1}`;
+  const refused = new Set(ends.filter(({ kind }) => kind === 'nak').map(keyOf));
+  const isKept = (_: unknown, at: number): boolean => !refused.has(keyOf(site.steps[at]!));
+  return {
+    site: { ...site, steps: site.steps.filter(isKept), places: site.places.filter(isKept) },
+    own,
+  };
 }
 
 /** The end of the handler cannot be seen, so the pace of the service has to do. */

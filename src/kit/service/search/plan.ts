@@ -44,7 +44,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
         const point = given.hold === undefined ? withHold(given, baseline) : given;
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
-          round: isSlow(fault) ? Number.MAX_SAFE_INTEGER : round,
+          round: isSlow(fault) || point.response === 'noLeader' ? Number.MAX_SAFE_INTEGER : round,
           point: isAlone ? { ...point, alone: true } : point,
           goal,
         });

@@ -2,6 +2,8 @@
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { triggerOf } from './faults.js';
 
+const RESPONSES = { noResponders: '', error: 'error response', noLeader: 'no leader' };
+
 /** `killBeforeAck (worker, JOBS, ack 3)`. */
 export function pointText(point: FaultPoint): string {
   const {
@@ -20,7 +22,6 @@ export function pointText(point: FaultPoint): string {
   const other = [dependency, exchange === undefined ? '' : `exchange ${exchange}`]
     .filter(Boolean)
     .join(' ');
-  const variant = point.response === 'error' ? 'error response' : server && `${server} server`;
   const parts = [
     service,
     stream,
@@ -28,7 +29,8 @@ export function pointText(point: FaultPoint): string {
     subject,
     moment,
     other,
-    variant,
+    RESPONSES[point.response ?? 'noResponders'],
+    server && `${server} server`,
     point.amidMessages === true && 'amid messages',
   ];
   return `${fault} (${parts.filter(Boolean).join(', ')})`;

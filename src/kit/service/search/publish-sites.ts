@@ -1,16 +1,17 @@
 /** One kind of subject may be published from several places in a service's code. Each gets a point. */
 import { getOrInsert, maxOf, minOf, sumOf } from '../../../base/collections.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
-import { placeIn } from './goal.js';
-import { groupBy, siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { placeIn, type Point } from './goal.js';
+import { groupBy, isAt, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
 
 /**
- * Splits a site by the kind of message that the service finished next. What precedes all messages is
- * a part too.
+ * Splits a site by the kinds of message that the service was handling: of each consumer and
+ * subscription, the one that it finished next. What precedes all messages is a part too.
  */
 export function byHandler(
   site: Site<TimedStep>,
@@ -21,7 +22,11 @@ export function byHandler(
   const kinds = sitesIn(inputsIn(steps), streams);
   const ends = endsAfter(steps);
   const handlerOf = (at: number): string =>
-    `${kinds.indexOf(siteOf(ends.get(site.steps[at]!)!, kinds, streams)!)}`;
+    ends
+      .get(site.steps[at]!)!
+      .map((end) => kinds.indexOf(siteOf(end, kinds, streams)!))
+      .sort((one, other) => one - other)
+      .join();
   const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
   const early = [...site.steps.keys()].filter((at) => site.steps[at]!.atMs < fromMs);
   const later = [...site.steps.keys()].slice(early.length);
@@ -95,6 +100,7 @@ function withoutEnds(count: number, sizes: readonly number[], sentByTest: number
 export function mixedPublishes({ services, streams }: Baseline): string[] {
   return services.flatMap(({ steps }) => {
     const inputs = inputsIn(steps);
+    const ends = endsAfter(steps);
     const publishes = steps.filter(({ kind }) => kind === 'publish');
     return sitesIn(publishes, streams).flatMap(({ where, steps: own }) => {
       const lengths = runsOf(own, steps).map(({ length }) => length);
@@ -102,7 +108,9 @@ export function mixedPublishes({ services, streams }: Baseline): string[] {
       if (own.length > 1 && inHandlers < own.length)
         return `each publish on ${siteText(where)}, because some belong to no acknowledged message`;
       // If handlers take turns, publishes come before each end.
-      const mayOverlap = maxOf(lengths) > 1 && lengths.length < inputs.length;
+      const mayOverlap =
+        (maxOf(lengths) > 1 && lengths.length < inputs.length) ||
+        own.some((step) => (ends.get(step)?.length ?? 0) > 1);
       return maxOf(lengths) > PUBLISHES_MAX || new Set(lengths).size > 2 || mayOverlap
         ? `each publish of a handler on ${siteText(where)}, because they are many, vary or overlap`
         : [];
@@ -126,12 +134,21 @@ export function unwokenRelays({ services, streams }: Baseline): string[] {
   });
 }
 
+/** Whether the service had a message in hand at each publish that the point counts. */
+export function isOnlyInHandlers(point: Point, { services }: Baseline): boolean {
+  const { steps } = services.find(({ name }) => name === point.service)!;
+  const ends = endsAfter(steps);
+  return steps.every(
+    (step) => step.kind !== 'publish' || !isAt(point, step, false) || ends.has(step),
+  );
+}
+
 /** The publishes that come before the same end of a handler. */
 function runsOf(own: readonly TimedStep[], steps: readonly TimedStep[]): TimedStep[][] {
   const ends = endsAfter(steps);
   const runs = new Map<TimedStep, TimedStep[]>();
   for (const step of own)
-    if (ends.has(step)) getOrInsert(runs, ends.get(step)!, () => []).push(step);
+    if (ends.has(step)) getOrInsert(runs, ends.get(step)![0]!, () => []).push(step);
   return [...runs.values()];
 }
 
@@ -139,14 +156,22 @@ function rangeOf(from: number, length: number): number[] {
   return Array.from({ length }, (_, at) => from + at);
 }
 
-/** For each step at which its instance had a message in hand, the next step that finished one. */
-function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep> {
-  const ends = new Map<TimedStep, TimedStep>();
-  const next = new Map<string, TimedStep>();
+/**
+ * For each step at which its instance had a message in hand, the next step of each source that finished
+ * one of those. The earliest comes first.
+ */
+function endsAfter(steps: readonly TimedStep[]): Map<TimedStep, TimedStep[]> {
+  const ends = new Map<TimedStep, TimedStep[]>();
+  const next = new Map<string, Map<string, TimedStep>>();
   for (const step of steps.toReversed()) {
-    if (step.handling !== undefined) next.set(step.service, step);
-    const end = next.get(step.service);
-    if (end !== undefined && step.atMs >= end.handling!.receivedMs) ends.set(step, end);
+    const bySource = getOrInsert(next, step.service, () => new Map<string, TimedStep>());
+    if (step.handling !== undefined) bySource.set(sourceKey(step), step);
+    const open = [...bySource.values()].filter((end) => step.atMs >= end.handling!.receivedMs);
+    if (open.length > 0)
+      ends.set(
+        step,
+        open.sort((one, other) => one.atMs - other.atMs),
+      );
   }
   return ends;
 }

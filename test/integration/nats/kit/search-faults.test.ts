@@ -61,6 +61,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
   killBeforeReply: [{ mistake: 'counts again', sends: 'requests', says: LOST }],
   killAfterReply: [{ mistake: 'confirms first', sends: 'requests', says: LOST }],
   loseAck: [{ mistake: 'knows only old messages', says: LOST }],
+  loseTerm: [{ mistake: 'knows only old dead letters', says: LOST }],
   loseReply: [{ mistake: 'knows only old messages', sends: 'requests', says: LOST }],
   losePublish: [
     { mistake: 'ignores errors', checks: 'results', says: LOST },
@@ -77,15 +78,24 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'does not wait', checks: 'results', says: 'no stream takes it' },
     { mistake: 'ignores error responses', checks: 'results', says: "response: 'error'" },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
+    { mistake: 'retries for three seconds', checks: 'results', says: "response: 'noLeader'" },
+    {
+      mistake: 'waits for a reconnect after a time-out',
+      checks: 'results',
+      stall: 'not acknowledged',
+      says: 'no leader',
+    },
   ],
   sigterm: [
     { mistake: 'drops on stop', says: 'work 2' },
+    { mistake: 'drops on stop in its second quarter', says: LOST },
     { mistake: 'hangs when idle', says: 'idle 2' },
   ],
   randomKill: [
     { mistake: 'claims first', says: 'work 2' },
     { mistake: 'clears only its own locks', instances: 2, says: LOST },
   ],
+  disconnect: [{ mistake: 'drops its work at a disconnect', says: LOST }],
   streamStepDown: [{ mistake: 'drops a part', servers: 3, says: 'at streamStepDown (RESULTS' }],
   consumerStepDown: [
     { mistake: 'pulls once', servers: 3, stall: 'not delivered', says: 'receive 2' },

@@ -82,3 +82,14 @@ it('heartbeats: a series that cannot be told from work is named, with the option
     advice: "If that is not work, pass { heartbeats: ['tick'] }",
   });
 });
+
+it('heartbeats: a handler that fails each time is named, and no shorter `quiet` is advised', () => {
+  const traffic = new Traffic();
+  const handling = { receivedMs: 0, workMs: 0 };
+  const step = { service: 'worker', subject: 'jobs', label: 'seq 3', atMs: 0, isLost: false };
+  traffic.steps.push({ ...step, kind: 'nak', attempt: 40, handling });
+  expect(new Heartbeats(traffic, []).describe()).toEqual({
+    seen: 'worker refused delivery 40 of seq 3 with a nak',
+    advice: "The service's log may say why its handler keeps failing",
+  });
+});

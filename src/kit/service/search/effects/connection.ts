@@ -1,5 +1,5 @@
-/** Keeps a frame from arriving: by breaking the connection, or by refusing a publish on an open one. */
-import { counted } from '../../../../base/text.js';
+/** Breaks the connection of a service that goes on running, or refuses a publish on an open one. */
+import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Step } from '../../proxy/traffic.js';
@@ -16,11 +16,18 @@ import { cameAgain } from './redelivery.js';
 
 /** Longer than the retries that a client makes by itself. Upstream: nats.go, DefaultPubRetryWait. */
 const REFUSED_FOR_MS = 1_000;
+/** Followers wait up to 9 s for a leader that has crashed. Upstream: raft.go, maxElectionTimeoutDefault. */
+const NO_LEADER_MS = 10_000;
 /** Any stream answers so while its server is out of storage. Upstream: jetstream_cluster.go, processClusteredInboundMsg. */
 const ERROR = { code: 503, err_code: 10_023, description: 'insufficient resources' };
 
 interface Break extends Observed {
   readonly broken: number;
+}
+
+interface BreakAtWork extends Break {
+  /** From the trigger to the end of its message; null: that was unfinished. */
+  readonly handlerMs: number | null;
 }
 
 interface Refusal extends Observed {
@@ -51,21 +58,46 @@ export function brokeWithTheAck(seen: Break, on: Injection): Proof {
 }
 
 /** @internal */
+export async function breakInHandler(on: Injection): Promise<BreakAtWork> {
+  const { message, triggeredMs } = on;
+  const finishedMs = message === null ? triggeredMs : message.finishedMs;
+  const handlerMs = finishedMs === null ? null : Math.max(0, finishedMs - triggeredMs);
+  return { ...(await breakConnections(on)), handlerMs };
+}
+
+/** @internal */
+export function brokeAtWork(seen: BreakAtWork, { step }: Injection): Proof {
+  const { handlerMs } = seen;
+  const proof = brokeWithTheFrame(seen);
+  if (proof.miss !== null) return proof;
+  const label = step?.label ?? 'its messages';
+  return handlerMs === null
+    ? proved(`the connection broke while it had ${label} in hand`)
+    : { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
+}
+
+/** @internal */
 export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
   const { observer } = service.proxies;
   const { subject, label } = step!;
   const pattern = point.subject ?? withoutIds(subject);
+  const hasNoLeader = point.response === 'noLeader';
+  const forMs = hasNoLeader ? NO_LEADER_MS : REFUSED_FOR_MS;
+  const untilMs = Date.now() + forMs;
   // If the handler's next publish failed too, its retry would repair an error that it has ignored.
-  if (point.response === 'error')
-    observer.refuse(
-      (each) => each.label === label,
-      REFUSED_FOR_MS,
-      errorResponse(subject, parts.traffic.steps),
-    );
-  else observer.refuse((each) => matches(pattern, each.subject), REFUSED_FOR_MS, null);
+  if (point.response === 'error') {
+    const body = errorResponse(subject, parts.traffic.steps);
+    observer.refuse({ fits: (each) => each.label === label, untilMs, body });
+  } else {
+    observer.refuse({
+      fits: (each) => matches(pattern, each.subject),
+      untilMs,
+      dropsFirst: hasNoLeader,
+    });
+  }
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
-  await passes(REFUSED_FOR_MS, parts.signal);
+  await passes(forMs, parts.signal);
   return { endedMs: Date.now(), refused: observer.refused };
 }
 
@@ -83,7 +115,11 @@ function errorResponse(subject: string, steps: readonly Step[]): string {
 /** @internal */
 export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injection): Proof {
   const how = point.response === 'error' ? ` as "${ERROR.description}"` : '';
+  const seen =
+    point.response === 'noLeader'
+      ? `1 attempt unanswered and ${refused - 1} refused in ${duration(NO_LEADER_MS, 0)}`
+      : `${counted(refused, 'attempt')} refused${how}`;
   return refused > 0
-    ? proved(`${counted(refused, 'attempt')} refused${how}, with the connection open`)
+    ? proved(`${seen}, with the connection open`)
     : missed('noEffect', 'the client had no subscription for the response');
 }

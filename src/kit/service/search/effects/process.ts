@@ -18,6 +18,8 @@ export interface Ending extends Observed {
   readonly wasBusy: boolean;
   /** Whether the message of the trigger was unfinished. */
   readonly wasInHand: boolean;
+  /** Whether all earlier ones of its source were finished. */
+  readonly wasOldest: boolean;
   readonly label: string;
   /** From the trigger to the end of that message. */
   readonly handlerMs: number;
@@ -38,6 +40,7 @@ export async function endProcess(
   const { service, step, message } = on;
   const { connections, process } = service.proxies.observer;
   const wasBusy = process.inHand.isBusy;
+  const wasOldest = (message?.beganMs ?? null) !== null;
   const lagMs = on.lagMs + Date.now() - on.triggeredMs;
   const [endedMs, wasInHand] = await Promise.all([
     service.interrupt(signal, whileDown),
@@ -57,6 +60,7 @@ export async function endProcess(
     handlerMs,
     label: step?.label ?? '',
     wasInHand,
+    wasOldest,
   };
 }
 
@@ -82,7 +86,7 @@ export function endedInTime({ lagMs }: Ending): Proof {
 
 /** @internal */
 export function endedAtWork(
-  { wasInHand, wasBusy, label, handlerMs }: Ending,
+  { wasInHand, wasOldest, wasBusy, label, handlerMs }: Ending,
   { service, point, step, parts }: Injection,
 ): Proof {
   if (point.at === 'idle') {
@@ -99,9 +103,13 @@ export function endedAtWork(
     const unseen = `a signal in a handler of ${service.group} whose end no ack or reply shows`;
     return proved('the process ended', [unseen]);
   }
-  return wasInHand
-    ? proved(`it had finished all before ${label}, but not that`)
-    : { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
+  if (!wasInHand)
+    return { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
+  return proved(
+    wasOldest
+      ? `it had finished all before ${label}, but not that`
+      : `it had ${label} and earlier ones in hand`,
+  );
 }
 
 /**

@@ -7,5 +7,5 @@ import {
 
 it('a broken connection gets the time of an outage, because it loses a pull request too', () => {
   const others = SERVICE_FAULTS.filter((fault) => isSlowToHeal(fault) !== isOutage(fault));
-  expect(others).toEqual(['loseAck', 'losePublish', 'losePublishAck']);
+  expect(others).toEqual(['loseAck', 'loseTerm', 'losePublish', 'losePublishAck', 'disconnect']);
 });

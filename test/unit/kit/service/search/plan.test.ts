@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createPrng } from '../../../../../src/base/prng.js';
+import type { TimedStep } from '../../../../../src/kit/service/proxy/traffic.js';
 import { attemptsAt, lastResort } from '../../../../../src/kit/service/search/attempts.js';
 import type { Baseline, KnownService } from '../../../../../src/kit/service/search/baseline.js';
 import { Coverage } from '../../../../../src/kit/service/search/coverage.js';
@@ -9,9 +10,10 @@ import type {
 } from '../../../../../src/kit/service/search/fault-point.js';
 import { missed, proved, type Proof } from '../../../../../src/kit/service/search/injection.js';
 import { planSearch, type PlanOptions } from '../../../../../src/kit/service/search/plan.js';
+import { mixedPublishes } from '../../../../../src/kit/service/search/publish-sites.js';
 import type { Trial } from '../../../../../src/kit/service/search/report.js';
 import { resultLines } from '../../../../../src/kit/service/search/result-lines.js';
-import { stepsOf, type Handled } from '../../../../support/nats/steps.js';
+import { deliveryOf, stepsOf, type Handled } from '../../../../support/nats/steps.js';
 
 const STREAM = { name: 'IN', subjects: ['in.>'], durables: ['books'], hasConsumer: true };
 
@@ -98,6 +100,87 @@ it('a quick handler gets one signal, also if messages queue up behind a slow fir
     return { subject: 'in.a', receivedMs, beganMs: at === 0 ? 0 : ackedMs - 1, ackedMs };
   });
   expect(pointsOf(baselineOf(messages), 'randomKill')).toMatchObject([{ at: 'work' }]);
+});
+
+it('kills in a batch aim at the first one, because a trial leaves the last one unfinished', () => {
+  const messages = [130, 130.1, 130.2, 130.3, 329, 329.1, 329.2, 329.3].map((ackedMs, at) => {
+    return { subject: 'in.a', receivedMs: at < 4 ? at : 196 + at, ackedMs };
+  });
+  const points = pointsOf(baselineOf(messages), 'randomKill');
+  expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1]));
+});
+
+it('signals aim at the deliveries that do the work, if the first ones are put off', () => {
+  const steps = (
+    kind: 'nak' | 'ack',
+    attempt: number,
+    fromMs: number,
+    workMs: number,
+  ): TimedStep[] =>
+    [1, 2, 3, 4].flatMap((seq) => {
+      const receivedMs = fromMs + seq * workMs;
+      const delivery = { ...deliveryOf(seq), attempt, atMs: receivedMs, isLost: false };
+      return [
+        delivery,
+        { ...delivery, kind, atMs: receivedMs + workMs, handling: { receivedMs, workMs } },
+      ];
+    });
+  const service = { steps: [...steps('nak', 1, 0, 1), ...steps('ack', 2, 500, 120)] };
+  const points = pointsOf(baselineOf([], service), 'sigterm').filter(({ at }) => at === 'work');
+  expect(points.map(({ nth, delay }) => `${nth!} ${delay!}`)).toEqual([
+    '6 1ms',
+    '6 30ms',
+    '6 90ms',
+    '6 108ms',
+    '7 60ms',
+  ]);
+});
+
+describe('publishes', () => {
+  const publishAt = (atMs: number): TimedStep => ({
+    service: 'shop',
+    kind: 'publish',
+    subject: 'in.out',
+    label: `at ${atMs}`,
+    atMs,
+    isLost: false,
+  });
+  const messages = Array.from({ length: 8 }, (_, at) => ({
+    subject: at < 4 ? 'in.order' : 'in.refund',
+    receivedMs: 100 * at,
+    ackedMs: 100 * at + 90,
+  }));
+  const publishes = messages.map(({ receivedMs }) => publishAt(receivedMs + 30));
+  const beside = (steps: readonly TimedStep[]): Baseline =>
+    baselineOf(messages, {
+      steps: [...stepsOf(messages), ...publishes, ...steps].sort(
+        (one, other) => one.atMs - other.atMs,
+      ),
+    });
+
+  it('of each kind get a point, also if a request ends before each ack', () => {
+    const polls = messages.flatMap(({ receivedMs }): TimedStep[] => {
+      const request = {
+        ...publishAt(receivedMs + 1),
+        kind: 'request',
+        subject: 'status',
+        subscription: 'status',
+      } as const;
+      const handling = { receivedMs: request.atMs, workMs: 60 };
+      return [request, { ...request, kind: 'reply', atMs: request.atMs + 60, handling }];
+    });
+    const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
+    expect(nths).toEqual([2, 6]);
+    expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('overlap')]);
+    expect(mixedPublishes(beside([]))).toEqual([]);
+  });
+
+  it('meet one stream without a leader, unless some are outside the handlers', () => {
+    const long = (baseline: Baseline): FaultPoint[] =>
+      pointsOf(baseline, 'refusePublish').filter(({ response }) => response === 'noLeader');
+    expect(long(beside([]))).toHaveLength(1);
+    expect(long(beside([publishAt(900)]))).toEqual([]);
+  });
 });
 
 it('a partition also meets an idle service, if its consumer expires soon', () => {

@@ -1,0 +1,35 @@
+/** The ways in which a stream refuses a publish. A client reports each one differently. */
+import type { PointFinder } from './goal.js';
+import { isOnlyInHandlers } from './publish-sites.js';
+import { groupBy } from './sites.js';
+
+/** The second try of each goal gets an error in the response. */
+export function laterWithError(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    return goals.map((goal) => ({
+      ...goal,
+      points: goal.points.map((point, round) =>
+        round === 0 ? point : { ...point, response: 'error' as const },
+      ),
+    }));
+  };
+}
+
+/**
+ * One long refusal for each kind of subject. Outside a handler no unfinished message shows that a
+ * service still owes a retry, so one that backs off for long would look settled.
+ */
+export function alsoWithoutLeader(find: PointFinder): PointFinder {
+  return (setting) => {
+    const goals = find(setting);
+    if ('cause' in goals) return goals;
+    const points = goals.map(({ points: [point] }) => point!);
+    const kinds = groupBy(points, ({ service, subject }) => JSON.stringify([service, subject]));
+    const long = Array.from(kinds.values(), ([point]) => point!)
+      .filter((point) => isOnlyInHandlers(point, setting.baseline))
+      .map((point) => ({ points: [{ ...point, response: 'noLeader' as const }] }));
+    return [...goals, ...long];
+  };
+}
