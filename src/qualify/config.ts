@@ -212,8 +212,16 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
   // Its group decides the number of its replicas.
   const others = Object.keys({ ...answer, ...reported })
     .filter((key) => !(key in wanted) && key !== 'num_replicas' && isComparable(key))
-    .filter((key) => differs(reported[key], isBinding(sent, key) ? sent[key] : answer[key]));
+    .filter((key) => differs(reported[key], wantedOf(key, sent, answer)));
   return [...limits, ...others];
+}
+
+/** A server may add defaults to a mapping, but not to `metadata`. */
+function wantedOf(key: string, sent: Json, answer: Json): unknown {
+  const inner = sent[key];
+  if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
+  const binding = withoutKeys(inner, (each) => !isBinding(inner, each));
+  return key === 'metadata' ? inner : { ...objectOf(answer[key]), ...binding };
 }
 
 /** Whether a server has to take a value as it was sent. Upstream: stream.go, checkStreamCfg. */
@@ -291,7 +299,13 @@ export function mayRefuse(config: Json, { messages, bytes, ofSubject, ofMessage 
  */
 export function ignoredKey(sent: Json, answer: Json): string | undefined {
   const known = Object.keys(answer);
-  return Object.keys(sent).find((key) => isSet(sent[key]) && !known.includes(key));
+  return Object.keys(sent).flatMap((key) => {
+    const inner = sent[key];
+    if (!known.includes(key)) return isSet(inner) ? key : [];
+    const nested =
+      isObject(inner) && key !== 'metadata' ? ignoredKey(inner, objectOf(answer[key])) : undefined;
+    return nested === undefined ? [] : `${key}.${nested}`;
+  })[0];
 }
 
 /** Servers leave out a key that has its default value. */

@@ -11,6 +11,9 @@ const DRAINED_WITHIN_MS = 10_000;
 /** A server may have ended this long before its last delivery is answered. */
 const EXIT_SLACK_MS = 5_000;
 
+/** A server that answers a request while it shuts down has ended this long after it. */
+const STOPPED_WITHIN_MS = 15_000;
+
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
 export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
 
@@ -78,6 +81,11 @@ export class Disturbances {
       (hold) => hold.fromMs <= untilMs && fromMs <= hold.untilMs,
     );
     return isHeld || this.exitsBetween(fromMs, untilMs).length > 0;
+  }
+
+  /** Whether a request with a permanent error can have taken effect, as when its server was stopping. */
+  mayHaveActed(sentMs: number): boolean {
+    return this.mayRepeat(sentMs, sentMs + STOPPED_WITHIN_MS);
   }
 
   /** Whether a fault can have lost or delayed a delivery between these times. */

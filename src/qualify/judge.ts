@@ -35,11 +35,13 @@ export async function judgeStreams(
       );
       if (failed !== undefined) return judge.unjudged(failed.result.name);
       await judge.lift(1);
-      return await judge.judge(await judge.examine(null));
+      return await atRest(stream, await judge.judge(await judge.examine(null)), options);
     });
-  return [...judgements, ...(await Promise.all(aggregates))].map(({ result, lastLook }) =>
-    result.verdict === 'held' ? withObstacles(result, lastLook()) : result,
+  const results = [...judgements, ...(await Promise.all(aggregates))].map(
+    async ({ result, lastLook }) =>
+      result.verdict === 'held' ? withObstacles(result, await lastLook()) : result,
   );
+  return await Promise.all(results);
 }
 
 /**
@@ -70,9 +72,7 @@ async function judgeFamily(
     if (!goesOn(own[0]!) && !isOpen(origin)) break;
   }
   return await Promise.all(
-    [...judgements].map(async ([stream, judgement]) => {
-      return { ...judgement, result: await atRest(stream, judgement.result, options) };
-    }),
+    [...judgements].map(([stream, judgement]) => atRest(stream, judgement, options)),
   );
 }
 
@@ -83,11 +83,12 @@ function goesOn({ works, result }: Judgement): boolean {
 /** The last check empties a stream, so it follows those of its mirrors. */
 async function atRest(
   stream: TestedStream,
-  result: StreamResult,
+  judgement: Judgement,
   options: JudgeOptions,
-): Promise<StreamResult> {
+): Promise<Judgement> {
+  const { result } = judgement;
   const obstacle = result.verdict === 'held' ? await new Recovery(stream, options).expire() : null;
-  return withObstacles(result, obstacle === null ? [] : [obstacle]);
+  return { ...judgement, result: withObstacles(result, obstacle === null ? [] : [obstacle]) };
 }
 
 /** Adds the obstacles to a stream that had passed. */

@@ -1,6 +1,6 @@
 /** Finds the losses that show after the last reading of a stream, while a run checks other streams. */
 import { maxOf } from '../base/collections.js';
-import { counted } from '../base/text.js';
+import { counted, listed } from '../base/text.js';
 import type { Checked } from './check.js';
 import type { Disturbances } from './disturbances.js';
 import type { Copy } from './losses.js';
@@ -26,6 +26,23 @@ export function lossesSince(
     const text = `${server} lost ${counted(amount, 'message')} after it was read`;
     return amount > 0 ? [{ symptom: 'lost', amount, text }] : [];
   });
+}
+
+/**
+ * @param title  of a stream or a consumer
+ * @param servers  those that had it when the stream was read
+ */
+export function absenceOf(
+  title: string,
+  servers: readonly string[],
+  absent: readonly string[],
+): Obstacle[] {
+  if (absent.length === 0) return [];
+  const text = `${title} disappeared from ${listed(absent)} after it was checked`;
+  const isGone = servers.every((server) => absent.includes(server));
+  return [
+    isGone ? { symptom: 'vanished', text } : { symptom: 'behind', amount: absent.length, text },
+  ];
 }
 
 /**

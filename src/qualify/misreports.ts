@@ -63,6 +63,8 @@ export interface Reports {
 export interface ReportedCopy extends Copy, Reports {
   /** Of a leader: what clients got as the stream's info. */
   readonly toClients?: Reports;
+  /** The last sequence of that info, if the servers' own reports refute it. */
+  readonly wrongLast?: number;
 }
 
 /**
@@ -71,9 +73,14 @@ export interface ReportedCopy extends Copy, Reports {
  */
 export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boolean): Obstacle[] {
   const own = refuted(copy, mayRemove, hasMarkers);
-  if (own.length > 0 || copy.toClients === undefined) return own;
+  if (own.length > 0) return own;
+  const { toClients, wrongLast, before } = copy;
   const server = `${copy.server}, in the stream's info,`;
-  return refuted({ ...copy, ...copy.toClients, server }, mayRemove, hasMarkers);
+  if (wrongLast === undefined)
+    return toClients ? refuted({ ...copy, ...toClients, server }, mayRemove, hasMarkers) : [];
+  const text = `${server} reports ${grouped(wrongLast)} as its last sequence, and is at ${grouped(before.last)}`;
+  const amount = Math.abs(wrongLast - before.last);
+  return [{ symptom: 'misreported', amount, parts: ['counts'], text }];
 }
 
 function refuted(

@@ -49,6 +49,8 @@ const AFTER_FAILED_STEP = 4;
 const CLEAN_UP_STALLS = 2;
 /** A run waits for the end of a `max_age` up to this one. */
 const AWAITED_AGE_MS = 10_000;
+/** The amount of a refused load is its share, in thousandths. */
+const ALL = 1_000;
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -215,7 +217,8 @@ export class Recovery {
     const attempt = async (): Promise<Obstacle | null> => {
       for (let left = nextLength(); left > 0; left--) {
         const failure = (await load?.step()) ?? null;
-        if (failure !== null) return await this.#unavailable(`${name} fails (${failure})`, [name]);
+        if (failure !== null)
+          return await this.#unavailable(`${name} fails (${failure})`, { parts: [name] });
       }
       return null;
     };
@@ -290,13 +293,17 @@ export class Recovery {
 
   /** A part of the load that it takes is no progress, since more would follow. */
   #untilTaken(publish: (sizeMax: number) => Promise<Published | null>): Promise<Obstacle | null> {
-    const { publisher, config } = this.#stream;
+    const { publisher, config, ledger } = this.#stream;
+    const from = ledger.messages.length;
     const room = numberOf(config['max_bytes']);
     const attempt = async (): Promise<Obstacle | null> => {
       const refused = await publish(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
       if (refused === null) return null;
       const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
-      return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`, ['load']);
+      const sent = ledger.messages.slice(from);
+      const share = sent.filter(({ seq }) => seq === null).length / sent.length;
+      const text = `it does not take ${what} (${publisher.lastError})`;
+      return await this.#unavailable(text, { parts: ['load'], amount: Math.ceil(ALL * share) });
     };
     return this.#until(attempt, () => 0);
   }
@@ -396,17 +403,20 @@ export class Recovery {
     return attempt.catch((error: unknown) => this.#unavailable(toErrorData(error).message));
   }
 
-  /** @param parts  by default all, because no later step can succeed */
+  /** @param extent  by default all, because no later step can succeed */
   async #unavailable(
     text: string,
-    parts = ['requests', 'load', ...this.#stream.workloads.keys()],
+    extent: Pick<Obstacle, 'parts' | 'amount'> = {
+      parts: ['requests', 'load', ...this.#stream.workloads.keys()],
+      amount: ALL,
+    },
   ): Promise<Obstacle> {
     const { admin, monitor } = this.#options;
     const { name } = this.#stream;
     const error = await admin.streamInfo(name).then(() => null, apiErrorOf);
     const hasNoCopy = monitor.answersEverywhere && monitor.copiesOf(name).size === 0;
     if (error !== API_ERROR.streamNotFound && !hasNoCopy)
-      return { symptom: 'unavailable', parts, text };
+      return { symptom: 'unavailable', ...extent, text };
     const last = grouped(monitor.furthest(name).last);
     return { symptom: 'vanished', text: `no server has it; it had reached ${last}` };
   }

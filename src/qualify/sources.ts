@@ -30,7 +30,7 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
   readonly subjectOf: (message: Published) => string | null;
   /** Whether it or a source writes delete markers, which take sequences and leave holes. */
   readonly hasMarkers: boolean;
-  /** Messages that were acknowledged before this time must have arrived. */
+  /** Messages that were acknowledged before this time must have arrived. So must those that a later one has passed. */
   readonly dueMs: number;
 }
 
@@ -50,13 +50,16 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
     const own = new Set(held.values());
     const lostBefore = counts.lost;
     for (const { name, selected, found, removedMs } of expectation.sources) {
-      const isRemoved = mayRemove(selected.filter((message) => own.has(message)));
+      const kept = selected.filter((message) => own.has(message));
+      const isRemoved = mayRemove(kept);
+      const latest = maxOf(kept.map(({ seq }) => seq ?? 0));
       const lost = new Map<Published, number>();
       for (const message of selected) {
         const seq = message.seq ?? found.get(message) ?? null;
         const { acknowledgedMs = message.sentMs } = message;
         if (own.has(message)) counts.matched++;
-        else if (seq === null || upTo < Infinity || acknowledgedMs >= expectation.dueMs) continue;
+        else if (seq === null || upTo < Infinity) continue;
+        else if (acknowledgedMs >= expectation.dueMs && seq > latest) continue;
         else if (isRemoved(message, seq)) counts.removed++;
         else if (removedMs(seq) < Infinity && !arrived.has(message)) counts.overtaken++;
         else lost.set(message, seq);

@@ -150,17 +150,21 @@ export class StreamCopies {
   /** Errors: timeout, originRefused. */
   async #copyOn(server: string, mayLag: boolean): Promise<ReportedCopy> {
     const { monitor } = this.#options;
+    const { name } = this.#stream;
     const report = (): StreamState => {
-      const copy = monitor.copiesOf(this.#stream.name).get(server);
+      const copy = monitor.copiesOf(name).get(server);
       if (copy === undefined) throw new Error('it does not report its copy');
       return copy;
     };
     const before = report();
     const told = await this.#infoFrom(server);
     const held = await this.readCopy(server, { first: 1, last: before.last });
-    if (before.messages > held.size) await monitor.refresh();
+    if (before.messages > held.size || (told?.last ?? 0) > before.last) await monitor.refresh();
     const upTo = mayLag ? before.last : this.#requiredUpTo(before.last);
     const copy = { server, held, before, after: report(), upTo };
+    // It may have stored further messages since its report, but none that no server has.
+    if (told !== null && (told.last < before.last || told.last > monitor.furthest(name).last))
+      return { ...copy, wrongLast: told.last };
     const later = told?.last === before.last ? await this.#infoFrom(server) : null;
     return later === null ? copy : { ...copy, toClients: { before: told!, after: later } };
   }

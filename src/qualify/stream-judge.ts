@@ -7,7 +7,7 @@ import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
 import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
-import { goneAfterReading, lossesSince } from './last-look.js';
+import { absenceOf, goneAfterReading, lossesSince } from './last-look.js';
 import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
@@ -42,7 +42,7 @@ export interface Judgement {
   /** Whether it also holds what was published, so that its copies can be checked. */
   readonly isSound: boolean;
   /** What the reports of its replicas, its copies and the deliveries of its consumers have proved since. */
-  readonly lastLook: () => Obstacle[];
+  readonly lastLook: () => Promise<Obstacle[]>;
 }
 
 export class StreamJudge {
@@ -185,21 +185,44 @@ export class StreamJudge {
     const text = `it was not checked, because its origin ${origin} did not pass`;
     const reasons = mergedReasons(this.#earlier, [undecided(text)]);
     const result = this.#result(decide(reasons, []), reasons, null);
-    return { result, reasons, works: false, isSound: false, lastLook: () => [] };
+    return { result, reasons, works: false, isSound: false, lastLook: () => Promise.resolve([]) };
   }
 
-  #lastLook({ check, copies, endMs }: Reading): Obstacle[] {
+  /** Errors: interrupted. */
+  async #lastLook({ check, copies, endMs }: Reading): Promise<Obstacle[]> {
+    const { signal } = this.#options;
+    const isSuspect = (await this.#absences()).length > 0;
+    const absences =
+      isSuspect && (await passes(CONFIRM_AFTER_MS, signal)) ? await this.#absences() : [];
+    refuseIfEnded(signal);
     const { consumers, watch, hasMarkers } = this.stream;
     const checked = check();
     const seen = seenIn(copies, checked, this.stream);
     // A marker can remove the messages of its subject.
     const lost = hasMarkers ? [] : lossesSince(endMs, copies, watch.sightings, checked.removedMs);
     return [
+      ...absences,
       ...lost,
       ...goneAfterReading(this.stream, copies, this.#options.disturbances),
       ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
       ...[this.#recovery.overwritten].filter((each) => each !== null),
     ];
+  }
+
+  /** A server that does not answer is a finding of the run, not of this stream. */
+  async #absences(): Promise<Obstacle[]> {
+    const { monitor } = this.#options;
+    const { name, consumers } = this.stream;
+    if (!monitor.answersEverywhere) return [];
+    const servers = this.#recovery.servers ?? [];
+    const lacking = servers.filter((server) => !monitor.copiesOf(name).has(server));
+    if (lacking.length > 0) return absenceOf('it', servers, lacking);
+    const ofConsumers = consumers.map(async (consumer) => {
+      const absent = await consumer.absentFrom().catch(() => []);
+      const found = absenceOf(`its consumer ${consumer.name}`, servers, absent);
+      return found.map((each) => ({ ...each, consumer: consumer.name }));
+    });
+    return (await Promise.all(ofConsumers)).flat();
   }
 
   #pauses(): Obstacle[] {

@@ -5,6 +5,7 @@
  */
 import { toErrorData } from '../../base/errors.js';
 import { counted, grouped } from '../../base/text.js';
+import { apiErrorOf, isTransient } from '../../nats/jetstream/requests.js';
 import { changedKeys, factsOfConfig, limitOf } from '../config.js';
 import { SIZE_MIN, type Published } from '../ledger.js';
 import { CLOCK_SLACK_MS, removesMessages } from '../limits.js';
@@ -37,6 +38,8 @@ interface Removal {
   readonly subject: string | null;
   readonly sentMs: number;
   isConfirmed: boolean;
+  /** It got a permanent error. */
+  isRefused?: boolean;
 }
 
 class Deletes implements Client {
@@ -52,7 +55,11 @@ class Deletes implements Client {
   }
 
   releasedMs(seq: number, message: Published | null): number {
-    return this.#removals.find((each) => this.#covers(each, seq, message))?.sentMs ?? Infinity;
+    const { disturbances } = this.#context;
+    const releases = (each: Removal): boolean =>
+      this.#covers(each, seq, message) &&
+      (each.isRefused !== true || disturbances.mayHaveActed(each.sentMs));
+    return this.#removals.find(releases)?.sentMs ?? Infinity;
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -179,7 +186,12 @@ class Deletes implements Client {
   async #purge(seq: number, subject: string | null): Promise<void> {
     const { admin, stream } = this.#context;
     const removal = this.#note({ first: 1, last: seq - 1, subject });
-    await admin.purge(stream, subject === null ? { seq } : { seq, filter: subject });
+    try {
+      await admin.purge(stream, subject === null ? { seq } : { seq, filter: subject });
+    } catch (error) {
+      removal.isRefused = apiErrorOf(error) !== null && !isTransient(error);
+      throw error;
+    }
     this.#confirm(removal);
   }
 

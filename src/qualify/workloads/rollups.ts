@@ -27,6 +27,8 @@ class Rollups implements Client {
   readonly #context: Context;
   /** By subject. */
   readonly #rollups = new Map<string, Published[]>();
+  /** A later rollup would hide what a refused one has removed, so the subject changes. */
+  #refused = 0;
 
   constructor(context: Context) {
     this.#context = context;
@@ -34,10 +36,14 @@ class Rollups implements Client {
 
   releasedMs(seq: number, message: Published | null): number {
     if (message === null) return Infinity;
-    const { passedUntilMs } = this.#context.disturbances;
+    const { disturbances } = this.#context;
+    const isVoid = ({ isRejected, wasRead, sentMs }: Published): boolean =>
+      isRejected === true && wasRead !== true && !disturbances.mayHaveActed(sentMs);
     const mayFollow = (rollup: Published): boolean =>
       rollup.seq === null
-        ? rollup !== message && passedUntilMs(rollup.sentMs) >= message.sentMs
+        ? rollup !== message &&
+          !isVoid(rollup) &&
+          disturbances.passedUntilMs(rollup.sentMs) >= message.sentMs
         : rollup.seq > seq;
     return this.#rollups.get(message.subject)?.find(mayFollow)?.sentMs ?? Infinity;
   }
@@ -53,7 +59,7 @@ class Rollups implements Client {
 
   async #step(): Promise<string | null> {
     const { publisher, configs } = this.#context;
-    const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT);
+    const nth = Math.floor(this.confirmed / ROLLUPS_PER_SUBJECT) + this.#refused;
     const subject = ownSubject(configs()[0]!, `rollup${nth}`)!;
     for (let left = PLAIN_MESSAGES; left > 0; left--) {
       const { failure } = await publisher.send(subject, {});
@@ -62,6 +68,7 @@ class Rollups implements Client {
     const { message, failure } = await publisher.send(subject, { 'Nats-Rollup': 'sub' });
     getOrInsert(this.#rollups, subject, () => []).push(message);
     if (failure === null) this.confirmed++;
+    if (message.isRejected === true) this.#refused++;
     return failure;
   }
 }

@@ -14,6 +14,7 @@ import type { ReadCopy } from '../../../src/qualify/leftovers.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
+import type { Obstacle } from '../../../src/qualify/symptoms.js';
 import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
 import type { Seen } from '../../../src/qualify/workloads/workload.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
@@ -336,7 +337,7 @@ describe('a series after the faults', () => {
   async function refusing(
     isRefused: (nth: number) => boolean,
     stallAtMostMs: number,
-  ): Promise<[string | undefined, number]> {
+  ): Promise<[Obstacle | null, number]> {
     const { stream, recovery } = await afterFaults({}, {}, { stallAtMostMs });
     const { ledger, publisher } = stream;
     vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
@@ -344,14 +345,14 @@ describe('a series after the faults', () => {
       if (!isRefused(message.id)) ledger.acknowledge(message, message.id + 1);
       return Promise.resolve(message);
     });
-    return [(await recovery.series())?.symptom, ledger.messages.length];
+    return [await recovery.series(), ledger.messages.length];
   }
 
   it.concurrent.each([5, 20, 100, 300])(
     'finds that one message in %i is refused',
     async (every) => {
-      const [symptom] = await refusing((nth) => nth % every === every - 1, 0);
-      expect(symptom).toBe('unavailable');
+      const [obstacle] = await refusing((nth) => nth % every === every - 1, 0);
+      expect(obstacle).toMatchObject({ symptom: 'unavailable', amount: Math.ceil(1_000 / every) });
     },
   );
 
@@ -361,7 +362,7 @@ describe('a series after the faults', () => {
   ])(
     'with the refusals %j passes after %i messages',
     async (refused: number[], count) => {
-      expect(await refusing((nth) => refused.includes(nth), 60_000)).toEqual([undefined, count]);
+      expect(await refusing((nth) => refused.includes(nth), 60_000)).toEqual([null, count]);
     },
     60_000,
   );
@@ -589,4 +590,17 @@ describe('a consumer whose stream has expired', () => {
       consumers[0]!.take({ headers: undefined, ...rest, ...delivery });
     expect((await recovery.audit(NOTHING)).map(({ symptom }) => symptom)).toEqual(symptoms);
   });
+});
+
+it.each<[Json, Json, string[]]>([
+  [{ metadata: { team: 'a' } }, { metadata: { '_nats.ver': '3' } }, ['metadata']],
+  [{ metadata: { team: 'a' } }, { metadata: { team: 'a', old: 'b' } }, ['metadata']],
+  [
+    { consumer_limits: { max_ack_pending: 5 } },
+    { consumer_limits: { max_ack_pending: 9 } },
+    ['consumer_limits'],
+  ],
+  [{ republish: { dest: 'out.>' } }, { republish: { src: '>', dest: 'out.>' } }, []],
+])('%j is confirmed and kept as %j', (sent, answer, keys) => {
+  expect(changedKeys(answer, sent, answer)).toEqual(keys);
 });

@@ -211,6 +211,8 @@ describe('a scenario with streams', () => {
     const sent = { name: 'S', sealed: false, compression: 'none', consumer_limits: {} };
     expect(ignoredKey(sent, { name: 'S' })).toBeUndefined();
     expect(ignoredKey({ ...sent, max_mgs: 5 }, { name: 'S' })).toBe('max_mgs');
+    const limits = { consumer_limits: { max_ack_pending: 5 } };
+    expect(ignoredKey(limits, { consumer_limits: {} })).toBe('consumer_limits.max_ack_pending');
   });
 
   it.each(recipeNames())('the recipe %s is valid', (name) => {

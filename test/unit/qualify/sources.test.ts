@@ -122,6 +122,32 @@ it.each<[string, Partial<Source>, SourcesExpectation['strays'], string[], boolea
 });
 
 it.each([
+  [1, []],
+  [2, ['lost']],
+])('of two messages that came after the faults, a stream holds only number %i', (seq, symptoms) => {
+  const selected = [1, 2].map((id) => ({
+    ...UNANSWERED,
+    id,
+    seq: id,
+    sentMs: 200,
+    acknowledgedMs: 200,
+  }));
+  const expectation = {
+    sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
+    periods: [{ facts: factsOfConfig({ name: 'ALL' }), fromMs: 0, untilMs: 300 }],
+    subjectOf: ({ subject }: Published) => subject,
+    sightings: new Map(),
+    strays: new Map(),
+    hasMarkers: false,
+    dueMs: 100,
+  };
+  const copy = { server: 'n1', held: new Map([[1, selected[seq - 1]!]]), upTo: Infinity };
+  expect(checkSources(expectation, [copy]).differences.map(({ symptom }) => symptom)).toEqual(
+    symptoms,
+  );
+});
+
+it.each([
   [[0, 1], []],
   [[1, 0], ['shifted']],
 ])('messages that a limit has removed were read in the order %j', (order, symptoms) => {

@@ -1,7 +1,11 @@
 /** No step after the faults may hide what a reading has shown, or keep a later one from showing more. */
 import { afterEach, expect, it, vi } from 'vitest';
+import { numberOf, objectOf } from '../../../../src/base/json.js';
+import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
+import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
+import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed } from './harmed.js';
@@ -68,5 +72,59 @@ onServers('the readings of a stream', () => {
       },
     );
     expect(summary.streams[0]!.reasons).toEqual(['n1 lost 1 message after it was read']);
+  });
+
+  it.each([
+    [null, 'it'],
+    ['books', 'its consumer books'],
+  ])(
+    'do not pass what is deleted while others are checked (consumer: %s)',
+    async (consumer, title) => {
+      const done = { isRead: false, isDeleted: false };
+      vi.spyOn(Recovery.prototype, 'expire').mockImplementation(async () => {
+        done.isRead = true;
+        await vi.waitUntil(() => done.isDeleted, { timeout: 120_000 });
+        return null;
+      });
+      const observe = vi.spyOn(TestedStream.prototype, 'observe');
+      const streams = [{ config: { name: 'IDLE' }, consumers: ['books'] }];
+      const { summary } = await runHarmed({ servers: 1, streams }, async (admin) => {
+        await vi.waitUntil(() => done.isRead, { timeout: 120_000 });
+        await admin.deleteExisting('IDLE', consumer);
+        const { length } = observe.mock.calls;
+        await vi.waitUntil(() => observe.mock.calls.length > length + 2, { timeout: 120_000 });
+        done.isDeleted = true;
+      });
+      const text = `${title} disappeared from n1 after it was checked`;
+      expect(summary.streams[0]!.symptoms).toMatchObject([{ symptom: 'vanished', consumer, text }]);
+    },
+  );
+
+  it.each([-7, 7])(
+    "compare the last sequence of a stream's info, if it is off by %i",
+    async (offset) => {
+      const read = vi.spyOn(StreamCopies.prototype, 'read');
+      const info = vi.spyOn(JetStreamAdmin.prototype, 'streamInfo');
+      info.mockImplementation(async function (this: JetStreamAdmin, name) {
+        const answer = await JetStreamApi.prototype.streamInfo.call(this, name);
+        const isReading = read.mock.settledResults.some(({ type }) => type === 'incomplete');
+        const state = objectOf(answer['state']);
+        const last = numberOf(state['last_seq']) + (isReading ? offset : 0);
+        return { ...answer, state: { ...state, last_seq: last } };
+      });
+      const { summary } = await runHarmed({ servers: 1, streams: [{ config: { name: 'S' } }] });
+      expect(summary.streams[0]!.symptoms).toMatchObject([{ symptom: 'misreported', amount: 7 }]);
+    },
+  );
+
+  it('end with the expiry of a stream with sources too', async () => {
+    const kept = { symptom: 'lingering', text: 'it keeps some' } as const;
+    vi.spyOn(Recovery.prototype, 'expire').mockResolvedValueOnce(null).mockResolvedValue(kept);
+    const streams = [{ name: 'S' }, { name: 'ALL', sources: [{ name: 'S' }] }];
+    const { summary } = await runHarmed({
+      servers: 1,
+      streams: streams.map((config) => ({ config })),
+    });
+    expect(summary.streams.map(({ symptom }) => symptom)).toEqual([null, 'lingering']);
   });
 });

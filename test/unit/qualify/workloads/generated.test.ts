@@ -174,6 +174,12 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ['expires early', 'lost', { workloads: ['timeToLive'] }],
   ['keeps what is spent', 'lingering', { workloads: ['timeToLive'] }],
   ['stores incomplete batches', 'torn', { workloads: ['batches'] }],
+  [
+    'refuses a purge that it has done',
+    'lost',
+    { config: { deny_delete: true }, workloads: ['deletes'] },
+  ],
+  ['refuses a rollup that has purged', 'lost', { workloads: ['rollups'] }],
   ['ignores removals', 'revived', { workloads: ['deletes'] }],
   ['loses its last message', 'lost', { workloads: ['deletes', 'rollups'] }],
   ['ignores creations', 'vanished', { workloads: ['lifecycle'] }],

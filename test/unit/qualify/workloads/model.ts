@@ -164,6 +164,8 @@ export class Model {
       for (const { seq, subject } of this.messages.values())
         if (seq < below && subject === (filter ?? subject) && !this.#has('ignores removals'))
           this.messages.delete(seq);
+      if (this.#has('refuses a purge that it has done'))
+        throw new LockstepError('originRefused', 'the purge failed', { apiError: 10_110 });
     });
   }
 
@@ -236,6 +238,8 @@ export class Model {
       !(this.#last < 40 && this.#has('ignores early rollups'))
     )
       for (const { seq } of earlier) this.messages.delete(seq);
+    if (header('Rollup') !== '' && this.isLossy && this.#has('refuses a rollup that has purged'))
+      return { error: { code: 400, err_code: 10_111 } };
     const ttlMs = 1_000 * Number.parseInt(header('TTL')) || Infinity;
     const isEarly = ttlMs > 1e6 && ttlMs < Infinity && this.#has('expires early');
     const seq = this.#store(message, isEarly ? 0 : ttlMs);
