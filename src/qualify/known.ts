@@ -65,6 +65,11 @@ const KNOWN: readonly KnownBug[] = [
     isLike: ({ symptom, traits }) => symptom === 'lost' && traits === 'interest stream, scaled',
   },
   {
+    title: 'Several compare-and-sets win',
+    before: [2, 9, 21],
+    isLike: ({ symptom, traits }) => symptom === 'overwritten' && !traits.includes('1 replica'),
+  },
+  {
     title: 'A consumer waits for deleted messages',
     before: [2, 14],
     isLike: (finding) =>

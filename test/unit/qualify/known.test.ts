@@ -17,6 +17,8 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   ['lost', 'interest stream, scaled', null, '2.15.3', true],
   ['behind', 'mirror, replicated', null, '2.15.3', true],
   ['misreported', 'stream, replicated', null, '2.15.2', true],
+  ['overwritten', 'stream, replicated', null, '2.9.10', true],
+  ['overwritten', 'stream, replicated', null, '2.9.25', false],
   ['vanished', 'work queue, replicated', 'c1', '2.12.5', true],
   ['vanished', 'work queue, replicated', 'c1', '2.12.4', false],
   ['vanished', 'work queue, replicated', null, '2.12.5', false],
