@@ -220,6 +220,8 @@ export function changedKeys(reported: Json, sent: Json, answer?: Json): string[]
 function wantedOf(key: string, sent: Json, answer: Json): unknown {
   const inner = sent[key];
   if (!isObject(inner)) return isBinding(sent, key) ? inner : answer[key];
+  // Upstream replaces it with the destination of the stream's transform: stream.go, checkStreamCfg.
+  if (key === 'republish' && inner['dest'] === '>') return answer[key];
   const binding = withoutKeys(inner, (each) => !isBinding(inner, each));
   return key === 'metadata' ? inner : { ...objectOf(answer[key]), ...binding };
 }

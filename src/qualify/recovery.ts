@@ -49,8 +49,8 @@ const AFTER_FAILED_STEP = 4;
 const CLEAN_UP_STALLS = 2;
 /** A run waits for the end of a `max_age` up to this one. */
 const AWAITED_AGE_MS = 10_000;
-/** The amount of a refused load is its share, in thousandths. */
-const ALL = 1_000;
+/** The amount of a refused load is its share. All of it has this many parts. */
+const THOUSANDTHS = 1_000;
 
 export class Recovery {
   readonly #stream: TestedStream;
@@ -303,7 +303,10 @@ export class Recovery {
       const sent = ledger.messages.slice(from);
       const share = sent.filter(({ seq }) => seq === null).length / sent.length;
       const text = `it does not take ${what} (${publisher.lastError})`;
-      return await this.#unavailable(text, { parts: ['load'], amount: Math.ceil(ALL * share) });
+      return await this.#unavailable(text, {
+        parts: ['load'],
+        amount: Math.ceil(THOUSANDTHS * share),
+      });
     };
     return this.#until(attempt, () => 0);
   }
@@ -408,7 +411,7 @@ export class Recovery {
     text: string,
     extent: Pick<Obstacle, 'parts' | 'amount'> = {
       parts: ['requests', 'load', ...this.#stream.workloads.keys()],
-      amount: ALL,
+      amount: THOUSANDTHS,
     },
   ): Promise<Obstacle> {
     const { admin, monitor } = this.#options;

@@ -600,6 +600,7 @@ it.each<[Json, Json, string[]]>([
     { consumer_limits: { max_ack_pending: 9 } },
     ['consumer_limits'],
   ],
+  [{ republish: { src: '>', dest: '>' } }, { republish: { src: 'b.>', dest: 'b.>' } }, []],
   [{ republish: { dest: 'out.>' } }, { republish: { src: '>', dest: 'out.>' } }, []],
 ])('%j is confirmed and kept as %j', (sent, answer, keys) => {
   expect(changedKeys(answer, sent, answer)).toEqual(keys);
