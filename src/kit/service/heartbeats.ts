@@ -38,6 +38,8 @@ interface Series {
 
 /** After so many deliveries of one message, its handler is taken to fail each time. */
 const RETRIES_MAX = 5;
+/** An older nak keeps no service from being quiet. */
+const RECENT_MS = 3_000;
 
 type Activity = Traffic['lastActivity'];
 
@@ -82,7 +84,11 @@ export class Heartbeats {
   /** What keeps the services from being quiet, and what a test can do about it. */
   describe(): { readonly seen: string; readonly advice: string } {
     const refused = this.#traffic.steps.findLast(({ handling }) => handling !== undefined);
-    if (refused?.kind === 'nak' && (refused.attempt ?? 1) > RETRIES_MAX) {
+    if (
+      refused?.kind === 'nak' &&
+      (refused.attempt ?? 1) > RETRIES_MAX &&
+      Date.now() - refused.atMs < RECENT_MS
+    ) {
       const seen = `${refused.service} refused delivery ${refused.attempt!} of ${refused.label} with a nak`;
       return {
         seen: plain(seen),

@@ -40,8 +40,8 @@ interface Refusal {
   readonly untilMs: number;
   /** The response to those that ask for one. Default: "no responders". */
   readonly body?: string;
-  /** Whether the first one gets no response at all. */
-  readonly dropsFirst?: boolean;
+  /** Whether the first one gets no response at all, and a retry may come late. */
+  readonly isOutage?: boolean;
 }
 
 export class ClientObserver implements ConnectionObserver {
@@ -267,10 +267,12 @@ export class ClientObserver implements ConnectionObserver {
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
       return true;
     if (!isRefused()) return false;
-    const { body = null, dropsFirst = false } = this.#refusal;
-    const isAnswered = reply !== null && !(dropsFirst && this.#refused === 0);
+    const { body = null, isOutage = false } = this.#refusal;
+    const isAnswered = reply !== null && !(isOutage && this.#refused === 0);
     if (isAnswered && !connection.respond(reply, body)) return false;
     this.#refused++;
+    if (isOutage && reply !== null)
+      this.#process.expectLateRetry(this.#traffic.requests.get(reply)!);
     if (isAnswered) this.#pass({ kind: 'refusal', subject, label }, true);
     return false;
   }
@@ -340,7 +342,7 @@ export class ClientObserver implements ConnectionObserver {
         this.#traffic.stream(stream).add(messageOf(frame, seq, sentMs), source);
       const { subject } = frame;
       passes = this.#pass({ kind: 'publishAck', subject, label, stream, seq }, connection.isOpen);
-      if (!passes) this.#process.onLostConfirmation(request);
+      if (!passes) this.#process.expectLateRetry(request);
     }
     // After "no responders" a client usually tries again, unless it asks for an optional service.
     const isOptional = mayBeStored && !ID.test(frame.headers) && !this.#storedPrefixes.has(prefix);

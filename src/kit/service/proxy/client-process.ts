@@ -5,8 +5,8 @@ import { setBounded, type OpenRequest, type Step } from './traffic.js';
 
 /** NATS clients wait 5 s for a response by default. A retry is expected within this time. */
 const RETRY_WITHIN_MS = 7_000;
-/** The retry of a stored message may make a duplicate, so it is awaited for longer. */
-const DUPLICATE_WITHIN_MS = 32_000;
+/** The retry of a stored message may make a duplicate, and after a long refusal a client backs off. */
+const LATE_RETRY_WITHIN_MS = 32_000;
 /** After a dependency has failed, a handler may pause for this long before it tries again. */
 const BACK_OFF_MS = 5_000;
 /** A client that goes on pulls again within this time. */
@@ -151,8 +151,8 @@ export class ClientProcess {
     setBounded(this.#answered, key, true);
   }
 
-  /** A stream has stored the message, and the process will not hear of it. */
-  onLostConfirmation({ key, label, sentMs }: OpenRequest): void {
-    setBounded(this.#unanswered, key, { label, untilMs: sentMs + DUPLICATE_WITHIN_MS });
+  /** Waits longer for the retry of this message. */
+  expectLateRetry({ key, label, sentMs }: OpenRequest): void {
+    setBounded(this.#unanswered, key, { label, untilMs: sentMs + LATE_RETRY_WITHIN_MS });
   }
 }

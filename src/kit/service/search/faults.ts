@@ -182,9 +182,10 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     happens:
       'For 1 s no stream takes its publishes on one kind of subject. They get "no responders", as during an election. ' +
       'In a second trial only one message gets the JetStream error 10023, "insufficient resources". ' +
-      'Once for each kind of subject that only handlers publish on, the stream has no leader, as after its crash: ' +
-      'one publish gets no response, and the others "no responders" for 10 s.',
-    shows: 'The connection stayed open, and a request got that response.',
+      'In a third it is as if the leader of the stream had crashed: ' +
+      'one publish gets no response, and the others of that instance "no responders" for 10 s.',
+    shows:
+      'The connection stayed open, and a request was refused or left unanswered. A pass counts them.',
     finds:
       'It acknowledges without waiting for the response or after an error in it, or its retries end too soon.',
   }),
@@ -231,7 +232,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: stopProcess,
     proof: stopped,
     happens:
-      'The service gets SIGTERM in each quarter of a handler, and while it is idle. ' +
+      'The service gets SIGTERM in each quarter of a handler (up to 40 ms: in each half), and while it is idle. ' +
       'The idle one [stays down until a message is stored](#a-message-for-a-service-that-is-down), or gets messages during its shutdown.',
     shows:
       'It had not finished this message. A pass says whether it had finished all earlier ones.',
@@ -257,8 +258,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
     effect: connection.breakInHandler,
     proof: connection.brokeAtWork,
     happens:
-      'The connection breaks in each half of a handler that ends with an ack or a reply, and the service goes on running.',
-    shows: 'The connection was reset before that frame.',
+      'The connection breaks in each half of a handler, and the service goes on running. Handlers of HTTP requests are left out, and so are those that take less than 5 ms or send no ack or reply.',
+    shows: 'The connection was reset before the ack or the reply.',
     finds: 'It abandons its work when it is disconnected, and acknowledges later.',
   }),
   streamStepDown: row({

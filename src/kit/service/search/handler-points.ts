@@ -64,7 +64,7 @@ export function inLongHandlers(spread: Spread): PointFinder {
     const long = 'cause' in goals ? [] : goals.filter(({ handler }) => handler?.isQuick === false);
     return long.length > 0
       ? long
-      : absent(`no handler took ${QUICK_MS} ms before its ack or reply`);
+      : absent(`no handler of a NATS message mostly took ${QUICK_MS} ms until its ack or reply`);
   };
 }
 

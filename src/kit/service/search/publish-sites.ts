@@ -1,7 +1,7 @@
 /** One kind of subject may be published from several places in a service's code. Each gets a point. */
 import { getOrInsert, maxOf, minOf, sumOf } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
-import { inputsIn, type TimedStep } from '../proxy/traffic.js';
+import { HTTP, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn, type Point } from './goal.js';
 import { groupBy, isAt, siteOf, siteText, sitesIn, type Site } from './sites.js';
@@ -134,13 +134,15 @@ export function unwokenRelays({ services, streams }: Baseline): string[] {
   });
 }
 
-/** Whether the service had a message in hand at each publish that the point counts. */
-export function isOnlyInHandlers(point: Point, { services }: Baseline): boolean {
+/** Whether each publish that the point counts is for a message that comes again if its handler fails. */
+export function isOnlyForRepeated(point: Point, { services }: Baseline): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
   const ends = endsAfter(steps);
-  return steps.every(
-    (step) => step.kind !== 'publish' || !isAt(point, step, false) || ends.has(step),
-  );
+  const comesAgain = ({ stream, subscription }: TimedStep): boolean =>
+    stream !== undefined || subscription === HTTP;
+  return steps
+    .filter((step) => step.kind === 'publish' && isAt(point, step, false))
+    .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 
 /** The publishes that come before the same end of a handler. */

@@ -1,6 +1,6 @@
 /** The ways in which a stream refuses a publish. A client reports each one differently. */
 import type { PointFinder } from './goal.js';
-import { isOnlyInHandlers } from './publish-sites.js';
+import { isOnlyForRepeated } from './publish-sites.js';
 import { groupBy } from './sites.js';
 
 /** The second try of each goal gets an error in the response. */
@@ -18,8 +18,8 @@ export function laterWithError(find: PointFinder): PointFinder {
 }
 
 /**
- * One long refusal for each kind of subject. Outside a handler no unfinished message shows that a
- * service still owes a retry, so one that backs off for long would look settled.
+ * One long refusal for each kind of subject. A NATS request may rightly get an error as its reply, and
+ * outside a handler no unfinished message shows that a service still owes a retry.
  */
 export function alsoWithoutLeader(find: PointFinder): PointFinder {
   return (setting) => {
@@ -28,7 +28,7 @@ export function alsoWithoutLeader(find: PointFinder): PointFinder {
     const points = goals.map(({ points: [point] }) => point!);
     const kinds = groupBy(points, ({ service, subject }) => JSON.stringify([service, subject]));
     const long = Array.from(kinds.values(), ([point]) => point!)
-      .filter((point) => isOnlyInHandlers(point, setting.baseline))
+      .filter((point) => isOnlyForRepeated(point, setting.baseline))
       .map((point) => ({ points: [{ ...point, response: 'noLeader' as const }] }));
     return [...goals, ...long];
   };

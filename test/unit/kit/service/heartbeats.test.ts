@@ -92,4 +92,6 @@ it('heartbeats: a handler that fails each time is named, and no shorter `quiet` 
     seen: 'worker refused delivery 40 of seq 3 with a nak',
     advice: "The service's log may say why its handler keeps failing",
   });
+  vi.setSystemTime(10_000);
+  expect(new Heartbeats(traffic, []).describe().advice).toContain('quiet');
 });

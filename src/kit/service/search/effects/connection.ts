@@ -70,7 +70,8 @@ export function brokeAtWork(seen: BreakAtWork, { step }: Injection): Proof {
   const { handlerMs } = seen;
   const proof = brokeWithTheFrame(seen);
   if (proof.miss !== null) return proof;
-  const label = step?.label ?? 'its messages';
+  if (step === null) return proved('the connection broke');
+  const { label } = step;
   return handlerMs === null
     ? proved(`the connection broke while it had ${label} in hand`)
     : { ...missed('handlerDone', `the handler was done with ${label}`), handlerMs };
@@ -93,7 +94,7 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
     observer.refuse({
       fits: (each) => matches(pattern, each.subject),
       untilMs,
-      dropsFirst: hasNoLeader,
+      isOutage: hasNoLeader,
     });
   }
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
@@ -113,13 +114,20 @@ function errorResponse(subject: string, steps: readonly Step[]): string {
 }
 
 /** @internal */
-export function refusedOnOpenConnection({ refused }: Refusal, { point }: Injection): Proof {
+export function refusedOnOpenConnection(
+  { refused }: Refusal,
+  { point, service }: Injection,
+): Proof {
   const how = point.response === 'error' ? ` as "${ERROR.description}"` : '';
   const seen =
     point.response === 'noLeader'
       ? `1 attempt unanswered and ${refused - 1} refused in ${duration(NO_LEADER_MS, 0)}`
       : `${counted(refused, 'attempt')} refused${how}`;
+  const isUntried = point.response === 'noLeader' && refused === 1;
+  const notTested = isUntried
+    ? [`retries of ${service.group} that are refused for more than 1 s`]
+    : [];
   return refused > 0
-    ? proved(`${seen}, with the connection open`)
+    ? proved(`${seen}, with the connection open`, notTested)
     : missed('noEffect', 'the client had no subscription for the response');
 }

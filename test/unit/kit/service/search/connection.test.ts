@@ -1,8 +1,11 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { ClientObserver } from '../../../../../src/kit/service/proxy/client-observer.js';
 import { Connection } from '../../../../../src/kit/service/proxy/connection.js';
 import { Traffic } from '../../../../../src/kit/service/proxy/traffic.js';
-import { refusePublishes } from '../../../../../src/kit/service/search/effects/connection.js';
+import {
+  refusedOnOpenConnection,
+  refusePublishes,
+} from '../../../../../src/kit/service/search/effects/connection.js';
 
 it.each([
   [{}, ['out.1', 'out.2']],
@@ -29,4 +32,27 @@ it('an error refuses one message and its repeats, and not the next publish of it
   void refusePublishes({ ...on, point: { response: 'error' } } as never);
   for (const body of ['a', 'b', 'a']) there.write(`PUB out 1\r\n${body}\r\n`);
   expect(traffic.steps.map(({ isLost }) => isLost)).toEqual([false, true, false, true]);
+});
+
+it('without a leader, the first publish gets no response, and its retry is awaited for long', async () => {
+  vi.useFakeTimers({ now: 0, toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const traffic = new Traffic();
+  const observer = new ClientObserver(traffic, 'worker');
+  const { there } = new Connection(observer, null, () => 0);
+  const parts = { traffic, faults: { add: () => undefined }, signal: AbortSignal.abort() };
+  const service = { group: 'worker', proxies: { observer } };
+  const on = { service, step: { subject: 'out' }, point: { response: 'noLeader' }, parts } as never;
+  const refusal = refusePublishes(on);
+  there.write('SUB _INBOX.* 1\r\nPUB out _INBOX.1 1\r\na\r\n');
+  expect(traffic.steps).toMatchObject([{ kind: 'publish', isLost: true }]);
+  expect(refusedOnOpenConnection(await refusal, on)).toMatchObject({
+    text: '1 attempt unanswered and 0 refused in 10 s, with the connection open',
+    notTested: ['retries of worker that are refused for more than 1 s'],
+  });
+  vi.setSystemTime(9_000);
+  there.write('PUB out _INBOX.2 1\r\na\r\n');
+  expect(traffic.steps.map(({ kind }) => kind)).toEqual(['publish', 'publish', 'refusal']);
+  vi.setSystemTime(30_000);
+  expect(observer.process.awaited).toBe(traffic.steps[0]!.label);
 });

@@ -157,29 +157,30 @@ describe('publishes', () => {
         (one, other) => one.atMs - other.atMs,
       ),
     });
+  const polls = messages.flatMap(({ receivedMs }): TimedStep[] => {
+    const request = {
+      ...publishAt(receivedMs + 1),
+      kind: 'request',
+      subject: 'status',
+      subscription: 'status',
+    } as const;
+    const handling = { receivedMs: request.atMs, workMs: 60 };
+    return [request, { ...request, kind: 'reply', atMs: request.atMs + 60, handling }];
+  });
 
   it('of each kind get a point, also if a request ends before each ack', () => {
-    const polls = messages.flatMap(({ receivedMs }): TimedStep[] => {
-      const request = {
-        ...publishAt(receivedMs + 1),
-        kind: 'request',
-        subject: 'status',
-        subscription: 'status',
-      } as const;
-      const handling = { receivedMs: request.atMs, workMs: 60 };
-      return [request, { ...request, kind: 'reply', atMs: request.atMs + 60, handling }];
-    });
     const nths = pointsOf(beside(polls), 'killBeforePublish').map(({ nth }) => nth);
     expect(nths).toEqual([2, 6]);
     expect(mixedPublishes(beside(polls))).toEqual([expect.stringContaining('overlap')]);
     expect(mixedPublishes(beside([]))).toEqual([]);
   });
 
-  it('meet one stream without a leader, unless some are outside the handlers', () => {
+  it('meet one stream without a leader, unless some are outside the handlers or for a request', () => {
     const long = (baseline: Baseline): FaultPoint[] =>
       pointsOf(baseline, 'refusePublish').filter(({ response }) => response === 'noLeader');
     expect(long(beside([]))).toHaveLength(1);
     expect(long(beside([publishAt(900)]))).toEqual([]);
+    expect(long(beside(polls))).toEqual([]);
   });
 });
 
