@@ -81,13 +81,17 @@ async function findAbandoned(
           ...creation,
           isUsed,
           isForWork,
+          wantsAcks,
           next: isUsed ? delivered.last + 1 : creation.start,
         };
       });
+    const own = names.length === 0 ? known.filter(({ isOfService }) => isOfService) : [];
+    // A fault may have lost every answer, so that a worker seems to have only looked.
     const last =
-      names.length === 0
-        ? known.findLast(({ isOfService, isForWork }) => isOfService && isForWork)
-        : undefined;
+      own.findLast(({ isForWork }) => isForWork) ??
+      own.findLast(
+        ({ isUsed, wantsAcks }) => isUsed && wantsAcks && traffic.answeredStreams.has(stream),
+      );
     return known.filter(
       (each) => each === last || (each.isUsed && isDurable(each) && !names.includes(each.name)),
     );

@@ -318,6 +318,7 @@ export class ClientObserver implements ConnectionObserver {
     if (reportsProgress(frame.payload) && connection.isOpen) record.addProgress(seq);
     if (kind === null) return connection.isOpen;
     const subject = this.#subjects.get(frame.subject) ?? frame.subject;
+    if (this.#service !== null) this.#traffic.answeredStreams.add(stream);
     const withEarlier = kind === 'ack' && record.config['ack_policy'] === 'all';
     const passes = this.finish(stepOf(kind, subject, delivery), connection, withEarlier);
     if (passes) record.addAck(seq, kind, kind === 'nak' ? parseNakDelayMs(frame.payload) : 0);

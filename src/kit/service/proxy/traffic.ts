@@ -100,6 +100,8 @@ export class Traffic {
   readonly sends: string[] = [];
   /** The names of the consumers that delivered in the trial without a fault; null: there was none before. */
   earlierConsumers: ReadonlySet<string> | null = null;
+  /** The streams of which a service has tried to answer a message, also in the trial without a fault. */
+  readonly answeredStreams = new Set<string>();
   /** The replies that the test got. */
   replies = 0;
   /** Sees each step before it passes, and returns whether it does. */

@@ -109,6 +109,8 @@ export class ArmedFault {
     signal.addEventListener('abort', () => this.#lag?.[Symbol.dispose]());
     const steps = expected?.services.flatMap((each) => each.steps);
     traffic.earlierConsumers = steps ? new Set(steps.flatMap((each) => each.consumer ?? [])) : null;
+    for (const { stream, handling } of steps ?? [])
+      if (stream !== undefined && handling !== undefined) traffic.answeredStreams.add(stream);
     traffic.onStep = (step) => this.#onStep(step);
   }
 
