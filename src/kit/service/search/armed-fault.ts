@@ -123,9 +123,9 @@ export class ArmedFault {
     return this.#state !== 'armed';
   }
 
-  /** Whether it has been injected, and a service may need long to work again. */
+  /** Whether a service may need long to work again. A wait can begin before the point is reached. */
   get isSlowToHeal(): boolean {
-    return this.isReached && isSlowToHeal(this.#point.fault);
+    return isSlowToHeal(this.#point.fault);
   }
 
   /** Whether its point can be told only if the test's messages come one at a time. */
