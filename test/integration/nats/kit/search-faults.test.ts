@@ -199,6 +199,17 @@ async function startRemote(nats: NatsFixture): Promise<AsyncDisposable> {
 }
 
 onServers('the faults of the search', () => {
+  it('a wait that begins before a broken connection already has the long limit', () =>
+    withNats(async ({ nats }) => {
+      const jobs = await nats.stream(JOBS);
+      nats.arm({ fault: 'loseAck' });
+      expect(nats.parts.defaultWithin()).toBe('2m');
+      const env = { BOOKS: `${nats.dir}/books` };
+      await nats.service(['node', 'mistakes.mjs'], { ...IN_FIXTURES, env });
+      await jobs.publish(IDS.map((body) => ({ subject: 'jobs.a', body })));
+      await nats.settled();
+    }, searches.onOneServer()));
+
   describe.concurrent('side by side', () => {
     const cases = Object.entries(FINDS).flatMap(([fault, all]) =>
       all.map((each) => [fault as ServiceFault, each.mistake, each] as const),
