@@ -36,7 +36,7 @@ interface Series {
   state: 'work' | 'suspect' | 'heartbeat';
 }
 
-/** After so many deliveries of one message, its handler is taken to fail each time. */
+/** A nak after more deliveries than this suggests that the handler always fails. */
 const RETRIES_MAX = 5;
 /** An older nak keeps no service from being quiet. */
 const RECENT_MS = 3_000;

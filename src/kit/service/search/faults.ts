@@ -103,6 +103,20 @@ function killAfter(at: FaultTrigger, frame: string, tries: number, finds: string
   });
 }
 
+function lose(at: 'ack' | 'term', frame: string, finds: string): SearchFault {
+  return row({
+    frame: { at, passes: false },
+    hits: 'reply',
+    points: atFrames(at, { tries: 1 }),
+    disconnects: true,
+    effect: connection.breakConnections,
+    proof: connection.brokeWithTheAck,
+    happens: `The connection breaks before ${frame} arrives, and the service goes on running.`,
+    shows: 'The connection was reset at that frame. A pass says whether the message came again.',
+    finds,
+  });
+}
+
 /** @internal */
 export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killBeforeAck: killBefore('ack', 'ack', 'A redelivery is counted twice.'),
@@ -118,28 +132,8 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   killAfterPublish: killAfter('publish', 'message', 2, 'It publishes again without a message id.'),
   killBeforeReply: killBefore('reply', 'reply', 'A repeated request takes effect twice.'),
   killAfterReply: killAfter('reply', 'reply', 3, 'It replies before it writes.'),
-  loseAck: row({
-    frame: { at: 'ack', passes: false },
-    hits: 'reply',
-    points: atFrames('ack', { tries: 1 }),
-    disconnects: true,
-    effect: connection.breakConnections,
-    proof: connection.brokeWithTheAck,
-    happens: 'The connection breaks before an ack arrives, and the service goes on running.',
-    shows: 'The connection was reset at that frame. A pass says whether the message came again.',
-    finds: 'It recognises only the messages from before its start.',
-  }),
-  loseTerm: row({
-    frame: { at: 'term', passes: false },
-    hits: 'reply',
-    points: atFrames('term', { tries: 1 }),
-    disconnects: true,
-    effect: connection.breakConnections,
-    proof: connection.brokeWithTheAck,
-    happens: 'The connection breaks before a term arrives, and the service goes on running.',
-    shows: 'The connection was reset at that frame. A pass says whether the message came again.',
-    finds: 'It recognises only the dead letters from before its start.',
-  }),
+  loseAck: lose('ack', 'an ack', 'It recognises only the messages from before its start.'),
+  loseTerm: lose('term', 'a term', 'It recognises only the dead letters from before its start.'),
   loseReply: row({
     frame: { at: 'reply', passes: false },
     hits: 'reply',
