@@ -1,5 +1,8 @@
 /** Cases of an origin that is another one now, moves, or judged what it took. */
+import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
+import { poll } from '../../../src/io/waits.js';
+import type { NatsCluster } from '../../../src/nats/servers/cluster.js';
 import type { Session } from './session.js';
 import { everywhere, type KnownCase } from './types.js';
 
@@ -7,6 +10,7 @@ import { everywhere, type KnownCase } from './types.js';
 const NOTICED_AFTER_MS = 25_000;
 /** And says so long after at most that all is well. */
 const WELL_WITHIN_MS = 30_000;
+const LOGGED_WITHIN_MS = 60_000;
 const LOOK_EVERY_MS = 200;
 
 /** A mirror of 20 messages whose origin was deleted and made again with 5. */
@@ -22,6 +26,13 @@ async function recreate(session: Session, origin: string, mirror: string): Promi
     if (performance.now() > lastLook) throw new Error(`${mirror}: lag ${lag}, error ${error}`);
     await setTimeout(LOOK_EVERY_MS);
   }
+}
+
+async function untilLogged({ servers }: NatsCluster, line: RegExp): Promise<void> {
+  const isLogged = (): boolean =>
+    servers.some(({ logFile }) => line.test(readFileSync(logFile, 'utf8')));
+  if (await poll({ withinMs: LOGGED_WITHIN_MS, everyMs: LOOK_EVERY_MS }, isLogged)) return;
+  throw new Error(`no server logged ${line.source}: ${servers.map(({ log }) => log).join('; ')}`);
 }
 
 const recreated: KnownCase = {
@@ -106,11 +117,13 @@ const expectedAgain: KnownCase = {
     '2.14': { state: '{1,2,2,0}', said: { result: 'identical' } },
     '2.15': { state: '{1,2,2,0}', said: { result: 'identical' } },
   },
-  async play({ session, series, rest }) {
+  async play({ cluster, session, series, rest }) {
     await session.create('A10E');
     await session.mirror('A10EM', 'A10E');
     const headers = { 'Nats-Expected-Stream': 'A10E' };
     await session.publish([{ subject: 'A10E.a', payload: 'one', headers }]);
+    // With a message that it refuses, 2.9.10 drops all that arrived together with it.
+    if (series === '2.9') await untilLogged(cluster, /'A10EM': expected stream does not match/);
     await session.fill('A10E.a', 1);
     // Then the second one alone is there; a first one would come before long.
     if (series === '2.9') await rest('A10EM', '{1,1,1,0}');
