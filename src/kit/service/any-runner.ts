@@ -9,6 +9,7 @@ import { checkKeys, refusal } from '../../io/usage-errors.js';
 import { unlessAborted } from '../../io/waits.js';
 import { writeEvents } from '../../report/timed-events.js';
 import { framesOf } from '../cluster/pending-calls.js';
+import { reportUntested } from './search/pinned-pass.js';
 import { SearchError, type SearchReport } from './search/report.js';
 import { Search, SEARCH_OPTIONS, type SearchOptions } from './search/search.js';
 import type { SearchedTest, TrialContext } from './search/trial.js';
@@ -48,6 +49,7 @@ export async function withNats<T>(
     const result = await unlessAborted(Promise.resolve(test({ nats })), options.signal);
     const [problem] = nats.problems;
     if (problem !== undefined) throw problem;
+    reportUntested(nats);
     return result;
   } catch (error) {
     const remarks = [...nats.crashed, `on ${serverText(nats.server)}`];

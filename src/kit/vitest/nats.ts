@@ -9,6 +9,7 @@ import { joinLines } from '../../base/text.js';
 import { disposeAll } from '../../io/closing.js';
 import { askOnce } from '../../nats/jetstream/retry.js';
 import type { NatsFixture } from '../service/nats-fixture.js';
+import { reportUntested } from '../service/search/pinned-pass.js';
 import { SearchError } from '../service/search/report.js';
 import { Search, type SearchOptions } from '../service/search/search.js';
 import type { SearchedTest } from '../service/search/trial.js';
@@ -59,7 +60,10 @@ export async function lendFixture(
   await use(nats);
   const problems = nats.problems.map(({ message }) => message);
   const hasFailed = task.result?.state === 'fail';
-  if (!hasFailed && problems.length === 0) return [];
+  if (!hasFailed && problems.length === 0) {
+    reportUntested(nats);
+    return [];
+  }
   if (nats.faults.length > 0) followed.remarks.push(faultsText(nats.faults));
   for (const line of [...nats.crashed, ...nats.died]) followed.remarks.push(line);
   followed.remarks.push(`servers: ${serverText(nats.server)}`);

@@ -1,6 +1,6 @@
 /** The messages that are stored while an idle service is down are those for its durables. */
 import { readFileSync } from 'node:fs';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { withNats, type FaultPoint, type SearchedTest } from '../../../../src/index.js';
 import type { Proof } from '../../../../src/kit/service/search/injection.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -49,6 +49,17 @@ onServers('a service that is down', () => {
     ['paid', 'a message that is stored while kinds is down'],
   ])('of the durables %s, one that got none is named', async (durables, text) => {
     expect((await whileDown(durables, 'paid sent paid')).notTested).toEqual([text]);
+  });
+
+  it('a pinned test that passes says what it left out, if anything', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    await whileDown('paid', 'paid paid paid');
+    expect(write).not.toHaveBeenCalled();
+    await whileDown('paid', 'paid sent paid');
+    expect(write).toHaveBeenCalledExactlyOnceWith(
+      expect.stringMatching(/^lockstep: sigterm .* did not test a message that is stored while/),
+    );
   });
 });
 
