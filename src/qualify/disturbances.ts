@@ -14,6 +14,9 @@ const EXIT_SLACK_MS = 5_000;
 /** A server that answers a request while it shuts down has ended this long after it. */
 const STOPPED_WITHIN_MS = 15_000;
 
+/** A fault is recorded within this time after it has taken effect. */
+const SEEN_WITHIN_MS = 2_000;
+
 /** A fault may act this long before it is seen to, and elections go on for this long after it. */
 export const UNSETTLED_MS = { before: 15_000, after: 20_000 };
 
@@ -75,6 +78,17 @@ export class Disturbances {
     });
   }
 
+  /** Those of them at which a server can have had the only copy. @param alone  when a stream had one replica */
+  exitsWhileAlone(fromMs: number, untilMs: number, alone: readonly Span[]): Exit[] {
+    // New replicas of its consumers take a while to catch up.
+    return this.exitsBetween(fromMs, untilMs).filter(({ fromMs: exitMs }) =>
+      alone.some(
+        (span) =>
+          span.fromMs <= exitMs && Math.max(fromMs, exitMs) <= span.untilMs + UNSETTLED_MS.after,
+      ),
+    );
+  }
+
   /** Whether a request of this time can have reached two leaders, or was replayed after a restart. */
   mayRepeat(fromMs: number, untilMs: number): boolean {
     const isHeld = [...this.#holds.values()].some(
@@ -95,6 +109,11 @@ export class Disturbances {
         upset.fromMs - UNSETTLED_MS.before <= untilMs &&
         fromMs <= upset.untilMs + UNSETTLED_MS.after,
     );
+
+  /** Whether a server can have started or caught up between these times. Both follow a fault that was seen. */
+  mayHaveRecovered(fromMs: number, untilMs: number): boolean {
+    return this.isUpset(fromMs, untilMs - UNSETTLED_MS.before + SEEN_WITHIN_MS);
+  }
 
   /** The times in which the load ran and no fault was in effect. */
   get calms(): Span[] {

@@ -4,7 +4,7 @@ import { hasSources } from './config.js';
 import { Recovery } from './recovery.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
-import { symptomOf, symptomsOf, type StreamResult } from './stream-result.js';
+import { mergedReasons, symptomOf, symptomsOf, type StreamResult } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 
@@ -38,8 +38,7 @@ export async function judgeStreams(
       return await atRest(stream, await judge.judge(await judge.examine(null)), options);
     });
   const results = [...judgements, ...(await Promise.all(aggregates))].map(
-    async ({ result, lastLook }) =>
-      result.verdict === 'held' ? withObstacles(result, await lastLook()) : result,
+    async (each) => (goesOn(each) ? withObstacles(each, await each.lastLook()) : each).result,
   );
   return await Promise.all(results);
 }
@@ -86,18 +85,17 @@ async function atRest(
   judgement: Judgement,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  const { result } = judgement;
-  const obstacle = result.verdict === 'held' ? await new Recovery(stream, options).expire() : null;
-  return { ...judgement, result: withObstacles(result, obstacle === null ? [] : [obstacle]) };
+  const obstacle = goesOn(judgement) ? await new Recovery(stream, options).expire() : null;
+  return withObstacles(judgement, obstacle === null ? [] : [obstacle]);
 }
 
-/** Adds the obstacles to a stream that had passed. */
-function withObstacles(result: StreamResult, obstacles: readonly Obstacle[]): StreamResult {
-  const reasons = obstacles.map(symptomOf);
-  if (reasons[0] === undefined) return result;
-  const { verdict, symptom } = reasons[0];
-  const texts = reasons.map(({ text }) => text);
-  return { ...result, verdict, symptom, symptoms: symptomsOf(reasons), reasons: texts };
+function withObstacles(judgement: Judgement, obstacles: readonly Obstacle[]): Judgement {
+  if (obstacles.length === 0) return judgement;
+  const doubts = judgement.reasons.filter(({ symptom }) => symptom === null);
+  const reasons = mergedReasons(judgement.reasons, [...obstacles.map(symptomOf), ...doubts]);
+  const { verdict, symptom } = reasons.find((each) => each.verdict === 'violated') ?? reasons[0]!;
+  const found = { symptoms: symptomsOf(reasons), reasons: reasons.map(({ text }) => text) };
+  return { ...judgement, reasons, result: { ...judgement.result, verdict, symptom, ...found } };
 }
 
 function hasExpired(stream: TestedStream, { symptom, servers, matched }: StreamResult): boolean {

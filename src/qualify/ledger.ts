@@ -9,6 +9,8 @@ export const SIZE_MIN = 16;
 /** Room for a header as well. */
 export const HEADER_FROM_SIZE = 64;
 export const ID_HEADER = 'Lockstep-Id';
+/** A server raises a time to live to that of its delete markers. Upstream: stream.go, JSMessageTTL. */
+const LONGER_TTL_BYTES = 10;
 const ADDED_BY_READINGS = /^Nats-(?!Msg-Id$|Rollup$|Stream-Source$)/;
 
 export interface Published {
@@ -28,7 +30,7 @@ export interface Published {
   wasRead?: boolean;
   /** It got a permanent error or a conflict, or was called a duplicate. */
   isRejected?: boolean;
-  /** Set for the messages of workloads: more than a store needs for their headers. */
+  /** Set for the messages of workloads: at least what a store needs for their headers. */
   headerBytes?: number;
   /** Those that its workload gave it. */
   headers?: Readonly<Record<string, string>>;
@@ -72,10 +74,24 @@ export function idHeaderOf({ id, size, headerBytes }: Published): Record<string,
   return hasOne ? { [ID_HEADER]: String(id) } : {};
 }
 
+/** The `headerBytes` of a workload's message with these headers. */
+export function headerBytesOf(
+  { id }: Published,
+  headers: Readonly<Record<string, string>>,
+): number {
+  const all = Object.entries({ ...headers, [ID_HEADER]: String(id) });
+  return encodedSizeOf(all) + HEADER_LENGTH_BYTES + ('Nats-TTL' in headers ? LONGER_TTL_BYTES : 0);
+}
+
+function encodedSizeOf(headers: Found['headers']): number {
+  const lines = headers.map(([name, value]) => `${name}: ${value}\r\n`);
+  return lines.length && Buffer.byteLength(`NATS/1.0\r\n${lines.join('')}\r\n`);
+}
+
 /** The bytes of its size that its header takes. */
 function headerSizeOf(message: Published): number {
   const value = message.headerBytes === undefined ? idHeaderOf(message)[ID_HEADER] : undefined;
-  return value === undefined ? 0 : `NATS/1.0\r\n${ID_HEADER}: ${value}\r\n\r\n`.length;
+  return value === undefined ? 0 : encodedSizeOf([[ID_HEADER, value]]);
 }
 
 /** At least the bytes of its subject, headers and payload in a store. */
@@ -86,10 +102,7 @@ export function bytesOf(message: Published, subject: string | null): number {
 
 /** At most the bytes of its headers and payload in a store. A reading may add headers of servers. */
 export function sizeAsRead({ payload, headers }: Found): number {
-  const lines = headers.flatMap(([name, value]) =>
-    ADDED_BY_READINGS.test(name) ? [] : `${name}: ${value}\r\n`,
-  );
-  return payload.length + (lines.length && `NATS/1.0\r\n${lines.join('')}\r\n`.length);
+  return payload.length + encodedSizeOf(headers.filter(([name]) => !ADDED_BY_READINGS.test(name)));
 }
 
 export class Ledger {

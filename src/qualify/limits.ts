@@ -6,6 +6,7 @@ import { getOrInsert, maxOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
+import { Occupancy } from './occupancy.js';
 
 /** The servers share lockstep's clock, which may be adjusted during a run. */
 export const CLOCK_SLACK_MS = 250;
@@ -59,8 +60,17 @@ export function writesMarkers({ facts }: LimitPeriod): boolean {
   return numberOf(facts.config['subject_delete_marker_ttl']) > 0;
 }
 
-/** Returns one removal for each entry. @param entries  in rising order of sequence */
-export function removalsOf(periods: readonly LimitPeriod[], entries: readonly Entry[]): Removal[] {
+/**
+ * Returns one removal for each entry.
+ *
+ * @param entries  in rising order of sequence
+ * @param isFirm  by position: whether the message arrived, and no client can have removed it
+ */
+export function removalsOf(
+  periods: readonly LimitPeriod[],
+  entries: readonly Entry[],
+  isFirm: (at: number) => boolean,
+): Removal[] {
   const removals = entries.map(() => ({
     asOldestMs: Infinity,
     fromSubjectMs: Infinity,
@@ -71,6 +81,7 @@ export function removalsOf(periods: readonly LimitPeriod[], entries: readonly En
   for (let at = arrivalsMs.length - 2; at >= 0; at--)
     arrivalsMs[at] = Math.min(arrivalsMs[at]!, arrivalsMs[at + 1]!);
   const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
+  const staysInOrder = periods.some(writesMarkers) ? () => false : isFirm;
   for (const [nth, period] of periods.entries()) {
     const { facts, fromMs, untilMs } = period;
     const note = (way: keyof Removal, at: number, atMs: number): void => {
@@ -83,7 +94,7 @@ export function removalsOf(periods: readonly LimitPeriod[], entries: readonly En
       for (const [at, { sentMs }] of entries.entries())
         note(way, at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
     }
-    for (const [at, by] of pushedFromStream(entries, facts, perSubject))
+    for (const [at, by] of pushedFromStream(entries, facts, perSubject, staysInOrder))
       note('asOldestMs', at, arrivalsMs[by]!);
     // Such a stream refuses the new message. It only removes what came under a higher limit.
     const kept = keptPerSubject(facts);
@@ -110,33 +121,28 @@ function* pushedFromStream(
   entries: readonly Entry[],
   facts: StreamFacts,
   perSubject: number,
+  isFirm: (at: number) => boolean,
 ): Generator<Push> {
   if (!discardsOld(facts)) return;
   const record = RECORD_BYTES[facts.config['storage'] === 'memory' ? 'memory' : 'file'];
-  const subjects = new Map<string | null, { messages: number; bytes: number; largest: number }>();
+  const subjects = new Map<string | null, Occupancy>();
   const total = { messages: 0, bytes: 0 };
-  const count = ({ subject, bytes }: Entry, step: 1 | -1): void => {
-    const own = getOrInsert(subjects, subject, () => ({ messages: 0, bytes: 0, largest: 0 }));
+  const change = ({ subject }: Entry, act: (own: Occupancy) => void): void => {
     const kept = subject === null ? Infinity : perSubject;
-    const addToTotal = (sign: 1 | -1): void => {
-      const messages = Math.min(own.messages, kept);
-      total.messages += sign * messages;
-      total.bytes += sign * Math.min(own.bytes, messages * own.largest);
-    };
-    addToTotal(-1);
-    own.messages += step;
-    own.bytes += step * (bytes + record);
-    own.largest = Math.max(own.largest, bytes + record);
-    addToTotal(1);
+    const own = getOrInsert(subjects, subject, () => new Occupancy(kept));
+    const { messages, bytes } = own;
+    act(own);
+    total.messages += own.messages - messages;
+    total.bytes += own.bytes - bytes;
   };
   const isOver = (): boolean =>
     (facts.maxMessages > 0 && total.messages > facts.maxMessages) ||
     (facts.maxBytes > 0 && total.bytes > facts.maxBytes);
   let oldest = 0;
   for (const [by, entry] of entries.entries()) {
-    count(entry, 1);
+    change(entry, (own) => own.add(entry.bytes + record, isFirm(by)));
     for (; isOver(); oldest++) {
-      count(entries[oldest]!, -1);
+      change(entries[oldest]!, (own) => own.removeOldest());
       yield [oldest, by];
     }
   }

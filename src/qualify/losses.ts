@@ -28,6 +28,8 @@ export interface History {
   readonly watched: Watched;
   /** From when on clients have allowed the stream to remove a message. Infinite: they have not. */
   readonly releasedMs: (seq: number, message: Published | null) => number;
+  /** By sequence: until when a delete marker that was read has to stay. */
+  readonly markersUntilMs?: ReadonlyMap<number, number>;
   /** For a mirror: the earliest time at which its origin can have removed a sequence. */
   readonly origin: { readonly removedMs: (seq: number) => number } | null;
 }
@@ -47,6 +49,7 @@ export class Losses {
   readonly #seqs: readonly number[];
   readonly #watched: Watched;
   readonly #removals: readonly Removal[];
+  readonly #markersUntilMs: ReadonlyMap<number, number>;
   readonly #limitsSubjects: boolean;
   /** For each entry: whether the mirror may never have got it. */
   readonly #isOvertaken: readonly boolean[];
@@ -57,11 +60,13 @@ export class Losses {
     this.#entries = entries;
     this.#seqs = seqs;
     this.#watched = history.watched;
-    this.#removals = removalsOf(history.periods, entries);
-    for (const [at, removal] of this.#removals.entries()) {
-      const { seq, message } = entries[at]!;
-      removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, history.releasedMs(seq, message));
-    }
+    this.#markersUntilMs = history.markersUntilMs ?? new Map();
+    const releasesMs = entries.map(({ seq, message }) => history.releasedMs(seq, message));
+    const isFirm = (at: number): boolean =>
+      Math.min(releasesMs[at]!, history.origin?.removedMs(seqs[at]!) ?? Infinity) === Infinity;
+    this.#removals = removalsOf(history.periods, entries, isFirm);
+    for (const [at, removal] of this.#removals.entries())
+      removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, releasesMs[at]!);
     this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);
     this.#isOvertaken = overtaken(seqs, history, copies);
   }
@@ -135,7 +140,9 @@ export class Losses {
     for (let at = from; at < to; at++) {
       const { fromSubjectMs, inAnyOrderMs } = this.#removals[at]!;
       const isDue = Math.min(fromSubjectMs, inAnyOrderMs) > atMs && this.#isOvertaken[at] !== true;
-      if (isDue && this.#entries[at]!.message !== null) count++;
+      const { seq, message } = this.#entries[at]!;
+      // A replica counts its markers as messages.
+      if (isDue && (message !== null || (this.#markersUntilMs.get(seq) ?? 0) > atMs)) count++;
     }
     return count;
   }

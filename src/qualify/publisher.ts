@@ -7,7 +7,14 @@ import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
 import { filled } from './config.js';
-import { idHeaderOf, SIZE_MIN, type Ledger, type Published, type Refused } from './ledger.js';
+import {
+  headerBytesOf,
+  idHeaderOf,
+  SIZE_MIN,
+  type Ledger,
+  type Published,
+  type Refused,
+} from './ledger.js';
 import type { Load } from './plan.js';
 
 const ANSWER_WITHIN_MS = 5_000;
@@ -22,8 +29,6 @@ export const SAMPLE_MAX = 20;
 const ROUND_PAUSE_MS = 100;
 /** After this many bytes, a series goes on with the smallest size. */
 const SERIES_BYTES_MAX = 16 * 2 ** 20;
-/** More than the ledger, a store and a server add to the headers of a message. */
-const HEADER_BYTES_BESIDE = 160;
 
 const MESSAGE_ID = 'Nats-Msg-Id';
 const DUPLICATE = 'duplicate';
@@ -237,8 +242,8 @@ export class Publisher {
   }
 
   #withHeaders(subject: string, headers: Headers): Published {
-    const headerBytes = JSON.stringify(headers).length + HEADER_BYTES_BESIDE;
-    return Object.assign(this.#ledger.add(subject, SIZE_MIN, Date.now()), { headerBytes, headers });
+    const message = this.#ledger.add(subject, SIZE_MIN, Date.now());
+    return Object.assign(message, { headerBytes: headerBytesOf(message, headers), headers });
   }
 
   async publish(subject: string, size: number): Promise<Published> {

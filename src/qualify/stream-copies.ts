@@ -120,9 +120,10 @@ export class StreamCopies {
   }
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
-    const { ledger, subjectOf, releasedMs, watch: watched } = stream;
+    const { ledger, subjectOf, releasedMs, markersUntilMs, watch: watched } = stream;
     const { passedUntilMs, overMs } = this.#options.disturbances;
-    const history = { periods: stream.periods(Date.now()), watched, releasedMs, origin };
+    const periods = stream.periods(Date.now());
+    const history = { periods, watched, releasedMs, markersUntilMs, origin };
     return { published: ledger.messages, subjectOf, passedUntilMs, overMs, ...history };
   }
 

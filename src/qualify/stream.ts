@@ -29,9 +29,15 @@ import {
   selectionOf,
 } from './config.js';
 import type { StreamConfig } from './config.js';
-import { UNSETTLED_MS, type Exit } from './disturbances.js';
+import type { Span } from './disturbances.js';
 import { Ledger, MARKER_HEADER, sizeAsRead, type Identify, type Published } from './ledger.js';
-import { EXPIRY_GRACE_MS, removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
+import {
+  CLOCK_SLACK_MS,
+  EXPIRY_GRACE_MS,
+  removesMessages,
+  writesMarkers,
+  type LimitPeriod,
+} from './limits.js';
 import type { StreamPlan } from './plan.js';
 import { Publisher } from './publisher.js';
 import { StreamWatch } from './watch.js';
@@ -102,8 +108,8 @@ export class TestedStream {
   readonly #overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
   readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
-  /** By sequence: when each delete marker that was read had been stored. */
-  readonly #markers = new Map<number, number>();
+  /** The delete markers that were read, by sequence. */
+  readonly #markers = new Map<number, { readonly subject: string; readonly storedMs: number }>();
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
@@ -130,8 +136,8 @@ export class TestedStream {
     this.#admin = admin;
     this.mayForget = (fromMs, untilMs) =>
       shared.disturbances
-        .exitsBetween(fromMs, untilMs)
-        .some((exit) => this.#wasAloneOn(exit, fromMs));
+        .exitsWhileAlone(fromMs, untilMs, this.#timesAlone)
+        .some(({ server }) => this.watch.sightings.has(server));
     this.#selections =
       origin === null ? [selectionOf(config)] : inputsOf(config).map(({ selection }) => selection);
     this.#history = [{ config, fromMs: 0, isReplaced: false, untilMs: null }];
@@ -166,14 +172,11 @@ export class TestedStream {
     return this.origin === null ? [this] : this.origins;
   }
 
-  /** Whether a server that ended can have had its only copy, at some time from `sinceMs` on. */
-  #wasAloneOn({ server, fromMs: exitMs }: Exit, sinceMs: number): boolean {
-    // New replicas of its consumers take a while to catch up.
-    const wasAlone = ({ config, fromMs, untilMs }: Revision): boolean =>
-      replicasOf(config) === 1 &&
-      fromMs <= exitMs &&
-      sinceMs <= (untilMs ?? Infinity) + UNSETTLED_MS.after;
-    return this.watch.sightings.has(server) && this.#history.some(wasAlone);
+  /** When it can have had one replica. */
+  get #timesAlone(): Span[] {
+    return this.#history
+      .filter(({ config }) => replicasOf(config) === 1)
+      .map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs ?? Infinity }));
   }
 
   readonly releasedMs = (seq: number, message: Published | null): number =>
@@ -197,11 +200,25 @@ export class TestedStream {
   /** The sequences of its own delete markers whose time is over. A copy may keep those of its origin. */
   get expiredMarkers(): number[] {
     if (this.origin !== null) return [];
-    const lifeNs = maxOf(
-      this.#history.map(({ config }) => numberOf(config['subject_delete_marker_ttl'])),
-    );
-    const dueMs = Date.now() - lifeNs / 1e6 - EXPIRY_GRACE_MS;
-    return [...this.#markers].flatMap(([seq, storedMs]) => (storedMs < dueMs ? seq : []));
+    const dueMs = Date.now() - maxOf(this.#markerLivesMs) - EXPIRY_GRACE_MS;
+    return [...this.#markers].flatMap(([seq, { storedMs }]) => (storedMs < dueMs ? seq : []));
+  }
+
+  /** By sequence: the end of the time of its own markers. A later message on its subject can remove one sooner. */
+  get markersUntilMs(): Map<number, number> {
+    if (this.origin !== null || this.#markers.size === 0) return new Map();
+    const newest = new Map<string | null, number>();
+    for (const message of this.ledger.messages) {
+      const subject = this.subjectOf(message);
+      newest.set(subject, Math.max(newest.get(subject) ?? 0, message.seq ?? Infinity));
+    }
+    const lifeMs = minOf(this.#markerLivesMs) - CLOCK_SLACK_MS;
+    const lasting = [...this.#markers].filter(([seq, { subject }]) => newest.get(subject)! < seq);
+    return new Map(lasting.map(([seq, { storedMs }]) => [seq, storedMs + lifeMs]));
+  }
+
+  get #markerLivesMs(): number[] {
+    return this.#history.map(({ config }) => numberOf(config['subject_delete_marker_ttl']) / 1e6);
   }
 
   get hasChangedLimits(): boolean {
@@ -318,7 +335,7 @@ export class TestedStream {
     if (message === undefined) {
       const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
       if (!isMarker || !this.hasMarkers) return null;
-      this.#markers.set(seq, Number(timestamp) / 1e6);
+      this.#markers.set(seq, { subject, storedMs: Number(timestamp) / 1e6 });
       return undefined;
     }
     if (this.subjectOf(message) !== subject) return null;

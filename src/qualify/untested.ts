@@ -92,7 +92,9 @@ export function untestedOf(
       hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
       hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,
       !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && 'the limits',
-      hasRemoved && hasSources(config) && EARLY_LOSS,
+      hasRemoved &&
+        (hasSources(config) || isSet(config['subject_delete_marker_ttl'])) &&
+        EARLY_LOSS,
       !isInMemory(config) && (summary.blocks[name] ?? 0) < 2 && 'several storage blocks',
       ...featuresOf(stream),
     ];

@@ -99,6 +99,11 @@ export class OwnedProcess {
     return this.#reason;
   }
 
+  /** Whether the process ended with an exit code, and not by a signal. */
+  get hasExited(): boolean {
+    return this.#code !== null;
+  }
+
   /** Whether the process exited by itself with an error code. */
   get refused(): boolean {
     return this.#code !== null && this.#code !== 0;

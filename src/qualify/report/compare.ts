@@ -128,13 +128,19 @@ export function renderComparison(
     head,
     ...section('config', changeLines(comparison.config)).map((line) => `  ${line}`),
     '',
-    ...table([['result', 'scenario', `failed on ${old}`, `failed on ${next}`], ...cells]),
+    ...table([headingsOf(comparison), ...cells]),
     '',
     ...reasonLines(rows),
     seedsText(comparison),
     ...(report === null ? [] : [`report: ${report}`]),
     ...(result === 'no worse' ? untestedLines(comparison.notTested) : []),
   ]);
+}
+
+/** Two builds may report the same version. */
+export function headingsOf({ old, new: next }: Pick<Comparison, 'old' | 'new'>): string[] {
+  const names = old === next ? [`the old ${old}`, `the new ${next}`] : [old, next];
+  return ['result', 'scenario', ...names.map((name) => `failed on ${name}`)];
 }
 
 /** The old version and the new one. A row of one way stands under the version that it ends with. */

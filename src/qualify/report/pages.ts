@@ -9,7 +9,14 @@ import type { TimedEvent } from '../../run/events.js';
 import type { Reason } from '../../run/types.js';
 import { labelOf } from '../findings.js';
 import type { StreamsRun } from '../run.js';
-import { cellText, columnsOf, reasonLines, seedsText, type Comparison } from './compare.js';
+import {
+  cellText,
+  columnsOf,
+  headingsOf,
+  reasonLines,
+  seedsText,
+  type Comparison,
+} from './compare.js';
 import { seenText, shrunkText, type StreamsSweepSummary } from './sweep.js';
 
 const TONES = { 'no worse': 'held', worse: 'violated', inconclusive: 'inconclusive' } as const;
@@ -54,7 +61,7 @@ export function comparisonPage(comparison: Comparison): IndexData {
         ownVersion(),
       ],
       notes: [...reasonLines(rows), ...configNote(config), ...untestedLines(comparison.notTested)],
-      head: ['result', 'scenario', `failed on ${old}`, `failed on ${next}`],
+      head: headingsOf(comparison),
       rows: rows.map((row) => [{ text: row.result }, { text: row.name }, ...cellsOf(row)]),
     },
   };

@@ -49,6 +49,7 @@ class Deletes implements Client {
   readonly #removals: Removal[] = [];
   /** The sequences that a delete did not find, while no fault could give it to a wrong leader. */
   readonly #unfound = new Set<number>();
+  #wasAudited = false;
 
   constructor(context: Context) {
     this.#context = context;
@@ -63,6 +64,7 @@ class Deletes implements Client {
   }
 
   audit(seen: Seen): Obstacle[] {
+    this.#wasAudited = true;
     const confirmed = this.#removals.filter(({ isConfirmed }) => isConfirmed);
     // A copy that is behind may not have come to the request yet.
     const copies = seen.copies.filter(({ upTo }) => upTo === Infinity);
@@ -165,7 +167,9 @@ class Deletes implements Client {
     if (!allows('deny_purge')) return null;
     for (const subject of [subjectOf(known.at(-1)!), null]) {
       const own = kept().filter((each) => subject === null || subjectOf(each) === subject);
-      await this.#purge((own[PURGED_AT_END] ?? known[0]!).seq!, subject);
+      // It would also remove what an earlier purge has left, so a reading has to come first.
+      const below = this.#wasAudited ? own[PURGED_AT_END] : undefined;
+      await this.#purge((below ?? known[0]!).seq!, subject);
     }
     return null;
   }

@@ -138,11 +138,12 @@ class MessageIds implements Client {
     return stored.slice(1).flatMap((second, at): [number, number][] => {
       const first = stored[at]!;
       const arrivedMs = second.acknowledgedMs ?? disturbances.passedUntilMs(second.sentMs);
-      const isUpset =
-        first.sentMs <= disturbances.overMs && disturbances.isUpset(first.sentMs, arrivedMs);
+      const mayForget =
+        first.sentMs <= disturbances.overMs &&
+        disturbances.mayHaveRecovered(first.sentMs, arrivedMs);
       const forgottenMs = Math.min(
         first.sentMs + windowMs,
-        isUpset ? removedMs(first.seq) : Infinity,
+        mayForget ? removedMs(first.seq) : Infinity,
       );
       return arrivedMs < forgottenMs ? [[first.seq, second.seq]] : [];
     });

@@ -1,12 +1,13 @@
 /** The comparison of a stream's copies with the ledger. */
 import { describe, expect, it } from 'vitest';
+import { sumOf } from '../../../src/base/collections.js';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
 import { countOf } from '../../../src/core/stream/ranges.js';
 import { checkCopies, type Checked, type Expectation } from '../../../src/qualify/check.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import { Disturbances } from '../../../src/qualify/disturbances.js';
-import { Ledger, type Published } from '../../../src/qualify/ledger.js';
+import { bytesOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
 import type { LimitPeriod } from '../../../src/qualify/limits.js';
 import type { Watched } from '../../../src/qualify/sightings.js';
 
@@ -175,6 +176,56 @@ describe('limits', () => {
     ['and none for a later message', [refusing(5, 5 * SECOND), refusing(1)], [9, 10], ['lost']],
   ])('%s', (_, periods, seqs, symptoms) => {
     expect(symptomsOf(check(published, [holding(published, seqs)], { periods }))).toEqual(symptoms);
+  });
+
+  it('a large message that was replaced takes no more room', () => {
+    const sizes = [100, 5_000, 100, 5_000, 100, 100];
+    const all = publish(6, (seq) => (seq === 1 ? 'once' : 'a')).map((each) => {
+      return { ...each, size: sizes[each.id]! };
+    });
+    const periods = [period({ max_msgs_per_subject: 2, max_bytes: 6_000 })];
+    expect(symptomsOf(check(all, [holding(all, [1, 5, 6])], { periods }))).toEqual([]);
+    expect(symptomsOf(check(all, [holding(all, [5, 6])], { periods }))).toEqual(['lost']);
+    // Once 3 is deleted, 2 stays beside 4.
+    const releasedMs = (seq: number): number => (seq === 3 ? 0 : Infinity);
+    expect(symptomsOf(check(all, [holding(all, [5, 6])], { periods, releasedMs }))).toEqual([]);
+  });
+
+  it('a drawn store with limits of bytes and for each subject passes, also with deletes', () => {
+    for (let seed = 1; seed <= 200; seed++) {
+      const prng = createPrng(seed);
+      const [kept, room] = [prng.between('kept', 1, 4), prng.between('room', 3_000, 12_000)];
+      const all = publish(40, () => prng.pick('subject', ['a', 'b', 'c'])).map((each) => {
+        return { ...each, size: prng.pick('size', [16, 16, 2_000]) };
+      });
+      const deleted = new Set<number>();
+      let held: Published[] = [];
+      for (const message of all) {
+        held.push(message);
+        const replaced = held.filter(({ subject }) => subject === message.subject).slice(0, -kept);
+        held = held.filter((each) => !replaced.includes(each));
+        while (sumOf(held, (each) => bytesOf(each, each.subject) + 30) > room) held.shift();
+        if (prng.chance('delete', 1, 5)) deleted.add(held.pop()!.seq!);
+      }
+      const checked = check(all, [held.map((each) => [each.seq!, each])], {
+        periods: [period({ max_msgs_per_subject: kept, max_bytes: room })],
+        releasedMs: (seq) => (deleted.has(seq) ? 0 : Infinity),
+      });
+      expect(textsOf(checked), `seed ${seed}`).toEqual([]);
+    }
+  });
+
+  it.each([
+    [10, []],
+    [9, ['lost']],
+  ])('a replica with %i of 10 messages, of which one is a marker: %j', (messages, symptoms) => {
+    const all = published.filter(({ seq }) => seq !== 5);
+    const more = {
+      periods: [period({ max_age: 60e9, subject_delete_marker_ttl: 60e9 })],
+      watched: seen([10, 1, 10, messages], [11, 1, 10, messages]),
+      markersUntilMs: new Map([[5, 60 * SECOND]]),
+    };
+    expect(symptomsOf(check(all, [[]], more))).toEqual(symptoms);
   });
 
   it('unanswered messages that are gone have also pushed older ones out', () => {

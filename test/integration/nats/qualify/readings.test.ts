@@ -49,6 +49,14 @@ onServers('the readings of a stream', () => {
     });
   });
 
+  it('end with the last checks, also after a symptom', async () => {
+    const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
+    vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
+    vi.spyOn(Recovery.prototype, 'expire').mockResolvedValue({ symptom: 'lingering', text: 'old' });
+    const { summary } = await runHarmed({ servers: 1, streams: [{ config: { name: 'IDLE' } }] });
+    expect(summary.streams[0]!.reasons).toEqual(['batches fails', 'old']);
+  });
+
   it('do not pass a stream that loses a message while others are checked', async () => {
     const observe = vi.spyOn(TestedStream.prototype, 'observe');
     let isRead = false;

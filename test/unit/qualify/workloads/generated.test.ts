@@ -59,7 +59,7 @@ async function run(
     disturbances,
     prng,
   });
-  const { publisher, ledger, consumers, subjectOf, releasedMs, watch } = stream;
+  const { publisher, consumers } = stream;
   const loads = stream.clients.flatMap(({ load }) => load ?? []);
   const setFaults = (areOn: boolean): void => {
     disturbances.areOn = areOn;
@@ -91,18 +91,34 @@ async function run(
     await tick();
     nowMs += pauseMs;
   }
-  await publisher.mark();
-  if (bug === 'loses its last message')
-    model.isDamaged = model.messages.delete(publisher.markers.at(-1)!.seq!);
-  nowMs += 10_000;
-  await tick();
-  await tick();
+  const read = async (): Promise<string[]> => {
+    await publisher.mark();
+    if (bug === 'loses its last message')
+      model.isDamaged = model.messages.delete(publisher.markers.at(-1)!.seq!);
+    nowMs += 10_000;
+    await tick();
+    await tick();
+    return await symptomsOf(stream, model, disturbances);
+  };
+  const symptoms = [...inspected.flatMap((each) => each?.symptom ?? []), ...(await read())];
+  for (const { load } of stream.workloads.values()) failures.push((await load?.step()) ?? null);
+  symptoms.push(...(await read()));
+  if (failures.some((text) => text?.includes(REFUSAL))) symptoms.push('unavailable');
+  return [symptoms, model.isDamaged];
+}
+
+/** What one reading finds. */
+async function symptomsOf(
+  stream: TestedStream,
+  model: Model,
+  { passedUntilMs, overMs }: Disturbances,
+): Promise<string[]> {
+  const { publisher, ledger, subjectOf, releasedMs, watch } = stream;
   const held = new Map(
     [...model.messages].map(([seq, { payload }]) => [seq, ledger.identify(payload)]),
   );
   const copies = [{ server: 'n1', held, upTo: Infinity }];
-  const history = { periods: stream.periods(nowMs), watched: watch, origin: null, releasedMs };
-  const { passedUntilMs, overMs } = disturbances;
+  const history = { periods: stream.periods(Date.now()), watched: watch, origin: null, releasedMs };
   const checked = checkCopies(
     { ...history, published: ledger.messages, subjectOf, passedUntilMs, overMs },
     copies,
@@ -112,20 +128,17 @@ async function run(
   const lingers = [...held].some(([seq, message]) =>
     stream.clients.some((client) => client.isSpent?.(seq, message!)),
   );
-  const symptoms = [
+  return [
     ...[
       ...checked.differences,
-      ...inspected.filter((each) => each !== null),
       ...audits.flat(),
       ...stream.alterations.obstacles,
       ...storedRefusals(publisher.refused, seen.seqOf),
       ...falseDuplicates(publisher.refused, seen.seqOf),
     ].map(({ symptom }) => symptom),
-    ...(failures.some((text) => text?.includes(REFUSAL)) ? ['unavailable'] : []),
     ...(lingers ? ['lingering'] : []),
     ...checked.foreign.map(() => 'foreign'),
   ];
-  return [symptoms, model.isDamaged];
 }
 
 const BUGS: [bug: string, symptom: string, Clients][] = [
@@ -181,6 +194,11 @@ const BUGS: [bug: string, symptom: string, Clients][] = [
   ],
   ['refuses a rollup that has purged', 'lost', { workloads: ['rollups'] }],
   ['ignores removals', 'revived', { workloads: ['deletes'] }],
+  [
+    'forgets a purge in a fault',
+    'revived',
+    { config: { deny_delete: true }, workloads: ['deletes'] },
+  ],
   ['loses its last message', 'lost', { workloads: ['deletes', 'rollups'] }],
   ['ignores creations', 'vanished', { workloads: ['lifecycle'] }],
   ['ignores updates', 'outdated', { workloads: ['lifecycle'] }],

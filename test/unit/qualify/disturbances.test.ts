@@ -1,0 +1,27 @@
+/** A fault excuses only what it can have caused. */
+import { expect, it } from 'vitest';
+import { Disturbances } from '../../../src/qualify/disturbances.js';
+
+const SECOND = 1_000;
+
+it.each([
+  ['before the first copy of an id, long ago', 1, false],
+  ['between its two copies', 35, true],
+  ['that is recorded just after the second copy', 41, true],
+  ['well after the second copy', 50, false],
+])('a fault %s (at %i s) lets a server forget the id: %s', (_, second, mayForget) => {
+  const disturbances = new Disturbances();
+  disturbances.upset('kill', second * SECOND, false);
+  expect(disturbances.mayHaveRecovered(30 * SECOND, 40 * SECOND)).toBe(mayForget);
+});
+
+it.each([
+  ['while the stream has one replica', 4, 1],
+  ['while its new replicas catch up', 10, 1],
+  ['long after it has scaled up', 36, 0],
+])('a server that ends %s (at %i s) takes the only copy: %i', (_, second, count) => {
+  const disturbances = new Disturbances();
+  disturbances.exit('n2', second * SECOND);
+  const alone = [{ fromMs: 2 * SECOND, untilMs: 5 * SECOND }];
+  expect(disturbances.exitsWhileAlone(3 * SECOND, 42 * SECOND, alone)).toHaveLength(count);
+});
