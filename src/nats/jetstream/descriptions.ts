@@ -5,6 +5,9 @@ import { plain } from '../../base/one-line.js';
 import { isSeq } from '../../base/seq.js';
 import type { StoredMessage, StreamState } from '../../core/stream/types.js';
 
+/** Upstream: stream.go, StreamDefaultDuplicatesWindow. */
+export const DEFAULT_DUPLICATE_WINDOW_MS = 120_000;
+
 export interface StreamDescription extends StreamState {
   readonly name: string;
   /** Nanoseconds since 1970. */

@@ -6,14 +6,13 @@
 import { maxOf, minOf } from '../../base/collections.js';
 import { numberOf, type Json } from '../../base/json.js';
 import { counted, grouped } from '../../base/text.js';
+import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../nats/jetstream/descriptions.js';
 import { EXPIRY_GRACE_MS } from '../limits.js';
 import type { Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
 import { asCopied, asQueue, excludes } from './rules.js';
 import type { Client, Context, Seen, Workload } from './workload.js';
 
-/** Upstream: stream.go, StreamDefaultDuplicatesWindow. */
-const WINDOW_DEFAULT_MS = 120_000;
 const WINDOW_MIN_MS = 20_000;
 /** Time for a repetition to arrive. */
 const WINDOW_MARGIN_MS = 2_000;
@@ -151,5 +150,7 @@ class MessageIds implements Client {
 }
 
 function windowMsOf({ duplicate_window: window, max_age: age }: Json): number {
-  return numberOf(window) / 1e6 || Math.min(WINDOW_DEFAULT_MS, numberOf(age) / 1e6 || Infinity);
+  return (
+    numberOf(window) / 1e6 || Math.min(DEFAULT_DUPLICATE_WINDOW_MS, numberOf(age) / 1e6 || Infinity)
+  );
 }

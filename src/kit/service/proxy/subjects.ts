@@ -2,6 +2,7 @@
 import type { MessageFrame } from './protocol.js';
 
 const SYSTEM = /^\$(JS|SYS)\./;
+const ADVISORY = /^\$(JS\.EVENT|SYS)\./;
 /** An account can import the API under any prefix. Upstream: jetstream_api.go. */
 const API = new RegExp(
   String.raw`\.(API\.INFO$|DIRECT\.GET\.|` +
@@ -19,6 +20,10 @@ const CREATE = /\.CONSUMER\.(DURABLE\.)?CREATE\./;
 export function storedSubject(subject: string): string | null {
   if (API.test(subject)) return null;
   return BUCKET.exec(subject)?.[1] ?? (SYSTEM.test(subject) ? null : subject);
+}
+
+export function isAdvisory(subject: string): boolean {
+  return ADVISORY.test(subject);
 }
 
 /** Whether it is a request that an idle client sends, too. */

@@ -1,15 +1,17 @@
 /** What the trial without a fault has shown. The points of a search are chosen from it. */
 import { maxOf } from '../../../base/collections.js';
-import { objectOf } from '../../../base/json.js';
+import { numberOf, objectOf } from '../../../base/json.js';
 import { isReplicated } from '../../../nats/jetstream/descriptions.js';
 import { isDurable, listConsumers } from '../../../testbed/client.js';
 import type { NatsFixture } from '../nats-fixture.js';
 import type { Exchange } from '../outside/exchanges.js';
+import { isAdvisory } from '../proxy/subjects.js';
 import { HTTP, STEPS_MAX, type TimedStep } from '../proxy/traffic.js';
 import { expiryMsOf } from './expiry.js';
 import { siblingsOf } from './injection.js';
 import { silentSourcesOf } from './silent-sources.js';
 import type { KnownStream, Source } from './sites.js';
+import { getsIds } from './time-limits.js';
 
 /** A service with all its instances. */
 export interface KnownService {
@@ -25,6 +27,8 @@ export interface KnownService {
   readonly expiriesMs: readonly number[];
   /** What it watches or consumes without getting any message. */
   readonly silentSources: readonly Source[];
+  /** Its subscriptions to events of the servers. */
+  readonly advisories?: readonly string[];
 }
 
 export interface Baseline {
@@ -40,6 +44,8 @@ export interface Baseline {
     readonly isReplicated: boolean;
     readonly hasConsumer: boolean;
     readonly hasReplicatedConsumer: boolean;
+    /** Its duplicate window, if a service publishes to it with ids. */
+    readonly idWindowMs?: number;
   })[];
   readonly sentByTest: number;
   readonly sentSingly: number;
@@ -76,6 +82,9 @@ export async function observeBaseline({
     const own = instances.filter(({ group }) => group === name);
     const names = own.map((instance) => instance.name);
     const observers = own.map(({ proxies }) => proxies.observer);
+    const patterns = observers
+      .flatMap(({ connections }) => connections)
+      .flatMap(({ subscriptions }) => [...subscriptions.values()]);
     return {
       name,
       steps: traffic.steps.filter(({ service }) => names.includes(service)),
@@ -90,12 +99,14 @@ export async function observeBaseline({
         .filter((each) => observers.some((observer) => observer.reads(each.stream, each.name)))
         .map(expiryMsOf),
       silentSources: silentSourcesOf(own, consumers, traffic),
+      advisories: [...new Set(patterns.filter(isAdvisory))],
     };
   });
   const names = await client.requestWithRetries((admin) => admin.streamNames());
   const streams = names.map(async (name) => {
     const info = await client.requestWithRetries((admin) => admin.streamInfo(name));
-    const { subjects = [] } = objectOf(info['config']) as { subjects?: string[] };
+    const config = objectOf(info['config']);
+    const { subjects = [] } = config as { subjects?: string[] };
     const own = consumers.filter(({ stream }) => stream === name);
     return {
       name,
@@ -104,6 +115,7 @@ export async function observeBaseline({
       isReplicated: isReplicated(info),
       hasConsumer: own.length > 0,
       hasReplicatedConsumer: own.some((consumer) => isReplicated(consumer.info)),
+      ...(getsIds(subjects, traffic) && { idWindowMs: numberOf(config['duplicate_window']) / 1e6 }),
     };
   });
   const { sentByTest, sentSingly, sends, isOpaque, steps } = traffic;

@@ -1,6 +1,7 @@
 /** What a search has taken for one thing, though a service may treat it as several. */
 import { plain } from '../../../base/one-line.js';
-import { listed } from '../../../base/text.js';
+import { duration, listed } from '../../../base/text.js';
+import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { siteOf, siteText, sitesIn, type Site } from './sites.js';
@@ -19,6 +20,20 @@ export function streamedResponses({ services }: Baseline): string[] {
 export function unusedSources({ name, silentSources }: KnownService): string[] {
   const sources = [...new Set(silentSources.map(siteText))];
   return sources.length === 0 ? [] : [`messages of ${listed(sources)} (${name} got none)`];
+}
+
+/** The servers send advisories as they see fit, so no trial can count on one. */
+export function advisoryHandlers({ name, advisories = [] }: KnownService): string[] {
+  return advisories.map((subject) => `a fault while ${name} handles ${plain(subject)}`);
+}
+
+/** Any window ends, but an everyday outage outlasts only one that is shorter than the default. */
+export function shortWindows({ streams }: Baseline): string[] {
+  return streams.flatMap(({ name, idWindowMs: ms = Infinity }) =>
+    ms < DEFAULT_DUPLICATE_WINDOW_MS
+      ? `an outage after a publish that outlasts the duplicate window of ${name} (${duration(ms)})`
+      : [],
+  );
 }
 
 /** The sites that merge subjects or consumers, in words. */

@@ -6,9 +6,11 @@ import { parsePositiveDuration } from '../../../base/units.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
 import { servesOnlyHttp, type Baseline, type KnownService } from './baseline.js';
 import {
+  advisoryHandlers,
   ANYTHING_ELSE,
   kindsMissingIn,
   mergedSites,
+  shortWindows,
   streamedResponses,
   unusedSources,
 } from './blind-spots.js';
@@ -128,6 +130,7 @@ export class Coverage {
       ...streamedResponses(this.#baseline),
       ...this.#betweenKills(),
       ...this.#services.flatMap(unusedSources),
+      ...this.#services.flatMap(advisoryHandlers),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),
@@ -139,6 +142,7 @@ export class Coverage {
       ...this.#faultsLeftOut(),
       ...this.#singleReplicas(),
       ...this.#expiries(),
+      ...shortWindows(this.#baseline),
       ...excusesOf(this.#unproved.filter(isExcused)),
       ...this.#situations(),
       ...this.#withoutLaterWork(),
@@ -351,7 +355,7 @@ function excusesOf(excused: readonly Result[]): string[] {
 }
 
 /** The same for the goals whose delays count from the same moment of the same handler. */
-function handlerKey({ points: [point] }: Goal): string {
+function handlerKey({ points: [point], handler }: Goal): string {
   const { service, stream, consumer, subject, at } = point!;
-  return JSON.stringify([service, stream, consumer, subject, at]);
+  return JSON.stringify([service, stream, consumer, subject, at, handler!.of]);
 }

@@ -10,6 +10,16 @@ import { noWork, workPoint } from './work-points.js';
 /** The delays of the points in a handler that takes this long. Each list is one goal. */
 type Spread = (handlerMs: number, prng: Prng) => number[][];
 
+type Delays = (handlerMs: number) => number[][];
+
+interface Handler {
+  /** What it handles, in words. */
+  readonly of: string;
+  /** Its messages, and the steps with which it finished them. */
+  readonly site: Site<TimedStep>;
+  readonly ends: readonly TimedStep[];
+}
+
 /** A signal rarely arrives within a handler that is quicker than this. */
 const QUICK_MS = 5;
 const PARTS_MAX = 4;
@@ -44,7 +54,7 @@ export function inHandlers(spread: Spread): PointFinder {
       const inputs = inputsIn(service.steps);
       const sites = sitesIn(inputs, baseline.streams);
       const delays = (ms: number): number[][] => spread(ms, prng);
-      if (sites.length > 0) return sites.flatMap((site) => handlerGoals(site, service, delays));
+      if (sites.length > 0) return sites.flatMap((site) => siteGoals(site, service, delays));
       return workPoint(service, baseline).flatMap((point) => guessedGoals(point, service, delays));
     });
     return goals.length > 0 ? goals : noWork(baseline);
@@ -68,22 +78,42 @@ export function inLongHandlers(spread: Spread): PointFinder {
   };
 }
 
+/** A delivery that ends in a nak takes another way through the code. It may only put the work off. */
+function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
+  const labels = new Set(site.steps.map(({ label }) => label));
+  const ends = service.steps.filter(
+    ({ handling, label, consumer }) =>
+      handling !== undefined && labels.has(label) && consumer === site.steps[0]!.consumer,
+  );
+  const of = site.where.subject ?? site.where.stream ?? '';
+  const naks = ends.filter(({ kind }) => kind === 'nak');
+  const others = ends.filter(({ kind }) => kind !== 'nak');
+  if (naks.length === 0 || others.length === 0)
+    return handlerGoals({ of, site, ends }, service, delays);
+  const keyOf = ({ label, attempt }: Step): string => `${label} ${attempt ?? 1}`;
+  const refused = new Set(naks.map(keyOf));
+  const partOf = (isRefused: boolean): Site<TimedStep> => {
+    const fits = (_: unknown, at: number): boolean =>
+      refused.has(keyOf(site.steps[at]!)) === isRefused;
+    return { ...site, steps: site.steps.filter(fits), places: site.places.filter(fits) };
+  };
+  const refusing = { of: `${of} before a nak`, site: partOf(true), ends: naks };
+  return [
+    ...handlerGoals({ of, site: partOf(false), ends: others }, service, delays),
+    ...handlerGoals(refusing, service, delays).filter(({ handler }) => !handler!.isQuick),
+  ];
+}
+
 /**
  * A handler that takes one message at a time begins when the one before has ended. One that takes
  * several begins at the delivery. Where the times leave that open, both get their points.
  */
 function handlerGoals(
-  whole: Site<TimedStep>,
+  { of, site, ends: own }: Handler,
   service: KnownService,
-  delays: (handlerMs: number) => number[][],
+  delays: Delays,
 ): Goal[] {
-  const where = { service: service.name, ...whole.where };
-  const labels = new Set(whole.steps.map(({ label }) => label));
-  const ends = service.steps.filter(({ handling }) => handling !== undefined);
-  const { site, own } = withoutRefused(
-    whole,
-    ends.filter((end) => labels.has(end.label) && end.consumer === whole.steps[0]!.consumer),
-  );
+  const where = { service: service.name, ...site.where };
   if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
   const timesMs = own.map(({ handling }) => handling!.workMs ?? 0);
   const [workMs, lengthMs] = [medianOf(timesMs), maxOf(timesMs)];
@@ -92,9 +122,8 @@ function handlerGoals(
   // as good, and a trial holds the last ones back, which leaves their batch unfinished.
   const leastMs = minOf(own.map(heldMsOf));
   const quickest = own.find((end) => heldMsOf(end) <= AS_QUICK * leastMs)!;
-  const longestMs = maxOf(ends.map(({ handling }) => handling!.workMs ?? 0));
+  const longestMs = maxOf(service.steps.map(({ handling }) => handling?.workMs ?? 0));
   const mayOverlap = heldMsOf(quickest) >= QUICK_MS && 2 * workMs < Math.min(heldMs, longestMs);
-  const of = where.subject ?? where.stream ?? '';
   // With one ack for a batch, work begins once for each batch.
   const workNth = (round: number): number =>
     own.length < site.steps.length ? placeIn(own.length, round) : nthIn(site, round);
@@ -114,28 +143,8 @@ function handlerGoals(
   return mayOverlap ? overlapping : [{ points: [point], handler: { of, lengthMs, isQuick: true } }];
 }
 
-/** A delivery that ends in a nak may be one that the handler puts off, and does its work on a later one. */
-function withoutRefused(
-  site: Site<TimedStep>,
-  ends: readonly TimedStep[],
-): { site: Site<TimedStep>; own: readonly TimedStep[] } {
-  const own = ends.filter(({ kind }) => kind !== 'nak');
-  if (own.length === 0) return { site, own: ends };
-  const keyOf = ({ label, attempt }: Step): string => `${label} ${attempt ?? 1}`;
-  const refused = new Set(ends.filter(({ kind }) => kind === 'nak').map(keyOf));
-  const isKept = (_: unknown, at: number): boolean => !refused.has(keyOf(site.steps[at]!));
-  return {
-    site: { ...site, steps: site.steps.filter(isKept), places: site.places.filter(isKept) },
-    own,
-  };
-}
-
 /** The end of the handler cannot be seen, so the pace of the service has to do. */
-function guessedGoals(
-  point: Point,
-  { steps }: KnownService,
-  delays: (handlerMs: number) => number[][],
-): Goal[] {
+function guessedGoals(point: Point, { steps }: KnownService, delays: Delays): Goal[] {
   const paceMs = ((steps.at(-1)?.atMs ?? 0) - (steps[0]?.atMs ?? 0)) / Math.max(1, steps.length);
   const all = new Set(
     delays(Math.min(GUESS_MAX_MS, 2 * paceMs))

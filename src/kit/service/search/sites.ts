@@ -37,6 +37,8 @@ const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
 /** A name with a version or a number, such as `OrderPaidV2` or `s3-upload`. */
 const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
 const VERSIONED = /^\D{3,}(V|[_-]v)\d$/;
+/** What follows is the encoded name of an object, or the id of its chunks. */
+const OF_OBJECTS = /^\$O\.[^.]+\.[MC]$/;
 /** More words than this in one place of a subject may be names of things, such as customers. */
 const WORDS_MAX = 12;
 /** Tests often use single letters as ids. */
@@ -198,7 +200,8 @@ function kindsOf<S>(
   const at = prefix.length;
   const ended = all.filter(({ tokens }) => tokens.length === at).map(({ step }) => step);
   const longer = all.filter(({ tokens }) => tokens.length > at);
-  const names = namesAmong(groupBy(longer, ({ tokens }) => tokens[at]!));
+  const byToken = groupBy(longer, ({ tokens }) => tokens[at]!);
+  const names = OF_OBJECTS.test(prefix.join('.')) ? new Set<string>() : namesAmong(byToken);
   const branches = groupBy(longer, ({ tokens }) => (names.has(tokens[at]!) ? tokens[at]! : '*'));
   return [
     ...(ended.length > 0 ? [{ subject: prefix.join('.'), steps: ended }] : []),

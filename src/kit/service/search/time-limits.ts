@@ -37,22 +37,33 @@ export async function timeLimitsOf(
   traffic: Traffic,
   admin: JetStreamAdmin,
 ): Promise<TimeLimits> {
-  const withIds = [...traffic.subjectsWithIds.keys()];
   const written = new Set(
     traffic.steps.flatMap(({ kind, stream }) => (kind === 'publishAck' ? stream! : [])),
   );
   const found = { limits: [] as Limit[], expiries: [] as Limit[] };
-  for (const stream of withIds.length + written.size === 0 ? [own] : await admin.streamNames()) {
+  for (const stream of traffic.subjectsWithIds.size + written.size === 0
+    ? [own]
+    : await admin.streamNames()) {
     const config = objectOf((await admin.streamInfo(stream))['config']);
     const { subjects = [] } = config as { subjects?: string[] };
     const age = { what: `the max_age of ${stream}`, ms: numberOf(config['max_age']) / 1e6 };
     if (age.ms > 0 && stream === own) found.limits.unshift(age);
     if (age.ms > 0 && written.has(stream)) found.expiries.push(age);
     const ms = numberOf(config['duplicate_window']) / 1e6;
-    if (subjects.some((pattern) => withIds.some((each) => matches(pattern, each))))
+    if (getsIds(subjects, traffic))
       found.limits.push({ what: `the duplicate window of ${stream}`, ms });
   }
   return found;
+}
+
+/**
+ * Whether a service has published with an id to a stream with these subjects.
+ *
+ * @internal
+ */
+export function getsIds(subjects: readonly string[], { subjectsWithIds }: Traffic): boolean {
+  const withIds = [...subjectsWithIds.keys()];
+  return subjects.some((pattern) => withIds.some((each) => matches(pattern, each)));
 }
 
 /**

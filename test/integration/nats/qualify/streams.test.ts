@@ -194,6 +194,14 @@ onServers('streams on servers', () => {
     expect([code, stdout]).toEqual([1, expect.stringContaining('panic: planted')]);
   });
 
+  it.concurrent('so is an exit with code 0 that nobody asked for', async () => {
+    const trap = `trap 'kill -9 $child; echo "gives up"; exit 0' HUP`;
+    const quitting = wrapped(`${trap}\n"$server" "$@" & child=$!\nwait $child`);
+    const faults = [{ reload: 'r1', at: '500ms' }];
+    const { code, stdout } = await run(scenarioOf({ faults }), '--nats-server', quitting);
+    expect([code, stdout]).toEqual([1, expect.stringContaining('gives up')]);
+  });
+
   it.concurrent.each([
     ['refuses its whole load', { streams: [{ config: { name: 'S', max_msg_size: 100 } }] }, 2],
     [

@@ -110,31 +110,34 @@ it('kills in a batch aim at the first one, because a trial leaves the last one u
   expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1]));
 });
 
-it('signals aim at the deliveries that do the work, if the first ones are put off', () => {
-  const steps = (
-    kind: 'nak' | 'ack',
-    attempt: number,
-    fromMs: number,
-    workMs: number,
-  ): TimedStep[] =>
-    [1, 2, 3, 4].flatMap((seq) => {
-      const receivedMs = fromMs + seq * workMs;
-      const delivery = { ...deliveryOf(seq), attempt, atMs: receivedMs, isLost: false };
-      return [
-        delivery,
-        { ...delivery, kind, atMs: receivedMs + workMs, handling: { receivedMs, workMs } },
-      ];
-    });
-  const service = { steps: [...steps('nak', 1, 0, 1), ...steps('ack', 2, 500, 120)] };
-  const points = pointsOf(baselineOf([], service), 'sigterm').filter(({ at }) => at === 'work');
-  expect(points.map(({ nth, delay }) => `${nth!} ${delay!}`)).toEqual([
-    '6 1ms',
-    '6 30ms',
-    '6 90ms',
-    '6 108ms',
-    '7 60ms',
-  ]);
-});
+it.each([
+  [1, []],
+  [30, ['2 1ms', '3 15ms']],
+])(
+  'signals aim at the later deliveries, and at those that take %i ms to a nak: %j',
+  (nakMs, own) => {
+    const steps = (
+      kind: 'nak' | 'ack',
+      attempt: number,
+      fromMs: number,
+      workMs: number,
+    ): TimedStep[] =>
+      [1, 2, 3, 4].flatMap((seq) => {
+        const receivedMs = fromMs + seq * workMs;
+        const delivery = { ...deliveryOf(seq), attempt, atMs: receivedMs, isLost: false };
+        return [
+          delivery,
+          { ...delivery, kind, atMs: receivedMs + workMs, handling: { receivedMs, workMs } },
+        ];
+      });
+    const service = { steps: [...steps('nak', 1, 0, nakMs), ...steps('ack', 2, 500, 120)] };
+    const points = pointsOf(baselineOf([], service), 'sigterm').filter(({ at }) => at === 'work');
+    const later = ['6 1ms', '6 30ms', '6 90ms', '6 108ms', '7 60ms'];
+    expect(points.map(({ nth, delay }) => `${nth!} ${delay!}`).sort()).toEqual(
+      [...own, ...later].sort(),
+    );
+  },
+);
 
 describe('publishes', () => {
   const publishAt = (atMs: number): TimedStep => ({
@@ -175,13 +178,29 @@ describe('publishes', () => {
     expect(mixedPublishes(beside([]))).toEqual([]);
   });
 
-  it('meet one stream without a leader, unless some are outside the handlers or for a request', () => {
+  it('each meet a stream without a leader, unless some are outside the handlers or for a request', () => {
     const long = (baseline: Baseline): FaultPoint[] =>
       pointsOf(baseline, 'refusePublish').filter(({ response }) => response === 'noLeader');
-    expect(long(beside([]))).toHaveLength(1);
+    const second = messages.map(({ receivedMs }) => publishAt(receivedMs + 60));
+    // One for each of the two handlers, and for each of their publishes.
+    expect([long(beside([])).length, long(beside(second)).length]).toEqual([2, 4]);
     expect(long(beside([publishAt(900)]))).toEqual([]);
     expect(long(beside(polls))).toEqual([]);
   });
+});
+
+it('a pass names the handlers of advisories, and short duplicate windows', () => {
+  const untested = (idWindowMs: number, advisories: string[]): string[] => {
+    const plain = baselineOf(work([20, 20], 'serial'), { advisories });
+    const baseline = { ...plain, streams: [{ ...plain.streams[0]!, idWindowMs }] };
+    const { notTested } = new Coverage(baseline, null, { ...optionsOf(), ignore: [] });
+    return notTested.filter((text) => /window|EVENT/.test(text));
+  };
+  expect(untested(120_000, [])).toEqual([]);
+  expect(untested(15_000, ['$JS.EVENT.>'])).toEqual([
+    'a fault while shop handles $JS.EVENT.>',
+    'an outage after a publish that outlasts the duplicate window of IN (15 s)',
+  ]);
 });
 
 it('a partition also meets an idle service, if its consumer expires soon', () => {

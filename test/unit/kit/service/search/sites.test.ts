@@ -26,6 +26,7 @@ it.each([
   ['in.paidV1 in.paidV2 in.paidV3', ['IN in.paidV1 1', 'IN in.paidV2 1', 'IN in.paidV3 1']],
   ['in.order:paid in.gelöscht', ['IN in.order:paid 1', 'IN in.gelöscht 1']],
   ['in.100001 in.refund in.100002', ['IN in.* 2', 'IN in.refund 1']],
+  ['$O.files.M.bTE= $O.files.M.bTI= $O.files.M.YWJj', ['IN 3']],
   ['in.user1 in.user2 in.user3', ['IN 3']],
   ['in.XKQbLmZpRtWcVnHsJdFgYu in.QWErTyUiOpAsDfGhJkLzXc', ['IN 2']],
 ])('tells kinds of subjects from ids: %s', (subjects, sites) => {
