@@ -204,21 +204,24 @@ export class TestedStream {
     return [...this.#markers].flatMap(([seq, { storedMs }]) => (storedMs < dueMs ? seq : []));
   }
 
-  /** By sequence: the end of the time of its own markers. A later message on its subject can remove one sooner. */
+  /** By sequence: the end of the time of its own markers. A later message or marker on its subject can remove one sooner. */
   get markersUntilMs(): Map<number, number> {
     if (this.origin !== null || this.#markers.size === 0) return new Map();
     const newest = new Map<string | null, number>();
-    for (const message of this.ledger.messages) {
-      const subject = this.subjectOf(message);
-      newest.set(subject, Math.max(newest.get(subject) ?? 0, message.seq ?? Infinity));
-    }
+    const note = (subject: string | null, seq: number): void =>
+      void newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
+    for (const each of this.ledger.messages) note(this.subjectOf(each), each.seq ?? Infinity);
+    for (const [seq, { subject }] of this.#markers) note(subject, seq);
     const lifeMs = minOf(this.#markerLivesMs) - CLOCK_SLACK_MS;
-    const lasting = [...this.#markers].filter(([seq, { subject }]) => newest.get(subject)! < seq);
+    const lasting = [...this.#markers].filter(([seq, { subject }]) => newest.get(subject) === seq);
     return new Map(lasting.map(([seq, { storedMs }]) => [seq, storedMs + lifeMs]));
   }
 
+  /** A server takes whole seconds. Upstream: filestore.go, handleRemovalOrSdm. */
   get #markerLivesMs(): number[] {
-    return this.#history.map(({ config }) => numberOf(config['subject_delete_marker_ttl']) / 1e6);
+    return this.#history.map(
+      ({ config }) => 1_000 * Math.floor(numberOf(config['subject_delete_marker_ttl']) / 1e9),
+    );
   }
 
   get hasChangedLimits(): boolean {

@@ -100,7 +100,7 @@ export class OwnedProcess {
   }
 
   /** Whether the process ended with an exit code, and not by a signal. */
-  get hasExited(): boolean {
+  get hasExitCode(): boolean {
     return this.#code !== null;
   }
 

@@ -173,7 +173,7 @@ export class NatsServer implements AsyncDisposable {
 
   /** Whether it crashed. Otherwise a signal from outside killed it, or asked it to exit. */
   get hasCrashed(): boolean {
-    return this.#process?.hasExited === true && !this.#log.trimEnd().endsWith(IN_ORDER);
+    return this.#process?.hasExitCode === true && !this.#log.trimEnd().endsWith(IN_ORDER);
   }
 
   /** The end of the log, in one line. */
