@@ -18,6 +18,8 @@ export type StreamConfig = Json & { readonly name: string };
 
 /** The name of the limits at which a full stream refuses every message. */
 export const FULL = 'discard: new';
+/** What a server responds at these limits. */
+export const FULL_REFUSAL = /maximum (messages|bytes)( per subject)? exceeded/;
 
 /** Keys that tie a mirror or a source to the cluster and the history that its description came from. */
 const ELSEWHERE = ['external', 'domain', 'consumer', 'opt_start_seq', 'opt_start_time'];

@@ -1,5 +1,6 @@
 /** Recognises the findings that look like a bug of docs/server-bugs.md. They still count. */
 import { isAtLeast } from '../nats/version.js';
+import { FULL_REFUSAL } from './config.js';
 import type { Finding } from './findings.js';
 
 type Likeness = Pick<Finding, 'symptom' | 'traits' | 'consumer' | 'parts' | 'workloads' | 'text'>;
@@ -11,8 +12,6 @@ interface KnownBug {
   readonly before?: Parameters<typeof isAtLeast>[1];
   readonly isLike: (finding: Likeness) => boolean;
 }
-
-const FULL_REFUSAL = /maximum (messages|bytes)( per subject)? exceeded/;
 
 const KNOWN: readonly KnownBug[] = [
   {

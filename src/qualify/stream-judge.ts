@@ -6,7 +6,7 @@ import { passes, refuseIfEnded } from '../io/waits.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
-import { hasSources, isInMemory, isQueue, writesLate } from './config.js';
+import { FULL_REFUSAL, hasSources, isInMemory, isQueue, writesLate } from './config.js';
 import { absenceOf, goneAfterReading, lossesSince } from './last-look.js';
 import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
@@ -316,7 +316,8 @@ export class StreamJudge {
   }
 
   #result(verdict: Verdict, reasons: readonly Reason[], reading: Reading | null): StreamResult {
-    const { name, origin, origins, traits } = this.stream;
+    const { name, origin, origins, traits, publisher } = this.stream;
+    const refused = origin === null ? publisher.refused : [];
     const selected = (origin === null ? [this.stream] : origins).flatMap((each) =>
       this.#copies.selectedOf(each),
     );
@@ -332,6 +333,7 @@ export class StreamJudge {
       doubts: reasons.filter(({ symptom }) => symptom === null).map(({ text }) => text),
       acknowledged,
       unacknowledged: selected.length - acknowledged,
+      refusedAsFull: refused.filter(({ response }) => FULL_REFUSAL.test(response)).length,
       servers: reading?.copies.map(({ server }) => server) ?? [],
       matched: reading?.checked.matched ?? 0,
       removedByLimits: reading?.checked.removed ?? 0,

@@ -33,6 +33,8 @@ export interface StreamResult {
   /** Counts of the published messages that the stream selects. */
   readonly acknowledged: number;
   readonly unacknowledged: number;
+  /** Those of them that it refused because it was full. A copy has none. */
+  readonly refusedAsFull: number;
   /** The servers whose copies were read. */
   readonly servers: readonly string[];
   /** Counts of messages, summed over these copies. */

@@ -4,10 +4,12 @@ import { plain } from '../base/one-line.js';
 import { counted, grouped, listed } from '../base/text.js';
 import {
   factsOfConfig,
+  FULL,
   hasSources,
   isInMemory,
   isQueue,
   isSet,
+  refusingLimits,
   replicasOf,
   retentionOf,
   type StreamConfig,
@@ -41,6 +43,7 @@ const SINGLE_REPLICA = 'step-downs';
 const OVERTAKEN = 'missing messages';
 const SKIPPED = 'skips by consumers';
 const EARLY_LOSS = 'early losses and extra messages';
+const WHEN_FULL = 'the refusals';
 const REPEATED = 'redeliveries';
 const CONSUMER_KEY = "the consumers' ";
 const LEFT_OUT = 'left out of the scenario';
@@ -49,6 +52,7 @@ const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
+  [WHEN_FULL, ' (no publish met a full stream)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);
@@ -92,6 +96,7 @@ export function untestedOf(
       hasHeld && read.some(({ missed }) => missed > 0) && SKIPPED,
       hasHeld && read.some(({ repeated }) => repeated > 0) && REPEATED,
       !hasRemoved && removesMessages({ facts: factsOfConfig(config) }) && 'the limits',
+      refusingLimits(config).has(FULL) && (result?.refusedAsFull ?? 0) === 0 && WHEN_FULL,
       hasRemoved &&
         (hasSources(config) || isSet(config['subject_delete_marker_ttl'])) &&
         EARLY_LOSS,

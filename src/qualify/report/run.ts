@@ -130,9 +130,11 @@ function messageLines(streams: readonly StreamResult[]): string[] {
     'replica',
   );
   const unacknowledged = sumOf(published, (stream) => stream.unacknowledged);
+  const full = sumOf(published, ({ refusedAsFull }) => refusedAsFull);
   return [
     `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
-      (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`),
+      (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`) +
+      (full === 0 ? '' : `, ${grouped(full)} of them by a full stream`),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
       (removed === 0
         ? ''

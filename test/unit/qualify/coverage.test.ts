@@ -91,6 +91,7 @@ describe('not tested', () => {
         servers: ['n1'],
         removedByOrigin: 0,
         removedByLimits: count,
+        refusedAsFull: count,
         consumers: [{ missed: count, repeated: count }],
       } as unknown as StreamResult;
     });
@@ -159,6 +160,12 @@ describe('not tested', () => {
       expect.arrayContaining(['the limits', 'headers']),
     );
     expect(untested(streams, [], 1).get('A')).not.toContain('the limits');
+  });
+
+  it('are the refusals of a stream that never got full', () => {
+    const streams = [{ config: { name: 'A', max_msgs: 9, discard: 'new' } }];
+    expect(untested(streams, []).get('A')).toContain('the refusals');
+    expect(untested(streams, [], 1).get('A')).not.toContain('the refusals');
   });
 
   it('by several runs is what none of them tested', () => {
