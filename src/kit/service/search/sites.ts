@@ -37,7 +37,7 @@ const NUID = /^(?=.*[A-Z]{3})(?=.*[a-z])[a-zA-Z]{22}$/;
 /** A name with a version or a number, such as `OrderPaidV2` or `s3-upload`. */
 const NUMBERED = /^(?=.*[g-z].*[g-z])(?=.*[a-z]{3})[a-z$_-]*\d[a-z$_-]*$/i;
 const VERSIONED = /^\D{3,}(V|[_-]v)\d$/;
-/** What follows is the encoded name of an object, or the id of its chunks. */
+/** In an object store, the next token identifies one object. */
 const OF_OBJECTS = /^\$O\.[^.]+\.[MC]$/;
 /** More words than this in one place of a subject may be names of things, such as customers. */
 const WORDS_MAX = 12;
