@@ -294,3 +294,13 @@ it('a row that fails on both shows the amounts that have grown a little', async 
     reasons: [expect.stringMatching(/up to 140.*up to 100.*within a factor of 1.5 count as equal/)],
   });
 });
+
+it.each([
+  ['2.15.2', /failed on 2\.14\.1 +failed on 2\.15\.2\n/],
+  ['2.14.1', /failed on the old 2\.14\.1 +failed on the new 2\.14\.1\n/],
+])('the headings tell 2.14.1 from a build that reports %s', async (version, headings) => {
+  const comparison = await simulate({ old: healthy, next: healthy });
+  expect(renderComparison({ ...comparison, old: '2.14.1', new: version }, null, false)).toMatch(
+    headings,
+  );
+});

@@ -605,3 +605,36 @@ it.each<[Json, Json, string[]]>([
 ])('%j is confirmed and kept as %j', (sent, answer, keys) => {
   expect(changedKeys(answer, sent, answer)).toEqual(keys);
 });
+
+describe('a delete marker that was stored at 10 s', () => {
+  const mark = (stream: TestedStream, seq: number, subject: string): unknown =>
+    stream.identify({
+      seq,
+      subject,
+      timestamp: 10_000_000_000n,
+      payload: Buffer.alloc(0),
+      headers: [[MARKER_HEADER, 'MaxAge']],
+    });
+
+  it.each([
+    [2e9, 11_750],
+    [2.9e9, 11_750],
+  ])('with a life of %i ns has to stay until %i ms', async (life, untilMs) => {
+    const { stream } = await afterFaults({ subject_delete_marker_ttl: life });
+    mark(stream, 2, 'S');
+    expect([...stream.markersUntilMs]).toEqual([[2, untilMs]]);
+  });
+
+  it.each<[string, (stream: TestedStream) => unknown, number[]]>([
+    ['a later marker on its subject', (stream) => mark(stream, 3, 'S'), [3]],
+    ['a later marker on another', (stream) => mark(stream, 3, 'T'), [2, 3]],
+    ['an earlier message', ({ ledger }) => ledger.acknowledge(ledger.add('S', 16, 0), 1), [2]],
+    ['a later message', ({ ledger }) => ledger.acknowledge(ledger.add('S', 16, 0), 3), []],
+    ['an unanswered message', ({ ledger }) => ledger.add('S', 16, 0), []],
+  ])('and %s', async (_, add, staying) => {
+    const { stream } = await afterFaults({ subject_delete_marker_ttl: 2e9 });
+    mark(stream, 2, 'S');
+    add(stream);
+    expect([...stream.markersUntilMs.keys()]).toEqual(staying);
+  });
+});
