@@ -104,15 +104,17 @@ export class Disturbances {
 
   /** Whether a fault can have lost or delayed a delivery between these times. */
   readonly isUpset = (fromMs: number, untilMs: number): boolean =>
-    [...this.#upsets.values()].some(
-      (upset) =>
-        upset.fromMs - UNSETTLED_MS.before <= untilMs &&
-        fromMs <= upset.untilMs + UNSETTLED_MS.after,
-    );
+    this.#meetsUpset(fromMs - UNSETTLED_MS.after, untilMs + UNSETTLED_MS.before);
 
   /** Whether a server can have started or caught up between these times. Both follow a fault that was seen. */
   mayHaveRecovered(fromMs: number, untilMs: number): boolean {
-    return this.isUpset(fromMs, untilMs - UNSETTLED_MS.before + SEEN_WITHIN_MS);
+    return this.#meetsUpset(fromMs - UNSETTLED_MS.after, untilMs + SEEN_WITHIN_MS);
+  }
+
+  #meetsUpset(fromMs: number, untilMs: number): boolean {
+    return [...this.#upsets.values()].some(
+      (upset) => upset.fromMs <= untilMs && fromMs <= upset.untilMs,
+    );
   }
 
   /** The times in which the load ran and no fault was in effect. */
