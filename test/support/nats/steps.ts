@@ -7,6 +7,10 @@ export interface Handled {
   readonly subject: string;
   readonly receivedMs: number;
   readonly ackedMs: number;
+  /** In place of the ack. Null: it gets no answer. */
+  readonly end?: 'nak' | 'term' | null;
+  /** Of a redelivery. */
+  readonly again?: Pick<Step, 'seq' | 'attempt'>;
 }
 
 export function deliveryOf(seq: number, subject = 'in.a', service = 'shop'): Step {
@@ -16,11 +20,16 @@ export function deliveryOf(seq: number, subject = 'in.a', service = 'shop'): Ste
 
 export function stepsOf(messages: readonly Handled[], service = 'shop'): TimedStep[] {
   const inHand = new InHand(() => undefined);
-  const frames = messages.flatMap(({ subject, receivedMs, ackedMs }, at): TimedStep[] => {
-    const delivery = { ...deliveryOf(at + 1, subject, service), isLost: false };
+  const frames = messages.flatMap((message, at): TimedStep[] => {
+    const { subject, receivedMs, ackedMs, end = 'ack', again } = message;
+    const delivery = {
+      ...deliveryOf(again?.seq ?? at + 1, subject, service),
+      ...again,
+      isLost: false,
+    };
     return [
       { ...delivery, atMs: receivedMs },
-      { ...delivery, kind: 'ack', atMs: ackedMs },
+      ...(end === null ? [] : [{ ...delivery, kind: end, atMs: ackedMs } as const]),
     ];
   });
   return frames

@@ -4,6 +4,7 @@ import { duration, listed } from '../../../base/text.js';
 import { DEFAULT_DUPLICATE_WINDOW_MS } from '../../../nats/jetstream/descriptions.js';
 import { inputsIn, type Step } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
+import { pathsOf } from './paths.js';
 import { siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** It stands for the limits that all searches share, which the manual lists. */
@@ -25,6 +26,15 @@ export function unusedSources({ name, silentSources }: KnownService): string[] {
 /** The servers send advisories as they see fit, so no trial can count on one. */
 export function advisoryHandlers({ name, advisories = [] }: KnownService): string[] {
   return advisories.map((subject) => `a fault while ${name} handles ${plain(subject)}`);
+}
+
+/** The kinds of message of which a delivery came again without an answer, in words. */
+export function unansweredDeliveries({ services, streams }: Baseline): string[] {
+  return services.flatMap(({ steps }) =>
+    sitesIn(inputsIn(steps), streams)
+      .filter((site) => pathsOf(site, steps).some(({ isUnanswered }) => isUnanswered))
+      .map(({ where }) => `each step of a delivery of ${siteText(where)} that gets no answer`),
+  );
 }
 
 /** Any window ends, but an everyday outage outlasts only one that is shorter than the default. */

@@ -12,15 +12,19 @@ import {
   mergedSites,
   shortWindows,
   streamedResponses,
+  unansweredDeliveries,
   unusedSources,
 } from './blind-spots.js';
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
 import type { Goal } from './goal.js';
+import { QUICK_MS } from './handler-points.js';
 import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
+import { pointText } from './point-text.js';
 import { mixedPublishes, unwokenRelays } from './publish-sites.js';
+import { shortRefusals } from './refusal-points.js';
 import type { OmittedFault, Trial } from './report.js';
 import { groupBy, siteText } from './sites.js';
 import type { TrialRun } from './trial.js';
@@ -129,11 +133,13 @@ export class Coverage {
       ...this.#failingHandlers(),
       ...streamedResponses(this.#baseline),
       ...this.#betweenKills(),
+      ...unansweredDeliveries(this.#baseline),
       ...this.#services.flatMap(unusedSources),
       ...this.#services.flatMap(advisoryHandlers),
       ...mergedSites(this.#baseline),
       ...mixedPublishes(this.#baseline),
       ...unwokenRelays(this.#baseline),
+      ...shortRefusals(this.#plan?.trials ?? [], this.#baseline),
       ...(this.#options.faults.includes('partition') ? sourcesLeftOut(this.#baseline) : []),
       ...this.#servicesWithoutFault(),
       ...this.#services
@@ -314,9 +320,12 @@ export class Coverage {
     return this.#results.flatMap(({ trial: { point, outcome }, goal }) => {
       const planned = goal?.points[0];
       if (planned === undefined || outcome !== 'passed') return [];
-      const { fault, at, subject, consumer } = point!;
+      const { fault, at, subject, consumer, nth } = point!;
       if (at === 'ready' && planned.at !== 'ready')
         return `new work after ${fault} in the middle of work`;
+      // The message of a rare path may not have come, so that the first one took its place.
+      if (!isOutage(fault) && nth === 1 && goal!.points.every((each) => (each.nth ?? 1) > 1))
+        return `${pointText({ fault, ...planned })}, which was not reached`;
       const isWider = subject !== planned.subject || consumer !== planned.consumer;
       return isWider
         ? `${siteText(planned)} by itself, because its name differs between trials`
@@ -343,9 +352,15 @@ function isExcused({ goal, proof, trial: { point } }: Result): boolean {
 }
 
 function excusesOf(excused: readonly Result[]): string[] {
-  const quick = [...new Set(excused.flatMap(({ goal }) => goal!.handler?.of ?? []))];
+  const handlers = excused.flatMap(({ goal }) => goal!.handler ?? []);
+  const quick = [...new Set(handlers.map(({ of }) => of))];
+  const longestMs = maxOf(handlers.map(({ lengthMs }) => lengthMs));
+  const why =
+    longestMs < QUICK_MS
+      ? 'too quick'
+      : `mostly too quick, but up to ${duration(Math.ceil(longestMs))}`;
   return [
-    ...(quick.length === 0 ? [] : [`a signal in the handler of ${listed(quick)} (too quick)`]),
+    ...(quick.length === 0 ? [] : [`a signal in the handler of ${listed(quick)} (${why})`]),
     ...excused.flatMap(({ goal, trial: { point } }) =>
       goal!.handler === undefined
         ? `an exchange of ${point!.service!} with ${point!.dependency!} that did not come again`

@@ -9,6 +9,7 @@ import { fits, indexesOf, shapesOf, type Shape } from './exchange-shapes.js';
 import { absent, placeIn, type Absence, type Goal, type Point, type PointFinder } from './goal.js';
 import { idleBefore } from './idle-points.js';
 import { AFTERMATH_MS } from './pacer.js';
+import { deliveryKey, pathsOf } from './paths.js';
 import { numbersOf } from './sends.js';
 import { sitesIn, type Site, type Source } from './sites.js';
 import { idlePoint } from './work-points.js';
@@ -24,7 +25,7 @@ const SAMPLE = { messages: 20, exchanges: 500 };
 interface Use {
   readonly service: KnownService;
   readonly dependency: string;
-  /** For each kind of message that needs it, in the order of the exchanges. */
+  /** For each path of each kind of message that needs it, in the order of the exchanges. */
   readonly handlers: readonly (readonly Goal[])[];
   readonly background: readonly Goal[];
   /** At an exchange while other messages wait. */
@@ -106,25 +107,25 @@ function usesIn(baseline: Baseline): Use[] {
       const [exchanges, inTurn] = [service.exchanges.filter(isOwn), paced.exchanges.filter(isOwn)];
       if (exchanges.length === 0) return [];
       const where = { service: service.name, dependency };
-      const sites = sitesIn(inputsIn(paced.steps), baseline.streams).map((site) =>
-        handlerOf(site, paced.steps, inTurn),
-      );
+      const sites = sitesIn(inputsIn(paced.steps), baseline.streams);
+      const handlerAt = (site: Site<TimedStep>): Handler => handlerOf(site, paced.steps, inTurn);
+      const paths = sites.flatMap((site) => pathsOf(site, paced.steps)).map(handlerAt);
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
       const polls = late.length > 0;
-      const handled = [...sites, ...(polls ? [] : sites.flatMap(longestOf))];
+      const handled = [...paths, ...(polls ? [] : paths.flatMap(longestOf))];
       const handlers = handled
         .map((each) => handlerGoals(each, polls, where))
         .filter(({ length }) => length > 0);
       // A poll may have fallen into the time of a handler.
-      const known = sites
+      const known = paths
         .flatMap(({ typical }) => shapesOf(typical.own))
         .filter((shape) => !late.some((each) => fits(each, shape)));
       const struck = handled.flatMap(({ typical }) => typical.own);
       const background = backgroundGoals(exchanges, { known, struck, inTurn }, where);
       const loaded = loadGoals(service, exchanges, struck.length > 0 ? known : [], baseline);
       const ofKinds = kindGoals(
-        sites,
+        sites.map(handlerAt),
         loaded.underLoad.length > 0,
         { service, dependency },
         baseline,
@@ -261,7 +262,8 @@ function exchangesFor(
 ): Exchange[] {
   const later = steps.filter(({ service, atMs }) => service === input.service && atMs > input.atMs);
   const endMs =
-    later.find((each) => each.label === input.label && each.handling)?.atMs ?? input.atMs;
+    later.find((each) => each.handling && deliveryKey(each) === deliveryKey(input))?.atMs ??
+    input.atMs;
   const next = later.find(({ kind, atMs }) => INPUTS.includes(kind) && atMs > endMs);
   const untilMs = minOf([next?.atMs ?? Infinity, endMs + AFTERMATH_MS]);
   return exchanges

@@ -26,7 +26,7 @@ import {
 } from './handler-points.js';
 import * as idle from './idle-points.js';
 import type { Injection, Observed, Proof } from './injection.js';
-import { alsoWithoutLeader, laterWithError } from './refusal-points.js';
+import { withEachResponse } from './refusal-points.js';
 import * as work from './work-points.js';
 
 interface Facts {
@@ -169,8 +169,7 @@ export const FAULTS: Readonly<Record<ServiceFault, SearchFault>> = {
   refusePublish: row({
     frame: { at: 'publish', passes: false },
     hits: 'publish',
-    // A handler often writes twice to one key.
-    points: alsoWithoutLeader(laterWithError(atFrames('publish', { tries: 2, toStream: true }))),
+    points: withEachResponse(atFrames('publish', { tries: 1, toStream: true })),
     effect: connection.refusePublishes,
     proof: connection.refusedOnOpenConnection,
     happens:

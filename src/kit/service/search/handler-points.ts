@@ -4,6 +4,7 @@ import type { Prng } from '../../../base/prng.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
 import { absent, HIDDEN, placeIn, type Goal, type Point, type PointFinder } from './goal.js';
+import { pathsOf, type Path } from './paths.js';
 import { sitesIn, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
 
@@ -12,16 +13,8 @@ type Spread = (handlerMs: number, prng: Prng) => number[][];
 
 type Delays = (handlerMs: number) => number[][];
 
-interface Handler {
-  /** What it handles, in words. */
-  readonly of: string;
-  /** Its messages, and the steps with which it finished them. */
-  readonly site: Site<TimedStep>;
-  readonly ends: readonly TimedStep[];
-}
-
 /** A signal rarely arrives within a handler that is quicker than this. */
-const QUICK_MS = 5;
+export const QUICK_MS = 5;
 const PARTS_MAX = 4;
 /** Times that differ by up to this factor count as the same. */
 const AS_QUICK = 1.1;
@@ -55,7 +48,9 @@ export function inHandlers(spread: Spread): PointFinder {
       const sites = sitesIn(inputs, baseline.streams);
       const delays = (ms: number): number[][] => spread(ms, prng);
       if (sites.length > 0) return sites.flatMap((site) => siteGoals(site, service, delays));
-      return workPoint(service, baseline).flatMap((point) => guessedGoals(point, service, delays));
+      return workPoint(service, baseline).flatMap((point) =>
+        guessedGoals(point, delays(guessedMsOf(service))),
+      );
     });
     return goals.length > 0 ? goals : noWork(baseline);
   };
@@ -78,43 +73,27 @@ export function inLongHandlers(spread: Spread): PointFinder {
   };
 }
 
-/** A delivery that ends in a nak takes another way through the code. It may only put the work off. */
+/** The first path always gets a signal. Another may only put the work off or give it up, at once. */
 function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
-  const labels = new Set(site.steps.map(({ label }) => label));
-  const ends = service.steps.filter(
-    ({ handling, label, consumer }) =>
-      handling !== undefined && labels.has(label) && consumer === site.steps[0]!.consumer,
+  return pathsOf(site, service.steps).flatMap((path, at) =>
+    handlerGoals(path, service, delays).filter(
+      ({ handler }) => at === 0 || path.isUnanswered || (handler?.lengthMs ?? 0) >= QUICK_MS,
+    ),
   );
-  const of = site.where.subject ?? site.where.stream ?? '';
-  const naks = ends.filter(({ kind }) => kind === 'nak');
-  const others = ends.filter(({ kind }) => kind !== 'nak');
-  if (naks.length === 0 || others.length === 0)
-    return handlerGoals({ of, site, ends }, service, delays);
-  const keyOf = ({ label, attempt }: Step): string => `${label} ${attempt ?? 1}`;
-  const refused = new Set(naks.map(keyOf));
-  const partOf = (isRefused: boolean): Site<TimedStep> => {
-    const fits = (_: unknown, at: number): boolean =>
-      refused.has(keyOf(site.steps[at]!)) === isRefused;
-    return { ...site, steps: site.steps.filter(fits), places: site.places.filter(fits) };
-  };
-  const refusing = { of: `${of} before a nak`, site: partOf(true), ends: naks };
-  return [
-    ...handlerGoals({ of, site: partOf(false), ends: others }, service, delays),
-    ...handlerGoals(refusing, service, delays).filter(({ handler }) => !handler!.isQuick),
-  ];
 }
 
 /**
  * A handler that takes one message at a time begins when the one before has ended. One that takes
  * several begins at the delivery. Where the times leave that open, both get their points.
  */
-function handlerGoals(
-  { of, site, ends: own }: Handler,
-  service: KnownService,
-  delays: Delays,
-): Goal[] {
+function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[] {
+  const { ends: own, suffix, isUnanswered, ...site } = path;
+  const of = `${site.where.subject ?? site.where.stream ?? ''}${suffix}`;
   const where = { service: service.name, ...site.where };
-  if (own.length === 0) return guessedGoals({ ...where, nth: nthIn(site, 0) }, service, delays);
+  // Nothing shows how long the later ones have waited in a queue.
+  if (isUnanswered) return guessedGoals({ ...where, nth: site.places[0]! }, delays(GUESS_MAX_MS));
+  if (own.length === 0)
+    return guessedGoals({ ...where, nth: nthIn(site, 0) }, delays(guessedMsOf(service)));
   const timesMs = own.map(({ handling }) => handling!.workMs ?? 0);
   const [workMs, lengthMs] = [medianOf(timesMs), maxOf(timesMs)];
   const heldMs = medianOf(own.map(heldMsOf));
@@ -144,13 +123,13 @@ function handlerGoals(
 }
 
 /** The end of the handler cannot be seen, so the pace of the service has to do. */
-function guessedGoals(point: Point, { steps }: KnownService, delays: Delays): Goal[] {
+function guessedMsOf({ steps }: KnownService): number {
   const paceMs = ((steps.at(-1)?.atMs ?? 0) - (steps[0]?.atMs ?? 0)) / Math.max(1, steps.length);
-  const all = new Set(
-    delays(Math.min(GUESS_MAX_MS, 2 * paceMs))
-      .flat()
-      .map(delayText),
-  );
+  return Math.min(GUESS_MAX_MS, 2 * paceMs);
+}
+
+function guessedGoals(point: Point, delaysMs: readonly number[][]): Goal[] {
+  const all = new Set(delaysMs.flat().map(delayText));
   return [{ points: Array.from(all, (delay) => ({ ...point, delay })) }];
 }
 

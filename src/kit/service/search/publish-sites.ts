@@ -4,42 +4,42 @@ import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import { placeIn, type Point } from './goal.js';
-import { groupBy, isAt, siteOf, siteText, sitesIn, type Site } from './sites.js';
+import { pathSuffix } from './paths.js';
+import { isAt, partsOf, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
 
 /**
- * Splits a site by the kinds of message that the service was handling: of each consumer and
- * subscription, the one that it finished next. What precedes all messages is a part too.
+ * Splits a site by the kinds of message that the service was handling, and by their paths: of each
+ * consumer and subscription, the one that it finished next. What precedes all messages is a part too.
  */
 export function byHandler(
   site: Site<TimedStep>,
   steps: readonly TimedStep[],
   { streams }: Baseline,
 ): Site<TimedStep>[] {
-  if (!isPublishing(site.steps)) return [site];
+  if (!isPublishing(site.steps)) return partsOf(site, pathSuffix);
   const kinds = sitesIn(inputsIn(steps), streams);
   const ends = endsAfter(steps);
-  const handlerOf = (at: number): string =>
-    ends
-      .get(site.steps[at]!)!
-      .map((end) => kinds.indexOf(siteOf(end, kinds, streams)!))
-      .sort((one, other) => one - other)
+  const handlerOf = (step: TimedStep): string =>
+    (ends.get(step) ?? [])
+      .map((end) => `${kinds.indexOf(siteOf(end, kinds, streams)!)}${pathSuffix(end)}`)
+      .sort()
       .join();
+  const handlers = new Set(site.steps.filter((step) => ends.has(step)).map(handlerOf));
+  const isEarly = earlyRule(steps);
+  const keyOf = (step: TimedStep): string =>
+    isEarly(step) ? 'start' : handlers.size < 2 ? '' : handlerOf(step);
+  return partsOf(site, keyOf).sort(
+    (one, other) => Number(isEarly(one.steps[0]!)) - Number(isEarly(other.steps[0]!)),
+  );
+}
+
+/** Whether a step precedes all messages. */
+function earlyRule(steps: readonly TimedStep[]): (step: TimedStep) => boolean {
   const fromMs = inputsIn(steps)[0]?.atMs ?? 0;
-  const early = [...site.steps.keys()].filter((at) => site.steps[at]!.atMs < fromMs);
-  const later = [...site.steps.keys()].slice(early.length);
-  const inHandlers = later.filter((at) => ends.has(site.steps[at]!));
-  const groups = [...groupBy(inHandlers, handlerOf).values()];
-  const parts = [...(groups.length < 2 ? [later] : groups), early];
-  return parts
-    .filter(({ length }) => length > 0)
-    .map((own) => ({
-      ...site,
-      steps: own.map((at) => site.steps[at]!),
-      places: own.map((at) => site.places[at]!),
-    }));
+  return ({ atMs }) => atMs < fromMs;
 }
 
 /**
@@ -134,14 +134,16 @@ export function unwokenRelays({ services, streams }: Baseline): string[] {
   });
 }
 
-/** Whether each publish that the point counts is for a message that comes again if its handler fails. */
+/** Whether the point's publish, and each like it after the start, is for a message that comes again if its handler fails. */
 export function isOnlyForRepeated(point: Point, { services }: Baseline): boolean {
   const { steps } = services.find(({ name }) => name === point.service)!;
   const ends = endsAfter(steps);
   const comesAgain = ({ stream, subscription }: TimedStep): boolean =>
     stream !== undefined || subscription === HTTP;
+  const isEarly = earlyRule(steps);
   return steps
     .filter((step) => step.kind === 'publish' && isAt(point, step, false))
+    .filter((step, at) => at + 1 === point.nth || !isEarly(step))
     .every((step) => ends.get(step)?.every(comesAgain) === true);
 }
 

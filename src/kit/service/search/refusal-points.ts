@@ -1,33 +1,36 @@
 /** The ways in which a stream refuses a publish. A client reports each one differently. */
-import type { PointFinder } from './goal.js';
+import { listed } from '../../../base/text.js';
+import type { Baseline } from './baseline.js';
+import type { Goal, Point, PointFinder } from './goal.js';
+import type { PlannedTrial } from './plan.js';
 import { isOnlyForRepeated } from './publish-sites.js';
+import { siteText } from './sites.js';
 
-/** The second try of each goal gets an error in the response. */
-export function laterWithError(find: PointFinder): PointFinder {
+/**
+ * Each point also gets an error in the response, and a long refusal. But a NATS request may rightly get an
+ * error as its reply, and outside a handler no unfinished message shows that a service still owes a retry.
+ */
+export function withEachResponse(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;
-    return goals.map((goal) => ({
-      ...goal,
-      points: goal.points.map((point, round) =>
-        round === 0 ? point : { ...point, response: 'error' as const },
-      ),
-    }));
+    const points = goals.flatMap((goal) => goal.points);
+    const long = points.filter((point) => isOnlyForRepeated(point, setting.baseline));
+    return [...goals, ...goalsWith('error', points), ...goalsWith('noLeader', long)];
   };
 }
 
-/**
- * Each goal also gets a long refusal. But a NATS request may rightly get an error as its reply, and
- * outside a handler no unfinished message shows that a service still owes a retry.
- */
-export function alsoWithoutLeader(find: PointFinder): PointFinder {
-  return (setting) => {
-    const goals = find(setting);
-    if ('cause' in goals) return goals;
-    const long = goals
-      .map(({ points: [point] }) => point!)
-      .filter((point) => isOnlyForRepeated(point, setting.baseline))
-      .map((point) => ({ points: [{ ...point, response: 'noLeader' as const }] }));
-    return [...goals, ...long];
-  };
+/** The kinds of subject on which some publish gets only a short refusal, in words. */
+export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baseline): string[] {
+  const short = trials
+    .map(({ point }) => point)
+    .filter((point) => point.fault === 'refusePublish' && !isOnlyForRepeated(point, baseline));
+  const sites = listed([...new Set(short.map(siteText))]);
+  return short.length === 0
+    ? []
+    : [`a refusal of more than 1 s on ${sites}, for a NATS request or outside a handler`];
+}
+
+function goalsWith(response: NonNullable<Point['response']>, points: readonly Point[]): Goal[] {
+  return points.map((point) => ({ points: [{ ...point, response }] }));
 }

@@ -61,6 +61,16 @@ export function sitesIn<S extends Step>(
   });
 }
 
+/** Splits a site. Each step keeps its place. */
+export function partsOf<S extends Step>(site: Site<S>, keyOf: (step: S) => string): Site<S>[] {
+  const groups = groupBy([...site.steps.keys()], (at) => keyOf(site.steps[at]!));
+  return Array.from(groups.values(), (own) => ({
+    ...site,
+    steps: own.map((at) => site.steps[at]!),
+    places: own.map((at) => site.places[at]!),
+  }));
+}
+
 /** Like the sites, but with all kinds of subject of a source together. */
 export function sourcesIn<S extends Step>(
   steps: readonly S[],

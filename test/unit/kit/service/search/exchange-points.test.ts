@@ -82,6 +82,17 @@ it('each exchange of a handler gets a point, whatever polls come in between', ()
   }
 });
 
+it('the exchange of a message that ends in a term gets its own point', () => {
+  const baseline = baselineOf(onConnection(MESSAGES.map(({ beganMs }) => [beganMs + 1, 50, 1])));
+  const steps = stepsOf(MESSAGES.with(5, { ...MESSAGES[5]!, end: 'term' } as never));
+  const goals = atExchanges('request')({
+    baseline: { ...baseline, services: [{ ...baseline.services[0]!, steps }] },
+    options: {},
+    prng: createPrng(1),
+  }) as Goal[];
+  expect(goals.map(({ points: [point] }) => point!.nth)).toEqual([2, 6]);
+});
+
 it('the exchanges beyond the limit are named', () => {
   const sizes = Array.from({ length: 20 }, (_, at) => Math.round(1_000 * 1.2 ** at));
   expect(exchangesLeftOut(baselineOf(trialOf(sizes, 2_000, createPrng(1))))).toEqual([

@@ -189,6 +189,76 @@ describe('publishes', () => {
   });
 });
 
+describe('the paths through a handler', () => {
+  const publishAt = (atMs: number): TimedStep => ({
+    ...PUBLISH,
+    subject: 'in.out',
+    label: '',
+    atMs,
+  });
+  const inTurn = (messages: readonly Partial<Handled>[], workMs = 100): Handled[] =>
+    messages.map((each, at) => {
+      return { subject: 'in.a', receivedMs: 200 * at, ackedMs: 200 * at + workMs, ...each };
+    });
+  const publishing = (messages: readonly Handled[], ...more: number[]): Baseline => {
+    const publishes = [...messages.map(({ receivedMs }) => receivedMs + 1), ...more].map(publishAt);
+    const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
+    return baselineOf(messages, { steps });
+  };
+  const untestedIn = (baseline: Baseline, fault: ServiceFault): string => {
+    const options = { ...optionsOf(fault), ignore: [] };
+    return new Coverage(baseline, planSearch(baseline, options), options).notTested.join('; ');
+  };
+
+  it('each get each signal and each fault at a publish, for drawn ends', () => {
+    for (let seed = 1; seed <= 50; seed++) {
+      const prng = createPrng(seed);
+      const drawn = Array.from({ length: 10 }, (_, at): Partial<Handled> => {
+        const end = prng.pick('end', [{}, {}, {}, { end: 'nak' }, { end: 'term' }] as const);
+        return at > 4 && prng.chance('again', 1, 3)
+          ? { ...end, again: { seq: at - 4, attempt: 2 } }
+          : end;
+      });
+      const pathOf = ({ end, again }: Partial<Handled>): string => `${end} ${again?.attempt}`;
+      const baseline = publishing(inTurn(drawn));
+      const faults = ['sigterm', 'randomKill', 'disconnect', 'losePublish'] as const;
+      const refusals = pointsOf(baseline, 'refusePublish');
+      const lists = [
+        ...faults.map((fault) => pointsOf(baseline, fault).filter(({ at }) => at !== 'idle')),
+        ...[undefined, 'error', 'noLeader'].map((each) =>
+          refusals.filter(({ response }) => response === each),
+        ),
+      ];
+      for (const points of lists) {
+        const met = new Set(points.map(({ nth }) => pathOf(drawn[nth! - 1]!)));
+        expect(met, `seed ${seed}`).toEqual(new Set(drawn.map(pathOf)));
+      }
+    }
+  });
+
+  it('include a slow first delivery among quick redeliveries', () => {
+    const polls = [2, 3].map((attempt) => ({ end: 'nak', again: { seq: 1, attempt } }) as const);
+    const messages = inTurn([{ end: 'nak', ackedMs: 100 }, ...polls], 1);
+    const points = pointsOf(baselineOf(messages), 'randomKill');
+    expect(points.map(({ nth }) => nth)).toEqual([1, 1, 1, 1, 1]);
+  });
+
+  it('include a delivery that gets no answer, which a pass names', () => {
+    const baseline = baselineOf(inTurn([{ end: null }, { again: { seq: 1, attempt: 2 } }], 1));
+    const own = pointsOf(baseline, 'randomKill').filter(({ nth }) => nth === 1);
+    expect(own.filter(({ at }) => at === undefined).at(-1)).toMatchObject({ delay: '245ms' });
+    expect(untestedIn(baseline, 'randomKill')).toContain('a delivery of IN that gets no answer');
+  });
+
+  it('get a long refusal in spite of a publish at the start, which gets none', () => {
+    const baseline = publishing(inTurn([{}, {}, {}]), -5);
+    const long = pointsOf(baseline, 'refusePublish').filter((each) => each.response === 'noLeader');
+    expect(long.map(({ nth }) => nth)).toEqual([2]);
+    expect(untestedIn(baseline, 'refusePublish')).toContain('a refusal of more than 1 s on in.>');
+    expect(untestedIn(publishing(inTurn([{}, {}])), 'refusePublish')).not.toContain('a refusal');
+  });
+});
+
 it('a pass names the handlers of advisories, and short duplicate windows', () => {
   const untested = (idWindowMs: number, advisories: string[]): string[] => {
     const plain = baselineOf(work([20, 20], 'serial'), { advisories });
@@ -623,6 +693,24 @@ describe('the result', () => {
       proved(''),
     );
     expect(last).toMatch(/between an HTTP status and the end.*less than 10[01] ms apart/);
+  });
+
+  it.each([
+    [0, '(too quick)'],
+    [99, '(mostly too quick, but up to 100 ms)'],
+  ])('says why a handler met no signal, if one took %i ms more', (moreMs, why) => {
+    const messages = work([1, 1], 'serial', () => 0);
+    messages.at(-1)!.ackedMs += moreMs;
+    expect(resultOf(baselineOf(messages), optionsOf('randomKill'), done).last).toContain(why);
+  });
+
+  it('names a point for which the first message had to stand in', () => {
+    const options = { ...optionsOf('killBeforeTerm'), ignore: [] };
+    const coverage = new Coverage(baselineOf(slow), null, options);
+    const trial = { point: { fault: 'killBeforeTerm', nth: 1 }, outcome: 'passed' } as Trial;
+    const run = { trial, proof: proved(''), failure: null, baseline: null };
+    coverage.add(run, { points: [{ nth: 3 }] });
+    expect(coverage.notTested).toContain('killBeforeTerm (term 3), which was not reached');
   });
 
   it('counts the slowest handler for that distance', () => {
