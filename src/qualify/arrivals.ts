@@ -7,9 +7,15 @@ import type { Published } from './ledger.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
 
+/** A message that its source has held for this long was not just late. */
+const LATE_MS = 3_000;
+
 export class Arrivals {
   /** The last sequence of the stream that was read. */
   end = 0;
+  /** How many of the messages that were read are older than this wait. */
+  backlog = 0;
+  readonly #beganMs = Date.now();
   readonly #stream: TestedStream;
   readonly #admin: JetStreamAdmin;
   /** By source of which none has arrived: the awaited messages, the newest last. */
@@ -30,9 +36,11 @@ export class Arrivals {
     const hasHoles = held.size < last - this.end;
     const arrived = new Set(held.values());
     this.end = last;
+    this.backlog += [...arrived].filter((each) => (each?.sentMs ?? 0) < this.#beganMs).length;
     const renewals = [...this.#awaited].map(async ([origin, awaited]) => {
       if (awaited.some((message) => arrived.has(message))) return void this.#awaited.delete(origin);
       if (!hasHoles && (await this.#holds(origin, awaited.at(-1)))) return;
+      if (!hasHoles && Date.now() - (awaited.at(-1)?.sentMs ?? 0) > LATE_MS) awaited.length = 0;
       const { publisher } = origin;
       if (!(await publisher.mark())) return;
       const newest = publisher.markers.findLast((each) => this.#stream.subjectOf(each) !== null);

@@ -277,7 +277,7 @@ export function limitOf(config: Json, key: string): number {
 }
 
 /** What a stream holds with one more message, and what that message and its subject then take. */
-interface Usage {
+export interface Usage {
   readonly messages: number;
   readonly bytes: number;
   readonly ofSubject: number;

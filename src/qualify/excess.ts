@@ -73,19 +73,24 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
     const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
-    const [lastSeq = 0, last] = taken.findLast(([, each]) => each.headerBytes === undefined) ?? [];
+    const lasts = [taken.findLast(([, each]) => each.headerBytes === undefined), taken.at(-1)];
     const seen = rules.sightings.get(server) ?? [];
-    const cases = [
-      ...removing.map((key) => ({ key, messages: all, configs: rules.configs })),
-      ...(last === undefined ? [] : lifted).map((key) => ({
-        key,
-        messages: taken.filter(([seq]) => seq <= lastSeq),
-        configs: admitting(last!, rules.periods.slice(0, -1)),
-      })),
-    ];
-    return cases.flatMap(({ key, messages, configs }): Obstacle[] => {
+    const excessOf = (key: Limit, messages: typeof all, configs: readonly Json[]): number => {
       const limit = maxOf(configs.map((each) => limitOf(each, key)));
-      const amount = MEASURES[key]({ ...rules, held: new Map(messages), seen, recordBytes }, limit);
+      return MEASURES[key]({ ...rules, held: new Map(messages), seen, recordBytes }, limit);
+    };
+    const admitted = (key: Limit): number[] =>
+      lasts
+        .filter((last) => last !== undefined)
+        .map(([lastSeq, last]) => {
+          const messages = taken.filter(([seq]) => seq <= lastSeq);
+          return excessOf(key, messages, admitting(last, rules.periods.slice(0, -1)));
+        });
+    const amounts = [
+      ...removing.map((key) => [key, excessOf(key, all, rules.configs)] as const),
+      ...lifted.map((key) => [key, maxOf(admitted(key))] as const),
+    ];
+    return amounts.flatMap(([key, amount]): Obstacle[] => {
       if (amount <= 0) return [];
       const text = `${server} holds ${counted(amount, 'message')} beyond its ${key}`;
       return [{ symptom: 'lingering', amount, parts: [key], text }];
@@ -116,8 +121,10 @@ function refusingKeys(config: Json): Limit[] {
 /** The configurations of which one had to leave room for a message, and for all before it. */
 function admitting(message: Published, periods: readonly LimitPeriod[]): Json[] {
   const own = configsAt(message, periods);
-  // A stream that is over its limits takes a message that replaces another.
-  const mayReplace = own.some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity);
+  // A stream that is over its limits takes a message that replaces another, as a rollup does.
+  const mayReplace =
+    message.headerBytes !== undefined ||
+    own.some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity);
   return mayReplace ? periods.map(({ facts }) => facts.config) : own;
 }
 

@@ -14,6 +14,8 @@ import type { Attempt } from './workloads/workload.js';
 
 /** Fewer messages can all have been removed before their turn. */
 const FAILURES_MIN = 10;
+/** Well beyond the longest ack wait of a run. */
+const REDELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
 
 export interface PauseRules {
@@ -24,6 +26,8 @@ export interface PauseRules {
   readonly limitMs: number;
   /** By how much lockstep itself had been late until a time. */
   readonly lateMsAt: (atMs: number) => number;
+  /** The earliest time at which a sequence can be gone. */
+  readonly removedMs: (seq: number) => number;
 }
 
 /** What a stream has to go on with, and what it is called if it does not. */
@@ -52,12 +56,12 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const fitting = selected.filter(({ size }) => size <= room);
   const due = fitting.filter(({ seq }) => seq !== null);
   const own = new Room(stream);
-  const mayBeFull = own.mayBeFull();
+  const { mayBeFull } = own;
   if (stream.origin === null) {
     // Its parts stall together with its load, so only the first is reported.
     const load = stalled(loadOf(stream, fitting, mayBeFull)).slice(0, 1);
-    const workloads = own.takesWorkloads(0) ? stalled(workloadsOf(stream)) : [];
-    return [...load, ...workloads, ...stalled(consumersOf(stream, due))];
+    const workloads = own.tookWorkloads ? stalled(workloadsOf(stream)) : [];
+    return [...load, ...workloads, ...stalled(consumersOf(stream, due, rules))];
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
   if (mayBeFull || selected.some(({ size }) => size > own.sizeMax)) return [];
@@ -65,7 +69,7 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const stuck = stalled([
     { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
   ]);
-  return stuck.length > 0 ? stuck : stalled(consumersOf(stream, due));
+  return stuck.length > 0 ? stuck : stalled(consumersOf(stream, due, rules));
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
@@ -109,9 +113,10 @@ function workloadsOf({ workloads, steps }: TestedStream): Duty[] {
 function consumersOf(
   { consumers, mayLackMessages }: TestedStream,
   due: readonly Published[],
+  { removedMs }: PauseRules,
 ): Duty[] {
   return consumers.flatMap((consumer): Duty[] => {
-    const { name, firstDeliveriesMs, acknowledgements } = consumer;
+    const { name, firstDeliveriesMs, acknowledgements, redeliveries } = consumer;
     const about = { consumer: name, parts: ['pauses'] };
     const own = due.filter((message) => consumer.selects(message));
     return [
@@ -121,6 +126,15 @@ function consumersOf(
         text: `its consumer ${name} delivered nothing new`,
         attempts: owed(own, firstDeliveriesMs),
         staysDue: !mayLackMessages,
+      },
+      {
+        ...about,
+        symptom: 'undelivered',
+        parts: ['pauses of redeliveries'],
+        text: `its consumer ${name} delivered nothing again`,
+        attempts: redeliveries.filter(
+          ({ seq, atMs, hasFailed }) => !hasFailed || removedMs(seq) > atMs + REDELIVERED_WITHIN_MS,
+        ),
       },
       {
         ...about,

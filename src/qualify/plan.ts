@@ -81,6 +81,8 @@ export interface StreamPlan extends WorkloadsPlan {
   readonly load: Load | null;
   readonly consumers: readonly ConsumerPlan[];
   readonly fillBlocks: number;
+  /** Whether another stream mirrors it, or has it as a source. */
+  readonly isCopied: boolean;
   readonly described: Described;
 }
 
@@ -178,6 +180,7 @@ function planOf(
     const { workloads, fillBlocks = blocks } = texts[at]!;
     return {
       ...stream,
+      isCopied,
       fillBlocks: parseCount(`${where}.fillBlocks`, fillBlocks, BLOCKS),
       ...planWorkloads(`${where}.workloads`, workloads, [config, ...updated], isCopied),
     };
@@ -215,7 +218,7 @@ function planStream(
   stream: ListedStream,
   all: readonly ListedStream[],
   servers: number,
-): Omit<StreamPlan, 'described' | 'fillBlocks' | keyof WorkloadsPlan> {
+): Omit<StreamPlan, 'described' | 'fillBlocks' | 'isCopied' | keyof WorkloadsPlan> {
   const { config, publish } = stream;
   const consumers = planConsumers(`${where}.consumers`, stream.consumers ?? [], config);
   checkConsumerLimits(`${where}.config`, config, consumers.length);

@@ -24,7 +24,7 @@ const PENDING_MAX = 256;
 /** One message in this many gets a subject of its own. */
 const UNIQUE_EVERY = 5;
 /** A sample of the load is one second of it, but no more than this, unless it has more kinds. */
-export const SAMPLE_MAX = 20;
+const SAMPLE_MAX = 20;
 /** A series has this pause between its rounds, so that it also meets refusals that come and go. */
 const ROUND_PAUSE_MS = 100;
 /** After this many bytes, a series goes on with the smallest size. */
@@ -40,6 +40,14 @@ const CONFLICTS: readonly (number | null)[] = [
 ];
 
 type Headers = Readonly<Record<string, string>>;
+
+/** A message that is still to be sent. */
+export type Draft = Pick<Published, 'subject' | 'size'>;
+
+/** Returns what a stream has room for, in place of these messages that are to be sent at once. */
+export type Fit = (drafts: readonly Draft[]) => Promise<readonly Draft[]>;
+
+const AS_THEY_ARE: Fit = (drafts) => Promise.resolve(drafts);
 
 export interface Sent {
   readonly message: Published;
@@ -116,40 +124,46 @@ export class Publisher {
    *
    * @param sizeMax  the stream has no room for a larger message
    */
-  async sample(sizeMax: number): Promise<Published | null> {
+  async sample(sizeMax: number, fit = AS_THEY_ARE): Promise<Published | null> {
     const { rate, wildcards } = this.#load;
     const sizes = [...new Set(this.#load.sizes)].filter((size) => size <= sizeMax);
     const subjects = [...new Set(this.#load.subjects)];
     if (wildcards.length > 0) subjects.push(this.nextSubject(true));
     const length = Math.max(sizes.length, subjects.length, Math.min(rate, SAMPLE_MAX));
-    const sent = await Promise.all(
-      Array.from({ length }, (_, at) =>
-        this.publish(subjects[at % subjects.length]!, sizes[at % sizes.length] ?? SIZE_MIN),
-      ),
-    );
-    return this.#refusedOf(sent);
+    const drafts = Array.from({ length }, (_, at) => ({
+      subject: subjects[at % subjects.length]!,
+      size: sizes[at % sizes.length] ?? SIZE_MIN,
+    }));
+    return await this.#refusedOf(await fit(drafts));
   }
 
-  /** As `sample`, but with this many messages of the ordinary load. It ends at the first refusal. */
-  async series(length: number, sizeMax: number, signal: AbortSignal): Promise<Published | null> {
+  /** As `sample`, but with this many messages of the ordinary load. It ends at the first refusal, or when none fits. */
+  async series(
+    length: number,
+    sizeMax: number,
+    signal: AbortSignal,
+    fit = AS_THEY_ARE,
+  ): Promise<Published | null> {
     const sizes = this.#load.sizes.filter((size) => size <= sizeMax);
     let bytes = 0;
-    const next = (): Promise<Published> => {
+    const next = (): Draft => {
       const hasRoom = sizes.length > 0 && bytes < SERIES_BYTES_MAX;
       const size = hasRoom ? this.#prng.pick('size', sizes) : SIZE_MIN;
       bytes += size;
-      return this.publish(this.nextSubject(), size);
+      return { subject: this.nextSubject(), size };
     };
     for (let sent = 0; sent < length; sent += SAMPLE_MAX) {
       await passes(ROUND_PAUSE_MS, signal);
       refuseIfEnded(signal);
-      const refused = this.#refusedOf(await Promise.all(Array.from({ length: SAMPLE_MAX }, next)));
-      if (refused !== null) return refused;
+      const drafts = await fit(Array.from({ length: SAMPLE_MAX }, next));
+      const refused = await this.#refusedOf(drafts);
+      if (refused !== null || drafts.length === 0) return refused;
     }
     return null;
   }
 
-  #refusedOf(sent: readonly Published[]): Published | null {
+  async #refusedOf(drafts: readonly Draft[]): Promise<Published | null> {
+    const sent = await Promise.all(drafts.map(({ subject, size }) => this.publish(subject, size)));
     const never = new Map(this.neverAccepted);
     return sent.find(({ seq, size }) => seq === null && !never.has(size)) ?? null;
   }

@@ -20,7 +20,7 @@ import type { Published } from './ledger.js';
 import { Leftovers, type ReadCopy } from './leftovers.js';
 import { EXPIRY_GRACE_MS, RECORD_BYTES_MAX } from './limits.js';
 import type { StallLimits } from './plan.js';
-import { SAMPLE_MAX } from './publisher.js';
+import type { Fit } from './publisher.js';
 import { Room } from './room.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
@@ -41,7 +41,9 @@ export interface RecoveryOptions {
  * attempts. One that refuses one in 100 takes the second once in 20,000.
  */
 const SERIES = { first: 300, afterRefusal: 1_000 };
-/** The same for the steps of a workload. One that fails one in 10 takes them once in 200 attempts. */
+/** After this many attempts that a stream took in part, one that is shorter than a series proves nothing. */
+const PARTLY_TAKEN_MAX = 3;
+/** Steps of a workload in a row. One that fails one in 10 takes them once in 200 attempts. */
 const STEPS_IN_A_ROW = 50;
 /** After a failed step, a series is this many times as long, so that no retry passes by luck. */
 const AFTER_FAILED_STEP = 4;
@@ -94,40 +96,50 @@ export class Recovery {
     const { lifts } = this.#stream;
     if (lifts === null) return null;
     this.servers = null;
-    const obstacle = await this.#untilTakenWithinLimits();
-    if (obstacle !== null) return obstacle;
     return await this.#until(async () => {
       const failure = await this.#stream.update(lifts, this.#options.monitor);
       return failure === null ? null : this.#unavailable(`it takes no update (${failure})`);
     });
   }
 
-  /** Without its limits it may take what it has wrongly refused, so a sample that fits comes first. */
-  async #untilTakenWithinLimits(): Promise<Obstacle | null> {
-    const { name, origin, publisher, possibleConfigs } = this.#stream;
-    const fits = (size: number): boolean =>
-      possibleConfigs.every((each) => size <= limitOf(each, 'max_msg_size'));
-    const sizes = origin === null ? publisher.acceptedSizes.filter(fits) : [];
+  /**
+   * Without its limits it may take what it has wrongly refused, so a sample that fits comes first.
+   * So does a series, unless that could push evidence out of it or of a copy.
+   */
+  async loadWithinLimits(): Promise<Obstacle | null> {
+    const { admin, signal } = this.#options;
+    const { origin, publisher, ledger, isCopied } = this.#stream;
+    if (origin !== null) return null;
+    const partlyTaken: Obstacle[] = [];
     const attempt = async (): Promise<Obstacle | null> => {
-      const room = new Room(this.#stream);
-      for (let at = 0; sizes.length > 0 && at < Math.max(sizes.length, SAMPLE_MAX); at++) {
-        const size = sizes[at % sizes.length]!;
-        const state = objectOf((await this.#options.admin.streamInfo(name))['state']);
-        // A subject of the load where it has room, and else a new one.
-        const subject = [publisher.nextSubject(), publisher.nextSubject(true)].find((each) =>
-          room.takes({ subject: each, size }, state),
-        );
-        if (subject === undefined || (await publisher.publish(subject, size)).seq !== null)
-          continue;
-        const what = `a message of ${counted(size, 'byte')} within its limits`;
-        return await this.#unavailable(`it does not take ${what} (${publisher.lastError})`);
+      const [room, from] = [new Room(this.#stream), ledger.messages.length];
+      const fit: Fit = (drafts) => room.fit(drafts, admin);
+      const length = room.makesRoom || isCopied ? 0 : SERIES.first;
+      const refused =
+        (await publisher.sample(room.sizeMax, fit)) ??
+        (await publisher.series(length, room.sizeMax, signal, fit));
+      const sent = ledger.messages.slice(from);
+      if (refused === null) {
+        const isLucky = partlyTaken.length >= PARTLY_TAKEN_MAX && sent.length < SERIES.first;
+        return isLucky ? { ...partlyTaken.at(-1)!, isFinal: true } : null;
       }
-      return null;
+      const what = `a message of ${counted(refused.size, 'byte')} within its limits`;
+      const text = `it does not take ${what} (${publisher.lastError})`;
+      const obstacle = await this.#unavailable(text, { parts: ['limits'], amount: shareOf(sent) });
+      if (refused.isRejected === true && sent.some(({ seq }) => seq !== null))
+        partlyTaken.push(obstacle);
+      return obstacle;
     };
     return await this.#until(
       () => this.#orUnavailable(attempt()),
       () => 0,
     );
+  }
+
+  /** False: its limits may refuse a step of its workloads. */
+  async hasRoomForSteps(): Promise<boolean> {
+    const info = await this.#options.admin.streamInfo(this.#stream.name).catch(() => null);
+    return info !== null && new Room(this.#stream).takesSteps(objectOf(info['state']));
   }
 
   /** Its settings that had changed, until they were set again. Once it has caught up, also those of now. */
@@ -168,6 +180,7 @@ export class Recovery {
     const { name } = this.#stream;
     const arrivals = new Arrivals(this.#stream, admin);
     const attempt = async (): Promise<Obstacle | null> => {
+      this.servers = null;
       const info = await admin.streamInfo(name);
       const leader = monitor.leaderOf(name);
       if (arrivals.missing.length > 0 && leader !== null) {
@@ -179,7 +192,10 @@ export class Recovery {
       const text = `it does not get the newest message of ${listed(missing)}`;
       return { symptom: 'stuck', text };
     };
-    return await this.#until(() => this.#orUnavailable(attempt()));
+    // A further message that only pushes on the one before it is no progress.
+    const progressOf = (): number =>
+      arrivals.backlog + (arrivals.missing.length === 0 ? this.#stored() : 0);
+    return await this.#until(() => this.#orUnavailable(attempt()), progressOf);
   }
 
   catchUp(): Promise<Obstacle | null> {
@@ -197,9 +213,10 @@ export class Recovery {
     return (await Promise.all(obstacles)).filter((each) => each !== null);
   }
 
-  /** Waits until a series of steps of each workload succeeds. */
-  async stepSeries(): Promise<Obstacle[]> {
-    const obstacles = [...this.#stream.workloads].map(([name, { load }]) => {
+  /** Waits until a series of steps of each workload succeeds. @param stalled  those to leave out */
+  async stepSeries(stalled: readonly string[] = []): Promise<Obstacle[]> {
+    const working = [...this.#stream.workloads].filter(([name]) => !stalled.includes(name));
+    const obstacles = working.map(([name, { load }]) => {
       const length = load?.inARow ?? STEPS_IN_A_ROW;
       let attempts = 0;
       return this.#untilStepped(name, load, () =>
@@ -226,8 +243,8 @@ export class Recovery {
   }
 
   /** Waits until only final obstacles are left of what its clients find. */
-  async audit(seen: Seen): Promise<Obstacle[]> {
-    const audits = this.#stream.clients.map(async (client) => {
+  async audit(seen: Seen, clients = this.#stream.clients): Promise<Obstacle[]> {
+    const audits = clients.map(async (client) => {
       let found: Obstacle[] = [];
       const attempt = async (): Promise<Obstacle | null> => {
         try {
@@ -246,8 +263,8 @@ export class Recovery {
   }
 
   /** What its clients have proved, where a stream does not work well enough to wait for more. */
-  async proofs(seen: Seen): Promise<Obstacle[]> {
-    const audits = this.#stream.clients.map(async (client) => {
+  async proofs(seen: Seen, clients = this.#stream.clients): Promise<Obstacle[]> {
+    const audits = clients.map(async (client) => {
       const attempt = (): Promise<Obstacle[]> =>
         Promise.resolve(client.audit(seen)).catch((error: unknown) => {
           if (!(error instanceof LockstepError)) throw error;
@@ -261,18 +278,22 @@ export class Recovery {
     return (await Promise.all(audits)).flat();
   }
 
-  /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. */
+  /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. Its last sequence stays. */
   async expire(): Promise<Obstacle | null> {
-    const { name, possibleConfigs, hasMarkers, workloads } = this.#stream;
+    const { name, origin, ledger, possibleConfigs, hasMarkers, workloads } = this.#stream;
     const ageMs = maxOf(possibleConfigs.map((each) => limitOf(each, 'max_age') / 1e6));
     if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
+    const end = origin === null ? maxOf(ledger.acknowledged) : 0;
     const attempt = (): Promise<Obstacle | null> => {
-      const copies = [...this.#options.monitor.copiesOf(name)].filter(([, copy]) => copy.messages);
+      const all = this.#options.monitor.copiesOf(name);
+      const copies = [...all].filter(([, copy]) => copy.messages);
       const amount = sumOf(copies, ([, { messages }]) => messages);
       const where = listed(copies.map(([server]) => server));
       const text = `without new messages, it keeps some beyond its max_age on ${where}`;
       return Promise.resolve(
-        amount === 0 ? null : { symptom: 'lingering', amount, parts: ['max_age'], text },
+        amount === 0
+          ? this.#behind(end, [...all.keys()])
+          : { symptom: 'lingering', amount, parts: ['max_age'], text },
       );
     };
     return await this.#until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
@@ -282,13 +303,15 @@ export class Recovery {
   async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle | null> {
     const { admin, monitor, stallAtMostMs } = this.#options;
     const { servers } = this;
-    if (servers === null) return null;
+    if (servers === null || this.#stream.hasLeftovers) return null;
     const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
-    return await this.#until(
+    const obstacle = await this.#until(
       () => this.#orUnavailable(leftovers.find()),
       () => -leftovers.total,
       CLEAN_UP_STALLS * stallAtMostMs.copies,
     );
+    this.#stream.hasLeftovers = obstacle !== null;
+    return obstacle;
   }
 
   /** A part of the load that it takes is no progress, since more would follow. */
@@ -300,12 +323,10 @@ export class Recovery {
       const refused = await publish(room > 0 ? room - RECORD_BYTES_MAX : Infinity);
       if (refused === null) return null;
       const what = `its load, such as a message of ${counted(refused.size, 'byte')}`;
-      const sent = ledger.messages.slice(from);
-      const share = sent.filter(({ seq }) => seq === null).length / sent.length;
       const text = `it does not take ${what} (${publisher.lastError})`;
       return await this.#unavailable(text, {
         parts: ['load'],
-        amount: Math.ceil(THOUSANDTHS * share),
+        amount: shareOf(ledger.messages.slice(from)),
       });
     };
     return this.#until(attempt, () => 0);
@@ -321,6 +342,7 @@ export class Recovery {
   async #lag(marker: Published | undefined): Promise<Obstacle | null> {
     const { admin } = this.#options;
     const { name, origin } = this.#stream;
+    this.servers = null;
     const info = await admin.streamInfo(name);
     const servers = this.#serversOf(info);
     const miscounted = this.#miscounted(servers);
@@ -343,15 +365,26 @@ export class Recovery {
     return { symptom: 'stuck', text };
   }
 
-  /** Notes the servers once they all have this sequence, and the right settings. */
+  /** Notes the servers once they all have this sequence. Other settings do not keep them from being read. */
   #replicasAt(end: number, servers: readonly string[]): Obstacle | null {
+    const obstacle =
+      this.#behind(end, servers) ?? this.#miscounted(servers) ?? this.#absent(servers);
+    if (obstacle !== null) return obstacle;
+    this.servers = servers;
+    return this.#outdated(servers);
+  }
+
+  #absent(servers: readonly string[]): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    const absent = servers.filter((server) => !copies.has(server));
+    const text = `it has no copy on ${listed(absent)}`;
+    return absent.length === 0 ? null : { symptom: 'behind', amount: absent.length, text };
+  }
+
+  #behind(end: number, servers: readonly string[]): Obstacle | null {
     const copies = this.#options.monitor.copiesOf(this.#stream.name);
     const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
-    if (behind.length === 0) {
-      const obstacle = this.#miscounted(servers) ?? this.#outdated(servers);
-      if (obstacle === null) this.servers = servers;
-      return obstacle;
-    }
+    if (behind.length === 0) return null;
     const least = minOf(behind.map((server) => copies.get(server)?.last ?? 0));
     const stay = behind.length === 1 ? 'stays' : 'stay';
     const text = `${listed(behind)} ${stay} at ${grouped(least)} of ${grouped(end)}`;
@@ -389,13 +422,6 @@ export class Recovery {
 
   #outdated(servers: readonly string[]): Obstacle | null {
     const copies = this.#options.monitor.copiesOf(this.#stream.name);
-    const absent = servers.filter((server) => !copies.has(server));
-    if (absent.length > 0)
-      return {
-        symptom: 'behind',
-        amount: absent.length,
-        text: `it has no copy on ${listed(absent)}`,
-      };
     const keys = servers.map(
       (server) => [server, this.#stream.outdatedKeys(copies.get(server)!)] as const,
     );
@@ -463,6 +489,11 @@ export class Recovery {
       refuseIfEnded(signal);
     }
   }
+}
+
+/** The thousandths of these messages that were not acknowledged. */
+function shareOf(sent: readonly Published[]): number {
+  return Math.ceil((THOUSANDTHS * sent.filter(({ seq }) => seq === null).length) / sent.length);
 }
 
 /** @param keys  by server */

@@ -3,11 +3,19 @@
  * ledger bounds its counts.
  */
 import { maxOf, minOf, sumOf } from '../base/collections.js';
-import { numberOf, type Json } from '../base/json.js';
-import { limitOf, mayRefuse } from './config.js';
+import { numberOf, objectOf, type Json } from '../base/json.js';
+import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
+import { discardsOld } from '../verify/retention.js';
+import { factsOfConfig, limitOf, mayRefuse, type Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX } from './limits.js';
+import type { Draft } from './publisher.js';
 import type { TestedStream } from './stream.js';
+
+/** More than the payload and the headers of any message of a workload. */
+const WORKLOAD_SIZE_MAX = 256;
+/** More messages than one step of every workload publishes. */
+const STEP_MESSAGES_MAX = 200;
 
 export class Room {
   readonly #stream: TestedStream;
@@ -22,16 +30,60 @@ export class Room {
     this.#refused = new Set(stream.publisher.refused.map(({ message }) => message));
   }
 
-  /** @param state  as the stream reports it */
-  takes(next: Pick<Published, 'subject' | 'size'>, state: Json): boolean {
-    const { subjectOf, hasMarkers, possibleConfigs } = this.#stream;
-    this.#countNew();
-    const subject = subjectOf({ ...next, id: -1, sentMs: 0, seq: null });
-    const [held, ofMessage] = [numberOf(state['messages']), next.size + RECORD_BYTES_MAX];
-    const bytes = Math.min(numberOf(state['bytes']), this.#bytesOfLargest(held));
-    const ofSubject = Math.min(held, (this.#counts.get(subject) ?? 0) + Number(hasMarkers)) + 1;
-    const usage = { messages: held + 1, bytes: bytes + ofMessage, ofSubject, ofMessage };
-    return !possibleConfigs.some((config) => mayRefuse(config, usage));
+  /**
+   * Of messages that are to be sent at once, those that it has to take. One whose subject is full
+   * gets a new one. Errors: timeout, originRefused.
+   */
+  async fit(drafts: readonly Draft[], admin: JetStreamAdmin): Promise<Draft[]> {
+    const { name, publisher } = this.#stream;
+    const { sizeMax } = this;
+    const fitting: Draft[] = [];
+    for (const { subject, size } of drafts.filter((each) => each.size <= sizeMax)) {
+      for (const draft of [subject, publisher.nextSubject(true)].map((own) => ({
+        subject: own,
+        size,
+      }))) {
+        const state = await admin.stateWith(name, this.#storedAs(draft));
+        if (!this.takes(draft, state, fitting)) continue;
+        fitting.push(draft);
+        break;
+      }
+    }
+    return fitting;
+  }
+
+  /**
+   * @param state  as the stream reports it, with the count of that subject
+   * @param beside  under way at the same time. A server may count one both as stored and as proposed.
+   */
+  takes(next: Draft, state: Json, beside: readonly Draft[] = []): boolean {
+    const { hasMarkers } = this.#stream;
+    const subject = this.#storedAs(next);
+    const others = [...beside, ...beside];
+    const { messages, bytes } = this.#usageWith([next, ...others], state);
+    const stored = Math.min(
+      numberOf(objectOf(state['subjects'])[subject]),
+      (this.#counts.get(subject) ?? 0) + Number(hasMarkers),
+    );
+    const ofSubject = stored + 1 + others.filter((each) => this.#storedAs(each) === subject).length;
+    return this.#allows({ messages, bytes, ofSubject, ofMessage: next.size + RECORD_BYTES_MAX });
+  }
+
+  /** Whether it has to take a step of every workload now. @param state  as the stream reports it */
+  takesSteps(state: Json): boolean {
+    const drafts = Array.from({ length: STEP_MESSAGES_MAX }, () => ({ size: WORKLOAD_SIZE_MAX }));
+    const { messages, bytes } = this.#usageWith(drafts, state);
+    const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
+    return this.sizeMax >= WORKLOAD_SIZE_MAX && this.#allows(usage);
+  }
+
+  /** Whether a new message can take the place of an old one. */
+  get makesRoom(): boolean {
+    return this.#stream.possibleConfigs.some((config) => {
+      const facts = factsOfConfig(config);
+      const replaces = facts.maxPerSubject > 0 && config['discard_new_per_subject'] !== true;
+      return discardsOld(facts) || replaces;
+    });
   }
 
   /** Whether none of its limits can have refused a message so far. */
@@ -40,28 +92,27 @@ export class Room {
     const ofMessage = this.#largest + RECORD_BYTES.file;
     const fits = (config: Json): boolean =>
       ['max_msg_size', 'max_bytes'].every((key) => ofMessage <= limitOf(config, key));
-    return !this.mayBeFull() && this.#configs.every(fits);
+    return !this.mayBeFull && this.#configs.every(fits);
   }
 
-  /** Whether it can have been full at any time. @param more  further messages of workloads */
-  mayBeFull(more = 0): boolean {
+  /** Whether it can have been full at any time. */
+  get mayBeFull(): boolean {
     const { ledger, origin, subjectOf } = this.#stream;
     // A copy never gets what its origin has refused.
     const offered = ledger.messages.filter(
       (each) => subjectOf(each) !== null && (origin === null || !this.#refused.has(each)),
     );
     const ofEach = RECORD_BYTES.file + (this.#stream.hasMarkers ? MARKER_BYTES : 0);
-    const messages = offered.length + more;
-    const bytes =
-      sumOf(offered, (each) => bytesOf(each, subjectOf(each)) + ofEach) + more * RECORD_BYTES_MAX;
+    const { length: messages } = offered;
+    const bytes = sumOf(offered, (each) => bytesOf(each, subjectOf(each)) + ofEach);
     const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
     return this.#configs.some((config) => mayRefuse(config, usage));
   }
 
   /** The largest message that each of its configurations is sure to take and to keep. */
   get sizeMax(): number {
-    // A copy may add a header.
-    const added = this.#stream.origin === null ? 0 : RECORD_BYTES_MAX;
+    // A copy also gets the headers of workloads, which their sizes leave out.
+    const added = this.#stream.origin === null ? 0 : WORKLOAD_SIZE_MAX;
     const sizes = this.#configs.flatMap((config) => [
       limitOf(config, 'max_bytes') - RECORD_BYTES_MAX,
       limitOf(config, 'max_msg_size') - added,
@@ -69,9 +120,28 @@ export class Room {
     return minOf(sizes);
   }
 
-  /** Whether no limit can refuse a message of a workload, so far and for this many more. */
-  takesWorkloads(more: number): boolean {
-    return this.sizeMax >= RECORD_BYTES_MAX && !this.mayBeFull(more);
+  /** Whether no limit can have refused a message of a workload so far. */
+  get tookWorkloads(): boolean {
+    return this.sizeMax >= WORKLOAD_SIZE_MAX && !this.mayBeFull;
+  }
+
+  #storedAs(draft: Draft): string {
+    return this.#stream.subjectOf({ ...draft, id: -1, sentMs: 0, seq: null })!;
+  }
+
+  #usageWith(
+    drafts: readonly Pick<Draft, 'size'>[],
+    state: Json,
+  ): Pick<Usage, 'messages' | 'bytes'> {
+    this.#countNew();
+    const held = numberOf(state['messages']);
+    const bytes = Math.min(numberOf(state['bytes']), this.#bytesOfLargest(held));
+    const added = sumOf(drafts, ({ size }) => size + RECORD_BYTES_MAX);
+    return { messages: held + drafts.length, bytes: bytes + added };
+  }
+
+  #allows(usage: Usage): boolean {
+    return !this.#stream.possibleConfigs.some((config) => mayRefuse(config, usage));
   }
 
   get #largest(): number {

@@ -95,7 +95,7 @@ export async function runStreams(plan: StreamsPlan, options: RunOptions): Promis
   const runner = new Runner(plan, options, followersReport(Object.values(versions)));
   await runner.run();
   const { reasons, faults, streams, blocks, endedOn, unhealthy, serverFiles } = runner;
-  const untested = untestedOf(plan, runner, runner.idle, runner.hasFollowerStates);
+  const untested = untestedOf(plan, runner, runner.topics, runner.hasFollowerStates);
   const evidence = [examined('streams', streams.length, plan.streams.length)];
   const verdict = decide([...reasons, ...streams], evidence);
   const summary: StreamsSummary = {
@@ -162,9 +162,9 @@ class Runner {
   readonly serverFiles = new Map<string, string>();
   readonly events = new StreamsEvents();
   readonly hasFollowerStates: boolean;
+  /** By stream: what the run itself has found to be untested. */
+  readonly topics = new Map<string, readonly string[]>();
   blocks: StreamsSummary['blocks'] = {};
-  /** The streams that acknowledged nothing from the first fault on. */
-  idle: readonly string[] = [];
   faults: readonly FaultOutcome[] = [];
   streams: readonly StreamResult[] = [];
   readonly #disturbances = new Disturbances();
@@ -310,6 +310,7 @@ class Runner {
         throw new LockstepError(code, `${placeOf(plan.where)}: ${plan.where}: ${message}`);
       });
       streams.set(stream.name, stream);
+      this.topics.set(stream.name, stream.untested);
     }
     return streams;
   }
@@ -356,9 +357,8 @@ class Runner {
     await unlessAborted(Promise.all(publishing), signal);
     Object.assign(this.#disturbances, { areOn: false, overMs: Date.now() });
     const firstMs = faultsFromMs + minOf(this.faults.map(({ atMs }) => atMs ?? Infinity));
-    this.idle = streams
-      .filter(({ publisher }) => firstMs < Infinity && (publisher.loadStoredMs ?? 0) < firstMs)
-      .map(({ name }) => name);
+    for (const { publisher, untested } of firstMs < Infinity ? streams : [])
+      if ((publisher.loadStoredMs ?? 0) < firstMs) untested.push('writes during the faults');
   }
 
   readonly #noteWait = (stream: string, seen: string | null): void => {

@@ -12,7 +12,6 @@ import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
-import { Room } from './room.js';
 import { StreamCopies, type Check, type JudgeOptions, type Reading } from './stream-copies.js';
 import {
   mergedReasons,
@@ -21,18 +20,17 @@ import {
   undecided,
   type Reason,
   type StreamResult,
+  type SymptomResult,
 } from './stream-result.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import type { Client, Seen } from './workloads/workload.js';
 
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
 const CONFIRM_AFTER_MS = 5_000;
 
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
 export const SERIES_READING = 2;
-
-/** More messages than one step of every workload publishes. */
-const STEP_MESSAGES_MAX = 200;
 
 export interface Judgement {
   readonly result: StreamResult;
@@ -53,11 +51,11 @@ export class StreamJudge {
   readonly #obstacles: Obstacle[] = [];
   /** What an earlier reading has found. */
   #earlier: readonly Reason[];
-  /** An earlier reading has waited for its clients in vain. */
-  readonly #hasStalled: boolean;
+  /** What an earlier reading has waited for in vain. */
+  readonly #stalls: readonly SymptomResult[];
   /** Each workload has been asked for a step. */
   #hasStepped = false;
-  /** What its consumers showed before they were updated. */
+  /** What its consumers showed before its limits were lifted. */
   #inspected: readonly Obstacle[] = [];
   /** False: an obstacle makes the further steps of its recovery pointless. */
   #isOpen = true;
@@ -67,7 +65,7 @@ export class StreamJudge {
   constructor(stream: TestedStream, options: JudgeOptions, earlier: readonly Reason[] = []) {
     this.stream = stream;
     this.#earlier = earlier.filter(({ symptom }) => symptom !== null);
-    this.#hasStalled = earlier.some(({ verdict }) => verdict === 'stalled');
+    this.#stalls = earlier.flatMap((each) => (each.verdict === 'stalled' ? each : []));
     this.#options = options;
     this.#recovery = new Recovery(stream, options);
     this.#copies = new StreamCopies(stream, this.#recovery, options);
@@ -76,24 +74,26 @@ export class StreamJudge {
   /** @param nth  the reading that follows */
   async lift(nth: number): Promise<void> {
     this.#passed(this.#recovery.overwritten);
-    const { lifts, workloads, consumers } = this.stream;
-    const isUpdated = lifts !== null || (workloads.has('lifecycle') && consumers.length > 0);
-    if (nth === 1 && isUpdated) await this.#inspect();
+    if (nth === 1 && this.stream.lifts !== null) await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
   }
 
-  /** An update can repair what the faults have damaged, so a reading comes before it. */
+  /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
   async #inspect(): Promise<void> {
-    const { lifts } = this.stream;
-    if (lifts !== null) this.#isOpen = this.#passed(await this.#recovery.inspect());
+    const { workloads, untested } = this.stream;
+    this.#passed(await this.#recovery.inspect());
+    this.#isOpen = this.#recovery.servers !== null;
     const read = (): Promise<Reading> => this.#copies.readEarly();
-    // `lifecycle` updates only its consumers.
-    const isJudged = this.#isOpen && lifts !== null;
-    const reading = await (isJudged ? this.#confirmed(read) : read());
-    if (isJudged) this.#earlier = findingsOf(reading);
-    const { held = new Map() } = seenIn(reading.copies, reading.checked, this.stream) ?? {};
-    this.#inspected = await this.#recovery.inspectConsumers(held);
-    if (isJudged && new Room(this.stream).takesWorkloads(STEP_MESSAGES_MAX)) await this.#step();
+    const reading = await (this.#isOpen ? this.#confirmed(read) : read());
+    const seen = seenIn(reading.copies, reading.checked, this.stream);
+    this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
+    if (!this.#isOpen) return;
+    this.#earlier = findingsOf(reading);
+    if (seen !== null) this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
+    if (await this.#recovery.hasRoomForSteps()) await this.#step();
+    else if ([...workloads.keys()].some((name) => name !== 'lifecycle'))
+      untested.push('the workloads within the limits');
+    this.#passed(await this.#recovery.loadWithinLimits());
   }
 
   async #step(): Promise<void> {
@@ -111,8 +111,8 @@ export class StreamJudge {
       this.#owesSeries = this.#passed(await load) && nth < SERIES_READING;
     }
     if (nth === 1) await this.#step();
-    if (nth === SERIES_READING && !this.#hasStalled)
-      pushAll(this.#obstacles, await this.#recovery.stepSeries());
+    const stalled = this.#stalls.flatMap(({ parts = [] }) => parts);
+    if (nth === SERIES_READING) pushAll(this.#obstacles, await this.#recovery.stepSeries(stalled));
     this.#isOpen = this.#passed(await this.#recovery.mark());
   }
 
@@ -145,10 +145,7 @@ export class StreamJudge {
   async judge(reading: Reading): Promise<Judgement> {
     const { checked, copies, flaws, failures } = reading;
     const seen = seenIn(copies, checked, this.stream);
-    if (this.#isOpen && !this.#hasStalled && seen !== null) {
-      pushAll(this.#obstacles, await this.#recovery.audit(seen));
-      this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
-    } else if (seen !== null) pushAll(this.#obstacles, await this.#recovery.proofs(seen));
+    if (seen !== null) await this.#audit(seen);
     const named = new Set(this.#obstacles.map(({ consumer }) => consumer));
     pushAll(
       this.#obstacles,
@@ -160,8 +157,13 @@ export class StreamJudge {
         ...storedRefusals(publisher.refused, seen.seqOf),
         ...falseDuplicates(publisher.refused, seen.seqOf),
       ]);
-    pushAll(this.#obstacles, [...this.stream.alterations.obstacles, ...flaws, ...this.#pauses()]);
+    pushAll(this.#obstacles, [
+      ...this.stream.alterations.obstacles,
+      ...flaws,
+      ...this.#pauses(checked),
+    ]);
     const works = this.#isOpen && this.#recovery.servers !== null;
+    if (!works) this.stream.untested.push('the checks after the stall');
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
     const found = mergedReasons(this.#earlier, this.#reasonsOf(reading));
@@ -179,6 +181,18 @@ export class StreamJudge {
     ];
     const result = this.#result(decide(reasons, evidence), reasons, reading);
     return { result, reasons, works, isSound, lastLook: () => this.#lastLook(reading) };
+  }
+
+  /** One stall must not hide another, so only the consumer that has stalled gets no second wait. */
+  async #audit(seen: Seen): Promise<void> {
+    const { clients, consumers } = this.stream;
+    const stalled: readonly Client[] = this.#isOpen
+      ? consumers.filter(({ name }) => this.#stalls.some(({ consumer }) => consumer === name))
+      : clients;
+    const others = clients.filter((client) => !stalled.includes(client));
+    const found = [this.#recovery.audit(seen, others), this.#recovery.proofs(seen, stalled)];
+    pushAll(this.#obstacles, (await Promise.all(found)).flat());
+    if (this.#isOpen) this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
   }
 
   unjudged(origin: string): Judgement {
@@ -225,12 +239,12 @@ export class StreamJudge {
     return (await Promise.all(ofConsumers)).flat();
   }
 
-  #pauses(): Obstacle[] {
+  #pauses({ removedMs }: Checked): Obstacle[] {
     const { disturbances, monitor, stallAtMostMs } = this.#options;
     const limitMs = this.stream.origin === null ? stallAtMostMs.others : stallAtMostMs.copies;
     const { calms, overMs } = disturbances;
     const lateMsAt = (atMs: number): number => monitor.lateMsAt(atMs);
-    return pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt });
+    return pausesOf(this.stream, { calms, overMs, limitMs, lateMsAt, removedMs });
   }
 
   #catchUp(): Promise<Obstacle | null> {

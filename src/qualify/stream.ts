@@ -102,8 +102,13 @@ export class TestedStream {
   /** Of each message that was read, with its headers. */
   readonly sizes = new Map<Published, number>();
   readonly fillBlocks: number;
+  readonly isCopied: boolean;
   /** Its longest wait without progress after the faults, of those that ended well. */
   stallMs = 0;
+  /** A wait for it to remove something has been in vain. */
+  hasLeftovers = false;
+  /** What its run has left out, as topics of the last line of a pass. */
+  readonly untested: string[] = [];
   /** By server: the keys that its copy had changed, until they were set again. */
   readonly #overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
@@ -127,6 +132,7 @@ export class TestedStream {
     const origin = origins[0] ?? null;
     this.origins = origins;
     this.fillBlocks = plan.fillBlocks;
+    this.isCopied = plan.isCopied;
     this.origin = origin;
     this.ledger = origin?.ledger ?? new Ledger(position);
     this.publisher = origin?.publisher ?? new Publisher(admin, this.ledger, load!, prng);
@@ -154,6 +160,7 @@ export class TestedStream {
       subjectOf: this.subjectOf,
       consumers: () => this.consumers,
       mayForget: this.mayForget,
+      mayLackMessages: () => this.mayLackMessages,
     });
     this.consumers = consumers.map((each) => new TestedConsumer(each, contextOf(each.name)));
     this.workloads = new Map(

@@ -62,11 +62,11 @@ const ALL_ELSE = 'all in docs/streams.md#what-is-not-tested';
 /** By stream: the topics that were not tested. */
 export type Untested = ReadonlyMap<string, readonly string[]>;
 
-/** @param idle  the streams that acknowledged nothing from the first fault on */
+/** @param noted  the topics that only the run itself knows */
 export function untestedOf(
   plan: StreamsPlan,
   summary: Pick<StreamsSummary, 'faults' | 'streams' | 'blocks'>,
-  idle: readonly string[],
+  noted: Untested,
   hasFollowerStates = true,
 ): Untested {
   const planned = new Map(plan.faults.map((fault) => [fault.id, fault]));
@@ -86,7 +86,7 @@ export function untestedOf(
     const topics = [
       ...FAULTS.filter((fault) => !met.has(fault)),
       isAlone && SINGLE_REPLICA,
-      idle.includes(name) && 'writes during the faults',
+      ...(noted.get(name) ?? []),
       (result?.servers.length ?? 0) === 0 && 'the content',
       (isQueue(config) || result?.matched === 0) &&
         replicasOf(config) > 1 &&

@@ -3,7 +3,7 @@
  * of their leaders. Code that only reads uses api.ts.
  */
 import { toErrorData } from '../../base/errors.js';
-import { numberOf, type Json } from '../../base/json.js';
+import { objectOf, numberOf, type Json } from '../../base/json.js';
 import { API_ERROR } from '../assumptions.js';
 import { JetStreamApi } from './api.js';
 import type { NatsConnection } from 'nats';
@@ -45,6 +45,12 @@ export class JetStreamAdmin extends JetStreamApi implements AsyncDisposable {
 
   async placement(name: string): Promise<Placement> {
     return placementOf(await this.streamInfo(name));
+  }
+
+  /** The stream's state, with the number of its messages on one subject. */
+  async stateWith(stream: string, subject: string): Promise<Json> {
+    const info = await this.request(`STREAM.INFO.${stream}`, { subjects_filter: subject });
+    return objectOf(info['state']);
   }
 
   /** False: it was not found. */

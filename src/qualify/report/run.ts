@@ -134,7 +134,7 @@ function messageLines(streams: readonly StreamResult[]): string[] {
   return [
     `${grouped(sumOf(published, ({ acknowledged }) => acknowledged))} acknowledged` +
       (unacknowledged === 0 ? '' : `; ${grouped(unacknowledged)} more were refused or unanswered`) +
-      (full === 0 ? '' : `, ${grouped(full)} of them by a full stream`),
+      (full === 0 ? '' : `, ${grouped(full)} of them refused as full`),
     `${grouped(sumOf(streams, ({ matched }) => matched))} read back from ${replicas}` +
       (removed === 0
         ? ''

@@ -49,6 +49,8 @@ export class TestedConsumer implements Client, Changeable {
   readonly sent: Json & { readonly durable_name: string };
   /** The same as the servers confirmed it. */
   answer: Json = {};
+  /** Each redelivery, and as a failure each delivery after which it owes one. */
+  readonly redeliveries: (Attempt & { readonly seq: number })[] = [];
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
@@ -141,6 +143,10 @@ export class TestedConsumer implements Client, Changeable {
     const oneIn = isFirst ? CARELESS_ONE_IN.first : CARELESS_ONE_IN.again;
     const isOpen = isFirst || (this.#isOpen(message) && this.#left(message) > 0);
     const mistake = isOpen && disturbances.areOn ? prng.below('mistake', oneIn) : null;
+    const { seq } = delivery;
+    if (!isFirst) this.redeliveries.push({ seq, atMs: Date.now(), hasFailed: false });
+    if ((mistake === 0 || mistake === 1) && this.#left(message) > 0)
+      this.redeliveries.push({ seq, atMs: Date.now(), hasFailed: true });
     if (mistake === 0) return;
     if (mistake === 1) return delivery.nak();
     const confirm = this.#deliveries.ack(message, Date.now());
@@ -158,8 +164,12 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   async audit(seen: Seen): Promise<Obstacle[]> {
-    const open = await this.#open(seen.held).catch((error: unknown) => this.#failure(error));
-    const owed = [...this.#passedOver(seen), ...(open === null ? [] : [open])];
+    const { admin, stream } = this.#context;
+    const open: readonly (Obstacle | null)[] = await admin
+      .consumerInfo(stream, this.name)
+      .then(async (info) => [await this.#open(seen.held, info), ...(await this.#replicas(info))])
+      .catch((error: unknown) => [this.#failure(error)]);
+    const owed = [...this.#passedOver(seen), ...open.filter((each) => each !== null)];
     return [
       ...this.wrongDeliveries(seen),
       ...owed.map((each) => ({ ...each, consumer: this.name })),
@@ -181,7 +191,10 @@ export class TestedConsumer implements Client, Changeable {
     const { admin, stream } = this.#context;
     const obstacle = await admin
       .consumerInfo(stream, this.name)
-      .then(async (info) => (await this.#owed(held, info)) ?? (await this.#unfinished(info)))
+      .then(async (info) => {
+        const own = (await this.#owed(held, info)) ?? this.#unfinished(info);
+        return own ?? (await this.#replicas(info))[0] ?? null;
+      })
       .catch((error: unknown) => this.#failure(error));
     return obstacle && { ...obstacle, consumer: this.name };
   }
@@ -232,9 +245,8 @@ export class TestedConsumer implements Client, Changeable {
     return sumOf(messages, (message) => this.#left(message)) <= lost;
   }
 
-  async #open(held: Seen['held']): Promise<Obstacle | null> {
-    const { admin, stream, mark, disturbances } = this.#context;
-    const info = await admin.consumerInfo(stream, this.name);
+  async #open(held: Seen['held'], info: Json): Promise<Obstacle | null> {
+    const { mark, disturbances } = this.#context;
     const owed = await this.#owed(held, info);
     if (owed !== null) return owed;
     if (this.#deliveries.newest.sentMs < disturbances.overMs) {
@@ -252,19 +264,22 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has confirmed ${which}`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }
-    return await this.#unfinished(info);
+    return this.#unfinished(info);
   }
 
-  /** Null: it has no work left, and every replica has its state and its settings. */
-  async #unfinished(info: Json): Promise<Obstacle | null> {
+  /** What its replicas lack. Their states can be compared only when it has no work left. */
+  async #replicas(info: Json): Promise<Obstacle[]> {
+    const isIdle = this.#unfinished(info) === null;
+    const state =
+      (await this.#behind(info)) ??
+      (isIdle ? ((await this.#forgetful()) ?? (await this.#ahead())) : null);
+    return [state, await this.#outdated()].filter((each) => each !== null);
+  }
+
+  /** Null: it has no work left. */
+  #unfinished(info: Json): Obstacle | null {
     const [waiting, unacked] = workOf(info);
-    if (waiting + unacked === 0)
-      return (
-        (await this.#behind(info)) ??
-        (await this.#forgetful()) ??
-        (await this.#ahead()) ??
-        (await this.#outdated())
-      );
+    if (waiting + unacked === 0) return null;
     const counts = `${grouped(waiting)} waiting and ${grouped(unacked)} unacknowledged`;
     const text = `${this.#title} reports messages that it does not deliver: ${counts}`;
     return { symptom: 'undelivered', amount: waiting + unacked, text };
@@ -313,10 +328,12 @@ export class TestedConsumer implements Client, Changeable {
   }
 
   async #forgetful(): Promise<Obstacle | null> {
-    const { inventory, stream } = this.#context;
+    const { inventory, stream, mayLackMessages } = this.#context;
     if (!inventory.hasFollowerStates) return null;
+    // A leader drops a message that is removed or used up, and does not tell its followers.
+    const mayDrop = mayLackMessages() || limitOf(this.sent, 'max_deliver') < Infinity;
     const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
-      this.#deliveries.isUnknownTo(stateOf(info)) ? server : [],
+      this.#deliveries.isUnknownTo(stateOf(info), mayDrop) ? server : [],
     );
     if (servers.length === 0) return null;
     const text = `${this.#title} lacks confirmed acknowledgements on ${listed(servers)}`;

@@ -164,12 +164,17 @@ export class Deliveries {
   }
 
   /**
-   * Whether the state of a replica lacks a confirmed acknowledgement. As the leader, it would
-   * deliver that message again. Deliveries that never arrived may stay open.
+   * Whether a replica of an idle consumer lacks an acknowledgement. As the leader, it would deliver
+   * that message again.
+   *
+   * @param mayDrop  unconfirmed messages and deliveries that never arrived may stay open
    */
-  isUnknownTo({ lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState): boolean {
+  isUnknownTo(
+    { lastSeq, lastDeliverySeq, unacknowledged }: ReplicaState,
+    mayDrop: boolean,
+  ): boolean {
     const open = this.messages - this.confirmed + Math.max(0, lastDeliverySeq - this.total);
-    return unacknowledged > open || lastSeq < this.#confirmedSeq;
+    return unacknowledged > (mayDrop ? open : 0) || lastSeq < this.#confirmedSeq;
   }
 
   /** When it came last. 0: never. */

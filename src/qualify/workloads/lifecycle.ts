@@ -38,7 +38,7 @@ class Lifecycle implements Client {
   readonly load = {
     everyMs: 1_000,
     atOnce: 1,
-    inARow: 0,
+    inARow: 1,
     step: () => this.#step(),
   };
   readonly #context: Context;
@@ -46,6 +46,7 @@ class Lifecycle implements Client {
   readonly #replicas: number;
   /** The consumers that it updates during the faults. */
   #changed: readonly Changeable[] | undefined;
+  #wasAudited = false;
 
   constructor(context: Context) {
     this.#context = context;
@@ -54,6 +55,7 @@ class Lifecycle implements Client {
 
   async audit(): Promise<Obstacle[]> {
     const { inventory, stream } = this.#context;
+    this.#wasAudited = true;
     const holders = (await inventory.copiesOf(stream)).size;
     const obstacles = this.#assets.map(async (asset) =>
       asset.kind === 'stream'
@@ -91,7 +93,8 @@ class Lifecycle implements Client {
 
   /** After the faults, every kind of request has to succeed. */
   async #changeEach(): Promise<void> {
-    for (const consumer of this.#context.consumers()) await consumer.change();
+    // An update could repair a consumer, so its check has to come first.
+    if (this.#wasAudited) for (const consumer of this.#context.consumers()) await consumer.change();
     for (const kind of this.#kinds) {
       for (const state of ['updated', null]) {
         const asset = this.#add(kind);

@@ -43,6 +43,8 @@ export interface Context {
   readonly consumers: () => readonly Changeable[];
   /** Whether the only copy of the stream can have lost its latest state between these times. */
   readonly mayForget: (fromMs: number, untilMs: number) => boolean;
+  /** Whether a limit or a client can have removed a message. */
+  readonly mayLackMessages: () => boolean;
 }
 
 export interface Changeable {

@@ -174,15 +174,17 @@ it.each<[Json, Json, string[]]>([
   expect(changedKeys(answer, sent, answer)).toEqual(keys);
 });
 
-it.each<[string, boolean, boolean, boolean]>([
-  ['gets each message at once', false, true, true],
-  ['holds back the newest message', true, true, false],
-  ['is late for messages that its source removes', true, false, true],
-])('a stream with sources that %s', async (_, lags, isKept, hasArrived) => {
+it.each<[string, boolean, number, boolean]>([
+  ['gets each message at once', false, Infinity, true],
+  ['holds back the newest message', true, Infinity, false],
+  ['holds it back until its source removes it', true, 8_000, false],
+  ['is late for messages that its source removes', true, -60_000, true],
+])('a stream with sources that %s', async (_, lags, keptMs, hasArrived) => {
+  const isKept = keptMs === Infinity;
   const { stream: origin } = await afterFaults({});
   const { ledger, publisher } = origin;
   vi.spyOn(publisher, 'mark').mockImplementation(() => {
-    publisher.markers = [ledger.add('S', 16, 0)];
+    publisher.markers = [ledger.add('S', 16, isKept ? 0 : Date.now() - keptMs)];
     return Promise.resolve(true);
   });
   const { stream, admin } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
@@ -207,6 +209,41 @@ it.each<[Json, number, string | undefined]>([
     return new Map([['n1', { last: 1, messages }]]) as never;
   });
   expect((await recovery.expire())?.symptom).toBe(symptom);
+});
+
+it('a stream that max_age has emptied keeps its last sequence', async () => {
+  const { stream, recovery, monitor } = await afterFaults({ max_age: 1e9 });
+  stream.ledger.acknowledge(stream.ledger.add('S', 16, 0), 5);
+  vi.spyOn(monitor, 'copiesOf').mockImplementation(() => {
+    monitor.lateMs -= 60_000;
+    return new Map([['n1', { last: 0, messages: 0 }]]) as never;
+  });
+  expect((await recovery.expire())?.text).toContain('n1 stays at 0 of 5');
+});
+
+it('a replica with other settings is still read', async () => {
+  const { recovery } = await afterFaults({}, { deny_purge: true });
+  expect([(await recovery.inspect())?.symptom, recovery.servers]).toEqual(['outdated', ['n1']]);
+});
+
+it('a consumer that does not deliver is also checked for its settings', async () => {
+  const { stream, admin } = await afterFaults({});
+  admin.consumerInfo = () => Promise.resolve({ num_pending: 1 });
+  vi.spyOn(stream.publisher, 'mark').mockResolvedValue(true);
+  using _copies = vi.spyOn(SHARED.inventory, 'copiesOf').mockResolvedValue(new Map([['n1', {}]]));
+  const found = await stream.consumers[0]!.audit(NOTHING);
+  expect(found.map(({ symptom }) => symptom)).toEqual(['undelivered', 'outdated']);
+});
+
+it('lifecycle updates a consumer only after a check', async () => {
+  const { stream } = await afterFaults({}, {}, { workloads: ['lifecycle'] });
+  const change = vi.spyOn(stream.consumers[0]!, 'change').mockResolvedValue();
+  const client = stream.workloads.get('lifecycle')!;
+  await client.load!.step();
+  expect(change).not.toHaveBeenCalled();
+  await client.audit(NOTHING);
+  await client.load!.step();
+  expect(change).toHaveBeenCalledOnce();
 });
 
 it.each<[Json, string | undefined]>([
@@ -250,19 +287,74 @@ it.concurrent.each<[Json, number, string | undefined]>([
     undefined,
   ],
   [{ max_msg_size: 1e6 }, 1_000, 'unavailable'],
-  [{ max_msg_size: 20 }, 0, undefined],
+  [{ max_msg_size: 20 }, 0, 'unavailable'],
+  [{ max_msg_size: 10 }, 0, undefined],
 ])('a refusal under %j, with %i messages, is %s', async (limits, messages, symptom) => {
   const { stream, recovery, admin } = await afterFaults(limits);
   const { ledger, publisher } = stream;
-  const info = { ...(await admin.streamInfo('S')), state: { messages, bytes: 150 * messages } };
   const subject = publisher.nextSubject();
   const message = ledger.add(subject, 100, 0);
   for (let at = 1; at < Math.min(messages, 10); at++) ledger.add(subject, 100, 0);
-  admin.streamInfo = () => Promise.resolve(info);
-  vi.spyOn(publisher, 'acceptedSizes', 'get').mockReturnValue([message.size]);
+  const subjects = { [stream.subjectOf(message)!]: messages };
+  admin.stateWith = () => Promise.resolve({ messages, bytes: 150 * messages, subjects });
   vi.spyOn(publisher, 'publish').mockResolvedValue(message);
-  expect((await recovery.lift())?.symptom).toBe(symptom);
+  expect((await recovery.loadWithinLimits())?.symptom).toBe(symptom);
 });
+
+it.concurrent.each<[string, Json, (nth: number, underWay: number) => boolean, string | undefined]>([
+  ['nothing', { max_msgs: 100 }, () => false, undefined],
+  ['one message', { max_msgs: 100 }, (nth) => nth === 5, undefined],
+  [
+    'one message in five until it is full',
+    { max_msgs: 100 },
+    (nth) => nth % 5 === 0,
+    'unavailable',
+  ],
+  ['one message in fifty', { max_msgs: 200 }, (nth) => nth % 50 === 49, 'unavailable'],
+  ['what comes beside another', { max_msgs: 10 }, (_, underWay) => underWay > 0, 'unavailable'],
+])(
+  'before its limits are lifted, a stream refuses %s',
+  async (_, limits, isRefused, symptom) => {
+    const config = { discard: 'new', ...limits };
+    const { stream, recovery, admin } = await afterFaults(config, {}, { stallAtMostMs: 60_000 });
+    const { ledger, publisher } = stream;
+    let underWay = 0;
+    admin.stateWith = () => Promise.resolve({ messages: ledger.acknowledged.size });
+    vi.spyOn(publisher, 'publish').mockImplementation(async (subject, size) => {
+      const message = ledger.add(subject, size, 0);
+      message.isRejected = isRefused(message.id, underWay++);
+      if (!message.isRejected) ledger.acknowledge(message, ledger.acknowledged.size + 1);
+      await Promise.resolve();
+      underWay--;
+      return message;
+    });
+    expect((await recovery.loadWithinLimits())?.symptom).toBe(symptom);
+    expect(ledger.acknowledged.size).toBe(limits['max_msgs']);
+  },
+  60_000,
+);
+
+it('a subject that was full has room once its messages are gone', async () => {
+  const { stream, recovery, admin } = await afterFaults(PER_SUBJECT);
+  const [message] = Array.from({ length: 10 }, () => stream.ledger.add('S', 16, 0));
+  admin.stateWith = () => Promise.resolve({ messages: 10, subjects: { other: 10 } });
+  vi.spyOn(stream.publisher, 'publish').mockResolvedValue(message!);
+  expect((await recovery.loadWithinLimits())?.symptom).toBe('unavailable');
+});
+
+it.concurrent.each<[Json, number, boolean]>([
+  [{ max_msg_size: 1_000 }, 0, true],
+  [{ max_msg_size: 100 }, 0, false],
+  [{ discard: 'new', max_msgs: 400 }, 100, true],
+  [{ discard: 'new', max_msgs: 400 }, 300, false],
+])(
+  'a stream with %j and %i messages has room for its workloads: %s',
+  async (limits, messages, has) => {
+    const { recovery, admin } = await afterFaults(limits);
+    admin.streamInfo = () => Promise.resolve({ state: { messages } });
+    expect(await recovery.hasRoomForSteps()).toBe(has);
+  },
+);
 
 it.each([
   ['its only server', 1, 'n1', []],
@@ -378,6 +470,15 @@ it.concurrent.each([
   const step = (): Promise<string | null> => Promise.resolve(++steps % every === 0 ? 'no' : null);
   Object.assign(stream, { workloads: new Map([['batches', { load: { step } }]]) });
   expect((await recovery.stepSeries()).map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it('a stall leaves out only the series of its own workload', async () => {
+  const { stream, recovery } = await afterFaults({});
+  const client = { load: { step: () => Promise.resolve('no') } };
+  Object.assign(stream, {
+    workloads: new Map(['batches', 'rollups'].map((name) => [name, client])),
+  });
+  expect(await recovery.stepSeries(['batches'])).toMatchObject([{ parts: ['rollups'] }]);
 });
 
 it('a workload that has failed once needs a longer series', async () => {

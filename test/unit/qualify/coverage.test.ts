@@ -95,7 +95,7 @@ describe('not tested', () => {
         consumers: [{ missed: count, repeated: count }],
       } as unknown as StreamResult;
     });
-    return untestedOf(plan, { faults, streams: results, blocks: { A: 3 } }, []);
+    return untestedOf(plan, { faults, streams: results, blocks: { A: 3 } }, new Map());
   }
 
   it('are the faults that a stream did not meet, and what it did not do', () => {

@@ -59,7 +59,7 @@ it('takes the origin of a named copy and each lasting consumer, and a pass names
     { config: { subjects: ['jobs.*'] }, consumers: [{ name: 'daily' }] },
     { config: { name: 'COPY' } },
   ]);
-  const texts = untestedTexts(untestedOf(plan, { faults: [], streams: [], blocks: {} }, []));
+  const texts = untestedTexts(untestedOf(plan, { faults: [], streams: [], blocks: {} }, new Map()));
   expect(texts[0]).toBe('idle of JOBS (left out of the scenario)');
 });
 

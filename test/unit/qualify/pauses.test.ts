@@ -7,7 +7,8 @@ import type { Published } from '../../../src/qualify/ledger.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 
-type Part = 'load' | 'subject' | 'size' | 'workload' | 'delivery' | 'confirmation' | 'mirror';
+type Part =
+  'load' | 'subject' | 'size' | 'workload' | 'delivery' | 'redelivery' | 'confirmation' | 'mirror';
 
 interface Given {
   /** The seconds in which the part fails. */
@@ -18,12 +19,14 @@ interface Given {
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
   readonly overMs?: number;
+  /** When a limit can have removed any message. */
+  readonly removedMs?: number;
   readonly lateMsAt?: (atMs: number) => number;
 }
 
 function symptomsOf(part: Part, given: Given): string[] {
   const { pause: [from, until] = [10, 70], limits, oneIn = 1, lateMsAt = () => 0 } = given;
-  const { overMs = 150_000 } = given;
+  const { overMs = 150_000, removedMs = Infinity } = given;
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs });
   disturbances.upset('kill', 60_000, true);
   disturbances.release('kill', 70_000);
@@ -60,10 +63,22 @@ function symptomsOf(part: Part, given: Given): string[] {
     workloads: new Map([['deletes', origin]]),
     steps: new Map([[origin, attempts('workload')]]),
     consumers: [
-      { name: 'books', selects, firstDeliveriesMs, acknowledgements: attempts('confirmation') },
+      {
+        name: 'books',
+        selects,
+        firstDeliveriesMs,
+        acknowledgements: attempts('confirmation'),
+        redeliveries: attempts('redelivery'),
+      },
     ],
   } as unknown as TestedStream;
-  const rules = { calms: disturbances.calms, overMs, limitMs: 40_000, lateMsAt };
+  const rules = {
+    calms: disturbances.calms,
+    overMs,
+    limitMs: 40_000,
+    lateMsAt,
+    removedMs: () => removedMs,
+  };
   return pausesOf(stream, rules).map(({ symptom }) => symptom);
 }
 
@@ -73,6 +88,7 @@ const SYMPTOMS = Object.entries({
   size: 'unavailable',
   workload: 'unavailable',
   delivery: 'undelivered',
+  redelivery: 'undelivered',
   confirmation: 'unavailable',
   mirror: 'stuck',
 }) as [Part, string][];
@@ -107,6 +123,9 @@ it.each<[Part, Given, string[]]>([
   ['load', { limits: { max_msg_size: 1e6 } }, ['unavailable']],
   ['size', { limits: { max_msg_size: 1_500 } }, []],
   ['mirror', { limits: { max_msg_size: 1_500 } }, []],
+  ['mirror', { limits: { max_msg_size: 2_300 } }, ['stuck']],
+  ['workload', { limits: { max_msg_size: 1_000 } }, ['unavailable']],
+  ['redelivery', { removedMs: 30_000 }, []],
   ['mirror', { pause: [0, 0], oneIn: 55 }, []],
   ['load', { lateMsAt: (atMs) => (atMs > 30_000 ? 20_000 : 0) }, []],
   ['load', { lateMsAt: (atMs) => (atMs > 90_000 ? 20_000 : 0) }, ['unavailable']],

@@ -148,3 +148,14 @@ it('a consumer that confirms only redeliveries has confirmed nothing', () => {
   deliveries.ack(MESSAGE, 2_010)(2_011);
   expect(deliveries.confirmationsSince(0).hasAny).toBe(false);
 });
+
+it.each([
+  [false, true],
+  [true, false],
+])(
+  'if messages can be dropped (%s), a follower lacks an ack after a lost delivery: %s',
+  (mayDrop, lacks) => {
+    const state = { lastSeq: 1, lastDeliverySeq: 2, unacknowledged: 1 };
+    expect(confirmed().isUnknownTo(state, mayDrop)).toBe(lacks);
+  },
+);
