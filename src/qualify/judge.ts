@@ -1,7 +1,7 @@
 /** The end of a run: judges origins before their mirrors, and reads each stream until it is decided. */
 import { numberOf } from '../base/json.js';
 import { hasSources } from './config.js';
-import { Recovery } from './recovery.js';
+import { Replicas } from './replicas.js';
 import type { JudgeOptions } from './stream-copies.js';
 import { SERIES_READING, StreamJudge, type Judgement } from './stream-judge.js';
 import { mergedReasons, symptomOf, symptomsOf, type StreamResult } from './stream-result.js';
@@ -85,7 +85,7 @@ async function atRest(
   judgement: Judgement,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  const obstacle = goesOn(judgement) ? await new Recovery(stream, options).expire() : null;
+  const obstacle = goesOn(judgement) ? await new Replicas(stream, options).expire() : null;
   return withObstacles(judgement, obstacle === null ? [] : [obstacle]);
 }
 

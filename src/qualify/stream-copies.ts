@@ -14,8 +14,9 @@ import type { ReadCopy } from './leftovers.js';
 import type { Copy } from './losses.js';
 import { miscount, misnumbered, type ReportedCopy } from './misreports.js';
 import { readCopy } from './reading.js';
-import type { Recovery, RecoveryOptions } from './recovery.js';
+import type { Recovery } from './recovery.js';
 import { checkSources } from './sources.js';
+import type { RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 
@@ -56,7 +57,7 @@ export class StreamCopies {
   toRead(): readonly string[] {
     const { monitor } = this.#options;
     const { name, config } = this.#stream;
-    const servers = this.#recovery.servers ?? [...monitor.copiesOf(name).keys()];
+    const servers = this.#recovery.replicas.servers ?? [...monitor.copiesOf(name).keys()];
     if (!isQueue(config)) return servers;
     const leader = monitor.leaderOf(name);
     return leader === null ? servers.slice(0, 1) : [leader];
@@ -79,7 +80,9 @@ export class StreamCopies {
       ...(input === null ? oversized(ledger.messages, periods) : []),
       ...(input === null ? misnumbered(ledger.messages, firstSeq, this.#recovery.beganMs) : []),
       // A replica that has not caught up may not know the limits, and is still changing.
-      ...(this.#recovery.servers === null ? [] : [...this.#excessIn(copies, readMs), ...miscounts]),
+      ...(this.#recovery.replicas.servers === null
+        ? []
+        : [...this.#excessIn(copies, readMs), ...miscounts]),
     ];
     return { check, checked, copies, flaws, failures, endMs: Date.now() };
   }
@@ -174,7 +177,7 @@ export class StreamCopies {
   async #infoFrom(server: string): Promise<StreamState | null> {
     const { admin, monitor } = this.#options;
     const { name } = this.#stream;
-    if (this.#recovery.servers === null || monitor.leaderOf(name) !== server) return null;
+    if (this.#recovery.replicas.servers === null || monitor.leaderOf(name) !== server) return null;
     const info = await admin.streamInfo(name).catch(() => null);
     return info && (placementOf(info).leader ?? server) === server ? seenOf(info).state : null;
   }
@@ -185,7 +188,7 @@ export class StreamCopies {
    */
   #requiredUpTo(last: number): number {
     const { monitor } = this.#options;
-    if (this.#recovery.servers !== null) return Infinity;
+    if (this.#recovery.replicas.servers !== null) return Infinity;
     const seen = monitor.furthest(this.#stream.name).last;
     const isKept = [...monitor.copiesOf(this.#stream.name).values()].some(
       (copy) => copy.last >= seen,

@@ -73,7 +73,7 @@ export class StreamJudge {
 
   /** @param nth  the reading that follows */
   async lift(nth: number): Promise<void> {
-    this.#passed(this.#recovery.overwritten);
+    this.#passed(this.#recovery.replicas.overwritten);
     if (nth === 1 && this.stream.lifts !== null) await this.#inspect();
     this.#isOpen &&= this.#passed(await this.#recovery.lift());
   }
@@ -81,15 +81,16 @@ export class StreamJudge {
   /** An update can repair what the faults have damaged, so all that its limits allow comes before it. */
   async #inspect(): Promise<void> {
     const { workloads, untested } = this.stream;
-    this.#passed(await this.#recovery.inspect());
-    this.#isOpen = this.#recovery.servers !== null;
+    this.#passed(await this.#recovery.replicas.inspect());
+    this.#isOpen = this.#recovery.replicas.servers !== null;
     const read = (): Promise<Reading> => this.#copies.readEarly();
     const reading = await (this.#isOpen ? this.#confirmed(read) : read());
     const seen = seenIn(reading.copies, reading.checked, this.stream);
     this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
     if (!this.#isOpen) return;
     this.#earlier = findingsOf(reading);
-    if (seen !== null) this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
+    if (seen !== null)
+      this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
     if (await this.#recovery.hasRoomForSteps()) await this.#step();
     else if ([...workloads.keys()].some((name) => name !== 'lifecycle'))
       untested.push('the workloads within the limits');
@@ -162,7 +163,7 @@ export class StreamJudge {
       ...flaws,
       ...this.#pauses(checked),
     ]);
-    const works = this.#isOpen && this.#recovery.servers !== null;
+    const works = this.#isOpen && this.#recovery.replicas.servers !== null;
     if (!works) this.stream.untested.push('the checks after the stall');
     // No further reading follows, and one symptom must not hide another.
     if (!works && this.#isOpen && this.#owesSeries) this.#passed(await this.#recovery.series());
@@ -174,7 +175,7 @@ export class StreamJudge {
       examined(
         'replicas',
         copies.length,
-        this.#recovery.servers === null ? null : this.#copies.toRead().length,
+        this.#recovery.replicas.servers === null ? null : this.#copies.toRead().length,
       ),
       examined('stored messages', this.#compared(checked), 1),
       ...this.stream.consumers.map(({ delivered }) => examined('deliveries', delivered, 1)),
@@ -192,7 +193,8 @@ export class StreamJudge {
     const others = clients.filter((client) => !stalled.includes(client));
     const found = [this.#recovery.audit(seen, others), this.#recovery.proofs(seen, stalled)];
     pushAll(this.#obstacles, (await Promise.all(found)).flat());
-    if (this.#isOpen) this.#passed(await this.#recovery.cleanUp(seen, this.#copies.readCopy));
+    if (this.#isOpen)
+      this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
   }
 
   unjudged(origin: string): Judgement {
@@ -219,7 +221,7 @@ export class StreamJudge {
       ...lost,
       ...goneAfterReading(this.stream, copies, this.#options.disturbances),
       ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
-      ...[this.#recovery.overwritten].filter((each) => each !== null),
+      ...[this.#recovery.replicas.overwritten].filter((each) => each !== null),
     ];
   }
 
@@ -228,7 +230,7 @@ export class StreamJudge {
     const { monitor } = this.#options;
     const { name, consumers } = this.stream;
     if (!monitor.answersEverywhere) return [];
-    const servers = this.#recovery.servers ?? [];
+    const servers = this.#recovery.replicas.servers ?? [];
     const lacking = servers.filter((server) => !monitor.copiesOf(name).has(server));
     if (lacking.length > 0) return absenceOf('it', servers, lacking);
     const ofConsumers = consumers.map(async (consumer) => {
@@ -248,8 +250,8 @@ export class StreamJudge {
   }
 
   #catchUp(): Promise<Obstacle | null> {
-    if (!hasSources(this.stream.config)) return this.#recovery.catchUp();
-    return this.#recovery.catchUpWithSources(this.#copies.readCopy);
+    if (!hasSources(this.stream.config)) return this.#recovery.replicas.catchUp();
+    return this.#recovery.replicas.catchUpWithSources(this.#copies.readCopy);
   }
 
   /** Records the obstacle of a step. True: there was none. */

@@ -113,14 +113,14 @@ it.concurrent.each<[Json, Json, string | undefined]>([
   [{}, { of_today: undefined, of_tomorrow: 1 }, undefined],
 ])('before a limit is lifted, %j with the change %j is %s', async (own, damage, symptom) => {
   const { recovery } = await afterFaults({ max_msg_size: 1_024, ...own }, damage);
-  expect((await recovery.inspect())?.symptom).toBe(symptom);
+  expect((await recovery.replicas.inspect())?.symptom).toBe(symptom);
 });
 
 it('a follower that is behind is found before a limit is lifted', async () => {
   const { recovery, admin } = await afterFaults({ max_msg_size: 1_024 });
   const info = { ...(await admin.streamInfo('S')), state: { ...EMPTY, last_seq: 5 } };
   admin.streamInfo = () => Promise.resolve(info);
-  expect((await recovery.inspect())?.text).toBe('after 0 ms n1 stays at 0 of 5');
+  expect((await recovery.replicas.inspect())?.text).toBe('after 0 ms n1 stays at 0 of 5');
 });
 
 it.concurrent.each<[Json, string | undefined]>([
@@ -132,7 +132,7 @@ it.concurrent.each<[Json, string | undefined]>([
   const { stream: origin } = await afterFaults({});
   for (const seq of [1, 2]) origin.ledger.acknowledge(origin.ledger.add('S', 200, 0), seq);
   const { recovery } = await afterFaults({ mirror: { name: 'S' }, ...limits }, {}, { origin });
-  expect((await recovery.inspect())?.symptom).toBe(symptom);
+  expect((await recovery.replicas.inspect())?.symptom).toBe(symptom);
 });
 
 it.concurrent.each([
@@ -208,7 +208,7 @@ it.each<[Json, number, string | undefined]>([
     monitor.lateMs -= 60_000;
     return new Map([['n1', { last: 1, messages }]]) as never;
   });
-  expect((await recovery.expire())?.symptom).toBe(symptom);
+  expect((await recovery.replicas.expire())?.symptom).toBe(symptom);
 });
 
 it('a stream that max_age has emptied keeps its last sequence', async () => {
@@ -218,12 +218,15 @@ it('a stream that max_age has emptied keeps its last sequence', async () => {
     monitor.lateMs -= 60_000;
     return new Map([['n1', { last: 0, messages: 0 }]]) as never;
   });
-  expect((await recovery.expire())?.text).toContain('n1 stays at 0 of 5');
+  expect((await recovery.replicas.expire())?.text).toContain('n1 stays at 0 of 5');
 });
 
 it('a replica with other settings is still read', async () => {
   const { recovery } = await afterFaults({}, { deny_purge: true });
-  expect([(await recovery.inspect())?.symptom, recovery.servers]).toEqual(['outdated', ['n1']]);
+  expect([(await recovery.replicas.inspect())?.symptom, recovery.replicas.servers]).toEqual([
+    'outdated',
+    ['n1'],
+  ]);
 });
 
 it('a consumer that does not deliver is also checked for its settings', async () => {
@@ -254,7 +257,7 @@ it.each<[Json, string | undefined]>([
   const { stream, recovery, monitor } = await afterFaults({}, damage);
   await stream.update({ description: 'one' }, monitor);
   await stream.update({ description: 'two' }, monitor);
-  expect(recovery.overwritten?.text).toBe(text);
+  expect(recovery.replicas.overwritten?.text).toBe(text);
 });
 
 it.each([
@@ -268,7 +271,7 @@ it.each([
     vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map([['n1', seen]]));
     stream.observe(monitor);
   }
-  expect(recovery.overwritten?.text).toBe(text);
+  expect(recovery.replicas.overwritten?.text).toBe(text);
 });
 
 it.concurrent.each<[Json, number, string | undefined]>([
@@ -422,7 +425,7 @@ it.each([
     stallAtMostMs: { copies: 0, others: 0 },
     signal,
   });
-  expect((await recovery.catchUp())?.symptom).toBe(symptom);
+  expect((await recovery.replicas.catchUp())?.symptom).toBe(symptom);
 });
 
 describe('a series after the faults', () => {
@@ -497,11 +500,11 @@ it.each([
   const { stream, recovery, monitor } = await afterFaults({}, {}, { stallAtMostMs: 600_000 });
   vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map());
   Object.assign(stream, { clients: [{ isSpent: () => true, overdueMs: () => 0 }] });
-  recovery.servers = ['n1', 'n2'];
+  recovery.replicas.servers = ['n1', 'n2'];
   const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
-  const copies = recovery.servers.map((server) => ({ server, held }));
+  const copies = recovery.replicas.servers.map((server) => ({ server, held }));
   const read: ReadCopy = (server) => Promise.resolve(server === keeper ? held : new Map());
-  const found = await recovery.cleanUp({ held, copies } as unknown as Seen, read);
+  const found = await recovery.replicas.cleanUp({ held, copies } as unknown as Seen, read);
   expect(found?.symptom).toBe(symptom);
 });
 
@@ -514,8 +517,8 @@ it.concurrent.each([
   const headers = [[MARKER_HEADER, 'MaxAge']] as const;
   stream.identify({ seq: 1, timestamp, subject: 'S', payload: Buffer.alloc(0), headers });
   admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
-  recovery.servers = ['n1'];
-  expect((await recovery.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
+  recovery.replicas.servers = ['n1'];
+  expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
 });
 
 it.concurrent.each<[string, Json, string[], string | undefined]>([
@@ -526,8 +529,8 @@ it.concurrent.each<[string, Json, string[], string | undefined]>([
   const { recovery, monitor } = await afterFaults(config);
   const counts = ['n1', 'n2'].map((server, messages) => [server, { last: 3, messages }] as const);
   vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
-  recovery.servers = servers;
-  expect((await recovery.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
+  recovery.replicas.servers = servers;
+  expect((await recovery.replicas.cleanUp(NOTHING, vi.fn()))?.symptom).toBe(symptom);
 });
 
 it.each<[string, Json, string[]]>([
@@ -638,10 +641,10 @@ it.concurrent.each<[string, Json, Json, number, number, string | undefined]>([
       ['n2', { last: 3, messages: 1 }],
     ] as const;
     vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
-    recovery.servers = ['n1', 'n2'];
+    recovery.replicas.servers = ['n1', 'n2'];
     const removedMs = (seq: number): number => (seq === 2 ? goneMs : Infinity);
     const seen = { held, copies: [{ server: 'n1', held }], removedMs } as unknown as Seen;
-    expect((await recovery.cleanUp(seen, vi.fn()))?.symptom).toBe(symptom);
+    expect((await recovery.replicas.cleanUp(seen, vi.fn()))?.symptom).toBe(symptom);
   },
 );
 

@@ -1,0 +1,222 @@
+/**
+ * Waits after the faults until all replicas of a stream have its last message and its settings, and have
+ * removed what they must not keep. Each wait returns what stood in its way; null: nothing did.
+ */
+import { maxOf, minOf, sumOf } from '../base/collections.js';
+import type { Json } from '../base/json.js';
+import { plain } from '../base/one-line.js';
+import { counted, grouped, listed } from '../base/text.js';
+import { placementOf } from '../nats/jetstream/descriptions.js';
+import { streamFacts } from '../verify/stream-facts.js';
+import { Arrivals } from './arrivals.js';
+import { limitOf, replicasOf } from './config.js';
+import type { Published } from './ledger.js';
+import { Leftovers, type ReadCopy } from './leftovers.js';
+import { EXPIRY_GRACE_MS } from './limits.js';
+import { Room } from './room.js';
+import { StallWatch, type RecoveryOptions } from './stall-watch.js';
+import type { TestedStream } from './stream.js';
+import type { Obstacle } from './symptoms.js';
+import type { Seen } from './workloads/workload.js';
+
+/** A timer removes the leftovers of a fault within 150 s. Upstream: jetstream_cluster.go, cist. */
+const CLEAN_UP_STALLS = 2;
+/** A run waits for the end of a `max_age` up to this one. */
+const AWAITED_AGE_MS = 10_000;
+
+export class Replicas {
+  /** The servers that hold the replicas; null: they have not all caught up. */
+  servers: readonly string[] | null = null;
+  readonly #stream: TestedStream;
+  readonly #options: RecoveryOptions;
+  readonly #watch: StallWatch;
+
+  constructor(stream: TestedStream, options: RecoveryOptions) {
+    this.#stream = stream;
+    this.#options = options;
+    this.#watch = new StallWatch(stream, options);
+  }
+
+  /** Waits until they have their settings and the load, before an update could repair them. */
+  inspect(): Promise<Obstacle | null> {
+    const { origin, ledger, subjectOf } = this.#stream;
+    const getsAll = origin?.mayLackMessages === false && new Room(this.#stream).tookAll;
+    const newest = ledger.messages.findLast(
+      (each) => each.seq !== null && subjectOf(each) !== null,
+    );
+    return this.#watch.until(() =>
+      this.#watch.orUnavailable(this.#lag(getsAll ? newest : undefined)),
+    );
+  }
+
+  /** The settings that had changed, until they were set again. Once it has caught up, also those of now. */
+  get overwritten(): Obstacle | null {
+    return outdatedOf(this.#stream.changedOn(this.servers ?? []), 'had for a time');
+  }
+
+  /** Waits until the newest message of each source has arrived, and then for the replicas. */
+  async catchUpWithSources(read: ReadCopy): Promise<Obstacle | null> {
+    const { admin, monitor } = this.#options;
+    const { name } = this.#stream;
+    const arrivals = new Arrivals(this.#stream, admin);
+    const attempt = async (): Promise<Obstacle | null> => {
+      this.servers = null;
+      const info = await admin.streamInfo(name);
+      const leader = monitor.leaderOf(name);
+      if (arrivals.missing.length > 0 && leader !== null) {
+        const { last_seq: last } = streamFacts(info).state;
+        await arrivals.note(await read(leader, { first: arrivals.end + 1, last }), last);
+      }
+      const { missing, end } = arrivals;
+      if (missing.length === 0) return this.#replicasAt(end, this.#serversOf(info));
+      const text = `it does not get the newest message of ${listed(missing)}`;
+      return { symptom: 'stuck', text };
+    };
+    // A further message that only pushes on the one before it is no progress.
+    const progressOf = (): number =>
+      arrivals.backlog + (arrivals.missing.length === 0 ? this.#watch.stored() : 0);
+    return await this.#watch.until(() => this.#watch.orUnavailable(attempt()), progressOf);
+  }
+
+  catchUp(): Promise<Obstacle | null> {
+    const { publisher, subjectOf } = this.#stream;
+    const marker = (): Published | undefined =>
+      publisher.markers.findLast((message) => subjectOf(message) !== null);
+    return this.#watch.until(() => this.#watch.orUnavailable(this.#lag(marker())));
+  }
+
+  /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. Its last sequence stays. */
+  async expire(): Promise<Obstacle | null> {
+    const { name, origin, ledger, possibleConfigs, hasMarkers, workloads } = this.#stream;
+    const ageMs = maxOf(possibleConfigs.map((each) => limitOf(each, 'max_age') / 1e6));
+    if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
+    const end = origin === null ? maxOf(ledger.acknowledged) : 0;
+    const attempt = (): Promise<Obstacle | null> => {
+      const all = this.#options.monitor.copiesOf(name);
+      const copies = [...all].filter(([, copy]) => copy.messages);
+      const amount = sumOf(copies, ([, { messages }]) => messages);
+      const where = listed(copies.map(([server]) => server));
+      const text = `without new messages, it keeps some beyond its max_age on ${where}`;
+      return Promise.resolve(
+        amount === 0
+          ? this.#behind(end, [...all.keys()])
+          : { symptom: 'lingering', amount, parts: ['max_age'], text },
+      );
+    };
+    return await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
+  }
+
+  /** Waits until the stream has removed what it must not keep, on every replica. */
+  async cleanUp(seen: Seen, read: ReadCopy): Promise<Obstacle | null> {
+    const { admin, monitor, stallAtMostMs } = this.#options;
+    const { servers } = this;
+    if (servers === null || this.#stream.hasLeftovers) return null;
+    const leftovers = new Leftovers(this.#stream, seen, { admin, monitor, servers, read });
+    const obstacle = await this.#watch.until(
+      () => this.#watch.orUnavailable(leftovers.find()),
+      () => -leftovers.total,
+      CLEAN_UP_STALLS * stallAtMostMs.copies,
+    );
+    this.#stream.hasLeftovers = obstacle !== null;
+    return obstacle;
+  }
+
+  /** @param marker  the message that its replicas need. Unset: what the leader has, or nothing for a mirror. */
+  async #lag(marker: Published | undefined): Promise<Obstacle | null> {
+    const { admin } = this.#options;
+    const { name, origin } = this.#stream;
+    this.servers = null;
+    const info = await admin.streamInfo(name);
+    const servers = this.#serversOf(info);
+    const miscounted = this.#miscounted(servers);
+    if (miscounted !== null) return miscounted;
+    const { state, reported } = streamFacts(info);
+    if (marker === undefined)
+      return this.#replicasAt(origin === null ? state.last_seq : 0, servers);
+    // A mirror that shifts its sequences stores the marker too early. The comparison shows that.
+    const newest =
+      state.last_seq < marker.seq! && (await admin.messageAt(name, state.last_seq || 1));
+    const hasMarker = newest && this.#stream.ledger.identify(newest.payload) === marker;
+    const end = hasMarker ? state.last_seq : marker.seq!;
+    const obstacle = this.#replicasAt(
+      state.last_seq >= end && this.#hasSkipped(end) ? 0 : end,
+      servers,
+    );
+    if (obstacle === null || origin === null || state.last_seq >= end) return obstacle;
+    const reports = `lag ${reported?.lag ?? 'unknown'} and ${reported?.error ?? 'no error'}`;
+    const text = `it stays at ${grouped(state.last_seq)} of ${grouped(end)}, with ${reports}`;
+    return { symptom: 'stuck', text };
+  }
+
+  /** Notes the servers once they all have this sequence. Other settings do not keep them from being read. */
+  #replicasAt(end: number, servers: readonly string[]): Obstacle | null {
+    const obstacle =
+      this.#behind(end, servers) ?? this.#miscounted(servers) ?? this.#absent(servers);
+    if (obstacle !== null) return obstacle;
+    this.servers = servers;
+    return this.#outdated(servers);
+  }
+
+  #absent(servers: readonly string[]): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    const absent = servers.filter((server) => !copies.has(server));
+    const text = `it has no copy on ${listed(absent)}`;
+    return absent.length === 0 ? null : { symptom: 'behind', amount: absent.length, text };
+  }
+
+  #behind(end: number, servers: readonly string[]): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    const behind = servers.filter((server) => (copies.get(server)?.last ?? 0) < end);
+    if (behind.length === 0) return null;
+    const least = minOf(behind.map((server) => copies.get(server)?.last ?? 0));
+    const stay = behind.length === 1 ? 'stays' : 'stay';
+    const text = `${listed(behind)} ${stay} at ${grouped(least)} of ${grouped(end)}`;
+    return { symptom: 'behind', amount: behind.length, text };
+  }
+
+  /**
+   * Whether a mirror is empty and was never seen to store its last message. Its leader then skips
+   * what has expired in the origin, and tells the followers only with the next message.
+   */
+  #hasSkipped(end: number): boolean {
+    const { name, origin, watch } = this.#stream;
+    const copies = [...this.#options.monitor.copiesOf(name).values()];
+    const seen = [...watch.sightings.values()].flat().filter(({ last }) => last >= end);
+    return (
+      origin !== null && seen.length > 0 && [...copies, ...seen].every(({ messages }) => !messages)
+    );
+  }
+
+  #serversOf(info: Json): string[] {
+    const { leader, followers } = placementOf(info);
+    const first = leader ?? this.#options.monitor.leaderOf(this.#stream.name);
+    // Without a leader, the followers may name every server.
+    return [...new Set([first, ...followers.map(({ server }) => server)])]
+      .filter((server) => server !== null)
+      .sort();
+  }
+
+  #miscounted(servers: readonly string[]): Obstacle | null {
+    const replicas = this.#stream.possibleConfigs.map(replicasOf);
+    if (replicas.includes(servers.length)) return null;
+    const text = `it has ${counted(servers.length, 'replica')} instead of ${replicas.at(-1)!}`;
+    return { symptom: 'behind', text };
+  }
+
+  #outdated(servers: readonly string[]): Obstacle | null {
+    const copies = this.#options.monitor.copiesOf(this.#stream.name);
+    const keys = servers.map(
+      (server) => [server, this.#stream.outdatedKeys(copies.get(server)!)] as const,
+    );
+    return outdatedOf(new Map(keys.filter(([, own]) => own.length > 0)), 'has');
+  }
+}
+
+/** @param keys  by server */
+function outdatedOf(keys: ReadonlyMap<string, readonly string[]>, verb: string): Obstacle | null {
+  if (keys.size === 0) return null;
+  const parts = [...new Set([...keys.values()].flat())].map(plain);
+  const names = listed(parts);
+  const text = `its copy on ${listed([...keys.keys()])} ${verb} other settings than were set: ${names}`;
+  return { symptom: 'outdated', amount: keys.size, parts, text };
+}
