@@ -5,6 +5,7 @@ import { JetStreamAdmin } from '../../../../src/nats/jetstream/admin.js';
 import { JetStreamApi } from '../../../../src/nats/jetstream/api.js';
 import type { Identify } from '../../../../src/qualify/ledger.js';
 import { Recovery } from '../../../../src/qualify/recovery.js';
+import { Replicas } from '../../../../src/qualify/replicas.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
 import { onServers } from '../../../support/nats/runs.js';
@@ -52,7 +53,7 @@ onServers('the readings of a stream', () => {
   it('end with the last checks, also after a symptom', async () => {
     const failure = { symptom: 'unavailable', parts: ['batches'], text: 'batches fails' } as const;
     vi.spyOn(Recovery.prototype, 'steps').mockResolvedValue([failure]);
-    vi.spyOn(Recovery.prototype, 'expire').mockResolvedValue({ symptom: 'lingering', text: 'old' });
+    vi.spyOn(Replicas.prototype, 'expire').mockResolvedValue({ symptom: 'lingering', text: 'old' });
     const { summary } = await runHarmed({ servers: 1, streams: [{ config: { name: 'IDLE' } }] });
     expect(summary.streams[0]!.reasons).toEqual(['batches fails', 'old']);
   });
@@ -60,7 +61,7 @@ onServers('the readings of a stream', () => {
   it('do not pass a stream that loses a message while others are checked', async () => {
     const observe = vi.spyOn(TestedStream.prototype, 'observe');
     let isRead = false;
-    vi.spyOn(Recovery.prototype, 'expire').mockImplementation(async () => {
+    vi.spyOn(Replicas.prototype, 'expire').mockImplementation(async () => {
       isRead = true;
       const { watch, ledger } = observe.mock.contexts[0] as TestedStream;
       const latest = (): unknown =>
@@ -89,7 +90,7 @@ onServers('the readings of a stream', () => {
     'do not pass what is deleted while others are checked (consumer: %s)',
     async (consumer, title) => {
       const done = { isRead: false, isDeleted: false };
-      vi.spyOn(Recovery.prototype, 'expire').mockImplementation(async () => {
+      vi.spyOn(Replicas.prototype, 'expire').mockImplementation(async () => {
         done.isRead = true;
         await vi.waitUntil(() => done.isDeleted, { timeout: 120_000 });
         return null;
@@ -127,7 +128,7 @@ onServers('the readings of a stream', () => {
 
   it('end with the expiry of a stream with sources too', async () => {
     const kept = { symptom: 'lingering', text: 'it keeps some' } as const;
-    vi.spyOn(Recovery.prototype, 'expire').mockResolvedValueOnce(null).mockResolvedValue(kept);
+    vi.spyOn(Replicas.prototype, 'expire').mockResolvedValueOnce(null).mockResolvedValue(kept);
     const streams = [{ name: 'S' }, { name: 'ALL', sources: [{ name: 'S' }] }];
     const { summary } = await runHarmed({
       servers: 1,
