@@ -27,7 +27,7 @@ export function checkPoint(point: FaultPoint): void {
   const { fault, at, nth = 1, delay, hold = 1, exchange = 1, server } = point;
   checkChoice('arm: fault', fault, SERVICE_FAULTS);
   parseCount('arm: nth', nth, { min: 1 });
-  parseCount('arm: hold', hold, { min: 1 });
+  parseCount('arm: hold', hold, { min: 0 });
   parseCount('arm: exchange', exchange, { min: 1 });
   if (server !== undefined) checkChoice('arm: server', server, ['own', 'other']);
   if (at !== undefined) checkChoice('arm: at', at, TRIGGERS);
@@ -38,7 +38,7 @@ export function checkPoint(point: FaultPoint): void {
   }
   if (
     point.amidMessages === true &&
-    (fault !== 'sigterm' || at !== 'idle' || point.hold === undefined)
+    (fault !== 'sigterm' || at !== 'idle' || (point.hold ?? 0) === 0)
   )
     throw ruleError('arm', "amidMessages needs fault: 'sigterm', at: 'idle' and a hold");
   for (const key of NAMES) {

@@ -234,7 +234,7 @@ export class ArmedFault {
     if (watched.length === 0 || (isOutsideHandlers(this.#point) && !this.isReached)) return;
     const number = this.#target.parts.traffic.sentByTest;
     const { hold } = this.#point;
-    const isHeld = position === 'last' || number >= (hold ?? Infinity);
+    const isHeld = hold !== 0 && (position === 'last' || number >= (hold ?? Infinity));
     if (this.#trigger.kind === 'test') await this.#trigger.onMoment('test', watched[0]!);
     else if (isHeld) await this.#trigger.untilIdle(watched, IDLE_MS);
     // Any other message is sent during the fault.

@@ -1,6 +1,7 @@
 /** What the trials of a search have proved, what they had to prove, and what they left untested. */
 import { getOrInsert, maxOf } from '../../../base/collections.js';
 import { decideOn, type Decision } from '../../../base/decision.js';
+import { plain } from '../../../base/one-line.js';
 import { counted, duration, grouped, listed } from '../../../base/text.js';
 import { parsePositiveDuration } from '../../../base/units.js';
 import { STEPS_MAX } from '../proxy/traffic.js';
@@ -155,6 +156,7 @@ export class Coverage {
       ...this.#kindsWithoutLaterWork(),
       ...this.#kindsSentTooEarly(),
       ...this.#substitutes(),
+      ...this.#missedPaths(),
       ...(early ? ['the full ack wait'] : []),
       ...(isOpaque ? ['faults at frames and work after a fault, which TLS hides'] : []),
       ...(isCut ? [`kinds of message after the first ${grouped(STEPS_MAX)} frames`] : []),
@@ -331,6 +333,24 @@ export class Coverage {
         ? `${siteText(planned)} by itself, because its name differs between trials`
         : [];
     });
+  }
+
+  /** Messages can come in another order in each trial, so the count of a point may lead to one of another path. */
+  #missedPaths(): string[] {
+    const aimed = this.#results.filter(
+      ({ goal, trial }) => goal?.path && trial.outcome === 'passed',
+    );
+    const isHit = ({ goal, proof }: Result): boolean =>
+      proof!.deliveries?.some((each) => goal!.path!.deliveries.includes(each)) === true;
+    const hit = new Set(aimed.filter(isHit).map(({ goal }) => goal));
+    const missed = aimed.filter(({ goal }) => !hit.has(goal));
+    return Array.from(
+      groupBy(missed, ({ goal }) => goal!.path!.of),
+      ([of, own]) => {
+        const faults = listed([...new Set(own.map(({ trial }) => trial.point!.fault))]);
+        return `some points of ${faults} in the handler of ${plain(of)}, which met other messages`;
+      },
+    );
   }
 
   #withoutLaterWork(): string[] {

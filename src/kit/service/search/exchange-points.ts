@@ -43,7 +43,7 @@ interface Handled {
 }
 
 /** What the messages of one kind needed, when they came one at a time. */
-interface Handler {
+interface Handler extends Pick<Goal, 'path'> {
   readonly source: Source;
   /** The first message of that kind, and its step. */
   readonly first: Handled & { readonly step: TimedStep };
@@ -109,7 +109,9 @@ function usesIn(baseline: Baseline): Use[] {
       const where = { service: service.name, dependency };
       const sites = sitesIn(inputsIn(paced.steps), baseline.streams);
       const handlerAt = (site: Site<TimedStep>): Handler => handlerOf(site, paced.steps, inTurn);
-      const paths = sites.flatMap((site) => pathsOf(site, paced.steps)).map(handlerAt);
+      const paths = sites
+        .flatMap((site) => pathsOf(site, paced.steps))
+        .map((path) => ({ ...handlerAt(path), ...path.aim }));
       const lastMs = (paced.steps.at(-1)?.atMs ?? 0) + AFTERMATH_MS;
       const late = inTurn.filter(({ atMs }) => atMs > lastMs).slice(0, SAMPLE.exchanges);
       const polls = late.length > 0;
@@ -236,7 +238,7 @@ function longestOf(handler: Handler): Handler[] {
 
 /** If each message has the same number of exchanges and nothing comes in between, their places are certain. */
 function handlerGoals(
-  { source, usual, typical: { nth, own } }: Handler,
+  { source, usual, typical: { nth, own }, path }: Handler,
   polls: boolean,
   where: Where,
 ): Goal[] {
@@ -244,7 +246,11 @@ function handlerGoals(
   return shapesOf(own).map((shape, at) => {
     const places = usual.flatMap((each) => indexesOf(each.own, shape)[shape.nth - 1] ?? []);
     const exchange = (isRegular ? at : commonest(places)) + 1;
-    return { points: [{ ...where, ...source, nth, exchange }], ...(!isRegular && { shape }) };
+    return {
+      points: [{ ...where, ...source, nth, exchange }],
+      ...(!isRegular && { shape }),
+      ...(path && { path }),
+    };
   });
 }
 

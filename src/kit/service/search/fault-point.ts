@@ -87,7 +87,7 @@ export interface FaultPoint {
   readonly delay?: string;
   /**
    * The test's messages from this number on wait until the fault has come and gone, so that work
-   * follows it. The last of a list always does. Default: single ones wait only during the fault.
+   * follows it. So does the last of a list, unless this is 0: then none waits. Default: single ones wait only during the fault.
    */
   readonly hold?: number;
   /**

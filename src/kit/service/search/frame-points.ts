@@ -43,7 +43,7 @@ export function atFrames(
         .flatMap((site) => byHandler(site, steps, baseline))
         .flatMap((site) =>
           offsetsIn(site, steps, baseline).map((offset) => {
-            const { places, where } = site;
+            const { places, where, path } = site;
             const ats = [
               ...Array.from(
                 { length: tries },
@@ -51,7 +51,10 @@ export function atFrames(
               ),
               ...(hasEdge ? [edge === 'first' ? 0 : -1] : []),
             ];
-            return { points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })) };
+            return {
+              points: ats.map((at) => ({ service, ...where, nth: places.at(at)! })),
+              ...(path && { path }),
+            };
           }),
         ),
     );

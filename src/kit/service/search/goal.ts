@@ -6,11 +6,19 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 
 export type Point = Omit<FaultPoint, 'fault'>;
 
+/** A path through a handler, in words, and the deliveries that took it. */
+export interface Aim {
+  readonly of: string;
+  readonly deliveries: readonly string[];
+}
+
 /** Points that test the same situation, so that the proof of one is enough. */
 export interface Goal {
   readonly points: readonly Point[];
   /** Of points in a handler: what it handles, how long it took at most, and whether it is mostly too quick for a signal. */
   readonly handler?: { readonly of: string; readonly lengthMs: number; readonly isQuick: boolean };
+  /** If its messages take several paths, and these points are for an unusual one. */
+  readonly path?: Aim;
   /** Of a point at an exchange: what recognises it. */
   readonly shape?: Shape;
   /** Whether that exchange belongs to no message, so that another trial may not have it. */

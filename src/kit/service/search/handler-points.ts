@@ -76,9 +76,11 @@ export function inLongHandlers(spread: Spread): PointFinder {
 /** The first path always gets a signal. Another may only put the work off or give it up, at once. */
 function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
   return pathsOf(site, service.steps).flatMap((path, at) =>
-    handlerGoals(path, service, delays).filter(
-      ({ handler }) => at === 0 || path.isUnanswered || (handler?.lengthMs ?? 0) >= QUICK_MS,
-    ),
+    handlerGoals(path, service, delays)
+      .filter(
+        ({ handler }) => at === 0 || path.isUnanswered || (handler?.lengthMs ?? 0) >= QUICK_MS,
+      )
+      .map((goal) => ({ ...goal, ...path.aim })),
   );
 }
 
@@ -87,8 +89,7 @@ function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays)
  * several begins at the delivery. Where the times leave that open, both get their points.
  */
 function handlerGoals(path: Path, service: KnownService, delays: Delays): Goal[] {
-  const { ends: own, suffix, isUnanswered, ...site } = path;
-  const of = `${site.where.subject ?? site.where.stream ?? ''}${suffix}`;
+  const { ends: own, of, isUnanswered, ...site } = path;
   const where = { service: service.name, ...site.where };
   // Nothing shows how long the later ones have waited in a queue.
   if (isUnanswered) return guessedGoals({ ...where, nth: site.places[0]! }, delays(GUESS_MAX_MS));

@@ -69,6 +69,8 @@ export interface Proof {
   readonly tested?: readonly string[];
   /** The messages that services received after the fault. */
   readonly later?: readonly Step[];
+  /** The delivery that it struck. At a publish: those that were in hand. */
+  readonly deliveries?: readonly string[];
   /** How long the handler took, if it was done too soon. */
   readonly handlerMs?: number;
 }

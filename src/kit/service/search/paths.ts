@@ -4,11 +4,14 @@
  */
 import { sourceKey } from '../proxy/in-hand.js';
 import type { Step, StepKind, TimedStep } from '../proxy/traffic.js';
+import type { Goal } from './goal.js';
 import { partsOf, type Site } from './sites.js';
 
 export interface Path extends Site<TimedStep> {
-  /** Follows the name of its kind, as in `ORDERS before a term`. Empty: a first delivery that went well. */
-  readonly suffix: string;
+  /** In words, as in `ORDERS before a term`. */
+  readonly of: string;
+  /** For its goals. */
+  readonly aim: Pick<Goal, 'path'>;
   /** The steps with which its messages were finished. One ack may cover several. */
   readonly ends: readonly TimedStep[];
   /** Whether its deliveries got no answer, and came again. */
@@ -37,11 +40,14 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
   const rankOf = ({ ends: [end], isUnanswered }: Path): number =>
     Number(isUnanswered || (end !== undefined && end.kind in ENDINGS));
   return partsOf(site, suffixOf)
-    .map((part) => {
+    .map((part, _, { length }) => {
       const keys = new Set(part.steps.map(deliveryKey));
+      const suffix = suffixOf(part.steps[0]!);
+      const of = `${site.where.subject ?? site.where.stream ?? ''}${suffix}`;
       return {
         ...part,
-        suffix: suffixOf(part.steps[0]!),
+        of,
+        aim: length > 1 && suffix !== '' ? aimAt(of, part.steps) : {},
         ends: steps.filter((step) => step.handling !== undefined && keys.has(deliveryKey(step))),
         isUnanswered: isUnanswered(part.steps[0]!),
       };
@@ -49,14 +55,24 @@ export function pathsOf(site: Site<TimedStep>, steps: readonly TimedStep[]): Pat
     .sort((one, other) => rankOf(one) - rankOf(other));
 }
 
-/** The `suffix` of the path that this step ends. */
+/** @param steps  the deliveries of a path, or their ends */
+export function aimAt(of: string, steps: readonly Step[]): Pick<Goal, 'path'> {
+  return { path: { of, deliveries: steps.map(deliveryName) } };
+}
+
+/** The same in another trial, whatever its consumer is called. */
+export function deliveryName({ label, attempt = 1 }: Step): string {
+  return `${label} ${attempt}`;
+}
+
+/** The words for the path that this step ends. Empty: a first delivery that went well. */
 export function pathSuffix({ kind, attempt = 1 }: Step): string {
   return `${attempt > 1 ? ' in a redelivery' : ''}${ENDINGS[kind] ?? ''}`;
 }
 
 /** The same for a delivery or a request, and for the step that finishes it. */
 export function deliveryKey(step: Step): string {
-  return `${messageKey(step)} ${step.attempt ?? 1}`;
+  return `${sourceKey(step)} ${deliveryName(step)}`;
 }
 
 function messageKey(step: Step): string {

@@ -2,7 +2,7 @@
 import { createPrng } from '../../../base/prng.js';
 import type { Baseline } from './baseline.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
-import { FAULTS } from './faults.js';
+import { FAULTS, isOutage } from './faults.js';
 import type { Goal } from './goal.js';
 import { withHold } from './holds.js';
 import { pointKey } from './point-text.js';
@@ -40,7 +40,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
     if ('cause' in goals) omitted.push({ fault, ...goals });
     for (const goal of 'cause' in goals ? [] : goals) {
       for (const [round, where] of goal.points.entries()) {
-        const given = { fault, ...where };
+        const given = { fault, ...where, ...(keepsOrder(fault, goal, options) && { hold: 0 }) };
         const point = given.hold === undefined ? withHold(given, baseline) : given;
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
@@ -53,6 +53,11 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   }
   rounds.sort((one, other) => one.round - other.round);
   return { trials: withoutRepeats(rounds), omitted };
+}
+
+/** A message that waits would take another place among redeliveries and in a batch. But some trials need later work. */
+function keepsOrder(fault: ServiceFault, { path }: Goal, { arm }: PlanOptions): boolean {
+  return path !== undefined && !isOutage(fault) && arm.recoverWithin === undefined;
 }
 
 /** Two goals can share a point, and a short handler has few moments. Exchanges at one place may differ in shape. */

@@ -3,12 +3,14 @@ import { getOrInsert, maxOf, minOf, sumOf } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { HTTP, inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
-import { placeIn, type Point } from './goal.js';
-import { pathSuffix } from './paths.js';
+import { placeIn, type Goal, type Point } from './goal.js';
+import { aimAt, pathSuffix } from './paths.js';
 import { isAt, partsOf, siteOf, siteText, sitesIn, type Site } from './sites.js';
 
 /** For one handler. */
 const PUBLISHES_MAX = 4;
+
+type Part = Site<TimedStep> & Pick<Goal, 'path'>;
 
 /**
  * Splits a site by the kinds of message that the service was handling, and by their paths: of each
@@ -18,8 +20,8 @@ export function byHandler(
   site: Site<TimedStep>,
   steps: readonly TimedStep[],
   { streams }: Baseline,
-): Site<TimedStep>[] {
-  if (!isPublishing(site.steps)) return partsOf(site, pathSuffix);
+): Part[] {
+  if (!isPublishing(site.steps)) return withAims(partsOf(site, pathSuffix), (step) => [step]);
   const kinds = sitesIn(inputsIn(steps), streams);
   const ends = endsAfter(steps);
   const handlerOf = (step: TimedStep): string =>
@@ -31,9 +33,22 @@ export function byHandler(
   const isEarly = earlyRule(steps);
   const keyOf = (step: TimedStep): string =>
     isEarly(step) ? 'start' : handlers.size < 2 ? '' : handlerOf(step);
-  return partsOf(site, keyOf).sort(
+  const parts = partsOf(site, keyOf).sort(
     (one, other) => Number(isEarly(one.steps[0]!)) - Number(isEarly(other.steps[0]!)),
   );
+  return handlers.size < 2 ? parts : withAims(parts, (step) => ends.get(step) ?? []);
+}
+
+function withAims(
+  parts: readonly Site<TimedStep>[],
+  endsOf: (step: TimedStep) => readonly TimedStep[],
+): Part[] {
+  return parts.map((part) => {
+    const unusual = part.steps.flatMap(endsOf).filter((end) => pathSuffix(end) !== '');
+    const [end] = unusual;
+    if (end === undefined || parts.length === 1) return part;
+    return { ...part, ...aimAt(`${end.stream ?? end.subject}${pathSuffix(end)}`, unusual) };
+  });
 }
 
 /** Whether a step precedes all messages. */

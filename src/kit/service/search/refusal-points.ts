@@ -14,9 +14,8 @@ export function withEachResponse(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;
-    const points = goals.flatMap((goal) => goal.points);
-    const long = points.filter((point) => isOnlyForRepeated(point, setting.baseline));
-    return [...goals, ...goalsWith('error', points), ...goalsWith('noLeader', long)];
+    const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
+    return [...goals, ...goalsWith('error', goals), ...goalsWith('noLeader', long)];
   };
 }
 
@@ -31,6 +30,9 @@ export function shortRefusals(trials: readonly PlannedTrial[], baseline: Baselin
     : [`a refusal of more than 1 s on ${sites}, for a NATS request or outside a handler`];
 }
 
-function goalsWith(response: NonNullable<Point['response']>, points: readonly Point[]): Goal[] {
-  return points.map((point) => ({ points: [{ ...point, response }] }));
+function goalsWith(response: NonNullable<Point['response']>, goals: readonly Goal[]): Goal[] {
+  return goals.map((goal) => ({
+    ...goal,
+    points: goal.points.map((point) => ({ ...point, response })),
+  }));
 }

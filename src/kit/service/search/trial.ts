@@ -14,6 +14,7 @@ import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { FAULTS, isOutage, isOutsideHandlers } from './faults.js';
 import { holdsAllWork } from './holds.js';
 import { missed, type Proof } from './injection.js';
+import { deliveryName } from './paths.js';
 import type { Progress } from './progress.js';
 import type { Trial } from './report.js';
 
@@ -163,7 +164,10 @@ function proofOf(
       unseen.push('a reply that comes after the test has repeated its request');
     const later = inputsIn(parts.traffic.steps).filter(({ atMs }) => atMs >= recovery.endedMs);
     const counts = needsWork || !isOutage(point.fault);
-    return { ...proof, notTested: [...proof.notTested, ...unseen], ...(counts && { later }) };
+    const { step, circumstances } = armed!;
+    const struck = step?.consumer === undefined ? circumstances.inHand : [step];
+    const notTested = [...proof.notTested, ...unseen];
+    return { ...proof, notTested, deliveries: struck.map(deliveryName), ...(counts && { later }) };
   }
   const from = idleSources.length === 0 ? '' : ` from ${listed(idleSources)}`;
   return missed('noLaterWork', `it may have stopped working, because it took no later work${from}`);

@@ -236,6 +236,38 @@ describe('the paths through a handler', () => {
     }
   });
 
+  it('hold no message back, but for the usual one and for a recovery', () => {
+    const baseline = publishing(inTurn([{}, {}, {}, { end: 'term' }, {}]));
+    const unheld = (fault: ServiceFault, arm = {}): Set<unknown> => {
+      const { trials } = planSearch(baseline, { ...optionsOf(fault), arm });
+      return new Set(trials.flatMap(({ point }) => (point.hold === 0 ? point.nth : [])));
+    };
+    for (const fault of ['randomKill', 'refusePublish'] as const)
+      expect([unheld(fault), unheld(fault, { recoverWithin: '5s' })]).toEqual([
+        new Set([4]),
+        new Set(),
+      ]);
+  });
+
+  it.each([
+    ['seq 3 of IN 1', true],
+    ['seq 4 of IN 2', true],
+    ['seq 4 of IN 1', false],
+  ])('are named if their point has met %s: %s', (delivery, isNamed) => {
+    const baseline = publishing(inTurn([{}, {}, {}, { end: 'term' }]));
+    const options = { ...optionsOf('losePublish'), ignore: [] };
+    const plan = planSearch(baseline, options);
+    const coverage = new Coverage(baseline, plan, options);
+    const proof = { ...proved(''), deliveries: [delivery] };
+    for (const { point, goal } of plan.trials) {
+      const trial = { point, outcome: 'passed' } as Trial;
+      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+    }
+    const text =
+      'some points of losePublish in the handler of IN before a term, which met other messages';
+    expect(coverage.notTested.includes(text)).toBe(isNamed);
+  });
+
   it('include a slow first delivery among quick redeliveries', () => {
     const polls = [2, 3].map((attempt) => ({ end: 'nak', again: { seq: 1, attempt } }) as const);
     const messages = inTurn([{ end: 'nak', ackedMs: 100 }, ...polls], 1);
