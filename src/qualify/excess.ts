@@ -66,8 +66,10 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
   // A stream that refuses messages keeps those that it took under a higher limit.
   const refusing = rules.configs.flatMap(refusingKeys);
   const removing = REMOVING.filter((key) => !refusing.includes(key));
-  const lifted = refusingKeys(rules.periods.at(-2)?.facts.config ?? {});
-  const liftedMs = rules.periods.at(-1)?.fromMs ?? 0;
+  const isLifted = refusing.length === 0;
+  const periods = isLifted ? rules.periods.slice(0, -1) : rules.periods;
+  const admitting = refusingKeys(periods.at(-1)?.facts.config ?? {});
+  const liftedMs = isLifted ? (rules.periods.at(-1)?.fromMs ?? 0) : rules.readMs;
   const recordBytes = RECORD_BYTES[rules.configs.some(isInMemory) ? 'memory' : 'file'];
   return copies.flatMap(({ server, held }) => {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
@@ -84,11 +86,11 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
         .filter((last) => last !== undefined)
         .map(([lastSeq, last]) => {
           const messages = taken.filter(([seq]) => seq <= lastSeq);
-          return excessOf(key, messages, admitting(last, rules.periods.slice(0, -1)));
+          return excessOf(key, messages, admittersOf(last, periods));
         });
     const amounts = [
       ...removing.map((key) => [key, excessOf(key, all, rules.configs)] as const),
-      ...lifted.map((key) => [key, maxOf(admitted(key))] as const),
+      ...admitting.map((key) => [key, maxOf(admitted(key))] as const),
     ];
     return amounts.flatMap(([key, amount]): Obstacle[] => {
       if (amount <= 0) return [];
@@ -119,7 +121,7 @@ function refusingKeys(config: Json): Limit[] {
 }
 
 /** The configurations of which one had to leave room for a message, and for all before it. */
-function admitting(message: Published, periods: readonly LimitPeriod[]): Json[] {
+function admittersOf(message: Published, periods: readonly LimitPeriod[]): Json[] {
   const own = configsAt(message, periods);
   // A stream that is over its limits takes a message that replaces another, as a rollup does.
   const mayReplace =

@@ -1,7 +1,8 @@
 /** Finds the losses that show after the last reading of a stream, while a run checks other streams. */
 import { maxOf } from '../base/collections.js';
-import { counted, listed } from '../base/text.js';
+import { counted, grouped, listed } from '../base/text.js';
 import type { Checked } from './check.js';
+import { hasSources } from './config.js';
 import type { Disturbances } from './disturbances.js';
 import type { Copy } from './losses.js';
 import type { Sightings } from './sightings.js';
@@ -43,6 +44,31 @@ export function absenceOf(
   return [
     isGone ? { symptom: 'vanished', text } : { symptom: 'behind', amount: absent.length, text },
   ];
+}
+
+/** The replicas that report a last sequence which no published message can have reached. */
+export function beyondLedger(
+  {
+    config,
+    hasMarkers,
+    ledger,
+    watch,
+  }: Pick<TestedStream, 'config' | 'hasMarkers' | 'ledger' | 'watch'>,
+  copies: readonly Copy[],
+  { passedUntilMs }: Pick<Disturbances, 'passedUntilMs'>,
+): Obstacle[] {
+  const acknowledged = maxOf(ledger.acknowledged);
+  const newest = ledger.messages.findLast(({ seq }) => seq === acknowledged);
+  if (hasMarkers || hasSources(config) || newest === undefined) return [];
+  const { length: open } = ledger.messages.filter(
+    ({ seq, sentMs }) => seq === null && passedUntilMs(sentMs) >= newest.sentMs,
+  );
+  return copies.flatMap(({ server }): Obstacle[] => {
+    const { last = 0 } = watch.sightings.get(server)?.at(-1) ?? {};
+    const text = `${server} reports ${grouped(last)} as its last sequence, and the last acknowledged one is ${grouped(acknowledged)}`;
+    const amount = last - acknowledged - open;
+    return amount > 0 ? [{ symptom: 'misreported', amount, parts: ['counts'], text }] : [];
+  });
 }
 
 /**

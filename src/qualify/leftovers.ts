@@ -50,7 +50,9 @@ export class Leftovers {
     const { clients, origin, hasMarkers } = this.#stream;
     const cleansUp = clients.some((each) => 'isSpent' in each) || (origin === null && hasMarkers);
     if (!cleansUp) return this.#orphans();
-    return (await this.#overdue()) ?? (await this.#kept()) ?? this.#uneven() ?? this.#orphans();
+    return (
+      (await this.#overdue()) ?? together([await this.#kept(), this.#uneven(), this.#orphans()])
+    );
   }
 
   #spentIn(held: Copy['held']): number[] {
@@ -130,7 +132,7 @@ export class Leftovers {
     if (this.#mayDiffer && isExplained) return null;
     const each = servers.map((server, at) => `${grouped(counts[at]!)} on ${server}`);
     const text = `its replicas keep different numbers of messages: ${listed(each)}`;
-    return { symptom: 'lingering', amount, text };
+    return { symptom: 'lingering', amount, parts: ['replicas'], text };
   }
 
   /** A copy outside the stream's group takes room, and may answer direct gets. */
@@ -142,4 +144,16 @@ export class Leftovers {
     const text = `it has a copy on ${listed(others)}, beside its ${counted(servers.length, 'replica')}`;
     return { symptom: 'lingering', amount: others.length, parts: ['copies'], text };
   }
+}
+
+/** One must not hide another. */
+function together(found: readonly (Obstacle | null)[]): Obstacle | null {
+  const all = found.filter((each) => each !== null);
+  if (all.length === 0) return null;
+  return {
+    symptom: 'lingering',
+    amount: sumOf(all, ({ amount = 1 }) => amount),
+    parts: all.flatMap(({ parts = [] }) => parts),
+    text: all.map(({ text }) => text).join(', and '),
+  };
 }

@@ -1,12 +1,13 @@
 /**
  * When a stream's limits can have removed each message at the earliest. The times come from the
- * ledger and from the configurations that the stream had during the run, never from a server.
+ * ledger and from the configurations that the stream had. A server's reports can only make them later.
  */
 import { getOrInsert, maxOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
 import { Occupancy } from './occupancy.js';
+import { countBelow, rangesOver, type Sightings } from './sightings.js';
 
 /** The servers share lockstep's clock, which may be adjusted during a run. */
 export const CLOCK_SLACK_MS = 250;
@@ -70,6 +71,7 @@ export function removalsOf(
   periods: readonly LimitPeriod[],
   entries: readonly Entry[],
   isFirm: (at: number) => boolean,
+  sightings: Sightings,
 ): Removal[] {
   const removals = entries.map(() => ({
     asOldestMs: Infinity,
@@ -94,7 +96,8 @@ export function removalsOf(
       for (const [at, { sentMs }] of entries.entries())
         note(way, at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
     }
-    for (const [at, by] of pushedFromStream(entries, facts, perSubject, staysInOrder))
+    const pushes = pushedFromStream(entries, facts, perSubject, staysInOrder);
+    for (const [at, by] of whenFull(pushes, entries, facts, sightings))
       note('asOldestMs', at, arrivalsMs[by]!);
     // Such a stream refuses the new message. It only removes what came under a higher limit.
     const kept = keptPerSubject(facts);
@@ -103,8 +106,11 @@ export function removalsOf(
       facts.config['discard_new_per_subject'] === true
         ? maxOf([-1, ...higher.map((earlier) => earlier.untilMs)])
         : Infinity;
-    for (const [at, by] of pushedFromSubject(entries, kept))
-      if (arrivalsMs[by]! <= pushesUntilMs) note('fromSubjectMs', at, arrivalsMs[by]!);
+    for (const [at, by] of pushedFromSubject(entries, kept)) {
+      // A replica that catches up stores what has expired, and then applies this limit to it.
+      const goneMs = arrivalsMs[by]! <= pushesUntilMs ? 0 : removals[at]!.asOldestMs;
+      note('fromSubjectMs', at, Math.max(arrivalsMs[by]!, goneMs));
+    }
   }
   return removals;
 }
@@ -145,6 +151,28 @@ function* pushedFromStream(
       change(entries[oldest]!, (own) => own.removeOldest());
       yield [oldest, by];
     }
+  }
+}
+
+/** Clients and timers also make room, so a push has to wait until some copy can have been full. */
+function* whenFull(
+  pushes: Iterable<Push>,
+  entries: readonly Entry[],
+  { maxMessages, maxBytes }: StreamFacts,
+  sightings: Sightings,
+): Generator<Push> {
+  const seqs = entries.map(({ seq }) => seq);
+  const largest = maxOf(entries.map(({ bytes }) => bytes)) + RECORD_BYTES.file;
+  const fitting = Math.min(
+    maxMessages > 0 ? maxMessages : Infinity,
+    maxBytes > 0 ? Math.floor(maxBytes / largest) : Infinity,
+  );
+  const ranges = rangesOver(fitting, sightings);
+  let next = 0;
+  for (const [at, by] of pushes) {
+    while ((ranges[next]?.last ?? Infinity) < seqs[by]!) next++;
+    const { first = Infinity } = ranges[next] ?? {};
+    if (first <= seqs.at(-1)!) yield [at, Math.max(by, countBelow(seqs, first + 1) - 1)];
   }
 }
 

@@ -64,7 +64,7 @@ export class Losses {
     const releasesMs = entries.map(({ seq, message }) => history.releasedMs(seq, message));
     const isFirm = (at: number): boolean =>
       Math.min(releasesMs[at]!, history.origin?.removedMs(seqs[at]!) ?? Infinity) === Infinity;
-    this.#removals = removalsOf(history.periods, entries, isFirm);
+    this.#removals = removalsOf(history.periods, entries, isFirm, history.watched.sightings);
     for (const [at, removal] of this.#removals.entries())
       removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, releasesMs[at]!);
     this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);

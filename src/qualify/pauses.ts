@@ -127,15 +127,15 @@ function consumersOf(
         attempts: owed(own, firstDeliveriesMs),
         staysDue: !mayLackMessages,
       },
-      {
+      ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
         ...about,
         symptom: 'undelivered',
-        parts: ['pauses of redeliveries'],
-        text: `its consumer ${name} delivered nothing again`,
-        attempts: redeliveries.filter(
+        parts: [`pauses after ${cause}`],
+        text: `its consumer ${name} delivered nothing again after ${cause}`,
+        attempts: attempts.filter(
           ({ seq, atMs, hasFailed }) => !hasFailed || removedMs(seq) > atMs + REDELIVERED_WITHIN_MS,
         ),
-      },
+      })),
       {
         ...about,
         symptom: 'unavailable',

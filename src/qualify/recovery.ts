@@ -35,6 +35,8 @@ export class Recovery {
   readonly #options: RecoveryOptions;
   readonly #watch: StallWatch;
   readonly replicas: Replicas;
+  /** Those of which it never took a message, though its limits had room. */
+  readonly #refusedSizes = new Set<number>();
   /** Milliseconds since 1970. */
   readonly beganMs = Date.now();
 
@@ -85,6 +87,8 @@ export class Recovery {
         (await publisher.series(length, room.sizeMax, signal, fit));
       const sent = ledger.messages.slice(from);
       if (refused === null) {
+        for (const { size, isRejected } of sent)
+          if (isRejected === true) this.#refusedSizes.add(size);
         const isLucky = partlyTaken.length >= PARTLY_TAKEN_MAX && sent.length < SERIES.first;
         return isLucky ? { ...partlyTaken.at(-1)!, isFinal: true } : null;
       }
@@ -102,6 +106,16 @@ export class Recovery {
       () => this.#watch.orUnavailable(attempt()),
       () => 0,
     );
+  }
+
+  /** The sizes that it has taken only without its limits. Any other cause would have outlasted them. */
+  get refusedByLimits(): Obstacle[] {
+    return this.#stream.publisher.acceptedSizes
+      .filter((size) => this.#refusedSizes.has(size))
+      .map((size) => {
+        const text = `it took no message of ${counted(size, 'byte')} within its limits`;
+        return { symptom: 'unavailable', parts: ['limits'], text };
+      });
   }
 
   /** False: its limits may refuse a step of its workloads. */

@@ -83,6 +83,10 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
   const tail = { ...earlier, held: new Map([...expectation.strays].sort(([a], [b]) => a - b)) };
   if (!differences.some(({ symptom }) => symptom === 'shifted'))
     for (const source of expectation.sources) pushAll(differences, reorderedIn(tail, source));
+  const mayGo = mayRemove([]);
+  const keepsAll =
+    !expectation.hasMarkers &&
+    expectation.sources.every(({ selected }) => !selected.some((each) => mayGo(each, 0)));
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
   const [examined, violations] = [matched + removed, sumOf(differences, ({ amount }) => amount)];
@@ -95,7 +99,7 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
     found: new Map(),
     hasMarkers: false,
     foreign: [],
-    removedMs: () => 0,
+    removedMs: () => (keepsAll ? Infinity : 0),
     expiredMs: () => 0,
   };
 }

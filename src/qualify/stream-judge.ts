@@ -6,8 +6,8 @@ import { passes, refuseIfEnded } from '../io/waits.js';
 import { decide, examined } from '../run/decide.js';
 import type { Verdict } from '../run/types.js';
 import { DATA_SYMPTOMS, type Checked } from './check.js';
-import { FULL_REFUSAL, hasSources, isInMemory, isQueue, writesLate } from './config.js';
-import { absenceOf, goneAfterReading, lossesSince } from './last-look.js';
+import { FULL_REFUSAL, hasSources, isInMemory, isQueue, limitOf, writesLate } from './config.js';
+import { absenceOf, beyondLedger, goneAfterReading, lossesSince } from './last-look.js';
 import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
@@ -28,6 +28,7 @@ import type { Client, Seen } from './workloads/workload.js';
 
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
 const CONFIRM_AFTER_MS = 5_000;
+const SHORT_AGE_MS = 60_000;
 
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
 export const SERIES_READING = 2;
@@ -129,10 +130,13 @@ export class StreamJudge {
     const known = new Set(this.#earlier.map(({ text }) => text));
     let reading = await read();
     if (reading.failures.length > 0 || findingsOf(reading).some(({ text }) => !known.has(text))) {
-      const wrong = reading.checked.differences.filter(isWrongMessage);
+      const wrong = [
+        ...reading.checked.differences.filter(isWrongMessage),
+        ...(expiresSoon(this.stream) ? reading.flaws.filter(isExcess) : []),
+      ];
       await passes(CONFIRM_AFTER_MS, signal);
       reading = await read();
-      const lasting = new Set(reading.checked.differences.map(({ symptom }) => symptom));
+      const lasting = new Set(findingsOf(reading).map(({ symptom }) => symptom));
       pushAll(
         this.#obstacles,
         wrong.filter(({ symptom }) => !lasting.has(symptom)),
@@ -159,6 +163,7 @@ export class StreamJudge {
         ...falseDuplicates(publisher.refused, seen.seqOf),
       ]);
     pushAll(this.#obstacles, [
+      ...this.#recovery.refusedByLimits,
       ...this.stream.alterations.obstacles,
       ...flaws,
       ...this.#pauses(checked),
@@ -219,6 +224,7 @@ export class StreamJudge {
     return [
       ...absences,
       ...lost,
+      ...beyondLedger(this.stream, copies, this.#options.disturbances),
       ...goneAfterReading(this.stream, copies, this.#options.disturbances),
       ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
       ...[this.#recovery.replicas.overwritten].filter((each) => each !== null),
@@ -370,6 +376,15 @@ function findingsOf({ checked, flaws }: Reading): Reason[] {
 
 function concernsContent(reason: Reason): boolean {
   return DATA_SYMPTOMS.some((each) => reason.symptom === each && reason.consumer === null);
+}
+
+/** Whether `max_age` can remove an excess between two readings. With markers, one may be there for a moment. */
+function expiresSoon({ config, hasMarkers }: TestedStream): boolean {
+  return limitOf(config, 'max_age') / 1e6 <= SHORT_AGE_MS && !hasMarkers;
+}
+
+function isExcess({ symptom, parts = [] }: Obstacle): boolean {
+  return symptom === 'lingering' && !parts.includes('max_age');
 }
 
 /** A store that is being rebuilt may lack messages, but has no wrong ones. */

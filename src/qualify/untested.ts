@@ -52,7 +52,7 @@ const REMARKS = new Map([
   [SINGLE_REPLICA, ' (one replica)'],
   [OVERTAKEN, ' (the origin can have removed them first)'],
   [SKIPPED, ' (the worker missed messages, which were removed or used up)'],
-  [WHEN_FULL, ' (no publish met a full stream)'],
+  [WHEN_FULL, ' (no publish was refused as full)'],
   [REPEATED, ' (acknowledged messages came again, which a fault can explain)'],
   [EARLY_LOSS, ' (where a limit or a marker can hide them)'],
 ]);

@@ -44,13 +44,20 @@ export interface ConsumerResult {
   readonly missed: number;
 }
 
+type Cause = 'the ack wait' | 'a nak';
+
 export class TestedConsumer implements Client, Changeable {
   readonly name: string;
   readonly sent: Json & { readonly durable_name: string };
   /** The same as the servers confirmed it. */
   answer: Json = {};
   /** Each redelivery, and as a failure each delivery after which it owes one. */
-  readonly redeliveries: (Attempt & { readonly seq: number })[] = [];
+  readonly redeliveries: Record<Cause, (Attempt & { readonly seq: number })[]> = {
+    'the ack wait': [],
+    'a nak': [],
+  };
+  /** The messages that its worker has refused last time. */
+  readonly #refused = new Set<Published>();
   /** The changes that its replicas may have, the confirmed ones first. */
   #changes: readonly Json[] = [{}];
   /** An update without an answer may still happen, so only the same one follows it. */
@@ -143,10 +150,15 @@ export class TestedConsumer implements Client, Changeable {
     const oneIn = isFirst ? CARELESS_ONE_IN.first : CARELESS_ONE_IN.again;
     const isOpen = isFirst || (this.#isOpen(message) && this.#left(message) > 0);
     const mistake = isOpen && disturbances.areOn ? prng.below('mistake', oneIn) : null;
-    const { seq } = delivery;
-    if (!isFirst) this.redeliveries.push({ seq, atMs: Date.now(), hasFailed: false });
-    if ((mistake === 0 || mistake === 1) && this.#left(message) > 0)
-      this.redeliveries.push({ seq, atMs: Date.now(), hasFailed: true });
+    const note = (isNak: boolean, hasFailed: boolean): void =>
+      void this.redeliveries[isNak ? 'a nak' : 'the ack wait'].push({
+        seq: delivery.seq,
+        atMs: Date.now(),
+        hasFailed,
+      });
+    if (!isFirst) note(this.#refused.delete(message), false);
+    if ((mistake === 0 || mistake === 1) && this.#left(message) > 0) note(mistake === 1, true);
+    if (mistake === 1) this.#refused.add(message);
     if (mistake === 0) return;
     if (mistake === 1) return delivery.nak();
     const confirm = this.#deliveries.ack(message, Date.now());
@@ -167,7 +179,11 @@ export class TestedConsumer implements Client, Changeable {
     const { admin, stream } = this.#context;
     const open: readonly (Obstacle | null)[] = await admin
       .consumerInfo(stream, this.name)
-      .then(async (info) => [await this.#open(seen.held, info), ...(await this.#replicas(info))])
+      .then(async (info) => [
+        await this.#open(seen.held, info),
+        await this.#unconfirmed(),
+        ...(await this.#replicas(info)),
+      ])
       .catch((error: unknown) => [this.#failure(error)]);
     const owed = [...this.#passedOver(seen), ...open.filter((each) => each !== null)];
     return [
@@ -255,6 +271,12 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has delivered nothing since the faults`;
       return { symptom: 'undelivered', text };
     }
+    return this.#unfinished(info);
+  }
+
+  async #unconfirmed(): Promise<Obstacle | null> {
+    const { mark, disturbances } = this.#context;
+    if (this.#deliveries.newest.sentMs < disturbances.overMs) return null;
     const { hasAny, lapses } = this.#deliveries.confirmationsSince(disturbances.overMs);
     if (!hasAny) await mark();
     if (!hasAny || lapses >= LAPSES_MAX) {
@@ -264,7 +286,7 @@ export class TestedConsumer implements Client, Changeable {
       const text = `${this.#title} has confirmed ${which}`;
       return { symptom: 'unavailable', parts: ['acknowledgements'], text };
     }
-    return this.#unfinished(info);
+    return null;
   }
 
   /** What its replicas lack. Their states can be compared only when it has no work left. */

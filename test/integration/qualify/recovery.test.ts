@@ -337,6 +337,22 @@ it.concurrent.each<[string, Json, (nth: number, underWay: number) => boolean, st
   60_000,
 );
 
+it.each([
+  [[], []],
+  [[128], ['unavailable']],
+])('a size is refused from the start, and without limits %j is taken', async (sizes, symptoms) => {
+  const { stream, recovery, admin } = await afterFaults({ max_msg_size: 4_096, max_msgs: 10 });
+  const { ledger, publisher } = stream;
+  admin.stateWith = () => Promise.resolve({});
+  vi.spyOn(publisher, 'neverAccepted', 'get').mockReturnValue([[128, 'too large']]);
+  vi.spyOn(publisher, 'acceptedSizes', 'get').mockReturnValue(sizes);
+  vi.spyOn(publisher, 'publish').mockImplementation((subject, size) =>
+    Promise.resolve(Object.assign(ledger.add(subject, size, 0), { isRejected: true })),
+  );
+  expect(await recovery.loadWithinLimits()).toBeNull();
+  expect(recovery.refusedByLimits.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
 it('a subject that was full has room once its messages are gone', async () => {
   const { stream, recovery, admin } = await afterFaults(PER_SUBJECT);
   const [message] = Array.from({ length: 10 }, () => stream.ledger.add('S', 16, 0));

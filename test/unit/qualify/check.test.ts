@@ -479,3 +479,34 @@ it('the ledger recognises only its own payloads, bit by bit', () => {
   for (let at = 0; at < payload.length; at++)
     expect(ledger.identify(payload.with(at, payload[at]! ^ 1))).toBeNull();
 });
+
+describe('the first of six messages is gone, and clients have removed the next three', () => {
+  const published = publish(6);
+  const given = {
+    periods: [period({ max_msgs: 4 })],
+    releasedMs: (seq: number) => (seq >= 2 && seq <= 4 ? 0 : Infinity),
+  };
+
+  it.each<[string, Watched, string[]]>([
+    ['was never near its limit', seen([1, 1, 2, 1], [3, 1, 4, 1], [4, 5, 5], [5, 5, 6]), ['lost']],
+    ['can have been full between two reports', seen([1, 1, 2, 1], [5, 5, 6]), []],
+    ['was seen to be full', seen([3, 1, 4], [4, 2, 5], [5, 5, 6]), []],
+  ])('in a copy that %s', (_, watched, symptoms) => {
+    const checked = check(published, [holding(published, [5, 6])], { ...given, watched });
+    expect(symptomsOf(checked)).toEqual(symptoms);
+  });
+});
+
+it.each([
+  [2e9, []],
+  [500e9, ['lost']],
+])(
+  'with a max_age of %i, a replica that catches up replaces a message of a full subject',
+  (age, symptoms) => {
+    const published = publish(4, (seq) => (seq === 1 ? 'b' : 'a'));
+    const config = { ...refusing(2).facts.config, max_age: age };
+    const watched = seen([10, 1, 4, 3], [11, 1, 4, 3], [900, 5, 4, 0]);
+    const checked = check(published, [[]], { periods: [period(config)], watched });
+    expect(symptomsOf(checked)).toEqual(symptoms);
+  },
+);

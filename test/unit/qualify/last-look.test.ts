@@ -1,6 +1,6 @@
 /** A copy held three messages at 10 ms. A limit can have removed the first. */
 import { expect, it } from 'vitest';
-import { goneAfterReading, lossesSince } from '../../../src/qualify/last-look.js';
+import { beyondLedger, goneAfterReading, lossesSince } from '../../../src/qualify/last-look.js';
 import { Ledger } from '../../../src/qualify/ledger.js';
 
 const COPY = { server: 'n1', held: new Map([1, 2, 3].map((seq) => [seq, null])), upTo: Infinity };
@@ -71,3 +71,21 @@ it.each([
   const faults = { passedUntilMs: (ms: number) => ms + 2_000 };
   expect(goneAfterReading(stream, [{ ...COPY, held }], faults)).toHaveLength(length);
 });
+
+it.each([
+  [2, false, []],
+  [3, false, [1]],
+  [3, true, []],
+])(
+  'one message is acknowledged and one is open, and a copy ends at %i (markers: %s)',
+  (last, hasMarkers, amounts) => {
+    const ledger = new Ledger(0);
+    ledger.add('a', 16, 0);
+    ledger.acknowledge(ledger.add('a', 16, 100), 1);
+    ledger.add('a', 16, 100);
+    const watch = { sightings: new Map([['n1', [{ last }]]]) };
+    const stream = { config: {}, hasMarkers, ledger, watch } as never;
+    const found = beyondLedger(stream, [COPY], { passedUntilMs: (sentMs) => sentMs + 10 });
+    expect(found.map(({ amount }) => amount)).toEqual(amounts);
+  },
+);

@@ -68,7 +68,10 @@ function symptomsOf(part: Part, given: Given): string[] {
         selects,
         firstDeliveriesMs,
         acknowledgements: attempts('confirmation'),
-        redeliveries: attempts('redelivery'),
+        redeliveries: {
+          'the ack wait': attempts('redelivery'),
+          'a nak': attempts('mirror').slice(0, 5),
+        },
       },
     ],
   } as unknown as TestedStream;
