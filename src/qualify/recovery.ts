@@ -193,12 +193,17 @@ export class Recovery {
     const audits = clients.map(async (client) => {
       let found: Obstacle[] = [];
       const attempt = async (): Promise<Obstacle | null> => {
+        const proved = found.filter(({ isFinal }) => isFinal);
         try {
           found = await client.audit(seen);
         } catch (error) {
           if (!(error instanceof LockstepError)) throw error;
           found = [await this.#watch.unavailable(error.message)];
         }
+        // A limit may remove the evidence during the wait.
+        const isGone = ({ symptom }: Obstacle): boolean =>
+          found.every((each) => each.symptom !== symptom);
+        found = [...proved.filter(isGone), ...found];
         return found.find(({ isFinal }) => isFinal !== true) ?? null;
       };
       const first = await this.#watch.until(attempt, () => client.confirmed);

@@ -12,6 +12,7 @@ import { falseDuplicates, storedRefusals } from './misreports.js';
 import { pausesOf } from './pauses.js';
 import { seenIn } from './reading.js';
 import { Recovery } from './recovery.js';
+import { Room } from './room.js';
 import { StreamCopies, type Check, type JudgeOptions, type Reading } from './stream-copies.js';
 import {
   mergedReasons,
@@ -90,7 +91,9 @@ export class StreamJudge {
     this.#inspected = await this.#recovery.inspectConsumers(seen?.held ?? new Map());
     if (!this.#isOpen) return;
     this.#earlier = findingsOf(reading);
-    if (seen !== null)
+    // A full stream refuses the marker without which it cannot remove a message. Upstream: filestore.go, handleRemovalOrSdm.
+    const mayBeStuck = this.stream.hasMarkers && new Room(this.stream).mayBeFull;
+    if (seen !== null && !mayBeStuck)
       this.#passed(await this.#recovery.replicas.cleanUp(seen, this.#copies.readCopy));
     if (await this.#recovery.hasRoomForSteps()) await this.#step();
     else if ([...workloads.keys()].some((name) => name !== 'lifecycle'))

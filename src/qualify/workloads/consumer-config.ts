@@ -34,7 +34,7 @@ export const CONSUMERS_MAX = 10;
 /** A delivery that a fault has lost is repeated after this time at the latest. */
 const WAIT_NS_MAX = 2e9;
 /** Older servers take a backoff only together with a limit. */
-const DELIVERIES_UNREACHED = 1_000_000;
+export const DELIVERIES_UNREACHED = 1_000_000;
 /** No run lets a consumer idle for this long. */
 export const INACTIVE_NS_MIN = 3_600e9;
 /** By key: the values that are tested. Any other one is left out. */

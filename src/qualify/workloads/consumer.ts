@@ -18,7 +18,7 @@ import { withRetries } from '../../nats/jetstream/retry.js';
 import { hasSources, limitOf, originsOf } from '../config.js';
 import { foundInDelivery, type Published } from '../ledger.js';
 import { proven, type Obstacle } from '../symptoms.js';
-import { selects, type ConsumerPlan } from './consumer-config.js';
+import { DELIVERIES_UNREACHED, selects, type ConsumerPlan } from './consumer-config.js';
 import { changedSettings, drawConsumerChanges, wantedSettings } from './consumer-changes.js';
 import { Deliveries, type ReplicaState } from './deliveries.js';
 import { Passes } from './passes.js';
@@ -179,11 +179,11 @@ export class TestedConsumer implements Client, Changeable {
     const { admin, stream } = this.#context;
     const open: readonly (Obstacle | null)[] = await admin
       .consumerInfo(stream, this.name)
-      .then(async (info) => [
-        await this.#open(seen.held, info),
-        await this.#unconfirmed(),
-        ...(await this.#replicas(info)),
-      ])
+      .then(async (info) => {
+        // The others may publish, and then it has work that this info does not show.
+        const ofReplicas = await this.#replicas(info);
+        return [await this.#open(seen.held, info), await this.#unconfirmed(), ...ofReplicas];
+      })
       .catch((error: unknown) => [this.#failure(error)]);
     const owed = [...this.#passedOver(seen), ...open.filter((each) => each !== null)];
     return [
@@ -353,7 +353,7 @@ export class TestedConsumer implements Client, Changeable {
     const { inventory, stream, mayLackMessages } = this.#context;
     if (!inventory.hasFollowerStates) return null;
     // A leader drops a message that is removed or used up, and does not tell its followers.
-    const mayDrop = mayLackMessages() || limitOf(this.sent, 'max_deliver') < Infinity;
+    const mayDrop = mayLackMessages() || limitOf(this.sent, 'max_deliver') < DELIVERIES_UNREACHED;
     const servers = [...(await inventory.infosOf(stream, this.name))].flatMap(([server, info]) =>
       this.#deliveries.isUnknownTo(stateOf(info), mayDrop) ? server : [],
     );

@@ -491,6 +491,13 @@ it.concurrent.each([
   expect((await recovery.stepSeries()).map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
+it('a proof outlasts the wait for something else', async () => {
+  const { recovery } = await afterFaults({}, {}, { stallAtMostMs: 60_000 });
+  const first = [{ symptom: 'skipped', isFinal: true }, { symptom: 'behind' }];
+  const client = { confirmed: 0, audit: vi.fn().mockReturnValueOnce(first).mockReturnValue([]) };
+  expect(await recovery.audit(NOTHING, [client])).toEqual([first[0]]);
+});
+
 it('a stall leaves out only the series of its own workload', async () => {
   const { stream, recovery } = await afterFaults({});
   const client = { load: { step: () => Promise.resolve('no') } };

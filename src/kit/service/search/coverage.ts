@@ -368,7 +368,7 @@ export class Coverage {
 function isExcused({ goal, proof, trial: { point } }: Result): boolean {
   if (goal?.mayNotRecur === true) return proof?.miss === 'unreached';
   const isEarliest = (point?.delay ?? '1ms') === '1ms';
-  return goal?.handler !== undefined && proof?.miss === 'handlerDone' && isEarliest;
+  return (goal?.handler ?? goal?.path) !== undefined && proof?.miss === 'handlerDone' && isEarliest;
 }
 
 function excusesOf(excused: readonly Result[]): string[] {
@@ -382,7 +382,7 @@ function excusesOf(excused: readonly Result[]): string[] {
   return [
     ...(quick.length === 0 ? [] : [`a signal in the handler of ${listed(quick)} (${why})`]),
     ...excused.flatMap(({ goal, trial: { point } }) =>
-      goal!.handler === undefined
+      goal!.mayNotRecur === true
         ? `an exchange of ${point!.service!} with ${point!.dependency!} that did not come again`
         : [],
     ),

@@ -736,6 +736,23 @@ describe('the result', () => {
     expect(resultOf(baselineOf(messages), optionsOf('randomKill'), done).last).toContain(why);
   });
 
+  it('excuses a delivery without an answer that is answered at once in later trials', () => {
+    const once = { subject: 'in.a', receivedMs: 0, ackedMs: 0, end: null } as const;
+    const again = { subject: 'in.a', receivedMs: 9, ackedMs: 10, again: { seq: 1, attempt: 2 } };
+    const proofOf = ({ at }: FaultPoint): Proof => (at === 'work' ? proved('') : done());
+    const baseline = baselineOf([once, again]);
+    const options = { ...optionsOf('randomKill'), ignore: [] };
+    const plan = planSearch(baseline, options);
+    const coverage = new Coverage(baseline, plan, options);
+    for (const { point, goal } of plan.trials) {
+      const proof = proofOf(point);
+      const outcome = proof.miss === null ? 'passed' : 'undecided';
+      const trial = { point: { ...point, delay: '1ms' }, outcome } as Trial;
+      coverage.add({ trial, proof, failure: null, baseline: null }, goal);
+    }
+    expect([plan.trials.length > 1, coverage.decision.outcome]).toEqual([true, 'passed']);
+  });
+
   it('names a point for which the first message had to stand in', () => {
     const options = { ...optionsOf('killBeforeTerm'), ignore: [] };
     const coverage = new Coverage(baselineOf(slow), null, options);
