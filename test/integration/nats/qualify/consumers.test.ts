@@ -78,7 +78,7 @@ onServers('consumers of a scenario', () => {
       symptoms.map(({ symptom, consumer }) => `${symptom} ${consumer ?? 'itself'}`),
     );
     expect(found).toEqual([
-      ['changed itself', 'outdated itself', 'changed books', 'unavailable itself'],
+      ['changed itself', 'changed books', 'outdated itself', 'unavailable itself'],
       ['unavailable itself'],
     ]);
   });
