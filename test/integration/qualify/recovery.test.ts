@@ -765,3 +765,15 @@ describe('a delete marker that was stored at 10 s', () => {
     expect([...stream.markersUntilMs.keys()]).toEqual(staying);
   });
 });
+
+it('a message that the leader keeps does not hide those that a follower keeps', async () => {
+  const { stream, recovery, monitor, admin } = await afterFaults({});
+  const counts = [1, 9].map((messages, at) => [`n${at + 1}`, { last: 9, messages }] as const);
+  vi.spyOn(monitor, 'copiesOf').mockReturnValue(new Map(counts) as never);
+  Object.assign(stream, { clients: [{ isSpent: () => true }] });
+  admin.firstStored = (_, [seq]) => Promise.resolve(seq ?? null);
+  recovery.replicas.servers = ['n1', 'n2'];
+  const held = new Map([[1, stream.ledger.add('S', 16, 0)]]);
+  const found = await recovery.replicas.cleanUp({ ...NOTHING, held }, vi.fn());
+  expect(found).toMatchObject({ symptom: 'lingering', amount: 9, parts: ['replicas'] });
+});
