@@ -38,16 +38,15 @@ export class Room {
     const { name, publisher } = this.#stream;
     const { sizeMax } = this;
     const fitting: Draft[] = [];
+    const fits = async (draft: Draft): Promise<boolean> =>
+      this.takes(draft, await admin.stateWith(name, this.#storedAs(draft)), fitting);
     for (const { subject, size } of drafts.filter((each) => each.size <= sizeMax)) {
-      for (const draft of [subject, publisher.nextSubject(true)].map((own) => ({
-        subject: own,
-        size,
-      }))) {
-        const state = await admin.stateWith(name, this.#storedAs(draft));
-        if (!this.takes(draft, state, fitting)) continue;
-        fitting.push(draft);
-        break;
-      }
+      const [own, fresh] = [
+        { subject, size },
+        { subject: publisher.nextSubject(true), size },
+      ];
+      if (await fits(own)) fitting.push(own);
+      else if (await fits(fresh)) fitting.push(fresh);
     }
     return fitting;
   }

@@ -82,7 +82,7 @@ export function goneAt(seqs: readonly number[], own: readonly Sighting[]): numbe
 }
 
 /**
- * The last sequences at which some copy can have held more messages than this, by their first. Between two
+ * The ranges of its last sequence in which some copy can have held more messages than this, in order. Between two
  * reports, a copy has at most the messages of the first one and all that came after it.
  */
 export function rangesOver(messages: number, sightings: Sightings): SeqRange[] {

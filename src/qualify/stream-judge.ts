@@ -53,7 +53,7 @@ export class StreamJudge {
   readonly #obstacles: Obstacle[] = [];
   /** What an earlier reading has found. */
   #earlier: readonly Reason[];
-  /** What an earlier reading has waited for in vain. */
+  /** The stalls that an earlier reading has found. */
   readonly #stalls: readonly SymptomResult[];
   /** Each workload has been asked for a step. */
   #hasStepped = false;

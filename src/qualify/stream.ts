@@ -105,9 +105,9 @@ export class TestedStream {
   readonly isCopied: boolean;
   /** Its longest wait without progress after the faults, of those that ended well. */
   stallMs = 0;
-  /** A wait for it to remove something has been in vain. */
+  /** It did not remove something in time, so no later reading waits for that again. */
   hasLeftovers = false;
-  /** What its run has left out, as topics of the last line of a pass. */
+  /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];
   /** By server: the keys that its copy had changed, until they were set again. */
   readonly #overwritten = new Map<string, readonly string[]>();

@@ -3,7 +3,7 @@
  * of their leaders. Code that only reads uses api.ts.
  */
 import { toErrorData } from '../../base/errors.js';
-import { objectOf, numberOf, type Json } from '../../base/json.js';
+import { numberOf, objectOf, type Json } from '../../base/json.js';
 import { API_ERROR } from '../assumptions.js';
 import { JetStreamApi } from './api.js';
 import type { NatsConnection } from 'nats';

@@ -40,7 +40,10 @@ export function checkPoint(point: FaultPoint): void {
     point.amidMessages === true &&
     (fault !== 'sigterm' || at !== 'idle' || (point.hold ?? 0) === 0)
   )
-    throw ruleError('arm', "amidMessages needs fault: 'sigterm', at: 'idle' and a hold");
+    throw ruleError(
+      'arm',
+      "amidMessages needs fault: 'sigterm', at: 'idle' and a hold of 1 or more",
+    );
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }
