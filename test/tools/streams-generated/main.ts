@@ -4,6 +4,9 @@
  *
  *   npm run streams-generated -- [--count 100] [--first 1] [--clusters 2]
  */
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { LockstepError } from '../../../src/base/errors.js';
 import { parseCount } from '../../../src/base/units.js';
 import { findServer, versionOf } from '../../../src/nats/servers/binary.js';
@@ -33,8 +36,7 @@ async function main(): Promise<number> {
     while (withTruth('damaged').length < count && seed < first + count) {
       const own = await runCluster(binary, seed++, TARGETS_PER_CLUSTER);
       trials.push(...own);
-      for (const trial of own.filter((each) => !isRight(each)))
-        console.log(`seed ${trial.seed}, ${trial.truth}, ${verdictOf(trial)}: ${trial.details}`);
+      report(own.filter((each) => !isRight(each)));
     }
   };
   await Promise.all(Array.from({ length: clusters }, work));
@@ -43,6 +45,16 @@ async function main(): Promise<number> {
     console.log(`${truth}: ${tally(withTruth(truth).map(verdictOf))}`);
   console.log(`damages: ${tally(withTruth('damaged').map(({ target }) => target.damage!.kind))}`);
   return withTruth('damaged').length >= count && trials.every(isRight) ? 0 : 1;
+}
+
+/** Prints the wrong trials of one run, and keeps its files, since a seed does not repeat the timing. */
+function report(wrong: readonly Trial[]): void {
+  if (wrong[0] === undefined) return;
+  const folder = mkdtempSync(join(tmpdir(), `lockstep-streams-${wrong[0].seed}-`));
+  for (const [name, text] of wrong[0].files) writeFileSync(join(folder, name), text);
+  for (const trial of wrong)
+    console.log(`seed ${trial.seed}, ${trial.truth}, ${verdictOf(trial)}: ${trial.details}`);
+  console.log(`files: ${folder}`);
 }
 
 function verdictOf({ result }: Trial): string {

@@ -16,6 +16,8 @@ export interface Trial {
   readonly result: StreamResult | null;
   /** The configurations, the faults and the damage, for a trial that went wrong. */
   readonly details: string;
+  /** The summary, the events and the servers' logs of its run, by file name. */
+  readonly files: ReadonlyMap<string, string>;
 }
 
 export async function runCluster(binary: string, seed: number, size: number): Promise<Trial[]> {
@@ -24,7 +26,7 @@ export async function runCluster(binary: string, seed: number, size: number): Pr
   setMaxListeners(0, over.signal);
   let servers: string[] = [];
   let planting: Promise<(Planted | null)[]> = Promise.resolve([]);
-  const { summary } = await runStreams(planExplicit(scenario, false), {
+  const { summary, events, serverFiles } = await runStreams(planExplicit(scenario, false), {
     setup: { binary },
     signal: new AbortController().signal,
     onServers: (bed) => void (servers = [...bed.servers.urls]),
@@ -36,6 +38,11 @@ export async function runCluster(binary: string, seed: number, size: number): Pr
     },
   }).finally(() => over.abort());
   const planted = await planting;
+  const files = new Map([
+    ['summary.json', JSON.stringify(summary, null, 2)],
+    ['events.ndjson', events.map((event) => `${JSON.stringify(event)}\n`).join('')],
+    ...serverFiles,
+  ]);
   return targets.map((target, at) => {
     const own = planted[at] ?? null;
     const result = summary.streams.find(({ name }) => name === target.name) ?? null;
@@ -50,7 +57,7 @@ export async function runCluster(binary: string, seed: number, size: number): Pr
     ];
     const { faults } = scenario;
     const details = JSON.stringify({ streams, faults, damage: target.damage, ...own, reasons });
-    return { seed, target, truth: truthOf(target, own), result, details };
+    return { seed, target, truth: truthOf(target, own), result, details, files };
   });
 }
 
