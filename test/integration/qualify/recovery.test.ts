@@ -48,6 +48,7 @@ interface Setting {
   readonly stallAtMostMs?: number;
   readonly disturbances?: Disturbances;
   readonly workloads?: WorkloadName[];
+  readonly consumer?: Json;
   /** The stream that it copies. */
   readonly origin?: TestedStream;
 }
@@ -56,7 +57,8 @@ interface Setting {
 async function afterFaults(own: Json, damage: Json = {}, setting: Setting = {}): Promise<Tested> {
   const { stallAtMostMs = 0, disturbances = SHARED.disturbances, workloads = [], origin } = setting;
   const name = origin === undefined ? 'S' : 'COPY';
-  const streams = [{ config: { name, ...own }, consumers: ['books'], workloads }];
+  const consumers = [{ config: { durable_name: 'books', ...setting.consumer } }];
+  const streams = [{ config: { name, ...own }, consumers, workloads }];
   const plan = planExplicit({ version: 1, name: 'a', streams, faults: [] }, false).streams.at(-1);
   let config: Json = {};
   const store = (sent: Json): Promise<Json> =>
@@ -236,6 +238,35 @@ it('a consumer that does not deliver is also checked for its settings', async ()
   using _copies = vi.spyOn(SHARED.inventory, 'copiesOf').mockResolvedValue(new Map([['n1', {}]]));
   const found = await stream.consumers[0]!.audit(NOTHING);
   expect(found.map(({ symptom }) => symptom)).toEqual(['undelivered', 'outdated']);
+});
+
+it.each<[Json, string[]]>([
+  [{}, ['undelivered', 'behind']],
+  [{ backoff: [1e9] }, ['undelivered', 'behind']],
+  [{ max_deliver: 3 }, ['undelivered']],
+])(
+  'a follower of the consumer %j awaits an ack for a lost delivery',
+  async (consumer, symptoms) => {
+    const { stream } = await afterFaults({}, {}, { consumer });
+    vi.spyOn(stream.publisher, 'mark').mockResolvedValue(true);
+    const info = { config: stream.consumers[0]!.sent, delivered: { consumer_seq: 1 } };
+    const infos = new Map([['n1', { ...info, num_ack_pending: 1 }]]);
+    using _infos = vi.spyOn(SHARED.inventory, 'infosOf').mockResolvedValue(infos);
+    const found = await stream.consumers[0]!.audit(NOTHING);
+    expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+  },
+);
+
+it('a message that the check of a consumer publishes is no lag of its followers', async () => {
+  const { stream } = await afterFaults({});
+  const info = { config: stream.consumers[0]!.sent, num_ack_pending: 0 };
+  vi.spyOn(stream.publisher, 'mark').mockImplementation(() => {
+    info.num_ack_pending++;
+    return Promise.resolve(true);
+  });
+  using _infos = vi.spyOn(SHARED.inventory, 'infosOf').mockResolvedValue(new Map([['n1', info]]));
+  const found = await stream.consumers[0]!.audit(NOTHING);
+  expect([info.num_ack_pending, found.map(({ symptom }) => symptom)]).toEqual([1, ['undelivered']]);
 });
 
 it('lifecycle updates a consumer only after a check', async () => {

@@ -126,6 +126,41 @@ onServers('the readings of a stream', () => {
     },
   );
 
+  it('await a clean-up within the limits, unless the stream can refuse its own markers', async () => {
+    const early = new Set<string>();
+    const cleanUp = vi.spyOn(Replicas.prototype, 'cleanUp');
+    const update = vi.spyOn(TestedStream.prototype, 'update');
+    cleanUp.mockImplementation(({ copies }) => {
+      const [message] = copies[0]!.held.values();
+      const name = message!.subject;
+      if (!update.mock.contexts.some((each) => (each as TestedStream).name === name))
+        early.add(name);
+      return Promise.resolve(null);
+    });
+    const markers = { allow_msg_ttl: true, subject_delete_marker_ttl: 1e9 };
+    const streams = [
+      { name: 'FULL', max_msgs: 5 },
+      { name: 'ROOMY', max_msgs: 1e6, ...markers },
+      { name: 'STUCK', max_msgs: 5, ...markers },
+    ].map((config) => ({ config: { ...config, discard: 'new' } }));
+    await runHarmed({ servers: 1, streams });
+    expect([...early].sort()).toEqual(['FULL', 'ROOMY']);
+  });
+
+  it.each([
+    [30, 'lingering'],
+    [120, null],
+  ])('show an excess only once, with a max_age of %i s: %s', async (seconds, symptom) => {
+    const read = vi.spyOn(StreamCopies.prototype, 'read');
+    read.mockImplementationOnce(async function (this: StreamCopies, origin) {
+      const excess = { symptom: 'lingering', parts: ['max_msgs'], text: 'too many' } as const;
+      return { ...(await this.read(origin)), flaws: [excess] };
+    });
+    const streams = [{ config: { name: 'S', max_age: seconds * 1e9 } }];
+    const { summary } = await runHarmed({ servers: 1, streams });
+    expect(summary.streams[0]!.symptom).toBe(symptom);
+  });
+
   it('end with the expiry of a stream with sources too', async () => {
     const kept = { symptom: 'lingering', text: 'it keeps some' } as const;
     vi.spyOn(Replicas.prototype, 'expire').mockResolvedValueOnce(null).mockResolvedValue(kept);
