@@ -13,6 +13,8 @@ interface KnownBug {
   readonly isLike: (finding: Likeness) => boolean;
 }
 
+const LEADERLESS = 'temporarily unavailable (10008)';
+
 const KNOWN: readonly KnownBug[] = [
   {
     title: 'A mirror that was full shifts its sequences',
@@ -30,7 +32,9 @@ const KNOWN: readonly KnownBug[] = [
   },
   {
     title: 'The followers of a mirror miss what its leader skips',
-    isLike: ({ symptom, traits }) => symptom === 'behind' && traits === 'mirror, replicated',
+    isLike: ({ symptom, traits, consumer, text }) =>
+      traits === 'mirror, replicated' &&
+      (symptom === 'behind' || (consumer === null && text.endsWith(LEADERLESS))),
   },
   {
     title: 'A refused compare-and-set is stored',

@@ -60,3 +60,12 @@ it.each([
   const title = knownBugOf({ ...finding, symptom: 'undelivered' }, version);
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
+
+it.each([
+  ['mirror, replicated', 'JetStream system temporarily unavailable (10008)', true],
+  ['mirror, replicated', 'it takes no update (no answer)', false],
+  ['stream, replicated', 'JetStream system temporarily unavailable (10008)', false],
+])('a %s that says "%s" is a bug of the manual: %s', (traits, text, is) => {
+  const title = knownBugOf({ symptom: 'unavailable', traits, consumer: null, text }, '2.15.2');
+  expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
+});
