@@ -35,13 +35,16 @@ const INBOX = '_INBOX.';
 type Feed = Pick<Delivery, 'stream' | 'consumer'>;
 type OwnStep = Omit<Step, 'service'>;
 
-interface Refusal {
-  readonly fits: (publish: Pick<Step, 'subject' | 'label'>) => boolean;
+export interface Refusal {
+  /** `identity`: the same for the retries of a message, even if one with an id changes its body. */
+  readonly fits: (publish: Pick<Step, 'subject' | 'label'> & { identity: string }) => boolean;
   readonly untilMs: number;
   /** The response to those that ask for one. Default: "no responders". */
   readonly body?: string;
-  /** Whether the first one gets no response at all, and a retry may come late. */
+  /** Whether a retry may come late. */
   readonly isOutage?: boolean;
+  /** Whether the first one gets no response at all. */
+  readonly ignoresFirst?: boolean;
 }
 
 export class ClientObserver implements ConnectionObserver {
@@ -261,14 +264,14 @@ export class ClientObserver implements ConnectionObserver {
     }
     const isRefused = (): boolean =>
       Date.now() < this.#refusal.untilMs &&
-      this.#refusal.fits({ subject, label }) &&
+      this.#refusal.fits({ subject, label, identity: identityOf(frame, label) }) &&
       connection.isOpen;
     // The refusal may begin with this very frame.
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
       return true;
     if (!isRefused()) return false;
-    const { body = null, isOutage = false } = this.#refusal;
-    const isAnswered = reply !== null && !(isOutage && this.#refused === 0);
+    const { body = null, isOutage = false, ignoresFirst = false } = this.#refusal;
+    const isAnswered = reply !== null && !(ignoresFirst && this.#refused === 0);
     if (isAnswered && !connection.respond(reply, body)) return false;
     this.#refused++;
     if (isOutage && reply !== null)
@@ -279,9 +282,8 @@ export class ClientObserver implements ConnectionObserver {
 
   #awaitResponse(frame: MessageFrame, label: string, mayBeStored: boolean, on: Connection): void {
     if (frame.reply === null || !on.isOpen) return;
-    const id = ID.exec(frame.headers)?.[0];
-    const mayRepeat = mayBeStored && id === undefined;
-    const identity = id === undefined ? label : `${frame.subject} ${id}`;
+    const identity = identityOf(frame, label);
+    const mayRepeat = mayBeStored && identity === label;
     const key = this.#process.onRequest(label, identity, mayRepeat ? frame.reply : null);
     const open = { sender: this, frame, label, key, sentMs: Date.now(), mayBeStored };
     setBounded(this.#traffic.requests, frame.reply, open);
@@ -381,6 +383,11 @@ function stepOf(
 
 function labelOf({ subject, payload }: MessageFrame): string {
   return `message ${digestOf(payload)} on ${subject}`;
+}
+
+function identityOf({ subject, headers }: MessageFrame, label: string): string {
+  const id = ID.exec(headers)?.[0];
+  return id === undefined ? label : `${subject} ${id}`;
 }
 
 function messageOf(frame: MessageFrame, seq: number, atMs: number): StreamMessage {

@@ -1,12 +1,15 @@
 /** Breaks the connection of a service that goes on running, or refuses a publish on an open one. */
+import { sumOf } from '../../../../base/collections.js';
 import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
+import type { Refusal as Rule } from '../../proxy/client-observer.js';
 import type { Step } from '../../proxy/traffic.js';
 import {
   asHarness,
   missed,
   proved,
+  siblingsOf,
   type Injection,
   type Observed,
   type Proof,
@@ -80,26 +83,34 @@ export function brokeAtWork(seen: BreakAtWork, { step }: Injection): Proof {
 /** @internal */
 export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
-  const { observer } = service.proxies;
   const { subject, label } = step!;
   const pattern = point.subject ?? withoutIds(subject);
-  const hasNoLeader = point.response === 'noLeader';
-  const forMs = hasNoLeader ? NO_LEADER_MS : REFUSED_FOR_MS;
+  const isOutage = point.response === 'noLeader';
+  const forMs = isOutage ? NO_LEADER_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
   // If the handler's next publish failed too, its retry would repair an error that it has ignored.
-  if (point.response === 'error') {
-    const body = errorResponse(subject, parts.traffic.steps);
-    observer.refuse({ fits: (each) => each.label === label, untilMs, body });
-  } else {
-    observer.refuse({
-      fits: (each) => matches(pattern, each.subject),
-      untilMs,
-      isOutage: hasNoLeader,
-    });
-  }
+  const refusal: Rule =
+    point.response === 'error'
+      ? { fits: repeatsOf(label), untilMs, body: errorResponse(subject, parts.traffic.steps) }
+      : { fits: (each) => matches(pattern, each.subject), untilMs, isOutage };
+  // Another instance would get its redelivery through.
+  const observers = [service, ...siblingsOf(service, on.services)].map(
+    ({ proxies }) => proxies.observer,
+  );
+  for (const [at, observer] of observers.entries())
+    observer.refuse({ ...refusal, ignoresFirst: isOutage && at === 0 });
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(forMs, parts.signal);
-  return { endedMs: Date.now(), refused: observer.refused };
+  return { endedMs: Date.now(), refused: sumOf(observers, ({ refused }) => refused) };
+}
+
+/** Fits the first message with this label, and its retries. */
+function repeatsOf(label: string): Rule['fits'] {
+  let identity: string | undefined;
+  return (each) => {
+    if (each.label === label) identity ??= each.identity;
+    return each.label === label || each.identity === identity;
+  };
 }
 
 /** Clients go by the error, so the stream's name may be empty until it has confirmed such a subject. */
