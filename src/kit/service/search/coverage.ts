@@ -221,16 +221,20 @@ export class Coverage {
       ({ trial, goal }) =>
         trial.point?.fault === 'randomKill' && trial.outcome === 'passed' && goal!.handler,
     );
-    const gapsMs = [...groupBy(kills, ({ goal }) => handlerKey(goal!)).values()].map((own) => {
+    const gaps = [...groupBy(kills, ({ goal }) => handlerKey(goal!)).values()].map((own) => {
       const delaysMs = own.map(({ trial }) =>
         parsePositiveDuration('delay', trial.point!.delay ?? '1ms'),
       );
       const all = [...delaysMs, maxOf(own.map(({ goal }) => goal!.handler!.lengthMs))];
-      return maxOf(all.sort((one, other) => one - other).map((ms, at) => ms - (all[at - 1] ?? 0)));
+      const gapsMs = all.sort((one, other) => one - other).map((ms, at) => ms - (all[at - 1] ?? 0));
+      return { ms: maxOf(gapsMs), of: own[0]!.goal!.handler!.of };
     });
-    return gapsMs.length === 0
-      ? []
-      : [`a kill between writes less than ${duration(Math.ceil(maxOf(gapsMs)))} apart`];
+    const [widest] = gaps.sort((one, other) => other.ms - one.ms);
+    if (widest === undefined) return [];
+    const where = gaps.some(({ of }) => of !== widest.of)
+      ? ` (${plain(widest.of)}; less elsewhere)`
+      : '';
+    return [`a kill between writes less than ${duration(Math.ceil(widest.ms))} apart${where}`];
   }
 
   #servicesWithoutFault(): string[] {
@@ -391,6 +395,6 @@ function excusesOf(excused: readonly Result[]): string[] {
 
 /** The same for the goals whose delays count from the same moment of the same handler. */
 function handlerKey({ points: [point], handler }: Goal): string {
-  const { service, stream, consumer, subject, at } = point!;
-  return JSON.stringify([service, stream, consumer, subject, at, handler!.of]);
+  const { service, stream, consumer, subject, at, hold } = point!;
+  return JSON.stringify([service, stream, consumer, subject, at, hold, handler!.of]);
 }

@@ -42,7 +42,7 @@ function nextLastOfAKind(point: FaultPoint, { services, streams, sends }: Baseli
 }
 
 /** The message on which the service works at a point. A publish may belong to any that is unfinished. */
-function inputAt(
+export function inputAt(
   point: FaultPoint,
   { steps }: KnownService,
   streams: Baseline['streams'],

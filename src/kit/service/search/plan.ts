@@ -1,6 +1,7 @@
 /** The trials of a search: their points and their order. */
 import { createPrng } from '../../../base/prng.js';
 import type { Baseline } from './baseline.js';
+import { holdsPartOfItsBatch } from './batches.js';
 import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
 import { FAULTS, isOutage } from './faults.js';
 import type { Goal } from './goal.js';
@@ -38,9 +39,14 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
   for (const fault of options.faults) {
     const goals = FAULTS[fault].points(setting);
     if ('cause' in goals) omitted.push({ fault, ...goals });
-    for (const goal of 'cause' in goals ? [] : goals) {
+    const planned = ('cause' in goals ? [] : goals).flatMap((goal) => [
+      goal,
+      ...inFullBatch(fault, goal, baseline, options),
+    ]);
+    for (const goal of planned) {
       for (const [round, where] of goal.points.entries()) {
-        const given = { fault, ...where, ...(keepsOrder(fault, goal, options) && { hold: 0 }) };
+        const keepsOrder = goal.path !== undefined && needsNoHold(fault, options);
+        const given = { fault, ...where, ...(keepsOrder && { hold: 0 }) };
         const point = given.hold === undefined ? withHold(given, baseline) : given;
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
@@ -56,8 +62,28 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
 }
 
 /** A message that waits would take another place among redeliveries and in a batch. But some trials need later work. */
-function keepsOrder(fault: ServiceFault, { path }: Goal, { arm }: PlanOptions): boolean {
-  return path !== undefined && !isOutage(fault) && arm.recoverWithin === undefined;
+function needsNoHold(fault: ServiceFault, { arm }: PlanOptions): boolean {
+  return !isOutage(fault) && arm.recoverWithin === undefined;
+}
+
+/** The same goal once more without a hold, if that would leave its batch unfinished. */
+function inFullBatch(
+  fault: ServiceFault,
+  goal: Goal,
+  baseline: Baseline,
+  options: PlanOptions,
+): Goal[] {
+  if (goal.path !== undefined || goal.shape !== undefined || !needsNoHold(fault, options))
+    return [];
+  const points = goal.points.filter(
+    (where) =>
+      where.hold === undefined &&
+      [undefined, 'work', 'receive'].includes(where.at) &&
+      holdsPartOfItsBatch(withHold({ fault, ...where }, baseline), baseline),
+  );
+  return points.length === 0
+    ? []
+    : [{ ...goal, points: points.map((each) => ({ ...each, hold: 0 })) }];
 }
 
 /** Two goals can share a point, and a short handler has few moments. Exchanges at one place may differ in shape. */

@@ -110,6 +110,24 @@ it('kills in a batch aim at the first one, because a trial leaves the last one u
   expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1]));
 });
 
+it.each<[string, (at: number) => number, boolean]>([
+  ['in one batch', (at) => 60 + at / 10, true],
+  ['in two batches', (at) => (at < 4 ? 30 : 600) + at / 10, false],
+  ['one after the other', (at) => 40 * (at + 1), false],
+  ['at once', (at) => 5 * at + 1, false],
+])(
+  'of messages that are finished %s, the third also meets faults without a hold',
+  (_, endOf, does) => {
+    const messages = Array.from({ length: 8 }, (_, at) => {
+      return { subject: 'in.a', receivedMs: 5 * at, ackedMs: endOf(at) };
+    });
+    const holds = pointsOf(baselineOf(messages), 'killAfterAck').flatMap(({ nth, hold }) =>
+      nth === 3 ? [hold] : [],
+    );
+    expect(holds).toEqual(does ? [undefined, 0] : [undefined]);
+  },
+);
+
 it.each([
   [1, []],
   [30, ['2 1ms', '3 15ms']],
@@ -362,7 +380,8 @@ it.each(['serial', 'overlapping'] as const)(
     const steps = [...stepsOf(messages), ...publishes].sort((one, other) => one.atMs - other.atMs);
     const inOrder = steps.filter(({ kind }) => kind === 'publish');
     const points = pointsOf(baselineOf(messages, { steps }), 'killBeforePublish');
-    expect(points.map(({ nth }) => inOrder[nth! - 1]!.label)).toEqual(['1', '30']);
+    const labels = points.map(({ nth }) => inOrder[nth! - 1]!.label);
+    expect(new Set(labels)).toEqual(new Set(['1', '30']));
   },
 );
 
