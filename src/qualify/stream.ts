@@ -152,6 +152,10 @@ export class TestedStream {
       ...shared,
       stream: this.name,
       configs: () => this.#history.map((revision) => revision.config),
+      configsSince: (fromMs) =>
+        this.#history
+          .filter(({ untilMs }) => (untilMs ?? fromMs) >= fromMs)
+          .map((each) => each.config),
       prng: prng.fork(label),
       ledger: this.ledger,
       publisher: this.publisher,

@@ -50,8 +50,13 @@ class MessageIds implements Client {
     this.#context = context;
   }
 
-  get #lifeMs(): number {
-    return maxOf(this.#context.configs().map(windowMsOf)) + EXPIRY_GRACE_MS;
+  /** For an id that was stored at that time: until when it has to be known, and when it has to be forgotten. */
+  #windowOf(storedMs: number): { knownUntilMs: number; forgottenMs: number } {
+    const windowsMs = this.#context.configsSince(storedMs).map(windowMsOf);
+    return {
+      knownUntilMs: storedMs + minOf(windowsMs),
+      forgottenMs: storedMs + maxOf(windowsMs) + EXPIRY_GRACE_MS,
+    };
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -91,12 +96,14 @@ class MessageIds implements Client {
 
   /** The oldest stored id that it has to know, and the latest that it should have forgotten. */
   #aroundWindow(): Id[] {
-    const knownFromMs = Date.now() - minOf(this.#context.configs().map(windowMsOf));
-    const storedMs = ({ attempts }: Id): number | undefined =>
-      attempts.find(({ seq }) => seq !== null)?.acknowledgedMs;
+    const nowMs = Date.now();
+    const windows = this.#ids.flatMap((id) => {
+      const { acknowledgedMs } = id.attempts.find(({ seq }) => seq !== null) ?? {};
+      return acknowledgedMs === undefined ? [] : { id, ...this.#windowOf(acknowledgedMs) };
+    });
     return [
-      this.#ids.find((id) => (storedMs(id) ?? 0) >= knownFromMs + WINDOW_MARGIN_MS),
-      this.#ids.findLast((id) => (storedMs(id) ?? Infinity) + this.#lifeMs < Date.now()),
+      windows.find(({ knownUntilMs }) => knownUntilMs >= nowMs + WINDOW_MARGIN_MS)?.id,
+      windows.findLast(({ forgottenMs }) => forgottenMs < nowMs)?.id,
     ].filter((id) => id !== undefined);
   }
 
@@ -104,9 +111,10 @@ class MessageIds implements Client {
     const sent = await this.#context.publisher.send(id.subject, { 'Nats-Msg-Id': id.name });
     id.attempts.push(sent.message);
     if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
-    const { acknowledgedMs = Infinity } =
+    const { acknowledgedMs = Date.now() } =
       id.attempts.find(({ seq }) => seq === sent.duplicateOf) ?? {};
-    const sinceMs = sent.message.sentMs - this.#lifeMs;
+    const lifeMs = this.#windowOf(acknowledgedMs).forgottenMs - acknowledgedMs;
+    const sinceMs = sent.message.sentMs - lifeMs;
     // A server that starts or catches up keeps old ids for another window. Upstream: stream.go, storeMsgIdLocked.
     if (acknowledgedMs < sinceMs && !this.#context.disturbances.isUpset(sinceMs, Date.now()))
       this.#outlived.push(sent.duplicateOf);
@@ -129,8 +137,7 @@ class MessageIds implements Client {
 
   /** A server that restarts or catches up knows only the ids of the messages that it still holds. */
   #storedTwice({ attempts }: Id, { seqOf, removedMs }: Seen): [number, number][] {
-    const { configs, disturbances } = this.#context;
-    const windowMs = minOf(configs().map(windowMsOf));
+    const { disturbances } = this.#context;
     const stored = attempts
       .flatMap((message) => (seqOf(message) === null ? [] : { ...message, seq: seqOf(message)! }))
       .sort((one, other) => one.seq - other.seq);
@@ -141,7 +148,7 @@ class MessageIds implements Client {
         first.sentMs <= disturbances.overMs &&
         disturbances.mayHaveRecovered(first.sentMs, arrivedMs);
       const forgottenMs = Math.min(
-        first.sentMs + windowMs,
+        this.#windowOf(first.sentMs).knownUntilMs,
         mayForget ? removedMs(first.seq) : Infinity,
       );
       return arrivedMs < forgottenMs ? [[first.seq, second.seq]] : [];

@@ -28,6 +28,8 @@ export interface Context {
   readonly stream: string;
   /** Every configuration that the stream may have had, from the first on. */
   readonly configs: () => readonly StreamConfig[];
+  /** Those that can have been in force since that time. */
+  readonly configsSince: (fromMs: number) => readonly StreamConfig[];
   readonly admin: JetStreamAdmin;
   readonly inventory: Inventory;
   readonly disturbances: Disturbances;

@@ -269,6 +269,27 @@ it('a message that the check of a consumer publishes is no lag of its followers'
   expect([info.num_ack_pending, found.map(({ symptom }) => symptom)]).toEqual([1, ['undelivered']]);
 });
 
+it('an id is repeated within a window that an update has raised', async () => {
+  const workloads: WorkloadName[] = ['messageIds'];
+  const { stream, monitor } = await afterFaults({ duplicate_window: 20e9 }, {}, { workloads });
+  await stream.update({ duplicate_window: 120e9 }, monitor);
+  stream.observe(Object.assign(monitor, { answersEverywhere: true }));
+  const { ledger, publisher } = stream;
+  const send = vi.spyOn(publisher, 'send').mockImplementation((subject) => {
+    const message = ledger.add(subject, 16, Date.now());
+    ledger.acknowledge(message, message.id + 1);
+    return Promise.resolve({ message, failure: null, isConflict: false, duplicateOf: 0 });
+  });
+  const startMs = Date.now();
+  using now = vi.spyOn(Date, 'now');
+  for (const ms of [1_000, 60_000]) {
+    now.mockReturnValue(startMs + ms);
+    await stream.workloads.get('messageIds')!.load!.step();
+  }
+  const ids = send.mock.calls.map(([, headers]) => headers['Nats-Msg-Id']);
+  expect(ids).toEqual(['id-0', 'id-0', 'id-0', 'id-1', 'id-1']);
+});
+
 it('lifecycle updates a consumer only after a check', async () => {
   const { stream } = await afterFaults({}, {}, { workloads: ['lifecycle'] });
   const change = vi.spyOn(stream.consumers[0]!, 'change').mockResolvedValue();
