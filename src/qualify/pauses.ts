@@ -15,7 +15,7 @@ import type { Attempt } from './workloads/workload.js';
 /** Fewer messages can all have been removed before their turn. */
 const FAILURES_MIN = 10;
 /** Well beyond the longest ack wait of a run. */
-const REDELIVERED_WITHIN_MS = 5_000;
+const DELIVERED_WITHIN_MS = 5_000;
 const WHOLE = 'of its load';
 
 export interface PauseRules {
@@ -32,17 +32,20 @@ export interface PauseRules {
 
 /** What a stream has to go on with, and what it is called if it does not. */
 interface Duty extends Obstacle {
-  readonly attempts: readonly Attempt[];
-  /** What has failed stays due, so a row lasts until the next success. */
-  readonly staysDue?: boolean;
+  readonly attempts: readonly Due[];
+}
+
+interface Due extends Attempt {
+  /** What has failed stays due until then, also without a further attempt. */
+  readonly untilMs?: number;
 }
 
 export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const stalled = (duties: readonly Duty[]): Obstacle[] =>
-    duties.flatMap(({ attempts, staysDue = false, text, ...rest }) => {
+    duties.flatMap(({ attempts, text, ...rest }) => {
       const ms = maxOf([
         ...rules.calms.map((calm) => longestRowMs(attempts, calm, rules)),
-        stream.origin === null ? lastRowMs(attempts, staysDue, rules) : 0,
+        stream.origin === null ? lastRowMs(attempts, rules) : 0,
       ]);
       const amount = Math.round(ms / 1_000);
       const found = { ...rest, amount, text: `for ${duration(ms)} without a fault ${text}` };
@@ -54,17 +57,22 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
     .filter((message) => stream.subjectOf(message) !== null);
   const room = minOf([stream, ...inputs].map((each) => new Room(each).sizeMax));
   const fitting = selected.filter(({ size }) => size <= room);
-  const due = fitting.filter(({ seq }) => seq !== null);
+  const stored = fitting.filter(({ seq }) => seq !== null);
   const own = new Room(stream);
-  const { mayBeFull } = own;
   if (stream.origin === null) {
     // Its parts stall together with its load, so only the first is reported.
-    const load = stalled(loadOf(stream, fitting, mayBeFull)).slice(0, 1);
-    const workloads = own.tookWorkloads ? stalled(workloadsOf(stream)) : [];
-    return [...load, ...workloads, ...stalled(consumersOf(stream, due, rules))];
+    const load = stalled(loadOf(stream, fitting, own.rightlyRefused)).slice(0, 1);
+    const workloads = stalled(workloadsOf(stream, own.takesWorkloadsUntilMs));
+    return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules))];
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
-  if (mayBeFull || selected.some(({ size }) => size > own.sizeMax)) return [];
+  const { sizeMax, fullFromMs } = own;
+  const tooLarge = selected.find(
+    ({ size, headerBytes = 0, seq, isRejected }) =>
+      size + headerBytes > sizeMax && (seq !== null || isRejected !== true),
+  );
+  const blockedMs = Math.min(fullFromMs, tooLarge?.sentMs ?? Infinity);
+  const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const attempts = owed(due, advancesIn(stream.watch.sightings));
   const stuck = stalled([
     { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
@@ -76,10 +84,9 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
 function loadOf(
   { publisher }: TestedStream,
   fitting: readonly Published[],
-  mayBeFull: boolean,
+  answered: ReadonlySet<Published>,
 ): Duty[] {
   const sizes = new Set(publisher.acceptedSizes);
-  const answered = new Set(mayBeFull ? publisher.refused.map(({ message }) => message) : []);
   const parts = new Map<string, Attempt[]>();
   for (const message of fitting) {
     const { subject, size, sentMs, seq, headerBytes } = message;
@@ -103,15 +110,16 @@ function loadOf(
     });
 }
 
-function workloadsOf({ workloads, steps }: TestedStream): Duty[] {
+function workloadsOf({ workloads, steps }: TestedStream, untilMs: number): Duty[] {
   return Array.from(workloads, ([name, client]) => {
-    const [parts, attempts] = [[`pauses of ${name}`], steps.get(client) ?? []];
+    const parts = [`pauses of ${name}`];
+    const attempts = (steps.get(client) ?? []).filter(({ atMs }) => atMs < untilMs);
     return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
   });
 }
 
 function consumersOf(
-  { consumers, mayLackMessages }: TestedStream,
+  { consumers }: TestedStream,
   due: readonly Published[],
   { removedMs }: PauseRules,
 ): Duty[] {
@@ -124,17 +132,18 @@ function consumersOf(
         ...about,
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
-        attempts: owed(own, firstDeliveriesMs),
-        staysDue: !mayLackMessages,
+        attempts: owed(own, firstDeliveriesMs, removedMs),
       },
       ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
         ...about,
         symptom: 'undelivered',
         parts: [`pauses after ${cause}`],
         text: `its consumer ${name} delivered nothing again after ${cause}`,
-        attempts: attempts.filter(
-          ({ seq, atMs, hasFailed }) => !hasFailed || removedMs(seq) > atMs + REDELIVERED_WITHIN_MS,
-        ),
+        attempts: attempts
+          .map((each) => ({ ...each, untilMs: removedMs(each.seq) }))
+          .filter(
+            ({ atMs, hasFailed, untilMs }) => !hasFailed || untilMs > atMs + DELIVERED_WITHIN_MS,
+          ),
       })),
       {
         ...about,
@@ -147,9 +156,17 @@ function consumersOf(
 }
 
 /** Each message counts as a failure until there is progress. */
-function owed(messages: readonly Published[], progressMs: readonly number[]): Attempt[] {
+function owed(
+  messages: readonly Published[],
+  progressMs: readonly number[],
+  removedMs: PauseRules['removedMs'] = () => 0,
+): Due[] {
   return [
-    ...messages.map(({ sentMs }) => ({ atMs: sentMs, hasFailed: true })),
+    ...messages.map(({ sentMs, seq }) => ({
+      atMs: sentMs,
+      hasFailed: true,
+      untilMs: removedMs(seq!),
+    })),
     ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
   ];
 }
@@ -178,17 +195,27 @@ function longestRowMs(attempts: readonly Attempt[], calm: Span, rules: PauseRule
 }
 
 /** The row that outlasts the load, whose end is no fault. If it never ends, the recovery reports that. */
-function lastRowMs(attempts: readonly Attempt[], staysDue: boolean, rules: PauseRules): number {
+function lastRowMs(attempts: readonly Due[], rules: PauseRules): number {
   const calm = rules.calms.at(-1);
   if (calm?.untilMs !== rules.overMs) return 0;
   const successes = attempts.flatMap(({ atMs, hasFailed }) => (hasFailed ? [] : atMs));
   const fromMs = maxOf([calm.fromMs, ...successes.filter((atMs) => atMs < rules.overMs)]);
   const untilMs = minOf(successes.filter((atMs) => atMs >= rules.overMs));
-  const row = attempts.flatMap(({ atMs, hasFailed }) =>
-    hasFailed && atMs >= fromMs && atMs < untilMs ? atMs : [],
+  const row = attempts.filter(
+    ({ atMs, hasFailed }) => hasFailed && atMs >= fromMs && atMs < untilMs,
   );
-  if (untilMs === Infinity || row.length < FAILURES_MIN || minOf(row) >= rules.overMs) return 0;
-  return lengthMs(minOf(row), staysDue ? untilMs : maxOf(row), rules);
+  const beganMs = minOf(row.map(({ atMs }) => atMs));
+  if (untilMs === Infinity || row.length < FAILURES_MIN || beganMs >= rules.overMs) return 0;
+  // A message that comes after the load does not show that the earlier ones were still waiting.
+  const dueUntilMs = maxOf(
+    row.map(({ atMs, untilMs: ownMs }) => {
+      if (ownMs === undefined) return atMs;
+      return atMs < rules.overMs || untilMs - atMs > DELIVERED_WITHIN_MS
+        ? Math.max(atMs, ownMs)
+        : 0;
+    }),
+  );
+  return lengthMs(beganMs, Math.min(untilMs, dueUntilMs), rules);
 }
 
 function lengthMs(fromMs: number, untilMs: number, { lateMsAt }: PauseRules): number {

@@ -6,10 +6,11 @@ import { maxOf, minOf, sumOf } from '../base/collections.js';
 import { numberOf, objectOf, type Json } from '../base/json.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { discardsOld } from '../verify/retention.js';
-import { factsOfConfig, limitOf, mayRefuse, type Usage } from './config.js';
+import { factsOfConfig, FULL_REFUSAL, limitOf, mayRefuse, type Usage } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, RECORD_BYTES, RECORD_BYTES_MAX } from './limits.js';
 import type { Draft } from './publisher.js';
+import { countBelow } from './sightings.js';
 import type { TestedStream } from './stream.js';
 
 /** More than the payload and the headers of any message of a workload. */
@@ -96,32 +97,72 @@ export class Room {
 
   /** Whether it can have been full at any time. */
   get mayBeFull(): boolean {
-    const { ledger, origin, subjectOf } = this.#stream;
-    // A copy never gets what its origin has refused.
-    const offered = ledger.messages.filter(
-      (each) => subjectOf(each) !== null && (origin === null || !this.#refused.has(each)),
-    );
-    const ofEach = RECORD_BYTES.file + (this.#stream.hasMarkers ? MARKER_BYTES : 0);
-    const { length: messages } = offered;
-    const bytes = sumOf(offered, (each) => bytesOf(each, subjectOf(each)) + ofEach);
-    const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
-    return this.#configs.some((config) => mayRefuse(config, usage));
+    return this.fullFromMs < Infinity;
   }
 
-  /** The largest message that each of its configurations is sure to take and to keep. */
+  /** When the first message was sent for which it can have lacked room. Infinite: none was. */
+  get fullFromMs(): number {
+    const { ledger, origin, subjectOf, hasMarkers } = this.#stream;
+    const ofEach = RECORD_BYTES.file + (hasMarkers ? MARKER_BYTES : 0);
+    const configs = this.#configs;
+    let [messages, bytes] = [0, 0];
+    for (const each of ledger.messages) {
+      const subject = subjectOf(each);
+      // A copy never gets what its origin has refused.
+      if (subject === null || (origin !== null && this.#refused.has(each))) continue;
+      messages++;
+      bytes += bytesOf(each, subject) + ofEach;
+      const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
+      if (configs.some((config) => mayRefuse(config, usage))) return each.sentMs;
+    }
+    return Infinity;
+  }
+
+  /** The messages that it has refused as full, while some replica reported too little room for them. */
+  get rightlyRefused(): Set<Published> {
+    const { publisher, watch, subjectOf, hasMarkers } = this.#stream;
+    this.#countNew();
+    const periods = this.#stream.periods(Infinity);
+    const reports = Array.from(watch.sightings.values(), (own) => ({
+      own,
+      timesMs: own.map(({ atMs }) => atMs),
+    }));
+    const lackedRoom = (message: Published): boolean =>
+      reports.some(({ own, timesMs }) => {
+        const { sentMs, size } = message;
+        const { messages = 0, bytes = 0 } = own[countBelow(timesMs, sentMs + 1) - 1] ?? {};
+        const stored = (this.#counts.get(subjectOf(message)) ?? 0) + Number(hasMarkers);
+        const ofMessage = size + RECORD_BYTES_MAX;
+        const usage = {
+          messages: messages + 1,
+          bytes: bytes + ofMessage,
+          ofSubject: Math.min(messages, stored) + 1,
+          ofMessage,
+        };
+        return periods.some(
+          ({ facts, fromMs, untilMs }) =>
+            fromMs <= sentMs && sentMs <= untilMs && mayRefuse(facts.config, usage),
+        );
+      });
+    return new Set(
+      publisher.refused.flatMap(({ message, response }) =>
+        FULL_REFUSAL.test(response) && lackedRoom(message) ? message : [],
+      ),
+    );
+  }
+
+  /** The largest payload with headers that each of its configurations is sure to take and to keep. */
   get sizeMax(): number {
-    // A copy also gets the headers of workloads, which their sizes leave out.
-    const added = this.#stream.origin === null ? 0 : WORKLOAD_SIZE_MAX;
     const sizes = this.#configs.flatMap((config) => [
       limitOf(config, 'max_bytes') - RECORD_BYTES_MAX,
-      limitOf(config, 'max_msg_size') - added,
+      limitOf(config, 'max_msg_size'),
     ]);
     return minOf(sizes);
   }
 
-  /** Whether no limit can have refused a message of a workload so far. */
-  get tookWorkloads(): boolean {
-    return this.sizeMax >= WORKLOAD_SIZE_MAX && !this.mayBeFull;
+  /** Until when no limit can have refused a message of a workload. */
+  get takesWorkloadsUntilMs(): number {
+    return this.sizeMax >= WORKLOAD_SIZE_MAX ? this.fullFromMs : 0;
   }
 
   #storedAs(draft: Draft): string {

@@ -16,9 +16,16 @@ interface Given {
   readonly limits?: Json;
   /** Whether the load fails with a refusal, and not for lack of an answer. */
   readonly isRefused?: boolean;
+  readonly response?: string;
+  /** How many messages the stream reports. */
+  readonly reported?: number;
+  /** The limits of a mirror's origin have refused the large messages. */
+  readonly lacksLarge?: boolean;
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
   readonly overMs?: number;
+  /** Nothing is sent from then until the end of the pause. */
+  readonly idleFrom?: number;
   /** When a limit can have removed any message. */
   readonly removedMs?: number;
   readonly lateMsAt?: (atMs: number) => number;
@@ -26,29 +33,35 @@ interface Given {
 
 function symptomsOf(part: Part, given: Given): string[] {
   const { pause: [from, until] = [10, 70], limits, oneIn = 1, lateMsAt = () => 0 } = given;
-  const { overMs = 150_000, removedMs = Infinity } = given;
+  const { overMs = 150_000, removedMs = Infinity, reported = 10 } = given;
+  const { response = 'maximum messages exceeded' } = given;
   const disturbances = Object.assign(new Disturbances(), { beganMs: 0, overMs });
   disturbances.upset('kill', 60_000, true);
   disturbances.release('kill', 70_000);
   const fails = (own: Part, id: number): boolean => own === part && id > from && id < until;
+  const isSent = ({ id }: Published): boolean => id < (given.idleFrom ?? until) || id >= until;
   const messages = Array.from({ length: 150 }, (_, id): Published => {
     const [subject, size] = [id % 2 === 0 ? 'a' : 'b', id % 3 === 0 ? 2_000 : 16];
     const hasFailed =
       fails('load', id) ||
       (subject === 'a' && fails('subject', id)) ||
       (size > 16 && fails('size', id));
-    return { id, subject, size, sentMs: 1_000 * id, seq: hasFailed ? null : id + 1 };
-  });
+    const isRejected = size > 16 && given.lacksLarge === true;
+    const seq = hasFailed || isRejected ? null : id + 1;
+    return { id, subject, size, sentMs: 1_000 * id, seq, isRejected };
+  }).filter(isSent);
   const selects = ({ id }: Published): boolean => id % oneIn === 0;
   const arrivals = (own: Part) =>
     messages
       .filter((each) => selects(each) && !fails(own, each.id))
-      .map(({ id, sentMs }) => ({ last: id + 1, atMs: sentMs + 1 }));
+      .map(({ id, sentMs }) => ({ last: id + 1, messages: reported, atMs: sentMs + 1 }));
   const attempts = (own: Part) =>
     messages.map(({ id, sentMs }) => ({ atMs: sentMs, hasFailed: fails(own, id) }));
-  const periodsOf = (own?: Json) => () => [{ facts: factsOfConfig({ name: 'S', ...own }) }];
+  const periodsOf = (own?: Json) => () => [
+    { facts: factsOfConfig({ name: 'S', ...own }), fromMs: 0, untilMs: Infinity },
+  ];
   const refused = messages.flatMap((message) =>
-    given.isRefused === true && message.seq === null ? { message } : [],
+    given.isRefused === true && message.seq === null ? { message, response } : [],
   );
   const publisher = { acceptedSizes: [16, 2_000], refused };
   const origin = { ledger: { messages }, periods: periodsOf(), origin: null, publisher };
@@ -85,6 +98,8 @@ function symptomsOf(part: Part, given: Given): string[] {
   return pausesOf(stream, rules).map(({ symptom }) => symptom);
 }
 
+const FULL = { discard: 'new', max_msgs: 10 };
+
 const SYMPTOMS = Object.entries({
   load: 'unavailable',
   subject: 'unavailable',
@@ -112,10 +127,25 @@ it.each(SYMPTOMS.filter(([part]) => part !== 'mirror'))(
   },
 );
 
+it.each(['delivery', 'redelivery'] as const)(
+  'a %s stays due after the load, until its message can be gone',
+  (part) => {
+    const given = { pause: [85, 135], overMs: 110_000, idleFrom: 110 } as const;
+    expect(symptomsOf(part, given)).toEqual(['undelivered']);
+    expect(symptomsOf(part, { ...given, removedMs: 120_000 })).toEqual([]);
+  },
+);
+
 it.each<[Part, Given, string[]]>([
   ['load', { limits: { discard: 'new', max_msgs: 10 }, isRefused: true }, []],
   ['load', { limits: { discard: 'new', max_msgs: 10 } }, ['unavailable']],
   ['load', { limits: { discard: 'new', max_bytes: 1e8 }, isRefused: true }, ['unavailable']],
+  ['load', { limits: FULL, isRefused: true, reported: 3 }, ['unavailable']],
+  ['load', { limits: FULL, isRefused: true, response: 'insufficient resources' }, ['unavailable']],
+  ['workload', { limits: { discard: 'new', max_msgs: 100 } }, ['unavailable']],
+  ['mirror', { limits: { discard: 'new', max_msgs: 100 } }, ['stuck']],
+  ['mirror', { limits: { max_msg_size: 2_000 } }, ['stuck']],
+  ['mirror', { limits: { max_msg_size: 1_500 }, lacksLarge: true }, ['stuck']],
   ['workload', { limits: { discard: 'new', max_msgs: 10 } }, []],
   ['workload', { limits: { discard: 'new', max_bytes: 1e8 } }, ['unavailable']],
   ['mirror', { limits: { discard: 'new', max_msgs: 10 } }, []],
