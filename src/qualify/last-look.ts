@@ -54,7 +54,7 @@ export function beyondLedger(
     ledger,
     watch,
   }: Pick<TestedStream, 'config' | 'hasMarkers' | 'ledger' | 'watch'>,
-  copies: readonly Copy[],
+  servers: readonly string[],
   { passedUntilMs }: Pick<Disturbances, 'passedUntilMs'>,
 ): Obstacle[] {
   const acknowledged = maxOf(ledger.acknowledged);
@@ -63,7 +63,7 @@ export function beyondLedger(
   const { length: open } = ledger.messages.filter(
     ({ seq, sentMs }) => seq === null && passedUntilMs(sentMs) >= newest.sentMs,
   );
-  return copies.flatMap(({ server }): Obstacle[] => {
+  return servers.flatMap((server): Obstacle[] => {
     const { last = 0 } = watch.sightings.get(server)?.at(-1) ?? {};
     const text = `${server} reports ${grouped(last)} as its last sequence, and the last acknowledged one is ${grouped(acknowledged)}`;
     const amount = last - acknowledged - open;

@@ -163,11 +163,17 @@ function* whenFull(
 ): Generator<Push> {
   const seqs = entries.map(({ seq }) => seq);
   const largest = maxOf(entries.map(({ bytes }) => bytes)) + RECORD_BYTES.file;
-  const fitting = Math.min(
-    maxMessages > 0 ? maxMessages : Infinity,
-    maxBytes > 0 ? Math.floor(maxBytes / largest) : Infinity,
-  );
-  const ranges = rangesOver(fitting, sightings);
+  /** For each position: the bytes of all entries before it. */
+  const sums = [0];
+  for (const { bytes } of entries) sums.push(sums.at(-1)! + bytes + RECORD_BYTES.file);
+  const ranges = rangesOver(({ last, messages, bytes = Infinity }) => {
+    const free = maxBytes - Math.min(bytes, messages * largest);
+    const over = countBelow(sums, sums[countBelow(seqs, last + 1)]! + free + 1) - 1;
+    return Math.min(
+      maxMessages > 0 ? last + maxMessages - messages + 1 : Infinity,
+      maxBytes > 0 ? (seqs[Math.max(0, over)] ?? Infinity) : Infinity,
+    );
+  }, sightings);
   let next = 0;
   for (const [at, by] of pushes) {
     while ((ranges[next]?.last ?? Infinity) < seqs[by]!) next++;

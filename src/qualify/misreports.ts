@@ -1,5 +1,5 @@
 /** Finds the answers and reports of a stream that its own messages refute. */
-import { minOf } from '../base/collections.js';
+import { minOf, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
 import type { StreamState } from '../core/stream/types.js';
 import type { Published, Refused } from './ledger.js';
@@ -61,6 +61,8 @@ export interface Reports {
 }
 
 export interface ReportedCopy extends Copy, Reports {
+  /** Those of the first report. */
+  readonly bytes?: number;
   /** Of a leader: what clients got as the stream's info. */
   readonly toClients?: Reports;
   /** The last sequence of that info, if the servers' own reports refute it. */
@@ -81,6 +83,30 @@ export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boo
   const text = `${server} reports ${grouped(wrongLast)} as its last sequence, and is at ${grouped(before.last)}`;
   const amount = Math.abs(wrongLast - before.last);
   return [{ symptom: 'misreported', amount, parts: ['counts'], text }];
+}
+
+/** What a message takes in a store. */
+export interface Weights {
+  readonly least: (message: Published) => number;
+  readonly most: (message: Published) => number;
+  /** Of any message, also one that is gone or that the server has written. */
+  readonly largest: number;
+}
+
+/** A copy that counts other bytes than it holds reaches `max_bytes` at the wrong time. */
+export function misweighed(
+  { server, held, before, bytes }: ReportedCopy,
+  { least, most, largest }: Weights,
+): Obstacle[] {
+  const messages = [...held.values()].filter((each) => each !== null);
+  const unread = before.messages - messages.length;
+  if (bytes === undefined || unread < 0 || messages.length < held.size) return [];
+  const [low, high] = [sumOf(messages, least), sumOf(messages, most) + unread * largest];
+  if (bytes >= low && bytes <= high) return [];
+  const holds = bytes < low ? `at least ${grouped(low)}` : `at most ${grouped(high)}`;
+  const text = `${server} reports ${counted(bytes, 'byte')}, and holds ${holds}`;
+  const amount = Math.max(low - bytes, bytes - high);
+  return [{ symptom: 'misreported', amount, parts: ['bytes'], text }];
 }
 
 function refuted(

@@ -6,6 +6,8 @@ import type { SeqRange, StreamState } from '../core/stream/types.js';
 import type { Published } from './ledger.js';
 
 export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages'> {
+  /** Unset: any number that so many messages can take. */
+  readonly bytes?: number;
   /** Milliseconds since 1970, not before the server answered. */
   readonly atMs: number;
 }
@@ -82,14 +84,19 @@ export function goneAt(seqs: readonly number[], own: readonly Sighting[]): numbe
 }
 
 /**
- * The ranges of its last sequence in which some copy can have held more messages than this, in order. Between two
+ * The ranges of its last sequence in which some copy can have been over a limit, in order. Between two
  * reports, a copy has at most the messages of the first one and all that came after it.
+ *
+ * @param overAt  the first sequence with which a copy can be over the limit, after such a report
  */
-export function rangesOver(messages: number, sightings: Sightings): SeqRange[] {
+export function rangesOver(
+  overAt: (seen: Omit<Sighting, 'first' | 'atMs'>) => number,
+  sightings: Sightings,
+): SeqRange[] {
   if (sightings.size === 0) return [{ first: 0, last: Infinity }];
   const ranges = [...sightings.values()].flatMap((own) =>
     [{ last: 0, messages: 0 }, ...own].map((seen, at) => ({
-      first: seen.last + messages - seen.messages + 1,
+      first: overAt(seen),
       // A crash may take the latest ones back.
       last: Math.max(seen.last, own[at]?.last ?? Infinity, own[at + 1]?.last ?? Infinity),
     })),

@@ -4,15 +4,14 @@
  * acknowledged message arrives once and in order, unless a limit or a client can have removed it.
  */
 import { maxOf, pushAll, sumOf } from '../base/collections.js';
-import { numberOf } from '../base/json.js';
 import { counted, grouped } from '../base/text.js';
-import { discardsOld } from '../verify/retention.js';
 import { EARLIER, EVERYWHERE, type Checked, type Difference } from './check.js';
 import type { Published } from './ledger.js';
-import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
+import type { LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
 import type { Watched } from './sightings.js';
-import { recordBytesIn, SourceCounts } from './source-counts.js';
+import { SourceCounts } from './source-counts.js';
+import { removalOf } from './source-limits.js';
 
 export interface Source {
   readonly name: string;
@@ -35,7 +34,6 @@ export interface SourcesExpectation extends Pick<Watched, 'sightings' | 'strays'
 }
 
 export function checkSources(expectation: SourcesExpectation, copies: readonly Copy[]): Checked {
-  const mayRemove = removalOf(expectation);
   const hiddenIn = hiddenLossesOf(expectation);
   const differences: Difference[] = [];
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
@@ -49,6 +47,7 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
     const { server, held, upTo } = copy;
     const own = new Set(held.values());
     const lostBefore = counts.lost;
+    const mayRemove = removalOf(expectation, copy);
     for (const { name, selected, found, removedMs } of expectation.sources) {
       const kept = selected.filter((message) => own.has(message));
       const isRemoved = mayRemove(kept);
@@ -83,10 +82,11 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
   const tail = { ...earlier, held: new Map([...expectation.strays].sort(([a], [b]) => a - b)) };
   if (!differences.some(({ symptom }) => symptom === 'shifted'))
     for (const source of expectation.sources) pushAll(differences, reorderedIn(tail, source));
-  const mayGo = mayRemove([]);
+  const mayGo = removalOf(expectation, null)([]);
   const keepsAll =
     !expectation.hasMarkers &&
     expectation.sources.every(({ selected }) => !selected.some((each) => mayGo(each, 0)));
+  const isHeld = (seq: number): boolean => copies.some(({ held }) => held.has(seq));
   const { matched, overtaken, lost } = counts;
   const removed = counts.removed + overtaken;
   const [examined, violations] = [matched + removed, sumOf(differences, ({ amount }) => amount)];
@@ -99,7 +99,7 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
     found: new Map(),
     hasMarkers: false,
     foreign: [],
-    removedMs: () => (keepsAll ? Infinity : 0),
+    removedMs: (seq) => (keepsAll ? Infinity : isHeld(seq) ? expectation.dueMs : 0),
     expiredMs: () => 0,
   };
 }
@@ -171,44 +171,4 @@ function reorderedIn({ server, held }: Copy, { name, selected }: Source): Differ
   const what = `${counted(amount, 'message')} of ${name} after a later one`;
   const text = `${server} holds ${what}, the first is ${grouped(first)} there`;
   return [{ symptom: 'shifted', amount, text }];
-}
-
-/**
- * Given what a copy holds of one source: whether the stream's limits explain another message of
- * it. A limit that was reached removes the oldest first, and a source keeps its order.
- */
-function removalOf({
-  sources,
-  periods,
-  subjectOf,
-}: SourcesExpectation): (
-  kept: readonly Published[],
-) => (message: Published, seq: number) => boolean {
-  const all = sources.flatMap(({ selected }) => selected);
-  const bytes = sumOf(all, recordBytesIn(periods[0]!, subjectOf));
-  const perSubject = new Map<string | null, number>();
-  for (const each of all)
-    perSubject.set(subjectOf(each), (perSubject.get(subjectOf(each)) ?? 0) + 1);
-  const exceeds = (used: number, limit: number): boolean => limit > 0 && used > limit;
-  const wasFull = periods.some(
-    ({ facts }) =>
-      discardsOld(facts) &&
-      (exceeds(all.length, facts.maxMessages) || exceeds(bytes, facts.maxBytes)),
-  );
-  return (kept) => {
-    /** By subject, and under null for all: the lowest sequence of the source that is still held. */
-    const oldest = new Map<string | null, number>();
-    for (const each of kept)
-      for (const key of [null, subjectOf(each)])
-        oldest.set(key, Math.min(oldest.get(key) ?? Infinity, each.seq ?? Infinity));
-    return (message, seq) => {
-      const subject = subjectOf(message);
-      const isBefore = (key: string | null): boolean => seq < (oldest.get(key) ?? Infinity);
-      const isDue = ({ facts: { maxAgeMs, config }, untilMs }: LimitPeriod): boolean =>
-        (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
-        (isBefore(subject) &&
-          exceeds(perSubject.get(subject)!, numberOf(config['max_msgs_per_subject'])));
-      return (wasFull && isBefore(null)) || periods.some(isDue);
-    };
-  };
 }

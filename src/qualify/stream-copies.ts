@@ -12,13 +12,14 @@ import { excessIn, oversized } from './excess.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import type { Copy } from './losses.js';
-import { miscount, misnumbered, type ReportedCopy } from './misreports.js';
+import { miscount, misnumbered, misweighed, type ReportedCopy } from './misreports.js';
 import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
 import { checkSources } from './sources.js';
 import type { RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import { weightsIn } from './weights.js';
 
 export interface JudgeOptions extends RecoveryOptions {
   readonly access: JetStreamAccess;
@@ -73,8 +74,12 @@ export class StreamCopies {
         : checkCopies(this.#expectationOf(this.#stream, origin?.() ?? null), copies);
     const checked = check();
     const { origin: input, ledger, hasMarkers } = this.#stream;
-    const miscounts = copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers));
     const periods = this.#stream.periods(Date.now());
+    const weights = weightsIn(this.#stream);
+    const miscounts = copies.flatMap((copy) => [
+      ...miscount(copy, checked.removed > 0, hasMarkers),
+      ...misweighed(copy, weights),
+    ]);
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     const flaws = [
       ...(input === null ? oversized(ledger.messages, periods) : []),
@@ -155,7 +160,7 @@ export class StreamCopies {
   async #copyOn(server: string, mayLag: boolean): Promise<ReportedCopy> {
     const { monitor } = this.#options;
     const { name } = this.#stream;
-    const report = (): StreamState => {
+    const report = (): StreamState & { readonly bytes: number } => {
       const copy = monitor.copiesOf(name).get(server);
       if (copy === undefined) throw new Error('it does not report its copy');
       return copy;
@@ -165,7 +170,7 @@ export class StreamCopies {
     const held = await this.readCopy(server, { first: 1, last: before.last });
     if (before.messages > held.size || (told?.last ?? 0) > before.last) await monitor.refresh();
     const upTo = mayLag ? before.last : this.#requiredUpTo(before.last);
-    const copy = { server, held, before, after: report(), upTo };
+    const copy = { server, held, before, after: report(), upTo, bytes: before.bytes };
     // It may have stored further messages since its report, but none that no server has.
     if (told !== null && (told.last < before.last || told.last > monitor.furthest(name).last))
       return { ...copy, wrongLast: told.last };

@@ -227,7 +227,11 @@ export class StreamJudge {
     return [
       ...absences,
       ...lost,
-      ...beyondLedger(this.stream, copies, this.#options.disturbances),
+      ...beyondLedger(
+        this.stream,
+        this.#recovery.replicas.servers ?? [],
+        this.#options.disturbances,
+      ),
       ...goneAfterReading(this.stream, copies, this.#options.disturbances),
       ...consumers.flatMap((each) => (seen ? each.wrongDeliveries(seen) : [])),
       ...[this.#recovery.replicas.overwritten].filter((each) => each !== null),

@@ -47,9 +47,9 @@ export class StreamWatch implements Watched {
   /** Call it after each poll of the monitor. */
   observe(monitor: ClusterMonitor): void {
     const atMs = Date.now();
-    for (const [server, { first, last, messages }] of monitor.copiesOf(this.#options.name)) {
+    for (const [server, { first, last, messages, bytes }] of monitor.copiesOf(this.#options.name)) {
       const own = getOrInsert(this.sightings, server, () => []);
-      const now = { first, last, messages, atMs };
+      const now = { first, last, messages, bytes, atMs };
       // Keeps a state twice, because a single report proves no loss.
       if (!isDeepStrictEqual({ ...own.at(-2), atMs }, now)) own.push(now);
     }

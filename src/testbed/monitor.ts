@@ -89,10 +89,11 @@ export class ClusterMonitor {
   }
 
   /** By server: its own copy. */
-  copiesOf(stream: string): Map<string, StreamState & { readonly config: Json }> {
+  copiesOf(stream: string): Map<string, StreamState & Pick<ConfiguredStream, 'config' | 'bytes'>> {
     const copies = [...this.#views].flatMap(([server, view]) => {
       const seen = view.get(stream);
-      return seen === undefined ? [] : [[server, { ...seen.state, config: seen.config }] as const];
+      if (seen === undefined) return [];
+      return [[server, { ...seen.state, config: seen.config, bytes: seen.bytes }] as const];
     });
     return new Map(copies.sort(([one], [other]) => one.localeCompare(other)));
   }

@@ -22,6 +22,8 @@ export interface SeenStream {
 export interface ConfiguredStream extends SeenStream {
   /** The configuration that this server applies to its copy. */
   readonly config: Json;
+  /** What its messages count toward `max_bytes`. */
+  readonly bytes: number;
 }
 
 /** One server's place in a raft group. */
@@ -58,7 +60,11 @@ export async function streamsOn(
   return new Map(
     streamsIn(answer).map((stream) => [
       textOf(stream['name']),
-      { ...seenOf(stream), config: objectOf(stream['config']) },
+      {
+        ...seenOf(stream),
+        config: objectOf(stream['config']),
+        bytes: numberOf(objectOf(stream['state'])['bytes']),
+      },
     ]),
   );
 }

@@ -498,6 +498,29 @@ describe('the first of six messages is gone, and clients have removed the next t
 });
 
 it.each([
+  [140, ['lost']],
+  [4_100, []],
+])(
+  'max_bytes explains nothing in a copy that reports two messages with %i bytes: %j',
+  (bytes, symptoms) => {
+    const published = publish(9).map((each) => ({ ...each, size: each.id % 3 === 1 ? 4_000 : 16 }));
+    const own = span(2, 9).map((last) => ({
+      first: 1,
+      last,
+      messages: 2,
+      bytes,
+      atMs: last * SECOND,
+    }));
+    const checked = check(published, [holding(published, [9])], {
+      periods: [period({ max_bytes: 7_000 })],
+      releasedMs: (seq) => (seq === 1 ? Infinity : 0),
+      watched: { ...seen(), sightings: new Map([['n1', own]]) },
+    });
+    expect(symptomsOf(checked)).toEqual(symptoms);
+  },
+);
+
+it.each([
   [2e9, []],
   [500e9, ['lost']],
 ])(

@@ -85,7 +85,7 @@ it.each([
     ledger.add('a', 16, 100);
     const watch = { sightings: new Map([['n1', [{ last }]]]) };
     const stream = { config: {}, hasMarkers, ledger, watch } as never;
-    const found = beyondLedger(stream, [COPY], { passedUntilMs: (sentMs) => sentMs + 10 });
+    const found = beyondLedger(stream, ['n1'], { passedUntilMs: (sentMs) => sentMs + 10 });
     expect(found.map(({ amount }) => amount)).toEqual(amounts);
   },
 );

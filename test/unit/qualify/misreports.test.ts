@@ -2,7 +2,12 @@
 import { expect, it } from 'vitest';
 import { Alterations } from '../../../src/qualify/alterations.js';
 import { ID_HEADER, idHeaderOf, Ledger, type Published } from '../../../src/qualify/ledger.js';
-import { miscount, misnumbered, storedRefusals } from '../../../src/qualify/misreports.js';
+import {
+  miscount,
+  misnumbered,
+  misweighed,
+  storedRefusals,
+} from '../../../src/qualify/misreports.js';
 
 const NS_PER_MS = 1_000_000n;
 
@@ -141,4 +146,18 @@ it("the stream's info has another count than its leader's copy", () => {
   expect(miscount({ ...copy, toClients: wrong! }, false, false)).toMatchObject([
     { text: "n1, in the stream's info, reports 0 messages, and holds 1" },
   ]);
+});
+
+it.each([
+  [1, 99, 'n1 reports 99 bytes, and holds at least 100'],
+  [1, 110, undefined],
+  [1, 111, 'n1 reports 111 bytes, and holds at most 110'],
+  [2, 610, undefined],
+  [2, 611, 'n1 reports 611 bytes, and holds at most 610'],
+])('a copy of which one message was read reports %i with %i bytes', (messages, bytes, text) => {
+  const before = { first: 1, last: 2, messages };
+  const held = new Map([[2, acknowledged()]]);
+  const copy = { server: 'n1', held, upTo: Infinity, before, after: before, bytes };
+  const weights = { least: () => 100, most: () => 110, largest: 500 };
+  expect(misweighed(copy, weights)[0]?.text).toBe(text);
 });

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/base/json.js';
 import { createPrng } from '../../../src/base/prng.js';
+import type { Checked } from '../../../src/qualify/check.js';
 import { factsOfConfig } from '../../../src/qualify/config.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import type { Sighting } from '../../../src/qualify/sightings.js';
@@ -257,4 +258,41 @@ it('what a source can have removed may be missing, but not from one replica only
     expect(symptomsOf(seed, [withoutA, withoutA], 30)).toEqual([]);
     expect(symptomsOf(seed, [intact, DAMAGES['lost']!], 30)).toContain('lost');
   }
+});
+
+/** Of ten messages on two subjects, a copy holds these. */
+function checkedWith(limits: Json, ids: readonly number[], hasMarkers = false): Checked {
+  const selected = Array.from({ length: 10 }, (_, id): Published => {
+    const [subject, size] = [id % 2 === 0 ? 'a' : 'b', id === 0 ? 4_000 : 1_000];
+    return { id, subject, size, sentMs: id, seq: id + 1, acknowledgedMs: id };
+  });
+  const held = new Map(ids.map((id) => [id + 1, selected[id]!]));
+  const { length: messages } = ids;
+  const seen = { first: ids[0]! + 1, last: 10, messages, bytes: 1_100 * messages, atMs: 99 };
+  const expectation = {
+    sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
+    periods: [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 100 }],
+    subjectOf: ({ subject }: Published) => subject,
+    sightings: new Map([['n1', [seen]]]),
+    strays: new Map(),
+    hasMarkers,
+    dueMs: 100,
+  };
+  return checkSources(expectation, [{ server: 'n1', held, upTo: Infinity }]);
+}
+
+it.each<[Json, number[], string[]]>([
+  [{ max_bytes: 9_000 }, [2, 3, 4, 5, 6, 7, 8, 9], []],
+  [{ max_bytes: 9_000 }, [7, 8, 9], ['lost']],
+  [{ max_msgs: 3 }, [7, 8, 9], []],
+  [{ max_msgs: 4 }, [7, 8, 9], ['lost']],
+  [{ max_msgs_per_subject: 1 }, [8, 9], []],
+  [{ max_msgs_per_subject: 1 }, [9], ['lost']],
+])('%j leaves no room behind, and a copy holds %j: %j', (limits, ids, symptoms) => {
+  expect(checkedWith(limits, ids).differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
+it('a message that a copy holds at the end was there until the faults were over', () => {
+  const { removedMs } = checkedWith({ max_msgs: 3 }, [7, 8, 9], true);
+  expect([removedMs(7), removedMs(8)]).toEqual([0, 100]);
 });

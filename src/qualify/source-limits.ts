@@ -1,0 +1,88 @@
+/**
+ * Whether the limits of a stream with sources explain a message that a copy lacks at the end. A limit
+ * removes the oldest first, a source keeps its order, and only `max_age` leaves room behind.
+ */
+import { maxOf, sumOf } from '../base/collections.js';
+import { discardsOld } from '../verify/retention.js';
+import type { Published } from './ledger.js';
+import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
+import type { Copy } from './losses.js';
+import { recordBytesIn } from './source-counts.js';
+import type { SourcesExpectation } from './sources.js';
+
+/** @param kept  what the copy holds of the source of that message */
+type Removal = (kept: readonly Published[]) => (message: Published, seq: number) => boolean;
+
+/** @param copy  null: any copy, at any time */
+export function removalOf(expectation: SourcesExpectation, copy: Copy | null): Removal {
+  const { sources, periods, subjectOf, hasMarkers } = expectation;
+  const all = sources.flatMap(({ selected }) => selected);
+  // A marker can remove the messages of its subject.
+  const known = hasMarkers ? null : copy;
+  const got = countsBy(all, subjectOf);
+  const left = known === null ? got : countsBy(remainingOf(all, known), subjectOf);
+  const wasFull = periods.some((period) => mayHavePushed(period, all, expectation, known));
+  return (kept) => {
+    /** By subject, and under null for all: the lowest sequence of the source that is still held. */
+    const oldest = new Map<string | null, number>();
+    for (const each of kept)
+      for (const key of [null, subjectOf(each)])
+        oldest.set(key, Math.min(oldest.get(key) ?? Infinity, each.seq ?? Infinity));
+    return (message, seq) => {
+      const subject = subjectOf(message);
+      const isBefore = (key: string | null): boolean => seq < (oldest.get(key) ?? Infinity);
+      const isReplaced = (limit: number): boolean =>
+        limit > 0 && got.get(subject)! > limit && (left.get(subject) ?? 0) >= limit;
+      const isDue = ({ facts: { maxAgeMs, maxPerSubject }, untilMs }: LimitPeriod): boolean =>
+        (maxAgeMs > 0 && message.sentMs + maxAgeMs - CLOCK_SLACK_MS <= untilMs) ||
+        (isBefore(subject) && isReplaced(maxPerSubject));
+      return (wasFull && isBefore(null)) || periods.some(isDue);
+    };
+  };
+}
+
+/** Whether `max_msgs` or `max_bytes` can have removed a message. Then the copy is still full. */
+function mayHavePushed(
+  period: LimitPeriod,
+  all: readonly Published[],
+  { periods, subjectOf, sightings }: SourcesExpectation,
+  copy: Copy | null,
+): boolean {
+  const { facts } = period;
+  const sizes = all.map(recordBytesIn(period, subjectOf));
+  const isOver = (messages: number, bytes: number): boolean =>
+    (facts.maxMessages > 0 && messages > facts.maxMessages) ||
+    (facts.maxBytes > 0 && bytes > facts.maxBytes);
+  if (
+    !discardsOld(facts) ||
+    !isOver(
+      all.length,
+      sumOf(sizes, (size) => size),
+    )
+  )
+    return false;
+  const latest = copy && sightings.get(copy.server)?.at(-1);
+  if (!latest) return true;
+  const { messages, bytes = Infinity } = latest;
+  const largest = maxOf(sizes);
+  // A small message can have replaced a large one since.
+  const mayShrink = periods.some((each) => each.facts.maxPerSubject > 0);
+  return isOver(messages + 1, Math.min(mayShrink ? Infinity : bytes, messages * largest) + largest);
+}
+
+/** What a copy holds, and what can have replaced some of that while it was read. */
+function remainingOf(all: readonly Published[], { held }: Copy): Published[] {
+  const own = new Set(held.values());
+  const newestMs = maxOf(Array.from(own, (each) => each?.sentMs ?? 0));
+  return all.filter((each) => own.has(each) || each.sentMs > newestMs);
+}
+
+function countsBy(
+  messages: readonly Published[],
+  subjectOf: SourcesExpectation['subjectOf'],
+): Map<string | null, number> {
+  const counts = new Map<string | null, number>();
+  for (const subject of messages.map(subjectOf))
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
+  return counts;
+}
