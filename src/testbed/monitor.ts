@@ -1,6 +1,5 @@
 /** Polls each server's monitoring port for its own copies of the streams. */
 import { getOrInsert, maxOf } from '../base/collections.js';
-import type { Json } from '../base/json.js';
 import type { StreamState } from '../core/stream/types.js';
 import { passes } from '../io/waits.js';
 import { complaintOf, streamsOn, type ConfiguredStream } from '../nats/servers/monitor.js';
