@@ -1,9 +1,10 @@
 /**
  * Whether the limits of a stream with sources explain a message that a copy lacks at the end. A limit
- * removes the oldest first, a source keeps its order, and only `max_age` leaves room behind.
+ * removes the oldest first, a source keeps its order, and only `max_age` or an update leaves room behind.
  */
 import { maxOf, sumOf } from '../base/collections.js';
 import { discardsOld } from '../verify/retention.js';
+import { limitOf } from './config.js';
 import type { Published } from './ledger.js';
 import { CLOCK_SLACK_MS, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -62,11 +63,13 @@ function mayHavePushed(
   )
     return false;
   const latest = copy && sightings.get(copy.server)?.at(-1);
-  if (!latest) return true;
+  const perSubject = periods.map((each) => limitOf(each.facts.config, 'max_msgs_per_subject'));
+  const isLowered = perSubject.some((limit, at) => limit < (perSubject[at - 1] ?? 0));
+  if (!latest || isLowered) return true;
   const { messages, bytes = Infinity } = latest;
   const largest = maxOf(sizes);
   // A small message can have replaced a large one since.
-  const mayShrink = periods.some((each) => each.facts.maxPerSubject > 0);
+  const mayShrink = perSubject.some(Number.isFinite);
   return isOver(messages + 1, Math.min(mayShrink ? Infinity : bytes, messages * largest) + largest);
 }
 

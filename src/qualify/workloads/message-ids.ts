@@ -50,13 +50,13 @@ class MessageIds implements Client {
     this.#context = context;
   }
 
-  /** For an id that was stored at that time: until when it has to be known, and when it has to be forgotten. */
-  #windowOf(storedMs: number): { knownUntilMs: number; forgottenMs: number } {
-    const windowsMs = this.#context.configsSince(storedMs).map(windowMsOf);
-    return {
-      knownUntilMs: storedMs + minOf(windowsMs),
-      forgottenMs: storedMs + maxOf(windowsMs) + EXPIRY_GRACE_MS,
-    };
+  /** After an update, a follower keeps the timer of the longer window. Upstream: stream.go, updateWithAdvisory. */
+  get #lifeMs(): number {
+    return maxOf(this.#context.configs().map(windowMsOf)) + EXPIRY_GRACE_MS;
+  }
+
+  #knownUntilMs(storedMs: number): number {
+    return storedMs + minOf(this.#context.configsSince(storedMs).map(windowMsOf));
   }
 
   audit(seen: Seen): Obstacle[] {
@@ -96,14 +96,12 @@ class MessageIds implements Client {
 
   /** The oldest stored id that it has to know, and the latest that it should have forgotten. */
   #aroundWindow(): Id[] {
-    const nowMs = Date.now();
-    const windows = this.#ids.flatMap((id) => {
-      const { acknowledgedMs } = id.attempts.find(({ seq }) => seq !== null) ?? {};
-      return acknowledgedMs === undefined ? [] : { id, ...this.#windowOf(acknowledgedMs) };
-    });
+    const dueMs = Date.now() + WINDOW_MARGIN_MS;
+    const storedMs = ({ attempts }: Id): number | undefined =>
+      attempts.find(({ seq }) => seq !== null)?.acknowledgedMs;
     return [
-      windows.find(({ knownUntilMs }) => knownUntilMs >= nowMs + WINDOW_MARGIN_MS)?.id,
-      windows.findLast(({ forgottenMs }) => forgottenMs < nowMs)?.id,
+      this.#ids.find((id) => this.#knownUntilMs(storedMs(id) ?? 0) >= dueMs),
+      this.#ids.findLast((id) => (storedMs(id) ?? Infinity) + this.#lifeMs < Date.now()),
     ].filter((id) => id !== undefined);
   }
 
@@ -111,10 +109,9 @@ class MessageIds implements Client {
     const sent = await this.#context.publisher.send(id.subject, { 'Nats-Msg-Id': id.name });
     id.attempts.push(sent.message);
     if (sent.duplicateOf > 0) id.named.add(sent.duplicateOf);
-    const { acknowledgedMs = Date.now() } =
+    const { acknowledgedMs = Infinity } =
       id.attempts.find(({ seq }) => seq === sent.duplicateOf) ?? {};
-    const lifeMs = this.#windowOf(acknowledgedMs).forgottenMs - acknowledgedMs;
-    const sinceMs = sent.message.sentMs - lifeMs;
+    const sinceMs = sent.message.sentMs - this.#lifeMs;
     // A server that starts or catches up keeps old ids for another window. Upstream: stream.go, storeMsgIdLocked.
     if (acknowledgedMs < sinceMs && !this.#context.disturbances.isUpset(sinceMs, Date.now()))
       this.#outlived.push(sent.duplicateOf);
@@ -148,7 +145,7 @@ class MessageIds implements Client {
         first.sentMs <= disturbances.overMs &&
         disturbances.mayHaveRecovered(first.sentMs, arrivedMs);
       const forgottenMs = Math.min(
-        this.#windowOf(first.sentMs).knownUntilMs,
+        this.#knownUntilMs(first.sentMs),
         mayForget ? removedMs(first.seq) : Infinity,
       );
       return arrivedMs < forgottenMs ? [[first.seq, second.seq]] : [];

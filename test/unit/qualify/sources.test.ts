@@ -261,9 +261,12 @@ it('what a source can have removed may be missing, but not from one replica only
 });
 
 /** Of ten messages on two subjects, a copy holds these. */
-function checkedWith(limits: Json, ids: readonly number[], hasMarkers = false): Checked {
+function checkedWith(limits: readonly Json[], ids: readonly number[], hasMarkers = false): Checked {
   const selected = Array.from({ length: 10 }, (_, id): Published => {
-    const [subject, size] = [id % 2 === 0 ? 'a' : 'b', id === 0 ? 4_000 : 1_000];
+    const [subject, size] = [
+      id === 1 ? 'once' : id % 2 === 0 ? 'a' : 'b',
+      id === 0 ? 4_000 : 1_000,
+    ];
     return { id, subject, size, sentMs: id, seq: id + 1, acknowledgedMs: id };
   });
   const held = new Map(ids.map((id) => [id + 1, selected[id]!]));
@@ -271,7 +274,9 @@ function checkedWith(limits: Json, ids: readonly number[], hasMarkers = false): 
   const seen = { first: ids[0]! + 1, last: 10, messages, bytes: 1_100 * messages, atMs: 99 };
   const expectation = {
     sources: [{ name: 'A', selected, found: new Map(), removedMs: () => Infinity }],
-    periods: [{ facts: factsOfConfig({ name: 'ALL', ...limits }), fromMs: 0, untilMs: 100 }],
+    periods: limits.map((each) => {
+      return { facts: factsOfConfig({ name: 'ALL', ...each }), fromMs: 0, untilMs: 100 };
+    }),
     subjectOf: ({ subject }: Published) => subject,
     sightings: new Map([['n1', [seen]]]),
     strays: new Map(),
@@ -286,13 +291,19 @@ it.each<[Json, number[], string[]]>([
   [{ max_bytes: 9_000 }, [7, 8, 9], ['lost']],
   [{ max_msgs: 3 }, [7, 8, 9], []],
   [{ max_msgs: 4 }, [7, 8, 9], ['lost']],
-  [{ max_msgs_per_subject: 1 }, [8, 9], []],
-  [{ max_msgs_per_subject: 1 }, [9], ['lost']],
+  [{ max_msgs_per_subject: 1 }, [1, 8, 9], []],
+  [{ max_msgs_per_subject: 1 }, [1, 9], ['lost']],
 ])('%j leaves no room behind, and a copy holds %j: %j', (limits, ids, symptoms) => {
-  expect(checkedWith(limits, ids).differences.map(({ symptom }) => symptom)).toEqual(symptoms);
+  expect(checkedWith([limits], ids).differences.map(({ symptom }) => symptom)).toEqual(symptoms);
 });
 
 it('a message that a copy holds at the end was there until the faults were over', () => {
-  const { removedMs } = checkedWith({ max_msgs: 3 }, [7, 8, 9], true);
+  const { removedMs } = checkedWith([{ max_msgs: 3 }], [7, 8, 9], true);
   expect([removedMs(7), removedMs(8)]).toEqual([0, 100]);
+});
+
+it('a limit for each subject that comes later leaves room behind', () => {
+  const limits = [-1, 1].map((each) => ({ max_msgs: 5, max_msgs_per_subject: each }));
+  expect(checkedWith(limits, [8, 9]).differences).toEqual([]);
+  expect(checkedWith(limits.slice(1), [8, 9]).differences).toMatchObject([{ symptom: 'lost' }]);
 });
