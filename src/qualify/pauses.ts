@@ -67,11 +67,11 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
   const { sizeMax, fullFromMs } = own;
-  const tooLarge = selected.find(
+  const tooLarge = selected.filter(
     ({ size, headerBytes = 0, seq, isRejected }) =>
       size + headerBytes > sizeMax && (seq !== null || isRejected !== true),
   );
-  const blockedMs = Math.min(fullFromMs, tooLarge?.sentMs ?? Infinity);
+  const blockedMs = minOf([fullFromMs, ...tooLarge.map(({ sentMs }) => sentMs)]);
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const attempts = owed(due, advancesIn(stream.watch.sightings));
   const stuck = stalled([
@@ -199,10 +199,10 @@ function lastRowMs(attempts: readonly Due[], rules: PauseRules): number {
   const calm = rules.calms.at(-1);
   if (calm?.untilMs !== rules.overMs) return 0;
   const successes = attempts.flatMap(({ atMs, hasFailed }) => (hasFailed ? [] : atMs));
-  const fromMs = maxOf([calm.fromMs, ...successes.filter((atMs) => atMs < rules.overMs)]);
+  const fromMs = maxOf([calm.fromMs - 1, ...successes.filter((atMs) => atMs < rules.overMs)]);
   const untilMs = minOf(successes.filter((atMs) => atMs >= rules.overMs));
   const row = attempts.filter(
-    ({ atMs, hasFailed }) => hasFailed && atMs >= fromMs && atMs < untilMs,
+    ({ atMs, hasFailed }) => hasFailed && atMs > fromMs && atMs < untilMs,
   );
   const beganMs = minOf(row.map(({ atMs }) => atMs));
   if (untilMs === Infinity || row.length < FAILURES_MIN || beganMs >= rules.overMs) return 0;

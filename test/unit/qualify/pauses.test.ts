@@ -24,6 +24,8 @@ interface Given {
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
   readonly overMs?: number;
+  /** Until then a message arrives in the millisecond in which it is sent. The later ones are all sent at once. */
+  readonly isInstant?: boolean;
   /** Nothing is sent from then until the end of the pause. */
   readonly idleFrom?: number;
   /** When a limit can have removed any message. */
@@ -48,13 +50,18 @@ function symptomsOf(part: Part, given: Given): string[] {
       (size > 16 && fails('size', id));
     const isRejected = size > 16 && given.lacksLarge === true;
     const seq = hasFailed || isRejected ? null : id + 1;
-    return { id, subject, size, sentMs: 1_000 * id, seq, isRejected };
+    const sentMs = 1_000 * (given.isInstant === true ? Math.min(id, until) : id);
+    return { id, subject, size, sentMs, seq, isRejected };
   }).filter(isSent);
   const selects = ({ id }: Published): boolean => id % oneIn === 0;
   const arrivals = (own: Part) =>
     messages
       .filter((each) => selects(each) && !fails(own, each.id))
-      .map(({ id, sentMs }) => ({ last: id + 1, messages: reported, atMs: sentMs + 1 }));
+      .map(({ id, sentMs }) => ({
+        last: id + 1,
+        messages: reported,
+        atMs: sentMs + (given.isInstant === true && id < until ? 0 : 1),
+      }));
   const attempts = (own: Part) =>
     messages.map(({ id, sentMs }) => ({ atMs: sentMs, hasFailed: fails(own, id) }));
   const periodsOf = (own?: Json) => () => [
@@ -135,6 +142,11 @@ it.each(['delivery', 'redelivery'] as const)(
     expect(symptomsOf(part, { ...given, removedMs: 120_000 })).toEqual([]);
   },
 );
+
+it('a message that is delivered at once is not due while nothing is sent', () => {
+  const given = { pause: [135, 135], overMs: 80_000, idleFrom: 80, isInstant: true } as const;
+  expect(symptomsOf('delivery', given)).toEqual([]);
+});
 
 it.each<[Part, Given, string[]]>([
   ['load', { limits: { discard: 'new', max_msgs: 10 }, isRefused: true }, []],
