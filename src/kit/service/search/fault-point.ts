@@ -78,7 +78,8 @@ export interface FaultPoint {
   readonly server?: 'own' | 'other';
   /**
    * Of `refusePublish`. `noResponders`, the default: that response for 1 s, on that kind of subject. `error`: an error of
-   * JetStream for that one message. `noLeader`: no response for that message, and then "no responders" for 10 s.
+   * JetStream for that one message and its retries. `noLeader`: no response for that message, and then "no responders"
+   * for 10 s. Each applies to all instances that share the work.
    */
   readonly response?: 'noResponders' | 'error' | 'noLeader';
   /** Of `sigterm` at `idle`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
