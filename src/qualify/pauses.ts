@@ -4,10 +4,11 @@
  */
 import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { counted, duration } from '../base/text.js';
+import { FULL_REFUSAL } from './config.js';
 import type { Span } from './disturbances.js';
 import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
-import type { Sightings } from './sightings.js';
+import { windowOf } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
 import type { Attempt } from './workloads/workload.js';
@@ -36,8 +37,8 @@ interface Duty extends Obstacle {
 }
 
 interface Due extends Attempt {
-  /** What has failed stays due until then, also without a further attempt. */
-  readonly untilMs?: number;
+  /** Of a message that waits: whether it is known to stay due, also without a further attempt. */
+  readonly staysDue?: boolean;
 }
 
 export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
@@ -62,7 +63,7 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   if (stream.origin === null) {
     // Its parts stall together with its load, so only the first is reported.
     const load = stalled(loadOf(stream, fitting, own.rightlyRefused)).slice(0, 1);
-    const workloads = stalled(workloadsOf(stream, own.takesWorkloadsUntilMs));
+    const workloads = stalled(workloadsOf(stream, own));
     return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules))];
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
@@ -73,7 +74,8 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   );
   const blockedMs = minOf([fullFromMs, ...tooLarge.map(({ sentMs }) => sentMs)]);
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
-  const attempts = owed(due, advancesIn(stream.watch.sightings));
+  const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
+  const attempts = owed(due, advancesIn(stream), () => isKept);
   const stuck = stalled([
     { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
   ]);
@@ -88,6 +90,7 @@ function loadOf(
 ): Duty[] {
   const sizes = new Set(publisher.acceptedSizes);
   const parts = new Map<string, Attempt[]>();
+  const known = new Set<string>();
   for (const message of fitting) {
     const { subject, size, sentMs, seq, headerBytes } = message;
     const hasFailed = seq === null && !answered.has(message);
@@ -95,6 +98,8 @@ function loadOf(
     // After the load, small messages ask whether it takes any.
     const ofOthers = size === SIZE_MIN && hasFailed ? [WHOLE] : [];
     const own = [WHOLE, `on ${subject}`, `of ${counted(size, 'byte')}`];
+    if (!known.has(subject)) own.push('on a new subject');
+    known.add(subject);
     for (const part of sizes.has(size) ? own : ofOthers)
       getOrInsert(parts, part, () => []).push({ atMs: sentMs, hasFailed });
   }
@@ -110,12 +115,20 @@ function loadOf(
     });
 }
 
-function workloadsOf({ workloads, steps }: TestedStream, untilMs: number): Duty[] {
-  return Array.from(workloads, ([name, client]) => {
-    const parts = [`pauses of ${name}`];
-    const attempts = (steps.get(client) ?? []).filter(({ atMs }) => atMs < untilMs);
-    return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
-  });
+/** `lifecycle` publishes nothing, so no limit refuses it. */
+function workloadsOf({ workloads, steps }: TestedStream, room: Room): Duty[] {
+  const { fitsWorkloads, fullFromMs } = room;
+  const isAnswered = ({ atMs, failure = '' }: Attempt): boolean =>
+    atMs >= fullFromMs && FULL_REFUSAL.test(failure);
+  return [...workloads]
+    .filter(([name]) => fitsWorkloads || name === 'lifecycle')
+    .map(([name, client]) => {
+      const attempts = (steps.get(client) ?? []).map((each) =>
+        isAnswered(each) ? { ...each, hasFailed: false } : each,
+      );
+      const parts = [`pauses of ${name}`];
+      return { symptom: 'unavailable', parts, text: `${name} failed`, attempts };
+    });
 }
 
 function consumersOf(
@@ -124,7 +137,7 @@ function consumersOf(
   { removedMs }: PauseRules,
 ): Duty[] {
   return consumers.flatMap((consumer): Duty[] => {
-    const { name, firstDeliveriesMs, acknowledgements, redeliveries } = consumer;
+    const { name, firstDeliveriesMs, deliveredSeqs, acknowledgements, redeliveries } = consumer;
     const about = { consumer: name, parts: ['pauses'] };
     const own = due.filter((message) => consumer.selects(message));
     return [
@@ -132,18 +145,14 @@ function consumersOf(
         ...about,
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
-        attempts: owed(own, firstDeliveriesMs, removedMs),
+        attempts: owed(own, firstDeliveriesMs, (message) => deliveredSeqs.has(message)),
       },
       ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
         ...about,
         symptom: 'undelivered',
         parts: [`pauses after ${cause}`],
         text: `its consumer ${name} delivered nothing again after ${cause}`,
-        attempts: attempts
-          .map((each) => ({ ...each, untilMs: removedMs(each.seq) }))
-          .filter(
-            ({ atMs, hasFailed, untilMs }) => !hasFailed || untilMs > atMs + DELIVERED_WITHIN_MS,
-          ),
+        attempts: owedAgain(attempts, removedMs),
       })),
       {
         ...about,
@@ -159,39 +168,60 @@ function consumersOf(
 function owed(
   messages: readonly Published[],
   progressMs: readonly number[],
-  removedMs: PauseRules['removedMs'] = () => 0,
+  staysDue: (message: Published) => boolean,
 ): Due[] {
   return [
-    ...messages.map(({ sentMs, seq }) => ({
-      atMs: sentMs,
-      hasFailed: true,
-      untilMs: removedMs(seq!),
-    })),
+    ...messages.map((each) => ({ atMs: each.sentMs, hasFailed: true, staysDue: staysDue(each) })),
     ...progressMs.map((atMs) => ({ atMs, hasFailed: false })),
   ];
 }
 
-/** When any copy was first seen with a later message. */
-function advancesIn(sightings: Sightings): number[] {
-  const all = [...sightings.values()].flat().sort((one, other) => one.atMs - other.atMs);
+/** A message that came again in the end was due all the time. Any other may have been removed or used up. */
+function owedAgain(
+  attempts: readonly (Attempt & { readonly seq: number })[],
+  removedMs: PauseRules['removedMs'],
+): Due[] {
+  const cameMs = new Map(
+    attempts.flatMap((each) => (each.hasFailed ? [] : [[each.seq, each.atMs]])),
+  );
+  return attempts.flatMap(({ seq, atMs, hasFailed }) => {
+    const staysDue = (cameMs.get(seq) ?? 0) > atMs;
+    const counts = !hasFailed || staysDue || removedMs(seq) > atMs + DELIVERED_WITHIN_MS;
+    return counts ? { atMs, hasFailed, staysDue } : [];
+  });
+}
+
+/** When any copy was first seen with a later message that is no delete marker. */
+function advancesIn({ watch, markers }: TestedStream): number[] {
+  const all = [...watch.sightings.values()].flat().sort((one, other) => one.atMs - other.atMs);
+  const seqs = [...markers.keys()].sort((one, other) => one - other);
   const timesMs: number[] = [];
   let furthest = 0;
   for (const { last, atMs } of all) {
-    if (last > furthest) timesMs.push(atMs);
+    const { from, to } = windowOf(seqs, { first: furthest + 1, last });
+    if (last - furthest > to - from) timesMs.push(atMs);
     furthest = Math.max(furthest, last);
   }
   return timesMs;
 }
 
-function longestRowMs(attempts: readonly Attempt[], calm: Span, rules: PauseRules): number {
-  const rows: number[][] = [[]];
+function longestRowMs(attempts: readonly Due[], calm: Span, rules: PauseRules): number {
   const own = attempts.filter(({ atMs }) => atMs >= calm.fromMs && atMs < calm.untilMs);
-  for (const { atMs, hasFailed } of own.sort((one, other) => one.atMs - other.atMs)) {
-    if (hasFailed) rows.at(-1)!.push(atMs);
-    else if (rows.at(-1)!.length > 0) rows.push([]);
+  const end: Due = { atMs: calm.untilMs, hasFailed: false };
+  let [row, isDue, longestMs] = [[] as Due[], false, 0];
+  for (const each of [...own.sort((one, other) => one.atMs - other.atMs), end]) {
+    const last = row.at(-1) ?? each;
+    // The messages that waited may all be gone by the time of the next one.
+    const isGone = !isDue && last.staysDue === false && each.atMs - last.atMs > DELIVERED_WITHIN_MS;
+    if (!each.hasFailed || isGone) {
+      if (row.length >= FAILURES_MIN)
+        longestMs = Math.max(longestMs, lengthMs(row[0]!.atMs, (isDue ? each : last).atMs, rules));
+      [row, isDue] = [[], false];
+    }
+    if (each.hasFailed) row.push(each);
+    isDue ||= each.staysDue === true && each.hasFailed;
   }
-  const long = rows.filter(({ length }) => length >= FAILURES_MIN);
-  return maxOf([0, ...long.map((row) => lengthMs(row[0]!, row.at(-1)!, rules))]);
+  return longestMs;
 }
 
 /** The row that outlasts the load, whose end is no fault. If it never ends, the recovery reports that. */
@@ -201,21 +231,16 @@ function lastRowMs(attempts: readonly Due[], rules: PauseRules): number {
   const successes = attempts.flatMap(({ atMs, hasFailed }) => (hasFailed ? [] : atMs));
   const fromMs = maxOf([calm.fromMs - 1, ...successes.filter((atMs) => atMs < rules.overMs)]);
   const untilMs = minOf(successes.filter((atMs) => atMs >= rules.overMs));
-  const row = attempts.filter(
-    ({ atMs, hasFailed }) => hasFailed && atMs > fromMs && atMs < untilMs,
-  );
-  const beganMs = minOf(row.map(({ atMs }) => atMs));
-  if (untilMs === Infinity || row.length < FAILURES_MIN || beganMs >= rules.overMs) return 0;
   // A message that comes after the load does not show that the earlier ones were still waiting.
-  const dueUntilMs = maxOf(
-    row.map(({ atMs, untilMs: ownMs }) => {
-      if (ownMs === undefined) return atMs;
-      return atMs < rules.overMs || untilMs - atMs > DELIVERED_WITHIN_MS
-        ? Math.max(atMs, ownMs)
-        : 0;
-    }),
+  const isPrompt = ({ atMs, staysDue }: Due): boolean =>
+    staysDue !== undefined && atMs >= rules.overMs && untilMs - atMs <= DELIVERED_WITHIN_MS;
+  const row = attempts.filter(
+    (each) => each.hasFailed && each.atMs > fromMs && each.atMs < untilMs && !isPrompt(each),
   );
-  return lengthMs(beganMs, Math.min(untilMs, dueUntilMs), rules);
+  const timesMs = row.map(({ atMs }) => atMs);
+  if (untilMs === Infinity || row.length < FAILURES_MIN || minOf(timesMs) >= rules.overMs) return 0;
+  const staysDue = row.some((each) => each.staysDue);
+  return lengthMs(minOf(timesMs), staysDue ? untilMs : maxOf(timesMs), rules);
 }
 
 function lengthMs(fromMs: number, untilMs: number, { lateMsAt }: PauseRules): number {

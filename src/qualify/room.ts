@@ -74,7 +74,7 @@ export class Room {
     const drafts = Array.from({ length: STEP_MESSAGES_MAX }, () => ({ size: WORKLOAD_SIZE_MAX }));
     const { messages, bytes } = this.#usageWith(drafts, state);
     const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
-    return this.sizeMax >= WORKLOAD_SIZE_MAX && this.#allows(usage);
+    return this.fitsWorkloads && this.#allows(usage);
   }
 
   /** Whether a new message can take the place of an old one. */
@@ -160,9 +160,9 @@ export class Room {
     return minOf(sizes);
   }
 
-  /** Until when no limit can have refused a message of a workload. */
-  get takesWorkloadsUntilMs(): number {
-    return this.sizeMax >= WORKLOAD_SIZE_MAX ? this.fullFromMs : 0;
+  /** Whether no message of a workload is too large for it. */
+  get fitsWorkloads(): boolean {
+    return this.sizeMax >= WORKLOAD_SIZE_MAX;
   }
 
   #storedAs(draft: Draft): string {

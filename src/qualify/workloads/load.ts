@@ -9,7 +9,8 @@ export async function runLoad({ load }: Client, signal: AbortSignal): Promise<At
   const work = async (): Promise<void> => {
     while (await passes(load.everyMs, signal)) {
       const atMs = Date.now();
-      attempts.push({ atMs, hasFailed: (await load.step()) !== null });
+      const failure = await load.step();
+      attempts.push({ atMs, hasFailed: failure !== null, ...(failure !== null && { failure }) });
     }
   };
   await Promise.all(Array.from({ length: load.atOnce }, work));

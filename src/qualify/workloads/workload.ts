@@ -84,6 +84,8 @@ export interface Client {
 export interface Attempt {
   readonly atMs: number;
   readonly hasFailed: boolean;
+  /** Of a step of a workload: why it has failed. */
+  readonly failure?: string;
 }
 
 /** What a reading of the stream has shown. */

@@ -24,6 +24,9 @@ interface Given {
   /** A copy selects one message in this many. */
   readonly oneIn?: number;
   readonly overMs?: number;
+  readonly workload?: string;
+  /** All that the copy stores are delete markers. */
+  readonly isMarked?: boolean;
   /** Until then a message arrives in the millisecond in which it is sent. The later ones are all sent at once. */
   readonly isInstant?: boolean;
   /** Nothing is sent from then until the end of the pause. */
@@ -63,7 +66,11 @@ function symptomsOf(part: Part, given: Given): string[] {
         atMs: sentMs + (given.isInstant === true && id < until ? 0 : 1),
       }));
   const attempts = (own: Part) =>
-    messages.map(({ id, sentMs }) => ({ atMs: sentMs, hasFailed: fails(own, id) }));
+    messages.map(({ id, sentMs }) => ({
+      atMs: sentMs,
+      hasFailed: fails(own, id),
+      failure: response,
+    }));
   const periodsOf = (own?: Json) => () => [
     { facts: factsOfConfig({ name: 'S', ...own }), fromMs: 0, untilMs: Infinity },
   ];
@@ -80,16 +87,22 @@ function symptomsOf(part: Part, given: Given): string[] {
     origins: [origin],
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: { sightings: new Map([['n1', arrivals('mirror')]]) },
-    workloads: new Map([['deletes', origin]]),
+    markers: new Map(given.isMarked === true ? messages.map(({ id }) => [id + 1, {}]) : []),
+    workloads: new Map([[given.workload ?? 'deletes', origin]]),
     steps: new Map([[origin, attempts('workload')]]),
     consumers: [
       {
         name: 'books',
         selects,
         firstDeliveriesMs,
+        deliveredSeqs: new Map(
+          removedMs < Infinity ? [] : messages.map((each) => [each, each.seq]),
+        ),
         acknowledgements: attempts('confirmation'),
         redeliveries: {
-          'the ack wait': attempts('redelivery'),
+          'the ack wait': attempts('redelivery').map((each, seq) => {
+            return { ...each, seq: removedMs < Infinity ? seq : 0 };
+          }),
           'a nak': attempts('mirror').slice(0, 5),
         },
       },
@@ -135,11 +148,13 @@ it.each(SYMPTOMS.filter(([part]) => part !== 'mirror'))(
 );
 
 it.each(['delivery', 'redelivery'] as const)(
-  'a %s stays due after the load, until its message can be gone',
+  'a %s that comes in the end stays due after the load, and while the stream is full',
   (part) => {
     const given = { pause: [85, 135], overMs: 110_000, idleFrom: 110 } as const;
     expect(symptomsOf(part, given)).toEqual(['undelivered']);
     expect(symptomsOf(part, { ...given, removedMs: 120_000 })).toEqual([]);
+    expect(symptomsOf(part, { pause: [5, 55], idleFrom: 20 })).toEqual(['undelivered']);
+    expect(symptomsOf(part, { pause: [5, 55], idleFrom: 20, removedMs: 30_000 })).toEqual([]);
   },
 );
 
@@ -159,6 +174,11 @@ it.each<[Part, Given, string[]]>([
   ['mirror', { limits: { max_msg_size: 2_000 } }, ['stuck']],
   ['mirror', { limits: { max_msg_size: 1_500 }, lacksLarge: true }, ['stuck']],
   ['workload', { limits: { discard: 'new', max_msgs: 10 } }, []],
+  ['workload', { limits: FULL, response: 'store is closed' }, ['unavailable']],
+  ['workload', { limits: { max_msg_size: 200 } }, []],
+  ['workload', { limits: { max_msg_size: 200 }, workload: 'lifecycle' }, ['unavailable']],
+  ['mirror', { pause: [0, 0], isMarked: true }, ['stuck']],
+  ['mirror', { pause: [5, 55], idleFrom: 20 }, ['stuck']],
   ['workload', { limits: { discard: 'new', max_bytes: 1e8 } }, ['unavailable']],
   ['mirror', { limits: { discard: 'new', max_msgs: 10 } }, []],
   ['mirror', { limits: { discard: 'new', max_bytes: 1e8 } }, ['stuck']],
