@@ -125,7 +125,7 @@ function ownSubjectOf({ headerBytes, subject }: Published, seq: number): string 
 
 /** The messages that the stream selects, and the sequences that may have held an unknown one. */
 function entriesOf(
-  { published, subjectOf, periods, passedUntilMs, overMs }: Expectation,
+  { published, subjectOf, periods, watched, passedUntilMs, overMs }: Expectation,
   found: Checked['found'],
   hasMarkers: boolean,
 ): { entries: Placed[]; foreign: SeqRange[] } {
@@ -137,18 +137,27 @@ function entriesOf(
     .sort((one, other) => one.seq - other.seq);
   const unplaced = published.filter((message) => message.seq === null && !found.has(message));
   const unknown = hasMarkers ? Infinity : unplaced.length;
-  const holes = holesIn(placed, unknown + 1);
+  // The markers after the last message push out older ones too.
+  const lasts = hasMarkers ? [...watched.sightings.values()].flat().map(({ last }) => last) : [];
+  const holes = holesIn(placed, maxOf([0, ...lasts]), unknown + 1);
   const sizes = unplaced.map((message) => bytesOf(message, subjectOf(message)));
   const bytes = maxOf([hasMarkers ? MARKER_BYTES : 0, ...sizes]);
   const candidates = new Set(unplaced.flatMap((message) => subjectOf(message) ?? []));
   const entries = [
-    ...holes.map((hole): Placed => ({ ...hole, subject: null, candidates, bytes, message: null })),
+    ...holes.map((hole): Placed => ({
+      ...hole,
+      subject: null,
+      candidates,
+      bytes,
+      size: 0,
+      message: null,
+    })),
     ...placed.flatMap(({ seq, message }): Placed[] => {
       const subject = subjectOf(message);
-      const { sentMs } = message;
+      const { sentMs, size } = message;
       return subject === null
         ? []
-        : [{ seq, subject, bytes: bytesOf(message, subject), sentMs, message }];
+        : [{ seq, subject, bytes: bytesOf(message, subject), size, sentMs, message }];
     }),
   ];
   entries.sort((one, other) => one.seq - other.seq);
@@ -219,15 +228,20 @@ function reportStrays(
   }
 }
 
-/** The highest sequences without a known message, at most `count`, each with its earliest time. */
+/** The highest sequences without a known message, at most `count`, each with its earliest time. They go on up to `last`. */
 function holesIn(
   placed: readonly { readonly seq: number; readonly message: Published }[],
+  last: number,
   count: number,
 ): Pick<Placed, 'seq' | 'sentMs'>[] {
   const holes = [];
-  for (let at = placed.length - 1; at > 0; at--) {
+  for (let at = placed.length; at > 0; at--) {
     const before = placed[at - 1]!;
-    for (let seq = placed[at]!.seq - 1; seq > before.seq && holes.length < count; seq--)
+    for (
+      let seq = (placed[at]?.seq ?? last + 1) - 1;
+      seq > before.seq && holes.length < count;
+      seq--
+    )
       holes.push({ seq, sentMs: before.message.sentMs });
   }
   return holes;

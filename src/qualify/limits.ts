@@ -2,12 +2,13 @@
  * When a stream's limits can have removed each message at the earliest. The times come from the
  * ledger and from the configurations that the stream had. A server's reports can only make them later.
  */
-import { getOrInsert, maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf } from '../base/collections.js';
 import { numberOf } from '../base/json.js';
 import { discardsOld } from '../verify/retention.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
+import { fullRanges, type FullRange } from './fullness.js';
 import { Occupancy } from './occupancy.js';
-import { countBelow, rangesOver, type Sightings } from './sightings.js';
+import { countBelow, type Sightings } from './sightings.js';
 
 /** The servers share lockstep's clock, which may be adjusted during a run. */
 export const CLOCK_SLACK_MS = 250;
@@ -40,6 +41,8 @@ export interface Entry {
   readonly candidates?: ReadonlySet<string>;
   /** Bytes of subject and payload. */
   readonly bytes: number;
+  /** Of those, the bytes that no server can have left out. */
+  readonly size: number;
   readonly sentMs: number;
 }
 
@@ -65,12 +68,12 @@ export function writesMarkers({ facts }: LimitPeriod): boolean {
  * Returns one removal for each entry.
  *
  * @param entries  in rising order of sequence
- * @param isFirm  by position: whether the message arrived, and no client can have removed it
+ * @param staysUntilMs  by position: until when no client can have removed the message. 0: it may never have arrived
  */
 export function removalsOf(
   periods: readonly LimitPeriod[],
   entries: readonly Entry[],
-  isFirm: (at: number) => boolean,
+  staysUntilMs: (at: number) => number,
   sightings: Sightings,
 ): Removal[] {
   const removals = entries.map(() => ({
@@ -83,7 +86,16 @@ export function removalsOf(
   for (let at = arrivalsMs.length - 2; at >= 0; at--)
     arrivalsMs[at] = Math.min(arrivalsMs[at]!, arrivalsMs[at + 1]!);
   const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
-  const staysInOrder = periods.some(writesMarkers) ? () => false : isFirm;
+  const hasMarkers = periods.some(writesMarkers);
+  const staysInOrder = (at: number): boolean => !hasMarkers && staysUntilMs(at) === Infinity;
+  const replaces = hasMarkers || periods.some(({ facts }) => keptPerSubject(facts) < Infinity);
+  const ageMs = minOf(periods.map(({ facts }) => facts.maxAgeMs || Infinity)) - CLOCK_SLACK_MS;
+  const weighed = entries.map(({ seq, subject, bytes, size, sentMs }, at) => ({
+    seq,
+    most: bytes + RECORD_BYTES.file,
+    least: size + RECORD_BYTES.memory,
+    staysUntilMs: replaces || subject === null ? 0 : Math.min(staysUntilMs(at), sentMs + ageMs),
+  }));
   for (const [nth, period] of periods.entries()) {
     const { facts, fromMs, untilMs } = period;
     const note = (way: keyof Removal, at: number, atMs: number): void => {
@@ -97,7 +109,8 @@ export function removalsOf(
         note(way, at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
     }
     const pushes = pushedFromStream(entries, facts, perSubject, staysInOrder);
-    for (const [at, by] of whenFull(pushes, entries, facts, sightings))
+    const ranges = discardsOld(facts) ? fullRanges(weighed, facts, sightings) : [];
+    for (const [at, by] of whenFull(pushes, entries, ranges))
       note('asOldestMs', at, arrivalsMs[by]!);
     // Such a stream refuses the new message. It only removes what came under a higher limit.
     const kept = keptPerSubject(facts);
@@ -154,29 +167,17 @@ function* pushedFromStream(
   }
 }
 
-/** Clients and timers also make room, so a push has to wait until some copy can have been full. */
+/** Clients and timers also make room, so a push has to wait until some copy can have been full enough. */
 function* whenFull(
   pushes: Iterable<Push>,
   entries: readonly Entry[],
-  { maxMessages, maxBytes }: StreamFacts,
-  sightings: Sightings,
+  ranges: readonly FullRange[],
 ): Generator<Push> {
   const seqs = entries.map(({ seq }) => seq);
-  const largest = maxOf(entries.map(({ bytes }) => bytes)) + RECORD_BYTES.file;
-  /** For each position: the bytes of all entries before it. */
-  const sums = [0];
-  for (const { bytes } of entries) sums.push(sums.at(-1)! + bytes + RECORD_BYTES.file);
-  const ranges = rangesOver(({ last, messages, bytes = Infinity }) => {
-    const free = maxBytes - Math.min(bytes, messages * largest);
-    const over = countBelow(sums, sums[countBelow(seqs, last + 1)]! + free + 1) - 1;
-    return Math.min(
-      maxMessages > 0 ? last + maxMessages - messages + 1 : Infinity,
-      maxBytes > 0 ? (seqs[Math.max(0, over)] ?? Infinity) : Infinity,
-    );
-  }, sightings);
   let next = 0;
   for (const [at, by] of pushes) {
-    while ((ranges[next]?.last ?? Infinity) < seqs[by]!) next++;
+    while (next < ranges.length && (ranges[next]!.last < seqs[by]! || ranges[next]!.reach < at))
+      next++;
     const { first = Infinity } = ranges[next] ?? {};
     if (first <= seqs.at(-1)!) yield [at, Math.max(by, countBelow(seqs, first + 1) - 1)];
   }

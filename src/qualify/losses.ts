@@ -62,9 +62,9 @@ export class Losses {
     this.#watched = history.watched;
     this.#markersUntilMs = history.markersUntilMs ?? new Map();
     const releasesMs = entries.map(({ seq, message }) => history.releasedMs(seq, message));
-    const isFirm = (at: number): boolean =>
-      Math.min(releasesMs[at]!, history.origin?.removedMs(seqs[at]!) ?? Infinity) === Infinity;
-    this.#removals = removalsOf(history.periods, entries, isFirm, history.watched.sightings);
+    const staysUntilMs = (at: number): number =>
+      (history.origin?.removedMs(seqs[at]!) ?? Infinity) < Infinity ? 0 : releasesMs[at]!;
+    this.#removals = removalsOf(history.periods, entries, staysUntilMs, history.watched.sightings);
     for (const [at, removal] of this.#removals.entries())
       removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, releasesMs[at]!);
     this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);

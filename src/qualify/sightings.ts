@@ -2,7 +2,7 @@
  * What the copies of a stream reported during a run. A limit may remove by the end what a fault has
  * lost before, so these reports are compared with the times at which the limits can act.
  */
-import type { SeqRange, StreamState } from '../core/stream/types.js';
+import type { StreamState } from '../core/stream/types.js';
 import type { Published } from './ledger.js';
 
 export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages'> {
@@ -81,27 +81,6 @@ export function goneAt(seqs: readonly number[], own: readonly Sighting[]): numbe
     if (next !== undefined) times.fill(next.atMs, 0, countBelow(seqs, begin));
   }
   return times;
-}
-
-/**
- * The ranges of its last sequence in which some copy can have been over a limit, in order. Between two
- * reports, a copy has at most the messages of the first one and all that came after it.
- *
- * @param overAt  the first sequence with which a copy can be over the limit, after such a report
- */
-export function rangesOver(
-  overAt: (seen: Omit<Sighting, 'first' | 'atMs'>) => number,
-  sightings: Sightings,
-): SeqRange[] {
-  if (sightings.size === 0) return [{ first: 0, last: Infinity }];
-  const ranges = [...sightings.values()].flatMap((own) =>
-    [{ last: 0, messages: 0 }, ...own].map((seen, at) => ({
-      first: overAt(seen),
-      // A crash may take the latest ones back.
-      last: Math.max(seen.last, own[at]?.last ?? Infinity, own[at + 1]?.last ?? Infinity),
-    })),
-  );
-  return ranges.filter(({ first, last }) => first <= last).sort((a, b) => a.first - b.first);
 }
 
 /** @param seqs  in rising order */

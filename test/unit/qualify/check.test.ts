@@ -533,3 +533,52 @@ it.each([
     expect(symptomsOf(checked)).toEqual(symptoms);
   },
 );
+
+it('the delete markers after the last message take room too', () => {
+  const published = publish(4);
+  const origin = { ...check(published, [holding(published, span(1, 4))]), hasMarkers: true };
+  const given = { origin, periods: [period({ max_msgs: 4 })] };
+  const copies = [holding(published, [3, 4])];
+  const symptomsAt = (last: number): string[] =>
+    symptomsOf(check(published, copies, { ...given, watched: seen([3, 1, 4], [9, 3, last]) }));
+  expect([symptomsAt(6), symptomsAt(4)]).toEqual([[], ['lost']]);
+});
+
+it.each(['max_msgs', 'max_bytes'])(
+  '%s removes no more than its excess from drawn queues',
+  (key) => {
+    for (let seed = 1; seed <= 50; seed++) {
+      const prng = createPrng(seed);
+      const published = publish(300).map((each) => ({
+        ...each,
+        size: prng.pick('size', [100, 300]),
+      }));
+      const weightOf = (each: Published): number =>
+        key === 'max_msgs' ? 1 : bytesOf(each, 'a') + 30;
+      const limit = prng.between('limit', 20, 40) * (key === 'max_msgs' ? 1 : 230);
+      // Two in three are acknowledged at once.
+      const isKept = published.map(() => prng.chance('kept', 1, 3));
+      const symptomsWith = (trimsTo: number): string[] => {
+        const held: Published[] = [];
+        const own = published.map((message) => {
+          held.push(message);
+          if (sumOf(held, weightOf) > limit) while (sumOf(held, weightOf) > trimsTo) held.shift();
+          if (!isKept[message.id]!) held.pop();
+          const [last, bytes] = [message.seq!, sumOf(held, (each) => bytesOf(each, 'a') + 30)];
+          const first = held[0]?.seq ?? last + 1;
+          return { first, last, messages: held.length, bytes, atMs: message.sentMs + 1 };
+        });
+        const checked = check(published, [held.map((each) => [each.seq!, each])], {
+          periods: [period({ [key]: limit })],
+          releasedMs: (seq) => (isKept[seq - 1]! ? Infinity : published[seq - 1]!.sentMs),
+          watched: { ...seen(), sightings: new Map([['n1', own]]) },
+        });
+        return symptomsOf(checked);
+      };
+      expect([symptomsWith(limit), symptomsWith(limit / 2)], `seed ${seed}`).toEqual([
+        [],
+        ['lost'],
+      ]);
+    }
+  },
+);

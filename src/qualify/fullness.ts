@@ -1,0 +1,92 @@
+/**
+ * When `max_msgs` and `max_bytes` can have acted, and how far, by the reports of the copies. Between two
+ * reports, a copy has at most the messages of the first one and all that came after it.
+ */
+import { maxOf } from '../base/collections.js';
+import type { SeqRange } from '../core/stream/types.js';
+import type { StreamFacts } from '../verify/stream-facts.js';
+import { countBelow, type Sighting, type Sightings } from './sightings.js';
+
+/** A sequence that holds a message, or may have held one. */
+export interface Weighed {
+  readonly seq: number;
+  /** At least what it takes in a store. */
+  readonly most: number;
+  /** At most what it takes. */
+  readonly least: number;
+  /** Until then nothing else can have removed it. */
+  readonly staysUntilMs: number;
+}
+
+/** The last sequences at which a copy can have been over a limit. */
+export interface FullRange extends SeqRange {
+  /** The position of the last message that this can have pushed out. */
+  readonly reach: number;
+}
+
+type Limits = Pick<StreamFacts, 'maxMessages' | 'maxBytes'>;
+type Report = Omit<Sighting, 'atMs'>;
+
+const EMPTY: Report = { first: 0, last: 0, messages: 0 };
+
+/** In order. @param entries  in rising order of sequence */
+export function fullRanges(
+  entries: readonly Weighed[],
+  limits: Limits,
+  sightings: Sightings,
+): FullRange[] {
+  if (sightings.size === 0) return [{ first: 0, last: Infinity, reach: Infinity }];
+  const [maxMessages, maxBytes] = [limits.maxMessages, limits.maxBytes].map((limit) =>
+    limit > 0 ? limit : Infinity,
+  ) as [number, number];
+  const seqs = entries.map(({ seq }) => seq);
+  const largest = maxOf(entries.map(({ most }) => most));
+  /** For each position: the bytes of all entries before it. */
+  const sums = [0];
+  for (const { most } of entries) sums.push(sums.at(-1)! + most);
+  const bytesUpTo = (seq: number): number => sums[countBelow(seqs, seq + 1)]!;
+  const rangeOf = (seen: Report, last: number, untilMs: number): FullRange[] => {
+    const { messages, bytes = Infinity } = seen;
+    /** The sum of `sums` at which it is full. */
+    const fullAt = bytesUpTo(seen.last) + maxBytes - Math.min(bytes, messages * largest);
+    const first = Math.min(
+      seen.last + maxMessages - messages + 1,
+      seqs[Math.max(0, countBelow(sums, fullAt + 1) - 1)] ?? Infinity,
+    );
+    if (first === Infinity || first > last) return [];
+    if (last === Infinity) return [{ first, last, reach: Infinity }];
+    const excess = {
+      messages: messages + last - seen.last - maxMessages,
+      bytes: bytesUpTo(last) - fullAt,
+    };
+    const from = countBelow(seqs, messages === 0 ? seen.last + 1 : seen.first);
+    return [{ first, last, reach: reachOf(entries, from, excess, untilMs) }];
+  };
+  const ranges = [...sightings.values()].flatMap((own) =>
+    [EMPTY, ...own].flatMap((seen, at) => {
+      const [next, later] = [own[at], own[at + 1]];
+      // A crash may take the latest ones back.
+      const last = Math.max(seen.last, next?.last ?? Infinity, later?.last ?? Infinity);
+      return rangeOf(seen, last, later?.atMs ?? Infinity);
+    }),
+  );
+  return ranges.sort((one, other) => one.first - other.first);
+}
+
+/** Removing the oldest ends once the excess is gone. Only the messages that were surely there count toward that. */
+function reachOf(
+  entries: readonly Weighed[],
+  from: number,
+  excess: { readonly messages: number; readonly bytes: number },
+  untilMs: number,
+): number {
+  let { messages, bytes } = excess;
+  let at = from;
+  for (; at < entries.length && (messages > 0 || bytes > 0); at++) {
+    const { least, staysUntilMs } = entries[at]!;
+    if (staysUntilMs <= untilMs) continue;
+    messages--;
+    bytes -= least;
+  }
+  return at - 1;
+}
