@@ -47,9 +47,10 @@ export class Leftovers {
 
   /** Errors: timeout, originRefused. */
   async find(): Promise<Obstacle | null> {
-    const { clients, origin, hasMarkers } = this.#stream;
-    const cleansUp = clients.some((each) => 'isSpent' in each) || (origin === null && hasMarkers);
-    if (!cleansUp) return this.#orphans();
+    const { clients, origin, ownsMarkers } = this.#stream;
+    const isSpending = clients.some((each) => 'isSpent' in each);
+    if (!isSpending && !ownsMarkers) return this.#orphans();
+    if (!isSpending && origin !== null) return together([await this.#kept(), this.#orphans()]);
     return (
       (await this.#overdue()) ?? together([await this.#kept(), this.#uneven(), this.#orphans()])
     );

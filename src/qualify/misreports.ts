@@ -63,6 +63,8 @@ export interface Reports {
 export interface ReportedCopy extends Copy, Reports {
   /** Those of the first report. */
   readonly bytes?: number;
+  /** The subjects of its delete markers, by sequence. */
+  readonly markers?: ReadonlyMap<number, string>;
   /** Of a leader: what clients got as the stream's info. */
   readonly toClients?: Reports;
   /** The last sequence of that info, if the servers' own reports refute it. */
@@ -89,19 +91,24 @@ export function miscount(copy: ReportedCopy, mayRemove: boolean, hasMarkers: boo
 export interface Weights {
   readonly least: (message: Published) => number;
   readonly most: (message: Published) => number;
+  /** The most that a delete marker takes. */
+  readonly marker: number;
   /** Of any message, also one that is gone or that the server has written. */
   readonly largest: number;
 }
 
 /** A copy that counts other bytes than it holds reaches `max_bytes` at the wrong time. */
 export function misweighed(
-  { server, held, before, bytes }: ReportedCopy,
-  { least, most, largest }: Weights,
+  { server, held, before, bytes, markers = new Map() }: ReportedCopy,
+  { least, most, marker, largest }: Weights,
 ): Obstacle[] {
   const messages = [...held.values()].filter((each) => each !== null);
-  const unread = before.messages - messages.length;
+  const unread = before.messages - messages.length - markers.size;
   if (bytes === undefined || unread < 0 || messages.length < held.size) return [];
-  const [low, high] = [sumOf(messages, least), sumOf(messages, most) + unread * largest];
+  const [low, high] = [
+    sumOf(messages, least),
+    sumOf(messages, most) + markers.size * marker + unread * largest,
+  ];
   if (bytes >= low && bytes <= high) return [];
   const holds = bytes < low ? `at least ${grouped(low)}` : `at most ${grouped(high)}`;
   const text = `${server} reports ${counted(bytes, 'byte')}, and holds ${holds}`;

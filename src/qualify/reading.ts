@@ -14,12 +14,15 @@ import type { Seen } from './workloads/workload.js';
 /**
  * A consumer would change a work queue or an interest stream, so their leader is asked for each
  * message. Errors: timeout, originRefused.
+ *
+ * @param markers  gets the subjects of the delete markers, by sequence
  */
 export async function readCopy(
   access: JetStreamAccess,
   { name: stream, config, identify }: TestedStream,
   server: string,
   { first: from, last }: SeqRange,
+  markers?: Map<number, string>,
 ): Promise<Copy['held']> {
   const held = new Map<number, Published | null>();
   if (last < from) return held;
@@ -27,8 +30,10 @@ export async function readCopy(
   const request = { stream, replica: server, from, to: last, bytesPerSecond: null, byRequests };
   for await (const batch of batchesOf(await openReader(access, request))) {
     for (const stored of messagesOf(batch)) {
-      const message = identify(foundInStore(stored));
-      if (message !== undefined) held.set(stored.seq, message);
+      const found = foundInStore(stored);
+      const message = identify(found);
+      if (message === undefined) markers?.set(stored.seq, found.subject);
+      else held.set(stored.seq, message);
     }
   }
   if (!byRequests) return held;

@@ -12,7 +12,7 @@ import { Arrivals } from './arrivals.js';
 import { limitOf, replicasOf } from './config.js';
 import type { Published } from './ledger.js';
 import { Leftovers, type ReadCopy } from './leftovers.js';
-import { EXPIRY_GRACE_MS } from './limits.js';
+import { EXPIRY_GRACE_MS, writesMarkers } from './limits.js';
 import { Room } from './room.js';
 import { StallWatch, type RecoveryOptions } from './stall-watch.js';
 import type { TestedStream } from './stream.js';
@@ -87,8 +87,9 @@ export class Replicas {
 
   /** Waits until a short `max_age` has emptied it, with no new message that could start its timer. Its last sequence stays. */
   async expire(): Promise<Obstacle | null> {
-    const { name, origin, ledger, possibleConfigs, hasMarkers, workloads } = this.#stream;
+    const { name, origin, ledger, possibleConfigs, markers, workloads } = this.#stream;
     const ageMs = maxOf(possibleConfigs.map((each) => limitOf(each, 'max_age') / 1e6));
+    const hasMarkers = this.#stream.periods(0).some(writesMarkers) || markers.size > 0;
     if (ageMs > AWAITED_AGE_MS || hasMarkers || workloads.has('timeToLive')) return null;
     const end = origin === null ? maxOf(ledger.acknowledged) : 0;
     const attempt = (): Promise<Obstacle | null> => {
@@ -103,7 +104,11 @@ export class Replicas {
           : { symptom: 'lingering', amount, parts: ['max_age'], text },
       );
     };
-    return await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
+    const lastOf = (): number => this.#options.monitor.furthest(name).last;
+    const before = this.#stream.hasMarkers ? lastOf() : Infinity;
+    const obstacle = await this.#watch.until(attempt, () => 0, ageMs + EXPIRY_GRACE_MS);
+    // The first markers of its origin may have come meanwhile.
+    return before < Infinity && lastOf() > before ? null : obstacle;
   }
 
   /** Waits until the stream has removed what it must not keep, on every replica. */

@@ -12,6 +12,7 @@ import { excessIn, oversized } from './excess.js';
 import type { Published } from './ledger.js';
 import type { ReadCopy } from './leftovers.js';
 import type { Copy } from './losses.js';
+import { unevenMarkers } from './markers.js';
 import { miscount, misnumbered, misweighed, type ReportedCopy } from './misreports.js';
 import { readCopy } from './reading.js';
 import type { Recovery } from './recovery.js';
@@ -76,10 +77,11 @@ export class StreamCopies {
     const { origin: input, ledger, hasMarkers } = this.#stream;
     const periods = this.#stream.periods(Date.now());
     const weights = weightsIn(this.#stream);
-    const miscounts = copies.flatMap((copy) => [
-      ...miscount(copy, checked.removed > 0, hasMarkers),
-      ...misweighed(copy, weights),
-    ]);
+    const miscounts = [
+      ...copies.flatMap((copy) => miscount(copy, checked.removed > 0, hasMarkers)),
+      ...[...copies, ...this.#unread()].flatMap((copy) => misweighed(copy, weights)),
+      ...unevenMarkers(this.#stream, copies),
+    ];
     const firstSeq = numberOf(periods[0]!.facts.config['first_seq']);
     const flaws = [
       ...(input === null ? oversized(ledger.messages, periods) : []),
@@ -112,6 +114,16 @@ export class StreamCopies {
       }
     }
     return { copies, failures };
+  }
+
+  /** What the followers of a queue report. */
+  #unread(): ReportedCopy[] {
+    const [servers, read] = [this.#recovery.replicas.servers ?? [], this.toRead()];
+    return [...this.#options.monitor.copiesOf(this.#stream.name)]
+      .filter(([server]) => servers.includes(server) && !read.includes(server))
+      .map(([server, before]) => {
+        return { server, held: new Map(), upTo: 0, before, after: before, bytes: before.bytes };
+      });
   }
 
   #excessIn(copies: readonly Copy[], readMs: number): Obstacle[] {
@@ -167,10 +179,11 @@ export class StreamCopies {
     };
     const before = report();
     const told = await this.#infoFrom(server);
-    const held = await this.readCopy(server, { first: 1, last: before.last });
+    const [range, markers] = [{ first: 1, last: before.last }, new Map<number, string>()];
+    const held = await readCopy(this.#options.access, this.#stream, server, range, markers);
     if (before.messages > held.size || (told?.last ?? 0) > before.last) await monitor.refresh();
     const upTo = mayLag ? before.last : this.#requiredUpTo(before.last);
-    const copy = { server, held, before, after: report(), upTo, bytes: before.bytes };
+    const copy = { server, held, before, after: report(), upTo, bytes: before.bytes, markers };
     // It may have stored further messages since its report, but none that no server has.
     if (told !== null && (told.last < before.last || told.last > monitor.furthest(name).last))
       return { ...copy, wrongLast: told.last };

@@ -109,12 +109,12 @@ export class TestedStream {
   hasLeftovers = false;
   /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];
+  /** The delete markers that were read, by sequence. */
+  readonly markers = new Map<number, { readonly subject: string; readonly storedMs: number }>();
   /** By server: the keys that its copy had changed, until they were set again. */
   readonly #overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
   readonly #changed = new Map<string, { keys: readonly string[]; isSure: boolean }>();
-  /** The delete markers that were read, by sequence. */
-  readonly #markers = new Map<number, { readonly subject: string; readonly storedMs: number }>();
   readonly #admin: JetStreamAdmin;
   /** One for each origin, or for its publisher. */
   readonly #selections: readonly Selection[];
@@ -208,23 +208,28 @@ export class TestedStream {
     return [this, ...this.origins].some((stream) => stream.periods(0).some(writesMarkers));
   }
 
+  /** Whether it writes delete markers, and gets none from a stream that it copies. */
+  get ownsMarkers(): boolean {
+    return this.hasMarkers && !this.origins.some(({ hasMarkers }) => hasMarkers);
+  }
+
   /** The sequences of its own delete markers whose time is over. A copy may keep those of its origin. */
   get expiredMarkers(): number[] {
-    if (this.origin !== null) return [];
+    if (!this.ownsMarkers) return [];
     const dueMs = Date.now() - maxOf(this.#markerLivesMs) - EXPIRY_GRACE_MS;
-    return [...this.#markers].flatMap(([seq, { storedMs }]) => (storedMs < dueMs ? seq : []));
+    return [...this.markers].flatMap(([seq, { storedMs }]) => (storedMs < dueMs ? seq : []));
   }
 
   /** By sequence: the end of the time of its own markers. A later message or marker on its subject can remove one sooner. */
   get markersUntilMs(): Map<number, number> {
-    if (this.origin !== null || this.#markers.size === 0) return new Map();
+    if (this.origin !== null || this.markers.size === 0) return new Map();
     const newest = new Map<string | null, number>();
     const note = (subject: string | null, seq: number): void =>
       void newest.set(subject, Math.max(newest.get(subject) ?? 0, seq));
     for (const each of this.ledger.messages) note(this.subjectOf(each), each.seq ?? Infinity);
-    for (const [seq, { subject }] of this.#markers) note(subject, seq);
+    for (const [seq, { subject }] of this.markers) note(subject, seq);
     const lifeMs = minOf(this.#markerLivesMs) - CLOCK_SLACK_MS;
-    const lasting = [...this.#markers].filter(([seq, { subject }]) => newest.get(subject) === seq);
+    const lasting = [...this.markers].filter(([seq, { subject }]) => newest.get(subject) === seq);
     return new Map(lasting.map(([seq, { storedMs }]) => [seq, storedMs + lifeMs]));
   }
 
@@ -349,7 +354,7 @@ export class TestedStream {
     if (message === undefined) {
       const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
       if (!isMarker || !this.hasMarkers) return null;
-      this.#markers.set(seq, { subject, storedMs: Number(timestamp) / 1e6 });
+      this.markers.set(seq, { subject, storedMs: Number(timestamp) / 1e6 });
       return undefined;
     }
     if (this.subjectOf(message) !== subject) return null;

@@ -2,7 +2,7 @@
 import { maxOf } from '../base/collections.js';
 import { hasSources, isInMemory } from './config.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, RECORD_BYTES } from './limits.js';
+import { HEADER_LENGTH_BYTES, MARKER_BYTES, RECORD_BYTES } from './limits.js';
 import type { Weights } from './misreports.js';
 import { recordBytesIn } from './source-counts.js';
 import type { TestedStream } from './stream.js';
@@ -12,11 +12,17 @@ export function weightsIn(stream: TestedStream): Weights {
   const record = RECORD_BYTES[isInMemory(config) ? 'memory' : 'file'];
   const least = (message: Published): number =>
     (sizes.get(message) ?? message.size) + Buffer.byteLength(subjectOf(message) ?? '') + record;
-  const most = hasSources(config)
+  const unread = hasSources(config)
     ? recordBytesIn(stream.periods(0)[0]!, subjectOf)
     : (message: Published): number => bytesOf(message, subjectOf(message)) + record;
+  // Only a reading shows the header that names a source.
+  const sourced = (message: Published): number =>
+    least(message) + HEADER_LENGTH_BYTES + (message.headerBytes ?? 0);
   const all = [stream, ...origins].flatMap(({ ledger }) => ledger.messages);
-  // In a stream with sources, a marker also gets the header that names its source.
-  const marker = hasMarkers ? MARKER_BYTES + maxOf(all.slice(0, 1).map(most)) : 0;
-  return { least, most, largest: maxOf([0, marker, ...all.map(most)]) };
+  const named = hasSources(config)
+    ? maxOf([0, ...all.slice(0, 1).map((each) => unread(each) - each.size)])
+    : 0;
+  const marker = hasMarkers ? MARKER_BYTES + named : 0;
+  const largest = maxOf([marker, ...all.map(unread)]);
+  return { least, most: hasSources(config) ? sourced : unread, marker, largest };
 }

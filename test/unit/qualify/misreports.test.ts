@@ -158,6 +158,6 @@ it.each([
   const before = { first: 1, last: 2, messages };
   const held = new Map([[2, acknowledged()]]);
   const copy = { server: 'n1', held, upTo: Infinity, before, after: before, bytes };
-  const weights = { least: () => 100, most: () => 110, largest: 500 };
+  const weights = { least: () => 100, most: () => 110, marker: 50, largest: 500 };
   expect(misweighed(copy, weights)[0]?.text).toBe(text);
 });

@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import type { Json } from '../../../src/base/json.js';
+import { factsOfConfig } from '../../../src/qualify/config.js';
+import { unevenMarkers } from '../../../src/qualify/markers.js';
+
+const ALL = { 4: 'a', 5: 'b', 6: 'a' };
+
+it.each<[string, Record<number, string>, number, Json, string[]]>([
+  ['the same', ALL, 6, {}, []],
+  ['only the newest of each subject', { 5: 'b', 6: 'a' }, 6, {}, []],
+  ['those up to its last sequence', { 4: 'a', 5: 'b' }, 5, {}, []],
+  ['one less', { 4: 'a', 6: 'a' }, 6, {}, ['diverged']],
+  ['one less, under a limit', { 4: 'a', 6: 'a' }, 6, { max_age: 1e9 }, []],
+  ['one less, with times to live', { 4: 'a', 6: 'a' }, 6, { allow_msg_ttl: true }, []],
+  ['one on another subject', { ...ALL, 5: 'c' }, 6, { max_age: 1e9 }, ['changed']],
+])('of the delete markers of another replica, one has %s', (_, own, last, config, symptoms) => {
+  const copyOf = (server: string, subjects: Record<number, string>, end: number) => {
+    const before = { first: 1, last: end, messages: 0 };
+    const markers = new Map(Object.entries(subjects).map(([seq, each]) => [Number(seq), each]));
+    return { server, held: new Map(), upTo: Infinity, before, after: before, markers };
+  };
+  const whole = copyOf('n2', ALL, 6);
+  const stream = {
+    markers: new Map([...whole.markers].map(([seq, subject]) => [seq, { subject, storedMs: 0 }])),
+    periods: () => [{ facts: factsOfConfig({ name: 'M', ...config }), fromMs: 0, untilMs: 0 }],
+  };
+  const found = unevenMarkers(stream, [copyOf('n1', own, last), whole]);
+  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
