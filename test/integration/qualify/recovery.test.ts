@@ -15,6 +15,7 @@ import { planExplicit } from '../../../src/qualify/plan.js';
 import { Recovery } from '../../../src/qualify/recovery.js';
 import { TestedStream } from '../../../src/qualify/stream.js';
 import type { Obstacle } from '../../../src/qualify/symptoms.js';
+import { weightsIn } from '../../../src/qualify/weights.js';
 import type { WorkloadName } from '../../../src/qualify/workloads/list.js';
 import type { Seen } from '../../../src/qualify/workloads/workload.js';
 import type { ClusterMonitor } from '../../../src/testbed/monitor.js';
@@ -211,6 +212,45 @@ it.each<[Json, number, string | undefined]>([
     return new Map([['n1', { last: 1, messages }]]) as never;
   });
   expect((await recovery.replicas.expire())?.symptom).toBe(symptom);
+});
+
+it.each([
+  ['has written no marker', () => 1, 'lingering'],
+  ['writes its first markers meanwhile', (looks: number) => looks, undefined],
+])(
+  'an idle mirror keeps a message beyond its max_age, and its origin %s',
+  async (_, lastAt, symptom) => {
+    const { stream: origin } = await afterFaults({ subject_delete_marker_ttl: 1e9 });
+    const mirror = { mirror: { name: 'S' }, max_age: 1e9 };
+    const { recovery, monitor } = await afterFaults(mirror, {}, { origin });
+    let looks = 0;
+    monitor.furthest = () => ({ last: lastAt(++looks) }) as never;
+    vi.spyOn(monitor, 'copiesOf').mockImplementation(() => {
+      monitor.lateMs -= 60_000;
+      return new Map([['n1', { last: 1, messages: 1 }]]) as never;
+    });
+    expect((await recovery.replicas.expire())?.symptom).toBe(symptom);
+  },
+);
+
+it.each<[Json, number[]]>([
+  [{}, [1]],
+  [{ subject_delete_marker_ttl: 1e9 }, []],
+])('the old markers of a stream whose source has %j have to go: %j', async (config, seqs) => {
+  const { stream: origin } = await afterFaults(config);
+  const own = { sources: [{ name: 'S' }], subject_delete_marker_ttl: 1e9 };
+  const { stream } = await afterFaults(own, {}, { origin });
+  stream.markers.set(1, { subject: 'S', storedMs: 0 });
+  expect(stream.expiredMarkers).toEqual(seqs);
+});
+
+it('a message from a source takes the bytes with which it was read', async () => {
+  const { stream: origin } = await afterFaults({});
+  const { stream } = await afterFaults({ sources: [{ name: 'S' }] }, {}, { origin });
+  const message = origin.ledger.add('S', 100, 0);
+  stream.sizes.set(message, 150);
+  const { least, most } = weightsIn(stream);
+  expect([least(message), most(message)]).toEqual([181, 185]);
 });
 
 it('a stream that max_age has emptied keeps its last sequence', async () => {

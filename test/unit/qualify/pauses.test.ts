@@ -8,7 +8,15 @@ import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
 
 type Part =
-  'load' | 'subject' | 'size' | 'workload' | 'delivery' | 'redelivery' | 'confirmation' | 'mirror';
+  | 'load'
+  | 'subject'
+  | 'new subject'
+  | 'size'
+  | 'workload'
+  | 'delivery'
+  | 'redelivery'
+  | 'confirmation'
+  | 'mirror';
 
 interface Given {
   /** The seconds in which the part fails. */
@@ -46,9 +54,14 @@ function symptomsOf(part: Part, given: Given): string[] {
   const fails = (own: Part, id: number): boolean => own === part && id > from && id < until;
   const isSent = ({ id }: Published): boolean => id < (given.idleFrom ?? until) || id >= until;
   const messages = Array.from({ length: 150 }, (_, id): Published => {
-    const [subject, size] = [id % 2 === 0 ? 'a' : 'b', id % 3 === 0 ? 2_000 : 16];
+    const isNew = part === 'new subject' && id % 4 === 0;
+    const [subject, size] = [
+      isNew ? `once${id}` : id % 2 === 0 ? 'a' : 'b',
+      id % 3 === 0 ? 2_000 : 16,
+    ];
     const hasFailed =
       fails('load', id) ||
+      (isNew && fails('new subject', id)) ||
       (subject === 'a' && fails('subject', id)) ||
       (size > 16 && fails('size', id));
     const isRejected = size > 16 && given.lacksLarge === true;
@@ -186,6 +199,7 @@ it.each<[Part, Given, string[]]>([
   ['delivery', { limits: { max_msg_size: 1_024 } }, ['undelivered']],
   ['delivery', { limits: { discard: 'new', max_msgs: 10 } }, ['undelivered']],
   ['load', { limits: { max_msg_size: 1e6 } }, ['unavailable']],
+  ['new subject', { pause: [2, 58] }, ['unavailable']],
   ['size', { limits: { max_msg_size: 1_500 } }, []],
   ['mirror', { limits: { max_msg_size: 1_500 } }, []],
   ['mirror', { limits: { max_msg_size: 2_300 } }, ['stuck']],

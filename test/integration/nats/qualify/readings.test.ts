@@ -8,6 +8,7 @@ import { Recovery } from '../../../../src/qualify/recovery.js';
 import { Replicas } from '../../../../src/qualify/replicas.js';
 import { StreamCopies } from '../../../../src/qualify/stream-copies.js';
 import { TestedStream } from '../../../../src/qualify/stream.js';
+import { ClusterMonitor } from '../../../../src/testbed/monitor.js';
 import { onServers } from '../../../support/nats/runs.js';
 import { runHarmed } from './harmed.js';
 
@@ -159,6 +160,23 @@ onServers('the readings of a stream', () => {
     const streams = [{ config: { name: 'S', max_age: seconds * 1e9 } }];
     const { summary } = await runHarmed({ servers: 1, streams });
     expect(summary.streams[0]!.symptom).toBe(symptom);
+  });
+
+  it('weigh the followers of a work queue, which cannot be read', async () => {
+    const real: ClusterMonitor['copiesOf'] = Reflect.get(ClusterMonitor.prototype, 'copiesOf');
+    const copiesOf = vi.spyOn(ClusterMonitor.prototype, 'copiesOf');
+    copiesOf.mockImplementation(function (this: ClusterMonitor, name) {
+      const copies = real.call(this, name);
+      for (const [server, copy] of copies)
+        if (server !== this.leaderOf(name))
+          copies.set(server, { ...copy, bytes: copy.bytes + 1e6 });
+      return copies;
+    });
+    const config = { name: 'JOBS', retention: 'workqueue', num_replicas: 3 };
+    const { summary } = await runHarmed({ streams: [{ config }] });
+    expect(summary.streams[0]!.symptoms).toMatchObject([
+      { symptom: 'misreported', parts: ['bytes'] },
+    ]);
   });
 
   it('end with the expiry of a stream with sources too', async () => {
