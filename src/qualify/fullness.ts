@@ -20,7 +20,8 @@ export interface Weighed {
 
 /** The last sequences at which a copy can have been over a limit. */
 export interface FullRange extends SeqRange {
-  /** The position of the last message that this can have pushed out. */
+  /** The positions of the first and of the last message that this can have pushed out. */
+  readonly from: number;
   readonly reach: number;
 }
 
@@ -35,7 +36,7 @@ export function fullRanges(
   limits: Limits,
   sightings: Sightings,
 ): FullRange[] {
-  if (sightings.size === 0) return [{ first: 0, last: Infinity, reach: Infinity }];
+  if (sightings.size === 0) return [{ first: 0, last: Infinity, from: 0, reach: Infinity }];
   const [maxMessages, maxBytes] = [limits.maxMessages, limits.maxBytes].map((limit) =>
     limit > 0 ? limit : Infinity,
   ) as [number, number];
@@ -54,13 +55,13 @@ export function fullRanges(
       seqs[Math.max(0, countBelow(sums, fullAt + 1) - 1)] ?? Infinity,
     );
     if (first === Infinity || first > last) return [];
-    if (last === Infinity) return [{ first, last, reach: Infinity }];
+    const from = countBelow(seqs, messages === 0 ? seen.last + 1 : seen.first);
+    if (last === Infinity) return [{ first, last, from, reach: Infinity }];
     const excess = {
       messages: messages + last - seen.last - maxMessages,
       bytes: bytesUpTo(last) - fullAt,
     };
-    const from = countBelow(seqs, messages === 0 ? seen.last + 1 : seen.first);
-    return [{ first, last, reach: reachOf(entries, from, excess, untilMs) }];
+    return [{ first, last, from, reach: reachOf(entries, from, excess, untilMs) }];
   };
   const ranges = [...sightings.values()].flatMap((own) =>
     [EMPTY, ...own].flatMap((seen, at) => {

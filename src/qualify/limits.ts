@@ -174,11 +174,17 @@ function* whenFull(
   ranges: readonly FullRange[],
 ): Generator<Push> {
   const seqs = entries.map(({ seq }) => seq);
+  /** For each range: the first message that it or a later one can have pushed out. */
+  const froms = ranges.map(({ from }) => from);
+  for (let at = froms.length - 2; at >= 0; at--) froms[at] = Math.min(froms[at]!, froms[at + 1]!);
   let next = 0;
   for (const [at, by] of pushes) {
-    while (next < ranges.length && (ranges[next]!.last < seqs[by]! || ranges[next]!.reach < at))
-      next++;
-    const { first = Infinity } = ranges[next] ?? {};
+    const isOver = ({ last, reach }: FullRange): boolean => last < seqs[by]! || reach < at;
+    while (next < ranges.length && isOver(ranges[next]!)) next++;
+    let own = next;
+    while ((froms[own] ?? Infinity) <= at && (ranges[own]!.from > at || isOver(ranges[own]!)))
+      own++;
+    const first = (froms[own] ?? Infinity) <= at ? ranges[own]!.first : Infinity;
     if (first <= seqs.at(-1)!) yield [at, Math.max(by, countBelow(seqs, first + 1) - 1)];
   }
 }

@@ -582,3 +582,19 @@ it.each(['max_msgs', 'max_bytes'])(
     }
   },
 );
+
+it.each<[number, string[]]>([
+  [1, []],
+  [3, ['lost']],
+])(
+  'a mirror stands still below its limit, begins at %i, and then catches up',
+  (first, symptoms) => {
+    const published = publish(20);
+    const origin = check(published, [holding(published, span(1, 20))]);
+    const watched = seen([4, 1, 4], [5, 1, 4], [17, first, 4], [18, first, 4], [30, 11, 20]);
+    const given = { origin, periods: [period({ max_msgs: 10 })], watched };
+    expect(symptomsOf(check(published, [holding(published, span(11, 20))], given))).toEqual(
+      symptoms,
+    );
+  },
+);
