@@ -11,6 +11,7 @@ import { Room } from './room.js';
 import { windowOf } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import type { Obstacle } from './symptoms.js';
+import { NOTHING_TO_REMOVE } from './workloads/deletes.js';
 import type { Attempt } from './workloads/workload.js';
 
 /** Fewer messages can all have been removed before their turn. */
@@ -119,7 +120,7 @@ function loadOf(
 function workloadsOf({ workloads, steps }: TestedStream, room: Room): Duty[] {
   const { fitsWorkloads, fullFromMs } = room;
   const isAnswered = ({ atMs, failure = '' }: Attempt): boolean =>
-    atMs >= fullFromMs && FULL_REFUSAL.test(failure);
+    atMs >= fullFromMs && (FULL_REFUSAL.test(failure) || failure === NOTHING_TO_REMOVE);
   return [...workloads]
     .filter(([name]) => fitsWorkloads || name === 'lifecycle')
     .map(([name, client]) => {

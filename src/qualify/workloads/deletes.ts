@@ -21,6 +21,9 @@ const PURGE_SEQ_MIN = 2;
 /** A purge after the faults removes only this many messages, because the rest is evidence. */
 const PURGED_AT_END = 2;
 
+/** The failure of a step that has asked no server. */
+export const NOTHING_TO_REMOVE = 'it has no message to remove';
+
 export const deletes: Workload = {
   topic: 'removals by clients',
   needs: {},
@@ -133,7 +136,7 @@ class Deletes implements Client {
     const known = ledger.messages.filter(
       ({ seq, headerBytes }) => (seq ?? 0) >= PURGE_SEQ_MIN && headerBytes === undefined,
     );
-    if (known.length === 0) return 'it has no message to remove';
+    if (known.length === 0) return NOTHING_TO_REMOVE;
     const allows = (key: string): boolean => configs().every((config) => config[key] !== true);
     const purges = !allows('deny_delete') || (allows('deny_purge') && prng.chance('purge', 1, 4));
     const target = prng.pick('message', known.slice(-LATEST));

@@ -6,6 +6,7 @@ import { Disturbances } from '../../../src/qualify/disturbances.js';
 import type { Published } from '../../../src/qualify/ledger.js';
 import { pausesOf } from '../../../src/qualify/pauses.js';
 import type { TestedStream } from '../../../src/qualify/stream.js';
+import { NOTHING_TO_REMOVE } from '../../../src/qualify/workloads/deletes.js';
 
 type Part =
   | 'load'
@@ -187,6 +188,7 @@ it.each<[Part, Given, string[]]>([
   ['mirror', { limits: { max_msg_size: 2_000 } }, ['stuck']],
   ['mirror', { limits: { max_msg_size: 1_500 }, lacksLarge: true }, ['stuck']],
   ['workload', { limits: { discard: 'new', max_msgs: 10 } }, []],
+  ['workload', { limits: FULL, response: NOTHING_TO_REMOVE }, []],
   ['workload', { limits: FULL, response: 'store is closed' }, ['unavailable']],
   ['workload', { limits: { max_msg_size: 200 } }, []],
   ['workload', { limits: { max_msg_size: 200 }, workload: 'lifecycle' }, ['unavailable']],
