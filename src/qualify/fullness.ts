@@ -5,7 +5,7 @@
 import { maxOf } from '../base/collections.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
-import { countBelow, type Sighting, type Sightings } from './sightings.js';
+import { countBelow, type Sighting, type Sightings, type Window } from './sightings.js';
 
 /** A sequence that holds a message, or may have held one. */
 export interface Weighed {
@@ -45,6 +45,7 @@ export function fullRanges(
   /** For each position: the bytes of all entries before it. */
   const sums = [0];
   for (const { most } of entries) sums.push(sums.at(-1)! + most);
+  const staysAny = entries.some(({ staysUntilMs }) => staysUntilMs > 0);
   const bytesUpTo = (seq: number): number => sums[countBelow(seqs, seq + 1)]!;
   const rangeOf = (seen: Report, last: number, untilMs: number): FullRange[] => {
     const { messages, bytes = Infinity } = seen;
@@ -56,12 +57,13 @@ export function fullRanges(
     );
     if (first === Infinity || first > last) return [];
     const from = countBelow(seqs, messages === 0 ? seen.last + 1 : seen.first);
-    if (last === Infinity) return [{ first, last, from, reach: Infinity }];
+    if (last === Infinity || !staysAny) return [{ first, last, from, reach: Infinity }];
     const excess = {
       messages: messages + last - seen.last - maxMessages,
       bytes: bytesUpTo(last) - fullAt,
     };
-    return [{ first, last, from, reach: reachOf(entries, from, excess, untilMs) }];
+    const window = { from, to: countBelow(seqs, last + 1) };
+    return [{ first, last, from, reach: reachOf(entries, window, excess, untilMs) }];
   };
   const ranges = [...sightings.values()].flatMap((own) =>
     [EMPTY, ...own].flatMap((seen, at) => {
@@ -77,13 +79,13 @@ export function fullRanges(
 /** Removing the oldest ends once the excess is gone. Only the messages that were surely there count toward that. */
 function reachOf(
   entries: readonly Weighed[],
-  from: number,
+  { from, to }: Window,
   excess: { readonly messages: number; readonly bytes: number },
   untilMs: number,
 ): number {
   let { messages, bytes } = excess;
   let at = from;
-  for (; at < entries.length && (messages > 0 || bytes > 0); at++) {
+  for (; at < to && (messages > 0 || bytes > 0); at++) {
     const { least, staysUntilMs } = entries[at]!;
     if (staysUntilMs <= untilMs) continue;
     messages--;
