@@ -1,6 +1,6 @@
 /** Compares the delete markers of the replicas, which no ledger has. */
 import { counted, grouped } from '../base/text.js';
-import { removesMessages } from './limits.js';
+import { removesMessages, writesMarkers, type LimitPeriod } from './limits.js';
 import type { ReportedCopy } from './misreports.js';
 import type { TestedStream } from './stream.js';
 import { proven, type Obstacle } from './symptoms.js';
@@ -9,9 +9,10 @@ export function unevenMarkers(
   stream: Pick<TestedStream, 'markers' | 'periods'>,
   copies: readonly ReportedCopy[],
 ): Obstacle[] {
-  const keepsAll = stream
-    .periods(0)
-    .every((period) => !removesMessages(period) && period.facts.config['allow_msg_ttl'] !== true);
+  // A server that writes markers allows times to live by itself.
+  const expires = (period: LimitPeriod): boolean =>
+    writesMarkers(period) || period.facts.config['allow_msg_ttl'] === true;
+  const keepsAll = !stream.periods(0).some((each) => removesMessages(each) || expires(each));
   // A marker is a rollup, so only the newest one of a subject has to stay.
   const newest = new Map<string, number>();
   for (const [seq, { subject }] of stream.markers)

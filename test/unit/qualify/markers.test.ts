@@ -12,6 +12,13 @@ it.each<[string, Record<number, string>, number, Json, string[]]>([
   ['one less', { 4: 'a', 6: 'a' }, 6, {}, ['diverged']],
   ['one less, under a limit', { 4: 'a', 6: 'a' }, 6, { max_age: 1e9 }, []],
   ['one less, with times to live', { 4: 'a', 6: 'a' }, 6, { allow_msg_ttl: true }, []],
+  [
+    'one less, with markers of its own',
+    { 4: 'a', 6: 'a' },
+    6,
+    { subject_delete_marker_ttl: 1e9 },
+    [],
+  ],
   ['one on another subject', { ...ALL, 5: 'c' }, 6, { max_age: 1e9 }, ['changed']],
 ])('of the delete markers of another replica, one has %s', (_, own, last, config, symptoms) => {
   const copyOf = (server: string, subjects: Record<number, string>, end: number) => {
