@@ -6,7 +6,7 @@ import type { StreamState } from '../core/stream/types.js';
 import type { Published } from './ledger.js';
 
 export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages'> {
-  /** Unset: any number that so many messages can take. */
+  /** What its messages count toward `max_bytes`. Unset: not known. */
   readonly bytes?: number;
   /** Milliseconds since 1970, not before the server answered. */
   readonly atMs: number;
