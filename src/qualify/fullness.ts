@@ -10,10 +10,9 @@ import { countBelow, type Sighting, type Sightings, type Window } from './sighti
 /** A sequence that holds a message, or may have held one. */
 export interface Weighed {
   readonly seq: number;
-  /** At least what it takes in a store. */
-  readonly most: number;
-  /** At most what it takes. */
+  /** It takes between these numbers of bytes in a store. */
   readonly least: number;
+  readonly most: number;
   /** Until then nothing else can have removed it. */
   readonly staysUntilMs: number;
 }
@@ -49,7 +48,7 @@ export function fullRanges(
   const bytesUpTo = (seq: number): number => sums[countBelow(seqs, seq + 1)]!;
   const rangeOf = (seen: Report, last: number, untilMs: number): FullRange[] => {
     const { messages, bytes = Infinity } = seen;
-    /** The sum of `sums` at which it is full. */
+    /** The value in `sums` at which it is full. */
     const fullAt = bytesUpTo(seen.last) + maxBytes - Math.min(bytes, messages * largest);
     const first = Math.min(
       seen.last + maxMessages - messages + 1,
