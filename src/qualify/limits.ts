@@ -46,6 +46,14 @@ export interface Entry {
   readonly sentMs: number;
 }
 
+/** How long clients have left a message in the stream, in milliseconds since 1970. */
+export interface Stay {
+  /** Until then none can have removed it. 0: it may never have arrived. */
+  readonly leastMs: number;
+  /** By then one had removed it for certain. */
+  readonly mostMs: number;
+}
+
 /** Milliseconds since 1970; infinite: no limit can have removed the message in this way. */
 export interface Removal {
   /** As the oldest message of the stream. */
@@ -68,12 +76,12 @@ export function writesMarkers({ facts }: LimitPeriod): boolean {
  * Returns one removal for each entry.
  *
  * @param entries  in rising order of sequence
- * @param staysUntilMs  by position: until when no client can have removed the message. 0: it may never have arrived
+ * @param stays  one for each entry
  */
 export function removalsOf(
   periods: readonly LimitPeriod[],
   entries: readonly Entry[],
-  staysUntilMs: (at: number) => number,
+  stays: readonly Stay[],
   sightings: Sightings,
 ): Removal[] {
   const removals = entries.map(() => ({
@@ -85,16 +93,21 @@ export function removalsOf(
   const arrivalsMs = entries.map(({ sentMs }) => sentMs);
   for (let at = arrivalsMs.length - 2; at >= 0; at--)
     arrivalsMs[at] = Math.min(arrivalsMs[at]!, arrivalsMs[at + 1]!);
+  const goneBefore = new Map<number, number[]>();
+  for (const [at, { mostMs }] of stays.entries()) {
+    const by = Math.max(at + 1, countBelow(arrivalsMs, mostMs + 1));
+    getOrInsert(goneBefore, by, () => []).push(at);
+  }
   const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
   const hasMarkers = periods.some(writesMarkers);
-  const staysInOrder = (at: number): boolean => !hasMarkers && staysUntilMs(at) === Infinity;
+  const staysInOrder = (at: number): boolean => !hasMarkers && stays[at]!.leastMs === Infinity;
   const replaces = hasMarkers || periods.some(({ facts }) => keptPerSubject(facts) < Infinity);
   const ageMs = minOf(periods.map(({ facts }) => facts.maxAgeMs || Infinity)) - CLOCK_SLACK_MS;
   const weighed = entries.map(({ seq, subject, bytes, size, sentMs }, at) => ({
     seq,
     most: bytes + RECORD_BYTES.file,
     least: size + RECORD_BYTES.memory,
-    staysUntilMs: replaces || subject === null ? 0 : Math.min(staysUntilMs(at), sentMs + ageMs),
+    staysUntilMs: replaces || subject === null ? 0 : Math.min(stays[at]!.leastMs, sentMs + ageMs),
   }));
   for (const [nth, period] of periods.entries()) {
     const { facts, fromMs, untilMs } = period;
@@ -108,7 +121,7 @@ export function removalsOf(
       for (const [at, { sentMs }] of entries.entries())
         note(way, at, sentMs + facts.maxAgeMs - CLOCK_SLACK_MS);
     }
-    const pushes = pushedFromStream(entries, facts, perSubject, staysInOrder);
+    const pushes = pushedFromStream(entries, facts, perSubject, staysInOrder, goneBefore);
     const ranges = discardsOld(facts) ? fullRanges(weighed, facts, sightings) : [];
     for (const [at, by] of whenFull(pushes, entries, ranges))
       note('asOldestMs', at, arrivalsMs[by]!);
@@ -135,12 +148,16 @@ function keptPerSubject({ config }: StreamFacts): number {
   return Math.max(0, numberOf(config['max_msgs_per_subject'])) || Infinity;
 }
 
-/** @param perSubject  further messages of a subject replace others, so they take no more room */
+/**
+ * @param perSubject  further messages of a subject replace others, so they take no more room
+ * @param goneBefore  by position: the messages that clients had removed just before that one was sent
+ */
 function* pushedFromStream(
   entries: readonly Entry[],
   facts: StreamFacts,
   perSubject: number,
   isFirm: (at: number) => boolean,
+  goneBefore: ReadonlyMap<number, readonly number[]>,
 ): Generator<Push> {
   if (!discardsOld(facts)) return;
   const record = RECORD_BYTES[facts.config['storage'] === 'memory' ? 'memory' : 'file'];
@@ -154,15 +171,24 @@ function* pushedFromStream(
     total.messages += own.messages - messages;
     total.bytes += own.bytes - bytes;
   };
-  const isOver = (): boolean =>
-    (facts.maxMessages > 0 && total.messages > facts.maxMessages) ||
-    (facts.maxBytes > 0 && total.bytes > facts.maxBytes);
+  // A second bound of the same room: it knows the removals by clients, and nothing of subjects.
+  const left = { positions: new Set<number>(), bytes: 0 };
+  const leave = (at: number): void => {
+    if (left.positions.delete(at)) left.bytes -= entries[at]!.bytes + record;
+  };
+  const isOver = (messages: number, bytes: number): boolean =>
+    (facts.maxMessages > 0 && messages > facts.maxMessages) ||
+    (facts.maxBytes > 0 && bytes > facts.maxBytes);
   let oldest = 0;
   for (const [by, entry] of entries.entries()) {
     change(entry, (own) => own.add(entry.bytes + record, isFirm(by)));
-    for (; isOver(); oldest++) {
+    for (const at of goneBefore.get(by) ?? []) leave(at);
+    left.positions.add(by);
+    left.bytes += entry.bytes + record;
+    while (isOver(total.messages, total.bytes) && isOver(left.positions.size, left.bytes)) {
       change(entries[oldest]!, (own) => own.removeOldest());
-      yield [oldest, by];
+      leave(oldest);
+      yield [oldest++, by];
     }
   }
 }

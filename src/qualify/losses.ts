@@ -5,7 +5,7 @@
  */
 import { getOrInsert, maxOf, sumOf } from '../base/collections.js';
 import type { Published } from './ledger.js';
-import { removalsOf, type Entry, type LimitPeriod, type Removal } from './limits.js';
+import { removalsOf, type Entry, type LimitPeriod, type Removal, type Stay } from './limits.js';
 import { goneAt, passedAt, seenHeld, windowOf } from './sightings.js';
 import type { Sighting, Watched, Window } from './sightings.js';
 
@@ -28,6 +28,8 @@ export interface History {
   readonly watched: Watched;
   /** From when on clients have allowed the stream to remove a message. Infinite: they have not. */
   readonly releasedMs: (seq: number, message: Published | null) => number;
+  /** By when the servers had confirmed a client's removal of a message. Infinite: they have not. */
+  readonly goneMs?: (seq: number, message: Published) => number;
   /** By sequence: until when a delete marker that was read has to stay. */
   readonly markersUntilMs?: ReadonlyMap<number, number>;
   /** For a mirror: the earliest time at which its origin can have removed a sequence. */
@@ -62,9 +64,11 @@ export class Losses {
     this.#watched = history.watched;
     this.#markersUntilMs = history.markersUntilMs ?? new Map();
     const releasesMs = entries.map(({ seq, message }) => history.releasedMs(seq, message));
-    const staysUntilMs = (at: number): number =>
-      (history.origin?.removedMs(seqs[at]!) ?? Infinity) < Infinity ? 0 : releasesMs[at]!;
-    this.#removals = removalsOf(history.periods, entries, staysUntilMs, history.watched.sightings);
+    const stays = entries.map(({ seq, message }, at): Stay => ({
+      leastMs: (history.origin?.removedMs(seq) ?? Infinity) < Infinity ? 0 : releasesMs[at]!,
+      mostMs: (message && history.goneMs?.(seq, message)) ?? Infinity,
+    }));
+    this.#removals = removalsOf(history.periods, entries, stays, history.watched.sightings);
     for (const [at, removal] of this.#removals.entries())
       removal.inAnyOrderMs = Math.min(removal.inAnyOrderMs, releasesMs[at]!);
     this.#limitsSubjects = history.periods.some(({ facts }) => facts.maxPerSubject > 0);

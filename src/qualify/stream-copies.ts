@@ -140,10 +140,10 @@ export class StreamCopies {
   }
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
-    const { ledger, subjectOf, releasedMs, markersUntilMs, watch: watched } = stream;
+    const { ledger, subjectOf, releasedMs, goneMs, markersUntilMs, watch: watched } = stream;
     const { passedUntilMs, overMs } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
-    const history = { periods, watched, releasedMs, markersUntilMs, origin };
+    const history = { periods, watched, releasedMs, goneMs, markersUntilMs, origin };
     return { published: ledger.messages, subjectOf, passedUntilMs, overMs, ...history };
   }
 

@@ -193,6 +193,9 @@ export class TestedStream {
   readonly releasedMs = (seq: number, message: Published | null): number =>
     minOf(this.clients.map((client) => client.releasedMs?.(seq, message) ?? Infinity));
 
+  readonly goneMs = (seq: number, message: Published): number =>
+    minOf(this.clients.map((client) => client.goneMs?.(seq, message) ?? Infinity));
+
   /** The latest configuration that the servers confirmed. */
   get config(): StreamConfig {
     return this.#config;

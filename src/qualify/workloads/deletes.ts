@@ -40,7 +40,7 @@ interface Removal {
   readonly last: number;
   readonly subject: string | null;
   readonly sentMs: number;
-  isConfirmed: boolean;
+  confirmedMs?: number;
   /** It got a permanent error. */
   isRefused?: boolean;
 }
@@ -66,13 +66,20 @@ class Deletes implements Client {
     return this.#removals.find(releases)?.sentMs ?? Infinity;
   }
 
+  goneMs(seq: number, message: Published): number {
+    const removes = (each: Removal): boolean =>
+      each.confirmedMs !== undefined && this.#covers(each, seq, message);
+    return this.#removals.find(removes)?.confirmedMs ?? Infinity;
+  }
+
   audit(seen: Seen): Obstacle[] {
     this.#wasAudited = true;
-    const confirmed = this.#removals.filter(({ isConfirmed }) => isConfirmed);
     // A copy that is behind may not have come to the request yet.
     const copies = seen.copies.filter(({ upTo }) => upTo === Infinity);
-    const revived = revivedIn({ ...seen, copies }, 'a confirmed delete or purge', (seq, message) =>
-      confirmed.some((each) => this.#covers(each, seq, message)),
+    const revived = revivedIn(
+      { ...seen, copies },
+      'a confirmed delete or purge',
+      (seq, message) => this.goneMs(seq, message) < Infinity,
     );
     const kept = [...this.#unfound].filter((seq) => copies.every(({ held }) => held.has(seq)));
     return [
@@ -187,7 +194,7 @@ class Deletes implements Client {
       if (!this.#mayDiffer(message)) this.#removals.splice(this.#removals.indexOf(removal), 1);
       this.#unfound.add(seq);
     }
-    return removal.isConfirmed;
+    return removal.confirmedMs !== undefined;
   }
 
   async #purge(seq: number, subject: string | null): Promise<void> {
@@ -203,12 +210,12 @@ class Deletes implements Client {
   }
 
   #note(what: Pick<Removal, 'first' | 'last' | 'subject'>): Removal {
-    this.#removals.push({ ...what, sentMs: Date.now(), isConfirmed: false });
+    this.#removals.push({ ...what, sentMs: Date.now() });
     return this.#removals.at(-1)!;
   }
 
   #confirm(removal: Removal): void {
-    removal.isConfirmed = true;
+    removal.confirmedMs = Date.now();
     this.confirmed++;
   }
 }

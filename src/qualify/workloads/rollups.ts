@@ -48,6 +48,11 @@ class Rollups implements Client {
     return this.#rollups.get(message.subject)?.find(mayFollow)?.sentMs ?? Infinity;
   }
 
+  goneMs(seq: number, { subject }: Published): number {
+    const later = this.#rollups.get(subject)?.find((rollup) => (rollup.seq ?? 0) > seq);
+    return later?.acknowledgedMs ?? Infinity;
+  }
+
   audit(seen: Seen): Obstacle[] {
     const lastOn = (subject: string): number =>
       maxOf([0, ...(this.#rollups.get(subject) ?? []).map((rollup) => seen.seqOf(rollup) ?? 0)]);

@@ -73,6 +73,8 @@ export interface Client {
    * @param message  null: it is not known which one had this sequence
    */
   releasedMs?(seq: number, message: Published | null): number;
+  /** By when the servers had confirmed a request of its own that removes a message. Infinite: they have not. */
+  goneMs?(seq: number, message: Published): number;
   /** Whether the stream has to remove a message by itself, sooner or later. */
   isSpent?(seq: number, message: Published): boolean;
   /** When a spent message is late, because no fault can have delayed its removal. Infinite: one can. */

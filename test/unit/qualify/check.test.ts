@@ -583,6 +583,57 @@ it.each(['max_msgs', 'max_bytes'])(
   },
 );
 
+it.each(['max_msgs', 'max_bytes'])('%s leaves out what clients have removed before', (key) => {
+  const published = publish(200);
+  const bytes = key === 'max_msgs' ? 1 : bytesOf(published[0]!, 'a') + 30;
+  let damaged = 0;
+  for (let seed = 1; seed <= 50; seed++) {
+    const prng = createPrng(seed);
+    const limit = prng.between('limit', 20, 40);
+    /** By sequence: the message after which it is deleted. */
+    const deletes = new Map(
+      span(1, 190).flatMap((seq): [number, number][] =>
+        prng.chance('deleted', 1, 4) ? [[seq, seq + prng.below('later', 10)]] : [],
+      ),
+    );
+    const deletedMs = (seq: number): number => ((deletes.get(seq) ?? Infinity) - 1) * SECOND + 1;
+    /** What it holds at each report. Those are too rare to bound the excess. */
+    const statesOf = (countsHoles: boolean): number[][] => {
+      let held: number[] = [];
+      const all = span(1, 200).map((last) => {
+        held = [...held, last];
+        if (held.length > limit)
+          held = countsHoles ? held.filter((seq) => seq > last - limit) : held.slice(1);
+        return (held = held.filter((seq) => deletes.get(seq) !== last));
+      });
+      return all.filter((_, at) => at % 20 === 19);
+    };
+    const symptomsIn = (states: number[][]): string[] => {
+      const reports = states.flatMap((held, at) => {
+        const last = 20 * (at + 1);
+        return [0.6, 0.5].map((early): Parameters<typeof seen>[0] => [
+          last - early,
+          held[0]!,
+          last,
+          held.length,
+        ]);
+      });
+      const checked = check(published, [holding(published, states.at(-1)!)], {
+        periods: [period({ [key]: limit * bytes })],
+        releasedMs: deletedMs,
+        goneMs: deletedMs,
+        watched: seen(...reports),
+      });
+      return symptomsOf(checked);
+    };
+    const [right, wrong] = [statesOf(false), statesOf(true)];
+    const differs = wrong.some(({ length }, at) => length < right[at]!.length);
+    expect([right, wrong].map(symptomsIn), `seed ${seed}`).toEqual([[], differs ? ['lost'] : []]);
+    damaged += Number(differs);
+  }
+  expect(damaged).toBeGreaterThan(40);
+});
+
 it.each<[number, string[]]>([
   [1, []],
   [3, ['lost']],

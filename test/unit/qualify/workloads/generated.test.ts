@@ -113,12 +113,18 @@ async function symptomsOf(
   model: Model,
   { passedUntilMs, overMs }: Disturbances,
 ): Promise<string[]> {
-  const { publisher, ledger, subjectOf, releasedMs, watch } = stream;
+  const { publisher, ledger, subjectOf, releasedMs, goneMs, watch } = stream;
   const held = new Map(
     [...model.messages].map(([seq, { payload }]) => [seq, ledger.identify(payload)]),
   );
   const copies = [{ server: 'n1', held, upTo: Infinity }];
-  const history = { periods: stream.periods(Date.now()), watched: watch, origin: null, releasedMs };
+  const history = {
+    periods: stream.periods(Date.now()),
+    watched: watch,
+    origin: null,
+    releasedMs,
+    goneMs,
+  };
   const checked = checkCopies(
     { ...history, published: ledger.messages, subjectOf, passedUntilMs, overMs },
     copies,
