@@ -1,5 +1,4 @@
 /** Runs scenarios again and again on given servers, and collects the results of each setup. */
-import { pushAll } from '../base/collections.js';
 import { toErrorData } from '../base/errors.js';
 import type { ServerSetup } from '../testbed/testbed.js';
 import { Admission, type Clusters } from './admission.js';
@@ -13,6 +12,8 @@ export interface CellRun {
   readonly findings: readonly Finding[];
   /** Why it proves less than it should, apart from its findings; null: it does not. */
   readonly gap: string | null;
+  /** The streams of which it tells what they have, and what not. */
+  readonly decided: readonly string[];
   readonly untested: Untested;
 }
 
@@ -27,9 +28,10 @@ export interface Cell {
   refusal: unknown;
 }
 
-export interface Batch {
+export interface Planned {
+  readonly cell: Cell;
   readonly planOf: (seed: number) => StreamsPlan;
-  readonly seeds: readonly number[];
+  readonly seed: number;
   /** Called with a failed run while the cell has no report. Returns the name of one. */
   readonly onFailure: (run: StreamsRun) => string | null;
 }
@@ -48,32 +50,32 @@ export class CellRunner {
     this.#admission = new Admission(clusters);
   }
 
-  /** Adds a run for each seed, or none at all after the signal. */
-  async add(cell: Cell, batch: Batch, signal: AbortSignal): Promise<void> {
-    this.planned += batch.seeds.length;
+  /** Starts the runs in this order, and adds each to its cell, or none at all after the signal. */
+  async add(planned: readonly Planned[], signal: AbortSignal): Promise<void> {
+    this.planned += planned.length;
     const runs = await Promise.all(
-      batch.seeds.map((seed) =>
-        this.#admission.run(() => (signal.aborted ? null : this.#run(cell, batch, seed, signal))),
+      planned.map((each) =>
+        this.#admission.run(() => (signal.aborted ? null : this.#run(each, signal))),
       ),
     );
-    if (!signal.aborted)
-      pushAll(
-        cell.runs,
-        runs.filter((run) => run !== null),
-      );
+    if (!signal.aborted) for (const [at, { cell }] of planned.entries()) cell.runs.push(runs[at]!);
   }
 
-  async #run(cell: Cell, batch: Batch, seed: number, signal: AbortSignal): Promise<CellRun> {
-    const run = await runStreams(batch.planOf(seed), { setup: cell.setup, signal }).catch(
+  async #run({ cell, planOf, seed, onFailure }: Planned, signal: AbortSignal): Promise<CellRun> {
+    const run = await runStreams(planOf(seed), { setup: cell.setup, signal }).catch(
       (error: unknown) => void (cell.refusal = error),
     );
     this.ended++;
-    if (run === undefined)
-      return { seed, findings: [], gap: toErrorData(cell.refusal).message, untested: new Map() };
+    if (run === undefined) {
+      const gap = toErrorData(cell.refusal).message;
+      return { seed, findings: [], gap, decided: [], untested: new Map() };
+    }
     const { summary, untested } = run;
     const findings = findingsOf(summary);
-    if (findings.length > 0) cell.report ??= batch.onFailure(run);
+    if (findings.length > 0) cell.report ??= onFailure(run);
     const isOpen = summary.verdict !== 'held' && findings.length === 0;
-    return { seed, findings, gap: gapOf(summary) ?? (isOpen ? summary.verdict : null), untested };
+    const gap = gapOf(summary) ?? (isOpen ? summary.verdict : null);
+    const decided = summary.streams.filter(({ verdict }) => verdict !== 'inconclusive');
+    return { seed, findings, gap, decided: decided.map(({ name }) => name), untested };
   }
 }

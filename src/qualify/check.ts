@@ -14,13 +14,14 @@ import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
 import { MARKER_BYTES, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
+import type { Obstacle } from './symptoms.js';
 
 /** From the gravest: a shifted stream also lacks messages under their own sequences. */
 export const DATA_SYMPTOMS = ['shifted', 'lost', 'changed', 'duplicated', 'diverged'] as const;
 type DataSymptom = (typeof DATA_SYMPTOMS)[number];
 
 /** The part of a loss that no replica can make good. */
-export const EVERYWHERE = 'every replica';
+const EVERYWHERE = 'every replica';
 
 const RANGES_SHOWN = 3;
 export const EARLIER = 'during the run, a replica';
@@ -33,12 +34,10 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly origin: Checked | null;
 }
 
-export interface Difference {
+export interface Difference extends Pick<Obstacle, 'parts' | 'amounts' | 'text'> {
   readonly symptom: DataSymptom;
   /** How many messages it concerns. */
   readonly amount: number;
-  readonly parts?: readonly string[];
-  readonly text: string;
 }
 
 export interface Checked {
@@ -81,7 +80,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
       if (fate !== null) counts[fate]++;
       if (fate !== 'lost') continue;
       const { seq, message } = entries[at]!;
-      differences.isLostEverywhere ||= copies.every(({ held }) => held.get(seq) !== message);
+      if (copies.every(({ held }) => held.get(seq) !== message)) differences.nowhere.add(seq);
       differences.add(
         message!.seq === null ? 'diverged' : 'lost',
         copy.server,
@@ -116,6 +115,11 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     removedMs: losses.removedMs,
     expiredMs: losses.expiredMs,
   };
+}
+
+/** The part of a loss that consists of these messages, which no replica has. */
+export function everywhere({ length }: readonly unknown[]): Pick<Difference, 'parts' | 'amounts'> {
+  return length === 0 ? {} : { parts: [EVERYWHERE], amounts: { [EVERYWHERE]: length } };
 }
 
 /** The subject of a workload's message tells which client has lost it. */
@@ -263,7 +267,8 @@ class Differences {
   >();
   readonly #unnamed: Difference[] = [];
   count = 0;
-  isLostEverywhere = false;
+  /** The lost sequences that no copy has. */
+  readonly nowhere = new Set<number>();
 
   readonly add: Report = (symptom, server, seq, example) => {
     this.count++;
@@ -286,7 +291,7 @@ class Differences {
       const more = example === undefined && ranges.length > RANGES_SHOWN ? ', …' : '';
       const shared = distinct.size < seqs.length ? ' (some share a sequence)' : '';
       const text = `${server} ${TEXTS[symptom](seqs.length)}: ${which}${more}${shared}`;
-      const parts = symptom === 'lost' && this.isLostEverywhere && { parts: [EVERYWHERE] };
+      const parts = symptom === 'lost' && everywhere(seqs.filter((seq) => this.nowhere.has(seq)));
       return { symptom, amount: seqs.length, ...parts, text };
     });
     const rank = ({ symptom }: Difference): number => DATA_SYMPTOMS.indexOf(symptom);

@@ -1,8 +1,9 @@
 /** Runs the same scenarios on two versions of nats-server, and through the upgrade between them. */
 import { slotsOf } from '../base/member.js';
+import { createPrng } from '../base/prng.js';
 import type { ServerSetup } from '../testbed/testbed.js';
-import { emptyCell, type Cell, type CellRun, type CellRunner } from './cells.js';
-import { subjectOf } from './findings.js';
+import { emptyCell, type Cell, type CellRun, type CellRunner, type Planned } from './cells.js';
+import { subjectOf, type Finding } from './findings.js';
 import { planExplicit, type StreamsPlan } from './plan.js';
 import type { StreamsRun } from './run.js';
 import type { StreamFault } from './schema.js';
@@ -84,60 +85,83 @@ export async function compare(rows: readonly Row[], options: CompareOptions): Pr
   const { runner, maxRuns, onFailure } = options;
   const refused = new AbortController();
   const signal = AbortSignal.any([options.signal, refused.signal]);
+  const rules = { rows: rows.length, maxRuns, runs: options.seeds.length };
   const fill = async (row: Row): Promise<void> => {
     const { planOf, way, runsBoth, cells } = row;
     const [old, next] = cells;
-    const add = (cell: Cell, seeds: readonly number[]): Promise<void> => {
+    const prng = createPrng(options.seeds[0]!).fork(row.name);
+    const runOf = (cell: Cell, seed: number): Planned => {
       // No command runs an upgrade to the same version again, so such a run is not kept.
       const keep = (run: StreamsRun): string | null =>
         way !== undefined && cell === old ? null : onFailure(row, run, cell.setup);
-      return runner.add(cell, { planOf, seeds, onFailure: keep }, signal);
+      return { cell, planOf, seed, onFailure: keep };
     };
+    const pairOf = (seed: number): Planned[] =>
+      (prng.chance('order', 1, 2) ? cells : cells.toReversed()).map((cell) => runOf(cell, seed));
     let { seeds } = options;
     if (!runsBoth) {
-      await add(next, seeds);
+      await runner.add(
+        seeds.map((seed) => runOf(next, seed)),
+        signal,
+      );
       const failed = next.runs.map(outcomeOf).filter(hasFailed);
       if (failed.length === 0) return;
       // These pairs are needed in any case, so they do not wait for the first ones.
       const length = Math.min(maxRuns, PAIRS_AFTER_FAILURE) - seeds.length;
       const more = Array.from({ length }, (_, at) => failed[at % failed.length]!.seed);
-      await Promise.all([add(old, [...seeds, ...more]), add(next, more)]);
-      seeds = assessRow(row, { rows: rows.length, maxRuns }).more;
+      await runner.add([...seeds.map((seed) => runOf(old, seed)), ...more.flatMap(pairOf)], signal);
+      seeds = assessRow(row, rules).more;
     }
     while (seeds.length > 0 && !signal.aborted) {
-      await Promise.all([add(old, seeds), add(next, seeds)]);
+      await runner.add(seeds.flatMap(pairOf), signal);
       if (old.refusal !== null && next.refusal !== null) refused.abort(next.refusal);
-      seeds = assessRow(row, { rows: rows.length, maxRuns }).more;
+      seeds = assessRow(row, rules).more;
     }
   };
   await Promise.all(rows.map(fill));
   refused.signal.throwIfAborted();
 }
 
+/** @param rules  with the number of seeds that each row begins with */
 export function assessRow(
-  { cells: [old, next], way, runsBoth }: Row,
-  rules: Rules,
+  row: Row,
+  rules: Omit<Rules, 'apart'> & { readonly runs: number },
 ): Omit<Assessment, 'result'> & { readonly result: RowResult } {
-  const outcomes = next.runs.map(outcomeOf);
+  const { cells, way, runsBoth } = row;
+  const outcomes = cells[1].runs.map(outcomeOf);
   if (!runsBoth && !outcomes.some(hasFailed)) {
     const holds = outcomes.length > 0 && !outcomes.some(({ hasGap }) => hasGap);
     return { result: holds ? 'holds' : 'undecided', suspect: null, more: [] };
   }
-  const pairs = old.runs.flatMap((run, at): Pair[] =>
-    outcomes[at] === undefined ? [] : [[outcomeOf(run), outcomes[at]]],
-  );
-  const assessment = assess(pairs, rules);
+  const pairs = pairsOf(row).map(([old, next]): Pair => [outcomeOf(old), outcomeOf(next)]);
+  const assessment = assess(pairs, { ...rules, apart: runsBoth ? 0 : rules.runs });
   return way !== undefined && assessment.result === 'worse'
     ? { ...assessment, result: 'fails' }
     : assessment;
 }
 
+/** A finding has nothing to be compared with if the other run left its stream undecided. */
+export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellRun][] {
+  const beside = (run: CellRun, { decided }: CellRun): CellRun => {
+    const isKnown = ({ stream }: Finding): boolean => stream === null || decided.includes(stream);
+    const alone = run.findings.find((each) => !isKnown(each));
+    if (alone === undefined) return run;
+    const gap = `${alone.symptom} on ${subjectOf(alone)}, which the other version left undecided`;
+    return { ...run, findings: run.findings.filter(isKnown), gap: run.gap ?? gap };
+  };
+  return old.runs
+    .slice(0, next.runs.length)
+    .map((run, at) => [beside(run, next.runs[at]!), beside(next.runs[at]!, run)]);
+}
+
 export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {
   const amounts = new Map<string, number>();
+  const add = (key: string, amount: number): unknown =>
+    amounts.set(key, (amounts.get(key) ?? 0) + amount);
   for (const finding of findings) {
     const key = `${finding.symptom} on ${subjectOf(finding)}`;
-    amounts.set(key, (amounts.get(key) ?? 0) + finding.amount);
-    for (const part of finding.parts ?? []) amounts.set(`${key} (${part})`, 1);
+    add(key, finding.amount);
+    for (const part of finding.parts ?? []) add(`${key} (${part})`, finding.amounts?.[part] ?? 1);
   }
   return { seed, amounts, hasGap: gap !== null };
 }

@@ -17,6 +17,8 @@ const SIZE_MAX = MIB / 4;
 const SIZE_RESERVE = 512;
 const STREAM_MESSAGES_MAX = 30_000;
 const RUN_BYTES_MAX = 256 * MIB;
+/** A single batch may time out on a busy machine. */
+const FAILURES_MAX = 3;
 const BATCH = { messages: 100, bytes: MIB };
 
 export interface FillOptions {
@@ -40,14 +42,14 @@ export async function fillBlocks(
     const { size, messages } = roomOf(stream, mirrors, options);
     const isUnique = numberOf(config['max_msgs_per_subject']) > 0;
     let left = Math.min(messages, Math.floor(bytesLeft / size));
+    let failures = 0;
     while (left > 0 && blocksOf(name) < blocks) {
       refuseIfEnded(signal);
       const length = Math.min(left, BATCH.messages, Math.ceil(BATCH.bytes / size));
-      const sent = await Promise.all(
-        Array.from({ length }, () => publisher.publish(publisher.nextSubject(isUnique), size)),
-      );
+      const isStored = await publisher.fill(length, size, isUnique);
       bytesLeft -= length * size;
-      left = sent.every(({ seq }) => seq !== null) ? left - length : 0;
+      left -= length;
+      if (!isStored && ++failures === FAILURES_MAX) break;
     }
   }
 }

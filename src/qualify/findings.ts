@@ -16,7 +16,13 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
   const crash = { verdict: 'violated', symptom: 'crashed', traits: 'server', amount: 1 } as const;
   const crashes = reasons
     .filter(({ verdict }) => verdict === 'violated')
-    .map(({ text }): Finding => ({ ...crash, stream: null, consumer: null, text }));
+    .map(({ text, parts = [] }): Finding => ({
+      ...crash,
+      stream: null,
+      consumer: null,
+      parts,
+      text,
+    }));
   const ofStreams = streams.flatMap(({ name, traits, symptom: gravest, symptoms, workloads }) =>
     symptoms
       .map((each): Finding => ({
@@ -31,8 +37,10 @@ export function findingsOf({ reasons, streams }: StreamsSummary): Finding[] {
 }
 
 /** What a finding concerns: `ORDERS`, `books of ORDERS` or `a server`. */
-export function subjectOf({ stream, consumer }: Pick<Finding, 'stream' | 'consumer'>): string {
-  return consumer === null ? (stream ?? 'a server') : `${consumer} of ${stream!}`;
+export function subjectOf(finding: Pick<Finding, 'stream' | 'consumer' | 'workload'>): string {
+  const { stream, consumer, workload } = finding;
+  const client = consumer ?? workload;
+  return client === undefined ? (stream ?? 'a server') : `${client} of ${stream!}`;
 }
 
 /** Findings with the same label form a group. */

@@ -62,8 +62,10 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   const stored = fitting.filter(({ seq }) => seq !== null);
   const own = new Room(stream);
   if (stream.origin === null) {
-    // Its parts stall together with its load, so only the first is reported.
-    const load = stalled(loadOf(stream, fitting, own.rightlyRefused)).slice(0, 1);
+    // Its parts stall together with its load, so they share one reason.
+    const all = stalled(loadOf(stream, fitting, own.rightlyRefused));
+    const parts = ['pauses', ...all.flatMap((each) => each.parts!)];
+    const load = all.slice(0, 1).map((first) => ({ ...first, parts }));
     const workloads = stalled(workloadsOf(stream, own));
     return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules))];
   }
@@ -109,7 +111,7 @@ function loadOf(
     .map(([part, attempts]) => {
       return {
         symptom: 'unavailable',
-        parts: ['pauses'],
+        parts: [`pauses ${part}`],
         text: `it took no message ${part}`,
         attempts,
       };

@@ -6,7 +6,7 @@ import { API_ERROR } from '../nats/assumptions.js';
 import type { JetStreamAdmin } from '../nats/jetstream/admin.js';
 import { headersOf, publishOnce, type PublishedText } from '../nats/jetstream/publish.js';
 import { apiErrorOf, isTransient } from '../nats/jetstream/requests.js';
-import { filled } from './config.js';
+import { filled, FULL_REFUSAL } from './config.js';
 import {
   headerBytesOf,
   idHeaderOf,
@@ -89,7 +89,7 @@ export class Publisher {
     return [...new Set(this.#load.sizes)].filter((size) => this.#accepted.has(size));
   }
 
-  /** The sizes of the load that the servers have refused from the start, with their reason. */
+  /** The sizes of the load and of `fill` that the servers have refused from the start, with their reason. */
   get neverAccepted(): [size: number, reason: string][] {
     return [...this.#refusals].filter(([size]) => !this.#accepted.has(size));
   }
@@ -166,6 +166,21 @@ export class Publisher {
     const sent = await Promise.all(drafts.map(({ subject, size }) => this.publish(subject, size)));
     const never = new Map(this.neverAccepted);
     return sent.find(({ seq, size }) => seq === null && !never.has(size)) ?? null;
+  }
+
+  /**
+   * Publishes messages that fill blocks, at once. False: not all were stored.
+   *
+   * @param isUnique  each has a subject of its own
+   */
+  async fill(length: number, size: number, isUnique: boolean): Promise<boolean> {
+    const sent = await Promise.all(
+      Array.from({ length }, () => this.publish(this.nextSubject(isUnique), size)),
+    );
+    const stored = sent.filter(({ seq }) => seq !== null).length;
+    if (stored === 0 && !FULL_REFUSAL.test(this.lastError))
+      this.#refusals.set(size, this.lastError);
+    return stored === length;
   }
 
   /**

@@ -208,7 +208,7 @@ export class Recovery {
       };
       const first = await this.#watch.until(attempt, () => client.confirmed);
       const at = found.findIndex(({ isFinal }) => isFinal !== true);
-      return first === null ? found : found.with(at, first);
+      return this.#foundBy(client, first === null ? found : found.with(at, first));
     });
     return (await Promise.all(audits)).flat();
   }
@@ -222,11 +222,19 @@ export class Recovery {
           return [];
         });
       const found = await attempt();
-      if (found.every(({ isFinal }) => isFinal)) return found;
+      if (found.every(({ isFinal }) => isFinal)) return this.#foundBy(client, found);
       await passes(FINAL_AFTER_MS + POLL_MS, this.#options.signal);
-      return (await attempt()).filter(({ isFinal }) => isFinal);
+      return this.#foundBy(
+        client,
+        (await attempt()).filter(({ isFinal }) => isFinal),
+      );
     });
     return (await Promise.all(audits)).flat();
+  }
+
+  #foundBy(client: Client, obstacles: Obstacle[]): Obstacle[] {
+    const [workload] = [...this.#stream.workloads].find(([, each]) => each === client) ?? [];
+    return workload === undefined ? obstacles : obstacles.map((each) => ({ ...each, workload }));
   }
 
   /** A part of the load that it takes is no progress, since more would follow. */

@@ -28,7 +28,7 @@ import { FaultSchedule, type FaultOutcome } from './faults.js';
 import { fillBlocks } from './fill.js';
 import { followersReport, Inventory } from './inventory.js';
 import { judgeStreams } from './judge.js';
-import type { StreamResult } from './stream-result.js';
+import { UNJUDGED, type StreamResult } from './stream-result.js';
 import type { StreamsPlan } from './plan.js';
 import { TestedStream } from './stream.js';
 import { untestedOf, untestedTexts, type Untested } from './untested.js';
@@ -40,12 +40,17 @@ const TAIL_MS = 2_000;
 
 export type RunPhase = 'starting' | 'publishing' | 'checking';
 
+interface RunReason extends Reason {
+  /** Of a crash: what exactly fails. */
+  readonly parts?: readonly string[];
+}
+
 export interface StreamsSummary extends ServerSummary {
   readonly schema: 1;
   readonly name: string;
   readonly verdict: Verdict;
   /** Reasons that concern the whole run. Each stream has its own. */
-  readonly reasons: readonly Reason[];
+  readonly reasons: readonly RunReason[];
   readonly seed: number;
   readonly servers: number;
   /** By server: the version that it reported at the end. */
@@ -143,20 +148,15 @@ function updatesOf({ faults }: StreamsPlan, stream: string): Json[] {
 /** Why a run proves less than it should, apart from its findings; null: it does not. */
 export function gapOf({ reasons, streams }: StreamsSummary): string | null {
   const reason = reasons.find(({ verdict }) => verdict !== 'violated');
-  // A mirror is not checked if its origin did not pass.
-  const hasHeld = (name: string | null): boolean =>
-    streams.every((stream) => stream.name !== name || stream.verdict === 'held');
-  const stream = streams.find(
-    ({ verdict, doubts, origin }) =>
-      (verdict === 'inconclusive' || doubts.length > 0) && hasHeld(origin),
-  );
-  return (
-    reason?.text ?? (stream === undefined ? null : `${stream.name}: ${stream.doubts.join('; ')}`)
-  );
+  if (reason !== undefined) return reason.text;
+  if (streams.length === 0) return 'it ended before its streams were checked';
+  // The origin of such a copy has a finding or a doubt of its own.
+  const stream = streams.find(({ doubts }) => doubts.some((text) => !text.startsWith(UNJUDGED)));
+  return stream === undefined ? null : `${stream.name}: ${stream.doubts.join('; ')}`;
 }
 
 class Runner {
-  readonly reasons: Reason[] = [];
+  readonly reasons: RunReason[] = [];
   readonly endedOn: Record<string, string> = {};
   readonly unhealthy: Record<string, string> = {};
   readonly serverFiles = new Map<string, string>();
@@ -368,9 +368,9 @@ class Runner {
   };
 
   #noteCrashes({ crashes }: Testbed): void {
-    for (const { server, blame, text } of crashes) {
+    for (const { server, blame, kind, text } of crashes) {
       const verdict = blame === 'cluster' ? 'violated' : 'harness';
-      this.reasons.push({ verdict, text: `${server} ${text}` });
+      this.reasons.push({ verdict, text: `${server} ${text}`, parts: [kind] });
       this.events.add({
         kind: 'process',
         slot: server,

@@ -1,6 +1,7 @@
 /**
  * Decides whether two versions differ, from pairs of runs with the same seed.
  *
+ * The two runs of a pair start one after the other, in random order.
  * If the versions fail alike, either run of a pair is as likely to be the worse one, so each pair
  * is the toss of a fair coin. The evidence is the capital of a gambler who starts with 1 and bets
  * on the same side each time. With a fair coin it ever reaches N with a probability of at most 1/N,
@@ -42,6 +43,8 @@ export interface Rules {
   /** The rows of the comparison, which share its chance of an error. */
   readonly rows: number;
   readonly maxRuns: number;
+  /** The runs of this many first pairs were apart in time. The machine may have changed, so they get no bet. */
+  readonly apart?: number;
 }
 
 export interface Assessment {
@@ -53,8 +56,8 @@ export interface Assessment {
   readonly more: readonly number[];
 }
 
-export function assess(pairs: readonly Pair[], { rows, maxRuns }: Rules): Assessment {
-  const { evidence, suspect } = betOn(pairs);
+export function assess(pairs: readonly Pair[], { rows, maxRuns, apart = 0 }: Rules): Assessment {
+  const { evidence, suspect } = betOn(pairs, apart);
   if (evidence >= ODDS * rows) return { result: 'worse', suspect, more: [] };
   const final = (result: Assessment['result']): Assessment => ({ result, suspect, more: [] });
   if (suspect === null && lacksEvidence(pairs)) return final('undecided');
@@ -67,7 +70,11 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns }: Rules): Assess
   const isLevel = suspect === null && pairs.length >= needed;
   if (isLevel && open.length === 0) {
     if (pairs.some(([, next]) => hasFailed(next))) return final('fails on both');
-    const isBetter = betOn(pairs.map(([old, next]) => [next, old])).evidence >= ODDS;
+    const isBetter =
+      betOn(
+        pairs.map(([old, next]) => [next, old]),
+        apart,
+      ).evidence >= ODDS;
     return final(isBetter ? 'better' : 'no worse');
   }
   // A seed chooses the faults, so those that showed the difference are repeated.
@@ -109,17 +116,20 @@ function oftenWorse(pairs: readonly Pair[]): { seed: number; symptom: string }[]
  * Each pair gets one bet, on the measure in which the new version has most often been worse so far.
  * That choice does not depend on which run of the pair is which, so many symptoms add no error.
  */
-function betOn(pairs: readonly Pair[]): { evidence: number; suspect: string | null } {
+function betOn(
+  pairs: readonly Pair[],
+  apart: number,
+): { evidence: number; suspect: string | null } {
   /** By measure: how much more often the new version was worse than better. */
   const leads = new Map<string, { symptom: string; lead: number }>();
   const leadOf = (measure: string): number => leads.get(measure)?.lead ?? 0;
   let capital = BETS;
   let evidence = 1;
-  for (const pair of pairs) {
+  for (const [at, pair] of pairs.entries()) {
     const signs = [...signsOf(pair)];
     const highest = maxOf([0, ...signs.map(([measure]) => leadOf(measure))]);
     const chosen = signs.filter(([measure]) => leadOf(measure) === highest);
-    const toss = sumOf(chosen, ([, { sign }]) => sign / chosen.length);
+    const toss = at < apart ? 0 : sumOf(chosen, ([, { sign }]) => sign / chosen.length);
     capital = capital.map(({ part, share }) => ({ part: part * (1 + share * toss), share }));
     evidence = Math.max(
       evidence,

@@ -5,7 +5,7 @@
  */
 import { maxOf, pushAll, sumOf } from '../base/collections.js';
 import { counted, grouped } from '../base/text.js';
-import { EARLIER, EVERYWHERE, type Checked, type Difference } from './check.js';
+import { EARLIER, everywhere, type Checked, type Difference } from './check.js';
 import type { Published } from './ledger.js';
 import type { LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
@@ -67,8 +67,8 @@ export function checkSources(expectation: SourcesExpectation, copies: readonly C
       const [first] = lost.values();
       if (first === undefined) continue;
       const text = `${server} lacks ${counted(lost.size, 'stored message')} of ${name}, the first is ${grouped(first)} there`;
-      const parts = [...lost.keys()].some((each) => !anywhere.has(each)) ? [EVERYWHERE] : [];
-      differences.push({ symptom: 'lost', amount: lost.size, parts, text });
+      const parts = everywhere([...lost.keys()].filter((each) => !anywhere.has(each)));
+      differences.push({ symptom: 'lost', amount: lost.size, ...parts, text });
     }
     if (counts.lost === lostBefore) pushAll(differences, hiddenIn(copy));
     pushAll(differences, wrongIn(copy, copies[0]!));

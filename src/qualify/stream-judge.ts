@@ -19,6 +19,7 @@ import {
   symptomOf,
   symptomsOf,
   undecided,
+  UNJUDGED,
   type Reason,
   type StreamResult,
   type SymptomResult,
@@ -30,6 +31,14 @@ import type { Client, Seen } from './workloads/workload.js';
 /** A replica may be rebuilding its store while it is read, so a difference has to last this long. */
 const CONFIRM_AFTER_MS = 5_000;
 const SHORT_AGE_MS = 60_000;
+/** These explain sequences that the ledger does not have. */
+const MOVE_SEQUENCES: readonly Reason['symptom'][] = [
+  'shifted',
+  'duplicated',
+  'changed',
+  'misreported',
+  'vanished',
+];
 
 /** A long series of messages comes before this reading. Any earlier, it would push evidence out. */
 export const SERIES_READING = 2;
@@ -206,7 +215,7 @@ export class StreamJudge {
   }
 
   unjudged(origin: string): Judgement {
-    const text = `it was not checked, because its origin ${origin} did not pass`;
+    const text = `${UNJUDGED} ${origin} did not pass`;
     const reasons = mergedReasons(this.#earlier, [undecided(text)]);
     const result = this.#result(decide(reasons, []), reasons, null);
     return { result, reasons, works: false, isSound: false, lastLook: () => Promise.resolve([]) };
@@ -283,10 +292,12 @@ export class StreamJudge {
           : undecided(`${obstacle.text}, and a server does not answer at all`),
       ),
     ];
+    const found = [...reasons, ...this.#earlier].map(({ symptom }) => symptom);
+    const mayExplain = failures.length > 0 || found.some((each) => MOVE_SEQUENCES.includes(each));
     const doubts =
-      reasons.length + failures.length + this.#earlier.length === 0
+      found.length + failures.length === 0
         ? this.#doubtsOf(checked)
-        : this.#refusedSizes();
+        : [...this.#refusedSizes(), ...(mayExplain ? [] : this.#foreign(checked))];
     return [...reasons, ...failures.map(undecided), ...doubts.map(undecided)];
   }
 
@@ -300,9 +311,12 @@ export class StreamJudge {
     if (publisher.loadStoredMs === null)
       return [`it acknowledged no message of the load: ${publisher.lastError}`];
     const never = this.#refusedSizes();
-    if (never.length > 0) return never;
-    return checked.foreign
-      .slice(0, 1)
+    return never.length > 0 ? never : this.#foreign(checked);
+  }
+
+  #foreign({ foreign }: Checked): string[] {
+    return foreign
+      .slice(0, this.stream.origin === null ? 1 : 0)
       .map(
         (range) =>
           `it has used sequences that no published message explains: ${groupedRange(range)}`,

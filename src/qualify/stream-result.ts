@@ -4,16 +4,22 @@ import type { Verdict } from '../run/types.js';
 import { VERDICTS, type Obstacle, type Symptom } from './symptoms.js';
 import type { ConsumerResult } from './workloads/consumer.js';
 
-/** One symptom of a stream, or of one of its consumers. */
+export const UNJUDGED = 'it was not checked, because its origin';
+
+/** One symptom of a stream, or of one of its consumers or workloads. */
 export interface SymptomResult {
   readonly symptom: Symptom;
   readonly verdict: 'violated' | 'stalled';
   /** Null: it concerns the stream itself. */
   readonly consumer: string | null;
+  /** The workload that has found it. */
+  readonly workload?: string;
   /** Messages, summed over the copies. For `behind` and `outdated`: replicas. For a pause: seconds. Otherwise 1. */
   readonly amount: number;
   /** What exactly fails, where the symptom can be slight or grave. */
   readonly parts?: readonly string[];
+  /** The amount of each part. */
+  readonly amounts?: Readonly<Record<string, number>>;
   /** The first of its reasons. */
   readonly text: string;
 }
@@ -57,14 +63,15 @@ export type Reason =
 /** Adds up the reasons that several copies give for the same symptom. */
 export function symptomsOf(reasons: readonly Reason[]): SymptomResult[] {
   return [...groupsOf(reasons).values()].map((group) => {
-    const parts = partsOf(group);
-    return { ...group[0]!, amount: amountOf(group), ...(parts.length > 0 && { parts }) };
+    const amounts = amountsOf(group);
+    const parts = Object.keys(amounts);
+    return { ...group[0]!, amount: amountOf(group), ...(parts.length > 0 && { parts, amounts }) };
   });
 }
 
 /**
  * The symptoms of two readings, and the doubts of the later one. Both may see the same damage, so a
- * symptom counts once, with the larger amount and with the parts of both.
+ * symptom counts once, with the larger amount of the whole and of each part.
  */
 export function mergedReasons(earlier: readonly Reason[], later: readonly Reason[]): Reason[] {
   const [groups, added] = [groupsOf(earlier), groupsOf(later)];
@@ -73,9 +80,18 @@ export function mergedReasons(earlier: readonly Reason[], later: readonly Reason
   for (const [key, group] of added) {
     const known = groups.get(key) ?? [];
     const [more, less] = amountOf(group) > amountOf(known) ? [group, known] : [known, group];
-    const named = partsOf(more);
-    const others = less.filter(({ parts = [] }) => parts.some((part) => !named.includes(part)));
-    groups.set(key, [...more, ...others.map((each) => ({ ...each, amount: 0 }))]);
+    const counted = amountsOf(more);
+    const further = Object.entries(amountsOf(less)).flatMap(([part, amount]) => {
+      if (amount <= (counted[part] ?? -1)) return [];
+      const first = less.find(({ parts }) => parts?.includes(part))!;
+      return [[first, part, amount - (counted[part] ?? 0)] as const];
+    });
+    const others = [...new Set(further.map(([first]) => first))].map((reason) => {
+      const own = further.filter(([first]) => first === reason);
+      const amounts = Object.fromEntries(own.map(([, part, amount]) => [part, amount]));
+      return { ...reason, amount: 0, parts: Object.keys(amounts), amounts };
+    });
+    groups.set(key, [...more, ...others]);
   }
   const symptoms = [...groups.values()].flat();
   const rank = ({ symptom }: SymptomResult): number => Object.keys(VERDICTS).indexOf(symptom);
@@ -86,8 +102,9 @@ export function mergedReasons(earlier: readonly Reason[], later: readonly Reason
 function groupsOf(reasons: readonly Reason[]): Map<string, SymptomResult[]> {
   const groups = new Map<string, SymptomResult[]>();
   for (const reason of reasons) {
-    if (reason.symptom !== null)
-      getOrInsert(groups, `${reason.symptom} ${reason.consumer ?? ''}`, () => []).push(reason);
+    if (reason.symptom === null) continue;
+    const key = [reason.symptom, reason.consumer, reason.workload].join(' ');
+    getOrInsert(groups, key, () => []).push(reason);
   }
   return groups;
 }
@@ -96,13 +113,28 @@ function amountOf(group: readonly SymptomResult[]): number {
   return sumOf(group, ({ amount }) => amount);
 }
 
-function partsOf(group: readonly SymptomResult[]): string[] {
-  return [...new Set(group.flatMap(({ parts = [] }) => parts))];
+function amountsOf(group: readonly SymptomResult[]): Record<string, number> {
+  const sums = new Map<string, number>();
+  for (const [part, amount] of group.flatMap(({ amounts = {} }) => Object.entries(amounts)))
+    sums.set(part, (sums.get(part) ?? 0) + amount);
+  return Object.fromEntries(sums);
 }
 
-export function symptomOf({ symptom, text, amount = 1, consumer, parts }: Obstacle): SymptomResult {
-  const verdict = VERDICTS[symptom];
-  return { symptom, verdict, consumer: consumer ?? null, amount, ...(parts && { parts }), text };
+export function symptomOf(obstacle: Obstacle): SymptomResult {
+  const { symptom, text, amount = 1, consumer = null, workload, parts = [] } = obstacle;
+  const amounts = {
+    ...Object.fromEntries(parts.map((part) => [part, amount])),
+    ...obstacle.amounts,
+  };
+  return {
+    symptom,
+    verdict: VERDICTS[symptom],
+    consumer,
+    ...(workload !== undefined && { workload }),
+    amount,
+    ...(parts.length > 0 && { parts, amounts }),
+    text,
+  };
 }
 
 export function undecided(text: string): Reason {

@@ -31,8 +31,12 @@ export interface Obstacle {
   readonly amount?: number;
   /** The consumer that it concerns. Default: the stream itself. */
   readonly consumer?: string;
+  /** The workload that has found it. */
+  readonly workload?: string;
   /** What exactly fails, where the same symptom can be slight or grave: `lifecycle`, `max_age`. */
   readonly parts?: readonly string[];
+  /** Of the parts that concern less than the whole amount. */
+  readonly amounts?: Readonly<Record<string, number>>;
   /** True: no wait can remove it. */
   readonly isFinal?: boolean;
   readonly text: string;

@@ -122,6 +122,16 @@ export function untestedByAll(runs: Iterable<Untested>): Untested {
   return common;
 }
 
+/** What `some` runs did not test, apart from the faults that the rest of `all` had. */
+export function withFaultsOf(some: Untested, all: Untested): Untested {
+  return new Map(
+    [...all].map(([stream, topics]) => {
+      const isOpen = (topic: string): boolean => topics.includes(topic) || !FAULTS.includes(topic);
+      return [stream, some.get(stream)?.filter(isOpen) ?? topics];
+    }),
+  );
+}
+
 /**
  * Topics that concern the same streams share a text: `kill and freeze of ORDERS`. Those of all
  * streams come first, and name none.

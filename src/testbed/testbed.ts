@@ -56,6 +56,8 @@ export interface Crash {
   readonly blame: 'cluster' | 'machine';
   /** Whether its process ended by itself. Otherwise a start or an orderly stop failed. */
   readonly hasDied: boolean;
+  /** What went wrong, without the details of `text`: `does not start`. */
+  readonly kind: string;
   readonly text: string;
 }
 
@@ -108,7 +110,8 @@ export class Testbed implements FaultedServers, AsyncDisposable {
     return this.servers.servers.flatMap(({ name, died, hasCrashed, failure }): Crash[] => {
       const text = failure ?? died;
       const blame = failure !== null || hasCrashed ? 'cluster' : 'machine';
-      return text === null ? [] : [{ server: name, blame, hasDied: died !== null, text }];
+      const kind = failure?.split(':')[0] ?? 'ends by itself';
+      return text === null ? [] : [{ server: name, blame, hasDied: died !== null, kind, text }];
     });
   }
 

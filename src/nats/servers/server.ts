@@ -61,7 +61,7 @@ const ANSWER_WITHIN_MS = 5_000;
 const LOOK_EVERY_MS = 5;
 const LOG_SHOWN = 400;
 /** The first line of a crash, before its long stack trace. */
-const CRASH = /^(panic|fatal error|SIG[A-Z]+): /;
+const CRASH = /^(panic|fatal error|SIG[A-Z]+): /m;
 
 /** Another program may take a port between its reservation and the first start. */
 const PORT_TRIES = 20;
@@ -405,7 +405,7 @@ export class NatsServer implements AsyncDisposable {
     const log = textIn(this.logFile).slice(logged).trimEnd();
     if (shutdown === 'killed') this.failure ??= `does not stop within ${withinMs / 1_000} s`;
     // Before 2.11 a server exits with 1 after SIGTERM, so its log decides.
-    else if (shutdown === 'failed' && !log.includes(IN_ORDER))
+    else if (shutdown === 'failed' && (CRASH.test(log) || !log.includes(IN_ORDER)))
       this.failure ??= `crashed while it stopped: ${lastWordsIn(log)}`;
   }
 

@@ -5,9 +5,9 @@ import { counted, duration, grouped, printed, section, table } from '../../base/
 import { junitCase, renderJunit, type JunitProblem } from '../../io/junit-suite.js';
 import { untestedLines } from '../../report/untested.js';
 import type { Cell } from '../cells.js';
-import { assessRow, outcomeOf, type Row, type RowResult } from '../compare.js';
+import { assessRow, outcomeOf, pairsOf, type Row, type RowResult } from '../compare.js';
 import { LARGER } from '../significance.js';
-import { untestedByAll, untestedTexts } from '../untested.js';
+import { untestedByAll, untestedTexts, withFaultsOf, type Untested } from '../untested.js';
 
 export interface CellSummary extends Pick<Cell, 'report'> {
   readonly held: number;
@@ -58,10 +58,10 @@ export function comparisonOf(
 ): Comparison {
   const summaries = rows.map((row): RowSummary => {
     const { name, way } = row;
-    const { result, suspect } = assessRow(row, { rows: rows.length, maxRuns: about.maxRuns });
+    const { result, suspect } = assessRow(row, { ...about, rows: rows.length });
     const [old, next] = [cellSummary(row.cells[0]), cellSummary(row.cells[1])];
-    const gaps = row.cells.flatMap(({ runs }) =>
-      runs.flatMap(({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`)),
+    const gaps = [...row.cells.flatMap(({ runs }) => runs), ...pairsOf(row).flat()].flatMap(
+      ({ seed, gap }) => (gap === null ? [] : `seed ${seed}: ${gap}`),
     );
     const against = way === undefined ? `on ${about.old}` : `with restarts of ${about.old}`;
     // Amounts that count as equal may still differ, so the reader gets them.
@@ -87,8 +87,11 @@ export function comparisonOf(
   const has = (results: readonly RowResult[]): boolean =>
     summaries.some(({ result }) => results.includes(result));
   const result = has(AGAINST) ? 'worse' : has(['undecided']) ? 'inconclusive' : 'no worse';
-  const untested = rows.flatMap(({ cells }) => cells[1].runs.map((run) => run.untested));
-  const notTested = untestedTexts(untestedByAll(untested));
+  const untestedIn = (own: readonly Row[]): Untested =>
+    untestedByAll(own.flatMap(({ cells }) => cells[1].runs.map((run) => run.untested)));
+  // The old version does a part of the work in an upgrade, so that counts only as a fault.
+  const onNew = untestedIn(rows.filter(({ way }) => way === undefined));
+  const notTested = untestedTexts(withFaultsOf(onNew, untestedIn(rows)));
   return { schema: 1, result, ...about, rows: summaries, notTested };
 }
 

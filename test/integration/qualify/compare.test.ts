@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { sumOf } from '../../../src/base/collections.js';
 import { createPrng, type Prng } from '../../../src/base/prng.js';
 import type { Cell, CellRun } from '../../../src/qualify/cells.js';
-import { compare, rowsOf, type CompareOptions } from '../../../src/qualify/compare.js';
+import { compare, outcomeOf, rowsOf, type CompareOptions } from '../../../src/qualify/compare.js';
 import type { Finding } from '../../../src/qualify/findings.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { comparisonJunit, comparisonOf } from '../../../src/qualify/report/compare.js';
@@ -11,6 +11,7 @@ import { renderComparison, type Comparison } from '../../../src/qualify/report/c
 import { comparisonPage } from '../../../src/qualify/report/pages.js';
 import { gapOf, type StreamsSummary } from '../../../src/qualify/run.js';
 import { assess, type Outcome, type Pair } from '../../../src/qualify/significance.js';
+import { UNJUDGED } from '../../../src/qualify/stream-result.js';
 
 /** The amounts of one run by symptom, or the reason why it decided nothing. */
 type Version = (prng: Prng, seed: number) => Partial<Record<Finding['symptom'], number>> | string;
@@ -22,6 +23,7 @@ interface Setup {
   readonly mixed?: Version;
   readonly scenarios?: number;
   readonly runsBoth?: boolean;
+  readonly runs?: number;
   /** The scenarios after the first one never fail. */
   readonly areOthersHealthy?: true;
 }
@@ -30,7 +32,6 @@ const PLAN = planExplicit(
   { version: 1, name: 'a', streams: [{ config: { name: 'A' } }], faults: [] },
   false,
 );
-const RULES = { runs: 3, maxRuns: 20, seed: 1 };
 
 const healthy: Version = () => ({});
 const loses =
@@ -40,15 +41,18 @@ const loses =
 
 function runOf(outcome: ReturnType<Version>, seed: number): CellRun {
   const untested = new Map([['A', ['consumers']]]);
-  if (typeof outcome === 'string') return { seed, findings: [], gap: outcome, untested };
+  if (typeof outcome === 'string')
+    return { seed, findings: [], gap: outcome, decided: [], untested };
   const findings = Object.entries(outcome).map(([symptom, amount]) => {
     return { symptom, amount, stream: 'A', consumer: null, text: symptom } as Finding;
   });
-  return { seed, findings, gap: null, untested };
+  return { seed, findings, gap: null, decided: ['A'], untested };
 }
 
 async function simulate(setup: Setup, trial = 1): Promise<Comparison> {
   const { old, next, mixed, scenarios: length = 1, areOthersHealthy, runsBoth = true } = setup;
+  const { runs = 3 } = setup;
+  const rules = { runs, maxRuns: Math.max(20, 2 * runs), seed: 1 };
   const prng = createPrng(trial);
   const scenarios = Array.from({ length }, (_, at) => {
     return { name: `s${at}`, planOf: () => PLAN, runsBoth, isUpgraded: mixed !== undefined };
@@ -59,19 +63,19 @@ async function simulate(setup: Setup, trial = 1): Promise<Comparison> {
     if (areOthersHealthy && !rows[0]!.cells.includes(cell)) return healthy;
     return upgradeTo === binary ? (binary === 'old' ? old : next) : mixed!;
   };
-  const add: CompareOptions['runner']['add'] = (cell, { seeds }) => {
-    cell.runs.push(...seeds.map((seed) => runOf(versionOf(cell)(prng, seed), seed)));
+  const add: CompareOptions['runner']['add'] = (planned) => {
+    for (const { cell, seed } of planned) cell.runs.push(runOf(versionOf(cell)(prng, seed), seed));
     return Promise.resolve();
   };
   const { signal } = new AbortController();
   await compare(rows, {
-    ...RULES,
-    seeds: [1, 2, 3],
+    ...rules,
+    seeds: Array.from({ length: runs }, (_, at) => at + 1),
     runner: { add },
     signal,
     onFailure: () => null,
   });
-  return comparisonOf(rows, { ...RULES, old: 'old', new: 'new', config: null, elapsedMs: 0 });
+  return comparisonOf(rows, { ...rules, old: 'old', new: 'new', config: null, elapsedMs: 0 });
 }
 
 /** The share of each result. */
@@ -112,6 +116,19 @@ describe('versions that fail alike are called worse at most once in 20', () => {
     ).toBeLessThanOrEqual(0.05);
     expect((await sharesOf({ ...alike, scenarios: 10 }, 100)).worse).toBeLessThanOrEqual(0.05);
   });
+
+  it.each([true, false])(
+    'with good and bad spells of the machine (both run: %s)',
+    async (runsBoth) => {
+      let isBad = false;
+      const moody: Version = (prng) => {
+        if (prng.chance('turn', 1, 20)) isBad = !isBad;
+        return isBad ? { behind: 1 } : {};
+      };
+      const shares = await sharesOf({ old: moody, next: moody, runsBoth, runs: 15 }, 400);
+      expect(shares.worse).toBeLessThanOrEqual(0.05);
+    },
+  );
 
   it('and a bug in a third of the runs of both mostly passes', async () => {
     const shares = await sharesOf({ old: loses(33), next: loses(33) }, 300);
@@ -191,13 +208,14 @@ it.each<[string, Version, Version, string]>([
   ['an undecided run of the new version', healthy, onlyOnce('late'), 'undecided'],
   ['the same beside a known bug', loses(100), onlyOnce('late', { lost: 1 }), 'undecided'],
   ['only undecided runs of the old version', () => 'late', healthy, 'undecided'],
+  ['a loss where the old version decided nothing', () => 'late', loses(100), 'undecided'],
 ])('%s', async (_, old, next, result) => {
   expect((await simulate({ old, next })).rows).toMatchObject([{ result }]);
 });
 
 it.each<[Version, Version, string, number]>([
   [loses(100), healthy, 'holds', 3],
-  [healthy, loses(100), 'worse', 10],
+  [healthy, loses(100), 'worse', 18],
   [loses(100), loses(100), 'fails on both', 10],
   [healthy, () => 'late', 'undecided', 3],
 ])(
@@ -223,6 +241,42 @@ describe('a bug of the old version does not hide', () => {
     const stream = { name: 'A', origin: null, verdict: 'violated', doubts: ['refused'] };
     const summary = { reasons: [], streams: [stream] } as unknown as StreamsSummary;
     expect(gapOf(summary)).toBe('A: refused');
+  });
+
+  it('the streams of a run that a crash has ended', () => {
+    const summary = { reasons: [{ verdict: 'violated' }], streams: [] };
+    expect(gapOf(summary as unknown as StreamsSummary)).toMatch(/before its streams were checked/);
+  });
+
+  it.each([
+    [`${UNJUDGED} A did not pass`, null],
+    ['unread', 'M: unread'],
+  ])('a mirror of its stream that says "%s"', (doubt, gap) => {
+    const streams = [
+      { name: 'A', origin: null, verdict: 'stalled', doubts: [] },
+      { name: 'M', origin: 'A', verdict: 'inconclusive', doubts: [doubt] },
+    ];
+    expect(gapOf({ reasons: [], streams } as unknown as StreamsSummary)).toBe(gap);
+  });
+
+  it.each<[string, Partial<Finding>, Partial<Finding>]>([
+    ['the same symptom on another client', { workload: 'lifecycle' }, {}],
+    [
+      'another kind of crash',
+      { parts: ['crashed while it stopped'] },
+      { parts: ['does not start'] },
+    ],
+    [
+      'a part that has grown',
+      { parts: ['every replica'], amounts: { 'every replica': 3 } },
+      { parts: ['every replica'], amounts: { 'every replica': 60 } },
+    ],
+  ])('%s', (_, ...versions) => {
+    const run = runOf({ lost: 60 }, 1);
+    const pair = versions.map((own) =>
+      outcomeOf({ ...run, findings: [{ ...run.findings[0]!, ...own }] }),
+    );
+    expect(assess(Array<Pair>(7).fill(pair as unknown as Pair), rules).result).toBe('worse');
   });
 
   it('a regression that needs another seed', () => {
@@ -257,7 +311,7 @@ function onlyOnce(first: ReturnType<Version>, later: ReturnType<Version> = {}): 
 describe('the upgrade and the rollback', () => {
   it.each<[string, Version, Version, string, number]>([
     ['hold without further runs', healthy, healthy, 'holds', 3],
-    ['fail if restarts of the old version do not', healthy, loses(100), 'fails', 14],
+    ['fail if restarts of the old version do not', healthy, loses(100), 'fails', 22],
     ['are not to blame for what restarts also show', loses(100), loses(100), 'fails on both', 10],
     ['do not hold without a decision', healthy, () => 'late', 'undecided', 3],
   ])('%s', async (_, old, mixed, result, runs) => {

@@ -35,7 +35,10 @@ async function measure(servers: readonly string[], flags: Flags): Promise<void> 
   const seeds = Array.from({ length }, (_, at) => at + 1);
   await Promise.all(
     rows.map(({ planOf, runs }) =>
-      runner.add(runs, { planOf, seeds, onFailure: () => null }, signals.asked),
+      runner.add(
+        seeds.map((seed) => ({ cell: runs, planOf, seed, onFailure: () => null })),
+        signals.asked,
+      ),
     ),
   );
   const results = existsSync(RESULTS_FILE) ? readResults() : {};

@@ -39,6 +39,12 @@ it.each<[string, Reason[], Reason[], Reason[]]>([
   expect(mergedReasons(earlier, later)).toEqual(merged);
 });
 
+it('each part has the larger amount of two readings', () => {
+  const earlier = [found('lost', 9), found('lost', 2, 'a', 'b')];
+  const merged = mergedReasons(earlier, [found('lost', 3, 'a'), found('lost', 4, 'a', 'c')]);
+  expect(symptomsOf(merged)).toMatchObject([{ amount: 11, amounts: { a: 7, b: 2, c: 4 } }]);
+});
+
 it('a symptom has the parts of both readings', () => {
   const merged = mergedReasons(
     [found('unavailable', 1, 'batches')],
