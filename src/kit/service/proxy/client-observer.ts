@@ -43,8 +43,8 @@ export interface Refusal {
   readonly body?: string;
   /** Whether a retry may come late. */
   readonly isOutage?: boolean;
-  /** Whether the first one gets no response at all. */
-  readonly ignoresFirst?: boolean;
+  /** So many get no response at all, from the first on. */
+  readonly unanswered?: number;
 }
 
 export class ClientObserver implements ConnectionObserver {
@@ -270,8 +270,8 @@ export class ClientObserver implements ConnectionObserver {
     if (this.#pass({ kind: 'publish', subject, label }, connection.isOpen && !isRefused()))
       return true;
     if (!isRefused()) return false;
-    const { body = null, isOutage = false, ignoresFirst = false } = this.#refusal;
-    const isAnswered = reply !== null && !(ignoresFirst && this.#refused === 0);
+    const { body = null, isOutage = false, unanswered = 0 } = this.#refusal;
+    const isAnswered = reply !== null && this.#refused >= unanswered;
     if (isAnswered && !connection.respond(reply, body)) return false;
     this.#refused++;
     if (isOutage && reply !== null)

@@ -33,7 +33,7 @@ export function awaitWork({ what, services, isMet }: Demand, on: Injection): Pro
     if (waiting !== null) busyMs = Date.now();
     if (Date.now() - busyMs < NO_WORK_MS) return waiting ?? { seen: 'no work waits' };
     busyMs = Date.now();
-    return on.gate.letOneThrough() ? { seen: 'no work waits' } : { value: isMet() };
+    return on.gate.letOneThrough() === null ? { value: isMet() } : { seen: 'no work waits' };
   };
   return on.parts.patience.until(what, { within: on.parts.defaultWithin() }, look, {
     everyMs: LOOK_EVERY_MS,

@@ -1,13 +1,10 @@
-/**
- * The points whose message was finished in one batch with a message that their trial holds back. Such a
- * batch ends by its timer, so that the code for a full one would meet no fault.
- */
+/** Recognises the messages that a service has finished together. A full batch and one that a timer ends may meet other code. */
 import { maxOf } from '../../../base/collections.js';
 import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn, type TimedStep } from '../proxy/traffic.js';
 import type { Baseline } from './baseline.js';
 import type { FaultPoint } from './fault-point.js';
-import { QUICK_MS } from './handler-points.js';
+import { QUICK_MS } from './goal.js';
 import { inputAt } from './holds.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
@@ -15,6 +12,7 @@ import { numbersOf } from './sends.js';
 /** The messages of a batch end closer together than this part of the silence before it. In a queue they do not. */
 const TOGETHER = 1 / 2;
 
+/** Whether the trial of a point holds back a message of its batch, which then ends by its timer. */
 export function holdsPartOfItsBatch(point: FaultPoint, baseline: Baseline): boolean {
   const { services, streams, sends, sentByTest } = baseline;
   const service = services.find(({ name }) => name === point.service);
@@ -30,10 +28,39 @@ export function holdsPartOfItsBatch(point: FaultPoint, baseline: Baseline): bool
   // If the point is at that very message, the one before it tells whether there is a batch.
   const other =
     deliveryKey(struck) === deliveryKey(last) ? inputs[inputs.indexOf(last) - 1] : struck;
-  const [end, lastEnd] = [other && endOf(other, steps), endOf(last, steps)];
-  if (end === undefined || lastEnd === undefined || end.atMs < last.atMs) return false;
+  return other !== undefined && endsWith(other, last, steps);
+}
+
+/**
+ * The last batch, if it is smaller than the first; null: there is none.
+ *
+ * @param inputs  the messages of one handler
+ * @returns the time from its last message to its end, and the same for the first batch
+ */
+export function lastBatchOf(
+  inputs: readonly TimedStep[],
+  steps: readonly TimedStep[],
+): { heldMs: number; flushMs: number } | null {
+  const [first, last] = [inputs[0]!, inputs.at(-1)!];
+  let [size, most] = [1, inputs.length];
+  while (size < most) {
+    const middle = (size + most) >>> 1;
+    if (endsWith(first, inputs[middle]!, steps)) size = middle + 1;
+    else most = middle;
+  }
+  if (size < 2 || endsWith(inputs.at(-size)!, last, steps)) return null;
+  const [heldMs, flushMs] = [last, inputs[size - 1]!].map(
+    (step) => (endOf(step, steps)?.atMs ?? 0) - step.atMs,
+  ) as [number, number];
+  return heldMs < QUICK_MS ? null : { heldMs, flushMs };
+}
+
+/** Whether a message was finished in one batch with a later one. */
+function endsWith(step: TimedStep, later: TimedStep, steps: readonly TimedStep[]): boolean {
+  const [end, laterEnd] = [endOf(step, steps), endOf(later, steps)];
+  if (end === undefined || laterEnd === undefined || end.atMs < later.atMs) return false;
   const silentMs = silenceBefore(end, steps);
-  return silentMs >= QUICK_MS && Math.abs(lastEnd.atMs - end.atMs) <= TOGETHER * silentMs;
+  return silentMs >= QUICK_MS && Math.abs(laterEnd.atMs - end.atMs) <= TOGETHER * silentMs;
 }
 
 /** The longest time in which the service had this message, and finished none. */

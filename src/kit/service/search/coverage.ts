@@ -19,8 +19,7 @@ import {
 import { exchangesLeftOut } from './exchange-points.js';
 import { longestExpiryMs } from './expiry.js';
 import { FAULTS, isOutage, SERVICE_FAULTS } from './faults.js';
-import type { Goal } from './goal.js';
-import { QUICK_MS } from './handler-points.js';
+import { QUICK_MS, type Goal } from './goal.js';
 import type { Miss } from './injection.js';
 import type { PlanOptions, SearchPlan } from './plan.js';
 import { pointText } from './point-text.js';

@@ -34,11 +34,14 @@ export class Gate {
     });
   }
 
-  /** False: no spare message that fits is waiting. */
-  letOneThrough(fits: (destination: Destination | null) => boolean = () => true): boolean {
+  /** Returns that message; null: no spare message that fits is waiting. */
+  letOneThrough(
+    fits: (destination: Destination | null) => boolean = () => true,
+  ): Pick<Waiter, 'destination'> | null {
     const at =
       this.#waiters?.findIndex(({ isSpare, destination }) => isSpare && fits(destination)) ?? -1;
-    if (at >= 0) this.#waiters!.splice(at, 1)[0]!.pass();
-    return at >= 0;
+    const [waiter = null] = at < 0 ? [] : this.#waiters!.splice(at, 1);
+    waiter?.pass();
+    return waiter;
   }
 }

@@ -41,6 +41,9 @@ interface Setting {
 
 export type PointFinder = (setting: Setting) => readonly Goal[] | Absence;
 
+/** A signal rarely arrives within a handler that is quicker than this. */
+export const QUICK_MS = 5;
+
 /** A fault comes after some work, but early enough for more work to follow. */
 const NTH_MAX = 3;
 

@@ -3,7 +3,16 @@ import { maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
-import { absent, HIDDEN, placeIn, type Goal, type Point, type PointFinder } from './goal.js';
+import { lastBatchOf } from './batches.js';
+import {
+  absent,
+  HIDDEN,
+  placeIn,
+  QUICK_MS,
+  type Goal,
+  type Point,
+  type PointFinder,
+} from './goal.js';
 import { pathsOf, type Path } from './paths.js';
 import { sitesIn, type Site } from './sites.js';
 import { noWork, workPoint } from './work-points.js';
@@ -13,8 +22,6 @@ type Spread = (handlerMs: number, prng: Prng) => number[][];
 
 type Delays = (handlerMs: number) => number[][];
 
-/** A signal rarely arrives within a handler that is quicker than this. */
-export const QUICK_MS = 5;
 const PARTS_MAX = 4;
 /** Times that differ by up to this factor count as the same. */
 const AS_QUICK = 1.1;
@@ -42,12 +49,18 @@ export const THROUGHOUT: Spread = (handlerMs, prng) => {
 
 /** Points in the handler of each kind of message. */
 export function inHandlers(spread: Spread): PointFinder {
-  return ({ baseline, prng }) => {
+  return ({ baseline, options, prng }) => {
     const goals = baseline.services.flatMap((service) => {
       const inputs = inputsIn(service.steps);
       const sites = sitesIn(inputs, baseline.streams);
       const delays = (ms: number): number[][] => spread(ms, prng);
-      if (sites.length > 0) return sites.flatMap((site) => siteGoals(site, service, delays));
+      // No new work follows the last batch.
+      const ofLast = options.recoverWithin === undefined ? sites : [];
+      if (sites.length > 0)
+        return [
+          ...sites.flatMap((site) => siteGoals(site, service, delays)),
+          ...ofLast.flatMap((site) => lastBatchGoals(site, service, delays)),
+        ];
       return workPoint(service, baseline).flatMap((point) =>
         guessedGoals(point, delays(guessedMsOf(service))),
       );
@@ -82,6 +95,19 @@ function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays)
       )
       .map((goal) => ({ ...goal, ...path.aim })),
   );
+}
+
+/** Such a batch first waits for its timer, so its signals come in as long a time before its end as a full one takes. */
+function lastBatchGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
+  const path = pathsOf(site, service.steps)[0]!;
+  const batch = lastBatchOf(path.steps, service.steps);
+  if (batch === null) return [];
+  const flushMs = Math.min(batch.heldMs, batch.flushMs);
+  const point = { service: service.name, ...path.where, nth: path.places.at(-1)!, hold: 0 };
+  return delays(flushMs).map((all) => ({
+    points: all.map((ms) => ({ ...point, delay: delayText(batch.heldMs - flushMs + ms) })),
+    handler: { of: `the last batch of ${path.of}`, lengthMs: batch.heldMs, isQuick: false },
+  }));
 }
 
 /**

@@ -6,7 +6,7 @@ import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
 import type { Point, PointFinder } from './goal.js';
 import { numbersOf } from './sends.js';
-import { sitesIn } from './sites.js';
+import { sitesIn, sourcesIn } from './sites.js';
 import { workPoint } from './work-points.js';
 
 /** @param early  after the service's first few messages */
@@ -38,9 +38,35 @@ export function alsoAmidMessages(find: PointFinder): PointFinder {
   return (setting) => {
     const goals = find(setting);
     if ('cause' in goals) return goals;
-    const idle = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
+    const { baseline } = setting;
+    const planned = goals.flatMap(({ points }) => points.filter(({ at }) => at === 'idle'));
+    const idle = [
+      ...planned,
+      ...baseline.services.flatMap((each) => beforeOtherSources(each, planned, baseline)),
+    ];
     return [...goals, ...idle.map((point) => ({ points: [{ ...point, amidMessages: true }] }))];
   };
+}
+
+/** A shutdown may forget one consumer or subscription, so each gets the first message of one. */
+function beforeOtherSources(
+  service: KnownService,
+  planned: readonly Point[],
+  baseline: Baseline,
+): Point[] {
+  const numberOf = numbersOf(baseline.services, baseline.sends);
+  const next = planned.flatMap(({ service: name, nth = 1, hold = nth + 1 }) =>
+    name === service.name ? hold : [],
+  );
+  const sources = sourcesIn(inputsIn(service.steps), baseline.streams);
+  return (sources.length > 1 ? sources : [])
+    .map(({ steps }) => steps.flatMap((step) => numberOf(step) ?? []))
+    .filter((numbers) => !numbers.some((number) => next.includes(number)))
+    .flatMap(
+      (numbers) => numbers.findLast((number) => number > 1 && number < baseline.sentByTest) ?? [],
+    )
+    .map((number) => idleBefore(number, service, baseline))
+    .filter(({ at }) => at === 'idle');
 }
 
 /** A handler may open something at its first message, which a shutdown then has to close. */

@@ -2,7 +2,12 @@
 import { createPrng } from '../../../base/prng.js';
 import type { Baseline } from './baseline.js';
 import { holdsPartOfItsBatch } from './batches.js';
-import type { ArmOptions, FaultPoint, ServiceFault } from './fault-point.js';
+import {
+  isLongRefusal,
+  type ArmOptions,
+  type FaultPoint,
+  type ServiceFault,
+} from './fault-point.js';
 import { FAULTS, isOutage } from './faults.js';
 import type { Goal } from './goal.js';
 import { withHold } from './holds.js';
@@ -50,7 +55,7 @@ export function planSearch(baseline: Baseline, options: PlanOptions): SearchPlan
         const point = given.hold === undefined ? withHold(given, baseline) : given;
         const isAlone = options.needsLaterWork && hasSiblings(point, baseline);
         rounds.push({
-          round: isSlow(fault) || point.response === 'noLeader' ? Number.MAX_SAFE_INTEGER : round,
+          round: isSlow(fault) || isLongRefusal(point) ? Number.MAX_SAFE_INTEGER : round,
           point: isAlone ? { ...point, alone: true } : point,
           goal,
         });

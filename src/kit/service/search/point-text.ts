@@ -2,7 +2,12 @@
 import type { ArmOptions, FaultPoint } from './fault-point.js';
 import { triggerOf } from './faults.js';
 
-const RESPONSES = { noResponders: '', error: 'error response', noLeader: 'no leader' };
+const RESPONSES = {
+  noResponders: '',
+  error: 'error response',
+  noLeader: 'no leader',
+  noQuorum: 'no quorum',
+};
 
 /** `killBeforeAck (worker, JOBS, ack 3)`. */
 export function pointText(point: FaultPoint): string {

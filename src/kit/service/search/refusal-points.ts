@@ -7,7 +7,7 @@ import { isOnlyForRepeated } from './publish-sites.js';
 import { siteText } from './sites.js';
 
 /**
- * Each point also gets an error in the response, and a long refusal. But a NATS request may rightly get an
+ * Each point also gets an error in the response, and two long refusals. But a NATS request may rightly get an
  * error as its reply, and outside a handler no unfinished message shows that a service still owes a retry.
  */
 export function withEachResponse(find: PointFinder): PointFinder {
@@ -15,7 +15,12 @@ export function withEachResponse(find: PointFinder): PointFinder {
     const goals = find(setting);
     if ('cause' in goals) return goals;
     const long = goals.filter(({ points }) => isOnlyForRepeated(points[0]!, setting.baseline));
-    return [...goals, ...goalsWith('error', goals), ...goalsWith('noLeader', long)];
+    return [
+      ...goals,
+      ...goalsWith('error', goals),
+      ...goalsWith('noLeader', long),
+      ...goalsWith('noQuorum', long),
+    ];
   };
 }
 

@@ -79,6 +79,7 @@ const FINDS: Readonly<Record<NatsFault, readonly Case[]>> = {
     { mistake: 'ignores error responses', checks: 'results', says: "response: 'error'" },
     { mistake: 'publishes unconfirmed', checks: 'results', says: LOST },
     { mistake: 'retries for three seconds', checks: 'results', says: "response: 'noLeader'" },
+    { mistake: 'gives up after two time-outs', checks: 'results', says: "response: 'noQuorum'" },
     {
       mistake: 'waits for a reconnect after a time-out',
       checks: 'results',

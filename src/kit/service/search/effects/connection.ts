@@ -5,6 +5,7 @@ import { passes } from '../../../../io/waits.js';
 import { matches } from '../../../../verify/selection.js';
 import type { Refusal as Rule } from '../../proxy/client-observer.js';
 import type { Step } from '../../proxy/traffic.js';
+import { isLongRefusal } from '../fault-point.js';
 import {
   asHarness,
   missed,
@@ -19,8 +20,11 @@ import { cameAgain } from './redelivery.js';
 
 /** Longer than the retries that a client makes by itself. Upstream: nats.go, DefaultPubRetryWait. */
 const REFUSED_FOR_MS = 1_000;
-/** Followers wait up to 9 s for a leader that has crashed. Upstream: raft.go, maxElectionTimeoutDefault. */
-const NO_LEADER_MS = 10_000;
+/**
+ * Followers wait up to 9 s for a leader that has crashed, and a leader 10 s for its quorum. Upstream: raft.go,
+ * maxElectionTimeoutDefault and lostQuorumIntervalDefault.
+ */
+const OUTAGE_MS = 10_000;
 /** Any stream answers so while its server is out of storage. Upstream: jetstream_cluster.go, processClusteredInboundMsg. */
 const ERROR = { code: 503, err_code: 10_023, description: 'insufficient resources' };
 
@@ -85,8 +89,8 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const { service, step, point, parts } = on;
   const { subject, label } = step!;
   const pattern = point.subject ?? withoutIds(subject);
-  const isOutage = point.response === 'noLeader';
-  const forMs = isOutage ? NO_LEADER_MS : REFUSED_FOR_MS;
+  const isOutage = isLongRefusal(point);
+  const forMs = isOutage ? OUTAGE_MS : REFUSED_FOR_MS;
   const untilMs = Date.now() + forMs;
   // If the handler's next publish failed too, its retry would repair an error that it has ignored.
   const refusal: Rule =
@@ -97,8 +101,10 @@ export async function refusePublishes(on: Injection): Promise<Refusal> {
   const observers = [service, ...siblingsOf(service, on.services)].map(
     ({ proxies }) => proxies.observer,
   );
-  for (const [at, observer] of observers.entries())
-    observer.refuse({ ...refusal, ignoresFirst: isOutage && at === 0 });
+  for (const [at, observer] of observers.entries()) {
+    const unanswered = point.response === 'noQuorum' ? Infinity : Number(isOutage && at === 0);
+    observer.refuse({ ...refusal, unanswered });
+  }
   parts.faults.add({ fault: 'refused publish', on: service.name }, parts.traffic.lastAcked);
   await passes(forMs, parts.signal);
   return { endedMs: Date.now(), refused: sumOf(observers, ({ refused }) => refused) };
@@ -129,11 +135,13 @@ export function refusedOnOpenConnection(
   { refused }: Refusal,
   { point, service }: Injection,
 ): Proof {
-  const how = point.response === 'error' ? ` as "${ERROR.description}"` : '';
-  const seen =
-    point.response === 'noLeader'
-      ? `1 attempt unanswered and ${refused - 1} refused in ${duration(NO_LEADER_MS, 0)}`
-      : `${counted(refused, 'attempt')} refused${how}`;
+  const [attempts, length] = [counted(refused, 'attempt'), duration(OUTAGE_MS, 0)];
+  const seen = {
+    noResponders: `${attempts} refused`,
+    error: `${attempts} refused as "${ERROR.description}"`,
+    noLeader: `1 attempt unanswered and ${refused - 1} refused in ${length}`,
+    noQuorum: `${attempts} unanswered in ${length}`,
+  }[point.response ?? 'noResponders'];
   const isUntried = point.response === 'noLeader' && refused === 1;
   const notTested = isUntried
     ? [`retries of ${service.group} that are refused for more than 1 s`]

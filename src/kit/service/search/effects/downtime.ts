@@ -32,7 +32,8 @@ interface Stop extends Ending {
 /** @internal */
 export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
   const consumers = on.point.at === 'idle' ? await asHarness(consumersOf(on)) : [];
-  if (on.point.amidMessages === true) return stopAmidMessages(keepsRule(consumers, on), on);
+  if (on.point.amidMessages === true)
+    return stopAmidMessages(keepsRule(consumers, on), sourcesOf(consumers, on), on);
   if (consumers.length === 0)
     return { ...(await endProcess('SIGTERM', on)), consumers, served: [] };
   const isKept = keepsRule(consumers, on);
@@ -61,6 +62,19 @@ export function stopped(stop: Stop | Shutdown, on: Injection): Proof {
     tested: [`a message ${whileDown}`],
     notTested: [...proof.notTested, ...untested],
   };
+}
+
+/** For each consumer, and for the requests that it has had: whether a message is meant for that. */
+function sourcesOf(
+  consumers: readonly ListedConsumer[],
+  { service, parts }: Injection,
+): ((to: Destination | null) => boolean)[] {
+  const hasRequests = parts.traffic.steps.some(
+    (step) => step.service === service.name && step.kind === 'request',
+  );
+  return [...consumers, ...(hasRequests ? [null] : [])].map(
+    (each) => (to) => (each === null || to === null ? each === to : isFor(each, to)),
+  );
 }
 
 function consumerText(consumer: ListedConsumer): string {
@@ -132,8 +146,8 @@ async function storeForEach(
   let patienceMs = FOR_THE_STREAM.withinMs;
   for (let count = 0; count < MESSAGES_MAX && waiting.size > 0 && !signal.aborted; count++) {
     const { size } = waiting;
-    const isAwaited = gate.letOneThrough((to) => fits(to) && mayArrive(to));
-    if (!isAwaited && !gate.letOneThrough(fits)) break;
+    const isAwaited = gate.letOneThrough((to) => fits(to) && mayArrive(to)) !== null;
+    if (!isAwaited && gate.letOneThrough(fits) === null) break;
     await untilHeld();
     const fromMs = Date.now();
     const pace = { ...FOR_THE_STREAM, withinMs: isAwaited ? patienceMs : 0 };

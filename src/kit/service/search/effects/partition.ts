@@ -155,7 +155,7 @@ async function outlastConsumers(on: Injection): Promise<Expiry> {
   const streams = [...new Set([...due.keys()].map((name) => name.split('.')[0]!))];
   const lastSeqs = (): Promise<number[]> => Promise.all(streams.map((each) => lastSeqOf(each, on)));
   const before = await lastSeqs();
-  if (gate.letOneThrough()) await passes(LOOK_EVERY_MS, parts.signal);
+  if (gate.letOneThrough() !== null) await passes(LOOK_EVERY_MS, parts.signal);
   const after = await lastSeqs();
   for (const end of ends) await end();
   return { due: [...due.keys()], left, quiet: streams.filter((_, at) => after[at] === before[at]) };

@@ -1,8 +1,10 @@
 /** Sends messages to an idle service while it shuts down. */
+import { maxOf } from '../../../../base/collections.js';
 import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
+import { inputsIn } from '../../proxy/traffic.js';
 import type { Destination } from '../../test-parts.js';
-import type { Injection, Proof } from '../injection.js';
+import { siblingsOf, type Injection, type Proof } from '../injection.js';
 import { endProcess, type Ending } from './process.js';
 
 /** Each further message follows after twice the time, because the steps of a shutdown may be short or long. */
@@ -15,48 +17,75 @@ export interface Shutdown extends Ending {
   /** How many messages were sent before the process ended, and how many more were due. */
   readonly sent: number;
   readonly lacking: number;
-  /** The longest part of the shutdown that met no message. */
+  /** The longest time without a message for one of its consumers or subscriptions, while the test had some. */
   readonly gapMs: number;
+  /** Whether it received none, and has siblings that can have taken them. */
+  readonly mayBePassedBy: boolean;
 }
+
+/** Whether a message is for a consumer or a subscription. */
+type Fits = (destination: Destination | null) => boolean;
 
 /**
  * @param isKept  whether such a message waits for the next process, if this one does not take it
+ * @param sources  those of the service
  * @internal
  */
 export async function stopAmidMessages(
-  isKept: (destination: Destination | null) => boolean,
+  isKept: Fits,
+  sources: readonly Fits[],
   on: Injection,
 ): Promise<Shutdown> {
+  const { service, parts, gate } = on;
+  const { length: from } = parts.traffic.steps;
   const down = new AbortController();
   const ending = endProcess('SIGTERM', on, () => {
     down.abort();
     return Promise.resolve();
   });
   const counts = { sent: 0, lacking: 0, gapMs: 0 };
+  // A message may come through another service, so a single source counts as meant by all.
+  const latest = (sources.length > 1 ? sources : [() => true]).map((fits: Fits) => ({
+    fits,
+    atMs: Date.now(),
+  }));
   const send = async (): Promise<void> => {
     for (let ms = FIRST_AFTER_MS; !down.signal.aborted; ms *= 2) {
-      const fromMs = Date.now();
       const isDue = await passes(ms, down.signal);
-      counts.gapMs = Math.max(counts.gapMs, Date.now() - fromMs);
-      if (isDue) counts[on.gate.letOneThrough(isKept) ? 'sent' : 'lacking']++;
+      const sent = isDue ? gate.letOneThrough(isKept) : null;
+      if (sent !== null || counts.lacking === 0)
+        counts.gapMs = maxOf([counts.gapMs, ...latest.map(({ atMs }) => Date.now() - atMs)]);
+      if (isDue) counts[sent === null ? 'lacking' : 'sent']++;
+      for (const each of latest)
+        if (sent !== null && each.fits(sent.destination)) each.atMs = Date.now();
     }
   };
+  let hasReceived = false;
+  down.signal.addEventListener('abort', () => {
+    hasReceived = inputsIn(parts.traffic.steps.slice(from)).some(
+      (step) => step.service === service.name,
+    );
+  });
   const [ended] = await Promise.all([ending.finally(() => down.abort()), send()]);
-  return { ...ended, ...counts };
+  const mayBePassedBy = !hasReceived && siblingsOf(service, on.services).length > 0;
+  return { ...ended, ...counts, mayBePassedBy };
 }
 
 /** @internal */
 export function metMessages(
   proof: Proof,
-  { sent, lacking, gapMs }: Shutdown,
+  { sent, lacking, gapMs, mayBePassedBy }: Shutdown,
   group: string,
 ): Proof {
   const during = `a message that arrives during the shutdown of ${group}`;
   const late = `a message at the end of the shutdown of ${group} (the test had no more)`;
   const between = `a message in each step of the shutdown of ${group} (they came up to ${duration(gapMs)} apart)`;
-  const isSparse = lacking === 0 && gapMs >= NAMED_FROM_MS;
-  const untested = isSparse ? [between] : lacking === 0 ? [] : [sent === 0 ? during : late];
-  const text = `${proof.text}, and its shutdown met ${counted(sent, 'message')}`;
-  const tested = sent === 0 ? [] : [during];
+  const untested = [
+    ...(sent > 0 && gapMs >= NAMED_FROM_MS ? [between] : []),
+    ...(lacking === 0 ? [] : [sent === 0 ? during : late]),
+    ...(sent > 0 && mayBePassedBy ? [`${during} (other instances can have taken them)`] : []),
+  ];
+  const text = `${proof.text}, and ${counted(sent, 'message')} came during its shutdown`;
+  const tested = sent === 0 || mayBePassedBy ? [] : [during];
   return { ...proof, text, tested, notTested: [...proof.notTested, ...untested] };
 }

@@ -110,6 +110,31 @@ it('kills in a batch aim at the first one, because a trial leaves the last one u
   expect(new Set(points.map(({ nth }) => nth))).toEqual(new Set([1]));
 });
 
+it.each([
+  [8, {}, true],
+  [8, { recoverWithin: '5s' }, false],
+  [12, {}, false],
+])('%i messages in batches of six, with %j: kills in a timer flush are %s', (length, arm, are) => {
+  const isTimed = (at: number): boolean => at >= length - (length % 6);
+  const messages = Array.from({ length }, (_, at) => {
+    const ackedMs = (isTimed(at) ? 607 : 205 * Math.ceil((at + 1) / 6)) + at / 10;
+    return { subject: 'in.a', receivedMs: at, ackedMs };
+  });
+  const { trials } = planSearch(baselineOf(messages), { ...optionsOf('randomKill'), arm });
+  const last = trials.filter(({ point }) => point.nth === length && point.hold === 0);
+  const quarters = last.map(({ point }) => Math.floor((parseInt(point.delay!) - 400) / 50));
+  expect(quarters).toEqual(are ? [0, 1, 2, 3, 3] : []);
+});
+
+it('each source gets the first message of a shutdown', () => {
+  const messages = work([20, 20], 'serial', (at) => Number(at === 0 || at === 7));
+  const steps = stepsOf(messages).map((step) =>
+    step.subject === 'in.paid' ? { ...step, consumer: 'mail' } : step,
+  );
+  const points = pointsOf(baselineOf(messages, { steps }), 'sigterm');
+  expect(points.flatMap(({ amidMessages, hold }) => (amidMessages ? hold : []))).toEqual([4, 8]);
+});
+
 it.each<[string, (at: number) => number, boolean]>([
   ['in one batch', (at) => 60 + at / 10, true],
   ['in two batches', (at) => (at < 4 ? 30 : 600) + at / 10, false],
@@ -243,7 +268,7 @@ describe('the paths through a handler', () => {
       const refusals = pointsOf(baseline, 'refusePublish');
       const lists = [
         ...faults.map((fault) => pointsOf(baseline, fault).filter(({ at }) => at !== 'idle')),
-        ...[undefined, 'error', 'noLeader'].map((each) =>
+        ...[undefined, 'error', 'noLeader', 'noQuorum'].map((each) =>
           refusals.filter(({ response }) => response === each),
         ),
       ];
