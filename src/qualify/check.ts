@@ -12,7 +12,7 @@ import type { SeqRange } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, writesMarkers } from './limits.js';
+import { MARKER_BYTES, writesMarkers, type LimitPeriod } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 import type { Obstacle } from './symptoms.js';
 
@@ -30,6 +30,8 @@ export interface Expectation extends History, Pick<Disturbances, 'passedUntilMs'
   readonly published: readonly Published[];
   /** A message's subject in this stream; null: the stream does not select the message. */
   readonly subjectOf: (message: Published) => string | null;
+  /** The delete markers that were read, by sequence. */
+  readonly markers?: ReadonlyMap<number, { readonly subject: string }>;
   /** For a mirror: the check of its origin. */
   readonly origin: Checked | null;
 }
@@ -72,7 +74,7 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
   const hasMarkers = origin?.hasMarkers ?? periods.some(writesMarkers);
   const { entries, foreign } = entriesOf(expectation, found, hasMarkers);
   reportStrays(expectation, copies, found, differences.add);
-  const losses = new Losses(entries, expectation, copies);
+  const losses = new Losses(entries, withCopiedMarkers(expectation, entries), copies);
   const counts = { matched: 0, removed: 0, overtaken: 0, lost: 0 };
   for (const copy of copies) {
     const { fates, shortfall } = losses.of(copy);
@@ -114,6 +116,28 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
     foreign: mayHaveMarkers ? [] : foreign,
     removedMs: losses.removedMs,
     expiredMs: losses.expiredMs,
+  };
+}
+
+/**
+ * A marker is a rollup, and counts toward the limit of its subject. So in a mirror it can replace what
+ * the origin has removed. One that was not read can be on any subject.
+ */
+function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[]): History {
+  const { origin, periods, markers, subjectOf, releasedMs } = expectation;
+  const replaces = ({ facts }: LimitPeriod): boolean =>
+    facts.maxPerSubject > 0 || facts.config['allow_rollup_hdrs'] === true;
+  if (origin?.hasMarkers !== true || !periods.some(replaces)) return expectation;
+  /** By subject, and under null for any. */
+  const newest = new Map<string | null, number>();
+  for (const { seq, message } of entries)
+    if (message === null) newest.set(markers?.get(seq)?.subject ?? null, seq);
+  const isFollowed = (seq: number, message: Published | null): boolean =>
+    [null, message && subjectOf(message)].some((subject) => seq < (newest.get(subject) ?? 0));
+  return {
+    ...expectation,
+    releasedMs: (seq, message) =>
+      isFollowed(seq, message) ? origin.removedMs(seq) : releasedMs(seq, message),
   };
 }
 

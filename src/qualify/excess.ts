@@ -6,6 +6,7 @@ import { isInMemory, limitOf, refusingLimits } from './config.js';
 import type { Published } from './ledger.js';
 import { EXPIRY_GRACE_MS, RECORD_BYTES, type LimitPeriod } from './limits.js';
 import type { Copy } from './losses.js';
+import type { ReportedCopy } from './misreports.js';
 import type { Sighting, Sightings } from './sightings.js';
 import { proven, type Obstacle } from './symptoms.js';
 
@@ -62,7 +63,10 @@ type Limit = keyof typeof MEASURES;
 
 const REMOVING = Object.keys(MEASURES) as Limit[];
 
-export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
+export function excessIn(
+  copies: readonly (Copy & Pick<ReportedCopy, 'markers'>)[],
+  rules: Rules,
+): Obstacle[] {
   // A stream that refuses messages keeps those that it took under a higher limit.
   const refusing = rules.configs.flatMap(refusingKeys);
   const removing = REMOVING.filter((key) => !refusing.includes(key));
@@ -71,7 +75,7 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
   const admitting = refusingKeys(periods.at(-1)?.facts.config ?? {});
   const liftedMs = isLifted ? (rules.periods.at(-1)?.fromMs ?? 0) : rules.readMs;
   const recordBytes = RECORD_BYTES[rules.configs.some(isInMemory) ? 'memory' : 'file'];
-  return copies.flatMap(({ server, held }) => {
+  return copies.flatMap(({ server, held, markers }) => {
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
     const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
@@ -89,7 +93,10 @@ export function excessIn(copies: readonly Copy[], rules: Rules): Obstacle[] {
           return excessOf(key, messages, admittersOf(last, periods));
         });
     const amounts = [
-      ...removing.map((key) => [key, excessOf(key, all, rules.configs)] as const),
+      ...removing.map((key) => {
+        const marked = key === 'max_msgs' ? (markers?.size ?? 0) : 0;
+        return [key, excessOf(key, all, rules.configs) + marked] as const;
+      }),
       ...admitting.map((key) => [key, maxOf(admitted(key))] as const),
     ];
     return amounts.flatMap(([key, amount]): Obstacle[] => {

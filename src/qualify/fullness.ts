@@ -69,7 +69,11 @@ export function fullRanges(
       const [next, later] = [own[at], own[at + 1]];
       // A crash may take the latest ones back.
       const last = Math.max(seen.last, next?.last ?? Infinity, later?.last ?? Infinity);
-      return rangeOf(seen, last, later?.atMs ?? Infinity);
+      // A new replica gets what the others hold, so it pushes out nothing before it has joined.
+      const since = next?.joinedAfter ?? 0;
+      return rangeOf(seen, last, later?.atMs ?? Infinity).flatMap((range) =>
+        since > range.last ? [] : { ...range, first: Math.max(range.first, since) },
+      );
     }),
   );
   return ranges.sort((one, other) => one.first - other.first);

@@ -47,6 +47,9 @@ export interface Refused {
 /** The server sets it on the marker that it writes for a subject whose last message expired. */
 export const MARKER_HEADER = 'Nats-Marker-Reason';
 
+/** A stream with sources sets it on what it has copied. */
+export const SOURCE_HEADER = 'Nats-Stream-Source';
+
 /** A message that a replica or a consumer gave back. */
 export interface Found extends Pick<StoredMessage, 'seq' | 'timestamp' | 'payload'> {
   readonly subject: string;

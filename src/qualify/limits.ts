@@ -101,13 +101,22 @@ export function removalsOf(
   const perSubject = maxOf(periods.map(({ facts }) => keptPerSubject(facts)));
   const hasMarkers = periods.some(writesMarkers);
   const staysInOrder = (at: number): boolean => !hasMarkers && stays[at]!.leastMs === Infinity;
-  const replaces = hasMarkers || periods.some(({ facts }) => keptPerSubject(facts) < Infinity);
-  const ageMs = minOf(periods.map(({ facts }) => facts.maxAgeMs || Infinity)) - CLOCK_SLACK_MS;
+  const replacing = periods.filter(
+    (each) => writesMarkers(each) || keptPerSubject(each.facts) < Infinity,
+  );
+  const replacesFromMs = minOf(replacing.map(({ fromMs }) => fromMs));
+  const agedMs = (sentMs: number): number =>
+    minOf(
+      periods.map(({ facts, fromMs }) =>
+        Math.max(fromMs, sentMs + (facts.maxAgeMs || Infinity) - CLOCK_SLACK_MS),
+      ),
+    );
   const weighed = entries.map(({ seq, subject, bytes, size, sentMs }, at) => ({
     seq,
     most: bytes + RECORD_BYTES.file,
     least: size + RECORD_BYTES.memory,
-    staysUntilMs: replaces || subject === null ? 0 : Math.min(stays[at]!.leastMs, sentMs + ageMs),
+    staysUntilMs:
+      subject === null ? 0 : Math.min(stays[at]!.leastMs, agedMs(sentMs), replacesFromMs),
   }));
   for (const [nth, period] of periods.entries()) {
     const { facts, fromMs, untilMs } = period;
@@ -132,7 +141,7 @@ export function removalsOf(
       facts.config['discard_new_per_subject'] === true
         ? maxOf([-1, ...higher.map((earlier) => earlier.untilMs)])
         : Infinity;
-    for (const [at, by] of pushedFromSubject(entries, kept)) {
+    for (const [at, by] of pushedFromSubject(entries, kept, goneBefore)) {
       // A replica that catches up stores what has expired, and then applies this limit to it.
       const goneMs = arrivalsMs[by]! <= pushesUntilMs ? 0 : removals[at]!.asOldestMs;
       note('fromSubjectMs', at, Math.max(arrivalsMs[by]!, goneMs));
@@ -215,18 +224,22 @@ function* whenFull(
   }
 }
 
-function* pushedFromSubject(entries: readonly Entry[], kept: number): Generator<Push> {
+function* pushedFromSubject(
+  entries: readonly Entry[],
+  kept: number,
+  goneBefore: ReadonlyMap<number, readonly number[]>,
+): Generator<Push> {
   if (kept === Infinity) return;
-  /** By subject: how many messages it has got, and those that remain, each with its number. */
-  const subjects = new Map<string, { got: number; remaining: { at: number; nth: number }[] }>();
+  /** By subject: the positions of the messages that it can hold, in their order. */
+  const subjects = new Map<string | null, Set<number>>();
   for (const [by, { subject, candidates = [] }] of entries.entries()) {
+    for (const at of goneBefore.get(by) ?? []) subjects.get(entries[at]!.subject)?.delete(at);
     for (const name of subject === null ? candidates : [subject]) {
-      const own = getOrInsert(subjects, name, () => ({ got: 0, remaining: [] }));
-      own.got++;
-      if (subject !== null) own.remaining.push({ at: by, nth: own.got });
-      const [oldest] = own.remaining;
-      if (oldest !== undefined && own.got - oldest.nth >= kept)
-        yield [own.remaining.shift()!.at, by];
+      const own = getOrInsert(subjects, name, () => new Set()).add(by);
+      if (own.size <= kept) continue;
+      const [oldest = by] = own;
+      own.delete(oldest);
+      if (entries[oldest]!.subject !== null) yield [oldest, by];
     }
   }
 }

@@ -94,19 +94,20 @@ export interface Weights {
   /** The most that a delete marker takes. */
   readonly marker: number;
   /** Of any message, also one that is gone or that the server has written. */
+  readonly smallest: number;
   readonly largest: number;
 }
 
 /** A copy that counts other bytes than it holds reaches `max_bytes` at the wrong time. */
 export function misweighed(
   { server, held, before, bytes, markers = new Map() }: ReportedCopy,
-  { least, most, marker, largest }: Weights,
+  { least, most, marker, smallest, largest }: Weights,
 ): Obstacle[] {
   const messages = [...held.values()].filter((each) => each !== null);
   const unread = before.messages - messages.length - markers.size;
   if (bytes === undefined || unread < 0 || messages.length < held.size) return [];
   const [low, high] = [
-    sumOf(messages, least),
+    sumOf(messages, least) + (markers.size + unread) * smallest,
     sumOf(messages, most) + markers.size * marker + unread * largest,
   ];
   if (bytes >= low && bytes <= high) return [];

@@ -54,11 +54,9 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
       return ms > rules.limitMs ? { ...found, isFinal: true } : [];
     });
   const inputs = stream.origin === null ? [stream] : stream.origins;
-  const selected = inputs
-    .flatMap(({ ledger }) => ledger.messages)
-    .filter((message) => stream.subjectOf(message) !== null);
-  const room = minOf([stream, ...inputs].map((each) => new Room(each).sizeMax));
-  const fitting = selected.filter(({ size }) => size <= room);
+  const isSelected = (message: Published): boolean => stream.subjectOf(message) !== null;
+  const selected = inputs.flatMap(({ ledger }) => ledger.messages).filter(isSelected);
+  const fitting = inputs.flatMap((each) => new Room(each).fitting).filter(isSelected);
   const stored = fitting.filter(({ seq }) => seq !== null);
   const own = new Room(stream);
   if (stream.origin === null) {

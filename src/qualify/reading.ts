@@ -1,4 +1,5 @@
 /** Reads the messages of a stream from one server, and tells what the reading has shown. */
+import { maxOf } from '../base/collections.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { JetStreamAccess } from '../nats/jetstream/access.js';
 import { messagesOf } from '../nats/jetstream/batches.js';
@@ -8,6 +9,7 @@ import type { Checked } from './check.js';
 import { isQueue } from './config.js';
 import { foundInStore, type Published } from './ledger.js';
 import type { Copy } from './losses.js';
+import { goneAt } from './sightings.js';
 import type { TestedStream } from './stream.js';
 import type { Seen } from './workloads/workload.js';
 
@@ -57,5 +59,9 @@ export function seenIn(
   const seqOf = (message: Published): number | null =>
     message.seq ?? found.get(message) ?? earlier.get(message) ?? null;
   const isAcknowledged = (seq: number): boolean => ledger.acknowledged.has(seq);
-  return { copies, held: fullest.held, seqOf, isAcknowledged, removedMs, expiredMs };
+  const passedMs = (seqs: readonly number[]): number[] => {
+    const all = Array.from(watch.sightings.values(), (own) => goneAt(seqs, own));
+    return seqs.map((_, at) => (all.length === 0 ? Infinity : maxOf(all.map((own) => own[at]!))));
+  };
+  return { copies, held: fullest.held, seqOf, isAcknowledged, passedMs, removedMs, expiredMs };
 }

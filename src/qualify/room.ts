@@ -18,6 +18,10 @@ const WORKLOAD_SIZE_MAX = 256;
 /** More messages than one step of every workload publishes. */
 const STEP_MESSAGES_MAX = 200;
 
+function sizeMaxOf(config: Json): number {
+  return Math.min(limitOf(config, 'max_bytes') - RECORD_BYTES_MAX, limitOf(config, 'max_msg_size'));
+}
+
 export class Room {
   readonly #stream: TestedStream;
   readonly #refused: ReadonlySet<Published>;
@@ -100,11 +104,12 @@ export class Room {
     return this.fullFromMs < Infinity;
   }
 
-  /** When the first message was sent for which it can have lacked room. Infinite: none was. */
+  /** From when on it can have lacked room for a message that was sent. Infinite: it cannot. */
   get fullFromMs(): number {
     const { ledger, origin, subjectOf, hasMarkers } = this.#stream;
     const ofEach = RECORD_BYTES.file + (hasMarkers ? MARKER_BYTES : 0);
-    const configs = this.#configs;
+    const periods = this.#stream.periods(0);
+    let fromMs = Infinity;
     let [messages, bytes] = [0, 0];
     for (const each of ledger.messages) {
       const subject = subjectOf(each);
@@ -113,25 +118,36 @@ export class Room {
       messages++;
       bytes += bytesOf(each, subject) + ofEach;
       const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
-      if (configs.some((config) => mayRefuse(config, usage))) return each.sentMs;
+      // A copy may get the message after a later update.
+      for (const period of periods.filter(({ facts }) => mayRefuse(facts.config, usage)))
+        fromMs = Math.min(fromMs, Math.max(each.sentMs, origin === null ? period.fromMs : 0));
+      if (fromMs <= each.sentMs) break;
     }
-    return Infinity;
+    return fromMs;
   }
 
   /** The messages that it has refused as full, while some replica reported too little room for them. */
   get rightlyRefused(): Set<Published> {
-    const { publisher, watch, subjectOf, hasMarkers } = this.#stream;
-    this.#countNew();
+    const { publisher, ledger, watch, subjectOf, hasMarkers } = this.#stream;
+    const counts = new Map<string | null, number>();
+    /** By id: how many messages its subject can have got before. */
+    const earlier = ledger.messages.map((message) => {
+      const count = counts.get(subjectOf(message)) ?? 0;
+      if (!this.#refused.has(message)) counts.set(subjectOf(message), count + 1);
+      return count;
+    });
     const periods = this.#stream.periods(Infinity);
-    const reports = Array.from(watch.sightings.values(), (own) => ({
+    const reports = Array.from(watch.sightings, ([server, own]) => ({
       own,
+      untilMs: watch.absentFromMs.get(server) ?? Infinity,
       timesMs: own.map(({ atMs }) => atMs),
     }));
     const lackedRoom = (message: Published): boolean =>
-      reports.some(({ own, timesMs }) => {
-        const { sentMs, size } = message;
+      reports.some(({ own, timesMs, untilMs: endMs }) => {
+        const { id, sentMs, size } = message;
+        if (sentMs > endMs) return false;
         const { messages = 0, bytes = 0 } = own[countBelow(timesMs, sentMs + 1) - 1] ?? {};
-        const stored = (this.#counts.get(subjectOf(message)) ?? 0) + Number(hasMarkers);
+        const stored = (earlier[id] ?? 0) + Number(hasMarkers);
         const ofMessage = size + RECORD_BYTES_MAX;
         const usage = {
           messages: messages + 1,
@@ -153,11 +169,18 @@ export class Room {
 
   /** The largest payload with headers that each of its configurations is sure to take and to keep. */
   get sizeMax(): number {
-    const sizes = this.#configs.flatMap((config) => [
-      limitOf(config, 'max_bytes') - RECORD_BYTES_MAX,
-      limitOf(config, 'max_msg_size'),
-    ]);
-    return minOf(sizes);
+    return minOf(this.#configs.map(sizeMaxOf));
+  }
+
+  /** The messages that fitted the limits which it can have had when they were sent. */
+  get fitting(): Published[] {
+    const periods = this.#stream.periods(Infinity);
+    return this.#stream.ledger.messages.filter(({ size, sentMs }) =>
+      periods.every(
+        ({ facts, fromMs, untilMs }) =>
+          sentMs < fromMs || sentMs > untilMs || size <= sizeMaxOf(facts.config),
+      ),
+    );
   }
 
   /** Whether no message of a workload is too large for it. */

@@ -8,6 +8,8 @@ import type { Published } from './ledger.js';
 export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages'> {
   /** What its messages count toward `max_bytes`. Unset: not known. */
   readonly bytes?: number;
+  /** Of the first report of a copy that came later: the stream had reached this sequence without it. */
+  readonly joinedAfter?: number;
   /** Milliseconds since 1970, not before the server answered. */
   readonly atMs: number;
 }

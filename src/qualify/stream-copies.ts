@@ -126,7 +126,7 @@ export class StreamCopies {
       });
   }
 
-  #excessIn(copies: readonly Copy[], readMs: number): Obstacle[] {
+  #excessIn(copies: readonly ReportedCopy[], readMs: number): Obstacle[] {
     const { origin, possibleConfigs: configs, subjectOf, sizes, watch } = this.#stream;
     const periods = origin === null ? this.#stream.periods(readMs) : [];
     return excessIn(copies, {
@@ -140,10 +140,18 @@ export class StreamCopies {
   }
 
   #expectationOf(stream: TestedStream, origin: Checked | null): Expectation {
-    const { ledger, subjectOf, releasedMs, goneMs, markersUntilMs, watch: watched } = stream;
+    const {
+      ledger,
+      subjectOf,
+      releasedMs,
+      goneMs,
+      markers,
+      markersUntilMs,
+      watch: watched,
+    } = stream;
     const { passedUntilMs, overMs } = this.#options.disturbances;
     const periods = stream.periods(Date.now());
-    const history = { periods, watched, releasedMs, goneMs, markersUntilMs, origin };
+    const history = { periods, watched, releasedMs, goneMs, markers, markersUntilMs, origin };
     return { published: ledger.messages, subjectOf, passedUntilMs, overMs, ...history };
   }
 

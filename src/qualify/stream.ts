@@ -30,7 +30,14 @@ import {
 } from './config.js';
 import type { StreamConfig } from './config.js';
 import type { Span } from './disturbances.js';
-import { Ledger, MARKER_HEADER, sizeAsRead, type Identify, type Published } from './ledger.js';
+import {
+  Ledger,
+  MARKER_HEADER,
+  sizeAsRead,
+  SOURCE_HEADER,
+  type Identify,
+  type Published,
+} from './ledger.js';
 import {
   CLOCK_SLACK_MS,
   EXPIRY_GRACE_MS,
@@ -57,6 +64,12 @@ const KINDS: Readonly<Record<string, string>> = {
   workqueue: 'work queue',
   interest: 'interest stream',
 };
+
+interface Marker {
+  readonly subject: string;
+  readonly storedMs: number;
+  readonly isFromSource?: boolean;
+}
 
 interface Revision {
   readonly config: StreamConfig;
@@ -110,7 +123,7 @@ export class TestedStream {
   /** Topics for the line `not tested:` that only the run itself knows. */
   readonly untested: string[] = [];
   /** The delete markers that were read, by sequence. */
-  readonly markers = new Map<number, { readonly subject: string; readonly storedMs: number }>();
+  readonly markers = new Map<number, Marker>();
   /** By server: the keys that its copy had changed, until they were set again. */
   readonly #overwritten = new Map<string, readonly string[]>();
   /** By server: the keys that its copy has changed, and whether more than one poll has shown that. */
@@ -211,16 +224,18 @@ export class TestedStream {
     return [this, ...this.origins].some((stream) => stream.periods(0).some(writesMarkers));
   }
 
-  /** Whether it writes delete markers, and gets none from a stream that it copies. */
+  /** Whether it writes delete markers itself. */
   get ownsMarkers(): boolean {
-    return this.hasMarkers && !this.origins.some(({ hasMarkers }) => hasMarkers);
+    return this.periods(0).some(writesMarkers);
   }
 
   /** The sequences of its own delete markers whose time is over. A copy may keep those of its origin. */
   get expiredMarkers(): number[] {
     if (!this.ownsMarkers) return [];
     const dueMs = Date.now() - maxOf(this.#markerLivesMs) - EXPIRY_GRACE_MS;
-    return [...this.markers].flatMap(([seq, { storedMs }]) => (storedMs < dueMs ? seq : []));
+    return [...this.markers].flatMap(([seq, { storedMs, isFromSource }]) =>
+      storedMs < dueMs && isFromSource !== true ? seq : [],
+    );
   }
 
   /** By sequence: the end of the time of its own markers. A later message or marker on its subject can remove one sooner. */
@@ -357,7 +372,8 @@ export class TestedStream {
     if (message === undefined) {
       const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
       if (!isMarker || !this.hasMarkers) return null;
-      this.markers.set(seq, { subject, storedMs: Number(timestamp) / 1e6 });
+      const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
+      this.markers.set(seq, { subject, storedMs: Number(timestamp) / 1e6, isFromSource });
       return undefined;
     }
     if (this.subjectOf(message) !== subject) return null;

@@ -35,7 +35,13 @@ export class StreamWatch implements Watched {
   readonly held = new Set<number>();
   readonly holes = new Map<string, Map<number, number>>();
   readonly strays = new Map<number, Published | null>();
+  /** By server: since when it has answered without a copy. */
+  readonly absentFromMs = new Map<string, number>();
+  /** By server: the last sequence of the stream at a time when it had no copy yet. */
+  readonly #lasts = new Map<string, number>();
   readonly #options: WatchOptions;
+  /** That of the poll before. */
+  #lastBefore = 0;
   #isAsking = false;
   /** Sequences up to this one have been compared with the acknowledgements. */
   #comparedUpTo = 0;
@@ -47,9 +53,17 @@ export class StreamWatch implements Watched {
   /** Call it after each poll of the monitor. */
   observe(monitor: ClusterMonitor): void {
     const atMs = Date.now();
-    for (const [server, { first, last, messages, bytes }] of monitor.copiesOf(this.#options.name)) {
+    const copies = monitor.copiesOf(this.#options.name);
+    for (const server of monitor.answering.filter((each) => !copies.has(each))) {
+      getOrInsert(this.absentFromMs, server, () => atMs);
+      this.#lasts.set(server, this.#lastBefore);
+    }
+    this.#lastBefore = monitor.furthest(this.#options.name).last;
+    for (const [server, { first, last, messages, bytes }] of copies) {
+      this.absentFromMs.delete(server);
       const own = getOrInsert(this.sightings, server, () => []);
-      const now = { first, last, messages, bytes, atMs };
+      const joinedAfter = own.length === 0 ? (this.#lasts.get(server) ?? 0) : 0;
+      const now = { first, last, messages, bytes, atMs, ...(joinedAfter > 0 && { joinedAfter }) };
       // Keeps a state twice, because a single report proves no loss.
       if (!isDeepStrictEqual({ ...own.at(-2), atMs }, now)) own.push(now);
     }

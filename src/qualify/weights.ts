@@ -1,7 +1,7 @@
 /** The bytes that the messages of a stream count toward its `max_bytes`. */
 import { maxOf } from '../base/collections.js';
 import { hasSources, isInMemory } from './config.js';
-import { bytesOf, type Published } from './ledger.js';
+import { bytesOf, SIZE_MIN, type Published } from './ledger.js';
 import { HEADER_LENGTH_BYTES, MARKER_BYTES, RECORD_BYTES } from './limits.js';
 import type { Weights } from './misreports.js';
 import { recordBytesIn } from './source-counts.js';
@@ -24,5 +24,11 @@ export function weightsIn(stream: TestedStream): Weights {
     : 0;
   const marker = hasMarkers ? MARKER_BYTES + named : 0;
   const largest = maxOf([marker, ...all.map(unread)]);
-  return { least, most: hasSources(config) ? sourced : unread, marker, largest };
+  return {
+    least,
+    most: hasSources(config) ? sourced : unread,
+    marker,
+    smallest: record + SIZE_MIN,
+    largest,
+  };
 }

@@ -43,6 +43,11 @@ export class ClusterMonitor {
     this.#servers = servers;
   }
 
+  /** The servers that answered at the last poll. */
+  get answering(): string[] {
+    return [...this.#views.keys()];
+  }
+
   get answersEverywhere(): boolean {
     return this.#views.size === this.#servers.length;
   }

@@ -61,7 +61,12 @@ class CompareAndSet implements Client {
       })
       .sort((one, other) => one.seq - other.seq);
     const refused = stored.filter(({ isRefused }) => isRefused);
-    const outdated = stored.filter(({ message }) => this.#outdated.has(message));
+    const byRevision = stored.toSorted((one, other) => one.expected - other.expected);
+    const gonesMs = seen.passedMs(byRevision.map(({ expected }) => expected));
+    const outdated = byRevision.filter(
+      ({ message, expected }, at) =>
+        this.#outdated.has(message) || (expected > 0 && gonesMs[at]! < message.sentMs),
+    );
     const invented = stored.filter(
       ({ message, expected }) =>
         expected === REVISION_UNUSED || message.subject === this.#absentKey,

@@ -76,7 +76,9 @@ async function afterFaults(own: Json, damage: Json = {}, setting: Setting = {}):
   const monitor = {
     lateMs: 0,
     leaderOf: () => 'n1',
+    answering: ['n1'],
     copiesOf: () => new Map([['n1', { config, last: 0 }]]),
+    furthest: () => ({ last: 0 }),
   } as unknown as ClusterMonitor;
   const { signal } = new AbortController();
   const stream = new TestedStream({
@@ -233,15 +235,15 @@ it.each([
   },
 );
 
-it.each<[Json, number[]]>([
-  [{}, [1]],
-  [{ subject_delete_marker_ttl: 1e9 }, []],
-])('the old markers of a stream whose source has %j have to go: %j', async (config, seqs) => {
-  const { stream: origin } = await afterFaults(config);
-  const own = { sources: [{ name: 'S' }], subject_delete_marker_ttl: 1e9 };
-  const { stream } = await afterFaults(own, {}, { origin });
-  stream.markers.set(1, { subject: 'S', storedMs: 0 });
-  expect(stream.expiredMarkers).toEqual(seqs);
+it('the old markers of a stream with sources have to go, unless it has copied them', async () => {
+  const markers = { subject_delete_marker_ttl: 1e9 };
+  const { stream: origin } = await afterFaults(markers);
+  const { stream } = await afterFaults({ sources: [{ name: 'S' }], ...markers }, {}, { origin });
+  const marker = { subject: 'S', timestamp: 0n, payload: new Uint8Array() };
+  const reason = ['Nats-Marker-Reason', 'MaxAge'] as const;
+  stream.identify({ ...marker, seq: 1, headers: [reason] });
+  stream.identify({ ...marker, seq: 2, headers: [reason, ['Nats-Stream-Source', 'S 1']] });
+  expect(stream.expiredMarkers).toEqual([1]);
 });
 
 it('a message from a source takes the bytes with which it was read', async () => {

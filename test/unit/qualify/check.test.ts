@@ -649,3 +649,55 @@ it.each<[number, string[]]>([
     );
   },
 );
+
+it.each<[Json, string | null, string[]]>([
+  [{ max_msgs_per_subject: 1 }, 'a', []],
+  [{ allow_rollup_hdrs: true }, null, []],
+  [{ max_msgs_per_subject: 1 }, 'c', ['lost']],
+  [{}, 'a', ['lost']],
+])('in a mirror with %j, a marker on %s follows the message on a: %j', (config, on, symptoms) => {
+  const published = publish(3, (seq) => (seq === 1 ? 'a' : 'b')).toSpliced(1, 1);
+  const markers = period({ max_age: 0.5e9, subject_delete_marker_ttl: 1e9 });
+  const origin = check(published, [[]], { periods: [markers] });
+  const checked = check(published, [[[3, published[1]!]]], {
+    origin,
+    periods: [period(config)],
+    watched: { ...seen(), held: new Set([1]) },
+    markers: new Map(on === null ? [] : [[2, { subject: on }]]),
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});
+
+it.each([
+  [Infinity, []],
+  [1_500, ['lost']],
+])('the second message of a subject is gone by %d ms, before two more come: %j', (ms, symptoms) => {
+  const published = publish(4);
+  const checked = check(published, [holding(published, [3, 4])], {
+    periods: [period({ max_msgs_per_subject: 3 })],
+    releasedMs: (seq) => (seq === 2 ? 1_200 : Infinity),
+    goneMs: (seq) => (seq === 2 ? ms : Infinity),
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});
+
+it.each([
+  [{}, []],
+  [{ joinedAfter: 18 }, ['lost']],
+])('a replica with %j can have pushed out what another lost early: %j', (joined, symptoms) => {
+  const published = publish(20);
+  const early = span(1, 20).map((last) => {
+    const first = last < 8 ? 1 : last + 1;
+    return { first, last, messages: Number(last < 8), atMs: last * SECOND };
+  });
+  const sightings = new Map([
+    ['n1', early],
+    ['n2', [{ ...early.at(-1)!, ...joined }]],
+  ]);
+  const checked = check(published, [[]], {
+    periods: [period({ max_msgs: 5 })],
+    releasedMs: (seq) => (seq === 1 ? Infinity : 0),
+    watched: { ...seen(), sightings },
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});

@@ -149,6 +149,13 @@ it.each([1, 2])('a full stream must not take the message of a workload (%i perio
   ]);
 });
 
+it('delete markers count toward max_msgs', () => {
+  const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
+  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
+  const copy = { server: 'n1', held, upTo: Infinity, markers: new Map([[2, 'b']]) };
+  expect(excessIn([copy], { ...rules, configs: [{ max_msgs: 1 }] })).toMatchObject([{ amount: 1 }]);
+});
+
 it('a stream that refuses messages may hold more than a limit that was lowered', () => {
   const ledger = new Ledger(0);
   const held = new Map([1, 2].map((seq) => [seq, ledger.add('a', 16, 0)]));

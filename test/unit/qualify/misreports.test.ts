@@ -158,6 +158,13 @@ it.each([
   const before = { first: 1, last: 2, messages };
   const held = new Map([[2, acknowledged()]]);
   const copy = { server: 'n1', held, upTo: Infinity, before, after: before, bytes };
-  const weights = { least: () => 100, most: () => 110, marker: 50, largest: 500 };
+  const weights = { least: () => 100, most: () => 110, marker: 50, smallest: 0, largest: 500 };
   expect(misweighed(copy, weights)[0]?.text).toBe(text);
+});
+
+it('the messages of a copy that cannot be read take bytes too', () => {
+  const before = { first: 1, last: 5, messages: 5 };
+  const copy = { server: 'n2', held: new Map(), upTo: 0, before, after: before, bytes: 0 };
+  const weights = { least: () => 0, most: () => 0, marker: 0, smallest: 46, largest: 500 };
+  expect(misweighed(copy, weights)[0]?.text).toBe('n2 reports 0 bytes, and holds at least 230');
 });

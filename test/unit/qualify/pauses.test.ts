@@ -23,6 +23,9 @@ interface Given {
   /** The seconds in which the part fails. */
   readonly pause?: readonly [number, number];
   readonly limits?: Json;
+  readonly limitsFromMs?: number;
+  /** From then on the server that has reported has no copy. */
+  readonly absentFromMs?: number;
   /** Whether the load fails with a refusal, and not for lack of an answer. */
   readonly isRefused?: boolean;
   readonly response?: string;
@@ -86,7 +89,11 @@ function symptomsOf(part: Part, given: Given): string[] {
       failure: response,
     }));
   const periodsOf = (own?: Json) => () => [
-    { facts: factsOfConfig({ name: 'S', ...own }), fromMs: 0, untilMs: Infinity },
+    {
+      facts: factsOfConfig({ name: 'S', ...own }),
+      fromMs: own ? (given.limitsFromMs ?? 0) : 0,
+      untilMs: Infinity,
+    },
   ];
   const refused = messages.flatMap((message) =>
     given.isRefused === true && message.seq === null ? { message, response } : [],
@@ -99,8 +106,12 @@ function symptomsOf(part: Part, given: Given): string[] {
     periods: periodsOf(limits),
     origin: part === 'mirror' ? origin : null,
     origins: [origin],
+    hasMarkers: false,
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
-    watch: { sightings: new Map([['n1', arrivals('mirror')]]) },
+    watch: {
+      sightings: new Map([['n1', arrivals('mirror')]]),
+      absentFromMs: new Map([['n1', given.absentFromMs ?? Infinity]]),
+    },
     markers: new Map(given.isMarked === true ? messages.map(({ id }) => [id + 1, {}]) : []),
     workloads: new Map([[given.workload ?? 'deletes', origin]]),
     steps: new Map([[origin, attempts('workload')]]),
@@ -133,6 +144,22 @@ function symptomsOf(part: Part, given: Given): string[] {
 }
 
 const FULL = { discard: 'new', max_msgs: 10 };
+
+it.each<[Part, Given, Given]>([
+  ['size', { limits: { max_msg_size: 100 } }, { limitsFromMs: 100_000 }],
+  ['workload', { limits: FULL }, { limitsFromMs: 100_000 }],
+  ['load', { limits: FULL, isRefused: true }, { absentFromMs: 5_000 }],
+])('a pause of the %s with %j is no longer excused with %j', (part, excused, change) => {
+  expect(symptomsOf(part, excused)).toEqual([]);
+  expect(symptomsOf(part, { ...excused, ...change })).toEqual(['unavailable']);
+});
+
+it('later messages do not make a subject full', () => {
+  const limits = { discard: 'new', discard_new_per_subject: true, max_msgs_per_subject: 30 };
+  const given = { limits, isRefused: true, reported: 100 };
+  expect(symptomsOf('subject', given)).toEqual(['unavailable']);
+  expect(symptomsOf('subject', { ...given, pause: [71, 140] })).toEqual([]);
+});
 
 const SYMPTOMS = Object.entries({
   load: 'unavailable',
