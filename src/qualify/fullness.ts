@@ -70,7 +70,7 @@ export function fullRanges(
       // A crash may take the latest ones back.
       const last = Math.max(seen.last, next?.last ?? Infinity, later?.last ?? Infinity);
       // A new replica gets what the others hold, so it pushes out nothing before it has joined.
-      const since = next?.joinedAfter ?? 0;
+      const since = own[0]?.joinedAfter ?? 0;
       return rangeOf(seen, last, later?.atMs ?? Infinity).flatMap((range) =>
         since > range.last ? [] : { ...range, first: Math.max(range.first, since) },
       );

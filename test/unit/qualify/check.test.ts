@@ -692,7 +692,7 @@ it.each([
   });
   const sightings = new Map([
     ['n1', early],
-    ['n2', [{ ...early.at(-1)!, ...joined }]],
+    ['n2', [{ first: 0, last: 0, messages: 0, atMs: 19 * SECOND, ...joined }, early.at(-1)!]],
   ]);
   const checked = check(published, [[]], {
     periods: [period({ max_msgs: 5 })],
