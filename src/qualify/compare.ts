@@ -142,16 +142,18 @@ export function assessRow(
 
 /** A finding has nothing to be compared with if the other run left its stream undecided. */
 export function pairsOf({ cells: [old, next] }: Row): [old: CellRun, next: CellRun][] {
-  const beside = (run: CellRun, { decided }: CellRun): CellRun => {
-    const isKnown = ({ stream }: Finding): boolean => stream === null || decided.includes(stream);
-    const alone = run.findings.find((each) => !isKnown(each));
-    if (alone === undefined) return run;
-    const gap = `${alone.symptom} on ${subjectOf(alone)}, which the other version left undecided`;
-    return { ...run, findings: run.findings.filter(isKnown), gap: run.gap ?? gap };
+  const beside = (run: CellRun, at: number, { runs }: Cell): CellRun => {
+    const decides = ({ decided }: CellRun, { stream }: Finding): boolean =>
+      stream === null || decided.includes(stream);
+    const findings = run.findings.filter((each) => decides(runs[at]!, each));
+    const alone = run.findings.find((each) => !runs.some((other) => decides(other, each)));
+    const gap =
+      alone && `${alone.symptom} on ${subjectOf(alone)}, which the other version left undecided`;
+    return { ...run, findings, gap: run.gap ?? gap ?? null };
   };
   return old.runs
     .slice(0, next.runs.length)
-    .map((run, at) => [beside(run, next.runs[at]!), beside(next.runs[at]!, run)]);
+    .map((run, at) => [beside(run, at, next), beside(next.runs[at]!, at, old)]);
 }
 
 export function outcomeOf({ seed, findings, gap }: CellRun): Outcome {

@@ -8,7 +8,7 @@ import { discardsOld } from '../verify/retention.js';
 import { factsOfConfig } from './config.js';
 import type { Copy } from './losses.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
+import { partsOf, type Obstacle } from './symptoms.js';
 import type { Seen } from './workloads/workload.js';
 
 /** Returns what a server holds of these sequences. Errors: timeout, originRefused. */
@@ -154,7 +154,7 @@ function together(found: readonly (Obstacle | null)[]): Obstacle | null {
   return {
     symptom: 'lingering',
     amount: sumOf(all, ({ amount = 1 }) => amount),
-    parts: all.flatMap(({ parts = [] }) => parts),
+    ...partsOf(all),
     text: all.map(({ text }) => text).join(', and '),
   };
 }

@@ -10,7 +10,7 @@ import { SIZE_MIN, type Published } from './ledger.js';
 import { Room } from './room.js';
 import { windowOf } from './sightings.js';
 import type { TestedStream } from './stream.js';
-import type { Obstacle } from './symptoms.js';
+import { partsOf, type Obstacle } from './symptoms.js';
 import { NOTHING_TO_REMOVE } from './workloads/deletes.js';
 import type { Attempt } from './workloads/workload.js';
 
@@ -62,8 +62,7 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
   if (stream.origin === null) {
     // Its parts stall together with its load, so they share one reason.
     const all = stalled(loadOf(stream, fitting, own.rightlyRefused));
-    const parts = ['pauses', ...all.flatMap((each) => each.parts!)];
-    const load = all.slice(0, 1).map((first) => ({ ...first, parts }));
+    const load = all.slice(0, 1).map((first) => ({ ...first, ...partsOf(all) }));
     const workloads = stalled(workloadsOf(stream, own));
     return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules))];
   }
@@ -109,7 +108,7 @@ function loadOf(
     .map(([part, attempts]) => {
       return {
         symptom: 'unavailable',
-        parts: [`pauses ${part}`],
+        parts: ['pauses', `pauses ${part}`],
         text: `it took no message ${part}`,
         attempts,
       };

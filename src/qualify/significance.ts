@@ -82,7 +82,7 @@ export function assess(pairs: readonly Pair[], { rows, maxRuns, apart = 0 }: Rul
   const seeds = isLevel ? open.map(({ seed }) => seed) : [...new Set(telling)];
   const wanted =
     pairs.length < PAIRS_AFTER_FAILURE ? PAIRS_AFTER_FAILURE : pairs.length + PAIRS_AT_ONCE;
-  const length = Math.min(wanted, maxRuns) - pairs.length;
+  const length = Math.min(wanted, maxRuns + apart) - pairs.length;
   const more = Array.from({ length }, (_, at) => seeds[(pairs.length + at) % seeds.length]!);
   return { result: 'undecided', suspect: suspect ?? open[0]?.symptom ?? null, more };
 }

@@ -42,6 +42,15 @@ export interface Obstacle {
   readonly text: string;
 }
 
+/** The parts of obstacles that are reported as one, each with its own amount. */
+export function partsOf(all: readonly Obstacle[]): Required<Pick<Obstacle, 'parts' | 'amounts'>> {
+  const each = all.flatMap(({ parts = [], amount = 1 }) =>
+    parts.map((part) => [part, amount] as const),
+  );
+  const amounts = Object.fromEntries(each.sort(([, one], [, other]) => one - other));
+  return { parts: [...new Set(all.flatMap(({ parts = [] }) => parts))], amounts };
+}
+
 /** One final obstacle for all cases of a kind, or none. */
 export function proven<Case>(
   symptom: Symptom,

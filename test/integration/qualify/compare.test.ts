@@ -3,7 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { sumOf } from '../../../src/base/collections.js';
 import { createPrng, type Prng } from '../../../src/base/prng.js';
 import type { Cell, CellRun } from '../../../src/qualify/cells.js';
-import { compare, outcomeOf, rowsOf, type CompareOptions } from '../../../src/qualify/compare.js';
+import {
+  assessRow,
+  compare,
+  outcomeOf,
+  rowsOf,
+  type CompareOptions,
+} from '../../../src/qualify/compare.js';
 import type { Finding } from '../../../src/qualify/findings.js';
 import { planExplicit } from '../../../src/qualify/plan.js';
 import { comparisonJunit, comparisonOf } from '../../../src/qualify/report/compare.js';
@@ -327,6 +333,26 @@ describe('the upgrade and the rollback', () => {
     expect(targets).toEqual(['r1', 'r2', 'r3'].map((slot) => ['upgrade', { kind: 'slot', slot }]));
   });
 });
+
+it.each([
+  ['once', 'fails on both'],
+  ['always', 'undecided'],
+])(
+  'a mirror that both versions leave stuck, and that the old one %s left unchecked: %s',
+  (how, result) => {
+    const [row] = rowsOf([{ name: 'a', planOf: () => PLAN, runsBoth: true, isUpgraded: false }], {
+      binary: '1',
+      upgradeTo: '2',
+    });
+    for (let seed = 1; seed <= 5; seed++) {
+      const stuck = runOf({ stuck: 1 }, seed);
+      const isUnchecked = how === 'always' || seed === 1;
+      row!.cells[0].runs.push(isUnchecked ? { ...stuck, findings: [], decided: [] } : stuck);
+      row!.cells[1].runs.push(stuck);
+    }
+    expect(assessRow(row!, { rows: 1, runs: 3, maxRuns: 20 }).result).toBe(result);
+  },
+);
 
 it('a pass names its seeds, and ends with what was not tested', async () => {
   const comparison = await simulate({ old: healthy, next: healthy });

@@ -35,7 +35,7 @@ export function holdsPartOfItsBatch(point: FaultPoint, baseline: Baseline): bool
  * The last batch, if it is smaller than the first; null: there is none.
  *
  * @param inputs  the messages of one handler
- * @returns the time from its last message to its end, and the same for the first batch
+ * @returns the time from its last message to its end, and how much of that the first batch took
  */
 export function lastBatchOf(
   inputs: readonly TimedStep[],
@@ -52,7 +52,7 @@ export function lastBatchOf(
   const [heldMs, flushMs] = [last, inputs[size - 1]!].map(
     (step) => (endOf(step, steps)?.atMs ?? 0) - step.atMs,
   ) as [number, number];
-  return heldMs < QUICK_MS ? null : { heldMs, flushMs };
+  return { heldMs, flushMs: Math.min(heldMs, flushMs) };
 }
 
 /** Whether a message was finished in one batch with a later one. */

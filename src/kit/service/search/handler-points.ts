@@ -101,12 +101,12 @@ function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays)
 function lastBatchGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
   const path = pathsOf(site, service.steps)[0]!;
   const batch = lastBatchOf(path.steps, service.steps);
-  if (batch === null) return [];
-  const flushMs = Math.min(batch.heldMs, batch.flushMs);
+  if (batch === null || batch.flushMs < QUICK_MS) return [];
+  const waitMs = batch.heldMs - batch.flushMs;
   const point = { service: service.name, ...path.where, nth: path.places.at(-1)!, hold: 0 };
-  return delays(flushMs).map((all) => ({
-    points: all.map((ms) => ({ ...point, delay: delayText(batch.heldMs - flushMs + ms) })),
-    handler: { of: `the last batch of ${path.of}`, lengthMs: batch.heldMs, isQuick: false },
+  return delays(batch.flushMs).map((all) => ({
+    points: all.map((ms) => ({ ...point, delay: delayText(waitMs + ms) })),
+    handler: { of: `the last batch of ${path.of}`, lengthMs: batch.heldMs, isQuick: false, waitMs },
   }));
 }
 
