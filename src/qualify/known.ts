@@ -64,6 +64,13 @@ const KNOWN: readonly KnownBug[] = [
       symptom === 'lost' && /(replicated|scaled), delete markers$/.test(traits),
   },
   {
+    title: 'A killed replica keeps expired messages of a stream with markers',
+    isLike: ({ symptom, traits, parts = [] }) =>
+      symptom === 'lingering' &&
+      parts.includes('replicas') &&
+      traits.endsWith('replicated, delete markers'),
+  },
+  {
     title: 'An interest stream drops a message while it scales down',
     isLike: ({ symptom, traits }) => symptom === 'lost' && traits === 'interest stream, scaled',
   },

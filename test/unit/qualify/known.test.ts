@@ -27,6 +27,22 @@ it.each<[Symptom, string, string | null, string, boolean]>([
   expect(title === null ? false : PAGE.includes(`## ${title}\n`) || title).toBe(is);
 });
 
+it.each([
+  ['replicas', true],
+  ['time to live', false],
+])('what lingers in a stream with markers (%s) is a bug of the manual: %s', (part, is) => {
+  const traits = 'stream, replicated, delete markers';
+  const finding = {
+    symptom: 'lingering',
+    traits,
+    consumer: null,
+    parts: [part],
+    text: '',
+  } as const;
+  const title = knownBugOf(finding, '2.15.2');
+  expect(title !== null && PAGE.includes(`## ${title}\n`)).toBe(is);
+});
+
 it.each<[Symptom, string, string[], boolean]>([
   ['skipped', 'redeliveries', ['rollups'], true],
   ['skipped', 'redeliveries', ['batches'], false],

@@ -36,14 +36,8 @@ export function checkPoint(point: FaultPoint): void {
     if (typeof (point[key] ?? false) !== 'boolean')
       throw refusal(`arm: ${key}`, point[key], 'true or false');
   }
-  if (
-    point.amidMessages === true &&
-    (fault !== 'sigterm' || at !== 'idle' || (point.hold ?? 0) === 0)
-  )
-    throw ruleError(
-      'arm',
-      "amidMessages needs fault: 'sigterm', at: 'idle' and a hold of 1 or more",
-    );
+  if (point.amidMessages === true && (fault !== 'sigterm' || (point.hold ?? 0) === 0))
+    throw ruleError('arm', "amidMessages needs fault: 'sigterm' and a hold of 1 or more");
   for (const key of NAMES) {
     if (typeof (point[key] ?? '') !== 'string') throw refusal(`arm: ${key}`, point[key], 'a name');
   }

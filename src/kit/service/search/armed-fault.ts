@@ -28,6 +28,7 @@ import {
 import { LagMeter } from './lag.js';
 import { pointText } from './point-text.js';
 import { Recovery } from './recovery.js';
+import { isDurableIn } from './sites.js';
 import { Trigger } from './trigger.js';
 import { watchedIn } from './watched.js';
 
@@ -204,10 +205,14 @@ export class ArmedFault {
 
   /** The sources that gave no work after the fault. Before any work, only the trial without a fault says which there are. */
   get idleSources(): string[] {
+    return [...this.recovery.idleSources, ...this.recovery.unseenAmong(this.#stepsToCome)];
+  }
+
+  /** Of a fault before any work: those of the trial without a fault. */
+  get #stepsToCome(): readonly TimedStep[] {
     const { at, service } = this.#point;
     const known = at === 'ready' ? (this.#expected?.services ?? []) : [];
-    const steps = known.flatMap(({ name, steps }) => (name === (service ?? name) ? steps : []));
-    return [...this.recovery.idleSources, ...this.recovery.unseenAmong(steps)];
+    return known.flatMap(({ name, steps }) => (name === (service ?? name) ? steps : []));
   }
 
   /** Whether the point's own source is among those. */
@@ -329,7 +334,11 @@ export class ArmedFault {
   async #recoverAlone(on: Injection, endedMs: number): Promise<void> {
     const { recovery } = this;
     const fromMs = Date.now();
-    const isBack = (): boolean => recovery.workedMs !== null && this.idleSources.length === 0;
+    const durables = this.#stepsToCome.filter((step) => isDurableIn(this.#expected!.streams, step));
+    const isBack = (): boolean =>
+      recovery.workedMs !== null &&
+      this.idleSources.length === 0 &&
+      durables.every((step) => recovery.hasSeen(step));
     // With `recoverWithin` nothing is redelivered before it has worked.
     if (this.#fault.hits === 'process' && this.#help.limitMs === 0) {
       this.#beginRecovery(endedMs);

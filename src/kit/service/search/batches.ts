@@ -8,9 +8,19 @@ import { QUICK_MS } from './goal.js';
 import { inputAt } from './holds.js';
 import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
+import { groupBy } from './sites.js';
 
 /** The messages of a batch end closer together than this part of the silence before it. In a queue they do not. */
 const TOGETHER = 1 / 2;
+/** Only so many frames of a source are sorted into batches. */
+const STEPS_MAX = 1_000;
+
+export interface Batch {
+  readonly size: number;
+  readonly last: TimedStep;
+  /** From the arrival of that message to its end. */
+  readonly heldMs: number;
+}
 
 /** Whether the trial of a point holds back a message of its batch, which then ends by its timer. */
 export function holdsPartOfItsBatch(point: FaultPoint, baseline: Baseline): boolean {
@@ -31,28 +41,30 @@ export function holdsPartOfItsBatch(point: FaultPoint, baseline: Baseline): bool
   return other !== undefined && endsWith(other, last, steps);
 }
 
-/**
- * The last batch, if it is smaller than the first; null: there is none.
- *
- * @param inputs  the messages of one handler
- * @returns the time from its last message to its end, and how much of that the first batch took
- */
-export function lastBatchOf(
-  inputs: readonly TimedStep[],
-  steps: readonly TimedStep[],
-): { heldMs: number; flushMs: number } | null {
-  const [first, last] = [inputs[0]!, inputs.at(-1)!];
-  let [size, most] = [1, inputs.length];
-  while (size < most) {
-    const middle = (size + most) >>> 1;
-    if (endsWith(first, inputs[middle]!, steps)) size = middle + 1;
-    else most = middle;
+/** For each source whose batches differ in size: one of the largest, and the last smaller one. */
+export function unevenBatches(steps: readonly TimedStep[]): [full: Batch, smaller: Batch][] {
+  return [...groupBy(steps, sourceKey).values()].flatMap((own) => {
+    const batches = [...groupBy(own, ({ service }) => service).values()].flatMap(batchesIn);
+    const most = maxOf(batches.map(({ size }) => size));
+    // On a busy machine, a few messages of a quick handler may also end together.
+    const smaller = batches.findLast(({ size, heldMs }) => size < most && heldMs >= QUICK_MS);
+    return smaller === undefined ? [] : [[batches.find(({ size }) => size === most)!, smaller]];
+  });
+}
+
+/** @param all  of one instance and source */
+function batchesIn(all: readonly TimedStep[]): Batch[] {
+  const steps = all.slice(0, STEPS_MAX);
+  const groups: TimedStep[][] = [];
+  for (const step of inputsIn(steps)) {
+    const open = groups.at(-1);
+    if (open !== undefined && endsWith(open[0]!, step, steps)) open.push(step);
+    else groups.push([step]);
   }
-  if (size < 2 || endsWith(inputs.at(-size)!, last, steps)) return null;
-  const [heldMs, flushMs] = [last, inputs[size - 1]!].map(
-    (step) => (endOf(step, steps)?.atMs ?? 0) - step.atMs,
-  ) as [number, number];
-  return { heldMs, flushMs: Math.min(heldMs, flushMs) };
+  return groups.flatMap((group) => {
+    const [last, end] = [group.at(-1)!, endOf(group.at(-1)!, steps)];
+    return end === undefined ? [] : { size: group.length, last, heldMs: end.atMs - last.atMs };
+  });
 }
 
 /** Whether a message was finished in one batch with a later one. */

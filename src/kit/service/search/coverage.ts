@@ -225,11 +225,8 @@ export class Coverage {
         parsePositiveDuration('delay', trial.point!.delay ?? '1ms'),
       );
       const all = [...delaysMs, maxOf(own.map(({ goal }) => goal!.handler!.lengthMs))];
-      const { of, waitMs = 0 } = own[0]!.goal!.handler!;
-      const gapsMs = all
-        .sort((one, other) => one - other)
-        .map((ms, at) => ms - Math.max(waitMs, all[at - 1] ?? 0));
-      return { ms: maxOf(gapsMs), of };
+      const gapsMs = all.sort((one, other) => one - other).map((ms, at) => ms - (all[at - 1] ?? 0));
+      return { ms: maxOf(gapsMs), of: own[0]!.goal!.handler!.of };
     });
     const [widest] = gaps.sort((one, other) => other.ms - one.ms);
     if (widest === undefined) return [];

@@ -82,7 +82,7 @@ export interface FaultPoint {
    * for 10 s. `noQuorum`: no response at all for 10 s. Each applies to all instances that share the work.
    */
   readonly response?: 'noResponders' | 'error' | 'noLeader' | 'noQuorum';
-  /** Of `sigterm` at `idle`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
+  /** Of `sigterm`: the messages from `hold` on arrive one by one during the shutdown. Default false. */
   readonly amidMessages?: boolean;
   /** The time between the trigger and a fault whose name does not include one. Default 1ms. */
   readonly delay?: string;

@@ -16,13 +16,7 @@ export interface Aim {
 export interface Goal {
   readonly points: readonly Point[];
   /** Of points in a handler: what it handles, how long it took at most, and whether it is mostly too quick for a signal. */
-  readonly handler?: {
-    readonly of: string;
-    readonly lengthMs: number;
-    readonly isQuick: boolean;
-    /** For how long it first waits, as a batch does for its timer. */
-    readonly waitMs?: number;
-  };
+  readonly handler?: { readonly of: string; readonly lengthMs: number; readonly isQuick: boolean };
   /** If its messages take several paths, and these points are for an unusual one. */
   readonly path?: Aim;
   /** Of a point at an exchange: what recognises it. */

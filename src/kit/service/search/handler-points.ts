@@ -3,7 +3,7 @@ import { maxOf, minOf } from '../../../base/collections.js';
 import type { Prng } from '../../../base/prng.js';
 import { HTTP, inputsIn, type Step, type TimedStep } from '../proxy/traffic.js';
 import type { KnownService } from './baseline.js';
-import { lastBatchOf } from './batches.js';
+import { unevenBatches } from './batches.js';
 import {
   absent,
   HIDDEN,
@@ -54,13 +54,10 @@ export function inHandlers(spread: Spread): PointFinder {
       const inputs = inputsIn(service.steps);
       const sites = sitesIn(inputs, baseline.streams);
       const delays = (ms: number): number[][] => spread(ms, prng);
-      // No new work follows the last batch.
-      const ofLast = options.recoverWithin === undefined ? sites : [];
+      // No new work may follow such a batch.
+      const batches = options.recoverWithin === undefined ? batchGoals(sites, service, delays) : [];
       if (sites.length > 0)
-        return [
-          ...sites.flatMap((site) => siteGoals(site, service, delays)),
-          ...ofLast.flatMap((site) => lastBatchGoals(site, service, delays)),
-        ];
+        return [...sites.flatMap((site) => siteGoals(site, service, delays)), ...batches];
       return workPoint(service, baseline).flatMap((point) =>
         guessedGoals(point, delays(guessedMsOf(service))),
       );
@@ -97,17 +94,29 @@ function siteGoals(site: Site<TimedStep>, service: KnownService, delays: Delays)
   );
 }
 
-/** Such a batch first waits for its timer, so its signals come in as long a time before its end as a full one takes. */
-function lastBatchGoals(site: Site<TimedStep>, service: KnownService, delays: Delays): Goal[] {
-  const path = pathsOf(site, service.steps)[0]!;
-  const batch = lastBatchOf(path.steps, service.steps);
-  if (batch === null || batch.flushMs < QUICK_MS) return [];
-  const waitMs = batch.heldMs - batch.flushMs;
-  const point = { service: service.name, ...path.where, nth: path.places.at(-1)!, hold: 0 };
-  return delays(batch.flushMs).map((all) => ({
-    points: all.map((ms) => ({ ...point, delay: delayText(waitMs + ms) })),
-    handler: { of: `the last batch of ${path.of}`, lengthMs: batch.heldMs, isQuick: false, waitMs },
-  }));
+/**
+ * The other points meet the batch that is done soonest after its last message, so these meet the other kind. It
+ * may first wait for a timer, so they also come in as long a time before its end as the quicker one takes.
+ */
+function batchGoals(
+  sites: readonly Site<TimedStep>[],
+  service: KnownService,
+  delays: Delays,
+): Goal[] {
+  return unevenBatches(service.steps).flatMap(([full, smaller]) => {
+    const [quick, { last, heldMs }] =
+      full.heldMs < smaller.heldMs ? [full, smaller] : [smaller, full];
+    const { where, steps, places } = sites.find((site) => site.steps.includes(last))!;
+    const point = { service: service.name, ...where, nth: places[steps.indexOf(last)]!, hold: 0 };
+    const waitMs = heldMs - quick.heldMs;
+    const atEnd = quick.heldMs >= QUICK_MS && waitMs > quick.heldMs ? delays(quick.heldMs) : [];
+    const of = `a ${quick === full ? 'smaller' : 'full'} batch of ${where.subject ?? where.stream ?? ''}`;
+    const all = [...delays(heldMs), ...atEnd.map((each) => each.map((ms) => waitMs + ms))];
+    return all.map((each) => ({
+      points: each.map((ms) => ({ ...point, delay: delayText(ms) })),
+      handler: { of, lengthMs: heldMs, isQuick: false },
+    }));
+  });
 }
 
 /**

@@ -1,13 +1,18 @@
 /** The points at which a service has finished all that it has received. */
 import { maxOf, minOf } from '../../../base/collections.js';
+import { sourceKey } from '../proxy/in-hand.js';
 import { inputsIn } from '../proxy/traffic.js';
 import type { Baseline, KnownService } from './baseline.js';
 import { longestExpiryMs } from './expiry.js';
 import type { ArmOptions } from './fault-point.js';
-import type { Point, PointFinder } from './goal.js';
+import type { Goal, Point, PointFinder } from './goal.js';
+import { deliveryKey } from './paths.js';
 import { numbersOf } from './sends.js';
-import { sitesIn, sourcesIn } from './sites.js';
+import { groupBy, isDurableIn, sitesIn, siteText, sourcesIn } from './sites.js';
 import { workPoint } from './work-points.js';
+
+/** A shutdown that waits for a quicker handler meets at most one more message. */
+const SLOW_MS = 40;
 
 /** @param early  after the service's first few messages */
 type Choice = (
@@ -44,8 +49,49 @@ export function alsoAmidMessages(find: PointFinder): PointFinder {
       ...planned,
       ...baseline.services.flatMap((each) => beforeOtherSources(each, planned, baseline)),
     ];
-    return [...goals, ...idle.map((point) => ({ points: [{ ...point, amidMessages: true }] }))];
+    const busy = baseline.services.flatMap((each) => amidSlowHandlers(each, baseline));
+    return [
+      ...goals,
+      ...idle.map((point) => ({ points: [{ ...point, amidMessages: true }] })),
+      ...busy,
+    ];
   };
+}
+
+/**
+ * A shutdown that waits for a handler is longer than that of an idle service. Nothing shows after the signal
+ * which consumers it has deleted, so all have to be durable.
+ */
+function amidSlowHandlers({ name, steps }: KnownService, baseline: Baseline): Goal[] {
+  const { services, sends, streams, sentByTest } = baseline;
+  const inputs = inputsIn(steps);
+  if (!inputs.every((step) => step.kind === 'request' || isDurableIn(streams, step))) return [];
+  const numberOf = numbersOf(services, sends);
+  const workMs = new Map(steps.map((step) => [deliveryKey(step), step.handling?.workMs ?? 0]));
+  const sourceOf = new Map(inputs.map((step) => [numberOf(step), sourceKey(step)]));
+  return [...groupBy(inputs, sourceKey)].flatMap(([source, own]) => {
+    const slow = own.filter(
+      (step) =>
+        workMs.get(deliveryKey(step))! >= SLOW_MS && (numberOf(step) ?? Infinity) + 1 < sentByTest,
+    );
+    const step = slow.find((each) => sourceOf.get(numberOf(each)! + 1) !== source) ?? slow[0];
+    if (step === undefined) return [];
+    const site = sitesIn(inputs, streams).find((each) => each.steps.includes(step))!;
+    const nth = site.places[site.steps.indexOf(step)]!;
+    const point = {
+      service: name,
+      ...site.where,
+      at: 'work',
+      nth,
+      hold: numberOf(step)! + 1,
+    } as const;
+    const handler = {
+      of: siteText(site.where),
+      lengthMs: workMs.get(deliveryKey(step))!,
+      isQuick: false,
+    };
+    return { points: [{ ...point, amidMessages: true }], handler };
+  });
 }
 
 /** A shutdown may forget one consumer or subscription, so each gets the first message of one. */

@@ -126,6 +126,13 @@ export class Recovery {
     return [...new Set(names)].filter((name) => !seen.has(name));
   }
 
+  /** Whether the consumer of this delivery has given any service a message. */
+  hasSeen({ stream, consumer }: Step): boolean {
+    return [...this.#sources.values()].some(
+      ({ last }) => last.stream === stream && last.consumer === consumer,
+    );
+  }
+
   /** Whether one of these instances has done work that began at this time or later. */
   hasWorked(services: readonly string[], sinceMs: number): boolean {
     return this.#telling().some(

@@ -15,7 +15,7 @@ async function whileDown(
   durables: string,
   sent: string,
   more = {},
-  point: Pick<FaultPoint, 'amidMessages'> = {},
+  point: Pick<FaultPoint, 'amidMessages' | 'at'> = {},
 ): Promise<Proof> {
   let proof: Proof;
   const test: SearchedTest = async ({ nats }) => {
@@ -64,9 +64,12 @@ onServers('a service that is down', () => {
 });
 
 onServers('a service that shuts down', () => {
-  it('gets messages meanwhile, which it must not drop', async () => {
+  it.each([
+    ['idle', {}],
+    ['work', { BUSY: '1' }],
+  ] as const)('at %s gets messages meanwhile, which it must not drop', async (at, more) => {
     const stop = (env: object): Promise<Proof> =>
-      whileDown('paid', 'paid '.repeat(12).trim(), env, { amidMessages: true });
+      whileDown('paid', 'paid '.repeat(12).trim(), { ...env, ...more }, { amidMessages: true, at });
     expect(await stop({})).toMatchObject({ miss: null });
     await expect(stop({ LINGERS: '1' })).rejects.toThrow('expected Set');
   });

@@ -333,6 +333,25 @@ onServers('the faults of the search', () => {
       expect(verdict).toBe('ok');
     });
 
+    it('an instance is left alone until each of its consumers has had work', async () => {
+      const test: SearchedTest = async ({ nats }) => {
+        const jobs = await nats.stream(JOBS);
+        const env = { BOOKS: `${nats.dir}/books`, KINDS: 'paid sent' };
+        for (const _ of [1, 2]) await nats.service(['node', 'kinds.mjs'], { ...IN_FIXTURES, env });
+        const kinds = ['paid', 'paid', 'paid', 'sent', 'paid', 'sent'];
+        await jobs.publish(
+          kinds.map((kind) => ({ subject: `jobs.${kind}` })),
+          { every: '200ms' },
+        );
+        await nats.settled();
+      };
+      const { verdict } = await searches.search(test, {
+        only: ['partition'],
+        partitionFor: '300ms',
+      });
+      expect(verdict).toBe('ok');
+    });
+
     it('a correct service gets a request again whose reply was lost', async () => {
       const { verdict, trials } = await search('loseReply', { mistake: '', sends: 'requests' });
       expect(verdict).toBe('ok');

@@ -31,9 +31,17 @@ interface Stop extends Ending {
 
 /** @internal */
 export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
-  const consumers = on.point.at === 'idle' ? await asHarness(consumersOf(on)) : [];
-  if (on.point.amidMessages === true)
-    return stopAmidMessages(keepsRule(consumers, on), sourcesOf(consumers, on), on);
+  const isIdle = on.point.at === 'idle';
+  const consumers = isIdle ? await asHarness(consumersOf(on)) : [];
+  if (on.point.amidMessages === true) {
+    // A signal in a handler cannot wait for the list.
+    const known = isIdle ? Promise.resolve(consumers) : asHarness(consumersOf(on));
+    const rules = known.then((all) => ({
+      isKept: keepsRule(all, on),
+      sources: sourcesOf(all, on),
+    }));
+    return stopAmidMessages(rules, on);
+  }
   if (consumers.length === 0)
     return { ...(await endProcess('SIGTERM', on)), consumers, served: [] };
   const isKept = keepsRule(consumers, on);
@@ -47,7 +55,12 @@ export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
 /** @internal */
 export function stopped(stop: Stop | Shutdown, on: Injection): Proof {
   const proof = stoppedAtWork(stop, on);
-  if ('sent' in stop) return metMessages(proof, stop, on.service.group);
+  if ('sent' in stop)
+    return metMessages(
+      proof,
+      stop,
+      `${on.service.group}${on.point.at === 'idle' ? '' : ' in a handler'}`,
+    );
   const { consumers, served } = stop;
   if (consumers.length === 0) return proof;
   const whileDown = `that is stored while ${on.service.group} is down`;

@@ -1,4 +1,4 @@
-/** Sends messages to an idle service while it shuts down. */
+/** Sends messages to a service while it shuts down. */
 import { maxOf } from '../../../../base/collections.js';
 import { counted, duration } from '../../../../base/text.js';
 import { passes } from '../../../../io/waits.js';
@@ -26,16 +26,15 @@ export interface Shutdown extends Ending {
 /** Whether a message is for a consumer or a subscription. */
 type Fits = (destination: Destination | null) => boolean;
 
-/**
- * @param isKept  whether such a message waits for the next process, if this one does not take it
- * @param sources  those of the service
- * @internal
- */
-export async function stopAmidMessages(
-  isKept: Fits,
-  sources: readonly Fits[],
-  on: Injection,
-): Promise<Shutdown> {
+interface Rules {
+  /** Whether such a message waits for the next process, if this one does not take it. */
+  readonly isKept: Fits;
+  /** Those of the service. */
+  readonly sources: readonly Fits[];
+}
+
+/** @internal */
+export async function stopAmidMessages(rules: Promise<Rules>, on: Injection): Promise<Shutdown> {
   const { service, parts, gate } = on;
   const { length: from } = parts.traffic.steps;
   const down = new AbortController();
@@ -44,12 +43,14 @@ export async function stopAmidMessages(
     return Promise.resolve();
   });
   const counts = { sent: 0, lacking: 0, gapMs: 0 };
-  // A message may come through another service, so a single source counts as meant by all.
-  const latest = (sources.length > 1 ? sources : [() => true]).map((fits: Fits) => ({
-    fits,
-    atMs: Date.now(),
-  }));
   const send = async (): Promise<void> => {
+    const atMs = Date.now();
+    const { isKept, sources } = await rules;
+    // A message may come through another service, so a single source counts as meant by all.
+    const latest = (sources.length > 1 ? sources : [() => true]).map((fits: Fits) => ({
+      fits,
+      atMs,
+    }));
     for (let ms = FIRST_AFTER_MS; !down.signal.aborted; ms *= 2) {
       const isDue = await passes(ms, down.signal);
       const sent = isDue ? gate.letOneThrough(isKept) : null;
@@ -71,7 +72,10 @@ export async function stopAmidMessages(
   return { ...ended, ...counts, mayBePassedBy };
 }
 
-/** @internal */
+/**
+ * @param group  the service, in words
+ * @internal
+ */
 export function metMessages(
   proof: Proof,
   { sent, lacking, gapMs, mayBePassedBy }: Shutdown,

@@ -3,7 +3,7 @@ import { checkPoint } from '../../../../../src/kit/service/search/arguments.js';
 
 const POINT = { fault: 'sigterm', at: 'idle', hold: 2, amidMessages: true } as const;
 
-it.each([{ fault: 'randomKill' }, { at: 'work' }, { hold: undefined }, { amidMessages: 'yes' }])(
+it.each([{ fault: 'randomKill' }, { hold: undefined }, { amidMessages: 'yes' }])(
   'amidMessages is refused with %o',
   (change) => {
     expect(() => checkPoint(POINT)).not.toThrow();

@@ -111,19 +111,37 @@ it('kills in a batch aim at the first one, because a trial leaves the last one u
 });
 
 it.each([
-  [8, {}, true],
-  [8, { recoverWithin: '5s' }, false],
-  [12, {}, false],
-])('%i messages in batches of six, with %j: kills in a timer flush are %s', (length, arm, are) => {
-  const isTimed = (at: number): boolean => at >= length - (length % 6);
-  const messages = Array.from({ length }, (_, at) => {
-    const ackedMs = (isTimed(at) ? 607 : 205 * Math.ceil((at + 1) / 6)) + at / 10;
-    return { subject: 'in.a', receivedMs: at, ackedMs };
-  });
+  [[6, 2], {}, 8],
+  [[4, 2, 4], {}, 6],
+  [[1, 5, 2], {}, 8],
+  [[6, 2], { recoverWithin: '5s' }, null],
+  [[6, 6], {}, null],
+])('batches of %j, with %j: kills in a timer flush follow message %s', (sizes, arm, number) => {
+  const messages = sizes
+    .flatMap((size, nth) =>
+      Array.from({ length: size }, (_, at) => {
+        const receivedMs = 1_000 * nth + at;
+        return { receivedMs, ackedMs: receivedMs + (size < Math.max(...sizes) ? 600 : 200) };
+      }),
+    )
+    .map((times, at) => ({ ...times, subject: at % 2 === 0 ? 'in.created' : 'in.paid' }));
   const { trials } = planSearch(baselineOf(messages), { ...optionsOf('randomKill'), arm });
-  const last = trials.filter(({ point }) => point.nth === length && point.hold === 0);
-  const quarters = last.map(({ point }) => Math.floor((parseInt(point.delay!) - 400) / 50));
-  expect(quarters).toEqual(are ? [0, 1, 2, 3, 3] : []);
+  const own = trials.filter(({ goal }) => goal.handler?.of.startsWith('a smaller batch'));
+  const places = new Set(own.map(({ point }) => `${point.subject} ${point.nth} ${point.hold}`));
+  expect([...places]).toEqual(number === null ? [] : [`in.paid ${number / 2} 0`]);
+  const delaysMs = own.map(({ point }) => parseInt(point.delay!));
+  const parts = (fromMs: number, ms: number): number =>
+    new Set(delaysMs.filter((each) => each >= fromMs).map((each) => Math.floor(each / ms))).size;
+  expect([parts(0, 150), parts(400, 50)]).toEqual(number === null ? [0, 0] : [4, 4]);
+});
+
+it.each([
+  [20, []],
+  [50, [['in.created', 1, 2]]],
+])('a shutdown in a handler of %i ms meets the later messages: %j', (ms, expected) => {
+  const points = pointsOf(baselineOf(work([ms, 20], 'serial')), 'sigterm');
+  const busy = points.filter(({ at, amidMessages }) => amidMessages && at === 'work');
+  expect(busy.map(({ subject, nth, hold }) => [subject, nth, hold])).toEqual(expected);
 });
 
 it('each source gets the first message of a shutdown', () => {
