@@ -3,7 +3,7 @@
  * replica under its sequence, unless a limit or a client can have removed it. An unanswered message
  * may be stored, but then on all replicas and only once.
  */
-import { getOrInsert, maxOf } from '../base/collections.js';
+import { getOrInsert, maxOf, minOf, sumOf } from '../base/collections.js';
 import type { Evidence } from '../base/decision.js';
 import { numberOf } from '../base/json.js';
 import { counted, grouped, groupedRange } from '../base/text.js';
@@ -12,7 +12,7 @@ import type { SeqRange } from '../core/stream/types.js';
 import type { Disturbances } from './disturbances.js';
 import { foreignSequences } from './foreign.js';
 import { bytesOf, type Published } from './ledger.js';
-import { MARKER_BYTES, writesMarkers, type LimitPeriod } from './limits.js';
+import { MARKER_BYTES, writesMarkers } from './limits.js';
 import { Losses, type Copy, type History, type Placed } from './losses.js';
 import type { Obstacle } from './symptoms.js';
 
@@ -125,15 +125,24 @@ export function checkCopies(expectation: Expectation, copies: readonly Copy[]): 
  */
 function withCopiedMarkers(expectation: Expectation, entries: readonly Placed[]): History {
   const { origin, periods, markers, subjectOf, releasedMs } = expectation;
-  const replaces = ({ facts }: LimitPeriod): boolean =>
-    facts.maxPerSubject > 0 || facts.config['allow_rollup_hdrs'] === true;
-  if (origin?.hasMarkers !== true || !periods.some(replaces)) return expectation;
-  /** By subject, and under null for any. */
-  const newest = new Map<string | null, number>();
-  for (const { seq, message } of entries)
-    if (message === null) newest.set(markers?.get(seq)?.subject ?? null, seq);
-  const isFollowed = (seq: number, message: Published | null): boolean =>
-    [null, message && subjectOf(message)].some((subject) => seq < (newest.get(subject) ?? 0));
+  const kept = minOf(
+    periods.map(({ facts }) =>
+      facts.config['allow_rollup_hdrs'] === true ? 0 : facts.maxPerSubject || Infinity,
+    ),
+  );
+  if (origin?.hasMarkers !== true || kept === Infinity) return expectation;
+  /** Both by subject, and under null for any. */
+  const [newest, counts] = [new Map<string | null, number>(), new Map<string | null, number>()];
+  for (const { seq, subject, message } of entries) {
+    const on = subject ?? markers?.get(seq)?.subject ?? null;
+    counts.set(on, (counts.get(on) ?? 0) + 1);
+    if (message === null) newest.set(on, seq);
+  }
+  const isFollowed = (seq: number, message: Published | null): boolean => {
+    const subjects = [...new Set([null, message && subjectOf(message)])];
+    const isFull = message === null || sumOf(subjects, (each) => counts.get(each) ?? 0) > kept;
+    return isFull && subjects.some((each) => seq < (newest.get(each) ?? 0));
+  };
   return {
     ...expectation,
     releasedMs: (seq, message) =>

@@ -10,6 +10,9 @@ import type { ReportedCopy } from './misreports.js';
 import type { Sighting, Sightings } from './sightings.js';
 import { proven, type Obstacle } from './symptoms.js';
 
+/** Less than the headers of a delete marker take. */
+const MARKER_BYTES_MIN = 50;
+
 export interface Rules {
   /** The configurations that the stream may have had while it was read. */
   readonly configs: readonly Json[];
@@ -18,6 +21,8 @@ export interface Rules {
   readonly subjectOf: (message: Published) => string | null;
   /** Of the messages as they were read, with the headers of their workloads and sources. */
   readonly sizes?: ReadonlyMap<Published, number>;
+  /** Those that are the first of their subject, and so replace none. */
+  readonly firsts?: ReadonlySet<Published>;
   readonly sightings: Sightings;
   /** When the reading began. */
   readonly readMs: number;
@@ -26,6 +31,8 @@ export interface Rules {
 /** What one copy held at the same time. */
 interface Holding extends Pick<Rules, 'subjectOf' | 'sizes' | 'readMs'> {
   readonly held: ReadonlyMap<number, Published>;
+  /** The subjects of its delete markers. */
+  readonly marked: readonly string[];
   readonly seen: readonly Sighting[];
   /** What its store adds to each message. */
   readonly recordBytes: number;
@@ -35,15 +42,15 @@ interface Holding extends Pick<Rules, 'subjectOf' | 'sizes' | 'readMs'> {
 type Measure = (holding: Holding, limit: number) => number;
 
 const MEASURES = {
-  max_msgs: ({ held }, limit) => held.size - limit,
-  max_msgs_per_subject({ held, subjectOf }, limit) {
+  max_msgs: ({ held, marked }, limit) => held.size + marked.length - limit,
+  max_msgs_per_subject({ held, marked, subjectOf }, limit) {
     const counts = new Map<string | null, number>();
-    for (const subject of Array.from(held.values(), subjectOf))
+    for (const subject of [...Array.from(held.values(), subjectOf), ...marked])
       counts.set(subject, (counts.get(subject) ?? 0) + 1);
     return sumOf([...counts.values()], (count) => Math.max(0, count - limit));
   },
-  max_bytes({ held, subjectOf, sizes, recordBytes }, limit) {
-    let bytes = 0;
+  max_bytes({ held, marked, subjectOf, sizes, recordBytes }, limit) {
+    let bytes = marked.length * (recordBytes + MARKER_BYTES_MIN);
     return [...held.values()].filter((message) => {
       const size = sizes?.get(message) ?? message.size;
       bytes += size + Buffer.byteLength(subjectOf(message) ?? '') + recordBytes;
@@ -79,24 +86,30 @@ export function excessIn(
     const all = [...held].flatMap(([seq, message]) => (message ? [[seq, message] as const] : []));
     // What it took before its limits were lifted, and still holds, had to fit them.
     const taken = all.filter(([, { acknowledgedMs = Infinity }]) => acknowledgedMs < liftedMs);
-    const lasts = [taken.findLast(([, each]) => each.headerBytes === undefined), taken.at(-1)];
+    const load = taken.filter(([, each]) => each.headerBytes === undefined);
+    const isFirst = (message: Published): boolean => rules.firsts?.has(message) === true;
+    const lasts = [load.findLast(([, each]) => isFirst(each)), load.at(-1), taken.at(-1)];
     const seen = rules.sightings.get(server) ?? [];
-    const excessOf = (key: Limit, messages: typeof all, configs: readonly Json[]): number => {
+    const excessOf = (
+      key: Limit,
+      messages: typeof all,
+      configs: readonly Json[],
+      marked: string[] = [],
+    ): number => {
       const limit = maxOf(configs.map((each) => limitOf(each, key)));
-      return MEASURES[key]({ ...rules, held: new Map(messages), seen, recordBytes }, limit);
+      return MEASURES[key]({ ...rules, held: new Map(messages), marked, seen, recordBytes }, limit);
     };
     const admitted = (key: Limit): number[] =>
       lasts
         .filter((last) => last !== undefined)
         .map(([lastSeq, last]) => {
           const messages = taken.filter(([seq]) => seq <= lastSeq);
-          return excessOf(key, messages, admittersOf(last, periods));
+          return excessOf(key, messages, admittersOf(last, periods, isFirst(last)));
         });
     const amounts = [
-      ...removing.map((key) => {
-        const marked = key === 'max_msgs' ? (markers?.size ?? 0) : 0;
-        return [key, excessOf(key, all, rules.configs) + marked] as const;
-      }),
+      ...removing.map(
+        (key) => [key, excessOf(key, all, rules.configs, [...(markers?.values() ?? [])])] as const,
+      ),
       ...admitting.map((key) => [key, maxOf(admitted(key))] as const),
     ];
     return amounts.flatMap(([key, amount]): Obstacle[] => {
@@ -128,12 +141,16 @@ function refusingKeys(config: Json): Limit[] {
 }
 
 /** The configurations of which one had to leave room for a message, and for all before it. */
-function admittersOf(message: Published, periods: readonly LimitPeriod[]): Json[] {
+function admittersOf(
+  message: Published,
+  periods: readonly LimitPeriod[],
+  isFirst: boolean,
+): Json[] {
   const own = configsAt(message, periods);
   // A stream that is over its limits takes a message that replaces another, as a rollup does.
   const mayReplace =
     message.headerBytes !== undefined ||
-    own.some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity);
+    (!isFirst && own.some((each) => limitOf(each, 'max_msgs_per_subject') < Infinity));
   return mayReplace ? periods.map(({ facts }) => facts.config) : own;
 }
 

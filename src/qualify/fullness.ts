@@ -5,7 +5,13 @@
 import { maxOf } from '../base/collections.js';
 import type { SeqRange } from '../core/stream/types.js';
 import type { StreamFacts } from '../verify/stream-facts.js';
-import { countBelow, type Sighting, type Sightings, type Window } from './sightings.js';
+import {
+  countBelow,
+  type Report,
+  type Sighting,
+  type Sightings,
+  type Window,
+} from './sightings.js';
 
 /** A sequence that holds a message, or may have held one. */
 export interface Weighed {
@@ -25,7 +31,6 @@ export interface FullRange extends SeqRange {
 }
 
 type Limits = Pick<StreamFacts, 'maxMessages' | 'maxBytes'>;
-type Report = Omit<Sighting, 'atMs'>;
 
 const EMPTY: Report = { first: 0, last: 0, messages: 0 };
 
@@ -35,7 +40,8 @@ export function fullRanges(
   limits: Limits,
   sightings: Sightings,
 ): FullRange[] {
-  if (sightings.size === 0) return [{ first: 0, last: Infinity, from: 0, reach: Infinity }];
+  if ([...sightings.values()].every(({ length }) => length === 0))
+    return [{ first: 0, last: Infinity, from: 0, reach: Infinity }];
   const [maxMessages, maxBytes] = [limits.maxMessages, limits.maxBytes].map((limit) =>
     limit > 0 ? limit : Infinity,
   ) as [number, number];
@@ -64,18 +70,22 @@ export function fullRanges(
     const window = { from, to: countBelow(seqs, last + 1) };
     return [{ first, last, from, reach: reachOf(entries, window, excess, untilMs) }];
   };
-  const ranges = [...sightings.values()].flatMap((own) =>
-    [EMPTY, ...own].flatMap((seen, at) => {
-      const [next, later] = [own[at], own[at + 1]];
+  const ranges = [...sightings.values()].flatMap((own) => {
+    /** @param next  the position of the report that follows */
+    const until = (seen: Report, next: number, left?: Sighting['left']): FullRange[] => {
       // A crash may take the latest ones back.
-      const last = Math.max(seen.last, next?.last ?? Infinity, later?.last ?? Infinity);
-      // A new replica gets what the others hold, so it pushes out nothing before it has joined.
-      const since = own[0]?.joinedAfter ?? 0;
-      return rangeOf(seen, last, later?.atMs ?? Infinity).flatMap((range) =>
-        since > range.last ? [] : { ...range, first: Math.max(range.first, since) },
-      );
-    }),
-  );
+      const ends = left ? [left] : [own[next], own[next]?.left ?? own[next + 1]];
+      const last = maxOf([seen.last, ...ends.map((each) => each?.last ?? Infinity)]);
+      return rangeOf(seen, last, ends.at(-1)?.atMs ?? Infinity);
+    };
+    // A new replica gets no more than another one holds.
+    let start = EMPTY;
+    return own.flatMap((seen, at) => {
+      start = seen.joined ?? start;
+      const before = at === 0 || seen.joined !== undefined ? until(start, at) : [];
+      return [...before, ...until(seen.last < start.last ? start : seen, at + 1, seen.left)];
+    });
+  });
   return ranges.sort((one, other) => one.first - other.first);
 }
 

@@ -67,19 +67,14 @@ export function pausesOf(stream: TestedStream, rules: PauseRules): Obstacle[] {
     return [...load, ...workloads, ...stalled(consumersOf(stream, stored, rules))];
   }
   // A copy does not get past a message that it refuses, and its consumers wait with it.
-  const { sizeMax, fullFromMs } = own;
-  const tooLarge = selected.filter(
-    ({ size, headerBytes = 0, seq, isRejected }) =>
-      size + headerBytes > sizeMax && (seq !== null || isRejected !== true),
-  );
-  const blockedMs = minOf([fullFromMs, ...tooLarge.map(({ sentMs }) => sentMs)]);
+  const blockedMs = Math.min(own.fullFromMs, own.tooLargeFromMs(selected));
   const due = stored.filter(({ sentMs }) => sentMs < blockedMs);
   const isKept = !inputs.some(({ mayLackMessages }) => mayLackMessages);
-  const attempts = owed(due, advancesIn(stream), () => isKept);
+  const attempts = owed(due, [...advancesIn(stream), blockedMs], () => isKept);
   const stuck = stalled([
     { symptom: 'stuck', parts: ['pauses'], text: 'it copied nothing', attempts },
   ]);
-  return stuck.length > 0 ? stuck : stalled(consumersOf(stream, due, rules));
+  return stuck.length > 0 ? stuck : stalled(consumersOf(stream, due, rules, [blockedMs]));
 }
 
 /** The whole load, and each of its subjects and sizes. A full stream answers with a refusal. */
@@ -131,10 +126,12 @@ function workloadsOf({ workloads, steps }: TestedStream, room: Room): Duty[] {
     });
 }
 
+/** @param endsMs  from then on no message is due that was sent before */
 function consumersOf(
   { consumers }: TestedStream,
   due: readonly Published[],
   { removedMs }: PauseRules,
+  endsMs: readonly number[] = [],
 ): Duty[] {
   return consumers.flatMap((consumer): Duty[] => {
     const { name, firstDeliveriesMs, deliveredSeqs, acknowledgements, redeliveries } = consumer;
@@ -145,7 +142,9 @@ function consumersOf(
         ...about,
         symptom: 'undelivered',
         text: `its consumer ${name} delivered nothing new`,
-        attempts: owed(own, firstDeliveriesMs, (message) => deliveredSeqs.has(message)),
+        attempts: owed(own, [...firstDeliveriesMs, ...endsMs], (message) =>
+          deliveredSeqs.has(message),
+        ),
       },
       ...Object.entries(redeliveries).map(([cause, attempts]): Duty => ({
         ...about,

@@ -48,7 +48,7 @@ export async function readCopy(
 export function seenIn(
   copies: readonly Copy[],
   { found, removedMs, expiredMs }: Checked,
-  { ledger, watch, consumers }: TestedStream,
+  { ledger, watch, consumers, markers }: TestedStream,
 ): Seen | null {
   const fullest = copies.toSorted((one, other) => other.held.size - one.held.size)[0];
   if (fullest === undefined) return null;
@@ -63,5 +63,14 @@ export function seenIn(
     const all = Array.from(watch.sightings.values(), (own) => goneAt(seqs, own));
     return seqs.map((_, at) => (all.length === 0 ? Infinity : maxOf(all.map((own) => own[at]!))));
   };
-  return { copies, held: fullest.held, seqOf, isAcknowledged, passedMs, removedMs, expiredMs };
+  return {
+    copies,
+    held: fullest.held,
+    seqOf,
+    isAcknowledged,
+    passedMs,
+    markers,
+    removedMs,
+    expiredMs,
+  };
 }

@@ -118,9 +118,8 @@ export class Room {
       messages++;
       bytes += bytesOf(each, subject) + ofEach;
       const usage = { messages, bytes, ofSubject: messages, ofMessage: 0 };
-      // A copy may get the message after a later update.
       for (const period of periods.filter(({ facts }) => mayRefuse(facts.config, usage)))
-        fromMs = Math.min(fromMs, Math.max(each.sentMs, origin === null ? period.fromMs : 0));
+        fromMs = Math.min(fromMs, Math.max(each.sentMs, period.fromMs));
       if (fromMs <= each.sentMs) break;
     }
     return fromMs;
@@ -137,16 +136,15 @@ export class Room {
       return count;
     });
     const periods = this.#stream.periods(Infinity);
-    const reports = Array.from(watch.sightings, ([server, own]) => ({
+    const reports = Array.from(watch.sightings.values(), (own) => ({
       own,
-      untilMs: watch.absentFromMs.get(server) ?? Infinity,
       timesMs: own.map(({ atMs }) => atMs),
     }));
     const lackedRoom = (message: Published): boolean =>
-      reports.some(({ own, timesMs, untilMs: endMs }) => {
+      reports.some(({ own, timesMs }) => {
         const { id, sentMs, size } = message;
-        if (sentMs > endMs) return false;
-        const { messages = 0, bytes = 0 } = own[countBelow(timesMs, sentMs + 1) - 1] ?? {};
+        const { messages = 0, bytes = 0, left } = own[countBelow(timesMs, sentMs + 1) - 1] ?? {};
+        if (sentMs > (left?.atMs ?? Infinity)) return false;
         const stored = (earlier[id] ?? 0) + Number(hasMarkers);
         const ofMessage = size + RECORD_BYTES_MAX;
         const usage = {
@@ -180,6 +178,20 @@ export class Room {
         ({ facts, fromMs, untilMs }) =>
           sentMs < fromMs || sentMs > untilMs || size <= sizeMaxOf(facts.config),
       ),
+    );
+  }
+
+  /** From when on a copy can have met a message that is too large for it. Infinite: it cannot. */
+  tooLargeFromMs(messages: readonly Published[]): number {
+    const stored = messages.filter(({ seq, isRejected }) => seq !== null || isRejected !== true);
+    return minOf(
+      this.#stream
+        .periods(0)
+        .flatMap(({ facts, fromMs }) =>
+          stored
+            .filter(({ size, headerBytes = 0 }) => size + headerBytes > sizeMaxOf(facts.config))
+            .map(({ sentMs }) => Math.max(sentMs, fromMs)),
+        ),
     );
   }
 

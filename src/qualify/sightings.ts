@@ -8,11 +8,15 @@ import type { Published } from './ledger.js';
 export interface Sighting extends Pick<StreamState, 'first' | 'last' | 'messages'> {
   /** What its messages count toward `max_bytes`. Unset: not known. */
   readonly bytes?: number;
-  /** Of the first report of a copy that came later: the stream had reached this sequence without it. */
-  readonly joinedAfter?: number;
+  /** Of the first report after its server was outside the stream's group: what another copy reported then. */
+  readonly joined?: Report;
+  /** Of the last report before that: when the server was first seen outside, and how far the stream had come. */
+  readonly left?: Pick<Sighting, 'last' | 'atMs'>;
   /** Milliseconds since 1970, not before the server answered. */
   readonly atMs: number;
 }
+
+export type Report = Pick<Sighting, 'first' | 'last' | 'messages' | 'bytes'>;
 
 /** By server, in order of time. */
 export type Sightings = ReadonlyMap<string, readonly Sighting[]>;

@@ -127,13 +127,15 @@ export class StreamCopies {
   }
 
   #excessIn(copies: readonly ReportedCopy[], readMs: number): Obstacle[] {
-    const { origin, possibleConfigs: configs, subjectOf, sizes, watch } = this.#stream;
+    const { origin, possibleConfigs: configs, subjectOf, sizes, watch, ledger } = this.#stream;
+    const firsts = new Map(ledger.messages.toReversed().map((each) => [subjectOf(each), each]));
     const periods = origin === null ? this.#stream.periods(readMs) : [];
     return excessIn(copies, {
       configs,
       periods,
       subjectOf,
       sizes,
+      firsts: new Set(firsts.values()),
       sightings: watch.sightings,
       readMs,
     });

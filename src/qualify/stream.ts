@@ -69,6 +69,8 @@ interface Marker {
   readonly subject: string;
   readonly storedMs: number;
   readonly isFromSource?: boolean;
+  /** When it was first read. */
+  readonly readMs?: number;
 }
 
 interface Revision {
@@ -373,7 +375,10 @@ export class TestedStream {
       const isMarker = headers.some(([name]) => name === MARKER_HEADER) && payload.length === 0;
       if (!isMarker || !this.hasMarkers) return null;
       const isFromSource = headers.some(([name]) => name === SOURCE_HEADER);
-      this.markers.set(seq, { subject, storedMs: Number(timestamp) / 1e6, isFromSource });
+      const [storedMs, known] = [Number(timestamp) / 1e6, this.markers.get(seq)];
+      // A crash may give its sequence to another.
+      const readMs = known?.storedMs === storedMs ? known.readMs! : Date.now();
+      this.markers.set(seq, { subject, storedMs, isFromSource, readMs });
       return undefined;
     }
     if (this.subjectOf(message) !== subject) return null;

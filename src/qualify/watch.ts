@@ -13,9 +13,10 @@ import { tailUntil } from '../nats/jetstream/tail.js';
 import type { Received } from '../nats/jetstream/consume.js';
 import { seenOf } from '../nats/servers/monitor.js';
 import type { ClusterMonitor } from '../testbed/monitor.js';
+import { replicasOf } from './config.js';
 import { foundInDelivery, foundInStore } from './ledger.js';
 import type { Identify, Ledger, Published } from './ledger.js';
-import type { Sighting, Watched } from './sightings.js';
+import type { Report, Sighting, Watched } from './sightings.js';
 
 /** A wider range of sequences is not asked for in detail. */
 const RANGE_MAX = 50_000;
@@ -35,13 +36,9 @@ export class StreamWatch implements Watched {
   readonly held = new Set<number>();
   readonly holes = new Map<string, Map<number, number>>();
   readonly strays = new Map<number, Published | null>();
-  /** By server: since when it has answered without a copy. */
-  readonly absentFromMs = new Map<string, number>();
-  /** By server: the last sequence of the stream at a time when it had no copy yet. */
-  readonly #lasts = new Map<string, number>();
+  /** By server that is outside the stream's group: the report of the fullest copy. */
+  readonly #outside = new Map<string, Report>();
   readonly #options: WatchOptions;
-  /** That of the poll before. */
-  #lastBefore = 0;
   #isAsking = false;
   /** Sequences up to this one have been compared with the acknowledgements. */
   #comparedUpTo = 0;
@@ -53,19 +50,29 @@ export class StreamWatch implements Watched {
   /** Call it after each poll of the monitor. */
   observe(monitor: ClusterMonitor): void {
     const atMs = Date.now();
-    const copies = monitor.copiesOf(this.#options.name);
-    for (const server of monitor.answering.filter((each) => !copies.has(each))) {
-      getOrInsert(this.absentFromMs, server, () => atMs);
-      this.#lasts.set(server, this.#lastBefore);
-    }
-    this.#lastBefore = monitor.furthest(this.#options.name).last;
-    for (const [server, { first, last, messages, bytes }] of copies) {
-      this.absentFromMs.delete(server);
+    for (const [server, { first, last, messages, bytes }] of monitor.copiesOf(this.#options.name)) {
       const own = getOrInsert(this.sightings, server, () => []);
-      const joinedAfter = own.length === 0 ? (this.#lasts.get(server) ?? 0) : 0;
-      const now = { first, last, messages, bytes, atMs, ...(joinedAfter > 0 && { joinedAfter }) };
+      const joined = this.#outside.get(server);
+      this.#outside.delete(server);
+      const now = { first, last, messages, bytes, atMs, ...(joined && { joined }) };
       // Keeps a state twice, because a single report proves no loss.
       if (!isDeepStrictEqual({ ...own.at(-2), atMs }, now)) own.push(now);
+    }
+    this.#noteOutside(monitor, atMs);
+  }
+
+  /** A server that starts also answers without a copy, but then its group is not complete. */
+  #noteOutside(monitor: ClusterMonitor, atMs: number): void {
+    const { name } = this.#options;
+    const copies = monitor.copiesOf(name);
+    const all = [...copies.values()].sort((one, other) => other.messages - one.messages);
+    if (all.length === 0 || all.some(({ config }) => replicasOf(config) > all.length)) return;
+    const { first, last, messages, bytes } = all[0]!;
+    for (const server of monitor.answering.filter((each) => !copies.has(each))) {
+      const own = this.sightings.get(server) ?? [];
+      const left = { last: monitor.furthest(name).last, atMs };
+      if (own.length > 0 && !this.#outside.has(server)) own.push({ ...own.pop()!, left });
+      this.#outside.set(server, { first, last, messages, bytes });
     }
   }
 

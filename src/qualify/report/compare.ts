@@ -40,7 +40,7 @@ export interface Comparison {
   readonly old: string;
   readonly new: string;
   readonly config: ConfigChanges | null;
-  /** Each row ran with this many seeds, from `seed` on. Some ran more often, up to `maxRuns`. */
+  /** Each row ran with this many seeds, from `seed` on. Some ran more often, up to `maxRuns` without those on one version alone. */
   readonly runs: number;
   readonly maxRuns: number;
   readonly seed: number;

@@ -63,9 +63,18 @@ class CompareAndSet implements Client {
     const refused = stored.filter(({ isRefused }) => isRefused);
     const byRevision = stored.toSorted((one, other) => one.expected - other.expected);
     const gonesMs = seen.passedMs(byRevision.map(({ expected }) => expected));
+    const markers = [...seen.markers].filter(
+      ([seq, { subject }]) => this.#revisions.has(subject) && !seen.isAcknowledged(seq),
+    );
+    const isMarked = ({ message, expected, seq }: StoredWrite): boolean =>
+      markers.some(
+        ([own, { subject, readMs = Infinity }]) =>
+          subject === message.subject && expected < own && own < seq && readMs < message.sentMs,
+      );
     const outdated = byRevision.filter(
-      ({ message, expected }, at) =>
-        this.#outdated.has(message) || (expected > 0 && gonesMs[at]! < message.sentMs),
+      (write, at) =>
+        this.#outdated.has(write.message) ||
+        (write.expected > 0 && (gonesMs[at]! < write.message.sentMs || isMarked(write))),
     );
     const invented = stored.filter(
       ({ message, expected }) =>

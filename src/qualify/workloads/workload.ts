@@ -103,6 +103,8 @@ export interface Seen {
   readonly expiredMs: (seq: number) => number;
   /** When every copy had been seen to begin after each of these sequences, in rising order. Infinite: one has not. */
   readonly passedMs: (seqs: readonly number[]) => number[];
+  /** The delete markers that were read, by sequence, and when that was. */
+  readonly markers: ReadonlyMap<number, { readonly subject: string; readonly readMs?: number }>;
   /** The earliest time at which it can be gone for any reason. */
   readonly removedMs: (seq: number) => number;
 }

@@ -654,6 +654,7 @@ it.each<[Json, string | null, string[]]>([
   [{ max_msgs_per_subject: 1 }, 'a', []],
   [{ allow_rollup_hdrs: true }, null, []],
   [{ max_msgs_per_subject: 1 }, 'c', ['lost']],
+  [{ max_msgs_per_subject: 2 }, 'a', ['lost']],
   [{}, 'a', ['lost']],
 ])('in a mirror with %j, a marker on %s follows the message on a: %j', (config, on, symptoms) => {
   const published = publish(3, (seq) => (seq === 1 ? 'a' : 'b')).toSpliced(1, 1);
@@ -664,6 +665,32 @@ it.each<[Json, string | null, string[]]>([
     periods: [period(config)],
     watched: { ...seen(), held: new Set([1]) },
     markers: new Map(on === null ? [] : [[2, { subject: on }]]),
+  });
+  expect(symptomsOf(checked)).toEqual(symptoms);
+});
+
+it.each([
+  [{}, []],
+  [{ left: { last: 2, atMs: 2 * SECOND } }, ['lost']],
+])('a replica whose last report has %j can have been full later: %j', (left, symptoms) => {
+  const own = span(1, 20).map((last) => {
+    return {
+      first: last < 12 ? 1 : last + 1,
+      last,
+      messages: Number(last < 12),
+      atMs: last * SECOND,
+    };
+  });
+  const checked = check(publish(20), [[]], {
+    periods: [period({ max_msgs: 5 })],
+    releasedMs: (seq) => (seq === 1 ? Infinity : 0),
+    watched: {
+      ...seen(),
+      sightings: new Map([
+        ['n1', own],
+        ['n2', [{ ...own[0]!, ...left }]],
+      ]),
+    },
   });
   expect(symptomsOf(checked)).toEqual(symptoms);
 });
@@ -683,7 +710,7 @@ it.each([
 
 it.each([
   [{}, []],
-  [{ joinedAfter: 18 }, ['lost']],
+  [{ joined: { first: 19, last: 18, messages: 0 } }, ['lost']],
 ])('a replica with %j can have pushed out what another lost early: %j', (joined, symptoms) => {
   const published = publish(20);
   const early = span(1, 20).map((last) => {

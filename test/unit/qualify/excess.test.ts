@@ -149,12 +149,41 @@ it.each([1, 2])('a full stream must not take the message of a workload (%i perio
   ]);
 });
 
-it('delete markers count toward max_msgs', () => {
-  const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
-  const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
-  const copy = { server: 'n1', held, upTo: Infinity, markers: new Map([[2, 'b']]) };
-  expect(excessIn([copy], { ...rules, configs: [{ max_msgs: 1 }] })).toMatchObject([{ amount: 1 }]);
-});
+it.each([{ max_msgs: 1 }, { max_msgs_per_subject: 1 }, { max_bytes: 100 }])(
+  'delete markers count toward %j',
+  (limit) => {
+    const held = new Map([[1, new Ledger(0).add('a', 16, 0)]]);
+    const rules = { periods: [], subjectOf: () => 'a', sightings: new Map(), readMs: 0 };
+    const copy = { server: 'n1', held, upTo: Infinity, markers: new Map([[2, 'a']]) };
+    expect(excessIn([copy], { ...rules, configs: [limit] })).toMatchObject([{ amount: 1 }]);
+  },
+);
+
+it.each([true, false])(
+  'a bucket takes a message over its lowered limit; a new key: %s',
+  (isNew) => {
+    const ledger = new Ledger(0);
+    const held = new Map(
+      [1, 2, 3].map((seq) => [
+        seq,
+        { ...ledger.add(`k${seq}`, 16, 10 * seq), seq, acknowledgedMs: 10 * seq },
+      ]),
+    );
+    const periods = [9, 2].map((limit, at) => {
+      const config = { name: 'S', discard: 'new', max_msgs_per_subject: 1, max_msgs: limit };
+      return { facts: factsOfConfig(config), fromMs: 25 * at, untilMs: 25 * (at + 1) };
+    });
+    const rules = {
+      configs: [periods[1]!.facts.config],
+      periods,
+      subjectOf: ({ subject }: Published) => subject,
+      firsts: new Set(isNew ? held.values() : []),
+      sightings: new Map(),
+      readMs: 50,
+    };
+    expect(excessIn([{ server: 'n1', held, upTo: Infinity }], rules)).toHaveLength(Number(isNew));
+  },
+);
 
 it('a stream that refuses messages may hold more than a limit that was lowered', () => {
   const ledger = new Ledger(0);

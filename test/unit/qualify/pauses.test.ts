@@ -25,7 +25,7 @@ interface Given {
   readonly limits?: Json;
   readonly limitsFromMs?: number;
   /** From then on the server that has reported has no copy. */
-  readonly absentFromMs?: number;
+  readonly leftMs?: number;
   /** Whether the load fails with a refusal, and not for lack of an answer. */
   readonly isRefused?: boolean;
   readonly response?: string;
@@ -109,8 +109,12 @@ function symptomsOf(part: Part, given: Given): string[] {
     hasMarkers: false,
     subjectOf: (message: Published) => (selects(message) ? message.subject : null),
     watch: {
-      sightings: new Map([['n1', arrivals('mirror')]]),
-      absentFromMs: new Map([['n1', given.absentFromMs ?? Infinity]]),
+      sightings: new Map([
+        [
+          'n1',
+          arrivals('mirror').map((each) => ({ ...each, left: { atMs: given.leftMs ?? Infinity } })),
+        ],
+      ]),
     },
     markers: new Map(given.isMarked === true ? messages.map(({ id }) => [id + 1, {}]) : []),
     workloads: new Map([[given.workload ?? 'deletes', origin]]),
@@ -148,10 +152,18 @@ const FULL = { discard: 'new', max_msgs: 10 };
 it.each<[Part, Given, Given]>([
   ['size', { limits: { max_msg_size: 100 } }, { limitsFromMs: 100_000 }],
   ['workload', { limits: FULL }, { limitsFromMs: 100_000 }],
-  ['load', { limits: FULL, isRefused: true }, { absentFromMs: 5_000 }],
+  ['load', { limits: FULL, isRefused: true }, { leftMs: 5_000 }],
+  ['mirror', { limits: { max_msg_size: 100 } }, { limitsFromMs: 100_000 }],
 ])('a pause of the %s with %j is no longer excused with %j', (part, excused, change) => {
   expect(symptomsOf(part, excused)).toEqual([]);
-  expect(symptomsOf(part, { ...excused, ...change })).toEqual(['unavailable']);
+  expect(symptomsOf(part, { ...excused, ...change })).toEqual([
+    part === 'mirror' ? 'stuck' : 'unavailable',
+  ]);
+});
+
+it('a mirror that a new limit blocks has not stalled', () => {
+  const given = { limits: { max_msg_size: 100 }, limitsFromMs: 25_000 };
+  expect(symptomsOf('mirror', given)).toEqual([]);
 });
 
 it('later messages do not make a subject full', () => {
