@@ -334,11 +334,14 @@ export class ArmedFault {
   async #recoverAlone(on: Injection, endedMs: number): Promise<void> {
     const { recovery } = this;
     const fromMs = Date.now();
+    const { observer } = on.service.proxies;
     const durables = this.#stepsToCome.filter((step) => isDurableIn(this.#expected!.streams, step));
     const isBack = (): boolean =>
       recovery.workedMs !== null &&
       this.idleSources.length === 0 &&
-      durables.every((step) => recovery.hasSeen(step));
+      durables.every(
+        (step) => !observer.reads(step.stream!, step.consumer!) || recovery.hasSeen(step),
+      );
     // With `recoverWithin` nothing is redelivered before it has worked.
     if (this.#fault.hits === 'process' && this.#help.limitMs === 0) {
       this.#beginRecovery(endedMs);

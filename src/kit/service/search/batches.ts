@@ -61,10 +61,12 @@ function batchesIn(all: readonly TimedStep[]): Batch[] {
     if (open !== undefined && endsWith(open[0]!, step, steps)) open.push(step);
     else groups.push([step]);
   }
-  return groups.flatMap((group) => {
+  const batches = groups.flatMap((group) => {
     const [last, end] = [group.at(-1)!, endOf(group.at(-1)!, steps)];
     return end === undefined ? [] : { size: group.length, last, heldMs: end.atMs - last.atMs };
   });
+  // The cut may have split the last one.
+  return all.length > STEPS_MAX ? batches.slice(0, -1) : batches;
 }
 
 /** Whether a message was finished in one batch with a later one. */

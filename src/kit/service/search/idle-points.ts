@@ -67,9 +67,15 @@ function amidSlowHandlers({ name, steps }: KnownService, baseline: Baseline): Go
   const inputs = inputsIn(steps);
   if (!inputs.every((step) => step.kind === 'request' || isDurableIn(streams, step))) return [];
   const numberOf = numbersOf(services, sends);
-  const workMs = new Map(steps.map((step) => [deliveryKey(step), step.handling?.workMs ?? 0]));
+  const workMs = new Map(
+    steps.flatMap((step) =>
+      step.handling ? [[deliveryKey(step), step.handling.workMs ?? 0]] : [],
+    ),
+  );
   const sourceOf = new Map(inputs.map((step) => [numberOf(step), sourceKey(step)]));
   return [...groupBy(inputs, sourceKey)].flatMap(([source, own]) => {
+    // If one ack covers several messages, work does not begin with each.
+    if (!own.every((step) => workMs.has(deliveryKey(step)))) return [];
     const slow = own.filter(
       (step) =>
         workMs.get(deliveryKey(step))! >= SLOW_MS && (numberOf(step) ?? Infinity) + 1 < sentByTest,

@@ -33,18 +33,19 @@ interface Stop extends Ending {
 export async function stopProcess(on: Injection): Promise<Stop | Shutdown> {
   const isIdle = on.point.at === 'idle';
   const consumers = isIdle ? await asHarness(consumersOf(on)) : [];
+  const keepsRuleWith = keepsRule(on);
   if (on.point.amidMessages === true) {
     // A signal in a handler cannot wait for the list.
     const known = isIdle ? Promise.resolve(consumers) : asHarness(consumersOf(on));
     const rules = known.then((all) => ({
-      isKept: keepsRule(all, on),
+      isKept: keepsRuleWith(all),
       sources: sourcesOf(all, on),
     }));
     return stopAmidMessages(rules, on);
   }
   if (consumers.length === 0)
     return { ...(await endProcess('SIGTERM', on)), consumers, served: [] };
-  const isKept = keepsRule(consumers, on);
+  const isKept = keepsRuleWith(consumers);
   let served: ListedConsumer[] = [];
   const ending = await endProcess('SIGTERM', on, async () => {
     served = await asHarness(storeForEach(consumers.filter(isDurable), isKept, on));
@@ -106,17 +107,20 @@ async function consumersOf({ service, parts }: Injection): Promise<ListedConsume
  * subscription may miss them by design. Another service may pass a message on, to a core subscription
  * or to a stream. The test repeats a request, which has no destination.
  */
-function keepsRule(
+function keepsRule({
+  service,
+  parts,
+}: Injection): (
   consumers: readonly ListedConsumer[],
-  { service, parts }: Injection,
-): (destination: Destination | null) => boolean {
+) => (destination: Destination | null) => boolean {
+  // Its shutdown may end them at once.
   const patterns = service.proxies.observer.connections.flatMap(({ subscriptions }) => [
     ...subscriptions.values(),
   ]);
   const hasCoreInput = parts.traffic.steps.some(
     (step) => step.service === service.name && step.kind === 'message',
   );
-  return (to) => {
+  return (consumers) => (to) => {
     if (to !== null && patterns.some((pattern) => matches(pattern, to.subject))) return false;
     const own = consumers.filter((each) => each.stream === to?.stream);
     return !hasCoreInput && (own.length > 0 ? own : consumers).every(isDurable);

@@ -116,6 +116,7 @@ it.each([
   [[1, 5, 2], {}, 8],
   [[6, 2], { recoverWithin: '5s' }, null],
   [[6, 6], {}, null],
+  [Array<number>(20).fill(30), {}, null],
 ])('batches of %j, with %j: kills in a timer flush follow message %s', (sizes, arm, number) => {
   const messages = sizes
     .flatMap((size, nth) =>
