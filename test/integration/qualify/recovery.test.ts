@@ -311,6 +311,55 @@ it('a message that the check of a consumer publishes is no lag of its followers'
   expect([info.num_ack_pending, found.map(({ symptom }) => symptom)]).toEqual([1, ['undelivered']]);
 });
 
+it.each([
+  ['store is closed', [9_000]],
+  ['maximum bytes exceeded', []],
+])(
+  'a stream that answers each message of a fill with "%s" leaves doubts: %j',
+  async (text, sizes) => {
+    const { publisher, ledger } = (await afterFaults({})).stream;
+    vi.spyOn(publisher, 'publish').mockImplementation((subject, size) => {
+      publisher.lastError = text;
+      return Promise.resolve(ledger.add(subject, size, 0));
+    });
+    expect(await publisher.fill(3, 9_000, false)).toBe(false);
+    expect(publisher.neverAccepted.map(([size]) => size)).toEqual(sizes);
+  },
+);
+
+it.each([
+  ['is there', Infinity, Infinity, []],
+  ['had left every replica', 0, Infinity, ['overwritten']],
+  ['had a marker', Infinity, 0, ['overwritten']],
+])('during the faults, a write names a revision that %s', async (_, passedMs, readMs, symptoms) => {
+  const disturbances = Object.assign(new Disturbances(), { areOn: true });
+  const setting = { disturbances, workloads: ['compareAndSet' as const] };
+  const { stream, admin } = await afterFaults({ subjects: ['s.*'] }, {}, setting);
+  const { ledger, publisher } = stream;
+  vi.spyOn(publisher, 'send').mockImplementation((subject) => {
+    const message = ledger.add(subject, 16, Date.now());
+    ledger.acknowledge(message, 10 * (message.id + 1));
+    return Promise.resolve({ message, failure: null, isConflict: false, duplicateOf: 0 });
+  });
+  admin.lastMessage = (_, key) => {
+    const last = ledger.messages.findLast(({ subject }) => subject === key);
+    const stored = { timestamp: 0n, subject: Buffer.from(key), headers: Buffer.alloc(0) };
+    return Promise.resolve(
+      last ? { ...stored, seq: last.seq!, payload: ledger.payloadOf(last) } : null,
+    );
+  };
+  const client = stream.workloads.get('compareAndSet')!;
+  for (let left = 6; left > 0; left--) await client.load!.step();
+  const found = await client.audit({
+    ...NOTHING,
+    seqOf: ({ seq }) => seq,
+    expiredMs: () => Infinity,
+    passedMs: (seqs) => seqs.map(() => passedMs),
+    markers: new Map(ledger.messages.map(({ seq, subject }) => [seq! + 1, { subject, readMs }])),
+  });
+  expect(found.map(({ symptom }) => symptom)).toEqual(symptoms);
+});
+
 it('an id is repeated within a window that an update has raised', async () => {
   const workloads: WorkloadName[] = ['messageIds'];
   const { stream, monitor } = await afterFaults({ duplicate_window: 20e9 }, {}, { workloads });

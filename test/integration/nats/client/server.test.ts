@@ -101,6 +101,23 @@ onServer('server: one process', () => {
     rmSync(log!, { recursive: true });
   });
 
+  it('a panic after its last line is a crash', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'lockstep-'));
+    const binary = join(dir, 'nats-server');
+    const script = [
+      '#!/bin/sh',
+      `'${findServer(process.env)!}' "$@" &`,
+      `trap 'kill $! 2>/dev/null; wait; echo "panic: planted"; exit 2' TERM`,
+      'wait',
+    ];
+    writeFileSync(binary, script.join('\n'), { mode: 0o755 });
+    await using server = await NatsServer.start({ binary });
+    await server.stop();
+    expect(server.log).toContain('Server Exiting');
+    expect(server.failure).toBe('crashed while it stopped: panic: planted');
+    rmSync(dir, { recursive: true });
+  });
+
   it('ends when its parent is killed', async () => {
     const program = `
       Symbol.asyncDispose ??= Symbol('Symbol.asyncDispose');
